@@ -90,7 +90,7 @@ impl World {
 
     /// The process goes on, and handles what waited for it.
     pub(crate) fn thaw(&mut self, id: u64) {
-        let (now, timing) = (self.now, self.timing());
+        let (now, timing) = (self.now, self.timing(id));
         let node = self.node(id);
         let Some(inbox) = node.go_on(now, timing) else { return };
         node.there_since = now;

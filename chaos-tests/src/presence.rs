@@ -186,7 +186,7 @@ impl World {
         let node = &self.nodes[id as usize - 1];
         let Some(running) = &node.running else { return Vec::new() };
         let moment = node.moment(self.now);
-        let loss_ms = self.timing().loss_ms;
+        let loss_ms = self.timing(id).loss_ms;
         let gone = running.center.nodes().map(|(node, _)| node.0);
         let gone = gone.filter(|node| running.presence.is_gone(moment, *node));
         let mut missed = running.presence.missed(moment);

@@ -42,7 +42,7 @@ impl World {
         let (seed, fast) = (random.next(), random.below(21) as i64 - 10);
         let phase = random.below(TICK);
         let (now, acknowledged) = (self.now, self.model.newest_acknowledged());
-        let timing = self.timing();
+        let timing = self.timing(id);
         let node = self.node(id);
         if node.running.is_some() || node.is_spare {
             return Ok(());
@@ -140,11 +140,14 @@ impl World {
         self.plan_in(TICK, Event::Tick { node: id, start });
         let now = self.now;
         let node = self.node(id);
-        let clock = node.log_ms(now);
+        let (clock, moment) = (node.log_ms(now), node.moment(now));
         let Some(running) = &mut node.running else { return Ok(()) };
         if running.writing.is_some() {
             // At most one tick for all that pass meanwhile: it comes with the next.
             return Ok(());
+        }
+        if let Some(leader) = running.presence.suspected_leader(moment) {
+            running.driver.suspect(leader);
         }
         running.driver.handle_tick();
         let time = Millis(clock).max(running.center.at());

@@ -452,9 +452,11 @@ impl World {
         }
     }
 
-    /// How presence is measured.
-    pub(crate) fn timing(&self) -> Timing {
-        let timing = Timing::default();
+    /// How a node measures presence. A quarter of the seeds have fast failover, and another quarter have it on some nodes.
+    pub(crate) fn timing(&self, node: u64) -> Timing {
+        let seed = self.plan.seed;
+        let is_fast = seed % 4 == 1 || seed % 4 == 3 && (seed >> (node + 1)) & 1 == 1;
+        let timing = if is_fast { Timing::FAST } else { Timing::STANDARD };
         match self.plan.mutant {
             Some(Mutant::LeasesOutliveTheLoss) => Timing { lease_ms: 3 * timing.loss_ms, ..timing },
             Some(_) | None => timing,

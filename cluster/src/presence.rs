@@ -1,36 +1,28 @@
 //! Presence: which nodes are there, and until when this node may act for the cluster.
 //!
-//! Every node sends every other a [`Beat`] a few times a second. A beat carries the sender's clock
-//! and echoes the newest clock that it has of the receiver, so each knows which of its own beats
-//! the other had when it spoke. From that follow the two halves of fencing:
+//! Every node sends every other a [`Beat`] many times a second. A beat carries the sender's clock and echoes the newest
+//! reading that it has of the receiver's. Only the rates of clocks are compared, never their readings.
 //!
-//! - **The lease.** A leader may act for [`Timing::lease_ms`] after it *sent* the beat that a
-//!   majority of voters, following it in its term, have echoed. A follower may act for as long as
-//!   the leader that it follows granted it, counted from when the follower sent the beat that the
-//!   leader echoed. A node that was frozen finds its lease expired by its own clock, before it
-//!   reads anything.
-//! - **The loss.** A leader misses a node that it has not heard for [`Timing::loss_ms`], which is
-//!   longer than the lease, and never sooner than that after it began to lead or to hold a lease
-//!   again. So the lease of a node that can still be running has ended when others are given
-//!   its calls: a beat is sent before it is heard, a vote for another leader ends what its
-//!   predecessor is granted, and only the rates of clocks are compared, never their readings.
-//!   A node whose machine refuses connections to it has no process any more, and is missed at
-//!   once; but a process that began after that may have a lease of an earlier leader, so only what
-//!   was refused to this leader counts.
-//!
-//! - **The confirmation.** A lease says that nobody else was given this node's calls since it began,
-//!   not that nobody was before: beats may be back sooner than the log is. So each lease that
-//!   follows a gap has a number, and the node may act ([`Presence::acts_until`]) only once
-//!   something that it proposed during that lease is applied here. Whoever missed it before
-//!   stands in the log before that.
-//!
-//! - **The clock that stood still.** A machine that was suspended with its clock does not find its
-//!   lease expired. It notices when the beats of a peer are suddenly far ahead of where its own
-//!   clock would have them, and takes that for a gap: its lease begins anew, to be confirmed.
+//! - **The lease.** A leader may act for [`Timing::lease_ms`] after it *sent* the beat that a majority of its voters have
+//!   echoed. A follower may act for as long as the leader granted, counted from its own beat that the leader echoed. No
+//!   follower's lease outlasts the leader's. A node that was frozen finds its lease expired before it reads anything.
+//! - **The loss.** A leader counts a node as lost after [`Timing::loss_ms`] of silence, which is longer than the lease.
+//!   Silence counts only while the leader holds a lease itself. A node whose machine refuses connections has no process,
+//!   and is lost at once. Only refusals to this leader count, since a later process may have an earlier leader's lease.
+//! - **Earlier leaders.** A follower's echo is a promise to its leader, and each follower reports when its promises to
+//!   earlier leaders end. Any two majorities share a voter, so all earlier leases are over when a majority's promises are.
+//!   A new leader waits only for that, and the election runs while the old lease does.
+//! - **The confirmation.** Beats may be back sooner than the log. So each lease that follows a gap has a number, and the
+//!   node acts ([`Presence::acts_until`]) only after it has applied something that it proposed during that lease.
+//! - **A clock that stood still.** A suspended machine does not find its lease expired. It notices that a peer's clock has
+//!   jumped ahead of its own, and begins a new lease.
 //!
 //! (Leases by echoed send times: Gray and Cheriton, "Leases", SOSP 1989.) Owns no socket and no
 //! clock; decides nothing about calls.
 
+mod timing;
+
+pub use self::timing::Timing;
 use crate::driver::Role;
 use crate::entry::NodeId;
 use std::collections::BTreeMap;
@@ -42,24 +34,9 @@ pub type Moment = u64;
 /// For how long the word of a leader that this node is no member counts, while others may lead.
 const DISMISSED_MS: u64 = 10_000;
 
-/// How presence is measured, in milliseconds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Timing {
-    /// Between two beats to a node.
-    pub beat_ms: u64,
-    /// How long a node may act after the last beat that is known to have arrived.
-    pub lease_ms: u64,
-    /// Silence after which a node is missed. Above `lease_ms` by more than two beats.
-    pub loss_ms: u64,
-}
-
-impl Default for Timing {
-    /// A node is missed after 22 beats in a row were lost or late. The lease outlasts an election
-    /// (300 to 600 ms), so that the death of a leader silences nobody else.
-    fn default() -> Self {
-        Self { beat_ms: 50, lease_ms: 750, loss_ms: 1_100 }
-    }
-}
+/// A node suspects its leader only after sending this many beats without hearing one. After a pause of its own, that gives
+/// it time to read what has arrived.
+const UNANSWERED_MIN: u32 = 3;
 
 /// What one node says to another.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -76,7 +53,8 @@ pub struct Beat {
     pub term: u64,
     /// Whom it follows, itself if it leads; 0 for nobody.
     pub leader: NodeId,
-    /// If it leads: how long its own lease still holds.
+    /// If it leads: how long its own lease still holds. Otherwise: how much sooner than the standard `loss_ms` from now its
+    /// promises to earlier leaders end. Builds of version 4 send 0.
     pub grants_ms: u64,
 }
 
@@ -99,8 +77,10 @@ pub struct Presence {
     /// When the present role began. A process that begins later never acts by a lease of an earlier
     /// term: nothing is committed in that any more, so it cannot be confirmed.
     role_since: Moment,
-    /// Since when this node has been leading with a lease, without a pause.
-    watching_since: Option<Moment>,
+    /// Since when this node has held a lease without a gap, in whichever role.
+    lease_since: Moment,
+    /// When every lease that it supported in an earlier role has surely ended. Unknown before its first role.
+    promised_until: Option<Moment>,
     beat_due: Moment,
     /// When a leader last said that this node is no member.
     dismissed: Option<Moment>,
@@ -115,6 +95,8 @@ struct Peer {
     back: Option<Moment>,
     /// Its machine refused a connection that was begun then: there was no process.
     refused: Option<Moment>,
+    /// Beats that were sent to it since it was heard.
+    unanswered: u32,
 }
 
 impl Peer {
@@ -149,7 +131,8 @@ impl Presence {
             lease: 0,
             confirmed: 0,
             role_since: 0,
-            watching_since: None,
+            lease_since: 0,
+            promised_until: None,
             beat_due: 0,
             dismissed: None,
         }
@@ -196,7 +179,7 @@ impl Presence {
             self.lease_until = Moment::MAX;
         } else if self.lease_until == Moment::MAX {
             // Alone no more; nobody can have missed it yet.
-            self.lease_until = now + self.timing.lease_ms;
+            (self.lease_since, self.lease_until) = (now, now + self.timing.lease_ms);
             (self.lease, self.confirmed) = (self.lease + 1, self.lease + 1);
         }
     }
@@ -205,9 +188,9 @@ impl Presence {
     /// from it (a vote above all) is sent.
     pub fn set_role(&mut self, now: Moment, role: Role) {
         if role != self.role {
+            self.promised_until = self.promised_until.max(Some(self.end_of_promise(now)));
             self.role = role;
             self.role_since = now;
-            self.watching_since = None;
             self.renew(now);
         }
     }
@@ -221,7 +204,6 @@ impl Presence {
             && beat.incarnation != peer.last.incarnation;
         if self.stood_still(now, &peer, beat) && self.lease_until != Moment::MAX {
             self.lease_until = self.lease_until.min(now);
-            self.watching_since = None;
         }
         let newer =
             silent || (beat.incarnation, beat.sent) > (peer.last.incarnation, peer.last.sent);
@@ -229,7 +211,7 @@ impl Presence {
             return;
         }
         self.dismissed = None;
-        let peer = Peer { last: beat, heard: Some(now), refused: None, ..peer };
+        let peer = Peer { last: beat, heard: Some(now), refused: None, unanswered: 0, ..peer };
         self.peers.insert(from, peer);
         self.renew(now);
     }
@@ -289,16 +271,21 @@ impl Presence {
         self.beat_due = now + self.timing.beat_ms;
         self.renew(now);
         let grants_ms = match self.role.leading {
-            true => self.lease_until.saturating_sub(now),
-            false => 0,
+            true => self.lease_until.saturating_sub(now).min(self.timing.lease_ms),
+            false => self.promised_until.map_or(0, |until| {
+                Timing::STANDARD.loss_ms.saturating_sub(until.saturating_sub(now))
+            }),
         };
-        let peers = self.peers.iter();
+        let peers = self.peers.iter_mut();
         peers
             .map(|(&to, peer)| {
+                peer.unanswered = peer.unanswered.saturating_add(1);
+                let offset =
+                    if self.role.leader == Some(to) { self.timing.echo_offset_ms() } else { 0 };
                 let beat = Beat {
                     incarnation: self.incarnation,
                     sent: now,
-                    echo: peer.last.sent,
+                    echo: peer.last.sent.saturating_sub(offset),
                     echo_of: peer.last.incarnation,
                     term: self.role.term,
                     leader: self.role.leader.unwrap_or(0),
@@ -345,20 +332,40 @@ impl Presence {
     /// The nodes that this one, as the leader, misses, and for how many milliseconds each has been
     /// silent. Empty at the others.
     pub fn missed(&self, now: Moment) -> Vec<(NodeId, u64)> {
-        let Some(since) = self.watching_since.filter(|_| now < self.lease_until) else {
+        if !self.role.leading || now >= self.lease_until || self.peers.is_empty() {
             return Vec::new();
-        };
+        }
+        let (since, is_fenced) = (self.lease_since, now >= self.end_of_earlier_leases());
         let is_missed = |peer: &Peer| {
             let seen = peer.seen();
             // Who was never seen has no process that could have been refused: it is not there yet.
             let refused = peer.refused.filter(|refused| *refused >= self.role_since);
             refused > seen && seen.is_some_and(|seen| now > seen)
-                || now.saturating_sub(seen.unwrap_or(since).max(since)) >= self.timing.loss_ms
+                || is_fenced
+                    && now.saturating_sub(seen.unwrap_or(since).max(since)) >= self.timing.loss_ms
         };
         let missed = self.peers.iter().filter(|(_, peer)| is_missed(peer));
         missed
             .map(|(node, peer)| (*node, now.saturating_sub(peer.seen().unwrap_or(since))))
             .collect()
+    }
+
+    /// The leader, if this node has a reason to elect another one at once: its process is gone, or it has just fallen silent.
+    /// Longer silence is left to Raft, which may still hear the leader over TCP.
+    pub fn suspected_leader(&self, now: Moment) -> Option<NodeId> {
+        let leader = self.role.leader?;
+        let peer = self.peers.get(&leader)?;
+        let silent_ms = now.saturating_sub(peer.heard?);
+        let is_silent = peer.unanswered >= UNANSWERED_MIN
+            && self.timing.suspect_ms.is_some_and(|limit| silent_ms >= limit);
+        let is_suspect = is_silent || peer.refused > peer.heard;
+        (is_suspect && silent_ms < self.timing.loss_ms).then_some(leader)
+    }
+
+    /// The nodes whose machines have refused a connection since they were last heard.
+    pub fn refusing(&self) -> Vec<NodeId> {
+        let refusing = self.peers.iter().filter(|(_, peer)| peer.refused > peer.heard);
+        refusing.map(|(node, _)| *node).collect()
     }
 
     /// Whether this node hears beats of that one, whoever leads.
@@ -372,10 +379,31 @@ impl Presence {
     /// since nobody misses it.
     pub fn is_gone(&self, now: Moment, node: NodeId) -> bool {
         let is_member = node == self.node || self.peers.contains_key(&node);
-        let watching = self.watching_since.filter(|_| now < self.lease_until && !is_member);
-        watching.is_some_and(|since| {
-            now.saturating_sub(since.max(self.members_since)) >= self.timing.loss_ms
-        })
+        let since = self.role_since.max(self.lease_since).max(self.members_since);
+        self.role.leading
+            && !is_member
+            && (since + Timing::STANDARD.loss_ms..self.lease_until).contains(&now)
+    }
+
+    /// When the leases that this node supports in its present role have surely ended, if it leaves that role now.
+    fn end_of_promise(&self, now: Moment) -> Moment {
+        // An earlier process may have promised anything, and a leader's lease is as long as its followers allow.
+        if self.promised_until.is_none() || self.role.leading {
+            return now + Timing::STANDARD.loss_ms;
+        }
+        let Some(leader) = self.role.leader else { return 0 };
+        let heard = self.peers.get(&leader).and_then(|peer| peer.heard);
+        heard.unwrap_or(now).max(self.role_since) + self.timing.loss_ms
+    }
+
+    /// When this leader knows that no lease of an earlier leader holds. Its voters promised nothing after their votes.
+    fn end_of_earlier_leases(&self) -> Moment {
+        let longest = Timing::STANDARD.loss_ms;
+        let reported =
+            |peer: &Peer| Some(peer.heard? + longest.saturating_sub(peer.last.grants_ms));
+        let ends = self.of_supporters(self.promised_until, reported);
+        let of_majority = ends.get(self.voters.len() / 2).copied();
+        of_majority.unwrap_or(Moment::MAX).min(self.role_since + longest)
     }
 
     /// Whether the peer's clock went on by so much more than this node's since its last beat that
@@ -395,33 +423,31 @@ impl Presence {
         let granted = if self.role.leading { self.as_leader(now) } else { self.as_follower() };
         self.lease_until = self.lease_until.max(granted.unwrap_or(0));
         if !held && now < self.lease_until {
-            self.lease += 1;
-        }
-        if self.role.leading && now < self.lease_until {
-            if !held || self.watching_since.is_none() {
-                self.watching_since = Some(now);
-            }
-        } else {
-            self.watching_since = None;
+            (self.lease, self.lease_since) = (self.lease + 1, now);
         }
     }
 
     /// Counted from the oldest of the newest beats that a majority has echoed.
     fn as_leader(&self, now: Moment) -> Option<Moment> {
-        let mut echoed: Vec<Moment> = self
-            .voters
-            .iter()
-            .filter_map(|voter| match self.peers.get(voter) {
-                Some(peer) => self.follows(peer).then_some(peer.last.echo),
-                None => (*voter == self.node).then_some(now),
-            })
-            .collect();
-        let majority = self.voters.len() / 2 + 1;
-        if echoed.len() < majority {
-            return None;
-        }
-        echoed.sort_unstable_by(|a, b| b.cmp(a));
-        Some(echoed[majority - 1] + self.timing.lease_ms)
+        let offset = self.timing.echo_offset_ms();
+        let echoed = self.of_supporters(Some(now), |peer| Some(peer.last.echo));
+        let of_majority = echoed.iter().rev().nth(self.voters.len() / 2)?;
+        Some(now.min(of_majority + offset) + self.timing.lease_ms)
+    }
+
+    /// A moment for each voter that supports this leader, itself included, from the earliest to the latest.
+    fn of_supporters(
+        &self,
+        own: Option<Moment>,
+        of: impl Fn(&Peer) -> Option<Moment>,
+    ) -> Vec<Moment> {
+        let of_voter = |voter: &NodeId| match self.peers.get(voter) {
+            Some(peer) => of(peer).filter(|_| self.follows(peer)),
+            None => own.filter(|_| *voter == self.node),
+        };
+        let mut moments: Vec<Moment> = self.voters.iter().filter_map(of_voter).collect();
+        moments.sort_unstable();
+        moments
     }
 
     /// Whether its last beat says that it follows this node in this term, and answers this process.

@@ -14,6 +14,9 @@ use super::api::Options;
 use crate::entry::NodeId;
 use raft::{Raft, StateRole, Storage};
 
+/// When a leader is known to be gone, the voters stand this many ticks after one another.
+const TICKS_APART: usize = 2;
+
 /// The random numbers of elections.
 pub(super) struct Elections {
     random: SplitMix,
@@ -42,6 +45,15 @@ impl Elections {
         let asks = raft.state == StateRole::PreCandidate;
         self.unanswered = if asks { self.unanswered + 1 } else { 0 };
         asks && self.unanswered.is_multiple_of(self.ask_again)
+    }
+
+    /// Lets the shortest timeout pass at once. The node votes from now on, and stands when its turn comes.
+    pub(super) fn hurry<S: Storage>(&mut self, raft: &mut Raft<S>) {
+        let voters = raft.prs().conf().voters().ids();
+        let before = voters.iter().filter(|voter| *voter < raft.id && *voter != raft.leader_id);
+        self.timeout = (self.ticks + 1 + before.count() * TICKS_APART).min(2 * self.ticks - 1);
+        raft.set_randomized_election_timeout(self.timeout);
+        raft.election_elapsed = raft.election_elapsed.max(self.ticks);
     }
 
     pub(super) fn started<S: Storage>(&mut self, raft: &mut Raft<S>) {

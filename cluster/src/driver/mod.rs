@@ -240,6 +240,14 @@ impl<L: Log> Driver<L> {
         }
     }
 
+    /// This node seems to be gone. If it leads, an election begins without the usual wait. A wrong suspicion deposes nobody
+    /// unless a majority shares it.
+    pub fn suspect(&mut self, node: NodeId) {
+        if self.raft.raft.state == StateRole::Follower && self.raft.raft.leader_id == node {
+            self.elections.hurry(&mut self.raft.raft);
+        }
+    }
+
     /// A message to `node` was not sent: until it answers again, it gets one probe at a time.
     pub fn report_unreachable(&mut self, node: NodeId) {
         self.expect_idle();

@@ -25,9 +25,13 @@ fn role(node: NodeId, leader: NodeId, term: u64) -> Role {
 
 impl Script {
     fn new() -> Self {
+        Self::with([Timing::STANDARD; 3])
+    }
+
+    fn with(timings: [Timing; 3]) -> Self {
         let nodes = (1..=3)
             .map(|node| {
-                let mut presence = Presence::new(node, 100 + node, Timing::default());
+                let mut presence = Presence::new(node, 100 + node, timings[node as usize - 1]);
                 presence.set_members(0, &[1, 2, 3], (1..=3).filter(|other| *other != node));
                 (node, presence)
             })
@@ -188,7 +192,60 @@ fn a_leader_that_is_cut_off_stops_before_its_successor_misses_it() {
     }
     assert_eq!(three.missed_by(2), [1]);
     assert!(!three.may_act(1), "two nodes may act for the calls of node 1");
-    assert!(three.now - elected >= LOSS);
+    assert!(three.now - elected >= LOSS - 50, "it was last heard one beat before");
+}
+
+#[test]
+fn the_election_adds_nothing_to_the_time_until_a_frozen_leader_is_lost() {
+    for (timing, election_ms) in [(Timing::STANDARD, 450), (Timing::FAST, 170)] {
+        let mut three = Script::with([timing; 3]);
+        three.runs_ms(2_000).frozen.insert(1);
+        three.runs_ms(election_ms);
+        [2, 3].into_iter().for_each(|node| three.follows(node, 2, 6));
+        three.runs_ms(timing.loss_ms - election_ms);
+        assert_eq!(three.missed_by(2), [1]);
+        assert_eq!([2, 3].map(|node| three.nodes[&node].lease_number()), [1, 1], "no lease lapsed");
+    }
+}
+
+/// The new leader has not heard the old one for a while, but the third node has supported it until the vote.
+#[test]
+fn no_mix_of_timings_lets_a_lost_node_act() {
+    for (mix, unheard_ms) in (0..8).flat_map(|mix| [0, 100, 200, 500, 2_000].map(|ms| (mix, ms))) {
+        let timing = |bit| if mix & bit == 0 { Timing::STANDARD } else { Timing::FAST };
+        let mut three = Script::with([1, 2, 4].map(timing));
+        three.runs_ms(2_000);
+        assert!((1..=3).all(|node| three.may_act(node)), "mix {mix}");
+        three.cut.extend([(1, 2), (2, 1)]);
+        three.runs_ms(unheard_ms).cuts_off(1);
+        [2, 3].into_iter().for_each(|node| three.follows(node, 2, 6));
+        for _ in 0..LOSS + 200 {
+            three.runs_ms(1);
+            assert!(
+                three.missed_by(2).is_empty() || !three.may_act(1),
+                "mix {mix}, {unheard_ms} ms"
+            );
+        }
+        assert_eq!(three.missed_by(2), [1]);
+    }
+}
+
+#[test]
+fn a_leader_is_suspected_for_its_own_silence_but_not_for_the_followers_pause() {
+    let suspects = |three: &Script| three.nodes[&2].suspected_leader(three.clock(2));
+    let mut three = Script::with([Timing::FAST; 3]);
+    three.runs_ms(2_000).frozen.insert(2);
+    assert_eq!(suspects(three.runs_ms(200)), None);
+    three.frozen.clear();
+    three.runs_ms(200).frozen.insert(1);
+    assert_eq!([90, 30, 300].map(|ms| suspects(three.runs_ms(ms))), [None, Some(1), None]);
+
+    let mut three = Script::new();
+    three.runs_ms(2_000).frozen.insert(1);
+    assert_eq!(suspects(three.runs_ms(500)), None);
+    let now = three.clock(2);
+    three.nodes.get_mut(&2).unwrap().handle_refusal(1, now);
+    assert_eq!(suspects(&three), Some(1));
 }
 
 #[test]
