@@ -101,14 +101,18 @@ groups:
           runbook_url: "docs/operate/runbook.md#cluster-slow"
 
       - alert: TandemBeatsLate
-        # A longer gap is a lost node, or one that was started again.
+        # A longer gap is a lost node, or one that was started again. Fast failover is known by its frequent beats.
         expr: >-
           sum by (cluster, instance) (increase(tandem_beat_gap_seconds_bucket{le="1.1"}[10m]))
           - sum by (cluster, instance) (increase(tandem_beat_gap_seconds_bucket{le="0.4"}[10m])) > 3
+          or
+          sum by (cluster, instance) (increase(tandem_beat_gap_seconds_bucket{le="0.4"}[10m]))
+          - sum by (cluster, instance) (increase(tandem_beat_gap_seconds_bucket{le="0.1"}[10m])) > 3
+          and on (cluster, instance) rate(tandem_beat_gap_seconds_sum[10m]) < 0.04 * rate(tandem_beat_gap_seconds_count[10m])
         labels: { severity: ticket }
         annotations:
           summary: "Beats come late to {{ $labels.instance }}"
-          description: "{{ $value | humanize }} gaps of more than 0.4 s in ten minutes; after 1.1 s a node counts as lost."
+          description: "{{ $value | humanize }} gaps of more than 0.4 s in ten minutes, or of more than 0.1 s with fast failover. A node counts as lost after 1.1 s or 0.38 s."
           action: "Look for full processors and for a network that loses packets, before a healthy node counts as lost."
           runbook_url: "docs/operate/runbook.md#cluster-slow"
 

@@ -148,6 +148,14 @@ tests:
       - { series: 'tandem_raft_leader_changes_total{instance="changes"}', values: "0+1x60" }
       - { series: 'tandem_beat_gap_seconds_bucket{instance="beats",le="0.4"}', values: "0+99x60" }
       - { series: 'tandem_beat_gap_seconds_bucket{instance="beats",le="1.1"}', values: "0+100x60" }
+      - { series: 'tandem_beat_gap_seconds_bucket{instance="fast",le="0.1"}', values: "0+99x60" }
+      - { series: 'tandem_beat_gap_seconds_bucket{instance="fast",le="0.4"}', values: "0+100x60" }
+      - { series: 'tandem_beat_gap_seconds_count{instance="fast"}', values: "0+100x60" }
+      - { series: 'tandem_beat_gap_seconds_sum{instance="fast"}', values: "0+2x60" }
+      - { series: 'tandem_beat_gap_seconds_bucket{instance="standard",le="0.1"}', values: "0+99x60" }
+      - { series: 'tandem_beat_gap_seconds_bucket{instance="standard",le="0.4"}', values: "0+100x60" }
+      - { series: 'tandem_beat_gap_seconds_count{instance="standard"}', values: "0+100x60" }
+      - { series: 'tandem_beat_gap_seconds_sum{instance="standard"}', values: "0+5x60" }
       - { series: 'tandem_commit_seconds_bucket{instance="commits",le="0.1"}', values: "0+90x60" }
       - { series: 'tandem_commit_seconds_bucket{instance="commits",le="1"}', values: "0+100x60" }
       - { series: 'tandem_commit_seconds_bucket{instance="commits",le="+Inf"}', values: "0+100x60" }
@@ -167,6 +175,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="TandemLeaderChanges",instance="changes",severity="ticket"}', value: 1 }
           - { labels: '{alertname="TandemBeatsLate",instance="beats",severity="ticket"}', value: 1 }
+          - { labels: '{alertname="TandemBeatsLate",instance="fast",severity="ticket"}', value: 1 }
           - { labels: '{alertname="TandemCommitsSlow",instance="commits",severity="ticket"}', value: 1 }
           - { labels: '{alertname="TandemCommandsNotCommitted",instance="proposals",severity="ticket"}', value: 1 }
           - { labels: '{alertname="TandemReplicaBehind",instance="behind",severity="ticket"}', value: 1 }

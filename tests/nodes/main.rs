@@ -75,6 +75,7 @@ mod repair;
 mod replaces;
 mod replaces_cluster;
 mod retention;
+mod returning;
 mod ringback;
 mod routing;
 mod rules;

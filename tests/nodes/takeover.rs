@@ -119,6 +119,27 @@ fn a_call_goes_on_when_the_node_that_carries_it_is_frozen_and_wakes_again() {
     }
 }
 
+#[test]
+fn fast_failover_counts_a_frozen_leader_as_lost_and_its_call_goes_on() {
+    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
+    let fast =
+        |_, text: String| text.replace("\n[cluster]\n", "\n[cluster]\nfailover = \"fast\"\n");
+    let cluster = Cluster::start_with("127.0.39.2", 15, fast);
+    let leader = cluster.leader();
+    wait_until("beats come more often than every 50 ms", HALF_A_MINUTE, || {
+        let gaps = |part: &str| {
+            cluster.metric(leader, &format!("tandem_beat_gap_seconds_{part}")).unwrap()
+        };
+        gaps("sum") < 0.04 * gaps("count")
+    });
+    let talking = cluster.talks_at(leader);
+    cluster.nodes[leader - 1].freeze();
+    cluster.wait_for_owned_call(&others(leader));
+    talking.finishes(HALF_A_MINUTE);
+    cluster.nodes[leader - 1].thaw();
+    cluster.records_are(leader, 1);
+}
+
 /// All that became of the call is learnt at once, and nothing is left of it to be told.
 #[test]
 fn a_call_that_ended_while_its_node_was_frozen_is_over_when_it_wakes() {

@@ -9,7 +9,7 @@ use tandem_center::Command;
 use tandem_center::clock::{GAP_MS_MAX, Jump};
 use tandem_cluster::clock::Clocks;
 use tandem_replica::ProposalError;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use crate::node::Node;
 
@@ -68,7 +68,7 @@ pub(crate) fn start(node: &Arc<Node>) {
 async fn watch(node: Weak<Node>) {
     let mut ticked = Instant::now();
     loop {
-        sleep(CHECK_EVERY).await;
+        crate::workers::tick(CHECK_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         if !node.replica.status().role.leading {
             continue;

@@ -17,6 +17,7 @@ use tandem_audio::sounds;
 use tandem_audio::speech::{PromptStore, SpeechSynthesizer};
 use tandem_center::version::OLDEST;
 use tandem_center::{CallId, Directory, HomeId, NodeId};
+use tandem_cluster::presence::Timing;
 use tandem_history::{Copier, Target};
 use tandem_protocol::metrics::Metrics;
 use tandem_records::Sink;
@@ -26,6 +27,7 @@ use tandem_replica::{Lease, Replica, ReplicaConfig};
 use tandem_settings::address::names::Names;
 use tandem_settings::address::settings::TakeoverMode;
 use tandem_settings::address::{AddressBackend, machine};
+use tandem_settings::config::sections::Failover;
 use tandem_settings::config::{Config, Origin};
 use tandem_settings::private;
 use tandem_settings::stations::{ServiceAddress, Station, Stations};
@@ -319,6 +321,10 @@ fn replica_config(
         None if replica.members.len() < 2 => (),
         None => bail!("a cluster needs [cluster] secret or secret_file, the same on every node"),
     }
+    replica.presence = match cluster.failover {
+        Failover::Standard => Timing::STANDARD,
+        Failover::Fast => Timing::FAST,
+    };
     replica.tick = Duration::from_millis(cluster.tick_ms.get());
     replica.election_ticks = cluster.election_ticks.get() as usize;
     replica.snapshot_entries = cluster.snapshot_entries.get();

@@ -237,7 +237,7 @@ metrics! {
     lease_held: IntGauge, "tandem_lease_held",
         "1 if this node may act for its calls";
     beat_gap_seconds: Histogram, "tandem_beat_gap_seconds",
-        "Between two beats of another node: it counts as lost after 1.1 s";
+        "Between two beats of another node: it counts as lost after 1.1 s, or 0.38 s with fast failover";
     nodes_missed_total: IntCounter, "tandem_nodes_missed_total",
         "Times that the cluster lost a node, as applied at this node";
     node_missed: IntGaugeVec, "tandem_node_missed",

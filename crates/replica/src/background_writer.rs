@@ -31,8 +31,10 @@ const JOBS_MAX: usize = 8;
 
 /// What the background writer is asked to do.
 pub(super) enum Job {
-    /// Write what changed up to the mark, and stop at each marker for those who compare there.
-    Keep { changes: Vec<Change>, rows: Vec<Rows>, markers: Vec<(Index, ProposalId)>, mark: Mark },
+    /// Write the rows up to an index, and stop at each marker for those who compare there.
+    Records { rows: Vec<Rows>, markers: Vec<(Index, ProposalId)>, through: Index },
+    /// Write what changed in the state up to the mark.
+    Cache { changes: Vec<Change>, mark: Mark },
     /// Take a step of a repair.
     Repair(RepairStep),
     /// Make a snapshot durable.
@@ -101,12 +103,12 @@ impl BackgroundWriter {
                 return Err(LEASE_OVER.to_owned());
             }
             match job {
-                Job::Keep { changes, rows, markers, mark } => {
+                Job::Records { rows, markers, through } => {
                     if let Some(records) = &mut self.records {
-                        records.write(rows, &markers, mark.index).map_err(text)?;
+                        records.write(rows, &markers, through).map_err(text)?;
                     }
-                    self.keep(&changes, mark);
                 }
+                Job::Cache { changes, mark } => self.keep(&changes, mark),
                 Job::Repair(step) => {
                     if let Some(records) = &mut self.records {
                         records.repair(step).map_err(text)?;
@@ -120,18 +122,13 @@ impl BackgroundWriter {
             }
             waiting.fetch_sub(1, Ordering::Release);
         }
-        if let Some(cache) = &self.cache
-            && self.directory.holds()
-            && let Err(error) = cache.flush()
-        {
-            tracing::warn!(%error, "the cache was not flushed; the next start takes longer");
-        }
         Ok(())
     }
 
     fn keep(&mut self, changes: &[Change], mark: Mark) {
         if let Some(cache) = self.cache.take() {
-            match cache.write(changes, mark) {
+            // Flushed here, so that no thread of sled writes after the directory's lease has ended.
+            match cache.write(changes, mark).and_then(|()| cache.flush()) {
                 Ok(()) => self.cache = Some(cache),
                 Err(error) => {
                     // Nothing depends on it: the next start rebuilds the state from snapshot and

@@ -30,6 +30,9 @@ const NICE: i32 = -15;
 /// How often the thread looks whether it is still wanted, if it has nothing to send.
 const IDLE: Duration = Duration::from_millis(100);
 
+/// Between two readings of the wall clock that are sent, however often beats are.
+const CLOCK_EVERY_MS: u64 = 50;
+
 /// Starts the thread, which ends after [`Present::stop`] and closes its socket. Without an address
 /// to listen on there is nobody to beat to. The time between beats of a node goes into `gaps`.
 pub(super) fn start(
@@ -57,11 +60,11 @@ impl Beats {
             tracing::info!(%error, "beats have the priority of everything else");
         }
         let mut buffer = [0; COPY_BYTES_MAX + OVERHEAD_BYTES + 1];
-        let mut reported = None;
+        let (mut reported, mut clock_due) = (None, 0);
         // Only members can seal a beat: there are no more of them.
         let mut heard: BTreeMap<NodeId, Moment> = BTreeMap::new();
         while !self.present.stopped.load(Ordering::Relaxed) {
-            self.send();
+            self.send(&mut clock_due);
             let due = self.present.machine().poll_timeout();
             let wait = Duration::from_millis(due.saturating_sub(moment()).max(1)).min(IDLE);
             // A zero time-out is refused, and `wait` is never zero.
@@ -130,14 +133,22 @@ impl Beats {
         }
     }
 
-    fn send(&self) {
+    fn send(&self, clock_due: &mut Moment) {
         let due = self.present.with(|machine| machine.poll_beats(moment()));
+        let Some(now) = due.first().map(|due| due.beat.sent) else { return };
+        let sends_clock = now >= *clock_due;
+        if sends_clock {
+            *clock_due = now + CLOCK_EVERY_MS;
+        }
         let me = self.present.machine().node();
         let addresses = self.present.addresses.lock().unwrap_or_else(PoisonError::into_inner);
         for due in due {
             if let Some(address) = addresses.get(&due.to) {
                 let bytes = seal_beat(&self.common.secret, Says::Beat, (me, due.to), &due.beat);
                 self.common.send_datagram(&self.socket, (due.to, *address), &bytes);
+                if !sends_clock {
+                    continue;
+                }
                 let (to, shows) = ((due.to, due.beat.echo_of), self.present.wall_time());
                 let bytes = seal_clock(&self.common.secret, me, to, shows);
                 self.common.send_datagram(&self.socket, (due.to, *address), &bytes);

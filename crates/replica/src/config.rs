@@ -52,8 +52,7 @@ pub struct ReplicaConfig {
     pub heartbeat_ticks: usize,
     /// How soon nodes miss each other, and how long one acts without the others.
     pub presence: Timing,
-    /// How often the cache and the records are written. 100 ms by default: longer encodes fewer
-    /// values, but records (CDRs) are seen later and a restart replays more.
+    /// How often the cache is written. 1 s by default: longer encodes fewer values, but a restart replays more.
     pub cache_every: Duration,
     /// Entries between two snapshots. 200,000 by default, about the log that a restart replays
     /// in two seconds if the cache is lost.
@@ -93,7 +92,7 @@ impl ReplicaConfig {
             election_ticks: 12,
             heartbeat_ticks: 3,
             presence: Timing::default(),
-            cache_every: Duration::from_millis(100),
+            cache_every: Duration::from_secs(1),
             snapshot_entries: 200_000,
             kept_entries: 20_000,
             proposal_timeout: Duration::from_secs(5),

@@ -8,13 +8,14 @@ use tandem_cluster::{Index, Message, Millis, NodeId};
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::metrics::Metrics;
 
+use super::inputs::{Haste, InputSender, Queued};
 use super::machine::Machine;
 use super::presence::{Lease, Present};
 use super::records::{Fault, Order, RecordsHandle};
 use std::future::Future;
 use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicUsize, Ordering};
-use std::sync::mpsc::{SyncSender, TrySendError};
+use std::sync::mpsc::TrySendError;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::task::{Context, Poll};
 use tokio::sync::{oneshot, watch};
@@ -39,7 +40,7 @@ impl<M: Machine> Clone for ReplicaHandle<M> {
 /// What the handles and the Raft thread share.
 #[derive(Debug)]
 pub(super) struct Shared<M: Machine> {
-    pub(super) inputs: SyncSender<Input<M>>,
+    pub(super) inputs: Arc<InputSender<Input<M>>>,
     pub(super) machine: RwLock<M>,
     pub(super) status: RwLock<Status>,
     pub(super) waiting: AtomicUsize,
@@ -70,7 +71,7 @@ pub(super) type Reading<M> = Box<dyn FnOnce(Result<&M, ReadError>) + Send>;
 /// What reaches the Raft thread.
 pub(super) enum Input<M: Machine> {
     /// Append this, and with `sets_clock` let the log's time be that from there on.
-    Propose { data: Vec<u8>, sets_clock: Option<Millis>, waiter: Waiter<M::Reply> },
+    Propose { data: Vec<u8>, sets_clock: Option<Millis>, haste: Haste, waiter: Waiter<M::Reply> },
     /// Call this when the state is as recent as it was anywhere when this was sent.
     Read { then: Reading<M> },
     /// Change the members.
@@ -93,6 +94,23 @@ pub(super) enum Input<M: Machine> {
     Records(Order),
     /// End the thread.
     Stop,
+}
+
+impl<M: Machine> Queued for Input<M> {
+    fn haste(&self) -> Haste {
+        match self {
+            Self::Propose { haste, .. } => *haste,
+            Self::Change { .. } | Self::Transfer { .. } | Self::Stop => Haste::InOrder,
+            Self::Read { .. }
+            | Self::Messages(_)
+            | Self::Unreachable(_)
+            | Self::SnapshotSent { .. }
+            | Self::Snapshot
+            | Self::Purge(..)
+            | Self::Awaited(_)
+            | Self::Records(_) => Haste::Ahead,
+        }
+    }
 }
 
 /// An applied proposal.
@@ -235,14 +253,23 @@ impl<M: Machine> ReplicaHandle<M> {
         data: Vec<u8>,
         then: impl FnOnce(Result<Answer<M::Reply>, ProposalError>) + Send + 'static,
     ) {
-        self.submit(data, None, then);
+        self.submit(data, None, Haste::InOrder, then);
+    }
+
+    /// The same for the many small steps of calls. On a busy node it waits a few milliseconds, to share its commit.
+    pub fn propose_unhurried(
+        &self,
+        data: Vec<u8>,
+        then: impl FnOnce(Result<Answer<M::Reply>, ProposalError>) + Send + 'static,
+    ) {
+        self.submit(data, None, Haste::Unhurried, then);
     }
 
     /// Proposes an entry that sets the log's clock to `to`, even backwards. Every member must be of a build that knows
     /// such entries.
     pub fn propose_time(&self, to: Millis, data: Vec<u8>) -> Proposal<M::Reply> {
         let (sender, receiver) = oneshot::channel();
-        self.submit(data, Some(to), move |answer| drop(sender.send(answer)));
+        self.submit(data, Some(to), Haste::InOrder, move |answer| drop(sender.send(answer)));
         Proposal(receiver)
     }
 
@@ -250,13 +277,14 @@ impl<M: Machine> ReplicaHandle<M> {
         &self,
         data: Vec<u8>,
         sets_clock: Option<Millis>,
+        haste: Haste,
         then: impl FnOnce(Result<Answer<M::Reply>, ProposalError>) + Send + 'static,
     ) {
         if self.shared.waiting.fetch_add(1, Ordering::Relaxed) >= PROPOSALS_WAITING_MAX {
             self.shared.answered(1, Proposed::Refused);
             return then(Err(ProposalError::Full));
         }
-        let input = Input::Propose { data, sets_clock, waiter: Box::new(then) };
+        let input = Input::Propose { data, sets_clock, haste, waiter: Box::new(then) };
         if let Err(refused) = self.shared.inputs.try_send(input) {
             self.shared.answered(1, Proposed::Refused);
             let (input, why) = match refused {

@@ -11,8 +11,10 @@ mod catching_up;
 mod clock;
 mod config;
 pub mod directory_lease;
+mod failover;
 mod fatal;
 mod handle;
+mod inputs;
 mod links;
 mod logger;
 mod machine;
@@ -26,6 +28,7 @@ mod refusal;
 mod start;
 mod state;
 mod thread;
+mod write_behind;
 
 pub use config::{ReplicaConfig, StartError};
 pub use fatal::Fatal;
@@ -51,17 +54,12 @@ use records::{Checks, Order, Writer};
 use start::{Recovered, recover};
 use state::State;
 use std::net::{SocketAddr, TcpListener};
-use std::sync::mpsc::sync_channel;
 use std::sync::{Arc, Mutex, PoisonError, RwLock};
 use tandem_cluster::Log;
 use tandem_cluster::presence::Presence;
 use tandem_cluster::records::{Records, Source};
 use thread::RaftThread;
 use tokio::sync::watch;
-
-/// Inputs that wait for the Raft thread. It takes 2048 in a turn; past this, proposals are
-/// refused and peers wait, which their TCP connections pass on.
-const INPUTS_WAITING_MAX: usize = 16_384;
 
 /// The replica's thread.
 #[derive(Debug)]
@@ -93,10 +91,10 @@ impl Replica {
         let incarnation = (config.clock)();
         let presence = Presence::new(config.node, incarnation, config.presence);
         let present = Arc::new(Present::new(presence, Arc::clone(&config.clock)));
-        let (sender, inputs) = sync_channel(INPUTS_WAITING_MAX);
+        let (sender, inputs) = inputs::channel();
         let (recorded, written) = watch::channel(records.as_ref().map_or(0, Records::applied));
         let source = records.as_ref().map(|_| Arc::new(Source::new(&store.records())));
-        let orders = sender.clone();
+        let orders = Arc::clone(&sender);
         let orders = Box::new(move |order: Order| drop(orders.try_send(Input::Records(order))));
         let checks = Checks::new(&config, &store, records.as_ref().zip(source.as_ref()), orders);
         let shared = Arc::new(Shared {

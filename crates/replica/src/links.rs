@@ -10,6 +10,7 @@ mod copies;
 pub(super) mod dial;
 pub(super) mod handshake;
 mod interrupted;
+pub(super) mod probe;
 mod senders;
 mod snapshots;
 mod strangers;

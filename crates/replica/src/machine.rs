@@ -21,6 +21,9 @@ pub trait Machine: Send + Sync + 'static {
     /// The leader changed, or this node's part in it.
     fn role_changed(&mut self, _role: Role) {}
 
+    /// This leader has just found a node to be lost: see [`ReplicaHandle::missed`](super::ReplicaHandle::missed).
+    fn node_missed(&self) {}
+
     /// False while a member may run a release that cannot encrypt its links.
     fn requires_encryption(&self) -> bool {
         true

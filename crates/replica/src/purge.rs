@@ -100,7 +100,11 @@ impl BackgroundWriter {
                 self.cache = self.cache.take().and_then(|cache| {
                     let given_up =
                         |error| tracing::warn!(%error, "the cache is given up until a restart");
-                    cache.rewritten().map_err(given_up).ok()
+                    cache
+                        .rewritten()
+                        .and_then(|cache| cache.flush().map(|()| cache))
+                        .map_err(given_up)
+                        .ok()
                 });
                 Ok(Some(PurgeStep::FIRST))
             }

@@ -34,9 +34,12 @@ pub(super) struct State<M: Machine> {
     pub(super) hand_over_pause: Instant,
     /// Up to where somebody waits for the records.
     pub(super) awaited: Index,
-    /// What the background writer was given last, and when.
+    /// Up to where the background writer was given rows, and when.
     pub(super) kept: Index,
     pub(super) kept_when: Instant,
+    /// The same for changes of the cache.
+    pub(super) cached: Index,
+    pub(super) cached_when: Instant,
     pub(super) snapshot_index: Index,
     pub(super) snapshot_under_way: bool,
     /// Entries through this one have erased data, and are not kept for late followers.
@@ -45,6 +48,8 @@ pub(super) struct State<M: Machine> {
     pub(super) snapshot_pause: Option<Instant>,
     pub(super) catching_up: CatchingUp,
     pub(super) tick_at: Instant,
+    /// How many nodes this leader counted as lost in the last turn.
+    pub(super) missed: usize,
     pub(super) time: Time,
     /// What is applied from now on was committed since this process began.
     pub(super) is_caught_up: bool,
@@ -81,12 +86,15 @@ impl<M: Machine> State<M> {
             awaited: 0,
             kept,
             kept_when: now,
+            cached: kept,
+            cached_when: now,
             snapshot_index,
             snapshot_under_way: false,
             compact_through: 0,
             snapshot_pause: None,
             catching_up: CatchingUp::default(),
             tick_at: now,
+            missed: 0,
             time: Time::default(),
             is_caught_up: false,
             disk_at: now,

@@ -3,13 +3,12 @@
 //! Owns the driver and everything around it that must happen in its order. While it syncs, what
 //! comes in gathers, and shares the next sync: that is the group commit.
 
-use tandem_cluster::cache::Mark;
 use tandem_cluster::driver::{Members, MembershipChange};
 use tandem_cluster::records::Source;
 use tandem_cluster::snapshot::SnapshotFiles;
 use tandem_cluster::store::{FREE_BYTES_LOW, Store};
 use tandem_cluster::{
-    Driver, EngineLog, Log, Message, MessageType, Millis, NodeId, Output, ProposeError, ReadId,
+    Driver, EngineLog, Message, MessageType, Millis, NodeId, Output, ProposeError, ReadId,
     Snapshot, SnapshotData,
 };
 
@@ -17,6 +16,7 @@ use super::background_writer::{BackgroundWriterHandle, Job};
 use super::config::ReplicaConfig;
 use super::directory_lease::LEASE_OVER;
 use super::handle::{ChangeFailed, Input, ProposalError, Proposed, ReadError, Shared, Waiter};
+use super::inputs::Inputs;
 use super::links::{Links, SendSnapshot};
 use super::machine::{Applied, Machine};
 use super::pending::{Pending, Reply};
@@ -26,7 +26,6 @@ use super::state::{Change, State};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::atomic::Ordering;
-use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
@@ -34,14 +33,8 @@ use tokio::sync::oneshot;
 /// The first read of all, of this thread's own.
 const CAUGHT_UP: ReadId = ReadId(0);
 
-/// Inputs taken in one turn, so that a flood of them does not hold up the clock.
-const INPUTS_MAX: usize = 2048;
-
 /// Entries applied under one lock of the state, so that readers get their turn.
 const APPLY_MAX: usize = 1024;
-
-/// How often the records are written while somebody waits for them.
-const AWAITED_EVERY: Duration = Duration::from_millis(8);
 
 /// Rows that wait for the background writer. Past it the Raft thread waits for the disk.
 const ROWS_WAITING_MAX: usize = 100_000;
@@ -62,7 +55,7 @@ pub(super) struct RaftThread<M: Machine> {
     pub(super) store: Store,
     pub(super) driver: Driver<EngineLog>,
     pub(super) shared: Arc<Shared<M>>,
-    pub(super) inputs: Receiver<Input<M>>,
+    pub(super) inputs: Inputs<Input<M>>,
     pub(super) links: Links,
     pub(super) files: SnapshotFiles,
     pub(super) background: BackgroundWriterHandle,
@@ -123,26 +116,20 @@ impl<M: Machine> RaftThread<M> {
         for input in std::mem::take(&mut self.state.later) {
             self.handle(input);
         }
-        let wait = self.state.tick_at.saturating_duration_since(Instant::now());
-        let wait = if self.is_awaited() { wait.min(AWAITED_EVERY / 4) } else { wait };
-        let mut next = match self.inputs.recv_timeout(wait) {
-            Ok(input) => Some(input),
-            Err(RecvTimeoutError::Timeout) => None,
-            // The handles share the sender with us: it cannot be gone.
-            Err(RecvTimeoutError::Disconnected) => None,
-        };
-        let mut taken = 0;
-        while let Some(input) = next {
+        let inputs = self.inputs.wait(self.next_turn());
+        // Before the messages, which may ask for a vote.
+        self.follow_presence();
+        for input in inputs {
             self.handle(input);
-            taken += 1;
-            next = if taken < INPUTS_MAX { self.inputs.try_recv().ok() } else { None };
         }
     }
 
     fn handle(&mut self, input: Input<M>) {
         match input {
             Input::Propose { .. } if self.waits_for_clocks() => self.state.later.push(input),
-            Input::Propose { data, sets_clock, waiter } => self.propose(data, sets_clock, waiter),
+            Input::Propose { data, sets_clock, waiter, .. } => {
+                self.propose(data, sets_clock, waiter);
+            }
             Input::Read { then } => {
                 self.state.next_read += 1;
                 let read = ReadId(self.state.next_read);
@@ -352,13 +339,7 @@ impl<M: Machine> RaftThread<M> {
                         waiter(Err(ProposalError::Unknown));
                     }
                 }
-                Output::Role(role) => {
-                    tracing::info!(?role, "the leader changed");
-                    self.shared.metrics.raft_leader_changes_total.inc();
-                    let machine = &self.shared.machine;
-                    machine.write().unwrap_or_else(PoisonError::into_inner).role_changed(role);
-                    self.publish();
-                }
+                Output::Role(role) => self.role_changed(role),
                 Output::Members(members) => self.members(&members),
                 Output::SnapshotWanted => self.snapshot(),
                 Output::Unreadable(error) => return Err(error.to_string()),
@@ -435,30 +416,6 @@ impl<M: Machine> RaftThread<M> {
         }
     }
 
-    /// Whether somebody waits for what is applied and not given to the background writer yet.
-    fn is_awaited(&self) -> bool {
-        self.state.awaited.min(self.driver.applied().0) > self.state.kept
-    }
-
-    /// Gives the background writer what changed; if not forced, only when it is time and it is idle.
-    fn keep(&mut self, force: bool) {
-        let (index, at) = self.driver.applied();
-        let every = if self.is_awaited() { AWAITED_EVERY } else { self.config.cache_every };
-        let due = self.state.kept_when.elapsed() >= every && self.background.is_idle();
-        if index <= self.state.kept || !(due || force) {
-            return;
-        }
-        let machine = &self.shared.machine;
-        let changes = machine.write().unwrap_or_else(PoisonError::into_inner).take_changes();
-        let rows = std::mem::take(&mut self.state.rows);
-        self.state.rows_waiting = 0;
-        let term = self.driver.log().term(index).ok().flatten().unwrap_or(0);
-        let markers = std::mem::take(&mut self.state.markers);
-        self.background.give(Job::Keep { changes, rows, markers, mark: Mark { index, term, at } });
-        self.state.kept = index;
-        self.state.kept_when = Instant::now();
-    }
-
     fn snapshot_if_due(&mut self) {
         let (applied, _) = self.driver.applied();
         if applied >= self.state.snapshot_index + self.config.snapshot_entries {
@@ -514,7 +471,7 @@ impl<M: Machine> RaftThread<M> {
         self.state.rows_waiting = 0;
         self.background.give(Job::Restored { snapshot: index });
         self.state.snapshot_index = index;
-        self.state.kept = index - 1;
+        (self.state.kept, self.state.cached) = (index - 1, index - 1);
         tracing::info!(index, "state received from the leader");
         self.count_snapshot("installed");
         Ok(())
@@ -559,7 +516,7 @@ impl<M: Machine> RaftThread<M> {
         self.links.set_peers(&peers);
     }
 
-    fn publish(&mut self) {
+    pub(super) fn publish(&mut self) {
         let status = self.driver.status();
         self.compare_clocks(&status.members.voters);
         *self.shared.status.write().unwrap_or_else(PoisonError::into_inner) = status;

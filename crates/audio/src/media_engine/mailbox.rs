@@ -87,7 +87,7 @@ impl fmt::Debug for Request {
 #[derive(Debug)]
 pub(super) struct Mailbox {
     inner: Mutex<Inner>,
-    /// Readable while the thread is to look.
+    /// Written when the thread is to look. It is watched for edges, so nobody has to read it.
     waker: OwnedFd,
 }
 
@@ -129,8 +129,12 @@ impl Mailbox {
         self.post(key, Look::Now, |request| request.hold = Some(hold));
     }
 
-    pub(super) fn apply(&self, key: PortKey, plan: PortPlan, confirmed: u64) {
-        self.post(key, Look::Now, |request| request.plan = Some(Described { plan, confirmed }));
+    pub(super) fn apply(&self, plans: Vec<(PortKey, PortPlan)>, confirmed: u64) {
+        let mut inner = self.lock();
+        for (key, plan) in plans {
+            inner.requests.entry(key).or_default().plan = Some(Described { plan, confirmed });
+        }
+        self.wake(inner);
     }
 
     pub(super) fn resume(&self, key: PortKey, state: PortState) {
@@ -178,21 +182,18 @@ impl Mailbox {
     pub(super) fn stop(&self) {
         let mut inner = self.lock();
         inner.stop = true;
-        self.wake(&mut inner);
+        self.wake(inner);
     }
 
-    /// Becomes readable when something is asked.
+    /// Is written when something is asked.
     pub(super) fn waker(&self) -> &OwnedFd {
         &self.waker
     }
 
-    /// Takes everything; called when the waker is readable, and when the thread keeps house.
+    /// Takes everything; called when the waker was written, and when the thread keeps house.
     pub(super) fn take(&self) -> Taken {
         let mut inner = self.lock();
-        if mem::take(&mut inner.woken) {
-            let mut count = [0; 8];
-            let _ = rustix::io::read(&self.waker, &mut count);
-        }
+        inner.woken = false;
         Taken { requests: mem::take(&mut inner.requests), stop: inner.stop }
     }
 
@@ -200,14 +201,15 @@ impl Mailbox {
         let mut inner = self.lock();
         change(inner.requests.entry(key).or_default());
         if look == Look::Now {
-            self.wake(&mut inner);
+            self.wake(inner);
         }
     }
 
-    /// Under the lock, so that the waker is readable just as long as `woken` says so.
-    fn wake(&self, inner: &mut Inner) {
+    /// Unlocks first, or the thread would wake only to wait for the lock.
+    fn wake(&self, mut inner: MutexGuard<'_, Inner>) {
         if !mem::replace(&mut inner.woken, true) {
-            // It fails by overflow only, and then the thread is woken already.
+            drop(inner);
+            // It fails only when its 64 bits overflow.
             let _ = rustix::io::write(&self.waker, &1_u64.to_ne_bytes());
         }
     }

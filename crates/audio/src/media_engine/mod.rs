@@ -53,9 +53,6 @@ use self::preparer::Preparer;
 use self::recorder::Recorder;
 use self::worker::Worker;
 
-/// Packet threads at most. One relays more calls than the rest of a node can set up.
-const THREADS_MAX: usize = 2;
-
 /// How often it is tried to bind the port of a call that came here, in steps of 5 ms. Another call
 /// that has it is one whose INVITE will be refused, or that is closing: after a second none is.
 const HOLD_TRIES: u16 = 400;
@@ -65,7 +62,7 @@ const HOLD_TRIES: u16 = 400;
 pub struct EngineConfig {
     /// The UDP ports for RTP (even) and RTCP (odd), both ends included.
     pub ports: RangeInclusive<u16>,
-    /// Packet threads, 1 or 2. The legs of a call share one; with 2, a port hears no port of
+    /// Packet threads. The legs of a call share one; with several, a port hears no port of
     /// another call, and a conference is one call's.
     pub threads: usize,
     /// Ports may be bound that a process which is stopped holds: on one machine, the kernel gives
@@ -148,7 +145,7 @@ impl Engine {
         )
         .map_err(system("a thread to record"))?;
         let (mut mailboxes, mut threads) = (Vec::new(), Vec::new());
-        for number in 0..config.threads.clamp(1, THREADS_MAX) {
+        for number in 0..config.threads.max(1) {
             let mailbox = Arc::new(Mailbox::new().map_err(system("an eventfd"))?);
             let worker = Worker::new(
                 (Arc::clone(&mailbox), Arc::clone(&pool)),
@@ -213,19 +210,23 @@ impl Engine {
     /// thread encodes their frames, which costs it little in G.711 and much in Opus: prepare
     /// what many will hear at once ([`Clip::prepare`]) when it is loaded.
     pub fn apply(&self, key: PortKey, plan: PortPlan) {
-        self.apply_under(u64::MAX, key, plan);
+        self.apply_under(u64::MAX, vec![(key, plan)]);
     }
 
-    /// The same by somebody who looked whose the call is when so many leases had been confirmed
+    /// The same for ports of one call, by somebody who looked whose the call is when so many leases had been confirmed
     /// ([`Lease::confirmed`]). By a description that is older than a stop of this process, or than
     /// the lease that followed it, nothing is sent.
-    pub fn apply_under(&self, confirmed: u64, key: PortKey, plan: PortPlan) {
-        if let Some((clips, _)) = plan.source.clips()
-            && let Some(preparer) = &self.shared.preparer
-        {
-            preparer.prepare(clips, plan.codec.kind);
+    pub fn apply_under(&self, confirmed: u64, plans: Vec<(PortKey, PortPlan)>) {
+        for (_, plan) in &plans {
+            if let Some(((clips, _), preparer)) =
+                plan.source.clips().zip(self.shared.preparer.as_ref())
+            {
+                preparer.prepare(clips, plan.codec.kind);
+            }
         }
-        self.mailbox(key).apply(key, plan, confirmed);
+        if let Some(&(key, _)) = plans.first() {
+            self.mailbox(key).apply(plans, confirmed);
+        }
     }
 
     /// The peer of a port has told a key by its signalling. Told back as [`PortEvent::Digit`], and

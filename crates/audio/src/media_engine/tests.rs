@@ -148,7 +148,7 @@ impl Site {
         let source = Source::Play { seq: 1, clips: vec![clip], repeat: true, from_ms: 0 };
         let remote = Some(self.phone.local_addr().unwrap());
         let plan = PortPlan { source, remote, ..PortPlan::new(spec) };
-        self.engine.apply_under(self.lease.confirmed(), CALLER, plan);
+        self.engine.apply_under(self.lease.confirmed(), vec![(CALLER, plan)]);
     }
 
     fn is_spoken_to(&self, port: u16) {

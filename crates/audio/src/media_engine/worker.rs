@@ -1,7 +1,7 @@
 //! A packet thread: waits for sockets and the clock, and drives the ports' machines.
 //!
 //! One round: wait, take every ready datagram, let the clock's beats speak, do what the mailbox
-//! asks. Between rounds with traffic the thread rests until a millisecond has passed since the
+//! asks. When packets come closely, the thread rests until a millisecond has passed since the
 //! last one began, so that packets are taken in batches and a wake-up, which costs more than a
 //! packet, is shared. Sockets are level triggered and read once a round: a second read that only
 //! says "empty" costs more than being told again.
@@ -124,7 +124,7 @@ impl Worker {
     ) -> io::Result<Self> {
         let epoll = epoll::create(epoll::CreateFlags::CLOEXEC)?;
         let waker = epoll::EventData::new_u64(WAKER);
-        epoll::add(&epoll, mailbox.waker(), waker, epoll::EventFlags::IN)?;
+        epoll::add(&epoll, mailbox.waker(), waker, epoll::EventFlags::IN | epoll::EventFlags::ET)?;
         let now = Instant::now();
         let since_1970 = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         Ok(Self {
@@ -168,6 +168,7 @@ impl Worker {
         let mut buffers = Buffers::new();
         let mut ready = Vec::with_capacity(READY_MAX);
         loop {
+            let waits_from = Instant::now();
             let Ready { asked, traffic } = self.take_ready(&mut ready, &mut buffers);
             self.follow_lease();
             self.handle_beats(&mut buffers);
@@ -178,7 +179,8 @@ impl Worker {
             if stop {
                 break;
             }
-            if traffic {
+            // With few packets a rest would gather nothing, and be a second wake-up for each.
+            if traffic && self.now - waits_from < ROUND_MIN / 2 {
                 thread::sleep(ROUND_MIN.saturating_sub(self.now.elapsed()));
             }
         }

@@ -74,7 +74,9 @@ pub(crate) async fn run(node: Weak<Node>) {
             false
         };
         drop(node);
-        tokio::time::sleep(if is_busy { TICK } else { IDLE_TICK }).await;
+        let pause =
+            if is_busy { tokio::time::sleep(TICK) } else { tandem_node::workers::tick(IDLE_TICK) };
+        pause.await;
     }
 }
 

@@ -55,7 +55,7 @@ pub(crate) async fn run(node: Weak<Node>) {
             tracing::warn!(%error, "the sources of lists could not be read");
         }
         drop(node);
-        tokio::time::sleep(TICK).await;
+        tandem_node::workers::tick(TICK).await;
     }
 }
 

@@ -100,7 +100,7 @@ pub(crate) async fn run(node: Weak<Node>) {
     let mut posting = BTreeMap::<i64, JoinHandle<()>>::new();
     let mut has_cleared = false;
     loop {
-        sleep(POLL_EVERY).await;
+        tandem_node::workers::tick(POLL_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         has_cleared = has_cleared || clear_earlier(&node).await.is_some();
         let uncommitted = node.features.state::<Uncommitted>();

@@ -57,7 +57,7 @@ pub(crate) async fn run(node: Weak<Node>) {
     let (mut lanes, mut posting) = (Lanes::new(), JoinSet::<(i64, String, Vec<Attempt>)>::new());
     let (mut is_active, mut seen, mut looked) = (false, 0, Instant::now());
     loop {
-        sleep(if is_active { BUSY_POLL_EVERY } else { POLL_EVERY }).await;
+        tandem_node::workers::tick(if is_active { BUSY_POLL_EVERY } else { POLL_EVERY }).await;
         let Some(node) = node.upgrade() else { return };
         let mut attempts = Vec::new();
         while let Some(Ok((to, item, made))) = posting.try_join_next().map(resume_panic) {

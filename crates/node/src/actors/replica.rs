@@ -5,6 +5,7 @@
 //! thread and only hands on; what must be started or batched is the work of [`ReplicaActor`],
 //! which looks at the whole state when it starts, so nothing is lost with it.
 
+mod presence;
 mod serving;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,7 +24,7 @@ use tandem_records::Row;
 use tandem_replica::{Applied, Machine, RestoreError};
 
 use super::version::Versions;
-use super::{agent, call, homes, queue, sip_transport, witness};
+use super::{agent, call, homes, queue, sip_transport};
 use crate::events::EventLog;
 use crate::node::Node;
 
@@ -33,9 +34,6 @@ const CLEARED_EVERY: Duration = Duration::from_millis(250);
 
 /// Between two tries of what a role asks for: about the time of an election.
 const PROPOSE_AGAIN: Duration = Duration::from_millis(250);
-
-/// Between two tries to hand the leadership on: longer than an election, which ends one.
-const LEAD_ON_AGAIN: Duration = Duration::from_secs(1);
 
 /// How often the leader looks whether the replicated directory is what it should be. What changes by
 /// itself has years of time.
@@ -177,6 +175,10 @@ impl Machine for CenterMachine {
         if let Some(node) = self.actors() {
             node.actors.tell_replica(Message::RoleChanged(role));
         }
+    }
+
+    fn node_missed(&self) {
+        self.actors().inspect(|node| node.actors.tell_replica(Message::LookAtPresence));
     }
 
     fn requires_encryption(&self) -> bool {
@@ -376,7 +378,12 @@ impl Actor for ReplicaActor {
         // What happened before this actor lived: its predecessor's, or while the node started.
         drop(me.send_message(Message::RoleChanged(node.replica.status().role)));
         drop(me.send_message(Message::LookAtAll));
-        drop(me.send_interval(PRESENCE_EVERY, || Message::LookAtPresence));
+        let (looker, mut ticks) = (me.clone(), crate::workers::ticks(PRESENCE_EVERY));
+        tokio::spawn(async move {
+            while looker.send_message(Message::LookAtPresence).is_ok() {
+                ticks.tick().await;
+            }
+        });
         drop(me.send_interval(DIRECTORY_EVERY, || Message::LookAtDirectory));
         let (cleared, proposed) = (BTreeSet::new(), BTreeMap::new());
         let versions = Versions::of(&node);
@@ -467,132 +474,5 @@ impl State {
             self.node.configure();
         }
         self.node.announce();
-    }
-
-    /// The leader says whom it misses; a node that was missed and is here says so.
-    fn look_at_presence(&mut self) {
-        let me = self.node.id;
-        let (up, missed, (draining, is_bare)) = self.node.replica.read_local(|machine| {
-            let center = machine.center();
-            // Asked for while nothing is applied: who comes back meanwhile is not missed.
-            let missed = self.node.replica.missed();
-            let is_up = |node| center.node(node).is_some_and(|node| node.up);
-            // Who was removed from the cluster is missed by nobody, and may own calls.
-            let known = center.nodes().map(|(node, _)| node.0);
-            let gone = known.filter(|node| self.node.replica.is_gone(*node)).map(|node| (node, 0));
-            let missed: Vec<_> =
-                missed.into_iter().chain(gone).filter(|(node, _)| is_up(NodeId(*node))).collect();
-            let draining = center.node(me).is_some_and(|node| node.draining);
-            let is_bare = crate::drain::Left::of(center, me).homes == 0;
-            (is_up(me), missed, (draining, is_bare))
-        });
-        for (node, silent_ms) in missed {
-            let silent_ms = u32::try_from(silent_ms).unwrap_or(u32::MAX);
-            let node = NodeId(node);
-            if self.may_propose(node) {
-                if self.node.replica.is_gone(node.0) {
-                    tracing::info!(%node, "a removed node no longer takes part");
-                } else {
-                    tracing::error!(
-                        %node, silent_ms,
-                        "a node is lost: other nodes take over its calls"
-                    );
-                }
-                self.propose_presence(Command::NodeLost { node, silent_ms });
-            }
-        }
-        if self.node.is_witness() {
-            let node = Arc::clone(&self.node);
-            witness::look(&node, |about| self.may_propose(about));
-            return self.versions.look(&node);
-        }
-        self.confirm_lease(up);
-        let leave = draining || self.node.has_better_records_elsewhere();
-        self.node.desks_go.send_if_modified(|go| std::mem::replace(go, leave) != leave);
-        if draining && is_bare {
-            self.lead_no_more();
-        }
-        if up {
-            self.versions.look(&self.node);
-            self.look_at_files();
-        }
-    }
-
-    /// The leader lets the files hold that all nodes have.
-    fn look_at_files(&mut self) {
-        let leads = self.node.replica.status().role.leading;
-        if leads {
-            self.node.say_how_numbers_are_written();
-        }
-        let agreed = leads.then(|| (self.node.agreed_files(), self.node.version()));
-        if agreed != std::mem::replace(&mut self.agreed, agreed) && agreed.is_some() {
-            self.node.configure();
-        }
-    }
-
-    /// A node that is to be stopped hands the leadership on, after its addresses: those need a
-    /// commit, which a change of leaders would hold up.
-    fn lead_no_more(&mut self) {
-        let status = self.node.replica.status();
-        let due = self.led_on.is_none_or(|at| at.elapsed() >= LEAD_ON_AGAIN);
-        if !status.role.leading || !due {
-            return;
-        }
-        let takes = |node: u64| {
-            self.node.replica.read_local(|machine| {
-                let node = machine.center().node(NodeId(node));
-                node.is_some_and(|node| node.up && !node.draining)
-            })
-        };
-        let voters = &status.members.voters;
-        let able = status.peers.iter().filter(|peer| peer.recently_active);
-        let able = able.filter(|peer| voters.contains(&peer.node) && takes(peer.node));
-        if let Some(next) = able.max_by_key(|peer| peer.matched) {
-            tracing::info!(to = next.node, "this node drains: another one takes the lead");
-            self.led_on = Some(Instant::now());
-            self.node.replica.transfer_leader(next.node);
-        }
-    }
-
-    /// A new lease is acted under once something is applied that was proposed during it. What is
-    /// proposed is that this node is here: if it was missed, it is taken back by that.
-    fn confirm_lease(&mut self, up: bool) {
-        let lease = self.node.replica.unconfirmed_lease();
-        let wronged = !up && self.node.lease.holds();
-        if lease.is_none() && !wronged {
-            return;
-        }
-        let announced = self.node.announced.load(Ordering::Relaxed);
-        if !announced || !self.may_propose(self.node.id) {
-            return;
-        }
-        let node = Arc::clone(&self.node);
-        let confirm = move |outcome: Result<_, _>| {
-            if let (Ok(_), Some(lease)) = (outcome, lease) {
-                node.replica.confirm_lease(lease);
-                // Now it is known which calls are here, and each describes its ports.
-                node.actors.tell_replica(Message::LookAtAll);
-            }
-        };
-        if up {
-            return self.node.propose_then(&self.node.is_up(false), confirm);
-        }
-        tracing::warn!("this node was lost and is back");
-        self.node.propose_caught_up(self.node.is_up(false), confirm);
-    }
-
-    fn may_propose(&mut self, about: NodeId) -> bool {
-        let now = Instant::now();
-        let before = self.proposed.insert(about, now);
-        let may = before.is_none_or(|before| now - before >= PROPOSE_AGAIN);
-        if let Some(before) = before.filter(|_| !may) {
-            self.proposed.insert(about, before);
-        }
-        may
-    }
-
-    fn propose_presence(&self, command: Command) {
-        // What is not committed is seen again at the next look.
-        self.node.propose_then(&command, |_| ());
     }
 }

@@ -452,7 +452,7 @@ impl Drop for Reading {
 
 async fn read_udp(socket: Arc<UdpSocket>, local: SocketAddr, inbound: Arc<impl Inbound>) {
     let mut buffer = vec![0; DATAGRAM_BYTES_MAX];
-    loop {
+    'waiting: loop {
         if let Err(error) = socket.readable().await {
             warn!(%error, "SIP socket");
             return;
@@ -478,7 +478,7 @@ async fn read_udp(socket: Arc<UdpSocket>, local: SocketAddr, inbound: Arc<impl I
                     let peer = Peer { transport: Transport::Udp, remote, local, connection: None };
                     inbound.message(Message::parse(&buffer[..length]), peer);
                 }
-                Err(error) if error.kind() == io::ErrorKind::WouldBlock => break,
+                Err(error) if error.kind() == io::ErrorKind::WouldBlock => continue 'waiting,
                 Err(error) => debug!(%error, "SIP socket"),
             }
         }

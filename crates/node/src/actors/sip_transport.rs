@@ -12,7 +12,7 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tandem_sip::leg;
@@ -125,8 +125,8 @@ impl Actor for SipTransportActor {
 /// before memory or sockets fill.
 async fn measure_lag(node: Arc<Node>) {
     loop {
-        let due = Instant::now() + LAG_EVERY;
-        tokio::time::sleep_until(due.into()).await;
+        let due = crate::workers::tick(LAG_EVERY).deadline();
+        tokio::time::sleep_until(due).await;
         node.lag.observe(due.elapsed());
         node.leaseless.observe(node.lease.holds());
     }

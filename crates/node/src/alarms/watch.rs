@@ -10,7 +10,6 @@ use std::time::{Duration, Instant};
 
 use tandem_protocol::alarm::{Alarm, Kind, Severity};
 use tandem_settings::clock::unix_ms;
-use tokio::time::MissedTickBehavior;
 
 use super::board::{Board, Change};
 use super::look::{Before, look};
@@ -32,8 +31,7 @@ pub async fn watch(node: Weak<Node>) {
     };
     drop(first);
     let began = Instant::now();
-    let mut ticks = tokio::time::interval(LOOK_EVERY);
-    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut ticks = crate::workers::ticks(LOOK_EVERY);
     loop {
         ticks.tick().await;
         let Some(node) = node.upgrade() else { return };

@@ -141,6 +141,6 @@ async fn watch(process: &Process, url: &str, token: Secret) -> anyhow::Result<In
                 process.report(ENGINE, Some(format!("{error:#}")));
             }
         }
-        sleep(ASK_EVERY).await;
+        crate::workers::tick(ASK_EVERY).await;
     }
 }

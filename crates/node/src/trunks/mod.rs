@@ -26,7 +26,6 @@ use tandem_settings::stations::Station;
 use tandem_sip::wire::{
     HeaderName, Method, NameAddr, Peer, RequestBuilder, RequestParts, Response, Uri, Via,
 };
-use tokio::time::MissedTickBehavior;
 
 pub use brought::Brought;
 pub use diagnosis::{TrunkFinding, TrunkStep, TrunkTest, TrunkTestStep, TrunkTester};
@@ -330,8 +329,7 @@ fn request(way: &Way, station: &Station, call_id: &str) -> Option<(Peer, Vec<u8>
 
 /// Probes the trunks of a node, registers with them and keeps their names, for as long as it is there.
 pub async fn watch(node: Weak<Node>) {
-    let mut ticks = tokio::time::interval(LOOK_EVERY);
-    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut ticks = crate::workers::ticks(LOOK_EVERY);
     let mut looks = 0;
     loop {
         ticks.tick().await;

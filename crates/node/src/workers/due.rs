@@ -8,9 +8,9 @@ use tandem_center::Command;
 use tandem_settings::clock::unix_ms;
 use tandem_store::tasks;
 use tokio::sync::watch;
-use tokio::time::{sleep, timeout};
+use tokio::time::{sleep, sleep_until, timeout_at};
 
-use super::{POLL_EVERY, RETRY_AFTER};
+use super::{POLL_EVERY, RETRY_AFTER, tick};
 use crate::node::Node;
 
 /// Between two looks while commands keep coming.
@@ -18,9 +18,16 @@ const BUSY_POLL_EVERY: Duration = Duration::from_millis(10);
 
 /// Waits for the next entry, or until it is time to look again. That entry is still news afterwards.
 pub(super) async fn rest(entries: &mut watch::Receiver<()>, leads: bool) {
-    sleep(if leads { BUSY_POLL_EVERY } else { POLL_EVERY }).await;
-    match timeout(POLL_EVERY, entries.changed()).await {
-        Ok(Ok(())) => entries.mark_changed(),
+    let next_look = tick(POLL_EVERY).deadline();
+    if !leads {
+        return sleep_until(next_look).await;
+    }
+    let busy_look = tick(BUSY_POLL_EVERY).deadline();
+    match timeout_at(next_look, entries.changed()).await {
+        Ok(Ok(())) => {
+            entries.mark_changed();
+            sleep_until(busy_look).await;
+        }
         Ok(Err(_)) => sleep(POLL_EVERY).await,
         Err(_) => (),
     }
@@ -59,7 +66,9 @@ pub async fn when_due<F: Future<Output = anyhow::Result<bool>>>(
     let Some(mut entries) = node.upgrade().map(|node| node.events.entries()) else { return };
     let (mut due, mut pause, mut leads) = (None, Duration::ZERO, false);
     loop {
-        sleep(std::mem::take(&mut pause)).await;
+        if !pause.is_zero() {
+            sleep(std::mem::take(&mut pause)).await;
+        }
         rest(&mut entries, leads).await;
         let Some(node) = node.upgrade() else { return };
         leads = node.is_job_leader();

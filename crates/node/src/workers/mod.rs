@@ -8,6 +8,7 @@ mod jobs;
 mod outbox;
 mod readiness;
 mod setup;
+mod tick;
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -16,6 +17,8 @@ use tandem_store::deadlines::{self, Deadlines};
 
 pub use self::due::when_due;
 pub use self::readiness::Preparation;
+pub use self::tick::tick;
+pub(crate) use self::tick::ticks;
 use crate::features::Later;
 use crate::node::Node;
 use crate::{

@@ -23,7 +23,7 @@ pub(super) async fn follow_configuration(node: Weak<Node>) {
     // What was configured when the records had it last, and when that was.
     let (mut known, mut checked) = (None, Instant::now());
     loop {
-        sleep(POLL_EVERY).await;
+        crate::workers::tick(POLL_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         if !node.is_job_leader() {
             known = None;

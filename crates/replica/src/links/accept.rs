@@ -5,6 +5,7 @@ use tandem_cluster::{Message, NodeId};
 
 use super::common::{Common, HANDSHAKE_TIMEOUT, Noted, WRITE_TIMEOUT, prompt};
 use super::handshake::{self, LinkFailure};
+use super::probe::probe;
 use super::snapshots;
 use super::stream::Stream;
 use std::net::{TcpListener, TcpStream};
@@ -60,7 +61,7 @@ fn serve_connection(common: &Arc<Common>, stream: TcpStream) -> Result<(), WireE
         Purpose::Messages => {
             // A member that says nothing is dead or cut off; its own link will dial again.
             stream.socket().set_read_timeout(None)?;
-            receive(common, node, stream)
+            receive(common, node, stream).inspect_err(|_| probe(common, node))
         }
         Purpose::Snapshot => snapshots::receive(common, node, stream),
         Purpose::Records => Ok(crate::records::serve(common, node, stream)?),

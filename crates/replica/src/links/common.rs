@@ -34,8 +34,7 @@ pub(super) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(2);
 pub(super) const WRITE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// First and longest pause before dialling again. Doubles, with jitter, so that members that
-/// start together do not stay in step. A new leader waits for this long at most until it knows
-/// that a process is gone.
+/// start together do not stay in step.
 pub(super) const REDIAL: (Duration, Duration) =
     (Duration::from_millis(20), Duration::from_millis(200));
 

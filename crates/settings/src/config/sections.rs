@@ -77,6 +77,8 @@ pub struct Cluster {
     /// same on every node from then on. Nodes that do not know it belong to the cluster as it was
     /// before and are refused.
     pub recovery: Option<Name>,
+    /// How soon a silent node counts as lost. Set the same on every node; it can be changed node by node.
+    pub failover: Failover,
     /// One tick of Raft. 25 ms; with 12 ticks without a leader an election begins after about
     /// 300 ms. Below 20 ms a busy machine holds elections for nothing.
     pub tick_ms: TickMs,
@@ -101,12 +103,24 @@ impl Default for Cluster {
             recordings: Secrets::default(),
             join: false,
             recovery: None,
+            failover: Failover::default(),
             tick_ms: TickMs::of::<25>(),
             election_ticks: ElectionTicks::of::<12>(),
             snapshot_entries: SnapshotEntries::of::<50_000>(),
             member: Vec::new(),
         }
     }
+}
+
+/// How soon a node that is frozen or cut off counts as lost. A process that has died is noticed at once either way.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Failover {
+    /// After 1.1 s, which tolerates busy and shared machines.
+    #[default]
+    Standard,
+    /// After 0.38 s, for dedicated machines on a local network. Run `tandem drill qualify` on each of them first.
+    Fast,
 }
 
 /// One node of the cluster.

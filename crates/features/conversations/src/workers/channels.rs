@@ -20,7 +20,6 @@ use tandem_protocol::error::Unavailable;
 use tandem_settings::config::channels::Channel;
 use tandem_store::files::FILE_BYTES_MAX;
 use tokio::task::JoinSet;
-use tokio::time::sleep;
 
 use self::serving::{CHECK_TIMEOUT, Link, serve_one};
 use crate::channel_status::Health;
@@ -117,7 +116,7 @@ pub(crate) async fn serve(of: Weak<Node>) {
     let (mut tasks, mut served) = (JoinSet::new(), BTreeMap::new());
     let mut known = Weak::new();
     loop {
-        sleep(POLL_EVERY).await;
+        tandem_node::workers::tick(POLL_EVERY).await;
         let Some(node) = of.upgrade() else { return };
         while tasks.try_join_next().is_some() {}
         let in_force =

@@ -38,6 +38,7 @@ impl State {
     /// Describes what each leg hears.
     pub(super) fn arrange_audio(&self, wants: &Wants) {
         let speakers: BTreeSet<LegNumber> = wants.media.values().flat_map(mixed).collect();
+        let mut plans = Vec::new();
         for (&number, leg) in &self.legs {
             let Some(agreed) = &leg.audio.agreed else {
                 self.watch_without_port(number, leg);
@@ -83,8 +84,9 @@ impl State {
                 ..PortPlan::new(codec(agreed))
             };
             let plan = if number == self.served() { self.fax.plan(plan) } else { plan };
-            self.node.engine.apply_under(self.confirmed, port_key(self.id, number), plan);
+            plans.push((port_key(self.id, number), plan));
         }
+        self.node.engine.apply_under(self.confirmed, plans);
     }
 
     /// Reports who has answered. The centre ignores a verdict that it no longer waits for.

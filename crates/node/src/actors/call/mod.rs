@@ -164,7 +164,7 @@ pub struct State {
     greeting: greeting::Greeting,
     fax: fax::Fax,
     /// When [`Message::Timer`] will come; an earlier need sets another one.
-    timer: Option<Instant>,
+    timer: Option<Timer>,
     /// Until when it watches the registrations for a phone that has lost its connection.
     seeks_phone_until: Option<Instant>,
     /// The INVITE was refused before the cluster knew of it.
@@ -179,6 +179,19 @@ pub struct State {
     came: BTreeSet<LegNumber>,
     /// Nothing is left to do: stop after this message.
     over: bool,
+}
+
+/// Cancelled when it is dropped. Otherwise a session timer would keep the actor's mailbox for many minutes after the call.
+#[derive(Debug)]
+struct Timer {
+    due: Instant,
+    task: tokio::task::AbortHandle,
+}
+
+impl Drop for Timer {
+    fn drop(&mut self) {
+        self.task.abort();
+    }
 }
 
 /// The port for audio of a leg, as it is committed.
@@ -424,17 +437,15 @@ impl State {
         let dialogs = self.legs.values().filter_map(|leg| leg.dialog.poll_timeout());
         let unheard = self.legs.values().filter_map(|leg| leg.unheard_until);
         let Some(due) = dialogs.chain(unheard).chain(self.remembered_until).min() else { return };
-        if self.timer.is_none_or(|armed| due < armed || armed <= now) {
-            self.timer = Some(due);
-            drop(self.me.send_after(due.saturating_duration_since(now), || Message::Timer));
+        if self.timer.as_ref().is_none_or(|armed| due < armed.due || armed.due <= now) {
+            let task = self.me.send_after(due.saturating_duration_since(now), || Message::Timer);
+            self.timer = Some(Timer { due, task: task.abort_handle() });
         }
     }
 
     fn timer_due(&mut self, now: Instant) {
         // An earlier timer than the armed one may ring too: it finds nothing due.
-        if self.timer.is_some_and(|armed| armed <= now) {
-            self.timer = None;
-        }
+        self.timer.take_if(|armed| armed.due <= now);
         self.remembered_until.take_if(|until| *until <= now);
         for leg in self.legs.values_mut() {
             if leg.dialog.poll_timeout().is_some_and(|due| due <= now) {

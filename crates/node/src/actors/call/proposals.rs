@@ -46,7 +46,7 @@ impl State {
                 Message::NotCommitted(Box::new(command), ProposalError::NotYet, then.map(Box::new));
             return drop(me.send_message(not_yet));
         };
-        self.node.replica.propose_then(bytes, move |outcome| match outcome {
+        self.node.replica.propose_unhurried(bytes, move |outcome| match outcome {
             Ok(answer) => {
                 if let Err(why) = answer.reply {
                     let _ = me.send_message(Message::Rejected(Box::new(command), why));

@@ -13,7 +13,7 @@ use tandem_protocol::error::Unavailable;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::channels::Channel;
 use tandem_store::outbox::DeliveryStatus;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use crate::channel_status::{
     self, Change, ChannelPart, ChannelState, ChannelStatus, Health, Report, SINCE_VERSION,
@@ -241,7 +241,7 @@ fn show_statuses(node: &Node, health: BTreeMap<String, Health>) {
 /// Reports and reads statuses for as long as the node runs.
 pub(crate) async fn follow(node: Weak<Node>) {
     loop {
-        sleep(REPORT_EVERY).await;
+        tandem_node::workers::tick(REPORT_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         if node.is_job_leader() {
             let (mut known, now) = (statuses(&node), unix_ms() as i64);
