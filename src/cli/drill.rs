@@ -17,7 +17,7 @@ pub(super) struct Arguments {
     /// Drills, or `all`; with `=N` so many rounds of it instead of `--rounds`.
     #[arg(value_name = "NAME", required = true, help = names())]
     wishes: Vec<Wish>,
-    /// Calls at the node in question, spread over all phases.
+    /// Calls at the node in question, spread over all phases. For day: callers at a time.
     #[arg(long, value_name = "N", default_value_t = 26,
         value_parser = clap::value_parser!(u16).range(i64::from(*CALLS.start())..=i64::from(*CALLS.end())))]
     calls: u16,
@@ -25,10 +25,13 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "N", default_value_t = 1,
         value_parser = clap::value_parser!(u16).range(1..=1000))]
     rounds: u16,
-    /// How long a drill keeps the machine busy.
+    /// How long day, qualify and the busy drills last.
     #[arg(long, value_name = "N", default_value_t = 10,
         value_parser = clap::value_parser!(u64).range(1..=1_440))]
     minutes: u64,
+    /// Give the nodes `failover = "fast"`.
+    #[arg(long)]
+    fast: bool,
     /// Rounds that are played at the same time, each 20 addresses above the one before.
     #[arg(long, value_name = "N", default_value_t = 1,
         value_parser = clap::value_parser!(u8).range(1..=i64::from(drill::SIDE_BY_SIDE_MAX)))]
@@ -40,7 +43,7 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "N", default_value_t = 31,
         value_parser = clap::value_parser!(u8).range(2..=240))]
     first: u8,
-    /// The program of the build that follows this one, which rolling-upgrade upgrades to; without
+    /// The program of the build that follows this one, which rolling-upgrade and day upgrade to; without
     /// it, what TANDEM_OTHER names.
     #[arg(long, value_name = "FILE")]
     other: Option<PathBuf>,
@@ -76,6 +79,7 @@ impl Arguments {
             rounds: self.rounds.into(),
             side_by_side: self.side_by_side,
             minutes: self.minutes,
+            is_fast: self.fast,
             first: self.first,
             output: self.output,
             earlier: self.earlier,

@@ -74,13 +74,24 @@ fn nobody_is_lost_on_a_lossy_network_or_beside_a_full_disk() {
     passes(&["lossy-network", "full-disk"]);
 }
 
+/// `make drill-day` plays two hours.
+#[test]
+fn a_short_day_with_every_kind_of_work_and_fault_loses_nothing() {
+    passes_with(&["day"], &["--minutes", "1", "--calls", "6"]);
+}
+
 pub(crate) fn passes(drills: &[&str]) {
+    passes_with(drills, &["--calls", "24"]);
+}
+
+fn passes_with(drills: &[&str], options: &[&str]) {
     let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("drill-{}", drills[0]));
     let output = Command::new(env!("CARGO_BIN_EXE_tandem"))
         .arg("drill")
         .args(drills)
-        .args(["--calls", "24", "--first", FIRST_ADDRESS, "--output"])
+        .args(options)
+        .args(["--first", FIRST_ADDRESS, "--output"])
         .arg(&folder)
         .stdin(Stdio::null())
         .output()

@@ -14,6 +14,8 @@ pub(crate) const NODES: usize = 3;
 pub(crate) struct Addresses {
     pub(crate) first: u8,
     pub(crate) means: Means,
+    /// Whether the nodes have `failover = "fast"`.
+    pub(crate) is_fast: bool,
 }
 
 /// How far a node's service address is from its machine's, where they differ.

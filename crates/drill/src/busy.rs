@@ -4,6 +4,8 @@
 //! Starts shells that spin, as many a core as the drill says, beside three nodes with calls, all
 //! at the same priority. What counts is what the nodes themselves say about each other: whom they
 //! missed, how often they elected, which leases lapsed, and how late beats came.
+//!
+//! [`QUALIFY`] does that with fast failover and a stream of new calls, and also asks for a margin in beats and disk syncs.
 
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
@@ -17,8 +19,12 @@ use super::addresses::{Addresses, NODES};
 use super::cast::Cast;
 use super::cluster::Cluster;
 use super::exchange::{Order, Seen};
-use super::judge::{Claim, Figures, Judged};
+use super::judge::{Claim, Figures, Judged, Verdict};
+use super::load;
 use super::round::Parties;
+
+/// The drill that tells whether a machine can use fast failover.
+pub(crate) const QUALIFY: &str = "qualify";
 
 /// How long the calls may take until all are answered.
 const SETTLE_WITHIN: Duration = Duration::from_secs(40);
@@ -54,6 +60,9 @@ struct Said {
     /// Beats, and those of them that came no later than [`GAPS`] after the one before.
     beats: u64,
     within: [u64; GAPS.len()],
+    /// Syncs of the log, and those of them that took more than 0.04 s.
+    syncs: u64,
+    slow_syncs: u64,
 }
 
 impl Said {
@@ -66,6 +75,8 @@ impl Said {
             leases: self.leases - before.leases,
             beats: self.beats - before.beats,
             within,
+            syncs: self.syncs - before.syncs,
+            slow_syncs: self.slow_syncs.saturating_sub(before.slow_syncs),
         }
     }
 
@@ -110,6 +121,8 @@ pub(crate) async fn play(
     addresses: Addresses,
     folder: &Path,
 ) -> anyhow::Result<Judged> {
+    let qualifies = drill.name == QUALIFY;
+    let addresses = Addresses { is_fast: addresses.is_fast || qualifies, ..addresses };
     let cast = Cast::echoing(addresses, calls)?;
     let cluster = Cluster::begin(&cast, addresses, folder).await?;
     cluster.leader().await?;
@@ -120,11 +133,15 @@ pub(crate) async fn play(
     let cores = available_parallelism()?.get();
     let before = ask(&cluster).await?;
     let load = Load::start(drill.load * cores)?;
+    let nodes = (0..NODES).map(|node| cluster.sip(node)).collect();
+    let start_callers = || load::Load::start(addresses.callers(), nodes, load::Plan::echo(0));
+    let callers = qualifies.then(start_callers).transpose()?;
     let begin = Instant::now();
     sleep(length).await;
     let after = ask(&cluster).await?;
     let lasted = begin.elapsed();
     drop(load);
+    let short = callers.map(load::Load::stop).transpose()?;
 
     parties.tell(Order::Release);
     let deadline = Instant::now() + FAREWELL_WITHIN;
@@ -138,7 +155,35 @@ pub(crate) async fn play(
         lasted.as_secs_f64() / 60.0,
         drill.load * cores
     );
-    Ok(judge(drill, round, &where_, &after.since(&before), &seen))
+    let said = after.since(&before);
+    let mut judged = judge(drill, round, &where_, &said, &seen);
+    if let Some(short) = short {
+        let lost: Vec<String> = short.calls.iter().filter_map(load::Call::loss).collect();
+        (judged.calls, judged.lost) = (judged.calls + short.calls.len(), judged.lost + lost.len());
+        judged.claims.push(Claim::against("every new call is served", lost));
+        qualify(&mut judged, &said);
+    }
+    Ok(judged)
+}
+
+/// Adds the margins that fast failover needs, and the verdict. An election must fit into the lease, and takes two syncs.
+fn qualify(judged: &mut Judged, said: &Said) {
+    let late = said.beats - said.within[0];
+    let late = Vec::from_iter((late > 0).then(|| format!("{late} came later")));
+    let slow = format!("{} of {} took longer", said.slow_syncs, said.syncs);
+    let syncs = "999 of 1,000 syncs of the log take 0.04 s at most";
+    judged.claims.extend([
+        Claim::against("every beat comes within 0.1 s of the one before", late),
+        match said.slow_syncs * 1_000 > said.syncs {
+            true => Claim::failed(syncs, slow),
+            false => Claim::against(syncs, Vec::new()).with_figures(slow),
+        },
+    ]);
+    let has_failed = judged.verdict() == Verdict::Failed || said.beats == 0;
+    let advice = has_failed.then(|| "keep failover = \"standard\"".to_owned());
+    judged
+        .claims
+        .push(Claim::against("this machine can use failover = \"fast\"", Vec::from_iter(advice)));
 }
 
 async fn settle(parties: &Parties) -> anyhow::Result<()> {
@@ -175,6 +220,10 @@ async fn ask(cluster: &Cluster) -> anyhow::Result<Said> {
         said.missed = said.missed.max(value("tandem_nodes_missed_total"));
         said.term = said.term.max(value("tandem_raft_term"));
         said.leases += value("tandem_leases_total");
+        let syncs = value("tandem_log_sync_seconds_count");
+        said.syncs += syncs;
+        said.slow_syncs +=
+            syncs.saturating_sub(value("tandem_log_sync_seconds_bucket{le=\"0.04\"}"));
         said.beats += value("tandem_beat_gap_seconds_count");
         for (most, within) in GAPS.iter().zip(&mut said.within) {
             *within += value(&format!("tandem_beat_gap_seconds_bucket{{le=\"{most}\"}}"));
@@ -191,11 +240,12 @@ fn judge(drill: Drill, round: usize, where_: &str, said: &Said, seen: &Seen) -> 
     let calls = &seen.cast.calls;
     let lost = |call: &&super::cast::Call| !call.losses.is_empty() || call.times.answered.is_none();
     let lost: Vec<String> = calls.iter().filter(lost).map(|call| call.number.clone()).collect();
-    let missed = claim("no node is missed for nothing", said.missed, "nodes were missed");
+    let missed =
+        claim("no node is wrongly counted as lost", said.missed, "nodes were counted as lost");
     let silent = Claim::skipped("beats come", "none was counted");
     let claims = vec![
         missed.with_figures(said.gaps()),
-        claim("nobody is elected for nothing", said.term, "terms began"),
+        claim("there is no needless election", said.term, "terms began"),
         claim("no lease lapses", said.leases, "leases began anew"),
         Claim::against("no call is lost", lost.clone()),
     ];
@@ -216,9 +266,44 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_machine_qualifies_only_with_punctual_beats_and_quick_syncs() {
+        let qualifies = |punctual, slow_syncs, missed| {
+            let said = Said {
+                beats: 50,
+                within: [punctual; 5],
+                syncs: 2_000,
+                slow_syncs,
+                missed,
+                ..Said::default()
+            };
+            let seen = Seen { cast: Cast::default(), stalls: Vec::new() };
+            let mut judged = judge(Drill { name: QUALIFY, load: 1 }, 1, "", &said, &seen);
+            qualify(&mut judged, &said);
+            judged.claims.pop().unwrap().verdict == Verdict::Passed
+        };
+        let verdicts =
+            [qualifies(50, 2, 0), qualifies(49, 0, 0), qualifies(50, 3, 0), qualifies(50, 0, 1)];
+        assert_eq!(verdicts, [true, false, false, false]);
+    }
+
+    #[test]
     fn what_happened_before_the_load_does_not_count() {
-        let before = Said { missed: 1, term: 2, leases: 3, beats: 10, within: [9, 10, 10, 10, 10] };
-        let after = Said { missed: 1, term: 3, leases: 5, beats: 30, within: [25, 28, 30, 30, 30] };
+        let before = Said {
+            missed: 1,
+            term: 2,
+            leases: 3,
+            beats: 10,
+            within: [9, 10, 10, 10, 10],
+            ..Said::default()
+        };
+        let after = Said {
+            missed: 1,
+            term: 3,
+            leases: 5,
+            beats: 30,
+            within: [25, 28, 30, 30, 30],
+            ..Said::default()
+        };
         let said = after.since(&before);
         assert_eq!((said.missed, said.term, said.leases), (0, 1, 2));
         let gaps = "of 20 beats came 4 after 0.1 s, 2 after 0.2 s, 0 after 0.4 s, \
@@ -227,12 +312,12 @@ mod tests {
         let seen = Seen { cast: Cast::default(), stalls: Vec::new() };
         let drill = Drill { name: "busy", load: 1 };
         let judged = judge(drill, 1, "in 10 minutes", &said, &seen);
-        let failed = |claim: &&Claim| claim.verdict == super::super::judge::Verdict::Failed;
+        let failed = |claim: &&Claim| claim.verdict == Verdict::Failed;
         let failed: Vec<&str> =
             judged.claims.iter().filter(failed).map(|claim| claim.text.as_str()).collect();
         assert_eq!(
             failed,
-            ["nobody is elected for nothing in 10 minutes", "no lease lapses in 10 minutes"]
+            ["there is no needless election in 10 minutes", "no lease lapses in 10 minutes"]
         );
     }
 }

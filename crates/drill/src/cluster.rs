@@ -39,6 +39,7 @@ const DISCARD: u16 = 9;
 #[derive(Debug)]
 struct Node {
     child: Child,
+    program: PathBuf,
     config: PathBuf,
     log: PathBuf,
 }
@@ -69,19 +70,23 @@ impl Cluster {
         addresses: Addresses,
         folder: &Path,
     ) -> anyhow::Result<Self> {
-        Self::begin_as(&std::env::current_exe()?, cast, addresses, folder).await
+        Self::begin_as(&std::env::current_exe()?, (cast, ""), addresses, folder).await
     }
 
-    /// The same, with this program.
+    /// The same, with this program and further sections of the configuration.
     pub(crate) async fn begin_as(
         program: &Path,
-        cast: &Cast,
+        (cast, sections): (&Cast, &str),
         addresses: Addresses,
         folder: &Path,
     ) -> anyhow::Result<Self> {
         let nobody = (addresses.web(), DISCARD).into();
         let configs = config::write(folder, (addresses, NODES), cast, nobody)?;
-        let mut cluster = Self::start_in(program, (None, Vec::new()), &configs, addresses, false)?;
+        for file in &configs {
+            fs::write(file, fs::read_to_string(file)? + sections)?;
+        }
+        let groups = super::fault::cut_off::is_own_namespace();
+        let mut cluster = Self::start_in(program, (None, Vec::new()), &configs, addresses, groups)?;
         for node in 0..NODES {
             cluster.wait_ready(node).await?;
         }
@@ -108,7 +113,12 @@ impl Cluster {
         for config in configs {
             let log = config.with_extension("log");
             let child = cluster.spawn(program, (config, &log), cluster.nodes.len())?;
-            cluster.nodes.push(Node { child, config: config.clone(), log });
+            cluster.nodes.push(Node {
+                child,
+                program: program.to_owned(),
+                config: config.clone(),
+                log,
+            });
         }
         Ok(cluster)
     }
@@ -213,14 +223,24 @@ impl Cluster {
 
     /// Starts a node again that was killed.
     pub(crate) fn restart(&mut self, node: usize) -> anyhow::Result<()> {
-        self.restart_as(node, &std::env::current_exe()?)
+        self.restart_as(node, &self.nodes[node].program.clone())
     }
 
     /// The same, with another program.
     pub(crate) fn restart_as(&mut self, node: usize, program: &Path) -> anyhow::Result<()> {
         let (config, log) = (self.nodes[node].config.clone(), self.nodes[node].log.clone());
         self.nodes[node].child = self.spawn(program, (&config, &log), node)?;
+        program.clone_into(&mut self.nodes[node].program);
         Ok(())
+    }
+
+    /// The program that a node runs, and its configuration.
+    pub(crate) fn files(&self, node: usize) -> (&Path, &Path) {
+        (&self.nodes[node].program, &self.nodes[node].config)
+    }
+
+    pub(crate) fn process_id(&self, node: usize) -> u32 {
+        self.nodes[node].child.id()
     }
 
     /// The folder of a node's data.

@@ -144,6 +144,9 @@ fn own(folder: &Path, (addresses, with_calls): (Addresses, usize), node: usize) 
         );
     }
     let _ = write!(text, "[cluster]\nlisten = \"{ip}:{CLUSTER_PORT}\"\nsecret = \"{SECRET}\"\n\n");
+    if addresses.is_fast {
+        text.push_str("failover = \"fast\"\n\n");
+    }
     if node < with_calls {
         text.push_str(&addresses.means.section(folder));
     }
@@ -223,7 +226,7 @@ mod tests {
     #[test]
     fn a_node_takes_what_is_written() {
         let folder = tempfile::tempdir().unwrap();
-        let addresses = Addresses { first: 31, means: Means::Loopback };
+        let addresses = Addresses { first: 31, means: Means::Loopback, is_fast: true };
         let cast = Cast::new(addresses, None, 26).unwrap();
         let web = "127.0.0.43:9".parse().unwrap();
         let files = write(folder.path(), (addresses, 2), &cast, web).unwrap();

@@ -19,8 +19,8 @@ use super::addresses::{Addresses, NODES};
 use super::cast::Cast;
 use super::cluster::Cluster;
 use super::judge::{Claim, Figures, Judged};
-use super::load::Load;
-use super::upgrade::{longest_gap, loss, operator, records_of};
+use super::load::{Call, Load, Plan};
+use super::operator::{operator, records_of};
 
 /// Long calls at each node.
 const LONG: usize = 4;
@@ -58,7 +58,7 @@ pub(crate) async fn play(
     let server = operator(&cluster, victim).await?;
     server.put::<Value>(CUSTOMER, &json!({ "name": "Right" })).await?;
     let nodes = (0..NODES).map(|node| cluster.sip(node)).collect();
-    let load = Load::start(addresses.callers(), nodes, LONG * NODES)?;
+    let load = Load::start(addresses.callers(), nodes, Plan::echo(LONG * NODES))?;
     // After the checks that follow the start, so that the continuous ones have to find it.
     let began = reaches(&cluster, victim, "tandem_records_comparisons_total", 2.0).await;
     ensure!(began.is_some(), "the nodes do not compare their rows");
@@ -77,8 +77,8 @@ pub(crate) async fn play(
     }
     let customer: Value = server.get(CUSTOMER).await?;
     wrong.extend((customer["name"] != "Right").then(|| format!("the customer is {customer}")));
-    let long = || played.calls.iter().filter(|call| call.is_long).map(longest_gap);
-    let lost: Vec<String> = played.calls.iter().filter_map(loss).collect();
+    let long = || played.calls.iter().filter(|call| call.is_long).map(|call| call.gap);
+    let lost: Vec<String> = played.calls.iter().filter_map(Call::loss).collect();
     let silent = long().filter(|gap| *gap > GAP_MAX).map(|gap| format!("{} ms", gap.as_millis()));
     let claims = vec![
         healed_claim(healed),

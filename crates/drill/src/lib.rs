@@ -16,6 +16,7 @@ mod cluster;
 mod commands;
 mod config;
 mod damage;
+mod day;
 pub mod demo;
 mod desks;
 mod encryption;
@@ -31,6 +32,7 @@ mod means;
 pub(crate) mod message;
 mod moving_desk;
 mod no_quorum;
+mod operator;
 mod phases;
 mod queue;
 mod repeat;
@@ -83,10 +85,12 @@ enum Drill {
     Damage(&'static str, damage::Damage),
     /// Node after node is started with another build: [`upgrade`].
     Upgrade,
+    /// All features at once for a long time, with many faults: [`day`]. Not one of [`ALL`].
+    Day,
 }
 
 /// All drills.
-const DRILLS: [Drill; 42] = [
+const DRILLS: [Drill; 44] = [
     calls("node-killed", Fault::Killed, Place::Carrier),
     calls("node-frozen", Fault::Frozen, Place::Carrier),
     calls("node-cut-off", Fault::CutOff, Place::Carrier),
@@ -129,6 +133,8 @@ const DRILLS: [Drill; 42] = [
     site_lost("site-lost", Place::LeadingCarrier),
     site_lost("following-site-lost", Place::Carrier),
     Drill::Upgrade,
+    Drill::Day,
+    Drill::Busy(busy::Drill { name: busy::QUALIFY, load: 1 }),
 ];
 
 const fn calls(name: &'static str, fault: Fault, place: Place) -> Drill {
@@ -176,6 +182,7 @@ impl Drill {
             Self::SharedStorage(drill) => drill.name,
             Self::NoQuorum(name, _) | Self::Damage(name, _) => name,
             Self::Upgrade => upgrade::NAME,
+            Self::Day => day::NAME,
         }
     }
 
@@ -187,6 +194,7 @@ impl Drill {
                     || drill.under.needs_namespace()
                     || drill.means.has_machines()
             }
+            Self::Day => true,
             Self::Queue(_)
             | Self::Commands(_)
             | Self::Busy(_)
@@ -207,6 +215,7 @@ impl Drill {
             Self::Queue(_)
             | Self::Commands(_)
             | Self::Busy(_)
+            | Self::Day
             | Self::SharedStorage(_)
             | Self::NoQuorum(..)
             | Self::Damage(..) => None,
@@ -227,7 +236,7 @@ impl Drill {
             | Self::NoQuorum(..)
             | Self::Damage(..)
             | Self::Upgrade => true,
-            Self::Busy(_) => false,
+            Self::Busy(_) | Self::Day => false,
         }
     }
 
@@ -240,7 +249,7 @@ impl Drill {
             | Self::NoQuorum(..)
             | Self::Damage(..)
             | Self::Upgrade => false,
-            Self::Commands(_) | Self::Busy(_) => true,
+            Self::Commands(_) | Self::Busy(_) | Self::Day => true,
         }
     }
 
@@ -254,6 +263,7 @@ impl Drill {
             Self::Queue(_) => Bounds { gap: Gap::NotJudged, decision: Some(queue::FREE) },
             Self::Commands(_) => Bounds { gap: Gap::NotJudged, decision: Some(judge::DECISION) },
             Self::Busy(_)
+            | Self::Day
             | Self::SharedStorage(_)
             | Self::NoQuorum(..)
             | Self::Damage(..)
@@ -268,6 +278,7 @@ impl Drill {
             Self::Queue(_)
             | Self::Commands(_)
             | Self::Busy(_)
+            | Self::Day
             | Self::SharedStorage(_)
             | Self::NoQuorum(..)
             | Self::Damage(..)
@@ -280,7 +291,7 @@ impl Drill {
         self,
         round: usize,
         (order, addresses): (&Order, Addresses),
-        folder: &Path,
+        (folder, says): (&Path, &dyn Fn(&str)),
     ) -> anyhow::Result<Judged> {
         match self {
             Self::Calls(drill) => {
@@ -298,6 +309,7 @@ impl Drill {
             Self::SharedStorage(drill) => {
                 shared_storage::play(drill, round, (order.calls, addresses), folder).await
             }
+            Self::Day => day::play(round, (order, addresses), folder, says).await,
             Self::Damage(name, how) => damage::play((name, how), round, addresses, folder).await,
             Self::NoQuorum(name, survivor) => {
                 let outage = no_quorum::play(survivor, order.calls, addresses, folder).await?;

@@ -1,24 +1,17 @@
-//! The callers of an upgrade: short calls at an even rate, and long ones that speak all the time.
+//! Callers: short calls at an even rate, and long ones that speak all the time.
 //!
 //! Owns their sockets and the thread that plays them. Judges nothing: what became of each call is
 //! handed back.
 
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Weak};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use super::audio::{Ear, Mouth, Sound};
 use super::leg::{Event, Leg, Phase};
 use super::message::Message;
-
-/// Short calls begin so long after one another: 20 a second.
-const PAUSE: Duration = Duration::from_millis(50);
-
-/// How long a short call is talked in.
-const TALK: Duration = Duration::from_secs(1);
 
 /// The time of one frame.
 const FRAME: Duration = Duration::from_millis(20);
@@ -29,8 +22,30 @@ const TURN: Duration = Duration::from_millis(5);
 /// How long the last farewells may take: a BYE is repeated for 32 s.
 const FAREWELL: Duration = Duration::from_secs(35);
 
-/// Short calls of one drill: ten minutes of them. An upgrade that takes longer has failed.
-const CALLS_MAX: usize = 12_000;
+/// Which calls are made. Whoever answers must send their audio back.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Plan {
+    /// Calls that last until the load stops.
+    pub(crate) long: usize,
+    /// Between the starts of two short calls.
+    pub(crate) pause: Duration,
+    /// The length of a short call.
+    pub(crate) talk: Duration,
+    /// The numbers that are called in turn.
+    pub(crate) numbers: &'static [&'static str],
+}
+
+impl Plan {
+    /// Twenty calls a second to the echo, and these long ones.
+    pub(crate) const fn echo(long: usize) -> Self {
+        Self {
+            long,
+            pause: Duration::from_millis(50),
+            talk: Duration::from_secs(1),
+            numbers: &["echo"],
+        }
+    }
+}
 
 /// What became of a call.
 #[derive(Debug)]
@@ -46,8 +61,8 @@ pub(crate) struct Call {
     /// It was answered.
     pub(crate) over: Option<Instant>,
     pub(crate) losses: Vec<String>,
-    /// When what was said came back.
-    pub(crate) heard: Vec<Instant>,
+    /// Between answer and end, the longest time without hearing oneself.
+    pub(crate) gap: Duration,
 }
 
 /// A call, and the phone that makes it.
@@ -72,29 +87,31 @@ pub(crate) struct Played {
 /// The running thread.
 #[derive(Debug)]
 pub(crate) struct Load {
-    ends: Arc<AtomicBool>,
+    /// The thread ends the calls when this is dropped.
+    running: Arc<()>,
     thread: JoinHandle<io::Result<Played>>,
 }
 
 impl Load {
-    /// Begins so many long calls, and short ones from now on, to all nodes in turn.
-    pub(crate) fn start(here: Ipv4Addr, nodes: Vec<SocketAddr>, long: usize) -> io::Result<Self> {
-        let ends = Arc::new(AtomicBool::new(false));
-        let told = Arc::clone(&ends);
+    /// Begins the long calls, and short ones from now on, to all nodes in turn.
+    pub(crate) fn start(here: Ipv4Addr, nodes: Vec<SocketAddr>, plan: Plan) -> io::Result<Self> {
+        let running = Arc::new(());
+        let told = Arc::downgrade(&running);
         let thread = thread::Builder::new().name("callers".to_owned());
-        let thread = thread.spawn(move || Callers::new(here, nodes).play(long, &told))?;
-        Ok(Self { ends, thread })
+        let thread = thread.spawn(move || Callers::new(here, nodes, plan).play(&told))?;
+        Ok(Self { running, thread })
     }
 
     /// Begins no more calls, ends all, and waits until their ends are answered.
     pub(crate) fn stop(self) -> anyhow::Result<Played> {
-        self.ends.store(true, Ordering::Relaxed);
+        drop(self.running);
         let played = self.thread.join().map_err(|_| anyhow::anyhow!("the callers' thread died"))?;
         Ok(played?)
     }
 }
 
 struct Callers {
+    plan: Plan,
     here: Ipv4Addr,
     nodes: Vec<SocketAddr>,
     callers: Vec<Caller>,
@@ -103,12 +120,12 @@ struct Callers {
 }
 
 impl Callers {
-    fn new(here: Ipv4Addr, nodes: Vec<SocketAddr>) -> Self {
-        Self { here, nodes, callers: Vec::new(), over: Vec::new(), begun: 0 }
+    fn new(here: Ipv4Addr, nodes: Vec<SocketAddr>, plan: Plan) -> Self {
+        Self { plan, here, nodes, callers: Vec::new(), over: Vec::new(), begun: 0 }
     }
 
-    fn play(mut self, long: usize, ends: &AtomicBool) -> io::Result<Played> {
-        for _ in 0..long {
+    fn play(mut self, running: &Weak<()>) -> io::Result<Played> {
+        for _ in 0..self.plan.long {
             self.call(true)?;
         }
         let (mut next, mut frame) = (Instant::now(), Instant::now());
@@ -118,10 +135,10 @@ impl Callers {
             let now = Instant::now();
             late = late.max(now.saturating_duration_since(last + TURN));
             last = now;
-            if ends.load(Ordering::Relaxed) {
+            if running.strong_count() == 0 {
                 farewell = farewell.or(Some(now));
-            } else if next <= now && self.begun < CALLS_MAX {
-                next += PAUSE;
+            } else if next <= now {
+                next += self.plan.pause;
                 self.call(false)?;
             }
             let speaks = frame <= now;
@@ -129,7 +146,7 @@ impl Callers {
                 frame = if now > frame + FRAME * 3 { now } else { frame + FRAME };
             }
             for caller in &mut self.callers {
-                caller.turn(farewell.is_some(), speaks);
+                caller.turn(self.plan.talk, farewell.is_some(), speaks);
             }
             self.put_away();
             if farewell.is_some() && self.callers.is_empty() {
@@ -154,8 +171,9 @@ impl Callers {
         let node = index % self.nodes.len();
         let number = format!("8{index:05}");
         let own = (sip.local_addr()?, rtp.local_addr()?);
-        let leg = Leg::call(own, self.nodes[node], (&number, "echo"), now);
-        let party = u16::try_from(index).unwrap_or(u16::MAX);
+        let called = self.plan.numbers[index / self.nodes.len() % self.plan.numbers.len()];
+        let leg = Leg::call(own, self.nodes[node], (&number, called), now);
+        let party = index as u16;
         let call = Call {
             number,
             node,
@@ -165,7 +183,7 @@ impl Callers {
             ended: None,
             over: None,
             losses: Vec::new(),
-            heard: Vec::new(),
+            gap: Duration::MAX,
         };
         let (mouth, ear) = (Mouth::new(party), Ear::default());
         self.callers.push(Caller { call, sip, rtp, leg, mouth, ear, party });
@@ -187,7 +205,7 @@ impl Callers {
 }
 
 impl Caller {
-    fn turn(&mut self, ends: bool, speaks: bool) {
+    fn turn(&mut self, talk: Duration, ends: bool, speaks: bool) {
         let mut buffer = [0; 4_096];
         while let Ok((bytes, source)) = self.sip.recv_from(&mut buffer) {
             if let Some(message) = Message::read(&buffer[..bytes]) {
@@ -199,7 +217,7 @@ impl Caller {
         }
         let now = Instant::now();
         self.leg.handle_timeout(now);
-        let is_due = self.call.answered.is_some_and(|at| !self.call.is_long && at + TALK <= now);
+        let is_due = self.call.answered.is_some_and(|at| !self.call.is_long && at + talk <= now);
         if self.leg.phase == Phase::Talking && (is_due || ends) && self.call.ended.is_none() {
             self.leg.leave(now);
             self.call.ended = Some(now);
@@ -223,7 +241,7 @@ impl Caller {
         let own = self.party;
         let is_own = |sound: Sound| matches!(sound, Sound::Mark { party, .. } if party == own);
         let heard = self.ear.arrivals.iter().filter(|heard| is_own(heard.sound));
-        self.call.heard = heard.map(|heard| heard.at).collect();
+        self.call.measure_gap(heard.map(|heard| heard.at));
         if self.call.over.is_none() && self.call.losses.is_empty() {
             self.call.losses.push("its end was not answered".to_owned());
         }
@@ -232,6 +250,27 @@ impl Caller {
 }
 
 impl Call {
+    pub(crate) fn title(&self) -> String {
+        format!("call {} to node {}", self.number, self.node + 1)
+    }
+
+    /// Why it counts as lost, if it does.
+    pub(crate) fn loss(&self) -> Option<String> {
+        let why = self.losses.first().map(String::as_str);
+        let why = why.or(self.answered.is_none().then_some("it was never answered"));
+        why.map(|why| format!("{}: {why}", self.title()))
+    }
+
+    /// Sets [`Self::gap`] from the times at which the caller's audio came back.
+    pub(crate) fn measure_gap(&mut self, heard: impl Iterator<Item = Instant>) {
+        let (Some(from), Some(to)) = (self.answered, self.ended) else {
+            return self.gap = Duration::MAX;
+        };
+        let during = heard.filter(|at| *at > from && *at < to).chain([to]);
+        self.gap =
+            during.fold((from, Duration::ZERO), |(last, gap), at| (at, gap.max(at - last))).1;
+    }
+
     fn hear(&mut self, event: &Event, now: Instant) {
         match event {
             Event::Answered => self.answered = self.answered.or(Some(now)),

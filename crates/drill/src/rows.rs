@@ -1,4 +1,4 @@
-//! Compares the rows of all nodes after an upgrade.
+//! Compares the rows of all nodes at the end of a drill.
 
 use std::process::Stdio;
 
@@ -11,7 +11,7 @@ const REPAIRS: &str = "tandem_records_repairs_total";
 
 /// Runs `tandem audit` on the data directories of the running nodes.
 pub(crate) async fn claim(cluster: &Cluster) -> anyhow::Result<Claim> {
-    let mut audit = tokio::process::Command::new(std::env::current_exe()?);
+    let mut audit = tokio::process::Command::new(cluster.files(0).0);
     audit.arg("audit").stdin(Stdio::null());
     for node in 0..NODES {
         audit.arg("--data").arg(cluster.data(node));

@@ -34,8 +34,10 @@ pub struct Order {
     pub calls: usize,
     pub rounds: usize,
     pub side_by_side: u8,
-    /// How long a machine is kept busy.
+    /// The length of the drills that have none of their own.
     pub minutes: u64,
+    /// Whether the nodes have `failover = "fast"`.
+    pub is_fast: bool,
     /// The last byte of the first node's address.
     pub first: u8,
     /// The folder for the report, the results and the drawings.
@@ -95,6 +97,20 @@ struct Job {
     round: usize,
 }
 
+/// Where the lines go as they come.
+struct Screen<'a> {
+    says: &'a (dyn Fn(&str) + Sync),
+    /// Whether the claims of a round that passed are listed.
+    is_full: bool,
+}
+
+impl Screen<'_> {
+    fn round(&self, judged: &Judged) {
+        let lines = report::lines(judged, self.is_full || judged.verdict() == Verdict::Failed);
+        (self.says)(&lines.join("\n"));
+    }
+}
+
 /// Runs what is ordered; `says` gets the lines as they come.
 ///
 /// # Errors
@@ -114,10 +130,7 @@ pub fn run(order: &Order, says: impl Fn(&str) + Sync) -> anyhow::Result<()> {
     let (alone, beside): (VecDeque<Job>, VecDeque<Job>) =
         jobs.partition(|job| job.drill.is_alone());
     let is_full = alone.len() + beside.len() == 1;
-    let tells = |judged: &Judged| {
-        let lines = report::lines(judged, is_full || judged.verdict() == Verdict::Failed);
-        says(&lines.join("\n"));
-    };
+    let tells = Screen { says: &says, is_full };
     let mut all = side_by_side(order, beside, &folder.path, (order.side_by_side, &tells))?;
     all.extend(side_by_side(order, alone, &folder.path, (1, &tells))?);
     all.sort_by_key(|(job, _)| (job.kind, job.round));
@@ -135,6 +148,7 @@ pub fn run(order: &Order, says: impl Fn(&str) + Sync) -> anyhow::Result<()> {
         calls: order.calls,
         side_by_side: order.side_by_side.into(),
         took: begin.elapsed(),
+        is_fast: order.is_fast,
     };
     says("");
     report::table(&circumstances, &kinds).iter().for_each(|line| says(line));
@@ -157,7 +171,7 @@ fn side_by_side(
     order: &Order,
     jobs: VecDeque<Job>,
     folder: &Path,
-    (lanes, tells): (u8, &(impl Fn(&Judged) + Sync)),
+    (lanes, tells): (u8, &Screen<'_>),
 ) -> anyhow::Result<Vec<(Job, Judged)>> {
     let jobs = Mutex::new(jobs);
     let done = Mutex::new(Vec::new());
@@ -168,9 +182,9 @@ fn side_by_side(
         loop {
             let next = jobs.lock().unwrap_or_else(PoisonError::into_inner).pop_front();
             let Some(job) = next else { return Ok(()) };
-            let addresses = Addresses { first, means: job.drill.means() };
+            let addresses = Addresses { first, means: job.drill.means(), is_fast: order.is_fast };
             let judged = runtime.block_on(one(job, (order, addresses), (folder, tells)));
-            tells(&judged);
+            tells.round(&judged);
             done.lock().unwrap_or_else(PoisonError::into_inner).push((job, judged));
         }
     };
@@ -189,7 +203,7 @@ fn side_by_side(
 async fn one(
     job: Job,
     (order, addresses): (&Order, Addresses),
-    (folder, tells): (&Path, &impl Fn(&Judged)),
+    (folder, tells): (&Path, &Screen<'_>),
 ) -> Judged {
     let (drill, round) = (job.drill, job.round);
     let claim = "the drill can be run";
@@ -198,7 +212,7 @@ async fn one(
         return Judged::unplayed(drill.name(), round, Claim::skipped(claim, &why));
     }
     let play = async |place: PathBuf| {
-        let judged = drill.play(round, (order, addresses), &place).await;
+        let judged = drill.play(round, (order, addresses), (&place, tells.says)).await;
         if !order.keep {
             // Hundreds of rounds would fill the disk. What is left goes with the whole folder.
             let _left = std::fs::remove_dir_all(&place);
@@ -212,7 +226,7 @@ async fn one(
     if !judged.proves_nothing() {
         return judged;
     }
-    tells(&judged);
+    tells.round(&judged);
     let mut again = play(folder.join(format!("{name}-again"))).await;
     let why = "the machine was too busy before the fault of the first";
     again.claims.push(Claim::skipped("the round was played once", why));

@@ -171,15 +171,17 @@ pub(crate) struct Circumstances {
     pub(crate) calls: usize,
     pub(crate) side_by_side: usize,
     pub(crate) took: Duration,
+    pub(crate) is_fast: bool,
 }
 
 impl Circumstances {
     /// In one line.
     pub(crate) fn words(&self) -> String {
+        let failover = if self.is_fast { "fast failover; " } else { "" };
         let minutes = self.took.as_secs_f64() / 60.0;
         format!(
             "{} {}, {} build, {} cores, {}; {} calls at the node in question, rounds side by side: \
-             {}; {minutes:.1} minutes",
+             {}; {failover}{minutes:.1} minutes",
             env!("CARGO_PKG_NAME"),
             env!("CARGO_PKG_VERSION"),
             build(),
@@ -295,8 +297,12 @@ mod tests {
     fn programs_read_the_figures_and_the_claims() {
         let rounds = [round(1..=200)];
         let kind = Kind::of(bounds(), &[&rounds[0]]).unwrap();
-        let circumstances =
-            Circumstances { calls: 26, side_by_side: 2, took: Duration::from_secs(61) };
+        let circumstances = Circumstances {
+            calls: 26,
+            side_by_side: 2,
+            took: Duration::from_secs(61),
+            is_fast: false,
+        };
         let text = json(&circumstances, &[kind], &rounds);
         let read: Value = serde_json::from_str(&text).unwrap();
         let gap = &read["kinds"][0]["gap_ms"];

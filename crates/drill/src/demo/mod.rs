@@ -21,7 +21,7 @@ mod history;
 mod mailbox;
 mod nodes;
 mod people;
-mod phone;
+pub(crate) mod phone;
 mod play;
 mod talk;
 mod trunk;

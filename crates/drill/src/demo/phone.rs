@@ -18,7 +18,7 @@ use crate::message::Message;
 /// Bytes of a datagram that is read.
 const DATAGRAM_BYTES_MAX: usize = 8 << 10;
 
-pub(super) const NO_SUCH_CALL: &str = "481 Call Does Not Exist";
+pub(crate) const NO_SUCH_CALL: &str = "481 Call Does Not Exist";
 
 /// See the file.
 #[derive(Debug)]
@@ -158,7 +158,7 @@ pub(super) fn socket(ip: IpAddr) -> io::Result<UdpSocket> {
 }
 
 /// The next SIP message that has arrived, and its source.
-pub(super) fn next_message(sip: &UdpSocket) -> Option<(Message, SocketAddr)> {
+pub(crate) fn next_message(sip: &UdpSocket) -> Option<(Message, SocketAddr)> {
     let mut buffer = [0; DATAGRAM_BYTES_MAX];
     loop {
         let (length, source) = sip.recv_from(&mut buffer).ok()?;
@@ -169,7 +169,7 @@ pub(super) fn next_message(sip: &UdpSocket) -> Option<(Message, SocketAddr)> {
 }
 
 /// Refuses a request without keeping anything of it. Responses and ACKs get no answer.
-pub(super) fn refuse(sip: &UdpSocket, request: &Message, source: SocketAddr, status: &str) {
+pub(crate) fn refuse(sip: &UdpSocket, request: &Message, source: SocketAddr, status: &str) {
     if request.status().is_some() || request.method() == "ACK" {
         return;
     }

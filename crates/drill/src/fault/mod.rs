@@ -71,6 +71,17 @@ pub(crate) enum Place {
 }
 
 impl Fault {
+    /// Completes "the node is …".
+    pub(crate) fn word(self) -> &'static str {
+        match self {
+            Self::Killed => "killed",
+            Self::Frozen => "frozen",
+            Self::CutOff => "cut off",
+            Self::FullDisk => "out of disk space",
+            Self::Transferred => "relieved as the leader",
+        }
+    }
+
     /// Does it.
     pub(crate) async fn strike(self, cluster: &mut Cluster, node: usize) -> anyhow::Result<()> {
         match self {

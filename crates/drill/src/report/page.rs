@@ -190,8 +190,12 @@ mod tests {
         let claim = Claim::failed("<b>", "\"<script>alert('x')&</script>".to_owned());
         let rounds = [Judged::unplayed("node-killed", 1, claim)];
         let kinds: Vec<Kind> = Kind::of(Bounds::default(), &[&rounds[0]]).into_iter().collect();
-        let circumstances =
-            Circumstances { calls: 1, side_by_side: 1, took: Duration::from_secs(1) };
+        let circumstances = Circumstances {
+            calls: 1,
+            side_by_side: 1,
+            took: Duration::from_secs(1),
+            is_fast: false,
+        };
         let page = html(&circumstances, &kinds, &rounds);
         assert!(!page.contains("<script>") && !page.contains("<b>"), "{page}");
         assert!(page.contains("&quot;&lt;script&gt;alert(&#39;x&#39;)&amp;"), "{page}");

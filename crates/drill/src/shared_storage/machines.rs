@@ -209,7 +209,8 @@ mod tests {
     #[test]
     fn both_machines_take_what_is_written() {
         let folder = tempfile::tempdir().unwrap();
-        write(folder.path(), Addresses { first: 31, means: Means::Loopback }).unwrap();
+        write(folder.path(), Addresses { first: 31, means: Means::Loopback, is_fast: false })
+            .unwrap();
         let [alpha, beta] =
             NAMES.map(|name| Config::load(&folder.path().join(format!("{name}.toml"))).unwrap());
         assert_eq!(alpha.sip.udp, beta.sip.udp);

@@ -44,7 +44,7 @@ secret = 'for this drill only'
 pub(crate) const AGENTS: [&str; 2] = ["writer", "member"];
 
 const CHAT: &str = "channels/chat/chat";
-const NAME: &str = "Firstcustomer";
+pub(crate) const NAME: &str = "Firstcustomer";
 
 /// The people of a case.
 #[derive(Clone, Debug)]

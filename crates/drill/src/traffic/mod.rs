@@ -1,4 +1,4 @@
-//! Plays chats, mails and work orders one after the other throughout an upgrade, and judges them.
+//! Plays chats, mails and work orders one after the other throughout a drill, and judges them.
 
 pub(crate) mod cases;
 pub(crate) mod client;
@@ -8,6 +8,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
+use tandem_settings::config::types::Secret;
+use tandem_settings::passwords;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
@@ -16,11 +18,17 @@ use self::cases::{AGENTS, Kind, Observed, People, RULES_CHANGED_IN};
 use self::client::{Client, until};
 use self::mail_server::MailServer;
 use crate::addresses::NODES;
-use crate::config::SUPERVISOR;
+use crate::config::{PASSWORD, SUPERVISOR};
 use crate::judge::Claim;
 
-/// Between two cases of a kind. It keeps the visitors within what a node accepts from one network.
-const PAUSE: Duration = Duration::from_millis(300);
+/// The sections of the configuration with the channels, people and order type that the traffic needs.
+pub(crate) fn configuration(mail_server: &MailServer) -> String {
+    let hash = passwords::hash(&Secret::new(PASSWORD));
+    let agents = AGENTS.map(|id| {
+        format!("[[agent]]\nid = '{id}'\npassword_hash = '{hash}'\nqueues = ['written']\n")
+    });
+    [&agents.concat(), cases::CONFIGURATION, &mail_server.settings].concat()
+}
 
 /// A case that has ended.
 #[derive(Debug)]
@@ -55,9 +63,11 @@ pub(crate) struct Traffic {
 }
 
 impl Traffic {
+    /// Begins the cases, with this pause between two of a kind.
     pub(crate) async fn start(
         nodes: Vec<String>,
         server: &Arc<MailServer>,
+        pause: Duration,
     ) -> anyhow::Result<Self> {
         let client = Client::new(nodes)?;
         let people = People {
@@ -73,7 +83,7 @@ impl Traffic {
         let progress = watch::Sender::<Progress>::default();
         let mut players = JoinSet::new();
         for kind in Kind::ALL {
-            players.spawn(play(kind, people.clone(), Arc::clone(server), progress.clone()));
+            players.spawn(play(kind, pause, people.clone(), Arc::clone(server), progress.clone()));
         }
         Ok(Self { people, progress, players })
     }
@@ -119,7 +129,13 @@ impl Traffic {
     }
 }
 
-async fn play(kind: Kind, people: People, server: Arc<MailServer>, to: watch::Sender<Progress>) {
+async fn play(
+    kind: Kind,
+    pause: Duration,
+    people: People,
+    server: Arc<MailServer>,
+    to: watch::Sender<Progress>,
+) {
     for number in 0.. {
         let case = async {
             let before = version(&people).await?;
@@ -136,7 +152,7 @@ async fn play(kind: Kind, people: People, server: Arc<MailServer>, to: watch::Se
         if to.borrow().is_stopping {
             return;
         }
-        sleep(PAUSE).await;
+        sleep(pause).await;
     }
 }
 

@@ -13,26 +13,20 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, bail};
-use rustix::process::Signal;
-use tandem_http::cdr_view::CdrView;
-use tandem_http::client::Server;
 use tandem_http::page::Page;
 use tandem_http::{NodeView, Status};
 use tandem_records::audit::report::Report;
-use tandem_settings::config::types::Secret;
-use tandem_settings::passwords;
 use tokio::time::sleep;
 
 use super::addresses::{Addresses, NODES};
 use super::cast::Cast;
 use super::cluster::Cluster;
-use super::config::{self, ADMINISTRATOR, PASSWORD};
 use super::judge::{Claim, Figures, Judged};
-use super::load::{Call, Load, Played};
+use super::load::{Call, Load, Plan, Played};
+use super::operator::{LOOK, QUIET_WITHIN, audits, operator, records_of, state_claim, upgrade};
 use super::rows;
 use super::traffic::mail_server::MailServer;
-use super::traffic::{Traffic, cases};
+use super::traffic::{self, Traffic};
 
 /// The name of the drill.
 pub(super) const NAME: &str = "rolling-upgrade";
@@ -46,20 +40,11 @@ const BASELINE: Duration = Duration::from_secs(2);
 /// The longest silence in a long call. A hand-over takes a tenth of a second.
 const GAP_MAX: Duration = Duration::from_millis(2_500);
 
-/// How long a node may take to end when nothing is left on it.
-const END_WITHIN: Duration = Duration::from_secs(20);
-
 /// How long the cluster may take to write the new version once all nodes read it.
 const AGREED_WITHIN: Duration = Duration::from_secs(10);
 
-/// How long the nodes may take to be at one command, and the records to be everywhere.
-const QUIET_WITHIN: Duration = Duration::from_secs(45);
-
-/// Between two questions.
-const LOOK: Duration = Duration::from_millis(100);
-
-/// Pages of records that are read. Past them there are more records than there were calls.
-const PAGES_MAX: usize = 20;
+/// Between two cases of a kind. It keeps the visitors within what a node accepts from one network.
+const CASE_PAUSE: Duration = Duration::from_millis(300);
 
 /// What came to light.
 #[derive(Debug)]
@@ -87,11 +72,13 @@ pub(super) async fn play(
 ) -> anyhow::Result<Judged> {
     // It outlives the nodes, which would raise an alarm without it.
     let mail_server = Arc::new(MailServer::start(addresses.web()).await?);
-    let mut cluster = start(old, addresses, folder, &mail_server).await?;
+    let sections = traffic::configuration(&mail_server);
+    let mut cluster =
+        Cluster::begin_as(old, (&Cast::default(), &sections), addresses, folder).await?;
     let bases = (0..NODES).map(|node| cluster.base(node)).collect();
-    let traffic = Traffic::start(bases, &mail_server).await?;
+    let traffic = Traffic::start(bases, &mail_server, CASE_PAUSE).await?;
     let nodes = (0..NODES).map(|node| cluster.sip(node)).collect();
-    let load = Load::start(addresses.callers(), nodes, LONG * NODES)?;
+    let load = Load::start(addresses.callers(), nodes, Plan::echo(LONG * NODES))?;
     settle(&traffic).await?;
     // Not at once: an older build is ready a moment before it has risen to its own version.
     let before = agreed(&cluster, 0).await?;
@@ -134,31 +121,6 @@ pub(super) async fn play(
     Ok(judged)
 }
 
-/// Starts the usual cluster of drills, with the channels, people and order type that the traffic needs.
-async fn start(
-    program: &Path,
-    addresses: Addresses,
-    folder: &Path,
-    mail_server: &MailServer,
-) -> anyhow::Result<Cluster> {
-    // No call of this drill goes to the flow that asks the web service.
-    let web = (addresses.web(), 9).into();
-    let files = config::write(folder, (addresses, NODES), &Cast::default(), web)?;
-    let hash = passwords::hash(&Secret::new(PASSWORD));
-    let agents = cases::AGENTS.map(|id| {
-        format!("[[agent]]\nid = '{id}'\npassword_hash = '{hash}'\nqueues = ['written']\n")
-    });
-    let more = [&agents.concat(), cases::CONFIGURATION, &mail_server.settings].concat();
-    for file in &files {
-        fs::write(file, fs::read_to_string(file)? + &more)?;
-    }
-    let mut cluster = Cluster::start_in(program, (None, Vec::new()), &files, addresses, false)?;
-    for node in 0..NODES {
-        cluster.wait_ready(node).await?;
-    }
-    Ok(cluster)
-}
-
 /// Lets calls and every kind of traffic meet the builds that run now.
 async fn settle(traffic: &Traffic) -> anyhow::Result<()> {
     tokio::join!(sleep(BASELINE), traffic.full_round()).1
@@ -178,37 +140,6 @@ fn pages(folder: &Path) -> anyhow::Result<Vec<String>> {
         }
     }
     Ok(found)
-}
-
-/// Drains a node by `tandem ctl`, stops it, and starts it with the other build.
-async fn upgrade(cluster: &mut Cluster, node: usize, other: &Path) -> anyhow::Result<()> {
-    let server = cluster.base((node + 1) % NODES);
-    let drain = tokio::process::Command::new(std::env::current_exe()?)
-        .args(["ctl", "--server", &server, "--user", ADMINISTRATOR, "drain"])
-        .arg((node + 1).to_string())
-        .env("TANDEM_PASSWORD", PASSWORD)
-        .stdin(std::process::Stdio::null())
-        .output()
-        .await?;
-    if !drain.status.success() {
-        bail!("node {} is not drained: {}", node + 1, String::from_utf8_lossy(&drain.stderr));
-    }
-    cluster.signal(node, Signal::TERM)?;
-    let deadline = Instant::now() + END_WITHIN;
-    while !cluster.has_ended(node)? {
-        if Instant::now() > deadline {
-            bail!("node {} did not end", node + 1);
-        }
-        sleep(LOOK / 4).await;
-    }
-    cluster.restart_as(node, other)?;
-    cluster.wait_ready(node).await
-}
-
-pub(crate) async fn operator(cluster: &Cluster, node: usize) -> anyhow::Result<Server> {
-    let mut server = Server::new(&cluster.base(node))?;
-    server.log_in(ADMINISTRATOR, &Secret::new(PASSWORD)).await?;
-    Ok(server)
 }
 
 async fn agreed(cluster: &Cluster, node: usize) -> anyhow::Result<u8> {
@@ -247,65 +178,16 @@ async fn migrations_claim(cluster: &Cluster) -> anyhow::Result<Claim> {
     }
 }
 
-/// What each node finds of itself, all at the same command if they come to rest.
-async fn audits(cluster: &Cluster) -> anyhow::Result<Vec<Report>> {
-    let deadline = Instant::now() + QUIET_WITHIN;
-    // Each sign-in is a command, so they all come first.
-    let mut servers = Vec::new();
-    for node in 0..NODES {
-        servers.push(operator(cluster, node).await?);
-    }
-    loop {
-        let mut all = Vec::new();
-        for server in &servers {
-            all.push(server.get_patiently::<Report>("/api/v1/audit").await?);
-        }
-        let is_one = all.windows(2).all(|pair| pair[0].index == pair[1].index);
-        if is_one || Instant::now() > deadline {
-            return Ok(all);
-        }
-        sleep(LOOK * 5).await;
-    }
-}
-
-pub(crate) async fn records_of(
-    cluster: &Cluster,
-    node: usize,
-    calls: usize,
-) -> anyhow::Result<BTreeMap<String, usize>> {
-    let server = operator(cluster, node).await?;
-    let deadline = Instant::now() + QUIET_WITHIN;
-    loop {
-        let mut found = BTreeMap::new();
-        let mut after = String::new();
-        for _ in 0..PAGES_MAX {
-            let path = format!("/api/v1/cdrs?limit=1000{after}");
-            let page: Page<CdrView> = server.get(&path).await.context("the records")?;
-            for record in page.items {
-                *found.entry(record.from.number.clone()).or_default() += 1;
-            }
-            match page.next {
-                Some(next) => after = format!("&after={next}"),
-                None => break,
-            }
-        }
-        if found.len() >= calls || Instant::now() > deadline {
-            return Ok(found);
-        }
-        sleep(LOOK).await;
-    }
-}
-
 fn judge(round: usize, evidence: &Evidence) -> Judged {
     let calls = &evidence.played.calls;
-    let gaps = Figures::of(calls.iter().filter(|call| call.is_long).map(longest_gap));
+    let gaps = Figures::of(calls.iter().filter(|call| call.is_long).map(|call| call.gap));
     let setup = Figures::of(calls.iter().filter_map(|call| Some(call.answered? - call.begun)));
-    let lost: Vec<String> = calls.iter().filter_map(loss).collect();
+    let lost: Vec<String> = calls.iter().filter_map(Call::loss).collect();
     let late = evidence.played.late.as_millis();
     let long: Vec<String> = calls
         .iter()
-        .filter(|call| call.is_long && longest_gap(call) > GAP_MAX)
-        .map(|call| format!("{}: {} ms", title(call), longest_gap(call).as_millis()))
+        .filter(|call| call.is_long && call.gap > GAP_MAX)
+        .map(|call| format!("{}: {} ms", call.title(), call.gap.as_millis()))
         .collect();
     let claims = vec![
         Claim::against("no INVITE is refused or unanswered, and no call is lost", lost.clone())
@@ -326,7 +208,7 @@ fn judge(round: usize, evidence: &Evidence) -> Judged {
         )),
         records_claim(evidence),
         version_claim(evidence),
-        state_claim(evidence),
+        state_claim(&evidence.audits),
         Claim::against("nobody is woken: no node raises an alarm that pages", evidence.pages.clone()),
     ];
     Judged {
@@ -341,35 +223,13 @@ fn judge(round: usize, evidence: &Evidence) -> Judged {
     }
 }
 
-fn title(call: &Call) -> String {
-    format!("call {} to node {}", call.number, call.node + 1)
-}
-
-pub(crate) fn loss(call: &Call) -> Option<String> {
-    let why = call.losses.first().cloned();
-    let why = why.or_else(|| call.answered.is_none().then(|| "it was never answered".to_owned()));
-    why.map(|why| format!("{}: {why}", title(call)))
-}
-
-/// Between answer and end, the longest time without hearing oneself.
-pub(crate) fn longest_gap(call: &Call) -> Duration {
-    let (Some(from), Some(to)) = (call.answered, call.ended) else { return Duration::MAX };
-    let mut last = from;
-    let mut longest = Duration::ZERO;
-    for at in call.heard.iter().copied().filter(|at| *at > from && *at < to).chain([to]) {
-        longest = longest.max(at - last);
-        last = at;
-    }
-    longest
-}
-
 fn records_claim(evidence: &Evidence) -> Claim {
     let mut against = Vec::new();
     for (node, records) in evidence.records.iter().enumerate() {
         for call in &evidence.played.calls {
             let count = records.get(&call.number).copied().unwrap_or(0);
             if count != 1 {
-                against.push(format!("{}: {count} records on node {}", title(call), node + 1));
+                against.push(format!("{}: {count} records on node {}", call.title(), node + 1));
             }
         }
         if records.len() > evidence.played.calls.len() {
@@ -398,26 +258,6 @@ fn version_claim(evidence: &Evidence) -> Claim {
     .with_figures(format!("upgraded: {}", took.join(", ")))
 }
 
-fn state_claim(evidence: &Evidence) -> Claim {
-    let text = "the nodes hold the same state, and their audits find no call lost or double";
-    let mut against = Vec::new();
-    for report in &evidence.audits {
-        let (node, index, hash) = (report.node, report.index, &report.state_hash);
-        if !report.good {
-            let first = report.findings.first().map(|finding| finding.what.as_str());
-            against.push(format!("node {node}: {}", first.unwrap_or("not good")));
-        }
-        let first = &evidence.audits[0];
-        if (index, hash) != (first.index, &first.state_hash) {
-            let there = (first.node, first.index, &first.state_hash);
-            against.push(format!("node {node} has {hash} at {index}, and {there:?}"));
-        }
-    }
-    let first = evidence.audits.first();
-    let figures = first.map(|first| format!("{} at command {}", first.state_hash, first.index));
-    Claim::against(text, against).with_figures(figures.unwrap_or_default())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -426,7 +266,7 @@ mod tests {
     fn evidence(heard_ms: &[u64], losses: &[&str], records: usize) -> Evidence {
         let begun = Instant::now();
         let after = |ms: u64| begun + Duration::from_millis(ms);
-        let call = Call {
+        let mut call = Call {
             number: "800000".to_owned(),
             node: 0,
             is_long: true,
@@ -435,8 +275,9 @@ mod tests {
             ended: Some(after(5_000)),
             over: Some(after(5_010)),
             losses: losses.iter().map(|why| (*why).to_owned()).collect(),
-            heard: heard_ms.iter().map(|ms| after(*ms)).collect(),
+            gap: Duration::ZERO,
         };
+        call.measure_gap(heard_ms.iter().map(|ms| after(*ms)));
         let of_node = || BTreeMap::from([("800000".to_owned(), records)]);
         Evidence {
             played: Played { calls: vec![call], late: Duration::ZERO },
@@ -479,11 +320,12 @@ mod tests {
 
     #[test]
     fn silence_until_the_end_is_a_gap_and_so_is_a_call_without_an_end() {
-        let of = |heard: &[u64]| longest_gap(&evidence(heard, &[], 1).played.calls[0]);
+        let of = |heard: &[u64]| evidence(heard, &[], 1).played.calls[0].gap;
         assert_eq!(of(&[200, 1_000, 4_000]), Duration::from_secs(3));
         assert_eq!(of(&[200]), Duration::from_millis(4_800));
         let mut unended = evidence(&[200], &[], 1);
         unended.played.calls[0].ended = None;
-        assert_eq!(longest_gap(&unended.played.calls[0]), Duration::MAX);
+        unended.played.calls[0].measure_gap(std::iter::empty());
+        assert_eq!(unended.played.calls[0].gap, Duration::MAX);
     }
 }

@@ -1,0 +1,119 @@
+//! A working day in a few hours: all kinds of work at once on three nodes, with faults, a backup and a rolling upgrade.
+//!
+//! This file starts and stops the work. [`schedule`] does things to the nodes meanwhile, [`usage`] watches what they consume, and
+//! [`claims`] judges the calls.
+
+mod campaign;
+mod claims;
+mod far_ends;
+mod readers;
+mod schedule;
+mod usage;
+
+use std::net::SocketAddr;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use tokio::task::spawn_blocking;
+
+use self::campaign::Campaign;
+use self::far_ends::FarEnds;
+use self::readers::Readers;
+use self::schedule::Schedule;
+use crate::addresses::{Addresses, NODES};
+use crate::cast::Cast;
+use crate::cluster::Cluster;
+use crate::config::ADMINISTRATOR;
+use crate::judge::Judged;
+use crate::load::{Load, Plan};
+use crate::operator::{audits, state_claim};
+use crate::traffic::client::Client;
+use crate::traffic::mail_server::MailServer;
+use crate::traffic::{self, Traffic};
+use crate::{Order, rows};
+
+pub(super) const NAME: &str = "day";
+
+/// The length of every call. Calls are short so that two hours have as many as a real day.
+const TALK: Duration = Duration::from_secs(10);
+
+/// Between two chats, two pairs of mails, and two work orders.
+const CASE_PAUSE: Duration = Duration::from_secs(2);
+
+/// The queues that are called in turn. Only the first is recorded, to spare the disk.
+const QUEUES: [&str; 3] = ["claims", "billing", "support"];
+
+pub(super) async fn play(
+    round: usize,
+    (order, addresses): (&Order, Addresses),
+    folder: &Path,
+    says: &dyn Fn(&str),
+) -> anyhow::Result<Judged> {
+    let length = Duration::from_secs(order.minutes * 60);
+    let sellers = order.calls.div_ceil(4);
+    let mail_server = Arc::new(MailServer::start(addresses.web()).await?);
+    let far_ends = FarEnds::start(addresses.callees())?;
+    let sections = configuration(order.calls, sellers, far_ends.address)
+        + &traffic::configuration(&mail_server);
+    let own = std::env::current_exe()?;
+    let mut cluster =
+        Cluster::begin_as(&own, (&Cast::default(), &sections), addresses, folder).await?;
+
+    let bases: Vec<String> = (0..NODES).map(|node| cluster.base(node)).collect();
+    let traffic = Traffic::start(bases.clone(), &mail_server, CASE_PAUSE).await?;
+    let administrator = Client::new(bases.clone())?.logged_in(ADMINISTRATOR).await?;
+    let campaign = Campaign::start(&administrator, sellers, length).await?;
+    let readers = Readers::start(&administrator, &bases).await?;
+    let plan = Plan { long: 0, pause: TALK / order.calls as u32, talk: TALK, numbers: &QUEUES };
+    let load =
+        Load::start(addresses.callers(), (0..NODES).map(|node| cluster.sip(node)).collect(), plan)?;
+
+    let began = Instant::now();
+    let schedule =
+        Schedule { length, other: order.other.as_deref(), backups: folder.join("backups"), says };
+    let of_schedule = schedule.play(&mut cluster).await?;
+    let period = began..Instant::now();
+
+    says("the work ends; checking records, recordings and attachments");
+    campaign.finish().await?;
+    let of_readers = readers.stop().await?;
+    let played = spawn_blocking(move || load.stop()).await??;
+    let customers = spawn_blocking(move || far_ends.stop()).await??;
+    let mut judged = claims::of_calls(round, &played, began);
+    judged.claims.extend(campaign::claims(&customers, &period));
+    judged.claims.extend(traffic.stop().await?);
+    judged.claims.extend(of_readers.into_iter().chain(of_schedule));
+    judged.claims.push(state_claim(&audits(&cluster).await?));
+    judged.claims.extend(claims::of_records(&cluster, &administrator, &played, &customers).await?);
+    judged.claims.push(rows::claim(&cluster).await?);
+    Ok(judged)
+}
+
+/// Queues with a quarter more agents than callers, the campaign's agents, and the trunk.
+fn configuration(callers: usize, sellers: usize, phones: SocketAddr) -> String {
+    let queue = |id: &str| {
+        format!(
+            "[[number]]\nnumber = '{id}'\nqueue = '{id}'\n\n\
+             [[queue]]\nid = '{id}'\nwrap_up_seconds = 0\nanswer = false\nrecord = {}\n\n",
+            id == QUEUES[0]
+        )
+    };
+    let agents = |team: &str, count: usize, queues: &[&str]| {
+        format!(
+            "[[agent_range]]\nprefix = '{}-{team}'\nfirst = 1\ncount = {count}\ndigits = 3\nqueues = {queues:?}\n\
+             device = 'sip:{{id}}@{phones}'\nalways_ready = true\n\n",
+            far_ends::AGENT
+        )
+    };
+    [
+        QUEUES.map(queue).concat(),
+        queue(campaign::QUEUE),
+        agents("service", callers + callers.div_ceil(4), &QUEUES),
+        agents("sales", sellers, &[campaign::QUEUE]),
+        format!(
+            "[[trunk]]\nname = 'customers'\naddress = 'sip:{phones}'\nshows = '+12125550100'\n\n"
+        ),
+    ]
+    .concat()
+}
