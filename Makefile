@@ -45,7 +45,7 @@ INSTALLED    := node_modules/.package-lock.json
 # The speech models of the tests, about 400 MB. They are downloaded once.
 export TANDEM_SPEECH_MODELS ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/tandem-speech
 
-.PHONY: help build run package test test-tools speech-models pipecat openapi generated lint lint-web lint-rust screenshots bench bench-build drill drill-long fuzz
+.PHONY: help build run package test test-tools speech-models pipecat openapi generated lint lint-web lint-rust screenshots bench bench-build drill drill-day drill-long fuzz
 
 help:
 	@echo "make run    build and start a complete single node on loopback"
@@ -55,11 +55,12 @@ help:
 	@echo "make generated  write schemas, clients, and the references of the configuration and of errors"
 	@echo "make openapi  validate the API with openapi-generator, and run a generated client against a node"
 	@echo "make pipecat  install Pipecat, and test it as an external voice bot"
-	@echo "make bench  measure, print the table, write target/bench/results.json"
+	@echo "make bench  every benchmark on one build; the output of each is kept in target/bench"
 	@echo "make bench-build  measure how long building and testing take"
 	@echo "make drill  kill, freeze and cut off nodes of a real cluster, ten rounds of each kind; the"
 	@echo "            table and the report are in target/drills"
-	@echo "make drill-long  the same for hours, a million messages, and more seeds; writes docs/operate/drills.md"
+	@echo "make drill-day  two hours of all kinds of work at once, with faults, a backup and an upgrade"
+	@echo "make drill-long  drills for hours, a million messages, and more seeds"
 	@echo "make screenshots  pictures of the desk for docs/screens"
 	@echo "make fuzz   coverage-guided and mutation runs of the parsers, random changes of audio streams, and a million events of each strategy"
 
@@ -153,30 +154,8 @@ screenshots:
 
 bench:
 	$(call install,$(BENCH_PACKAGES))
-	cargo bench --locked --bench commits
-	cargo bench --locked --bench rtp_load
-	cargo bench --locked -p chaos-tests --bench simulation
-	cargo bench --locked --bench records
-	cargo bench --locked --bench orders
-	cargo bench --locked --bench conversations
-	cargo bench --locked --bench knowledge
-	cargo bench --locked --bench search
-	cargo bench --locked --bench reports
-	cargo bench --locked -p tandem-center --bench mixed
-	cargo bench --locked --bench calls
-	cargo test --release --locked --test nodes -- fraud:: --ignored --nocapture
-	cargo test --release --locked --test nodes -- webhooks::load --ignored --nocapture
-	cargo bench --locked --bench campaigns
-	cargo bench --locked --bench supervision
-	TANDEM_DESKS=2000 cargo bench --locked --bench supervision
 	$(MAKE) --no-print-directory $(DESK)
-	TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/release/tandem $(NPM) --prefix web/desk run bench
-	TANDEM_CUSTOMERS=100000 cargo test --release --locked --test nodes jobs::chats -- --nocapture
-	TANDEM=$${CARGO_TARGET_DIR:-target}/release/tandem $(MAKE) --no-print-directory speech-models
-	cargo test --release --locked --test nodes -- speech::latency speech::findings fax::load --ignored --nocapture
-	export TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/release/tandem TANDEM_SPEECH_MODELS=$(TANDEM_SPEECH_MODELS)-voices; \
-	  $$TANDEM speech install --models $$TANDEM_SPEECH_MODELS && \
-	  cargo test --release --locked -p tandem-quality planted -- --ignored --nocapture
+	$(WITH_NODE) benches/run
 
 bench-build:
 	benches/build
@@ -196,6 +175,9 @@ drilled:
 drill: drilled
 	$(DRILL) --rounds $${TANDEM_ROUNDS:-10} --output target/drills
 
+drill-day: drilled
+	target/release/tandem drill day --minutes 120 --fast --other target/release/tandem-next --output target/drill-day
+
 # A hundred rounds of the faults that the promises are about, twenty of everything else.
 MANY := leading-node-killed leading-node-frozen leading-node-cut-off node-frozen node-cut-off \
         leader-killed leader-frozen leader-cut-off
@@ -203,7 +185,6 @@ MANY := leading-node-killed leading-node-frozen leading-node-cut-off node-frozen
 drill-long: drilled
 	$(call install,dovecot-imapd dovecot-submissiond)
 	$(DRILL) --rounds 20 $(addsuffix =100,$(MANY)) --output target/drills-long
-	cp target/drills-long/table.md docs/operate/drills.md
 	TANDEM_MESSAGES=$${TANDEM_MESSAGES:-1000000} TANDEM_BIN=$(CURDIR)/target/release/tandem \
 	  cargo test --locked --test nodes channels::storm -- --nocapture
 	TANDEM_SEEDS=$${TANDEM_SEEDS:-5000} cargo test --release --locked -p chaos-tests

@@ -8,6 +8,7 @@
 #![allow(clippy::print_stdout, reason = "a benchmark reports on standard output")]
 #![allow(clippy::unwrap_used, reason = "a benchmark that cannot run should end")]
 
+mod backup;
 mod encrypted;
 mod memory;
 mod node;
@@ -15,6 +16,7 @@ mod overload;
 mod proxy;
 mod report;
 mod sipp;
+mod sizing;
 
 use std::time::{Duration, Instant};
 
@@ -46,14 +48,20 @@ fn main() {
     if wanted("offers") {
         offers_of_three(&mut report);
     }
+    if wanted("sizing") {
+        sizing::three_nodes(&mut report);
+    }
     if wanted("ivr") {
         ivr_calls(&mut report);
     }
     if wanted("recorded") {
         recorded_calls(&mut report);
     }
-    if wanted("memory") {
-        let clean = overload::clean_rate(&mut report);
+    if wanted("backup") {
+        backup::first_backup(&mut report);
+    }
+    if wanted("memory") || wanted("overload") {
+        let clean = if wanted("overload") { overload::clean_rate(&mut report) } else { 0 };
         let node = Node::start();
         memory::memory(&mut report, &node);
         if clean > 0 {
@@ -114,7 +122,7 @@ fn beside_a_proxy(report: &mut Report) {
         name: "B2BUA call with media ports, at 200 calls/s: multiple of Kamailio's CPU time",
         value: if good { percentile(&multiples, 0.5) } else { f64::NAN },
         unit: "",
-        reach: Some(1.3),
+        reach: Some(1.2),
         less: true,
         peer: "OpenSIPS 0.5-0.8, Asterisk 7, RustPBX 8, FreeSWITCH 26",
     });

@@ -15,7 +15,7 @@ pub(crate) const UNTIL_FORGOTTEN: Duration = Duration::from_secs(40);
 /// A node with a fresh data directory.
 pub(crate) struct Node {
     child: Child,
-    data: PathBuf,
+    pub(crate) data: PathBuf,
     http: String,
 }
 

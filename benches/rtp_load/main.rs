@@ -8,6 +8,8 @@
 #![expect(clippy::print_stdout, reason = "a benchmark reports on standard output")]
 #![expect(clippy::unwrap_used, reason = "a benchmark that cannot run should end")]
 
+mod rtpengine;
+
 use std::fs;
 use std::io::{BufRead, BufReader, Lines, Write};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -41,6 +43,7 @@ fn main() {
             relay(calls.parse().unwrap(), seconds.parse().unwrap(), Some(&directory)).print();
             fs::remove_dir_all(directory).unwrap();
         }
+        ["peer"] => println!("{:.2} of rtpengine", beside_rtpengine()),
         ["churn", ports] => churn(ports.parse().unwrap()).print(),
         ["music", calls, seconds] => {
             music(calls.parse().unwrap(), seconds.parse().unwrap()).print();
@@ -68,6 +71,7 @@ fn everything() {
     let churned = churn(100_000);
     churned.print();
     let rows = [
+        ("relayed G.711, 400 calls: multiple of rtpengine's CPU", beside_rtpengine(), "", 0.5, ""),
         (
             "relayed G.711, 800 calls: CPU per packet in or out",
             many.cost_us(),
@@ -105,6 +109,19 @@ fn everything() {
         ),
     ];
     report(&rows);
+}
+
+/// The CPU time of a packet as a multiple of rtpengine's: the median of three turns each.
+fn beside_rtpengine() -> f64 {
+    let mut multiples = [(); 3].map(|()| {
+        let ours = relay(400, 10, None);
+        let theirs = relay_by(rtpengine::Rtpengine::start(), ", rtpengine", 400, 10);
+        [&ours, &theirs].into_iter().for_each(Run::print);
+        assert!(theirs.lost_percent() < 1.0, "rtpengine does not relay");
+        ours.cost_us() / theirs.cost_us()
+    });
+    multiples.sort_by(f64::total_cmp);
+    multiples[1]
 }
 
 const PACKET_PEERS: &str = "rtpengine 7-9, RustPBX 16-17, Asterisk 20-25, FreeSWITCH 24-44";
@@ -169,14 +186,16 @@ impl Run {
 /// Calls between two ends each, for some seconds.
 fn relay(calls: usize, seconds: u64, record: Option<&Path>) -> Run {
     let mut server = Server::start();
+    server.record = record.map(Path::to_owned);
+    relay_by(server, if record.is_some() { ", recorded" } else { "" }, calls, seconds)
+}
+
+fn relay_by(mut server: impl Relay, remark: &str, calls: usize, seconds: u64) -> Run {
     let memory_before_kb = server.memory_kb();
     let mut ends = Ends::open(2 * calls);
-    let record = record.map_or("-".into(), |path| path.display().to_string());
     let ports: Vec<u16> = ends.ports();
     for (number, pair) in ports.chunks(2).enumerate() {
-        server.order(&format!("call {number} {} {} {record}", pair[0], pair[1]));
-        let answer = server.answer();
-        let far: Vec<u16> = answer.split(' ').map(|port| port.parse().unwrap()).collect();
+        let far = server.connect(number, [pair[0], pair[1]]);
         ends.peers.extend(far.iter().map(|port| SocketAddr::new(HERE, *port)));
     }
     // Until the streams have latched and the first reports are out.
@@ -190,7 +209,7 @@ fn relay(calls: usize, seconds: u64, record: Option<&Path>) -> Run {
     let memory_kb = server.memory_kb();
     ends.delays.sort_unstable();
     Run {
-        name: format!("{calls} calls{}", if record == "-" { "" } else { ", recorded" }),
+        name: format!("{calls} calls{remark}"),
         calls,
         seconds: took,
         cpu_ns,
@@ -404,6 +423,8 @@ struct Server {
     child: Child,
     orders: ChildStdin,
     answers: Lines<BufReader<ChildStdout>>,
+    /// Where calls are recorded.
+    record: Option<PathBuf>,
 }
 
 impl Server {
@@ -413,7 +434,7 @@ impl Server {
         let mut child = command.spawn().unwrap();
         let orders = child.stdin.take().unwrap();
         let answers = BufReader::new(child.stdout.take().unwrap()).lines();
-        let mut server = Self { child, orders, answers };
+        let mut server = Self { child, orders, answers, record: None };
         assert_eq!(server.answer(), "ready");
         server
     }
@@ -425,10 +446,30 @@ impl Server {
     fn answer(&mut self) -> String {
         self.answers.next().unwrap().unwrap()
     }
+}
+
+impl Relay for Server {
+    fn process(&self) -> u32 {
+        self.child.id()
+    }
+
+    fn connect(&mut self, call: usize, [caller, callee]: [u16; 2]) -> [u16; 2] {
+        let record = self.record.as_ref().map_or("-".into(), |path| path.display().to_string());
+        self.order(&format!("call {call} {caller} {callee} {record}"));
+        <[&str; 2]>::from(self.answer().split_once(' ').unwrap()).map(|port| port.parse().unwrap())
+    }
+}
+
+/// A process that relays audio.
+trait Relay {
+    fn process(&self) -> u32;
+
+    /// Connects the phones at these ports, and gives the port that each sends to.
+    fn connect(&mut self, call: usize, phones: [u16; 2]) -> [u16; 2];
 
     /// CPU time of all its threads.
     fn cpu_ns(&self) -> f64 {
-        let tasks = fs::read_dir(format!("/proc/{}/task", self.child.id())).unwrap();
+        let tasks = fs::read_dir(format!("/proc/{}/task", self.process())).unwrap();
         tasks
             .map(|task| {
                 let times = fs::read_to_string(task.unwrap().path().join("schedstat")).unwrap();
@@ -438,7 +479,7 @@ impl Server {
     }
 
     fn memory_kb(&self) -> f64 {
-        let status = fs::read_to_string(format!("/proc/{}/status", self.child.id())).unwrap();
+        let status = fs::read_to_string(format!("/proc/{}/status", self.process())).unwrap();
         let line = status.lines().find(|line| line.starts_with("VmRSS:")).unwrap();
         line.split_whitespace().nth(1).unwrap().parse().unwrap()
     }
