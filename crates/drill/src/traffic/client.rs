@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail, ensure};
 use reqwest::{Method, StatusCode};
 use serde_json::{Value, json};
+use tokio::sync::watch;
 use tokio::time::sleep;
 
 use crate::config::PASSWORD;
@@ -28,24 +29,43 @@ pub(crate) struct Client {
     nodes: Vec<String>,
     /// The node that is asked first.
     first: usize,
-    authorization: String,
+    user: Option<String>,
+    /// Shared by the clones of a person.
+    authorization: watch::Sender<String>,
 }
 
 impl Client {
     pub(crate) fn new(nodes: Vec<String>) -> anyhow::Result<Self> {
         let http = reqwest::Client::builder().timeout(REQUEST_TIMEOUT).no_proxy();
         let http = http.tls_certs_only([]).build()?;
-        Ok(Self { http, nodes, first: 0, authorization: String::new() })
+        Ok(Self { http, nodes, first: 0, user: None, authorization: watch::Sender::default() })
     }
 
     pub(crate) async fn logged_in(&self, user: &str) -> anyhow::Result<Self> {
-        let answer = self.post("login", &json!({ "user": user, "password": PASSWORD })).await?;
+        let client = Self {
+            user: Some(user.to_owned()),
+            authorization: watch::Sender::default(),
+            ..self.clone()
+        };
+        client.log_in(user).await?;
+        Ok(client)
+    }
+
+    async fn log_in(&self, user: &str) -> anyhow::Result<()> {
+        let body = json!({ "user": user, "password": PASSWORD }).to_string().into_bytes();
+        let answer = accepted("login", self.send_as("", Method::POST, "login", body).await?)?;
+        let answer: Value = serde_json::from_slice(&answer)?;
         let token = answer["token"].as_str().context("the login gave no token")?;
-        Ok(Self { authorization: format!("Bearer {token}"), ..self.clone() })
+        self.authorization.send_replace(format!("Bearer {token}"));
+        Ok(())
     }
 
     pub(crate) fn visitor(&self, number: usize) -> Self {
-        Self { authorization: format!("Visitor {number:032}"), ..self.clone() }
+        Self {
+            user: None,
+            authorization: watch::Sender::new(format!("Visitor {number:032}")),
+            ..self.clone()
+        }
     }
 
     /// The same person, who asks this node first.
@@ -85,8 +105,27 @@ impl Client {
         Ok(self.send(Method::POST, &with_id(path), body).await?.0.is_success())
     }
 
+    /// Logs in again when the token has expired, as it does in a long drill.
     async fn send(
         &self,
+        method: Method,
+        path: &str,
+        body: Vec<u8>,
+    ) -> anyhow::Result<(StatusCode, Vec<u8>)> {
+        let current = || self.authorization.borrow().clone();
+        let answer = self.send_as(&current(), method.clone(), path, body.clone()).await?;
+        match &self.user {
+            Some(user) if answer.0 == StatusCode::UNAUTHORIZED => {
+                self.log_in(user).await?;
+                self.send_as(&current(), method, path, body).await
+            }
+            Some(_) | None => Ok(answer),
+        }
+    }
+
+    async fn send_as(
+        &self,
+        authorization: &str,
         method: Method,
         path: &str,
         body: Vec<u8>,
@@ -95,7 +134,7 @@ impl Client {
         loop {
             let url = format!("{}/api/v1/{path}", self.nodes[node % self.nodes.len()]);
             let request = self.http.request(method.clone(), url).body(body.clone());
-            let request = request.header("Authorization", &self.authorization);
+            let request = request.header("Authorization", authorization);
             let answer = async {
                 let response = request.header("Content-Type", "application/json").send().await?;
                 Ok::<_, reqwest::Error>((response.status(), response.bytes().await?.to_vec()))
