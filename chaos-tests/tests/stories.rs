@@ -133,35 +133,43 @@ fn calls_of_a_killed_leader_are_served_by_another_when_there_is_a_successor() {
     world.ends();
 }
 
+/// A seed with each timing of failover, and how soon a silent node is replaced with it.
+const STANDARD_AND_FAST: [(u64, std::ops::RangeInclusive<u64>); 2] =
+    [(28, 1_000..=2_500), (29, 300..=500)];
+
 #[test]
 fn calls_of_a_frozen_node_are_served_by_another_and_come_back_when_it_wakes() {
-    let mut world = World::of_nodes(3).seeded(27);
-    let call = world.caller("alice").dials("sales").is_answered_by("ana");
-    let owner = world.call(call).owner();
-    world.machine(owner).is_frozen();
-    let ms = world.call(call).is_served_by_another_ms(owner);
-    assert!((1_000..=2_500).contains(&ms), "{ms} ms");
-    world.runs_for(secs(3));
-    world.machine(owner).wakes();
-    world.call(call).is_back_at(owner);
-    world.call(call).is_still_bridged();
-    world.call(call).hangs_up();
-    world.ends();
-    assert_eq!(world.cdrs_of(call), 1);
+    for (seed, gap_ms) in STANDARD_AND_FAST {
+        let mut world = World::of_nodes(3).seeded(seed);
+        let call = world.caller("alice").dials("sales").is_answered_by("ana");
+        let owner = world.call(call).owner();
+        world.machine(owner).is_frozen();
+        let ms = world.call(call).is_served_by_another_ms(owner);
+        assert!(gap_ms.contains(&ms), "{ms} ms");
+        world.runs_for(secs(3));
+        world.machine(owner).wakes();
+        world.call(call).is_back_at(owner);
+        world.call(call).is_still_bridged();
+        world.call(call).hangs_up();
+        world.ends();
+        assert_eq!(world.cdrs_of(call), 1);
+    }
 }
 
 #[test]
 fn calls_of_a_node_that_is_cut_off_are_served_by_another_and_come_back() {
-    let mut world = World::of_nodes(3).seeded(29);
-    let call = world.caller("alice").dials("sales").is_answered_by("ana");
-    let owner = world.call(call).owner();
-    world.machine(owner).is_cut_off();
-    let ms = world.call(call).is_served_by_another_ms(owner);
-    assert!((1_000..=2_500).contains(&ms), "{ms} ms");
-    world.machine(owner).is_back();
-    world.call(call).is_back_at(owner);
-    world.call(call).is_still_bridged();
-    world.ends();
+    for (seed, gap_ms) in STANDARD_AND_FAST {
+        let mut world = World::of_nodes(3).seeded(seed);
+        let call = world.caller("alice").dials("sales").is_answered_by("ana");
+        let owner = world.call(call).owner();
+        world.machine(owner).is_cut_off();
+        let ms = world.call(call).is_served_by_another_ms(owner);
+        assert!(gap_ms.contains(&ms), "{ms} ms");
+        world.machine(owner).is_back();
+        world.call(call).is_back_at(owner);
+        world.call(call).is_still_bridged();
+        world.ends();
+    }
 }
 
 #[test]
