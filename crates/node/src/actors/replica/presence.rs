@@ -21,7 +21,7 @@ impl State {
             // Asked for while nothing is applied: who comes back meanwhile is not missed.
             let missed = self.node.replica.missed();
             let is_up = |node| center.node(node).is_some_and(|node| node.up);
-            // Who was removed from the cluster is missed by nobody, and may own calls.
+            // Nobody watches the beats of a removed node, but it may still own calls.
             let known = center.nodes().map(|(node, _)| node.0);
             let gone = known.filter(|node| self.node.replica.is_gone(*node)).map(|node| (node, 0));
             let missed: Vec<_> =
