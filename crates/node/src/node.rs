@@ -324,22 +324,24 @@ impl Node {
     /// another node's, nor before all calls are served that came with it.
     pub fn knows_dialogs_at(&self, local: SocketAddr) -> bool {
         let moves = self.stations.at(local).home.is_some();
-        (self.lease.holds() || !moves) && self.serves_calls_at(local)
+        (self.lease.holds() || !moves) && self.served_at(local).is_some()
     }
 
-    /// Whether all calls are served that the address has by what is applied here, be that old or
-    /// not. Until then an INVITE that comes there may be of one of them.
-    pub fn serves_calls_at(&self, local: SocketAddr) -> bool {
-        let Some(home) = self.stations.at(local).home else {
-            // An address that moves is closed, and was read a moment too long.
-            return self.address.is_none();
+    /// The address and its epoch, once all its calls have an actor here according to the local state, which may be old.
+    /// Until then, an INVITE to that address may belong to one of them. Where addresses do not move, leases count as epochs.
+    pub fn served_at(&self, local: SocketAddr) -> Option<(Arc<Station>, u64)> {
+        let station = self.stations.at(local);
+        let Some(home) = station.home else {
+            // If addresses do move, this one has just been closed.
+            return self.address.is_none().then(|| (station, self.replica.lease_number()));
         };
-        let served = self.stations.served(home);
+        let epoch = self.stations.served(home)?;
         let is_served = |id, held: &tandem_center::Home| {
-            id == home && held.holder == self.id && Some(held.epoch) == served
+            id == home && held.holder == self.id && held.epoch == epoch
         };
         self.replica
             .read_local(|machine| machine.center().homes().any(|(id, held)| is_served(id, held)))
+            .then_some((station, epoch.into()))
     }
 
     /// Who we are on a leg that lives at this address.

@@ -261,7 +261,8 @@ impl Dispatcher {
     fn arrival(&self, invite: Request, peer: Peer) {
         // With a lease or without: a node that wakes up has sockets full of what another one has
         // answered meanwhile.
-        if !self.node.serves_calls_at(peer.local) || self.is_coming(&invite) {
+        let Some((station, epoch)) = self.node.served_at(peer.local) else { return };
+        if self.is_coming(&invite) {
             return;
         }
         let place = match self.node.admit_from(peer.remote) {
@@ -276,7 +277,8 @@ impl Dispatcher {
         self.node.router.bind(invite.call_id().as_bytes(), id);
         self.node.trace_received(&invite, &peer);
         let (node, invite) = (Arc::clone(&self.node), Box::new(invite));
-        let arguments = call::Arguments::Arriving { node, call: id, invite, peer, place };
+        let arguments =
+            call::Arguments::Arriving { node, call: id, invite, peer, station, epoch, place };
         self.node.actors.start_call(&self.node, id, arguments);
     }
 

@@ -184,13 +184,6 @@ impl State {
         self.station.home.is_some() && self.lives() != self.arrived_in
     }
 
-    /// The last of [`State::lives`] of which this node serves the calls, and so knows whether a call
-    /// is among them. None of them if the address was closed meanwhile.
-    pub(super) fn life_served(&self) -> u64 {
-        let Some(home) = self.station.home else { return self.lives() };
-        self.node.stations.served(home).map_or(u64::MAX, u64::from)
-    }
-
     /// How often the address that the call lives on has moved, or how often the node could have
     /// lost its calls where addresses do not move.
     fn lives(&self) -> u64 {

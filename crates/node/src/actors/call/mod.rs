@@ -128,6 +128,9 @@ pub enum Arguments {
         call: CallId,
         invite: Box<Request>,
         peer: Peer,
+        /// The address and its epoch when the INVITE was found to be new. It may have moved before the actor starts.
+        station: Arc<Station>,
+        epoch: u64,
         place: Option<StrangersPlace>,
     },
     /// A committed value: the call was dialled by an agent, or its last actor is gone.
@@ -220,12 +223,11 @@ impl Actor for CallActor {
     ) -> Result<State, ActorProcessingErr> {
         let now = Instant::now();
         let mut state = match arguments {
-            Arguments::Arriving { node, call, invite, peer, place } => {
-                let station = node.stations.at(peer.local);
+            Arguments::Arriving { node, call, invite, peer, station, epoch, place } => {
                 let mut state = State::new(node, me, call, station);
                 state.invited = Some(now);
                 state.place = place;
-                state.arrived_in = state.life_served();
+                state.arrived_in = epoch;
                 state.arrive(now, &invite, peer);
                 state
             }
