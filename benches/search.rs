@@ -112,7 +112,7 @@ fn main() {
     };
     wait_until("the last one is found", Duration::from_secs(3_600), || {
         std::thread::sleep(Duration::from_secs(1));
-        finds(&shop_order(rows).to_string()) >= 2
+        sue.tries("GET", &format!("search?q={}", shop_order(rows)), "").1[1].is_object()
     });
     println!("{rows} orders and {rows} conversations indexed in {:.0?}", begun.elapsed());
     let words = |person| format!("{} {}", word(person, 5), word(person, 9));

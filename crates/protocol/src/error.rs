@@ -260,6 +260,9 @@ pub enum Unavailable {
     /// A question to the records took longer than it may.
     #[error("the query took too long; ask for less at a time")]
     Slow,
+    /// The node's search index does not cover all records yet.
+    #[error("the search index is being built; try again shortly")]
+    Indexing,
     /// The store does not answer.
     #[error("the records cannot be read")]
     Store,

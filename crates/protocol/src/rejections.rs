@@ -98,6 +98,7 @@ crate::errors! {
     node_is_witness(): Unavailable, "this node is a witness and serves no desks; go to another one", "该节点是见证节点，请使用其他节点";
     node_removed(): Unavailable, "this node was removed from its cluster; go to another one", "该节点已从集群中移除，请使用其他节点";
     query_too_slow(): Unavailable, "the query took too long; ask for less at a time", "查询时间过长，请缩小范围";
+    search_index_building(): Unavailable, "the search index is being built; try again shortly", "正在建立搜索索引，请稍后重试";
     records_unreadable(): Unavailable, "the records cannot be read", "暂时无法读取记录";
     /// The node's records are damaged, or differ from those of the other nodes. Other nodes can answer.
     records_quarantined(): Unavailable, "the records of this node are out of service until they are repaired; use another node", "此节点的记录在修复前暂停使用，请使用其他节点";
@@ -125,6 +126,7 @@ impl From<Unavailable> for ErrorBody {
             Unavailable::Witness => node_is_witness(),
             Unavailable::Removed => node_removed(),
             Unavailable::Slow => query_too_slow(),
+            Unavailable::Indexing => search_index_building(),
             Unavailable::Store => records_unreadable(),
             Unavailable::Quarantined => records_quarantined(),
         };

@@ -111,6 +111,11 @@ impl Reader {
         });
         let answer = work.await.map_err(|_| Unavailable::Stopping)?;
         answer.map_err(|error| {
+            if let rusqlite::Error::ToSqlConversionFailure(cause) = &error
+                && let Some(unavailable) = cause.downcast_ref::<Unavailable>()
+            {
+                return *unavailable;
+            }
             if error.sqlite_error_code() == Some(ErrorCode::OperationInterrupted) {
                 tracing::warn!("a query of the records took too long");
                 return Unavailable::Slow;

@@ -8,10 +8,12 @@ mod at_least;
 
 use std::fmt;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError, RwLock};
+use std::sync::{Condvar, Mutex, PoisonError, RwLock};
+use std::time::Duration;
 
 use rusqlite::Connection;
 use tandem_cluster::records::repaired_at;
+use tandem_protocol::error::Unavailable;
 use tantivy::collector::TopDocs;
 use tantivy::directory::MmapDirectory;
 use tantivy::query::{BooleanQuery, BoostQuery, ConstScoreQuery, FuzzyTermQuery, Query, TermQuery};
@@ -32,6 +34,9 @@ const AT_ONCE: usize = 10_000;
 /// Words of a question that count.
 const WORDS_MAX: usize = 64;
 
+/// How long a search waits for an index that is being opened or built.
+const COMPLETE_WAIT: Duration = Duration::from_secs(2);
+
 const WRITER_BYTES: usize = 32 << 20;
 
 const ABOUT: Field = Field::from_field_id(0);
@@ -46,6 +51,8 @@ pub struct Search {
     writing: Mutex<Option<Writing>>,
     /// With the number of the last row of `written` that it knows.
     reader: RwLock<Option<(Searcher, i64)>>,
+    is_complete: Mutex<bool>,
+    completed: Condvar,
 }
 
 struct Writing {
@@ -122,6 +129,8 @@ impl Search {
             catalog,
             writing: Mutex::default(),
             reader: RwLock::default(),
+            is_complete: Mutex::default(),
+            completed: Condvar::new(),
         }
     }
 
@@ -133,13 +142,18 @@ impl Search {
         let mut place = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let repaired = repaired_at(from)?;
         if place.take_if(|writing| writing.repaired != repaired).is_some() {
+            self.set_complete(false);
             *self.reader.write().unwrap_or_else(PoisonError::into_inner) = None;
         }
         let mut writing = match place.take() {
             Some(writing) => writing,
-            None if !from.prepare("SELECT 1 FROM written")?.exists([])? => return Ok(false),
+            None if !from.prepare("SELECT 1 FROM written")?.exists([])? => {
+                self.set_complete(true);
+                return Ok(false);
+            }
             None => self.open(from).or_else(|error| {
                 tracing::info!(%error, "the index of the full text is made anew");
+                self.set_complete(false);
                 std::fs::remove_dir_all(&self.folder)?;
                 self.open(from)
             })?,
@@ -174,7 +188,20 @@ impl Search {
         *self.reader.write().unwrap_or_else(PoisonError::into_inner) =
             Some((writing.reader.searcher(), writing.through.0));
         *place = Some(writing);
+        if rows.len() < AT_ONCE {
+            self.set_complete(true);
+        }
         Ok(rows.len() == AT_ONCE)
+    }
+
+    /// Whether the index has caught up with the records since it was opened.
+    pub fn is_complete(&self) -> bool {
+        *self.is_complete.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn set_complete(&self, is_complete: bool) {
+        *self.is_complete.lock().unwrap_or_else(PoisonError::into_inner) = is_complete;
+        self.completed.notify_all();
     }
 
     /// Catches up, and rewrites the segments that have the words of deleted or replaced documents. Blocks on the disk.
@@ -242,8 +269,13 @@ impl Search {
     /// The numbers of what is found, the best first. Blocks on the disk.
     ///
     /// # Errors
-    /// The index cannot be read.
-    pub fn find(&self, question: &Question<'_>) -> tantivy::Result<Vec<i64>> {
+    /// The index cannot be read, or is still being built. [`crate::Reader`] reports the latter as [`Unavailable::Indexing`].
+    pub fn find(&self, question: &Question<'_>) -> rusqlite::Result<Vec<i64>> {
+        let is_complete = self.is_complete.lock().unwrap_or_else(PoisonError::into_inner);
+        drop(self.completed.wait_timeout_while(is_complete, COMPLETE_WAIT, |is| !*is));
+        if !self.is_complete() {
+            return Err(rusqlite::Error::ToSqlConversionFailure(Unavailable::Indexing.into()));
+        }
         let Question { subject, text, needs_all, ref marks, limit } = *question;
         let query = if needs_all {
             let all = |reading: &Vec<Vec<_>>| -> Box<dyn Query> {
@@ -254,7 +286,8 @@ impl Search {
             let words = words::asked(text).into_iter().take(WORDS_MAX);
             BooleanQuery::union(words.map(|word| any(&[(Key::Word(word), 1.0)])).collect())
         };
-        let found = self.view().best(Box::new(query), (subject, marks), limit)?;
+        let found = self.view().best(Box::new(query), (subject, marks), limit);
+        let found = found.map_err(|error| rusqlite::Error::ToSqlConversionFailure(error.into()))?;
         Ok(found.into_iter().map(|(number, _)| number).collect())
     }
 

@@ -60,7 +60,9 @@ async fn no_message_is_lost_or_sent_twice_and_no_fate_is_a_lie() {
     for node in 1..=3 {
         // A search is an entry: it is answered when the node's records have all before it.
         let admin = Person::at(cluster.http(node), "admin");
-        admin.gets("conversations?q=nothing");
+        wait_until("the node answers a search", PATIENCE, || {
+            admin.tries("GET", "conversations?q=nothing", "").0 == 200
+        });
         let audit = ("GET", "/api/v1/audit");
         let (_, audit) =
             request_within(PATIENCE, cluster.http(node), audit, Some(&admin.token), "").unwrap();

@@ -258,9 +258,7 @@ impl Viewer<'_> {
             marks: reach.chain(only).collect(),
             limit,
         };
-        let numbers = search
-            .find(&question)
-            .map_err(|error| rusqlite::Error::ToSqlConversionFailure(error.into()))?;
+        let numbers = search.find(&question)?;
         numbers
             .into_iter()
             .filter_map(|number| self.read(number).map(|of| of.map(|of| of.0)).transpose())

@@ -59,8 +59,7 @@ pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Resu
         marks: vec![audible(query.requester)],
         limit: query.limit,
     };
-    let found = query.index.find(&question);
-    let found = found.map_err(|error| rusqlite::Error::ToSqlConversionFailure(error.into()))?;
+    let found = query.index.find(&question)?;
     let hits = found.into_iter().map(|number| hit(db, number, query.text).transpose());
     hits.flatten().collect()
 }

@@ -166,9 +166,7 @@ impl<'a> Viewer<'a> {
         let marks =
             |reach: Vec<(&str, &str)>| reach.iter().map(|(of, id)| format!("{of} {id}")).collect();
         question.marks.extend(self.reach().map(marks));
-        search
-            .find(&question)
-            .map_err(|error| rusqlite::Error::ToSqlConversionFailure(error.into()))
+        search.find(&question)
     }
 
     /// One order, if they may see it.
@@ -266,10 +264,10 @@ impl<'a> Viewer<'a> {
             telling.filter_map(|field| Some(&**order.fields.get(field.id.as_str())?)).collect();
         let (text, marks) =
             (&format!("{} {}", telling.join(" "), order.text), vec![vec!["open".to_owned()]]);
-        let alike = self.search(
-            search,
-            Question { subject: SUBJECT, text, needs_all: false, marks, limit: CANDIDATES },
-        )?;
+        let question =
+            Question { subject: SUBJECT, text, needs_all: false, marks, limit: CANDIDATES };
+        // The order must open while the index is being built.
+        let alike = if search.is_complete() { self.search(search, question)? } else { Vec::new() };
         let of_caller = "phone = ?1 AND ending IS NULL ORDER BY number DESC LIMIT 6";
         let (mut found, person) = (Vec::new(), self.person());
         for other in order::those(self.from, of_caller, [&order.reporter.phone])? {

@@ -1,15 +1,20 @@
 //! The days of single orders.
 
+use std::sync::Arc;
+
 use serde_json::json;
 use tandem_protocol::error::ErrorCode::{
     BadRequest, Conflict, NotAllowed, NotFound, WrongRole, WrongState,
 };
+use tandem_protocol::error::Unavailable;
 use tandem_protocol::words::Role;
-use tandem_store::events;
+use tandem_store::search::Search;
+use tandem_store::{Reader, events};
 
 use super::hotline::{DAY, Hotline, at, shipped};
 use crate::audit::audit;
 use crate::order::{Ending, OrderState};
+use crate::query::Viewer;
 use crate::reports::{FiguresQuery, Grouping, OrderCounts, figures};
 
 #[test]
@@ -277,12 +282,31 @@ fn a_damaged_index_is_made_anew() {
     let mut line = Hotline::new();
     let order = line.opens(json!({}));
     assert_eq!(line.lists("ana", json!({ "q": "车司" })), [order]);
-    line.search = tandem_store::search::Search::beside(&line.path, crate::tests::catalog());
+    line.search = Search::beside(&line.path, crate::tests::catalog());
     std::fs::write(line.path.with_file_name("search").join("meta.json"), "{").unwrap();
     assert_eq!(
         ["车司", "拒", "机车", "*"].map(|q| line.lists("ana", json!({ "q": q })).len()),
         [1, 1, 0, 0]
     );
+}
+
+#[tokio::test]
+async fn a_search_after_a_restart_says_that_the_index_is_not_ready() {
+    let mut line = Hotline::new();
+    let order = line.opens(json!({}));
+    let search = Arc::new(Search::beside(&line.path, crate::tests::catalog()));
+    let (records, now) = (Reader::new(&line.path), line.now);
+    let find = || {
+        let (search, query) = (Arc::clone(&search), serde_json::from_value(json!({ "q": "车司" })));
+        records.ask(move |db| {
+            let viewer = Viewer::new(db, ("sue", Role::Supervisor), now)?;
+            assert!(viewer.detail(&search, order).unwrap().is_some());
+            Ok(viewer.list(&search, &query.unwrap(), 10)?.len())
+        })
+    };
+    assert_eq!(find().await, Err(Unavailable::Indexing));
+    search.follow(&line.from).unwrap();
+    assert_eq!(find().await, Ok(1));
 }
 
 #[test]
