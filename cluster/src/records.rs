@@ -198,7 +198,7 @@ impl Records {
         mark_received(copy, repaired).map_err(|error| failed(copy, error))?;
         if is_repair || Self::applied_at(copy)? > self.applied {
             // Changing `temp_store` drops the temporary triggers, whose tables the copy may lack.
-            run(self, "PRAGMA temp_store = FILE; PRAGMA temp_store = DEFAULT")?;
+            run(self, "PRAGMA temp_store = MEMORY; PRAGMA temp_store = FILE")?;
             run(self, "PRAGMA wal_autocheckpoint = 0")?;
             self.replace_by(copy)?;
         }
@@ -218,6 +218,7 @@ impl Records {
         self.sink
             .prepare(&transaction)
             .and_then(|()| transaction.commit())
+            .and_then(|()| keep_journals_in_memory(&self.connection))
             .map_err(|error| failed(&self.path, error))?;
         self.written.restart(self.applied);
         self.sync()
@@ -281,7 +282,14 @@ fn connect(
     let (applied, received) = prepare(&transaction, path)?;
     sink.prepare(&transaction).map_err(failed)?;
     transaction.commit().map_err(failed)?;
+    keep_journals_in_memory(&connection).map_err(failed)?;
     Ok((connection, applied, received))
+}
+
+/// A statement with a trigger copies each page that it changes into a journal. Once that has outgrown 64 kB, SQLite would use a
+/// temporary file for the rest of the transaction. Call this after migrations, whose sorting may need such files.
+fn keep_journals_in_memory(writer: &Connection) -> rusqlite::Result<()> {
+    writer.pragma_update(None, "temp_store", "MEMORY")
 }
 
 /// What is applied, and what of it came from another node.
@@ -404,6 +412,26 @@ mod tests {
             (lines(&records), records.applied()),
             (vec!["a".into(), "b".into(), "c".into()], 6)
         );
+    }
+
+    #[test]
+    fn a_large_change_is_not_copied_to_a_temporary_file() {
+        let folder = tempfile::tempdir().unwrap();
+        let [mut records, mut other] = ["records", "other"]
+            .map(|name| Records::open(&folder.path().join(name), Box::new(Lines)).unwrap());
+        other.write(&[row(1, "a")], 1).unwrap();
+        drop(other);
+        let temporary_files = |records: &mut Records| {
+            let change = "INSERT INTO lines VALUES (2, zeroblob(1000000)); SAVEPOINT entry; UPDATE lines SET text = ''";
+            let transaction = records.connection.transaction().unwrap();
+            transaction.execute_batch(change).unwrap();
+            let open = std::fs::read_dir("/proc/self/fd").unwrap().flatten();
+            let open = open.filter_map(|file| file.path().read_link().ok());
+            open.filter(|file| file.to_string_lossy().contains("etilqs")).count()
+        };
+        assert_eq!(temporary_files(&mut records), 0);
+        records.take_in(&folder.path().join("other")).unwrap();
+        assert_eq!(temporary_files(&mut records), 0);
     }
 
     /// Reads before it writes, and somebody with a tool writes in between if they can.
