@@ -37,14 +37,19 @@ pub struct Callee {
 }
 
 impl Leg {
+    /// Our INVITEs without a final response, and where each went.
+    pub fn unanswered_invites(&self) -> impl Iterator<Item = (Request, Peer)> {
+        let parse = |(invite, peer)| Some((Message::parse(invite).ok()?.into_request()?, peer));
+        self.line.unanswered_invites().filter_map(parse)
+    }
+
     /// Outgoing: calls this one, too, with what the first INVITE says. To be said before anything
     /// was answered.
     pub fn ring_too(&mut self, now: Instant, callee: &Callee) -> Result<(), WrongState> {
         let now = self.clock.read(now);
         let wrong = WrongState { command: "another phone", is: self.status() };
         let Phase::Calling(calling) = &self.phase else { return Err(wrong) };
-        let first = self.line.first_invite().and_then(|first| Message::parse(first).ok());
-        let first = first.and_then(Message::into_request).ok_or(wrong)?;
+        let (first, _) = self.unanswered_invites().next().ok_or(wrong)?;
         let branch = self.line.next_branch();
         let Some(invite) = invite(&self.line, &first, callee, &branch) else { return Ok(()) };
         let news = News { purpose: Purpose::Invite, cseq: calling.cseq() };

@@ -236,6 +236,7 @@ impl Actor for CallActor {
                 let mut state = State::new(node, me, call.id, station);
                 state.take_up(now, &call);
                 state.changed(now, call);
+                state.adopt_ringing_browsers(now);
                 if state.legs.values().any(|leg| leg.untold.is_some()) {
                     // A phone may have left the lost node before its call did.
                     state.find_phones(now);

@@ -50,9 +50,7 @@ impl State {
         (number, invitation, names): (LegNumber, Invitation<'_>, &LegNames),
         codec: Option<CodecKind>,
     ) {
-        // An adopter of the version before could not go on with them.
-        let all_know = self.node.is_alone() || registrations::paths_are_kept(self.node.version());
-        if invitation.auto_answer || !all_know {
+        if invitation.auto_answer || !self.may_ring_several() {
             return;
         }
         let Some(registered) = self.phones_at(invitation.target) else { return };
@@ -62,7 +60,25 @@ impl State {
         }
     }
 
-    /// A page that loads while its phone rings may open its new phone at another node. That one rings too.
+    /// An adopter with an older version could not continue such a leg.
+    fn may_ring_several(&self) -> bool {
+        self.node.is_alone() || registrations::paths_are_kept(self.node.version())
+    }
+
+    /// After a takeover: a browser phone that was ringing may have been on the lost node too.
+    pub(super) fn adopt_ringing_browsers(&mut self, now: Instant) {
+        if !self.may_ring_several() {
+            return;
+        }
+        for live in self.legs.values_mut() {
+            let invites = live.dialog.unanswered_invites();
+            let ringing = invites.filter(|(invite, _)| is_browser(invite.uri().as_str()));
+            live.onward.browsers.extend(ringing.map(|(_, peer)| peer.remote));
+        }
+        self.ring_moved_browsers(now);
+    }
+
+    /// A page that loads or loses its node while its phone rings may open a new phone at another node. That one rings too.
     pub(super) fn ring_moved_browsers(&mut self, now: Instant) {
         let Some(salt) = self.call.as_ref().map(|call| call.salt) else { return };
         let rings = |live: &LiveLeg| {
@@ -200,7 +216,11 @@ impl State {
 }
 
 fn browser(registered: &Registered) -> Option<Contact> {
-    registrations::contacts(registered, unix_ms()).find(|phone| phone.uri.ends_with(";browser"))
+    registrations::contacts(registered, unix_ms()).find(|phone| is_browser(&phone.uri))
+}
+
+fn is_browser(uri: &str) -> bool {
+    uri.ends_with(";browser")
 }
 
 fn is_in_a_dialog(live: &LiveLeg) -> bool {

@@ -4,7 +4,7 @@
 use super::{Client, Line, News, Purpose};
 use crate::{
     transaction::{GIVE_UP_MS, InviteClient, Moment, cancel_because},
-    wire::{Message, Uri},
+    wire::{Message, Peer, Uri},
 };
 
 /// Why the others stop ringing when one has answered (RFC 3326): their phones then show no missed
@@ -23,9 +23,9 @@ pub(in crate::leg) enum Waiting {
 }
 
 impl Line {
-    /// The request of ours that the far end has to answer still, which another one can be made from.
-    pub(in crate::leg) fn first_invite(&self) -> Option<&[u8]> {
-        self.invite_clients.first()?.machine.invite()
+    /// The INVITEs without a final response, and where each went.
+    pub(in crate::leg) fn unanswered_invites(&self) -> impl Iterator<Item = (&[u8], Peer)> {
+        self.open_invites().filter_map(|client| Some((client.machine.invite()?, client.peer)))
     }
 
     /// Whether anybody is still to say yes or no.
