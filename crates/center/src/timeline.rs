@@ -404,7 +404,7 @@ impl fmt::Display for What {
             Self::Held { leg, by_phone: false } => write!(f, "leg {leg} holds at the desk"),
             Self::Retrieved { leg } => write!(f, "leg {leg} retrieves"),
             Self::TakenOver { from, to, epoch } => {
-                write!(f, "node {from} was lost, node {to} takes over as epoch {epoch}")
+                write!(f, "node {to} takes over from node {from} as epoch {epoch}")
             }
             Self::Ended { by, cause, result } => {
                 write!(f, "ended by the {}: {cause}, {}", by.name(), result.name())

@@ -28,7 +28,7 @@ fn calls_of_a_lost_node_go_to_those_with_the_fewest() {
     }
     assert_eq!(script.hears(calls[1], 0), Some(tandem_center::Hears::Leg(leg(1))));
     let story = script.story(calls[0]);
-    assert_eq!(story.last().unwrap(), "node 1 was lost, node 3 takes over as epoch 1");
+    assert_eq!(story.last().unwrap(), "node 3 takes over from node 1 as epoch 1");
     let taken = script.last.events.iter();
     let taken = taken.filter(|event| matches!(event.what, Happened::CallTakenOver { .. }));
     assert_eq!(taken.count(), 3);

@@ -36,6 +36,8 @@ impl State {
             if self.may_propose(node) {
                 if self.node.replica.is_gone(node.0) {
                     tracing::info!(%node, "a removed node no longer takes part");
+                } else if self.is_draining(node) {
+                    tracing::info!(%node, "a drained node has stopped");
                 } else {
                     tracing::error!(
                         %node, silent_ms,
@@ -60,6 +62,12 @@ impl State {
             self.versions.look(&self.node);
             self.look_at_files();
         }
+    }
+
+    fn is_draining(&self, node: NodeId) -> bool {
+        self.node
+            .replica
+            .read_local(|machine| machine.center().node(node).is_some_and(|node| node.draining))
     }
 
     /// The leader lets the files hold that all nodes have.
