@@ -1,8 +1,9 @@
 //! `tandem drill`: failover drills on real processes, with a report and an exit status.
 
+use std::os::unix::process::CommandExt as _;
 use std::path::PathBuf;
 
-use anyhow::bail;
+use anyhow::Context as _;
 use clap::Args;
 use tandem_drill as drill;
 use tandem_drill::{Order, Wish};
@@ -67,11 +68,7 @@ fn names() -> String {
 impl Arguments {
     pub(super) fn run(self) -> anyhow::Result<()> {
         if let Some(mut elsewhere) = drill::elsewhere(&self.wishes)? {
-            let status = elsewhere.status()?;
-            if !status.success() {
-                bail!("the drills in their own namespaces failed");
-            }
-            return Ok(());
+            return Err(elsewhere.exec()).context("cannot run unshare");
         }
         let order = Order {
             wishes: self.wishes,

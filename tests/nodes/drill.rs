@@ -7,6 +7,11 @@
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use rustix::process::{Pid, Signal, kill_process};
+
+use crate::support::{fresh_directory, wait_until};
 
 /// Not the addresses that a person's drill takes, nor those of another test.
 const FIRST_ADDRESS: &str = "61";
@@ -78,6 +83,36 @@ fn nobody_is_lost_on_a_lossy_network_or_beside_a_full_disk() {
 #[test]
 fn a_short_day_with_every_kind_of_work_and_fault_loses_nothing() {
     passes_with(&["day"], &["--minutes", "1", "--calls", "6"]);
+}
+
+#[test]
+fn wrong_arguments_are_refused_before_the_day_begins() {
+    for (arguments, cause) in [
+        ("day=0", "there is no round to play"),
+        ("day --other /no/such/program", "cannot run /no/such/program"),
+        ("day --output Cargo.toml/report", "cannot write the report to Cargo.toml/report"),
+    ] {
+        let mut drill = Command::new(env!("CARGO_BIN_EXE_tandem"));
+        let output = drill.arg("drill").args(arguments.split(' ')).output().unwrap();
+        assert!(!output.status.success() && output.stdout.is_empty(), "{output:?}");
+        assert!(String::from_utf8_lossy(&output.stderr).contains(cause), "{output:?}");
+    }
+}
+
+#[test]
+fn an_interrupted_drill_leaves_no_nodes_and_no_data() {
+    let folder = fresh_directory("interrupted");
+    let mut drill = Command::new(env!("CARGO_BIN_EXE_tandem"));
+    let drill = drill.args(["drill", "day"]).env("TMPDIR", &folder).stderr(Stdio::piped());
+    let drill = drill.spawn().unwrap();
+    let has_nodes =
+        || Command::new("pgrep").arg("-f").arg(&folder).output().unwrap().status.success();
+    wait_until("the nodes run", Duration::from_secs(60), has_nodes);
+    kill_process(Pid::from_child(&drill), Signal::INT).unwrap();
+    let output = drill.wait_with_output().unwrap();
+    assert!(String::from_utf8_lossy(&output.stderr).contains("interrupted;"), "{output:?}");
+    assert!(!has_nodes());
+    assert_eq!(folder.read_dir().unwrap().count(), 0);
 }
 
 pub(crate) fn passes(drills: &[&str]) {

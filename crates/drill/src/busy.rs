@@ -82,9 +82,9 @@ impl Said {
 
     fn gaps(&self) -> String {
         let later =
-            |(most, within): (&&str, &u64)| format!("{} after {most} s", self.beats - within);
+            |(most, within): (&&str, &u64)| format!("{} over {most} s", self.beats - within);
         let late: Vec<String> = GAPS.iter().zip(&self.within).map(later).collect();
-        format!("of {} beats came {}", self.beats, late.join(", "))
+        format!("{} gaps between heartbeats: {}", self.beats, late.join(", "))
     }
 }
 
@@ -180,7 +180,7 @@ fn qualify(judged: &mut Judged, said: &Said) {
         },
     ]);
     let has_failed = judged.verdict() == Verdict::Failed || said.beats == 0;
-    let advice = has_failed.then(|| "keep failover = \"standard\"".to_owned());
+    let advice = has_failed.then(|| "it cannot: keep failover = \"standard\"".to_owned());
     judged
         .claims
         .push(Claim::against("this machine can use failover = \"fast\"", Vec::from_iter(advice)));
@@ -247,7 +247,7 @@ fn judge(drill: Drill, round: usize, where_: &str, said: &Said, seen: &Seen) -> 
         missed.with_figures(said.gaps()),
         claim("there is no needless election", said.term, "terms began"),
         claim("no lease lapses", said.leases, "leases began anew"),
-        Claim::against("no call is lost", lost.clone()),
+        Claim::against("no call in progress is lost", lost.clone()),
     ];
     Judged {
         drill: drill.name,
@@ -306,8 +306,8 @@ mod tests {
         };
         let said = after.since(&before);
         assert_eq!((said.missed, said.term, said.leases), (0, 1, 2));
-        let gaps = "of 20 beats came 4 after 0.1 s, 2 after 0.2 s, 0 after 0.4 s, \
-                    0 after 0.75 s, 0 after 1.1 s";
+        let gaps = "20 gaps between heartbeats: 4 over 0.1 s, 2 over 0.2 s, 0 over 0.4 s, \
+                    0 over 0.75 s, 0 over 1.1 s";
         assert_eq!(said.gaps(), gaps);
         let seen = Seen { cast: Cast::default(), stalls: Vec::new() };
         let drill = Drill { name: "busy", load: 1 };

@@ -6,12 +6,15 @@
 
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::str::FromStr;
 use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
 
 use anyhow::{Context as _, bail};
+use rustix::fs::{Access, access};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+use tokio::signal::unix::{SignalKind, signal};
 
 use super::addresses::Addresses;
 use super::judge::{Claim, Judged, Verdict};
@@ -121,8 +124,15 @@ pub fn run(order: &Order, says: impl Fn(&str) + Sync) -> anyhow::Result<()> {
     if last + u16::from(BLOCK) > u16::from(u8::MAX) {
         bail!("127.0.0.{last} leaves no room for the addresses of a round");
     }
+    if chosen.iter().all(|(_, rounds)| *rounds == 0) {
+        bail!("there is no round to play");
+    }
+    check_paths(order)?;
     allow_sockets();
     let folder = Folder::new(order.keep)?;
+    if order.keep {
+        says(&format!("logs and data are in {}", folder.path.display()));
+    }
     let begin = Instant::now();
     let jobs = chosen.iter().enumerate().flat_map(|(kind, (drill, rounds))| {
         (1..=*rounds).map(move |round| Job { kind, drill: *drill, round })
@@ -148,7 +158,7 @@ pub fn run(order: &Order, says: impl Fn(&str) + Sync) -> anyhow::Result<()> {
         calls: order.calls,
         side_by_side: order.side_by_side.into(),
         took: begin.elapsed(),
-        is_fast: order.is_fast,
+        is_fast: order.is_fast || kinds.iter().all(|kind| kind.drill == super::busy::QUALIFY),
     };
     says("");
     report::table(&circumstances, &kinds).iter().for_each(|line| says(line));
@@ -156,14 +166,25 @@ pub fn run(order: &Order, says: impl Fn(&str) + Sync) -> anyhow::Result<()> {
         write(output, &circumstances, (&kinds, &all))?;
         says(&format!("report and results are in {}", output.display()));
     }
-    if order.keep {
-        says(&format!("logs and data are in {}", folder.path.display()));
-    }
-    let failed = kinds.iter().filter(|kind| kind.verdict() == Verdict::Failed).count();
-    if failed > 0 {
-        bail!("{failed} of {} kinds of drills failed", kinds.len());
+    let failed = kinds.iter().filter(|kind| kind.verdict() == Verdict::Failed);
+    let failed = Vec::from_iter(failed.map(|kind| kind.drill));
+    if !failed.is_empty() {
+        bail!("failed: {}", failed.join(", "));
     }
     Ok(())
+}
+
+/// A wrong path must not show only after hours.
+fn check_paths(order: &Order) -> anyhow::Result<()> {
+    // A bare name is looked up in PATH, so only running it tells.
+    for program in order.other.iter().chain(&order.earlier) {
+        let ran = Command::new(program).arg("--version").output();
+        ran.with_context(|| format!("cannot run {}", program.display()))?;
+    }
+    let Some(output) = &order.output else { return Ok(()) };
+    std::fs::create_dir_all(output)
+        .and_then(|()| Ok(access(output, Access::WRITE_OK)?))
+        .with_context(|| format!("cannot write the report to {}", output.display()))
 }
 
 /// Plays these rounds, so many at a time.
@@ -179,11 +200,22 @@ fn side_by_side(
         // The orders of one round must not wait for the judgement of another.
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let first = order.first.saturating_add(lane * ADDRESSES);
+        let listen = |kind| runtime.block_on(async { signal(kind) });
+        let (mut interrupt, mut terminate) =
+            (listen(SignalKind::interrupt())?, listen(SignalKind::terminate())?);
         loop {
             let next = jobs.lock().unwrap_or_else(PoisonError::into_inner).pop_front();
             let Some(job) = next else { return Ok(()) };
             let addresses = Addresses { first, means: job.drill.means(), is_fast: order.is_fast };
-            let judged = runtime.block_on(one(job, (order, addresses), (folder, tells)));
+            let judged = runtime.block_on(async {
+                // Dropping a round kills its nodes.
+                tokio::select! {
+                    judged = one(job, (order, addresses), (folder, tells)) => Some(judged),
+                    _ = interrupt.recv() => None,
+                    _ = terminate.recv() => None,
+                }
+            });
+            let Some(judged) = judged else { bail!("interrupted; there is no report") };
             tells.round(&judged);
             done.lock().unwrap_or_else(PoisonError::into_inner).push((job, judged));
         }
@@ -240,8 +272,6 @@ fn write(
     circumstances: &Circumstances,
     (kinds, all): (&[Kind], &[Judged]),
 ) -> anyhow::Result<()> {
-    std::fs::create_dir_all(output)
-        .with_context(|| format!("{} cannot be made", output.display()))?;
     let write = |name: &str, text: String| {
         let file = output.join(name);
         std::fs::write(&file, text).with_context(|| format!("{} cannot be written", file.display()))

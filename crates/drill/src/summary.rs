@@ -177,11 +177,11 @@ pub(crate) struct Circumstances {
 impl Circumstances {
     /// In one line.
     pub(crate) fn words(&self) -> String {
-        let failover = if self.is_fast { "fast failover; " } else { "" };
+        let failover = if self.is_fast { "fast" } else { "standard" };
         let minutes = self.took.as_secs_f64() / 60.0;
         format!(
             "{} {}, {} build, {} cores, {}; {} calls at the node in question, rounds side by side: \
-             {}; {failover}{minutes:.1} minutes",
+             {}; {failover} failover; {minutes:.1} minutes",
             env!("CARGO_PKG_NAME"),
             env!("CARGO_PKG_VERSION"),
             build(),

@@ -59,6 +59,7 @@ impl Schedule<'_> {
         let mut losses = Losses { expected: lost_nodes(cluster, 0).await?, ..Losses::default() };
         let no_cut = Fault::CutOff.impossible();
         claims.extend(no_cut.as_ref().map(|why| Claim::skipped("nodes are cut off", why)));
+        let mut steps_done = Claim::against("the cluster recovers from every step", Vec::new());
         // Half a step of calm at each end.
         let due = |step: usize| {
             self.length.min(self.length / steps.len() as u32 * (2 * step as u32 + 1) / 2)
@@ -72,8 +73,9 @@ impl Schedule<'_> {
                 }
             }
             let now = format!("{} s", began.elapsed().as_secs());
-            let tell = |what: &str| {
+            let mut tell = |what: &str| {
                 (self.says)(&format!("{now:>8}: {what} (node 1 has {})", usage.latest()));
+                steps_done.evidence.push(format!("{now}: {what}"));
             };
             match steps.get(number).copied() {
                 Some(Step::Upgrade) => {
@@ -111,7 +113,7 @@ impl Schedule<'_> {
         claims.push(
             Claim::against("there is no needless takeover", losses.needless).with_figures(faults),
         );
-        claims.push(usage.claim(self.length));
+        claims.extend([steps_done, usage.claim(self.length)]);
         Ok(claims)
     }
 

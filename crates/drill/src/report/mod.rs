@@ -70,7 +70,8 @@ pub(crate) fn markdown(circumstances: &Circumstances, kinds: &[Kind]) -> String 
 }
 
 fn row(judged: &Judged) -> [String; 8] {
-    let passed = judged.claims.iter().filter(|claim| claim.verdict == Verdict::Passed).count();
+    let [passed, failed, skipped] = [Verdict::Passed, Verdict::Failed, Verdict::Skipped]
+        .map(|verdict| judged.claims.iter().filter(|claim| claim.verdict == verdict).count());
     [
         judged.drill.to_owned(),
         judged.round.to_string(),
@@ -78,7 +79,7 @@ fn row(judged: &Judged) -> [String; 8] {
         judged.lost.to_string(),
         judged.gaps.words(),
         judged.decisions.words(),
-        format!("{passed} of {}", judged.claims.len()),
+        format!("{passed} passed, {failed} failed, {skipped} skipped"),
         word(judged.verdict()).to_owned(),
     ]
 }

@@ -48,7 +48,9 @@ pub(crate) fn html(circumstances: &Circumstances, kinds: &[Kind], all: &[Judged]
     );
     all.iter().for_each(|judged| table_row(&mut page, &row(judged), judged.verdict()));
     page.push_str("</table>\n");
-    let _ = writeln!(page, "<p>{}</p>", escape(LEGEND));
+    if all.iter().any(|judged| judged.played.is_some()) {
+        let _ = writeln!(page, "<p>{}</p>", escape(LEGEND));
+    }
     for judged in all {
         let _ = writeln!(page, "<h2>{} round {}</h2>\n<ul>", escape(judged.drill), judged.round);
         for claim in &judged.claims {
