@@ -124,7 +124,13 @@ fn values(text: &str, table: &Spanned<DeTable<'_>>) -> Result<Config, Vec<Proble
 
 fn of_toml(text: &str, error: &toml::de::Error) -> Problem {
     let at = error.span().map(|span| Places::of(text).at(span.start));
-    Problem::new(at, messages::of_deserializer(error.message().trim()))
+    let message = match error.message().trim() {
+        // The parser takes every bare word that begins with f or t for a misspelled boolean.
+        said if said.starts_with("invalid boolean") => "expected true, false or a word in quotes",
+        "wanted string or table" => "expected a word in quotes",
+        said => said,
+    };
+    Problem::new(at, messages::of_deserializer(message))
 }
 
 /// Where the lines of a text begin, so that each of many problems is found at once.

@@ -10,6 +10,14 @@ fn problems(text: &str) -> Vec<String> {
 }
 
 #[test]
+fn a_choice_without_quotes_asks_for_them() {
+    for value in ["fast", "true", "380"] {
+        let found = problems(&format!("[cluster]\nfailover = {value}\n"));
+        assert!(found[0].ends_with("a word in quotes"), "{found:?}");
+    }
+}
+
+#[test]
 fn the_built_in_configuration_is_a_complete_call_centre_on_loopback() {
     let config = Config::built_in();
     assert_eq!(config.origin, Origin::BuiltIn);
