@@ -68,7 +68,7 @@ groups:
         annotations:
           summary: "Nodes are lost again and again"
           description: "{{ $value | humanize }} losses in half an hour. Each time calls have a gap."
-          action: "See tandem_beat_gap_seconds: if beats of one node are late, check its machine and network; if all, the network between them."
+          action: "See tandem_beat_gap_seconds: if beats of one node are late, check its machine and network; if all, the network between them. With fast failover, go back to standard."
           runbook_url: "docs/operate/runbook.md#node-restarts"
 
       - alert: TandemFencingFails
@@ -101,20 +101,30 @@ groups:
           runbook_url: "docs/operate/runbook.md#cluster-slow"
 
       - alert: TandemBeatsLate
-        # A longer gap is a lost node, or one that was started again. Fast failover is known by its frequent beats.
+        # A longer gap is a lost node, or one that was started again.
         expr: >-
           sum by (cluster, instance) (increase(tandem_beat_gap_seconds_bucket{le="1.1"}[10m]))
           - sum by (cluster, instance) (increase(tandem_beat_gap_seconds_bucket{le="0.4"}[10m])) > 3
           or
           sum by (cluster, instance) (increase(tandem_beat_gap_seconds_bucket{le="0.4"}[10m]))
           - sum by (cluster, instance) (increase(tandem_beat_gap_seconds_bucket{le="0.1"}[10m])) > 3
-          and on (cluster, instance) rate(tandem_beat_gap_seconds_sum[10m]) < 0.04 * rate(tandem_beat_gap_seconds_count[10m])
+          and on (cluster, instance) tandem_fast_failover == 1
         labels: { severity: ticket }
         annotations:
           summary: "Beats come late to {{ $labels.instance }}"
           description: "{{ $value | humanize }} gaps of more than 0.4 s in ten minutes, or of more than 0.1 s with fast failover. A node counts as lost after 1.1 s or 0.38 s."
-          action: "Look for full processors and for a network that loses packets, before a healthy node counts as lost."
+          action: "Look for full processors and for a network that loses packets, before a healthy node counts as lost. With fast failover, go back to standard."
           runbook_url: "docs/operate/runbook.md#cluster-slow"
+
+      - alert: TandemFailoverDiffers
+        expr: min by (cluster) (tandem_fast_failover) != max by (cluster) (tandem_fast_failover)
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "Only some nodes have fast failover"
+          description: "That is safe, but a failover may take the standard time."
+          action: "Give all nodes the same [cluster] failover. tandem_fast_failover shows which have it."
+          runbook_url: "docs/operate/runbook.md#failover-differs"
 
       - alert: TandemCommitsSlow
         expr: histogram_quantile(0.99, sum by (cluster, instance, le) (rate(tandem_commit_seconds_bucket[2m]))) > 0.2
@@ -168,7 +178,7 @@ groups:
           runbook_url: "docs/operate/runbook.md#{{ $labels.name }}"
 
       - alert: TandemAlarmSoon
-        expr: max by (cluster, instance, name) (max_over_time(tandem_alarm{name=~"node-stopped|node-lagging|taken-over|clock-off|copies-waiting|object-store-failing|backup-overdue|api-key-expiring|certificate-expires|files-differ|history-stopped|holidays-unknown|orders-misdated|job-failing|endpoint-failing|erasure-pending|call-limit-warning|partner-unreached|channel-failing|campaign-stalled|campaign-abandons|list-source-failing|database-failing|speech-engine-failed"}[2m])) > 0
+        expr: max by (cluster, instance, name) (max_over_time(tandem_alarm{name=~"node-stopped|nodes-flapping|node-lagging|taken-over|clock-off|copies-waiting|object-store-failing|backup-overdue|api-key-expiring|certificate-expires|files-differ|history-stopped|holidays-unknown|orders-misdated|job-failing|endpoint-failing|erasure-pending|call-limit-warning|partner-unreached|channel-failing|campaign-stalled|campaign-abandons|list-source-failing|database-failing|speech-engine-failed"}[2m])) > 0
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }}: alarm {{ $labels.name }}"

@@ -150,12 +150,10 @@ tests:
       - { series: 'tandem_beat_gap_seconds_bucket{instance="beats",le="1.1"}', values: "0+100x60" }
       - { series: 'tandem_beat_gap_seconds_bucket{instance="fast",le="0.1"}', values: "0+99x60" }
       - { series: 'tandem_beat_gap_seconds_bucket{instance="fast",le="0.4"}', values: "0+100x60" }
-      - { series: 'tandem_beat_gap_seconds_count{instance="fast"}', values: "0+100x60" }
-      - { series: 'tandem_beat_gap_seconds_sum{instance="fast"}', values: "0+2x60" }
+      - { series: 'tandem_fast_failover{instance="fast"}', values: "1x300" }
       - { series: 'tandem_beat_gap_seconds_bucket{instance="standard",le="0.1"}', values: "0+99x60" }
       - { series: 'tandem_beat_gap_seconds_bucket{instance="standard",le="0.4"}', values: "0+100x60" }
-      - { series: 'tandem_beat_gap_seconds_count{instance="standard"}', values: "0+100x60" }
-      - { series: 'tandem_beat_gap_seconds_sum{instance="standard"}', values: "0+5x60" }
+      - { series: 'tandem_fast_failover{instance="standard"}', values: "0x300" }
       - { series: 'tandem_commit_seconds_bucket{instance="commits",le="0.1"}', values: "0+90x60" }
       - { series: 'tandem_commit_seconds_bucket{instance="commits",le="1"}', values: "0+100x60" }
       - { series: 'tandem_commit_seconds_bucket{instance="commits",le="+Inf"}', values: "0+100x60" }
@@ -170,6 +168,10 @@ tests:
       - { series: 'tandem_files_damaged_total{instance="rotting"}', values: "0x10 1x50" }
       - { series: 'tandem_files_damaged_total{instance="sound"}', values: "1x60" }
     promql_expr_test:
+      - expr: ALERTS{alertname="TandemFailoverDiffers"}
+        eval_time: 65m
+        exp_samples:
+          - { labels: 'ALERTS{alertname="TandemFailoverDiffers",alertstate="firing",severity="ticket"}', value: 1 }
       - expr: count by (alertname, instance, severity) (ALERTS{alertstate="firing"})
         eval_time: 12m
         exp_samples:

@@ -74,11 +74,12 @@ pub async fn run(config: Config) -> anyhow::Result<()> {
         key,
     );
     let api = api.with_context(|| format!("HTTP cannot listen on {listen}"))?;
+    let failover = config.cluster.failover;
     if config.is_witness() {
-        tracing::info!(http = %api.address, "the witness is up");
+        tracing::info!(http = %api.address, ?failover, "the witness is up");
     } else {
         let sip = &running.node.stations.own().host;
-        tracing::info!(%sip, http = %api.address, "the node is up");
+        tracing::info!(%sip, http = %api.address, ?failover, "the node is up");
     }
     tokio::spawn(tell_ready(NodeBackend::new(&running.node), starting));
     let mut desks_go = running.node.desks_go.subscribe();

@@ -321,6 +321,7 @@ fn replica_config(
         None if replica.members.len() < 2 => (),
         None => bail!("a cluster needs [cluster] secret or secret_file, the same on every node"),
     }
+    metrics.fast_failover.set((cluster.failover == Failover::Fast).into());
     replica.presence = match cluster.failover {
         Failover::Standard => Timing::STANDARD,
         Failover::Fast => Timing::FAST,

@@ -22,6 +22,8 @@ pub enum Kind {
     NodeMissed,
     /// A node that was stopped on purpose does not come back.
     NodeStopped,
+    /// Nodes are lost and come back again and again.
+    NodesFlapping,
     /// A node has much less of the log than the leader.
     NodeLagging,
     /// The service address of a node that takes calls, and its calls, are at another one.
@@ -121,9 +123,10 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 42] = [
+    pub const ALL: [Self; 43] = [
         Self::NodeMissed,
         Self::NodeStopped,
+        Self::NodesFlapping,
         Self::NodeLagging,
         Self::TakenOver,
         Self::NoLeader,
@@ -187,6 +190,14 @@ impl Kind {
                 15 * 60_000,
                 "It was drained and stopped, as for an upgrade. Start it, or remove it from the cluster. \
                  Until then one more failure may stop the cluster.",
+            ),
+            Self::NodesFlapping => (
+                "nodes-flapping",
+                ticket,
+                false,
+                3_000,
+                "Look for a process that restarts, a machine that pauses or a network that loses \
+                 packets. With [cluster] failover = \"fast\", go back to \"standard\".",
             ),
             Self::NodeLagging => (
                 "node-lagging",

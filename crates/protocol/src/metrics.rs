@@ -236,6 +236,8 @@ metrics! {
         "Leases that began at this node: more than one is a gap between them";
     lease_held: IntGauge, "tandem_lease_held",
         "1 if this node may act for its calls";
+    fast_failover: IntGauge, "tandem_fast_failover",
+        "1 if this node has fast failover, 0 if it has the standard times";
     beat_gap_seconds: Histogram, "tandem_beat_gap_seconds",
         "Between two beats of another node: it counts as lost after 1.1 s, or 0.38 s with fast failover";
     nodes_missed_total: IntCounter, "tandem_nodes_missed_total",

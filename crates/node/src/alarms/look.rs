@@ -3,13 +3,14 @@
 //! Reads presence, the replicated state and the figures of other parts, and changes none of them.
 //! How long something has to be so before it matters is the board's business.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tandem_center::{Center, Home, NodeId};
 use tandem_history::Copier;
 use tandem_protocol::alarm::Kind;
 
 use super::board::Condition;
+use super::flapping::Flapping;
 use crate::node::{NoPlace, Node};
 
 /// Entries by which a node may be behind: half a second's worth at 2,000 commits/s.
@@ -32,6 +33,7 @@ const WINDOW_LOOKS: u32 = 50;
 #[derive(Debug, Default)]
 pub(super) struct Before {
     disk: Disk,
+    flapping: Flapping,
     /// Files that were copied until the last look.
     copied: u64,
     backup: crate::files::BackupAge,
@@ -61,7 +63,7 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
     if node.replica.is_removed() {
         return Vec::new();
     }
-    let mut found = of_nodes(node);
+    let mut found = of_nodes(node, &mut before.flapping);
     found.extend(of_rows(node).chain(crate::call_limits::alarms(node)));
     found.extend(of_features(node).chain(of_clocks(node)).chain(node.alarms.of_queues()));
     let own = |kind, detail: String| Condition { kind, about: None, detail, mark: None };
@@ -128,11 +130,14 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
     found
 }
 
-fn of_nodes(node: &Node) -> Vec<Condition> {
+fn of_nodes(node: &Node, flapping: &mut Flapping) -> Vec<Condition> {
     let mut found = of_the_cluster(node);
     found.extend(part_in_the_cluster(node));
     for condition in &mut found {
         condition.detail += &crate::links::causes(node, condition.kind, condition.about);
+    }
+    if let Some(detail) = flapping.check(Instant::now(), node.metrics.nodes_missed_total.get()) {
+        found.push(Condition { kind: Kind::NodesFlapping, about: None, detail, mark: None });
     }
     found
 }

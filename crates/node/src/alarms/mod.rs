@@ -8,6 +8,7 @@
 //! what one node has (its disk, its load) that node shows. Decides nothing about calls.
 
 mod board;
+mod flapping;
 mod look;
 mod standing;
 mod watch;

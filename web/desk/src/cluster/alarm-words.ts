@@ -19,6 +19,13 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
       "请启动该节点或将其移出集群。在此之前，再有节点故障可能导致集群停止服务。",
     ],
   ],
+  "nodes-flapping": [
+    ["Nodes keep failing and returning", "节点反复离线"],
+    [
+      "Callers hear a gap each time. Check the machines and their network. With fast failover, go back to the standard setting.",
+      "每次离线都会造成通话短暂静音。请检查服务器及其网络；如已启用快速切换，请改回标准设置。",
+    ],
+  ],
   "node-lagging": [
     ["A node is lagging behind", "节点同步滞后"],
     [
