@@ -55,7 +55,7 @@ help:
 	@echo "make generated  write schemas, clients, and the references of the configuration and of errors"
 	@echo "make openapi  validate the API with openapi-generator, and run a generated client against a node"
 	@echo "make pipecat  install Pipecat, and test it as an external voice bot"
-	@echo "make bench  every benchmark on one build; the output of each is kept in target/bench"
+	@echo "make bench  every benchmark of speed on one build; the output of each is kept in target/bench"
 	@echo "make bench-build  measure how long building and testing take"
 	@echo "make drill  kill, freeze and cut off nodes of a real cluster, ten rounds of each kind; the"
 	@echo "            table and the report are in target/drills"
