@@ -56,6 +56,7 @@ pub struct Search {
 }
 
 struct Writing {
+    directory: MmapDirectory,
     writer: IndexWriter,
     reader: IndexReader,
     /// The number and the time of the last row of `written` that is in.
@@ -184,6 +185,8 @@ impl Search {
             commit.set_payload(&serde_json::to_string(&writing.through)?);
             commit.commit()?;
             writing.reader.reload()?;
+            // Only this call makes tantivy forget the paths of deleted files, of which each commit leaves several.
+            writing.directory.get_cache_info();
         }
         *self.reader.write().unwrap_or_else(PoisonError::into_inner) =
             Some((writing.reader.searcher(), writing.through.0));
@@ -244,8 +247,9 @@ impl Search {
         schema.add_text_field("text", TextOptions::default().set_indexing_options(cut));
         let whole = TextFieldIndexing::default().set_tokenizer("raw").set_fieldnorms(false);
         schema.add_text_field("parts", TextOptions::default().set_indexing_options(whole));
+        let directory = MmapDirectory::open(&self.folder)?;
         // An index with other fields is refused, and built again.
-        let index = Index::open_or_create(MmapDirectory::open(&self.folder)?, schema.build())?;
+        let index = Index::open_or_create(directory.clone(), schema.build())?;
         anyhow::ensure!(index.validate_checksum()?.is_empty(), "it is damaged");
         let through =
             index.load_metas()?.payload.map(|said| serde_json::from_str(&said)).transpose()?;
@@ -263,7 +267,7 @@ impl Search {
         std::fs::write(noted, repaired.to_string())?;
         let reader = index.reader_builder().reload_policy(ReloadPolicy::Manual).try_into()?;
         let writer = index.writer_with_num_threads(1, WRITER_BYTES)?;
-        Ok(Writing { writer, reader, through: through.unwrap_or_default(), repaired })
+        Ok(Writing { directory, writer, reader, through: through.unwrap_or_default(), repaired })
     }
 
     /// The numbers of what is found, the best first. Blocks on the disk.
