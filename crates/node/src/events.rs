@@ -283,6 +283,10 @@ impl Inner {
         if kept.audience != Audience::Supervisors {
             self.own.entry(kept.audience.clone()).or_default().push_back(kept.clone());
         }
+        if self.all.len() >= EVENTS_KEPT && self.all.len() == self.all.capacity() {
+            // Doubling would waste megabytes: a ring comes to use all of its capacity.
+            self.all.reserve_exact(self.all.len() / 32);
+        }
         self.all.push_back(kept);
         self.wake(&event.audience);
     }
