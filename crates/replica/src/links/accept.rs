@@ -31,8 +31,15 @@ pub(super) fn start(common: Arc<Common>, listener: TcpListener) -> std::io::Resu
 }
 
 fn serve(common: &Arc<Common>, stream: TcpStream) {
-    // Past the bound it is closed by being dropped.
-    let Some(noted) = common.note(&stream) else { return };
+    let Some(noted) = common.note(&stream) else {
+        if let Ok(from) = stream.peer_addr()
+            && !common.is_stopped()
+            && common.strangers.is_news(from.ip(), Instant::now())
+        {
+            tracing::warn!(%from, "too many connections to the cluster's port; logged every ten minutes");
+        }
+        return;
+    };
     let common = Arc::clone(common);
     let serve = move || {
         let _noted: Noted = noted;
@@ -59,7 +66,7 @@ fn serve_connection(common: &Arc<Common>, stream: TcpStream) -> Result<(), WireE
     })?;
     match purpose {
         Purpose::Messages => {
-            // A member that says nothing is dead or cut off; its own link will dial again.
+            // Followers have nothing to say to each other. TCP's keep-alive notices a peer that is gone.
             stream.socket().set_read_timeout(None)?;
             receive(common, node, stream).inspect_err(|_| probe(common, node))
         }

@@ -189,12 +189,43 @@ impl Drop for Noted {
 /// of a process that is stopped acknowledges.
 const UNHEARD_MAX_MS: u32 = 1_000;
 
+/// An idle connection is probed after this time. A peer that gives it up during a cut cannot say so, and it would hold a
+/// thread and one of [`CONNECTIONS_MAX`] for ever.
+const KEEPALIVE_AFTER: Duration = Duration::from_secs(15);
+
 /// What is said on this connection leaves at once, and what is lost is said again every 200 ms or so.
 /// By the doubling of RFC 6298 §5.5 two lost segments in a row are most of a lease; these streams
 /// carry so little that it relieves nobody. It doubles all the same once there is much to be said
 /// again, as after a cut, so that a connection on which nothing arrives is given up for a new one.
 pub(super) fn prompt(stream: &TcpStream) -> std::io::Result<()> {
     stream.set_nodelay(true)?;
+    rustix::net::sockopt::set_tcp_keepidle(stream, KEEPALIVE_AFTER)?;
+    rustix::net::sockopt::set_tcp_keepintvl(stream, Duration::from_millis(UNHEARD_MAX_MS.into()))?;
+    rustix::net::sockopt::set_socket_keepalive(stream, true)?;
     rustix::net::sockopt::set_tcp_user_timeout(stream, UNHEARD_MAX_MS)?;
     Ok(rustix::net::sockopt::set_tcp_thin_linear_timeouts(stream, true)?)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{ErrorKind, Read as _};
+    use std::net::TcpListener;
+
+    use socket2::{SockFilter, SockRef};
+
+    use super::*;
+
+    #[test]
+    fn an_idle_connection_ends_when_its_peer_has_vanished() {
+        const BPF_RETURN: u16 = 6;
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let peer = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
+        let (mut link, _) = listener.accept().unwrap();
+        prompt(&link).unwrap();
+        let drop_all = SockFilter::new(BPF_RETURN, 0, 0, 0);
+        SockRef::from(&peer).attach_filter(&[drop_all]).unwrap();
+        // This one would be `WouldBlock`.
+        link.set_read_timeout(Some(KEEPALIVE_AFTER * 4)).unwrap();
+        assert_eq!(link.read_exact(&mut [0]).unwrap_err().kind(), ErrorKind::TimedOut);
+    }
 }
