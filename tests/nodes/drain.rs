@@ -127,7 +127,13 @@ fn who_has_just_hung_up_hears_no_word_more_when_the_call_moves() {
     });
     // It is served there, and what was on its way is here.
     let mut next = Line::new("127.0.0.1", cluster.sip(2));
-    calls_echo(&mut next);
+    let offer = next.sdp("sendrecv");
+    next.calls("alice", "echo", &offer);
+    // The address opens a moment after the state says so.
+    let answer = next.repeats_until(&[200], HALF_A_MINUTE);
+    next.goes_on(&answer);
+    next.acks("");
+    next.hears_itself(answer.audio(), VOICE);
     assert_eq!(line.left(), Vec::<String>::new());
     next.hangs_up();
     cluster.records_are(1, 2);
