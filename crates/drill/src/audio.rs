@@ -20,6 +20,10 @@ const EVENT_TYPE: u8 = 101;
 /// What a marked frame begins with.
 const MARK: [u8; 2] = *b"TD";
 
+/// The length of that with the party and the counter. The same bytes follow inverted, because a mixer changes some of
+/// them even while only one party speaks: µ-law has two codes for zero.
+const MARK_BYTES: usize = 8;
+
 /// Arrivals that one ear remembers: twelve minutes of 50 a second. Past it the drill is too long
 /// to be judged, and says so.
 const ARRIVALS_MAX: usize = 36_000;
@@ -102,7 +106,10 @@ impl Mouth {
         frame[..2].copy_from_slice(&MARK);
         frame[2..4].copy_from_slice(&self.party.to_be_bytes());
         frame[4..8].copy_from_slice(&self.counter.to_be_bytes());
-        for (at, byte) in frame.iter_mut().enumerate().skip(8) {
+        for at in 0..MARK_BYTES {
+            frame[MARK_BYTES + at] = !frame[at];
+        }
+        for (at, byte) in frame.iter_mut().enumerate().skip(2 * MARK_BYTES) {
             *byte = if at / 8 % 2 == 0 { ulaw_encode(2_000) } else { ulaw_encode(-2_000) };
         }
         frame
@@ -164,6 +171,7 @@ impl Ear {
 fn listen(payload: &[u8]) -> Sound {
     if let [a, b, p1, p2, c1, c2, c3, c4, ..] = *payload
         && [a, b] == MARK
+        && (0..MARK_BYTES).all(|at| payload.get(MARK_BYTES + at) == Some(&!payload[at]))
     {
         let party = u16::from_be_bytes([p1, p2]);
         return Sound::Mark { party, counter: u32::from_be_bytes([c1, c2, c3, c4]) };
@@ -242,6 +250,18 @@ mod tests {
         let heard: Vec<_> = ear.arrivals.iter().map(|a| (a.stream, a.sound)).collect();
         let mark = |party| Sound::Mark { party, counter: 1 };
         assert_eq!(heard, [(0, mark(7)), (1, mark(8)), (0, Sound::Quiet)]);
+    }
+
+    #[test]
+    fn a_mixed_frame_is_never_taken_for_another_one() {
+        let mut mouth = Mouth::new(7);
+        for counter in 1..1_000 {
+            let frame = mouth.frame();
+            assert_eq!(listen(&frame), Sound::Mark { party: 7, counter });
+            let mixed = Vec::from_iter(frame.iter().map(|code| ulaw_encode(ulaw_decode(*code))));
+            let heard = listen(&mixed);
+            assert!(matches!(heard, Sound::Pitch(_)) || heard == listen(&frame), "{heard:?}");
+        }
     }
 
     #[test]
