@@ -182,12 +182,13 @@ impl<L: Log> Driver<L> {
         }
     }
 
-    /// Lets that voter lead which was heard lately and has the most of the log: who that is. One of
-    /// `last` only if there is no other.
+    /// Hands the lead to another voter, and returns it. It prefers one that was heard lately, then one that is not in `last`,
+    /// then the longest log. Being heard is only a preference, because Raft forgets it for all peers once in each election timeout.
     pub fn hand_over(&mut self, last: &BTreeSet<NodeId>) -> Option<NodeId> {
         let Status { members, peers, .. } = self.status();
-        let able = peers.iter().filter(|p| p.recently_active && members.voters.contains(&p.node));
-        let to = able.max_by_key(|peer| (!last.contains(&peer.node), peer.matched))?.node;
+        let voters = peers.iter().filter(|peer| members.voters.contains(&peer.node));
+        let to =
+            voters.max_by_key(|p| (p.recently_active, !last.contains(&p.node), p.matched))?.node;
         self.raft.transfer_leader(to);
         Some(to)
     }

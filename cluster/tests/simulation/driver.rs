@@ -371,3 +371,19 @@ fn a_leader_lets_that_voter_lead_which_is_there_and_has_the_most() {
     assert_eq!(world.leader(), Some(other));
     assert_eq!(world.driver(leader).hand_over(&BTreeSet::new()), None, "it does not lead");
 }
+
+#[test]
+fn a_leader_hands_over_right_after_its_quorum_check() {
+    let mut world = World::of(3);
+    let leader = world.elect();
+    world.run(500);
+    world.isolate(leader, true);
+    while world.driver(leader).status().peers.iter().any(|peer| peer.recently_active) {
+        world.run(10);
+    }
+    world.isolate(leader, false);
+    let to = world.driver(leader).hand_over(&BTreeSet::new());
+    world.run(500);
+    assert_eq!(world.leader(), to);
+    assert_ne!(to, None);
+}
