@@ -238,6 +238,8 @@ impl PortPool {
 
     /// These ports are for who asks for exactly them, for as long as adopted calls need to ask.
     pub(super) fn promise(self: &Arc<Self>, ip: IpAddr, ports: &[u16]) {
+        // A call that was late to leave the address may have left sockets. A frozen node's newer ones would get their packets.
+        self.forget(ip);
         let promised = ports.iter().filter_map(|port| self.number(*port)).collect();
         let mut addresses = self.lock();
         if let Ok(address) = self.address(&mut addresses, ip) {
@@ -431,4 +433,28 @@ fn drain(socket: &OwnedFd) -> bool {
         }
     }
     false
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::{Ipv4Addr, UdpSocket};
+
+    use super::*;
+
+    #[test]
+    fn a_takeover_does_not_reuse_a_socket_that_the_frozen_node_has_bound_since() {
+        let (ip, port) = (IpAddr::V4(Ipv4Addr::LOCALHOST), 29_900);
+        let [adopter, frozen] = [(); 2].map(|()| PortPool::new(port..=port + 1, true).unwrap());
+        adopter.forget(ip);
+        drop(adopter.reserve(ip).unwrap());
+        let _still_bound = frozen.reserve(ip).unwrap();
+
+        adopter.promise(ip, &[port]);
+        let adopted = adopter.reserve_exact(ip, port).unwrap();
+        let socket = UdpSocket::from(adopted.rtp().try_clone().unwrap());
+        socket.set_nonblocking(false).unwrap();
+        socket.set_read_timeout(Some(Duration::from_secs(10))).unwrap();
+        UdpSocket::bind((ip, 0)).unwrap().send_to(b"audio", (ip, port)).unwrap();
+        assert_eq!(socket.recv(&mut [0; 16]).unwrap(), 5);
+    }
 }
