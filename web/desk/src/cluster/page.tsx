@@ -93,7 +93,7 @@ export default function ClusterPage() {
             const state = !isUp(node) ? "down" : node.draining ? "drains" : "up";
             return (
               <Sheet key={node.node} title={`${t("node")} ${node.node}`} extra={<Mark tone={({ up: "free", drains: "held", down: "talks" } as const)[state]}>{t(state)}</Mark>}>
-                <div className="row soft">{t(node.witness ? "witness" : node.leader ? "leader" : "follower")}</div>
+                {(node.witness || isUp(node)) && <div className="row soft">{t(node.witness ? "witness" : node.leader ? "leader" : "follower")}</div>}
                 {node.site && <div className="row soft">{t("nodeSite", { site: node.site })}</div>}
                 {!node.witness && <Figure title={t("callsNow")} value={node.calls} />}
                 {isAdministrator && isCluster && !node.witness && node.up && (
