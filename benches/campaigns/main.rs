@@ -99,9 +99,15 @@ impl Bench {
         let rows = self.numbers..self.numbers + rows;
         let file =
             format!("phone,name,consent,last order\n{}", String::from_iter(rows.clone().map(row)));
-        let path = format!("{campaign}/lists/import?name=List{}", rows.start);
+        let path = format!("{campaign}/lists/import?background=true&name=List{}", rows.start);
         let report: Value = self.server.post_file(&path, file.into_bytes()).await.unwrap();
-        assert_eq!(report["counts"]["loaded"], rows.end - rows.start, "{}", report["counts"]);
+        // A million rows can take longer than the client waits for one answer.
+        let (path, mut job) = (format!("/api/v1/jobs/{}", report["job"]), Value::Null);
+        while job.is_null() || job["state"] == "running" {
+            sleep(Duration::from_millis(500)).await;
+            job = self.server.get(&path).await.unwrap();
+        }
+        assert_eq!(job["result"]["counts"]["loaded"], rows.end - rows.start, "{job}");
         self.numbers = rows.end;
     }
 
@@ -163,7 +169,7 @@ impl Bench {
         });
         let (campaign, other) =
             (self.plan(settings.clone(), 50).await, self.plan(settings, 50).await);
-        self.load(&campaign, 10_000).await;
+        self.load(&campaign, 20_000).await;
         self.set(&campaign, &["approved", "running"]).await;
         let started = Instant::now();
         sleep(Duration::from_secs(60)).await;
