@@ -92,6 +92,7 @@ mod tests {
     use tandem_media::port::CodecSpec;
     use tandem_media::srtp::Keys;
 
+    use super::super::PortKey;
     use super::super::slot::new_port;
     use super::*;
 
@@ -107,7 +108,7 @@ mod tests {
             srtp: Some(Keys { send: [0; 30], receive: [key; 30], tag_bytes: 10 }),
             ..PortPlan::new(codec)
         };
-        let mut port = new_port(plan(1), None, Instant::now());
+        let mut port = new_port(PortKey { call: 1, leg: 0 }, plan(1), None, Instant::now());
         let mut changes = |encryption: &mut Encryption, key| {
             let before = port.state().ssrc;
             encryption.follow(&plan(key), &mut port);

@@ -5,8 +5,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rustix::net::{RecvFlags, SendFlags};
+use tandem_media::frame::FRAME_MS;
 use tandem_media::port::{Heard, Port, PortKey, PortPlan, PortState, RecordTap, What};
 use tandem_media::session::SenderState;
+use tandem_settings::clock::unix_ms;
 
 use super::encryption::Encryption;
 use super::ports::Reservation;
@@ -81,7 +83,7 @@ impl Slot {
             plan = PortPlan { remote: None, ..PortPlan::new(plan.codec) };
         }
         let state = self.port.state();
-        self.port = Port::new(plan, random_stream(), now);
+        self.port = Port::new(plan, new_stream(self.key), now);
         self.port.resume(&state);
     }
 
@@ -195,15 +197,23 @@ impl Slot {
 }
 
 /// A machine for a port that is opened or adopted.
-pub(super) fn new_port(plan: PortPlan, state: Option<PortState>, now: Instant) -> Port {
-    let mut port = Port::new(plan, random_stream(), now);
+pub(super) fn new_port(
+    key: PortKey,
+    plan: PortPlan,
+    state: Option<PortState>,
+    now: Instant,
+) -> Port {
+    let mut port = Port::new(plan, new_stream(key), now);
     if let Some(state) = state {
         port.resume(&state);
     }
     port
 }
 
-/// SSRC, sequence number and timestamp begin at random (RFC 3550 §5.1).
-fn random_stream() -> SenderState {
-    SenderState { ssrc: rand::random(), sequence: rand::random(), timestamp: rand::random() }
+/// The SSRC and the timestamp are random (RFC 3550 §5.1). The sequence number follows the clock, so that after a takeover it
+/// is ahead of the old stream's. Otherwise a phone that overlooks the new SSRC may drop every packet as late, as baresip 1.0
+/// does until its jitter buffer has filled.
+fn new_stream(key: PortKey) -> SenderState {
+    let sequence = (key.call % u64::from(u16::MAX) + unix_ms() / u64::from(FRAME_MS)) as u16;
+    SenderState { ssrc: rand::random(), sequence, timestamp: rand::random() }
 }

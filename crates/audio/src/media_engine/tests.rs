@@ -29,6 +29,20 @@ fn a_port_that_was_silent_without_a_lease_speaks_when_its_call_is_described_agai
 }
 
 #[test]
+fn the_sequence_numbers_of_an_adopted_call_do_not_go_back() {
+    let first_sequence = || {
+        let (site, mut packet) = (Site::on(42_090..=42_099), [0; 2_048]);
+        site.opens();
+        site.phone.set_read_timeout(Some(TIMEOUT)).unwrap();
+        site.phone.recv(&mut packet).unwrap();
+        u16::from_be_bytes([packet[2], packet[3]])
+    };
+    let (begin, old, new) = (Instant::now(), first_sequence(), first_sequence());
+    let frames = begin.elapsed().as_millis() / 20 + 1;
+    assert!(u128::from(new.wrapping_sub(old)) <= frames, "from {old} to {new}");
+}
+
+#[test]
 fn a_port_whose_peer_is_heard_again_before_the_lease_comes_is_silent_till_it_does() {
     let site = Site::on(42_040..=42_049);
     let port = site.opens();

@@ -408,7 +408,7 @@ impl Worker {
             self.tell(PortEvent::Died { key });
             return;
         }
-        let port = new_port(plan.clone(), state, self.now);
+        let port = new_port(key, plan.clone(), state, self.now);
         let mut slot = Slot::new(key, sockets, port);
         if !self.lease.holds() {
             // Nobody without a lease knows whose the call is, whatever its sockets have kept.
