@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
+use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::{Duration, Instant};
 use tandem_cluster::records::RecordSink;
 use tandem_cluster::rusqlite::{self, Connection, Transaction};
@@ -143,11 +144,12 @@ pub(crate) fn start(
     Replica::start(config, Counters::default())
 }
 
-/// Addresses on which nobody listens.
+/// Free addresses. Their ports are below those that the kernel hands out, so no test beside this one can get them meanwhile.
 pub(crate) fn addresses(nodes: u64) -> BTreeMap<NodeId, SocketAddr> {
-    let listeners: Vec<_> =
-        (1..=nodes).map(|node| (node, TcpListener::bind("127.0.0.1:0").unwrap())).collect();
-    listeners.iter().map(|(node, l)| (*node, l.local_addr().unwrap())).collect()
+    static NEXT_PORT: AtomicU16 = AtomicU16::new(21_000);
+    let next = || SocketAddr::from(([127, 0, 0, 1], NEXT_PORT.fetch_add(1, Ordering::Relaxed)));
+    let free = std::iter::repeat_with(next).filter(|address| TcpListener::bind(address).is_ok());
+    (1..=nodes).zip(free).collect()
 }
 
 /// Waits until something is so.
