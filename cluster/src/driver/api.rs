@@ -133,7 +133,7 @@ pub struct PeerProgress {
     pub node: NodeId,
     /// It is known to have everything up to here.
     pub matched: Index,
-    /// It was heard of within the last election time-out.
+    /// It has answered since Raft's last quorum check. Just after a check, this is false for all peers.
     pub recently_active: bool,
 }
 

@@ -181,7 +181,7 @@ impl Engine {
     }
 
     /// These ports on an address that is taken over are those of calls which are about to be served
-    /// here: no other call gets them meanwhile.
+    /// here: no other call gets them meanwhile. Resting sockets on that address are closed.
     pub fn promise(&self, ip: IpAddr, ports: &[u16]) {
         self.shared.pool.promise(ip, ports);
     }

@@ -236,7 +236,7 @@ impl PortPool {
         }
     }
 
-    /// These ports are for who asks for exactly them, for as long as adopted calls need to ask.
+    /// These ports are for who asks for exactly them, for as long as adopted calls need to ask. Resting sockets are closed.
     pub(super) fn promise(self: &Arc<Self>, ip: IpAddr, ports: &[u16]) {
         // A call that was late to leave the address may have left sockets. A frozen node's newer ones would get their packets.
         self.forget(ip);
