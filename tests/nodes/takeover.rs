@@ -208,7 +208,10 @@ fn calls_a_frozen_node(addresses: &str) -> (Cluster, usize, Line) {
 }
 
 fn ends_as_one_call(cluster: &Cluster, alice: &mut Line) {
-    alice.hangs_up();
+    // The address may still be moving, so the BYE is repeated as a phone would.
+    alice.says_bye();
+    let told = alice.repeats_until(&[200, 481], HALF_A_MINUTE);
+    assert_eq!(told.status(), 200, "{told:?}");
     for node in 1..=3 {
         cluster.records_are(node, 1);
     }

@@ -232,21 +232,30 @@ impl Stations {
         open.insert(home, (Arc::new(station), epoch));
     }
 
-    /// The calls that the address had when it came here in this epoch are served.
-    pub fn serves(&self, home: HomeId, epoch: u32) {
-        self.served.write().unwrap_or_else(PoisonError::into_inner).insert(home, epoch);
+    /// Runs `start_actors`, and then marks the addresses as served that were open before and after it. It cannot have
+    /// started the calls of any other address.
+    pub fn serve_open(&self, start_actors: impl FnOnce()) {
+        let before = self.read().clone();
+        start_actors();
+        let open = self.read();
+        let mut served = self.served.write().unwrap_or_else(PoisonError::into_inner);
+        for (home, (_, epoch)) in before {
+            if open.get(&home).is_some_and(|(_, now)| *now == epoch) {
+                served.insert(home, epoch);
+            }
+        }
     }
 
-    /// The last epoch of an address of which that was said since it was opened.
+    /// The epoch in which an open address is served, if all its calls have an actor.
     pub fn served(&self, home: HomeId) -> Option<u32> {
         self.served.read().unwrap_or_else(PoisonError::into_inner).get(&home).copied()
     }
 
     /// From now on it is not; what it was.
     pub fn closed(&self, home: HomeId) -> Option<Arc<Station>> {
+        let mut open = self.open.write().unwrap_or_else(PoisonError::into_inner);
         self.served.write().unwrap_or_else(PoisonError::into_inner).remove(&home);
-        let was = self.open.write().unwrap_or_else(PoisonError::into_inner).remove(&home);
-        was.map(|(station, _)| station)
+        open.remove(&home).map(|(station, _)| station)
     }
 
     /// Calls that begin from now on say what this says of the same address.
@@ -285,6 +294,22 @@ mod tests {
     fn peer(local: &str, remote: &str) -> Peer {
         let (local, remote) = (local.parse().unwrap(), remote.parse().unwrap());
         Peer { transport: Transport::Udp, remote, local, connection: None }
+    }
+
+    #[test]
+    fn an_address_is_served_only_if_it_was_open_while_its_calls_were_started() {
+        let home = HomeId(1);
+        let station = |home| Station::new(home, &address()).unwrap();
+        let stations = Stations::new(station(None));
+        stations.serve_open(|| stations.opened(home, 2, station(Some(home))));
+        assert_eq!(stations.served(home), None);
+        stations.serve_open(|| ());
+        assert_eq!(stations.served(home), Some(2));
+        stations.serve_open(|| {
+            stations.closed(home);
+            stations.opened(home, 4, station(Some(home)));
+        });
+        assert_eq!(stations.served(home), None);
     }
 
     #[test]

@@ -433,12 +433,7 @@ impl Actor for ReplicaActor {
                 }
             }
             Message::Listening => {
-                // What comes in between is looked at with the next epoch.
-                let held = state.node.homes_held();
-                state.look_at_all();
-                for (home, epoch) in held {
-                    state.node.stations.serves(home, epoch);
-                }
+                state.node.stations.serve_open(|| state.look_at_all());
                 state.node.actors.tell_transport(sip_transport::Message::ReadAll);
             }
             #[expect(clippy::panic, reason = "the hook that tests of the supervision pull")]

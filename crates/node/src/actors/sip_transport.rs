@@ -250,10 +250,11 @@ impl Dispatcher {
         }
     }
 
-    /// Nobody here knows the dialog. Where that says nothing, the far end repeats itself, here or to
-    /// who has the address by then.
+    /// No actor has the dialog. If one may still come, here or at another node, the request is dropped and will be repeated.
     fn stray(&self, request: &Request, peer: &Peer) {
-        if self.node.knows_dialogs_at(peer.local) {
+        if self.node.knows_dialogs_at(peer.local)
+            && !(may_be_of_a_call(request) && self.is_coming(request))
+        {
             self.node.answer_unknown_dialog(request, peer);
         }
     }
@@ -282,10 +283,10 @@ impl Dispatcher {
         self.node.actors.start_call(&self.node, id, arguments);
     }
 
-    /// The INVITE is of a call that is known and whose actor is not here yet. It will be repeated; to
-    /// take it for a new call would be to call its far end twice.
-    fn is_coming(&self, invite: &Request) -> bool {
-        let call = self.node.router.bound(invite.call_id().as_bytes());
+    /// Whether the request belongs to a known call whose actor is not here yet. A repeated INVITE must then not start
+    /// a second call, and a BYE must not get 481.
+    fn is_coming(&self, request: &Request) -> bool {
+        let call = self.node.router.bound(request.call_id().as_bytes());
         let is_known =
             |call| self.node.replica.read_local(|machine| machine.center().call(call).is_some());
         call.is_some_and(is_known)
