@@ -52,10 +52,9 @@ pub(crate) fn overload(report: &mut Report, node: &Node, clean: u32) {
     let (rate, calls) = ((clean * 2).to_string(), (clean * 2 * OVERLOAD_SECONDS).to_string());
     // No bound of the caller's own: who waits for its calls to end does not overload anybody.
     let load = ["-r", &rate, "-m", &calls, "-l", "200000", "-trace_stat", "-fd", "1"];
-    let began = Instant::now();
     let [created, failed, refused] = Sipp::call("service", "uac_overload.xml", &load)
         .finish_with(["TotalCallCreated", "FailedCall(C)", "refused(C)"]);
-    let offered = created / began.elapsed().as_secs_f64();
+    let served = (created - failed - refused) / f64::from(OVERLOAD_SECONDS);
     let recovered = seconds_until_clean(clean / 2);
     let failed = failed + callee.statistic("FailedCall(C)");
     drop(callee);
@@ -63,7 +62,7 @@ pub(crate) fn overload(report: &mut Report, node: &Node, clean: u32) {
     let grown = node.resident_kilobytes() / resident * 100.0;
     let peer = "rsipstack does not recover, FreeSWITCH collapses for minutes";
     let row = |name, value, unit, reach| Figure { name, value, unit, reach, less: true, peer };
-    report.push(row("twice that rate for 45 s: offered", offered, "1/s", None));
+    report.push(row("twice that rate for 45 s: served", served, "1/s", None));
     report.push(row("refused with 503 and Retry-After", refused / created * 100.0, "%", None));
     report.push(row("failed otherwise, at either end", failed, "calls", Some(0.0)));
     report.push(row("then half the rate: recovered within", recovered, "s", Some(5.0)));

@@ -17,7 +17,7 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tokio::net::{TcpListener, TcpStream, UdpSocket};
 use tokio::sync::mpsc;
@@ -80,6 +80,9 @@ pub trait Inbound: Send + Sync + 'static {
 
     /// A datagram of another node.
     fn carried(&self, _: &[u8], _: Peer) {}
+
+    /// Messages have been arriving at a UDP socket faster than they are read, for this long.
+    fn backlog(&self, _: Duration) {}
 }
 
 /// All SIP sockets of a node.
@@ -452,11 +455,13 @@ impl Drop for Reading {
 
 async fn read_udp(socket: Arc<UdpSocket>, local: SocketAddr, inbound: Arc<impl Inbound>) {
     let mut buffer = vec![0; DATAGRAM_BYTES_MAX];
+    let mut backlog_since = None;
     'waiting: loop {
         if let Err(error) = socket.readable().await {
             warn!(%error, "SIP socket");
             return;
         }
+        let (since, mut messages) = (backlog_since.take(), 0);
         for _ in 0..DATAGRAMS_A_TURN {
             // Errors here are ICMP messages about earlier sends (connection refused); they say
             // nothing about this read.
@@ -477,10 +482,15 @@ async fn read_udp(socket: Arc<UdpSocket>, local: SocketAddr, inbound: Arc<impl I
                     }
                     let peer = Peer { transport: Transport::Udp, remote, local, connection: None };
                     inbound.message(Message::parse(&buffer[..length]), peer);
+                    messages += 1;
                 }
                 Err(error) if error.kind() == io::ErrorKind::WouldBlock => continue 'waiting,
                 Err(error) => debug!(%error, "SIP socket"),
             }
+        }
+        // A flood from a banned address must not make the node refuse calls.
+        if messages > DATAGRAMS_A_TURN / 2 {
+            inbound.backlog(backlog_since.insert(since.unwrap_or_else(Instant::now)).elapsed());
         }
         tokio::task::yield_now().await;
     }

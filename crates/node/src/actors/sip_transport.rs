@@ -183,6 +183,11 @@ impl Lag {
         self.micros.store(lasting.max(before / 2), Ordering::Relaxed);
     }
 
+    /// A socket can hold seconds of messages while every task still runs on time, so its backlog counts as a delay too.
+    fn observe_backlog(&self, lasted: Duration) {
+        self.micros.fetch_max(lasted.min(STOPPED).as_micros() as u64, Ordering::Relaxed);
+    }
+
     /// The present delay.
     pub fn get(&self) -> Duration {
         Duration::from_micros(self.micros.load(Ordering::Relaxed))
@@ -362,6 +367,13 @@ impl Inbound for Dispatcher {
         }
     }
 
+    fn backlog(&self, lasted: Duration) {
+        // A node that wakes up has full sockets too, and must not refuse what another one has answered.
+        if self.node.lease.holds() {
+            self.node.lag.observe_backlog(lasted);
+        }
+    }
+
     fn is_banned(&self, remote: SocketAddr) -> bool {
         self.node.is_banned(remote.ip())
     }
@@ -487,5 +499,14 @@ mod tests {
         };
         assert_eq!([after(0), after(180), after(1), after(200)], [0, 0, 1, 1]);
         assert_eq!([after(300), after(2), after(0)], [200, 100, 50], "it falls by halves");
+    }
+
+    #[test]
+    fn a_backlog_counts_at_once_and_is_forgotten_soon_however_long_it_was() {
+        let lag = Lag::default();
+        lag.observe_backlog(Duration::from_secs(60));
+        assert_eq!(lag.get(), Duration::from_secs(1));
+        (0..3).for_each(|_| lag.observe(Duration::ZERO));
+        assert_eq!(lag.get(), Duration::from_millis(125));
     }
 }

@@ -1,4 +1,4 @@
-//! Which connection carries a message, and which one is closed when there are too many.
+//! Which connection carries a message, which one is closed when there are too many, and when a socket has a backlog.
 
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
@@ -93,4 +93,54 @@ async fn a_stranger_who_says_nothing_gives_way_to_the_next_and_a_phone_does_not(
     assert!(is_closed(&mut late).await, "all places are taken by phones");
     phone.write_all(b"\r\n\r\n").await.unwrap();
     in_time(phone.read_exact(&mut pong)).await.unwrap();
+}
+
+/// Sends a new datagram for each one that is read, so that the socket never runs empty.
+struct Flood {
+    sender: std::net::UdpSocket,
+    is_banned: bool,
+    read: AtomicU64,
+    backlogs: Mutex<Vec<Duration>>,
+}
+
+impl Inbound for Flood {
+    fn message(&self, _: Result<Message, Malformed>, _: Peer) {}
+
+    fn unreachable(&self, _: &str, _: Peer) {}
+
+    fn is_banned(&self, _: SocketAddr) -> bool {
+        self.read.fetch_add(1, Ordering::Relaxed);
+        self.sender.send(b"more").unwrap();
+        self.is_banned
+    }
+
+    fn backlog(&self, lasted: Duration) {
+        self.backlogs.lock().unwrap().push(lasted);
+    }
+}
+
+#[tokio::test]
+async fn a_socket_that_never_runs_empty_reports_a_backlog_unless_the_sender_is_banned() {
+    for is_banned in [false, true] {
+        let sockets = SipSockets::new(false, None);
+        let opened = sockets.open(&["127.0.0.46:0".parse().unwrap()]).unwrap();
+        let sender = std::net::UdpSocket::bind("127.0.0.46:0").unwrap();
+        sender.connect(opened[0]).unwrap();
+        for _ in 0..64 {
+            sender.send(b"first").unwrap();
+        }
+        let (read, backlogs) = (AtomicU64::new(0), Mutex::default());
+        let flood = Arc::new(Flood { sender, is_banned, read, backlogs });
+        let _reading = sockets.read(&flood);
+        let longest = || flood.backlogs.lock().unwrap().iter().copied().max();
+        in_time(async {
+            while flood.read.load(Ordering::Relaxed) < 2_000
+                || !is_banned && longest() < Some(Duration::from_millis(20))
+            {
+                tokio::task::yield_now().await;
+            }
+        })
+        .await;
+        assert_eq!(longest().is_none(), is_banned);
+    }
 }
