@@ -62,7 +62,7 @@ pub struct Media {
     pub rtp_port_min: RtpPort,
     /// The last port for audio.
     pub rtp_port_max: RtpPort,
-    /// Threads that move packets. Two move 1,500 relayed calls each; more than the machine
+    /// Threads that move packets. Plan one for every 400 relayed calls; more than the machine
     /// has cores only adds switches between them.
     pub threads: MediaThreads,
     /// Codecs that are offered and accepted, the preferred one first. Callers and agents with
