@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
 use rusqlite::Connection;
+use rusqlite::config::DbConfig;
 use serde_json::json;
 use support::person::Person;
 use support::{Node, fresh_directory, wait_until};
@@ -50,6 +51,8 @@ fn main() {
         std::env::var("TANDEM_ORDERS").map_or(5_000_000, |many| many.parse().unwrap());
     let records = Connection::open(Reader::of_node(&node.data).file()).unwrap();
     records.execute_batch("PRAGMA journal_mode = OFF; PRAGMA cache_size = -2000000").unwrap();
+    // The triggers for reports would take longer than the measurement.
+    records.set_db_config(DbConfig::SQLITE_DBCONFIG_ENABLE_TRIGGER, false).unwrap();
     records.execute(COPIES, [orders]).unwrap();
     drop(records);
     let node = Node::start_in(&file, "127.0.22.1:8080", &node.data);

@@ -10,6 +10,7 @@ mod support;
 use std::time::{Duration, Instant};
 
 use rusqlite::Connection;
+use rusqlite::config::DbConfig;
 use serde_json::json;
 use support::person::Person;
 use support::visitor::Visitor;
@@ -101,6 +102,8 @@ fn main() {
         file.with_file_name("peer.sqlite"),
     );
     records.execute("ATTACH ?1 AS peer", [peer.to_str()]).unwrap();
+    // The triggers for reports would take longer than the measurement.
+    records.set_db_config(DbConfig::SQLITE_DBCONFIG_ENABLE_TRIGGER, false).unwrap();
     fill(&records, rows);
     drop(records);
 
