@@ -91,8 +91,12 @@ fn without_a_majority_the_operator_chooses_and_a_quarantined_node_only_takes_cal
     for node in ["2", "1"] {
         replace(node, "3").unwrap();
     }
-    for node in [1, 2] {
-        wait_until("the repair", A_MINUTE, || cluster.metric(node, REPAIRS) == Some(1.0));
+    // The first command makes a majority, so node 1 may repair itself before the second one replaces its records again.
+    for (node, repairs) in [(1, 1.0..=2.0), (2, 1.0..=1.0)] {
+        wait_until("the repair", A_MINUTE, || {
+            matches!(get(cluster.http(node), "/readyz", None), Ok((200, _)))
+                && cluster.metric(node, REPAIRS).is_some_and(|count| repairs.contains(&count))
+        });
         assert_eq!(Person::at(cluster.http(node), "admin").gets(FIRST)["name"], "Name");
     }
     cluster.records_are(1, 1);
