@@ -330,7 +330,7 @@ impl Node {
     /// The address and its epoch, once all its calls have an actor here according to the local state, which may be old.
     /// Until then, an INVITE to that address may belong to one of them. Where addresses do not move, leases count as epochs.
     pub fn served_at(&self, local: SocketAddr) -> Option<(Arc<Station>, u64)> {
-        let station = self.stations.at(local);
+        let station = self.stations.still_at(local)?;
         let Some(home) = station.home else {
             // If addresses do move, this one has just been closed.
             return self.address.is_none().then(|| (station, self.replica.lease_number()));

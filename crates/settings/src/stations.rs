@@ -8,7 +8,7 @@
 
 mod configured;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
 
@@ -186,13 +186,20 @@ pub struct Stations {
     open: RwLock<BTreeMap<HomeId, (Arc<Station>, u32)>>,
     /// Of which epoch of an address the calls are served.
     served: RwLock<BTreeMap<HomeId, u32>>,
+    /// Where the addresses listened that have ever been closed here.
+    released: RwLock<BTreeSet<SocketAddr>>,
 }
 
 impl Stations {
     /// A node with this address of its own.
     pub fn new(own: Station) -> Self {
         let own = RwLock::new(Arc::new(own));
-        Self { own, open: RwLock::default(), served: RwLock::default() }
+        Self {
+            own,
+            open: RwLock::default(),
+            served: RwLock::default(),
+            released: RwLock::default(),
+        }
     }
 
     /// The node's own address, whether or not it moves.
@@ -218,6 +225,14 @@ impl Stations {
         let open = self.read();
         let found = open.values().find(|(station, _)| station.listens.contains(&local));
         found.map_or_else(|| self.own(), |(station, _)| Arc::clone(station))
+    }
+
+    /// Like [`Self::at`], but none for another node's address that has been closed. Its socket is read for a moment longer,
+    /// and those messages must not count as sent to this node's own address.
+    pub fn still_at(&self, local: SocketAddr) -> Option<Arc<Station>> {
+        let station = self.at(local);
+        let released = self.released.read().unwrap_or_else(PoisonError::into_inner);
+        (station.listens.contains(&local) || !released.contains(&local)).then_some(station)
     }
 
     /// Those that are open.
@@ -255,7 +270,9 @@ impl Stations {
     pub fn closed(&self, home: HomeId) -> Option<Arc<Station>> {
         let mut open = self.open.write().unwrap_or_else(PoisonError::into_inner);
         self.served.write().unwrap_or_else(PoisonError::into_inner).remove(&home);
-        open.remove(&home).map(|(station, _)| station)
+        let (station, _) = open.remove(&home)?;
+        self.released.write().unwrap_or_else(PoisonError::into_inner).extend(&station.listens);
+        Some(station)
     }
 
     /// Calls that begin from now on say what this says of the same address.
@@ -310,6 +327,19 @@ mod tests {
             stations.opened(home, 4, station(Some(home)));
         });
         assert_eq!(stations.served(home), None);
+    }
+
+    #[test]
+    fn a_message_to_a_released_address_is_not_taken_for_one_to_our_own() {
+        let stations = Stations::new(Station::new(Some(HomeId(1)), &address()).unwrap());
+        let (home, local) = (HomeId(2), "10.0.0.6:5060".parse().unwrap());
+        let adopted = ServiceAddress { sip: vec![local], ..address() };
+        for epoch in [1, 3] {
+            stations.opened(home, epoch, Station::new(Some(home), &adopted).unwrap());
+            assert_eq!(stations.still_at(local).unwrap().home, Some(home));
+            stations.closed(home);
+            assert!(stations.still_at(local).is_none());
+        }
     }
 
     #[test]
