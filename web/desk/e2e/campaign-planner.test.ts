@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
-import { browser, cleanUp, signsIn, singleNode } from "./world";
+import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
 
 const SERVER = "127.0.36.77:8080";
 
@@ -147,6 +147,9 @@ test("consent is withdrawn, and a paused list is named as the reason", async () 
   await button("Pause spring").click();
   await link("All campaigns").click();
   await says("lists that are paused");
+  await page.locator('.rail a[href="#/floor"]').click();
+  await page.locator(".floor").getByRole("link", { name: "See the lists" }).waitFor();
+  expect(await serious(page)).toEqual([]);
   await link("See the lists").click();
   await button("Resume spring").waitFor();
 });

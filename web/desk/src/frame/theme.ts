@@ -39,6 +39,8 @@ export function themeOf(isDark: boolean): ThemeConfig {
     token: {
       fontFamily: "var(--font)", fontSize: 14, borderRadius: 8, controlHeight: 34, wireframe: false, motion,
       colorPrimary: of.accent, colorPrimaryHover: of.accent, colorLink: of.accent, colorLinkHover: of.accent, colorTextLightSolid: of.onAccent,
+      // Colour alone does not tell a link from the text around it.
+      linkDecoration: "underline", linkHoverDecoration: "underline", linkFocusDecoration: "underline",
       colorBgLayout: of.paper, colorBgContainer: of.sheet, colorBgElevated: of.sheet, colorBorderSecondary: of.line,
       colorText: of.ink, colorTextSecondary: of.soft, colorTextTertiary: of.soft, colorTextDescription: of.soft, colorTextPlaceholder: of.soft,
       colorError: of.talks, colorSuccess: of.free, colorWarning: of.held, colorInfo: of.rings,

@@ -112,7 +112,7 @@ export default function KnowledgePage() {
       {importing.drafts.length > 0 && (
         <p role="status" data-testid="imported">
           {t("knowImported", { count: importing.drafts.length })}
-          {importing.drafts.map(({ number, file }, place) => <span key={number}>{place > 0 && ", "}<a href={`#/knowledge/${number}/work`} style={{ textDecoration: "underline" }}>{file}</a></span>)}
+          {importing.drafts.map(({ number, file }, place) => <span key={number}>{place > 0 && ", "}<a href={`#/knowledge/${number}/work`}>{file}</a></span>)}
         </p>
       )}
       <DocumentWarnings files={importing.drafts} />
