@@ -285,7 +285,7 @@ metrics! {
     shared_fencings_total: IntCounterVec, "tandem_shared_fencings_total",
         "Fencing commands, by result: nothing is taken over after one that failed", ["result"];
     task_delay_seconds: Gauge, "tandem_task_delay_seconds",
-        "How late tasks run: past 0.15 s calls are refused";
+        "How long tasks and SIP messages over UDP wait: past 0.15 s calls are refused";
     actor_restarts_total: IntCounterVec, "tandem_actor_restarts_total",
         "Actors started again after a panic", ["actor"];
     invariant_violations_total: IntCounter, "tandem_invariant_violations_total",
