@@ -37,7 +37,7 @@ impl Arguments {
         }
         if reports.iter().any(|report| !report.good) {
             let count = |report: &Report| report.findings.len() as u64 + report.findings_more;
-            bail!("{} findings", reports.iter().map(count).sum::<u64>());
+            bail!("errors found: {}", reports.iter().map(count).sum::<u64>());
         }
         Ok(())
     }

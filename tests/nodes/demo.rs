@@ -16,7 +16,7 @@ use tokio::time::timeout;
 use crate::support::line::Line;
 use crate::support::person::{A_MINUTE, Person};
 use crate::support::softphone::Softphone;
-use crate::support::{fresh_directory, get, program, request, wait_until};
+use crate::support::{fresh_directory, get, program, request, request_within, wait_until};
 
 /// From the last line that it prints until a customer calls, at most: what people wait for.
 const RINGS_WITHIN: Duration = Duration::from_secs(30);
@@ -180,6 +180,10 @@ fn the_campaigns_of_each_solution_reach_their_simulated_customers() {
 
     let answers = "reports/campaigns/answers?campaign=1";
     has(&utility.sue(), answers, "/questions/0/answers", ("answer", "Will pay"));
+    let admin = Person::at(SocketAddr::new(utility.ip.parse().unwrap(), 8080), "admin");
+    let path = ("GET", "/api/v1/audit");
+    let (_, audit) = request_within(A_MINUTE * 2, admin.at, path, Some(&admin.token), "").unwrap();
+    assert!(audit.contains(r#""good":true"#) && audit.contains("older than the log"), "{audit}");
     drop(utility);
     has(&hotline.sue(), answers, "/questions", ("question", "score"));
     drop(hotline);

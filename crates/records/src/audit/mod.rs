@@ -165,6 +165,12 @@ fn records_covers(report: &mut Report, answer: &Answer, marked: &Marked) {
             .gaps
             .push(format!("{calls} calls from before {before} have expired, and are only counted"));
     }
+    if answer.before_log > 0 {
+        report.gaps.push(format!(
+            "{} calls are older than the log, as the demo's history is, and are not counted",
+            answer.before_log
+        ));
+    }
     if answer.unread > 0 {
         report.gaps.push(format!("{} rows of another build could not be read", answer.unread));
     }

@@ -117,7 +117,9 @@ impl Report {
     #[must_use]
     pub fn lines(&self) -> Vec<String> {
         let mut lines = vec![format!("evidence of node {}", self.node)];
-        lines.extend(self.covers.iter().map(|text| format!("  proven   {text}")));
+        // A finding may contradict any of these claims.
+        let label = if self.good { "proven" } else { "checked" };
+        lines.extend(self.covers.iter().map(|text| format!("  {label:9}{text}")));
         lines.extend(self.gaps.iter().map(|text| format!("  unknown  {text}")));
         for Finding { evidence, call, index, what } in &self.findings {
             let evidence = format!("{evidence:?}").to_lowercase();

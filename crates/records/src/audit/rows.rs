@@ -39,6 +39,8 @@ pub struct Answer {
     pub recorded: BTreeMap<CallId, Recorded>,
     /// When the first and the last of the calls ended.
     pub range: Option<(u64, u64)>,
+    /// Rows that no command made. The demo writes its history with negative indexes.
+    pub before_log: u64,
     /// Rows that a newer build wrote.
     pub unread: u64,
     /// What retention has deleted.
@@ -76,7 +78,8 @@ pub fn read(
             transaction.prepare("SELECT * FROM cdr WHERE log_index <= ?1 ORDER BY log_index")?;
         let mut rows = statement.query([ask.through as i64])?;
         while let Some(row) = rows.next()? {
-            let index = row.get::<_, i64>("log_index")? as Index;
+            let index = Index::try_from(row.get::<_, i64>("log_index")?).unwrap_or(0);
+            answer.before_log += u64::from(index == 0);
             counted += u64::from(ask.counts.is_some_and(|counts| index > counts.since));
             take(&mut answer, ask, row, index)?;
         }
