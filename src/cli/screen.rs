@@ -78,6 +78,7 @@ pub(super) fn secret(prompt: &str, variable: &str, file: Option<&Path>) -> anyho
     };
     match line.lines().next() {
         Some(password) if !password.is_empty() => Ok(Secret::new(password)),
+        None if file.is_none() => bail!("no password was given: type it, or set {variable}"),
         Some(_) | None => bail!("the password is empty"),
     }
 }

@@ -24,6 +24,8 @@ fn no_call_is_lost_and_a_doctored_record_is_found_out() {
     let _agents = Sipp::start("uas_agent.xml", &agents);
     calls("uac_ivr_dtmf.xml", "ivr", &["-r", "10", "-m", "10"]);
     calls("uac_queue.xml", "queue", &["-r", "10", "-m", "10"]);
+    assert!(!node.log_text().contains("was lost"), "a new node was never lost");
+    a_missing_password_is_explained();
     somebody_is_refused_and_somebody_gives_up();
     it_is_audited_amid_calls(&node.data);
 
@@ -40,6 +42,13 @@ fn no_call_is_lost_and_a_doctored_record_is_found_out() {
     assert!(text.contains("compacted up to command"), "a snapshot was made: {text}");
     it_is_replayed(&queued, &["--data", data.to_str().unwrap()]);
     doctored_evidence_is_found_out(&data);
+}
+
+fn a_missing_password_is_explained() {
+    let mut audit = Command::new(program());
+    audit.args(["audit", "--server", &server()]).env_remove("TANDEM_PASSWORD");
+    let error = String::from_utf8(audit.output().unwrap().stderr).unwrap();
+    assert!(error.contains("set TANDEM_PASSWORD"), "{error}");
 }
 
 fn somebody_is_refused_and_somebody_gives_up() {
@@ -151,6 +160,7 @@ fn finds(data: &Path, doctor: &str, call: &str, what: &str) {
 fn says(output: &Output, call: &str, what: &str) {
     let text = String::from_utf8_lossy(&output.stdout);
     assert!(!output.status.success(), "it is good: {text}");
+    assert!(!text.contains("  proven "), "{text}");
     let is_told = |line: &str| line.contains("WRONG") && line.contains(call) && line.contains(what);
     assert!(text.lines().any(is_told), "no {what:?} of {call:?} in\n{text}");
 }

@@ -21,7 +21,7 @@ impl NeededFiles {
         let node = self.0.get().and_then(Weak::upgrade);
         let node = node.ok_or_else(|| io::Error::other("the node is not running"))?;
         if node.version() < file_list::SINCE {
-            return Err(io::Error::other("not all nodes are upgraded yet"));
+            return Err(io::Error::other("the nodes have not agreed on a recent version yet"));
         }
         if node.is_witness() {
             return Err(io::Error::other("a witness has no files"));

@@ -126,7 +126,10 @@ impl State {
                 node.actors.tell_replica(Message::LookAtAll);
             }
         };
-        if !up {
+        let is_lost = self.node.replica.read_local(|machine| {
+            machine.center().node(self.node.id).is_some_and(|known| !known.up)
+        });
+        if is_lost {
             tracing::warn!("this node was lost and is back");
         }
         // It may have been lost without knowing it yet. Its address must not come back before it can serve the calls.
