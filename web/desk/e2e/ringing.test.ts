@@ -25,7 +25,7 @@ afterAll(async () => {
   cleanUp();
 });
 
-test("the agent can still answer", async () => {
+test("the agent can still answer, and the record shows the takeover and the hold", async () => {
   const customer = new Caller("4711", "127.0.46.1", CUSTOMER);
   const ana = await signsIn(await chromium.newContext(), ONE, "ana");
   await goesReady(ana);
@@ -45,5 +45,13 @@ test("the agent can still answer", async () => {
   await answer.click();
   await Promise.all([pageHears(ana, CUSTOMER), customer.hears(ANA)]);
   expect(rings).toBe(1);
+
+  await ana.getByRole("button", { name: "Hold", exact: true }).click();
+  await customer.hears(ANA, false);
+  await ana.getByRole("button", { name: "Resume" }).click();
+  await ana.getByRole("button", { name: "Hang up", exact: true }).click();
+  await ana.getByTestId("own-calls").locator("a[href^='#/calls/']").click();
+  await ana.getByText("Moves to another server during this call: 1").waitFor();
+  await ana.getByText(/\(0:\d\d on hold\)/).waitFor();
   customer.end();
 });

@@ -18,6 +18,7 @@ export interface Segment {
 
 /** A call-detail record. */
 export interface Cdr {
+  takeovers?: number;
   call: string;
   direction: "inbound" | "outbound";
   from: Caller;

@@ -74,11 +74,12 @@ export function Details({ call, tellsAll, remote }: { call: Cdr; tellsAll: boole
               <li key={place} style={{ "--tone": colour(kind?.tone ?? "away") } as CSSProperties}>
                 <span className="number soft">+{clock(segment.began - call.arrived)}</span>
                 <b>{kind ? t(kind.text, { with: queues[whom]?.name ?? agents[whom]?.name ?? whom }) : segment.kind}</b>
-                <span className="number">{clock(lasted(segment, call))}</span>
+                <span className="number">{clock(lasted(segment, call))}{segment.held_ms > 0 && ` (${t("callHeld", { time: clock(segment.held_ms) })})`}</span>
               </li>
             );
           })}
         </ol>
+        {call.takeovers ? <p className="soft">{t("callTakeovers", { count: call.takeovers })}</p> : null}
         {story && (
           <details>
             <summary>{t("everyStep")}</summary>

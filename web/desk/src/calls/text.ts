@@ -6,6 +6,8 @@ export const calls = {
   called: ["Called", "被叫"],
   dialledTo: ["to {to}", "拨打 {to}"],
   direction: ["Direction", "方向"],
+  callHeld: ["{time} on hold", "其中保持 {time}"],
+  callTakeovers: ["Moves to another server during this call: {count}", "通话期间切换服务器 {count} 次"],
   everyStep: ["Routing log", "路由日志（英文）"],
   excel: ["Excel", "Excel"],
   inFlow: ["In flow {with}", "流程 {with}"],
