@@ -34,7 +34,7 @@ function Simulated({ nodes }: { nodes: number }) {
     setBusy(true);
     try {
       const { node } = await desk.api.ask<{ node: number }>("/api/v1/demo/lost-node", { method: "POST" });
-      void message.info(t("demoNodeEnded", { node }), 10);
+      void message.info({ content: t("demoNodeEnded", { node }), duration: 10, pauseOnHover: false });
     } catch (error) {
       void message.error(wrong(error));
     }

@@ -42,7 +42,7 @@ export function Hit({ id, hit, isChosen, open }: Props): ReactElement {
       onClick={clicked}
     >
       <b>
-        {isNumbered && <span className="number">#{hit.id} </span>}
+        {isNumbered && <span className="number">#{hit.id} · </span>}
         {hit.title}
       </b>
       <span className="small">
