@@ -14,7 +14,7 @@ use rusqlite::config::DbConfig;
 use serde_json::json;
 use support::person::Person;
 use support::visitor::Visitor;
-use support::{Node, fresh_directory, wait_until};
+use support::{Node, fresh_directory, get, wait_until};
 use tandem_store::Reader;
 
 const HTTP: &str = "127.0.23.1:8080";
@@ -115,7 +115,10 @@ fn main() {
     };
     wait_until("the last one is found", Duration::from_secs(3_600), || {
         std::thread::sleep(Duration::from_secs(1));
-        sue.tries("GET", &format!("search?q={}", shop_order(rows)), "").1[1].is_object()
+        // The answer is 503 while the index is built, for longer than `finds` would wait.
+        let last = shop_order(rows).to_string();
+        let answer = get(node.http, &format!("/api/v1/search?q={last}"), Some(&sue.token));
+        matches!(answer, Ok((200, _))) && finds(&last) > 1
     });
     println!("{rows} orders and {rows} conversations indexed in {:.0?}", begun.elapsed());
     let words = |person| format!("{} {}", word(person, 5), word(person, 9));

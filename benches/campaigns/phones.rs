@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::net::{SocketAddr, UdpSocket};
 use std::sync::{Arc, Mutex, Weak};
+use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use rand::seq::IndexedRandom as _;
@@ -74,6 +75,12 @@ struct Phones {
 
 /// Runs until the script is dropped.
 pub(crate) fn start() -> Arc<Mutex<Script>> {
+    // The phones of the previous part have the address until their thread has ended.
+    static THREAD: Mutex<Option<JoinHandle<()>>> = Mutex::new(None);
+    let mut thread = THREAD.lock().unwrap();
+    if let Some(previous) = thread.take() {
+        previous.join().unwrap();
+    }
     let [sip, rtp] = [SIP, "127.0.0.1:0"].map(|address| {
         let socket = UdpSocket::bind(address).unwrap();
         socket.set_nonblocking(true).unwrap();
@@ -83,7 +90,7 @@ pub(crate) fn start() -> Arc<Mutex<Script>> {
     let phones = Phones { sip, rtp, dialogs: HashMap::new(), listeners: HashMap::new(), calls: 0 };
     let script = Arc::default();
     let shared = Arc::downgrade(&script);
-    std::thread::spawn(move || phones.run(&shared));
+    *thread = Some(std::thread::spawn(move || phones.run(&shared)));
     script
 }
 
