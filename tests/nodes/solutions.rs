@@ -7,6 +7,7 @@ use std::process::{Child, Command, Stdio};
 use serde_json::{Value, json};
 use tandem_settings::config::Config;
 
+use crate::support::cluster::Cluster;
 use crate::support::person::{Person, presses};
 use crate::support::visitor::{Visitor, to_channel};
 use crate::support::{fresh_directory, program};
@@ -182,4 +183,23 @@ fn every_solution_is_installed_on_a_running_node_without_its_sample_passwords() 
     }
     admin.sees("campaigns/5/unreached-notice", "/notice/channel", "sms");
     assert!(!admin.gets("configuration").to_string().contains("sample-token"));
+}
+
+#[test]
+fn an_order_type_exists_as_soon_as_its_publication_is_answered() {
+    let cluster = Cluster::start("127.0.229.", 15);
+    let admin = Person::at(cluster.http(cluster.leader()), "admin");
+    let unit = "\n[[unit]]\nid = 'office'\nname = 'Office'\npeople = ['admin']\noffices = ['reviewer', 'dispatcher']\n";
+    for (index, more) in [unit, "", ""].into_iter().enumerate() {
+        let (present, id) = (admin.gets("configuration"), format!("type-{index}"));
+        let text = format!(
+            "{}{more}\n[[order_type]]\nid = '{id}'\nname = '{id}'\ncounted_in = 'days'\ndue = 3\nchecks = []\n",
+            present["text"].as_str().unwrap()
+        );
+        let draft = json!({ "text": text, "flows": present["flows"] });
+        let body = json!({ "over": present["revision"], "draft": draft, "note": "" });
+        let (status, answer) = admin.tries("PUT", "configuration", &body.to_string());
+        assert_eq!(status, 200, "{answer}");
+        assert_eq!(admin.gets("orders/setup")["types"][index]["id"], id);
+    }
 }

@@ -175,6 +175,14 @@ pub(super) async fn publish(
     };
     crate::audit::describe(&request, Some(format!("revision={index} {note}")));
     tracing::info!(by = %who.0.agent, revision = index, over, "a configuration was published");
+    if let Some(node) = api.backend.running()
+        && !node.wait_for_publication().await
+    {
+        tracing::warn!(
+            revision = index,
+            "the published channels and order types are not in force yet"
+        );
+    }
     Ok(HttpResponse::Ok().json(PublishedAs { revision: index }))
 }
 

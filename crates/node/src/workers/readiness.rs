@@ -6,7 +6,7 @@
 use std::sync::Weak;
 use std::time::Duration;
 
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::setup;
 use crate::features::Features;
@@ -16,6 +16,9 @@ use crate::node::Node;
 /// calls do not need them and they may not come for long: the cluster writes version 3, a node is
 /// down or has other files, or a disk is full.
 const WAIT_MAX: Duration = Duration::from_secs(10);
+
+/// How long the answer to a publication waits. An import of work orders holds new order types back until it ends.
+const PUBLICATION_WAIT_MAX: Duration = Duration::from_secs(5);
 
 /// Between two looks while the node waits, and afterwards.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
@@ -40,6 +43,23 @@ impl Features {
     }
 }
 
+impl Node {
+    /// Waits until the next request to this node can use what was just published. Returns whether that was in time.
+    pub async fn wait_for_publication(&self) -> bool {
+        let waiting = async {
+            // Version 3 has neither work orders nor channels.
+            while self.version() >= 4 && !is_set_up(self).await {
+                sleep(LOOK_EVERY).await;
+            }
+        };
+        timeout(PUBLICATION_WAIT_MAX, waiting).await.is_ok()
+    }
+}
+
+async fn is_set_up(node: &Node) -> bool {
+    setup::missing(node).await.is_ok_and(|missing| missing.is_some_and(|all| all.is_empty()))
+}
+
 pub(super) async fn watch(node: Weak<Node>) {
     let (mut since, mut pause) = (None, LOOK_EVERY);
     loop {
@@ -48,10 +68,7 @@ pub(super) async fn watch(node: Weak<Node>) {
         if !node.lease.has_held() {
             continue;
         }
-        if setup::missing(&node)
-            .await
-            .is_ok_and(|missing| missing.is_some_and(|all| all.is_empty()))
-        {
+        if is_set_up(&node).await {
             node.features.preparation.send_replace(Preparation::Done);
             return;
         }
