@@ -295,6 +295,8 @@ fn are_backed_up_and_restored(nodes: &[Node], folder: &Path) {
             "backup --config {root}/node{node}.toml --data {data} --to {root}/to{more}"
         ))
     };
+    // A snapshot between two backups would leave a gap in their logs.
+    nodes.iter().for_each(Node::wait_first_snapshot);
     let first = visitor.attaches("before the backup");
     let lacking = (0..3).find(|at| !holders(nodes, &first).contains(at)).unwrap();
     assert_eq!(Visitor(nodes[lacking].http, 'd').sends(&first).0, 200);

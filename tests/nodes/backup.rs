@@ -166,6 +166,7 @@ fn a_cluster_is_backed_up_with_calls_under_way_and_restored_as_one_node_elsewher
     let mut cluster = Cluster::start("127.11.1.", 15);
     let leader = cluster.leader();
     is_used(&cluster, leader);
+    cluster.nodes.iter().for_each(Node::wait_first_snapshot);
 
     // Each node into one folder, the first with a call under way.
     let to = fresh_directory("backups");

@@ -11,7 +11,7 @@ use crate::support::cluster::Cluster;
 use crate::support::damage::zero_a_page;
 use crate::support::line::Line;
 use crate::support::person::{A_MINUTE, Person};
-use crate::support::{fresh_directory, get, program, request, wait_until};
+use crate::support::{Node, fresh_directory, get, program, request, wait_until};
 
 const FIRST: &str = "customers/00000000000000a1";
 const SECOND: &str = "customers/00000000000000a2";
@@ -24,8 +24,7 @@ fn customers_deleted_from_a_stopped_node_fail_the_audit_and_come_back_by_themsel
     let folders: Vec<_> = cluster.nodes.iter().map(|node| node.data.clone()).collect();
     let mut audit = vec!["audit"];
     audit.extend(folders.iter().flat_map(|data| ["--data", data.to_str().unwrap()]));
-    // A new cluster makes a snapshot soon after it has agreed on its version. That drops the log before it.
-    wait_until("the first snapshots", A_MINUTE, || folders.iter().all(|data| has_snapshot(data)));
+    cluster.nodes.iter().for_each(Node::wait_first_snapshot);
     cluster.nodes[1].end();
     // The stopped node is behind now, which is no difference.
     put(&cluster, SECOND);
@@ -114,14 +113,6 @@ fn with_a_customer(prefix: &str) -> Cluster {
         admin.sees(FIRST, "/name", "Name");
     }
     cluster
-}
-
-/// Whether a node has a snapshot beyond the empty one, at index 1, that it began with.
-fn has_snapshot(data: &Path) -> bool {
-    std::fs::read_dir(data.join("replica/snapshots")).unwrap().flatten().any(|file| {
-        let name = file.file_name().into_string().unwrap();
-        name.ends_with(".snapshot") && name.split('-').next().unwrap().parse::<u64>().unwrap() > 1
-    })
 }
 
 fn put(cluster: &Cluster, path: &str) {

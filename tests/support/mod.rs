@@ -101,6 +101,13 @@ impl Node {
         });
     }
 
+    /// Waits for the snapshot that follows a few seconds after a new version is agreed. It drops the log before it.
+    pub fn wait_first_snapshot(&self) {
+        wait_until("the first snapshot", Duration::from_secs(60), || {
+            self.log_text().contains("snapshot made")
+        });
+    }
+
     /// SIGKILL, as a power cut would end it.
     pub fn kill(&mut self) {
         let _ = self.child.kill();
