@@ -328,7 +328,7 @@ fn reasons(why: &Why, at: u64) -> Vec<String> {
     match why {
         Why::LongestIdle { since, ready, next } => {
             let mut lines = vec![format!(
-                "{ready} agents were ready; the strategy takes the one who has been ready longest, \
+                "ready agents: {ready}; the strategy takes the one who has been ready longest, \
                  and among equals the first name: {}, since {since}",
                 idle(since.0)
             )];
@@ -354,22 +354,22 @@ fn reasons(why: &Why, at: u64) -> Vec<String> {
         }
         Why::LastAgent => vec!["this agent talked with the caller last".to_owned()],
         Why::RoundRobin { after: Some(after), ready } => vec![format!(
-            "{ready} agents were ready; {after} had the call before, and this one is next by rank \
+            "ready agents: {ready}; {after} had the call before, and this one is next by rank \
              and name"
         )],
         Why::RoundRobin { after: None, ready } => {
-            vec![format!("{ready} agents were ready; the first by rank and name begins the round")]
+            vec![format!("ready agents: {ready}; the first by rank and name begins the round")]
         }
         Why::RingAll { agents, ready } => vec![format!(
-            "{ready} agents were ready; the strategy calls {agents} of them at once, and the first \
+            "ready agents: {ready}; the strategy calls {agents} of them at once, and the first \
              to accept takes the call"
         )],
         Why::WeightedRandom { lot, total, ready } => vec![format!(
-            "{ready} agents were ready; chosen at random by weight, with number {lot} of {total}"
+            "ready agents: {ready}; chosen at random by weight, with number {lot} of {total}"
         )],
         Why::Best { by, penalty, ready, next } => {
             let mut lines = vec![format!(
-                "{ready} agents were ready; the strategy takes the best after penalties: {by}, \
+                "ready agents: {ready}; the strategy takes the best after penalties: {by}, \
                  penalty {penalty}"
             )];
             lines.extend(next.iter().map(|Rival { agent, by, penalty }| {
