@@ -48,12 +48,10 @@ const UNSENT: i64 = 5;
 /// What the detail of a letter begins with whose values were shortened. Receipts leave such a detail alone.
 const SHORTENED: &str = "shortened to fit the provider's template: ";
 
-/// Of the letters that are not over, those that wait for no earlier one.
-const FIRST: &str = "FROM outbox WHERE next_ms IS NOT NULL AND NOT EXISTS
-    (SELECT 1 FROM outbox AS earlier INDEXED BY outbox_by_about
-     WHERE earlier.subject = outbox.subject AND earlier.about = outbox.about
-       AND earlier.partner = outbox.partner AND earlier.number < outbox.number
-       AND earlier.next_ms IS NOT NULL AND (earlier.tries > 0 OR earlier.next_ms < earlier.at_ms + 10000))";
+/// The first deliveries that are due and wait for no earlier one.
+const DUE: &str = "SELECT number, tries, state = 'sending', repeats
+    FROM tandem_outbox_ready AS ready CROSS JOIN outbox USING (number)
+    WHERE ready.next_ms <= ?1 ORDER BY ready.next_ms, ready.number LIMIT ?2";
 
 /// The subject of those who send.
 #[derive(Debug)]
@@ -181,11 +179,7 @@ fn renew(tx: &Transaction<'_>, of: DeliveryAttempt) -> rusqlite::Result<Vec<Deli
 }
 
 fn take(tx: &Transaction<'_>) -> rusqlite::Result<Vec<DeliveryAttempt>> {
-    let text = format!(
-        "SELECT number, tries, state = 'sending', repeats {FIRST} AND next_ms <= ?1 ORDER BY next_ms, number LIMIT ?2"
-    );
-    let due: Vec<(i64, i64, bool, i64)> =
-        all(tx.db, &text, [tx.at, AT_ONCE], |row| row.try_into())?;
+    let due: Vec<(i64, i64, bool, i64)> = all(tx.db, DUE, [tx.at, AT_ONCE], |row| row.try_into())?;
     let mut taken = Vec::new();
     let hands_over = tx.version()? >= 5;
     for (letter, number, was_taken, repeats) in due {
@@ -372,8 +366,8 @@ impl Transaction<'_> {
 /// # Errors
 /// The file cannot be read.
 pub fn next(from: &Connection) -> rusqlite::Result<Option<i64>> {
-    let text = format!("SELECT next_ms {FIRST} ORDER BY next_ms LIMIT 1");
-    Ok(all(from, &text, [], |row| row.get(0))?.pop())
+    let text = "SELECT next_ms FROM tandem_outbox_ready ORDER BY next_ms LIMIT 1";
+    Ok(all(from, text, [], |row| row.get(0))?.pop())
 }
 
 /// The letters that were taken, as far as they still are to be sent.
@@ -417,3 +411,6 @@ pub fn about(from: &Connection, subject: &str, about: i64) -> rusqlite::Result<V
         })
     })
 }
+
+#[cfg(test)]
+mod tests;

@@ -38,6 +38,42 @@ CREATE TABLE IF NOT EXISTS outbox (         -- what leaves the house
 );
 CREATE INDEX IF NOT EXISTS outbox_by_about ON outbox (subject, about);
 CREATE INDEX IF NOT EXISTS outbox_by_next ON outbox (next_ms) WHERE next_ms IS NOT NULL;
+CREATE INDEX IF NOT EXISTS outbox_pending ON outbox (subject, about, partner) WHERE next_ms IS NOT NULL;
+
+-- The pending deliveries that wait for no earlier one, so that taking some never reads the backlog behind them. Like an
+-- index, it is each node's own and is not compared. Triggers maintain it, also under an older program.
+CREATE TABLE IF NOT EXISTS tandem_outbox_ready (
+    subject      TEXT NOT NULL,
+    about        INTEGER NOT NULL,
+    partner      TEXT NOT NULL,
+    number       INTEGER NOT NULL,
+    next_ms      INTEGER NOT NULL,
+    PRIMARY KEY (subject, about, partner, number)
+) WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS outbox_ready_by_next ON tandem_outbox_ready (next_ms, number);
+
+-- A delivery holds up later ones once it was tried, or if it was queued to go at once.
+CREATE VIEW IF NOT EXISTS outbox_changed AS SELECT subject, about, partner FROM outbox WHERE 0;
+CREATE TRIGGER IF NOT EXISTS outbox_find_ready INSTEAD OF INSERT ON outbox_changed BEGIN
+    DELETE FROM tandem_outbox_ready WHERE subject = new.subject AND about = new.about AND partner = new.partner;
+    INSERT INTO tandem_outbox_ready SELECT subject, about, partner, number, next_ms FROM outbox INDEXED BY outbox_pending
+    WHERE subject = new.subject AND about = new.about AND partner = new.partner AND next_ms IS NOT NULL AND number <= coalesce(
+        (SELECT number FROM outbox INDEXED BY outbox_pending
+         WHERE subject = new.subject AND about = new.about AND partner = new.partner AND next_ms IS NOT NULL
+           AND (tries > 0 OR next_ms < at_ms + 10000) ORDER BY number LIMIT 1), 1 << 62);
+END;
+CREATE TRIGGER IF NOT EXISTS outbox_added AFTER INSERT ON outbox WHEN new.next_ms IS NOT NULL BEGIN
+    INSERT INTO outbox_changed VALUES (new.subject, new.about, new.partner);
+END;
+CREATE TRIGGER IF NOT EXISTS outbox_rescheduled AFTER UPDATE OF next_ms ON outbox BEGIN
+    INSERT INTO outbox_changed VALUES (new.subject, new.about, new.partner);
+END;
+CREATE TRIGGER IF NOT EXISTS outbox_deleted AFTER DELETE ON outbox WHEN old.next_ms IS NOT NULL BEGIN
+    INSERT INTO outbox_changed VALUES (old.subject, old.about, old.partner);
+END;
+-- For deliveries that were queued before the table existed.
+INSERT INTO outbox_changed SELECT DISTINCT subject, about, partner FROM outbox
+WHERE next_ms IS NOT NULL AND NOT EXISTS (SELECT 1 FROM tandem_outbox_ready);
 
 CREATE TABLE IF NOT EXISTS news (           -- what desks were told lately
     number       INTEGER PRIMARY KEY AUTOINCREMENT,
