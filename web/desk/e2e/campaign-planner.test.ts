@@ -62,8 +62,10 @@ async function uploads(name: string, text: string): Promise<void> {
 /** Sue's own request, as from another tab. */
 async function ask(path: string, method = "GET", json?: object): Promise<{ revision: number; settings: object }> {
   const url = `http://${SERVER}/api/v1`;
-  const login = await page.request.post(`${url}/login`, { data: { user: "sue", password: "sue" } });
-  const headers = { Authorization: `Bearer ${(await login.json()).token}` };
+  // Playwright would reuse an idle connection at the moment when the node closes it.
+  const once = { Connection: "close" };
+  const login = await page.request.post(`${url}/login`, { headers: once, data: { user: "sue", password: "sue" } });
+  const headers = { ...once, Authorization: `Bearer ${(await login.json()).token}` };
   return (await page.request.fetch(`${url}/${path}`, { method, headers, data: json, failOnStatusCode: true })).json();
 }
 
