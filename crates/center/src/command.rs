@@ -10,6 +10,7 @@ mod order;
 mod seen;
 mod version_3;
 mod version_4;
+mod version_5;
 
 use std::sync::Arc;
 

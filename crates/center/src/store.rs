@@ -104,7 +104,7 @@ mod tag {
     pub(super) const FRAUD: u8 = b'F';
     pub(super) const SITES: u8 = b'Z';
     pub(super) const ACCOUNT: u8 = b'A';
-    /// Of version 6.
+    /// Of version 7.
     #[cfg(feature = "next-version")]
     pub(super) const REHEARSED: u8 = b'v';
 }
@@ -174,7 +174,7 @@ impl Center {
             pairs.push((vec![tag::CLOCK_JUMP], self.clock_jump.as_ref().map(encode)));
         }
         #[cfg(feature = "next-version")]
-        if self.version() >= 6 {
+        if self.version() >= 7 {
             pairs.push((vec![tag::REHEARSED], Some(encode(&self.rehearsed))));
         }
         let meta = Meta { version: self.version(), index: self.index, at: self.at };
@@ -378,8 +378,8 @@ fn corrupt(what: &str) -> LoadError {
 fn encode_node(version: u8, node: &Node) -> Vec<u8> {
     match version {
         #[cfg(feature = "next-version")]
-        6.. => encode(&(node.files, node.reads, node.up, node.draining, node.witness)),
-        4 | 5 => encode(&(node.up, node.draining, node.reads, node.witness, node.files)),
+        7.. => encode(&(node.files, node.reads, node.up, node.draining, node.witness)),
+        4..=6 => encode(&(node.up, node.draining, node.reads, node.witness, node.files)),
         _ => encode(&(node.up, node.draining, node.reads, node.witness)),
     }
 }
@@ -387,11 +387,11 @@ fn encode_node(version: u8, node: &Node) -> Vec<u8> {
 fn decode_node(version: u8, value: &[u8]) -> Result<Node, LoadError> {
     let (up, draining, reads, witness, files) = match version {
         #[cfg(feature = "next-version")]
-        6.. => {
+        7.. => {
             let (files, reads, up, draining, witness) = decode("node", value)?;
             (up, draining, reads, witness, files)
         }
-        4 | 5 => decode("node", value)?,
+        4..=6 => decode("node", value)?,
         _ => {
             let (up, draining, reads, witness) = decode("node", value)?;
             (up, draining, reads, witness, Files::default())

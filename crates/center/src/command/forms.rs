@@ -2,7 +2,7 @@
 //!
 //! Owns what is behind the version in a command's bytes. To change a command: see CONTRIBUTING.md.
 
-use super::{Command, version_3, version_4};
+use super::{Command, version_3, version_4, version_5};
 use crate::version::whole;
 
 /// A command that some node could not read: the version that the cluster has agreed on has none
@@ -15,15 +15,18 @@ pub struct NotYet {
 
 /// Appends the command as `version` writes it; false if that version has no such command.
 pub(super) fn write(command: &Command, version: u8, bytes: &mut Vec<u8>) -> bool {
+    if version < 6 && !version_5::has(command) {
+        return false;
+    }
     if version < 5 && matches!(command, Command::Arrived(new) if !new.variables.is_empty()) {
         return false;
     }
     match version {
         3 => return version_3::write(command).map(|form| bytes.extend(form)).is_some(),
         4 if !version_4::has(command) => return false,
-        4 | 5 => append(command, bytes),
+        4..=6 => append(command, bytes),
         #[cfg(feature = "next-version")]
-        6 => append(&rehearsal::Form::of(command), bytes),
+        7 => append(&rehearsal::Form::of(command), bytes),
         _ => return false,
     }
     true
@@ -41,9 +44,9 @@ pub(super) fn bytes_max(version: u8) -> usize {
 pub(super) fn read(version: u8, bytes: &[u8]) -> Result<Command, String> {
     match version {
         3 => version_3::read(bytes),
-        4 | 5 => whole(bytes),
+        4..=6 => whole(bytes),
         #[cfg(feature = "next-version")]
-        6 => whole::<rehearsal::Form<Command>>(bytes)?.command(),
+        7 => whole::<rehearsal::Form<Command>>(bytes)?.command(),
         _ => Err(format!("there is no version {version}")),
     }
 }
@@ -53,7 +56,7 @@ fn append(form: &impl serde::Serialize, bytes: &mut Vec<u8>) {
         .expect("commands have no sequences of unknown length and a vector takes all bytes");
 }
 
-/// Version 6 of the rehearsal: every command carries a check of itself in front.
+/// Version 7 of the rehearsal: every command carries a check of itself in front.
 #[cfg(feature = "next-version")]
 mod rehearsal {
     use serde::{Deserialize, Serialize};

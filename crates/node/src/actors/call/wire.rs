@@ -62,7 +62,7 @@ impl CommittedLeg {
     fn in_version(version: u8, form: &impl Serialize) -> Wire {
         match version {
             #[cfg(feature = "next-version")]
-            6.. => encoded(version, &(REHEARSED, form)),
+            7.. => encoded(version, &(REHEARSED, form)),
             _ => encoded(version, form),
         }
     }
@@ -76,7 +76,7 @@ impl CommittedLeg {
         version::check(version)?;
         let (mut leg, rest): (Self, _) = match version {
             #[cfg(feature = "next-version")]
-            6.. => postcard::take_from_bytes(postcard::take_from_bytes::<u32>(bytes)?.1)?,
+            7.. => postcard::take_from_bytes(postcard::take_from_bytes::<u32>(bytes)?.1)?,
             _ => postcard::take_from_bytes(bytes)?,
         };
         if let Some(agreed) = leg.agreed.as_mut().filter(|_| !rest.is_empty()) {
@@ -87,7 +87,7 @@ impl CommittedLeg {
     }
 }
 
-/// What stands before a leg in version 6 of the rehearsal.
+/// What stands before a leg in version 7 of the rehearsal.
 #[cfg(feature = "next-version")]
 const REHEARSED: u32 = 0x7e4e;
 

@@ -1,0 +1,14 @@
+//! Which commands version 5 has.
+//!
+//! That version is released. Its bytes are those of the present enums, so their variants keep their order and their
+//! fields, and new variants go at the end.
+
+use super::Command;
+
+/// Each of these recognises commands that came with version 6.
+const IS_NEW: &[fn(&Command) -> bool] = &[];
+
+/// Whether a node of version 5 can read this command.
+pub(super) fn has(command: &Command) -> bool {
+    !IS_NEW.iter().any(|is_new| is_new(command))
+}
