@@ -46,7 +46,8 @@ fn an_import_and_an_inspection_outlive_the_job_leader_and_an_import_is_cancelled
     // Customers from both ends of the file appear together.
     wait_until("the import is published", A_MINUTE, || finds(&ana, 1));
     assert!(finds(&ana, 3_999));
-    let (status, again) = imports(&sue, "command=first", 0..1);
+    assert_eq!(imports(&sue, "command=first", 0..1).1["reason"]["code"], "request-id-reused");
+    let (status, again) = imports(&sue, "command=first", 0..4_000);
     assert_eq!((status, &again["added"]), (200, &json!(4_000)), "{again}");
     assert_eq!(sue.gets(&path)["result"]["added"], 4_000);
     assert_eq!(sue.tries("POST", &format!("{path}/cancel"), "").0, 409);

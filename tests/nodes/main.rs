@@ -74,6 +74,7 @@ mod released;
 mod repair;
 mod replaces;
 mod replaces_cluster;
+mod request_ids;
 mod retention;
 mod returning;
 mod ringback;

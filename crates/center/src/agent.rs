@@ -289,6 +289,13 @@ impl Session {
     }
 }
 
+impl crate::Center {
+    /// The ids of a person's commands whose results are remembered.
+    pub fn recent_commands(&self, agent: &AgentId) -> impl Iterator<Item = &CommandId> {
+        self.results.get(agent).into_iter().flat_map(|of| &of.latest).map(|known| &known.command)
+    }
+}
+
 impl Results {
     /// The first result of the command, if it is remembered.
     #[must_use]

@@ -16,6 +16,7 @@ use tandem_protocol::words::{Role, word};
 
 use super::audit;
 use super::backend::{Applied, Freshness, read};
+use super::request_ids::for_center;
 use super::shared::Api;
 use super::subscription::Wanted;
 
@@ -71,11 +72,14 @@ async fn try_run(
     who: &Claims,
     frame: &CommandFrame,
 ) -> Result<(Index, Reply), ErrorBody> {
-    let id = command_id(api, &frame.id, frame.after).await?;
     let command = match who.role {
-        Role::Service => instructions::command(who, &frame.command, id)?,
+        Role::Service => {
+            let id = command_id(api, &frame.id, frame.after).await?;
+            instructions::command(who, &frame.command, id)?
+        }
         Role::Handler | Role::Agent | Role::Supervisor | Role::Administrator => {
             require(who, Role::Agent)?;
+            let id = for_center(api, who, (&frame.id, frame.after), &frame.command).await?;
             order(api, who, &frame.command).await?.by(who.agent_id(), id)
         }
     };

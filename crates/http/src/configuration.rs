@@ -21,14 +21,14 @@ use tandem_settings::config::published;
 
 use super::backend::{Backend, Freshness, read};
 use super::body::json;
-use super::commands::{command_id, require};
+use super::commands::require;
 use super::errors::{draft_has_faults, draft_not_toml};
 use super::page::{Page, rows};
 use super::routes::{Who, described, text_of};
 use super::sessions::submit_patiently;
 use super::shared::Api;
 use super::submit::reader;
-use crate::errors;
+use crate::{errors, request_ids};
 
 /// Bytes of a draft with its edits: all texts that fit into a publication, written as JSON.
 pub(super) const DRAFT_BYTES_MAX: usize = 20 << 20;
@@ -153,6 +153,10 @@ pub(super) async fn publish(
     if note.len() > NOTE_BYTES_MAX {
         return Err(errors::publish_note_too_long(NOTE_BYTES_MAX));
     }
+    let id = if command.is_some() { command } else { request_ids::header(&request)? };
+    let id = id.unwrap_or_else(|| format!("{:032x}", rand::random::<u128>()));
+    let command =
+        request_ids::for_center(&api, &who.0, (&id, None), &(over, &draft, &note)).await?;
     let prepared = at_publisher(&*api.backend, move |publisher| match draft {
         Some(draft) => publisher.prepare(&draft),
         None => Ok(publisher.of_files()),
@@ -161,17 +165,12 @@ pub(super) async fn publish(
         Ok(prepared) => prepared,
         Err(faults) => return Err(why_not(&api, over, &faults).await?),
     };
-    let command = command.unwrap_or_else(|| format!("{:032x}", rand::random::<u128>()));
-    let command = command_id(&api, &command, None).await?;
     let agent = who.0.agent_id();
     let publication =
         Publication { agent, command, over, text, note: note.as_str().into(), directory };
     let command = Command::Publish(Box::new(publication));
     let Reply::Recorded { index } = submit_patiently(&api, command).await?.reply else {
-        return Err(ErrorBody::new(
-            ErrorCode::Conflict,
-            "this id was already used for another command",
-        ));
+        return Err(request_ids::request_id_reused());
     };
     crate::audit::describe(&request, Some(format!("revision={index} {note}")));
     tracing::info!(by = %who.0.agent, revision = index, over, "a configuration was published");

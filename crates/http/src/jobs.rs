@@ -7,7 +7,7 @@ use std::time::Duration;
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_store::jobs::{self, Job, JobCommand, JobState, JobView, Jobs, NewJob, errors};
@@ -16,6 +16,7 @@ use tokio::time::{Instant, sleep};
 use super::backend::catch_up;
 use super::endpoint::{Content, Endpoint, get, post};
 use super::page::{Page, rows};
+use super::request_ids::request_id_reused;
 use super::routes::Person;
 use super::shared::Api;
 use super::submit::{done, reader, submit};
@@ -201,15 +202,13 @@ pub async fn accepted(api: &Api, id: i64) -> Result<HttpResponse, ErrorBody> {
 
 /// Waits for the end of a job, and returns its result or its error.
 pub async fn wait<J: Job>(api: &Api, id: i64) -> Result<J::Output, ErrorBody> {
-    let other =
-        || ErrorBody::new(ErrorCode::Conflict, "this id was already used for another command");
     let job = wait_for_end(api, J::KIND, id).await?;
     if job.kind != J::KIND {
-        return Err(other());
+        return Err(request_id_reused());
     }
     match job.state {
         JobState::Done => {
-            serde_json::from_value(job.result.unwrap_or_default()).map_err(|_| other())
+            serde_json::from_value(job.result.unwrap_or_default()).map_err(|_| request_id_reused())
         }
         JobState::Running | JobState::Undoing | JobState::Failed | JobState::Cancelled => {
             Err(job.error.unwrap_or_else(errors::job_cancelled))

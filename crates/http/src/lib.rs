@@ -64,6 +64,7 @@ mod recordings;
 pub mod records;
 mod registrations;
 mod repair;
+mod request_ids;
 mod rights;
 mod router;
 pub mod routes;

@@ -183,6 +183,14 @@ fn path_parameters(endpoint: &Endpoint) -> impl Iterator<Item = Value> {
     })
 }
 
+/// Whether a route's query has this parameter.
+pub(super) fn has_parameter(endpoint: &Endpoint, name: &str) -> bool {
+    let Some(query) = endpoint.query else { return false };
+    let mut generator = SchemaGenerator::default();
+    let parameters = query_parameters(&query(&mut generator), &generator);
+    parameters.iter().any(|parameter| parameter["name"] == name)
+}
+
 /// A query's struct as parameters; its schema stands in the definitions.
 fn query_parameters(query: &Schema, generator: &SchemaGenerator) -> Vec<Value> {
     let reference = query.get("$ref").and_then(Value::as_str).unwrap_or_default();

@@ -48,7 +48,10 @@ pub(super) async fn admit<B: MessageBody>(
         let answer = HttpResponse::NoContent()
             .insert_header((ACCESS_CONTROL_ALLOW_ORIGIN, origin))
             .insert_header((ACCESS_CONTROL_ALLOW_METHODS, "GET, POST, PUT, DELETE"))
-            .insert_header((ACCESS_CONTROL_ALLOW_HEADERS, "Authorization, Content-Type, Range"))
+            .insert_header((
+                ACCESS_CONTROL_ALLOW_HEADERS,
+                "Authorization, Content-Type, Idempotency-Key, Range",
+            ))
             .insert_header((ACCESS_CONTROL_MAX_AGE, "600"))
             .finish();
         return Ok(request.into_response(answer).map_into_right_body());

@@ -13,12 +13,13 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 
 use super::body::in_time;
 use super::connections::attend;
+use super::endpoint::Method;
 use super::feature::FeatureList;
 
 use super::errors::{path_invalid, query_invalid};
 use super::shared::Api;
 use super::table;
-use super::{origins, pages, recordings};
+use super::{openapi, origins, pages, recordings, request_ids};
 
 /// Bytes of a request's body. Commands and log-ins are a few hundred.
 const BODY_BYTES_MAX: usize = 16 << 10;
@@ -36,7 +37,11 @@ pub(super) fn configure(config: &mut web::ServiceConfig, features: FeatureList) 
     let all = all.wrap(from_fn(in_time)).wrap(from_fn(origins::admit));
     let mut all = all.wrap(from_fn(count)).wrap(from_fn(attend));
     for entry in table::all(features) {
-        all = all.route(entry.path, (entry.handler)());
+        let mut route = (entry.handler)();
+        if entry.method != Method::Get && openapi::has_parameter(entry, request_ids::PARAMETER) {
+            route = route.wrap(from_fn(request_ids::track));
+        }
+        all = all.route(entry.path, route);
     }
     for feature in features.0 {
         all = all.configure(|config| feature.pages(config));

@@ -5,16 +5,19 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tandem_center::entry::Care;
 use tandem_center::{Center, Command, Index, Reply};
-use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_store::Reader;
 use tandem_store::Rules;
 use tandem_store::files::{Files, StoredFile};
+use tandem_store::requests::Request;
 use tokio::time::timeout;
 
 use super::backend::{Freshness, read};
 use super::commands::command_id;
+use super::request_ids::{for_feature, request_id_reused};
 use super::sessions::submit_patiently;
 use super::shared::Api;
 use crate::errors;
@@ -31,7 +34,8 @@ const DONE_TIMEOUT: Duration = Duration::from_secs(120);
 #[serde(deny_unknown_fields, default)]
 pub struct EditQuery {
     /// Different for each edit, 1 to 64 bytes: one that is repeated with the same id, at any node,
-    /// is not done again and gets the first result.
+    /// is not done again and gets the first result. Ids are kept for a day. The header `Idempotency-Key`
+    /// does the same.
     pub command: Option<String>,
 }
 
@@ -57,8 +61,21 @@ pub async fn submit<S: Rules>(
     command: Option<String>,
     entry: &S::Command,
 ) -> Result<Index, ErrorBody> {
-    let command = command.unwrap_or_else(|| format!("{:032x}", rand::random::<u128>()));
-    let id = command_id(api, &command, None).await?;
+    Ok(propose::<S>(api, who, command, entry).await?.0)
+}
+
+/// The same, with the request under which the rows remember the entry, if they do.
+async fn propose<S: Rules>(
+    api: &Api,
+    who: Option<&Claims>,
+    command: Option<String>,
+    entry: &S::Command,
+) -> Result<(Index, Option<Request>), ErrorBody> {
+    let id = match who.zip(command).filter(|_| S::care(entry) != Care::Repeatable) {
+        Some((who, id)) => for_feature(api, who, &id).await?,
+        None => command_id(api, &format!("{:032x}", rand::random::<u128>()), None).await?,
+    };
+    let request = Request::parse(id.as_str());
     let mut entry = tandem_store::entry::<S>(who.map(|who| (who.agent_id(), id)), entry);
     if let Some(who) = who.filter(|who| who.grant.presets.is_some()) {
         entry = tandem_store::with_role_at_most(entry, who.role);
@@ -67,7 +84,11 @@ pub async fn submit<S: Rules>(
         entry = tandem_store::audit::with_key(entry, key);
     }
     let reply = submit_patiently(api, Command::Entry(Box::new(entry))).await?.reply;
-    if let Reply::Recorded { index } = reply { Ok(index) } else { Err(used()) }
+    if let Reply::Recorded { index } = reply {
+        Ok((index, request))
+    } else {
+        Err(request_id_reused())
+    }
 }
 
 /// Makes an entry and learns what came of it. The records of this node have it then.
@@ -77,21 +98,22 @@ pub async fn done<S: Rules + 'static>(
     command: Option<String>,
     entry: &S::Command,
 ) -> Result<S::Output, ErrorBody> {
-    let index = submit::<S>(api, who, command, entry).await?;
+    let (index, request) = propose::<S>(api, who, command, entry).await?;
     // The command is committed, so it must not look as if it had been refused.
     let unknown = || errors::result_pending();
     let outcome = async {
         let reader = api.backend.recorded(index).await?;
-        reader.ask(move |from| tandem_store::outcome::<S>(from, index)).await
+        let outcome = reader.ask(move |db| {
+            let first = request.map(|request| request.first(db)).transpose()?.flatten();
+            let (index, is_same) = first.unwrap_or((index, true));
+            if is_same { tandem_store::outcome::<S>(db, index) } else { Ok(None) }
+        });
+        outcome.await
     };
     match timeout(DONE_TIMEOUT, outcome).await {
         Ok(Err(Unavailable::Quarantined)) | Err(_) => Err(unknown()),
-        Ok(outcome) => outcome?.ok_or_else(used)?,
+        Ok(outcome) => outcome?.ok_or_else(request_id_reused)?,
     }
-}
-
-fn used() -> ErrorBody {
-    ErrorBody::new(ErrorCode::Conflict, "this id was already used for another command")
 }
 
 /// Puts bytes into the rows of all nodes, through the log, so that a command can read them.

@@ -19,6 +19,7 @@ pub mod outbox;
 mod reader;
 #[cfg(test)]
 mod reason_tests;
+pub mod requests;
 mod rules;
 pub mod search;
 pub mod sheets;

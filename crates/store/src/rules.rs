@@ -264,8 +264,8 @@ pub fn write(
     if let Some(key) = key {
         write_origin(&tx, &Origin { key: Some(key.to_owned()), ..Origin::default() })?;
     }
-    let handler = catalog.handler(subject);
-    handler.map_or(Ok(false), |handler| (handler.write)(&tx, &entry.bytes.0))
+    let Some(handler) = catalog.handler(subject) else { return Ok(false) };
+    crate::requests::once(&tx, entry.id.as_str(), || (handler.write)(&tx, &entry.bytes.0))
 }
 
 fn write_of<S: Rules>(tx: &Transaction<'_>, bytes: &[u8]) -> rusqlite::Result<bool> {

@@ -13,6 +13,14 @@ CREATE TABLE IF NOT EXISTS entry (          -- who did or read what, and what ca
 CREATE INDEX IF NOT EXISTS entry_by_time ON entry (at_ms);
 CREATE INDEX IF NOT EXISTS entry_by_upload ON entry (about, agent) WHERE verb = 'upload';
 
+CREATE TABLE IF NOT EXISTS request (        -- the request ids of the last day
+    log_index    INTEGER PRIMARY KEY NOT NULL,  -- of the entry with the result
+    at_ms        INTEGER NOT NULL,
+    id           TEXT NOT NULL UNIQUE,      -- a hash of the person, the API key and the client's id
+    content      TEXT NOT NULL              -- a hash of the request
+);
+CREATE INDEX IF NOT EXISTS request_by_time ON request (at_ms);
+
 CREATE TABLE IF NOT EXISTS deadline (       -- what has not fired yet
     subject      TEXT NOT NULL,
     about        INTEGER NOT NULL,

@@ -76,11 +76,11 @@ impl Solution {
             .filter(|call| call["agent"].is_string());
         for (place, call) in answered.take(REVIEWED).enumerate() {
             let review = json!({ "kind": "call", "contact": call["call"], "card": card["id"] });
-            let begun: Value = sue
-                .post(&format!("/api/v1/quality/reviews?command=sample-{place}"), &review)
-                .await?;
+            let id = call["call"].as_str().unwrap_or_default();
+            let begun: Value =
+                sue.post(&format!("/api/v1/quality/reviews?command=sample-{id}"), &review).await?;
             let path = |step: &str| {
-                format!("/api/v1/quality/reviews/{}?command=sample-{place}-{step}", begun["number"])
+                format!("/api/v1/quality/reviews/{}?command=sample-{id}-{step}", begun["number"])
             };
             if place == 0 {
                 continue;
