@@ -134,7 +134,7 @@ impl Viewer<'_> {
         };
         let person = self.person();
         let mut ways: Vec<String> =
-            person.offices().iter().map(of_office).chain(["0".to_owned()]).collect();
+            person.offices().iter().map(of_office).chain([NO_ORDER.to_owned()]).collect();
         for unit in person.units {
             ways.push(format!("holder = 'unit {}'", unit.id));
             let types: Vec<&str> = unit.types.iter().map(|kind| kind.as_str()).collect();
@@ -281,8 +281,7 @@ impl Viewer<'_> {
     fn ways(&self) -> Vec<String> {
         let Some(reach) = self.reach() else { return vec!["1".to_owned()] };
         if reach.is_empty() {
-            // SQLite refuses a named index together with a constant `0`.
-            return vec!["number < 0".to_owned()];
+            return vec![NO_ORDER.to_owned()];
         }
         reach.iter().map(|(column, id)| format!("{column} = '{id}'")).collect()
     }
@@ -313,6 +312,9 @@ impl Viewer<'_> {
         found.into_iter().filter_map(|order| self.shown(order, query).transpose()).collect()
     }
 }
+
+/// A condition that no order meets. SQLite folds `… AND 0` into `0`, and then refuses a named partial index.
+const NO_ORDER: &str = "number < 0";
 
 /// The planner has no statistics, and would walk through a unit's millions to find a caller's three.
 fn index(query: &OrdersQuery, has_hits: bool) -> &'static str {

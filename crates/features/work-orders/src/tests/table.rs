@@ -153,3 +153,22 @@ fn views_are_personal_unless_a_supervisor_shares_them_and_are_erased_with_whom_t
     erase(&transaction(&line.from, &catalog, line.now), &wang).unwrap();
     assert_eq!(names("ana"), ["Taxis"]);
 }
+
+#[test]
+fn a_person_without_a_unit_gets_empty_lists() {
+    let mut line = Hotline::new();
+    line.opens(json!({}));
+    for tray in ["inbox", "back", "due", "open", "all"] {
+        for mut query in
+            [json!({}), json!({ "sort": "due" }), json!({ "phone": "1" }), json!({ "q": "拒载" })]
+        {
+            query["tray"] = json!(tray);
+            assert_eq!(line.lists("newcomer", query.clone()), [0_i64; 0], "{query}");
+            let counts = line.viewer("newcomer").counts(&serde_json::from_value(query).unwrap());
+            assert_eq!(
+                json!(counts.unwrap()),
+                json!({ "inbox": 0, "due": 0, "back": 0, "open": 0, "all": 0 })
+            );
+        }
+    }
+}
