@@ -154,8 +154,8 @@ impl Credentials {
             }
             standing = person_named(api, person).await?.ok_or_else(|| act_as_unknown(person))?;
         }
-        let mut who = Claims::new(person.clone(), standing.role, key.expires.0 / 1000);
-        who.grant = staff::grant(api, person).await;
+        let who = Claims::new(person.clone(), standing.role, key.expires.0 / 1000);
+        let mut who = crate::grants::complete(api, who).await?;
         let lower = |(area, role)| (area, who.in_area(area).role.min(staff::preset(role)));
         let presets: BTreeMap<_, _> =
             Permission::presets(&key.scopes).into_iter().map(lower).collect();

@@ -38,6 +38,7 @@ mod flow_trial_speech;
 pub mod following;
 mod frames_in;
 pub mod fraud;
+mod grants;
 mod guests;
 pub mod https;
 pub mod invitation;

@@ -16,7 +16,7 @@ use tandem_settings::config::staff::PHONE;
 use super::backend::{Freshness, read};
 use super::credentials::Credentials;
 use super::shared::Api;
-use crate::{errors, sign_in, staff};
+use crate::{errors, grants, sign_in, staff};
 
 /// What the directory says of somebody.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -93,8 +93,8 @@ pub(super) async fn holder(api: &Api, token: &str) -> Result<(Claims, Standing),
         let Some(standing) = standing else { continue };
         let is_same = |mark: &String| api.key.is_mark(mark, &standing.mark());
         if mark.as_ref().is_none_or(is_same) {
-            let grant = staff::grant(api, &claims.agent).await;
-            judged = Ok((Claims { role: standing.role, grant, ..claims.clone() }, standing));
+            let who = Claims { role: standing.role, ..claims.clone() };
+            judged = Ok((grants::complete(api, who).await?, standing));
             break;
         }
         judged = Err(not_logged_in(
@@ -131,11 +131,12 @@ impl From<Lost> for ErrorBody {
 /// Whether somebody who is connected may go on, and with which teams.
 pub(super) async fn check(api: &Api, who: &Claims, before: &Standing) -> Result<Claims, Lost> {
     sign_in::require_running(api, who).await.map_err(Lost::LogIn)?;
-    let (id, grant) = (who.agent_id(), staff::grant(api, &who.agent).await);
-    let renewed = Claims { role: before.role, grant, ..who.clone() }.in_area(PHONE);
+    let renewed = grants::complete(api, Claims { role: before.role, ..who.clone() }).await;
+    let (id, renewed) = (who.agent_id(), renewed.map(|renewed| renewed.in_area(PHONE)));
+    let has_other_role = renewed.as_ref().is_ok_and(|renewed| renewed.role != who.role);
     let now = read(&*api.backend, Freshness::Local, move |center| Standing::of(center, &id));
     match now.await {
-        Ok(Some(now)) if now.follows(before) && renewed.role == who.role => Ok(renewed),
+        Ok(Some(now)) if now.follows(before) && !has_other_role => renewed.map_err(Lost::LogIn),
         Ok(Some(_)) => {
             Err(Lost::LogIn(not_logged_in("the role or the password has changed; log in again")))
         }

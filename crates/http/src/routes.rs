@@ -181,8 +181,9 @@ impl Standing {
         session_ends: Option<u64>,
     ) -> LoginAnswer {
         let expires = api.backend.now().plus_seconds(api.config.token_seconds).0 / 1000;
-        let grant = crate::staff::grant(api, &agent).await;
-        let claims = Claims { grant, session_ends, ..Claims::new(agent, self.role, expires) };
+        let claims = Claims { session_ends, ..Claims::new(agent, self.role, expires) };
+        // The role in the answer only chooses the desk's pages. Each request looks the rights up again.
+        let claims = crate::grants::complete(api, claims.clone()).await.unwrap_or(claims);
         let token = api.key.sign_for(&claims, &self.mark());
         let (name, role) = (self.name.to_string(), claims.in_area(PHONE).role);
         let named = |(area, role): (&str, Role)| (area.to_owned(), role);

@@ -122,6 +122,7 @@ impl ApiConfig {
             audited: super::audit::Audited::default(),
             logins: Logins::new(self.login_failures_max, self.lock_seconds),
             desks: Desks::default(),
+            grants: super::grants::Grants::default(),
             entry_changes: super::directory::Changes::default(),
             entries: Entries::default(),
             connections: AtomicUsize::new(0),

@@ -96,6 +96,7 @@ pub struct Api {
     pub(crate) logins: Logins,
     pub(crate) desks: Desks,
     pub(crate) entry_changes: super::directory::Changes,
+    pub(crate) grants: super::grants::Grants,
     pub(crate) entries: Entries,
     pub(crate) audited: super::audit::Audited,
     pub following: Arc<Following>,

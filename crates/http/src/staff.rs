@@ -3,17 +3,16 @@
 //! A request gets the role that its sender has in the area of its route, so handlers know only the four presets.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use actix_web::HttpRequest;
 use schemars::JsonSchema;
 use serde::Serialize;
-use tandem_center::{AgentId, Center};
 use tandem_node::node::Node;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::{Claims, Grant};
+use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 pub use tandem_records::condition::Supervised;
+use tandem_settings::config::rights::Rights;
 use tandem_settings::config::staff::{PHONE, SYSTEM};
 use tandem_settings::config::{Config, entries};
 
@@ -21,10 +20,6 @@ use crate::backend::{Freshness, read};
 use crate::feature::FeatureList;
 use crate::shared::Api;
 use crate::subscription::{Wanted, reach};
-
-/// A node reads a published configuration a moment after the centre has it. A request waits so many polls for that.
-const POLLS_MAX: usize = 50;
-const POLL_EVERY: Duration = Duration::from_millis(10);
 
 /// The areas of routes that are not in that of their feature, by the beginning of their path after `/api/v1/`.
 const AREAS: [(&str, &str); 17] = [
@@ -74,26 +69,6 @@ pub(crate) fn area_of_route(features: FeatureList, path: &str) -> &'static str {
     listed.or(owner.map(|feature| area_of(feature.name()))).unwrap_or(SYSTEM)
 }
 
-/// What the configuration in force gives this person.
-pub(crate) async fn grant(api: &Api, id: &str) -> Grant {
-    let Some(node) = api.backend.running() else { return Grant::default() };
-    for _ in 0..POLLS_MAX {
-        let (revision, role) = node.replica.read_local(|machine| {
-            let center = machine.center();
-            (center.published().revision, role_in(center, id))
-        });
-        if revision == node.in_force().revision || role < Some(Role::Supervisor) {
-            break;
-        }
-        tokio::time::sleep(POLL_EVERY).await;
-    }
-    granted_by(&node.in_force().config, id)
-}
-
-fn role_in(center: &Center, id: &str) -> Option<Role> {
-    Some(center.directory().agents.get(&AgentId::parse(id).ok()?)?.role.into())
-}
-
 pub(crate) fn preset(role: entries::Role) -> Role {
     match role {
         entries::Role::Handler => Role::Handler,
@@ -101,24 +76,6 @@ pub(crate) fn preset(role: entries::Role) -> Role {
         entries::Role::Supervisor => Role::Supervisor,
         entries::Role::Administrator => Role::Administrator,
     }
-}
-
-fn granted_by(config: &Config, id: &str) -> Grant {
-    let person = config.agent.iter().find(|person| person.id.as_str() == id);
-    let custom = person.and_then(|person| config.custom_role_of(person));
-    let presets =
-        custom.map(|role| role.presets().into_iter().map(|(area, role)| (area, preset(role))));
-    let is_led = |team: &&tandem_settings::config::staff::Team| {
-        team.lead.as_ref().is_some_and(|lead| lead.as_str() == id)
-    };
-    let led: Vec<_> = config.team.iter().filter(is_led).map(|team| &team.id).collect();
-    let members = (!led.is_empty()).then(|| {
-        let is_member =
-            |person: &&entries::Agent| person.team.as_ref().is_some_and(|team| led.contains(&team));
-        let members = config.agent.iter().filter(is_member);
-        members.filter_map(|person| AgentId::parse(person.id.as_str()).ok()).collect()
-    });
-    Grant { presets: presets.map(Iterator::collect), members, key: None }
 }
 
 /// Whose work somebody may see: everybody's, or that of some queues and people.
@@ -165,22 +122,16 @@ impl Scope {
 /// Everybody who is at least a supervisor in an area, with their scope. For work that a node does in somebody's name.
 #[must_use]
 pub fn supervisors(node: &Node, area: &str) -> BTreeMap<String, Scope> {
-    let in_force = node.in_force();
-    let config = &in_force.config;
-    let people =
-        config.agent.iter().filter(|person| config.allows(person, area, entries::Role::Supervisor));
-    let scope = |person: &entries::Agent| {
-        let (id, grant) = (person.id.to_string(), granted_by(config, person.id.as_str()));
+    let rights = Rights::of(&node.in_force().config);
+    let people = rights.0.iter().filter(|(_, rights)| rights.role >= entries::Role::Supervisor);
+    let scopes = people.filter_map(|(id, rights)| {
         node.replica.read_local(|machine| {
-            let center = machine.center();
-            let who = Claims { grant, ..Claims::new(id.clone(), role_in(center, &id)?, 0) };
-            Some((
-                id,
-                Scope(Wanted::reach(&who.in_area(area), center).map(|reach| reach.supervised())),
-            ))
+            let who = crate::grants::of_person(machine.center(), id, rights)?.in_area(area);
+            let only = Wanted::reach(&who, machine.center()).map(|reach| reach.supervised());
+            (who.role >= Role::Supervisor).then(|| (id.clone(), Scope(only)))
         })
-    };
-    people.filter_map(scope).collect()
+    });
+    scopes.collect()
 }
 
 /// A person.

@@ -125,8 +125,7 @@ fn ids(names: &[String]) -> Result<BTreeSet<QueueId>, ErrorBody> {
 }
 
 impl Wanted {
-    /// What a supervisor supervises, if they lead teams or the configuration names queues for them; none: everything
-    /// that the role sees.
+    /// What a supervisor supervises, if their scope is limited; none: everything that the role sees.
     pub(super) fn reach(who: &Claims, center: &Center) -> Option<Self> {
         if who.role != Role::Supervisor {
             return None;

@@ -11,6 +11,7 @@ use tandem_settings::address::machine::Own;
 use tandem_settings::address::network::Reach;
 use tandem_settings::address::settings::TakeoverMode;
 use tandem_settings::config::Config;
+use tandem_settings::config::rights::Rights;
 use tandem_settings::config::trunk::Trunk;
 use tandem_settings::stations::{ServiceAddress, Station};
 use tandem_sip::wire::{Peer, Transport, Uri};
@@ -83,6 +84,7 @@ fn advice_in(config: &Config, own: &[Own], is_contained: bool) -> Vec<Advice> {
             ),
         });
     }
+    found.extend(unstated_scopes(config));
     found.extend(browsers(config, &station));
     found.extend(crate::links::weak_secret(config));
     found.extend(config.trunk.iter().filter_map(caller_id));
@@ -105,6 +107,20 @@ fn caller_id(trunk: &Trunk) -> Option<Advice> {
         trunk.name
     );
     Some(Advice { key: "[[trunk]] shows", message })
+}
+
+/// In a centre with teams or limited supervisors, seeing everybody should be a decision.
+fn unstated_scopes(config: &Config) -> Option<Advice> {
+    let rights = Rights::of(config);
+    let has_scopes = !config.team.is_empty() || rights.0.keys().any(|id| rights.is_limited(id));
+    let people = Vec::from_iter(rights.without_scope(config)).join(", ");
+    (has_scopes && !people.is_empty()).then(|| Advice {
+        key: "[[agent]] scope",
+        message: format!(
+            "these supervisors see everybody's calls and recordings whenever they have no team or \
+             queue: {people}. Set their scope to \"limited\" or \"everybody\""
+        ),
+    })
 }
 
 /// An address that moves is not here before it is taken.
@@ -228,6 +244,20 @@ mod tests {
         let good = sip("udp = [\"0.0.0.0:5060\"]\nadvertised = \"203.0.113.7\"");
         assert_eq!(said(&good, &here, false), [""; 0]);
         assert_eq!(said(&text, &["203.0.113.7"], false), [""; 0], "it has a public one");
+    }
+
+    #[test]
+    fn supervisors_without_a_scope_are_named_where_scopes_are_used() {
+        let advice = |keys: &str| {
+            let text = format!(
+                "queue = [{{ id = 'q' }}]\n\
+                 agent = [{{ id = 'sue', role = 'supervisor' }}, {{ id = 'sam', role = 'supervisor'{keys} }}]"
+            );
+            unstated_scopes(&Config::parse(&text, Path::new("node.toml")).unwrap())
+        };
+        assert_eq!(advice(""), None);
+        assert!(advice(", supervises = ['q']").unwrap().message.contains("queue: sue, sam. Set"));
+        assert!(advice(", scope = 'limited'").unwrap().message.contains("queue: sue. Set"));
     }
 
     #[test]

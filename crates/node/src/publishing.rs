@@ -5,6 +5,7 @@
 //! hashed on a thread that gives way to calls. What is too much is refused before any work, by the same bounds when it
 //! is judged and when it is published.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
@@ -22,6 +23,7 @@ use tandem_cluster::driver::PROPOSAL_BYTES_MAX;
 use tandem_protocol::error::ErrorReason;
 use tandem_settings::config::entries::Role;
 use tandem_settings::config::published::{completed, entries, hashed, shown};
+use tandem_settings::config::rights::{Rights, widened_unit, with_limited_scope};
 use tandem_settings::config::staff::SYSTEM;
 use tandem_settings::config::types::{Name, Secret};
 use tandem_settings::config::{Config, Problem, messages, new_keys};
@@ -52,6 +54,12 @@ tandem_center::diagnostics! {
         "this would lock you out: at least one administrator needs a password",
         "至少需要一位有密码的管理员，否则以后无法修改配置";
     call_limit_flow_unknown(name): "a call limit is for flow {name}, which does not exist", "呼出限额指定的流程 {name} 不存在";
+    scope_would_widen(name):
+        "{name} would see everybody's work: leave them a team or a queue, or change their role, until all nodes are upgraded",
+        "{name} 将能看到所有人的工作：所有节点升级完成前，请为其保留一个班组或队列，或更改其角色";
+    unit_would_widen(unit):
+        "without its last order type, unit {unit} would see all orders: give it another type, or remove its roles",
+        "删除最后一个工单类型后，单位 {unit} 将能看到所有工单：请为其指定其他类型，或取消其岗位";
     config_too_large(bytes, max): "the text has {bytes} bytes, at most {max} are published", "文本有 {bytes} 字节，最多 {max} 字节";
 }
 
@@ -207,6 +215,28 @@ impl Publisher {
         Err(vec![fault(config_needs_upgrade(keys.join(", ")))])
     }
 
+    /// Writes limited scopes into the text, so that nobody sees everybody after losing their last team or queue.
+    fn keep_scopes(
+        &self,
+        text: String,
+        config: &Config,
+        before: &str,
+    ) -> Result<String, Vec<Fault>> {
+        if let Some(unit) = widened_unit(&self.node.in_force().config, config) {
+            return Err(vec![fault(unit_would_widen(unit))]);
+        }
+        let (before, after) = (LazyCell::new(|| Rights::of_text(before)), Rights::of(config));
+        let is_limited = |id: &&str| after.is_limited(id) || before.is_limited(id);
+        let limited = Vec::from_iter(after.without_scope(config).filter(is_limited));
+        if self.node.version() >= 6 || self.node.is_alone() {
+            return Ok(with_limited_scope(text, &limited));
+        }
+        match limited.iter().find(|id| !after.is_limited(id)) {
+            Some(name) => Err(vec![fault(scope_would_widen(name))]),
+            None => Ok(text),
+        }
+    }
+
     fn read(&self, draft: &Draft) -> Result<(String, Config), Vec<Fault>> {
         fits(draft.text.len())?;
         let (_, before, _) = self.held();
@@ -238,6 +268,7 @@ impl Publisher {
             Ok((whole, config)) if faults.is_empty() => {
                 together(&config, draft)?;
                 self.all_nodes_read(&whole)?;
+                let whole = self.keep_scopes(whole, &config, &before)?;
                 self.passwords().check(&config, whole.len())?;
                 return Ok((whole, config));
             }

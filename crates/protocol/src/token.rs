@@ -74,7 +74,7 @@ pub struct Claims {
 pub struct Grant {
     /// Of a custom role: its preset in each area. In the others it is a handler.
     pub presets: Option<BTreeMap<&'static str, Role>>,
-    /// Of somebody who leads teams: their members.
+    /// Of somebody whose scope is limited: the members of the teams that they lead, who may be none.
     pub members: Option<BTreeSet<AgentId>>,
     /// The name of the API key that acts for the person. `presets` then has what its scopes leave.
     pub key: Option<String>,

@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::calendar::Closing;
 use super::distribution::{Member, Ring, Staffing};
 use super::plan::When;
+use super::rights::SupervisorScope;
 use super::types::{
     AgentCount, CallBackTries, Dialled, Digits, DispositionSeconds, KeepDays, LengthMax, Level,
     Name, Pattern, Penalty, Priority, RefuseStatus, RingSeconds, Secret, SipUri, WaitMinutes,
@@ -359,9 +360,13 @@ pub struct Agent {
     /// The person's skills: names with levels from 1 to 100.
     #[serde(default)]
     pub skills: BTreeMap<Name, Level>,
-    /// The queues whose agents and callers a supervisor supervises; empty: all.
+    /// The queues whose agents and callers a supervisor supervises. See also `scope`.
     #[serde(default)]
     pub supervises: Vec<Name>,
+    /// Whose work a supervisor sees. Without it: `limited` while they lead a team or supervise a queue, and otherwise
+    /// `everybody`. Publishing writes `limited` down, so that it outlasts their last team or queue.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scope: Option<SupervisorScope>,
 }
 
 /// A shared phone that any signed-in agent can use. It is theirs until they sign out, and rings for
@@ -443,6 +448,7 @@ impl AgentRange {
                 always_ready: self.always_ready,
                 skills: self.skills.clone(),
                 supervises: Vec::new(),
+                scope: None,
             })
         })
     }

@@ -51,6 +51,8 @@ tandem_center::diagnostics! {
     pub(super) config_role_unknown(name): "there is no custom role {name}", "没有自定义角色 {name}";
 
     pub(super) team_lead_not_supervisor(name): "{name} is no supervisor, and cannot lead a team", "{name} 不是班长，不能担任组长";
+    pub(super) scope_contradicts_queues(name):
+        "{name} cannot both see everybody and be limited to supervised queues", "{name} 的管理范围不能既是所有人，又限于督导队列";
     pub(super) role_takes_no_calls(role):
         "the role {role} takes no calls or conversations: choose no queues", "角色 {role} 不接听电话或会话：请取消所选队列";
     pub(super) agent_range_overlaps(id): "agent {id} exists already", "坐席 {id} 已存在";

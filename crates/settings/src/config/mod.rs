@@ -36,6 +36,7 @@ pub mod plan;
 mod problems;
 pub mod published;
 mod redaction;
+pub mod rights;
 mod secret_files;
 pub mod secrets;
 pub mod sections;

@@ -16,6 +16,7 @@ const NEW_KEYS: &[(&str, &str, u8)] = &[
     ("second_factor", "role", 5),
     ("agent", "identity", 5),
     ("agent", "team", 5),
+    ("agent", "scope", 6),
     ("agent", "site", 5),
     ("trunk", "site", 5),
     ("agent", "custom_role", 5),

@@ -239,7 +239,11 @@ pub fn hashed(text: &str, hash: impl Fn(&str, &str) -> String) -> String {
 }
 
 /// Calls `look` with each entry of a section, however it is written.
-fn each(document: &mut DocumentMut, section: &str, mut look: impl FnMut(&mut dyn TableLike)) {
+pub(super) fn each(
+    document: &mut DocumentMut,
+    section: &str,
+    mut look: impl FnMut(&mut dyn TableLike),
+) {
     let Some(section) = document.get_mut(section) else { return };
     if let Some(tables) = section.as_array_of_tables_mut() {
         tables.iter_mut().for_each(|table| look(table));

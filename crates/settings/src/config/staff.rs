@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::check::Whole;
 use super::entries::{Agent, Role};
+use super::rights::SupervisorScope;
 use super::types::Name;
 use super::{Config, messages};
 
@@ -214,6 +215,10 @@ impl Whole<'_> {
             let is_unknown = |team: &&Name| config.team.iter().all(|known| known.id != **team);
             if let Some(team) = person.team.as_ref().filter(is_unknown) {
                 self.note(("agent", Some(at), "team"), messages::config_team_unknown(team));
+            }
+            if person.scope == Some(SupervisorScope::Everybody) && !person.supervises.is_empty() {
+                let problem = messages::scope_contradicts_queues(&person.id);
+                self.note(("agent", Some(at), "scope"), problem);
             }
             let Some(role) = &person.custom_role else { continue };
             if config.custom_role_of(person).is_none() {

@@ -216,7 +216,8 @@ const HELP: Record<string, [string, (string | undefined)?]> = {
   "agent.shows": ["客户看到的号码。不填：中继的号码。", "The number that customers see when this person calls. Defaults to the trunk's caller ID."],
   "agent.always_ready": ["无需登录即分配来电，适用于自动设备。", "Offers calls without a sign-in, for automated agents."],
   "agent.skills": ["技能及其等级（1 到 100）。", "Skills with proficiency levels from 1 to 100."],
-  "agent.supervises": ["班长负责哪些队列。不选：全部。", "The queues whose agents and callers this supervisor sees. Leave empty for all queues."],
+  "agent.supervises": ["班长负责哪些队列。", "The queues whose agents and callers this supervisor sees."],
+  "agent.scope": ["班长能看到谁的工作。不选：在首次负责班组或队列之前，能看到所有人。", "Whose work this supervisor sees. If not set, they see everybody until they first get a team or a queue."],
 
   "number.number": ["客户拨打的号码，按运营商送来的写法。", "The number as your provider sends it, or an extension."],
   "number.+answer": ["拨打此号码的来电转到哪里。", "Where calls to this number go."],

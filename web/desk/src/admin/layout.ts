@@ -40,7 +40,7 @@ export const LAYOUTS: Record<string, Layout> = {
     more: {
       phone: ["phone_password", "answers_on", "device", "shows", "always_ready", "site"],
       skills: ["skills"],
-      leads: ["custom_role", "supervises"],
+      leads: ["custom_role", "scope", "supervises"],
       sso: ["identity"],
     },
   },

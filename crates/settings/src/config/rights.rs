@@ -1,0 +1,135 @@
+//! Everybody's role and scope under one configuration, and the guards that keep a change from widening a scope.
+//!
+//! In released files, a supervisor without teams and queues sees everybody. `scope` says whether that is meant.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use toml_edit::{DocumentMut, Item};
+
+use super::entries::{Agent, AgentRange, Role};
+use super::staff::{CustomRole, Team};
+use super::{Config, published};
+
+/// Whose work a supervisor sees.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum SupervisorScope {
+    /// Their own, and that of the teams that they lead and the queues in `supervises`.
+    Limited,
+    /// Everybody's, even if they lead a team.
+    Everybody,
+}
+
+/// What one person may do and see.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PersonRights {
+    /// Their role; of a custom role, its highest preset.
+    pub role: Role,
+    /// Of a custom role: its preset in each area.
+    pub presets: Option<BTreeMap<&'static str, Role>>,
+    /// If their scope is limited: the members of the teams that they lead, who may be none.
+    pub members: Option<BTreeSet<String>>,
+}
+
+impl PersonRights {
+    fn is_supervisor(&self) -> bool {
+        let mut presets = self.presets.iter().flat_map(BTreeMap::values);
+        self.role == Role::Supervisor || presets.any(|role| *role == Role::Supervisor)
+    }
+}
+
+/// Everybody's rights, by login name.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Rights(pub BTreeMap<String, PersonRights>);
+
+/// The sections that decide rights.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Sections {
+    agent: Vec<Agent>,
+    agent_range: Vec<AgentRange>,
+    team: Vec<Team>,
+    custom_role: Vec<CustomRole>,
+}
+
+impl Rights {
+    /// Under a configuration.
+    #[must_use]
+    pub fn of(config: &Config) -> Self {
+        Self::new(&config.agent, &config.agent_range, &config.team, &config.custom_role)
+    }
+
+    /// Under a published text, even one whose other sections this node cannot use. If it is unreadable, nobody has any.
+    #[must_use]
+    pub fn of_text(text: &str) -> Self {
+        let read: Sections = toml::from_str(text).unwrap_or_default();
+        Self::new(&read.agent, &read.agent_range, &read.team, &read.custom_role)
+    }
+
+    fn new(people: &[Agent], ranges: &[AgentRange], teams: &[Team], roles: &[CustomRole]) -> Self {
+        let named = people.iter().map(|person| {
+            let presets = person.custom_role.as_ref().map(|id| {
+                roles
+                    .iter()
+                    .find(|role| role.id == *id)
+                    .map(CustomRole::presets)
+                    .unwrap_or_default()
+            });
+            let highest = presets.as_ref().map(|presets| presets.values().copied().max());
+            let role = highest.map_or(person.role, |role| role.unwrap_or(Role::Handler));
+            let led = teams.iter().filter(|team| team.lead.as_ref() == Some(&person.id));
+            let led = Vec::from_iter(led.map(|team| Some(&team.id)));
+            let is_limited = match person.scope {
+                Some(scope) => scope == SupervisorScope::Limited,
+                None => !led.is_empty() || !person.supervises.is_empty(),
+            };
+            let members = people.iter().filter(|other| led.contains(&other.team.as_ref()));
+            let members = is_limited.then(|| members.map(|other| other.id.to_string()).collect());
+            (person.id.to_string(), PersonRights { role, presets, members })
+        });
+        let agent = PersonRights { role: Role::Agent, presets: None, members: None };
+        let numbered = ranges.iter().flat_map(AgentRange::ids).map(|id| (id, agent.clone()));
+        Self(numbered.chain(named).collect())
+    }
+
+    /// Whether this person is a supervisor who does not see everybody.
+    #[must_use]
+    pub fn is_limited(&self, person: &str) -> bool {
+        self.0.get(person).is_some_and(|of| of.is_supervisor() && of.members.is_some())
+    }
+
+    /// The supervisors whose entries in this configuration have no `scope`.
+    pub fn without_scope<'a>(&'a self, config: &'a Config) -> impl Iterator<Item = &'a str> {
+        let people = config.agent.iter().filter(|person| person.scope.is_none());
+        let people = people.map(|person| person.id.as_str());
+        people.filter(|id| self.0.get(*id).is_some_and(PersonRights::is_supervisor))
+    }
+}
+
+/// The text with `scope = "limited"` for these people.
+#[must_use]
+pub fn with_limited_scope(text: String, people: &[&str]) -> String {
+    if people.is_empty() {
+        return text;
+    }
+    let Ok(mut document) = text.parse::<DocumentMut>() else { return text };
+    published::each(&mut document, "agent", |entry| {
+        if entry.get("id").and_then(Item::as_str).is_some_and(|id| people.contains(&id)) {
+            entry.insert("scope", toml_edit::value("limited"));
+        }
+    });
+    document.to_string()
+}
+
+/// A unit that would get its roles for all orders, because its last order type is deleted.
+#[must_use]
+pub fn widened_unit<'a>(before: &Config, after: &'a Config) -> Option<&'a str> {
+    let mut of_all = after.unit.iter().filter(|of| of.types.is_empty() && !of.offices.is_empty());
+    let widened = of_all.find(|unit| {
+        let old = before.unit.iter().find(|old| old.id == unit.id && !old.types.is_empty());
+        old.is_some_and(|old| after.order_type.iter().all(|kind| !old.types.contains(&kind.id)))
+    });
+    widened.map(|unit| unit.id.as_str())
+}
