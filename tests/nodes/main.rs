@@ -80,6 +80,7 @@ mod returning;
 mod ringback;
 mod routing;
 mod rules;
+mod scope;
 mod screening;
 mod secrets;
 mod service_address;

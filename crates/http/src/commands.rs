@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use tandem_center::{
-    AgentId, CallId, Center, CommandId, Index, LegNumber, Order, QueueId, RecordingId, Reply,
-    SessionId, WantedState,
+    AgentId, CallId, Center, CommandId, Index, LegNumber, Order, QueueId, RecordingId, Rejected,
+    Reply, SessionId, WantedState,
 };
 use tandem_protocol::error::SubmitError;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
@@ -16,8 +16,10 @@ use tandem_protocol::words::{Role, word};
 
 use super::audit;
 use super::backend::{Applied, Freshness, read};
+use super::messages::heard_by;
 use super::request_ids::for_center;
 use super::shared::Api;
+use super::snapshot::concerns;
 use super::subscription::Wanted;
 
 /// Does what the frame asks for, on behalf of `who`.
@@ -99,10 +101,7 @@ pub(super) async fn command_id(
 
 /// The order that `wish` stands for.
 async fn order(api: &Api, who: &Claims, effect: &Do) -> Result<Order, ErrorBody> {
-    if let Some(target) = supervised(who, effect) {
-        require(who, Role::Supervisor)?;
-        require_in_team(api, who, target).await?;
-    }
+    authorize(api, who, effect).await?;
     let id = CallId::parse;
     let text = |text: &str| Arc::<str>::from(text);
     Ok(match effect {
@@ -175,18 +174,53 @@ fn require_phone(api: &Api, who: &Claims) -> Result<(), ErrorBody> {
     if is_off { Err(agent_phone_off(&who.agent)) } else { Ok(()) }
 }
 
-/// The centre knows no teams, so a lead's reach is checked here. `target` is an agent or a call.
-async fn require_in_team(api: &Api, who: &Claims, target: &str) -> Result<(), ErrorBody> {
-    if who.grant.members.is_none() {
-        return Ok(());
-    }
-    let (lead, named) = (who.clone(), target.to_owned());
+/// The centre knows only `supervises` and a person's highest preset, so the rest of a scope is checked here. `target` is an
+/// agent or a call.
+async fn require_in_scope(api: &Api, who: &Claims, target: &str) -> Result<(), ErrorBody> {
+    let (who, named) = (who.clone(), target.to_owned());
     let is_within = read(&*api.backend, Freshness::Local, move |center| {
-        let Some(reach) = Wanted::reach(&lead, center) else { return true };
+        if is_checked_by_center(&who, center) {
+            return true;
+        }
         let call = CallId::parse(&named).ok().and_then(|id| center.call(id));
+        if who.role < Role::Supervisor {
+            return call.is_none_or(|call| concerns(call, &who.agent_id()));
+        }
+        let Some(reach) = Wanted::reach(&who, center) else { return true };
         reach.has_agent_named(&named) || call.is_some_and(|call| reach.has_call(call))
     });
     if is_within.await? { Ok(()) } else { Err(outside_team(target)) }
+}
+
+/// Whether the directory alone keeps this person within their rights. The centre also recognises a repeated command.
+fn is_checked_by_center(who: &Claims, center: &Center) -> bool {
+    center.directory().agents.get(&who.agent_id()).is_some_and(|person| {
+        Role::from(person.role) == who.role
+            && (who.role != Role::Supervisor || !person.supervises.is_empty())
+    })
+}
+
+/// Checks every command that can touch somebody else's work.
+async fn authorize(api: &Api, who: &Claims, effect: &Do) -> Result<(), ErrorBody> {
+    if let Some(target) = supervised(who, effect) {
+        require(who, Role::Supervisor)?;
+        return require_in_scope(api, who, target).await;
+    }
+    if let Do::LeaveNote(of) = effect {
+        return require_in_scope(api, who, &of.call).await;
+    }
+    let Do::HandleMessage(of) = effect else { return Ok(()) };
+    // Voicemail is listed in the area of calls, and handled in that of the phone.
+    let who = Claims { role: who.role.max(who.in_area("calls").role), ..who.clone() };
+    let Some(queues) = heard_by(api, &who).await? else { return Ok(()) };
+    let message = RecordingId(of.message.as_str().into());
+    let refusal = read(&*api.backend, Freshness::Local, move |center| {
+        let mut others =
+            center.directory().queues.keys().filter(|id| !queues.contains(&id.to_string()));
+        let queue = others.find(|id| center.messages(id).any(|left| left.id == message))?.clone();
+        Some(Rejected::NotYourMessage { message, queue, agent: who.agent_id() })
+    });
+    refusal.await?.map_or(Ok(()), |refusal| Err(refusal.into()))
 }
 
 tandem_protocol::errors! {

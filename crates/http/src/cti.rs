@@ -392,14 +392,15 @@ impl Conversation {
     /// Sends the events that are there behind what has been sent.
     async fn send_news(&mut self, socket: &mut Socket) -> Result<(), End> {
         loop {
-            // An agent only sees the own events, among which is how the session ended.
-            if self.who.role != Role::Agent {
-                self.mind_rights(socket).await?;
-            }
             let events = self.api.backend.events();
             let (events, complete) = events
                 .read(&self.scope, self.sent, EVENTS_AT_ONCE)
                 .map_err(|_| End::Close(CloseReason::TooSlow))?;
+            // After the read, so that no event is newer than the rights.
+            // An agent only sees the own events, among which is how the session ended.
+            if self.who.role != Role::Agent {
+                self.mind_rights(socket).await?;
+            }
             for at_index in events.chunk_by(|left, right| left.index == right.index) {
                 let mut told = frame_of(at_index, self.wanted.as_ref());
                 if !told.events.is_empty() && self.who.role != Role::Handler {

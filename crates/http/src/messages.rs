@@ -77,7 +77,8 @@ pub(super) async fn may_hear(
 pub async fn heard_by(api: &Api, who: &Claims) -> Result<Option<Vec<String>>, ErrorBody> {
     let who = who.clone();
     let queues = read(&*api.backend, Freshness::Local, move |center: &Center| {
-        let config = center.directory().agents.get(&who.agent_id())?;
+        let config =
+            center.directory().agents.get(&who.agent_id()).filter(|_| who.role >= Role::Agent)?;
         let served = config.queues.iter().map(ToString::to_string);
         Some(match Wanted::reach(&who, center) {
             Some(reach) => {
@@ -89,7 +90,7 @@ pub async fn heard_by(api: &Api, who: &Claims) -> Result<Option<Vec<String>>, Er
                 .map(|queues| queues.into_iter().map(ToString::to_string).collect()),
         })
     });
-    // Who is not configured any more hears nothing.
+    // Somebody who was removed, or has no role in this area, hears nothing.
     Ok(queues.await?.unwrap_or(Some(Vec::new())))
 }
 

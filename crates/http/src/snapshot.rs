@@ -80,7 +80,7 @@ fn of_service(center: &Center, service: &ServiceId) -> Snapshot {
 }
 
 /// Whether a call is offered to an agent or has the agent's phone in it.
-fn concerns(call: &Call, agent: &AgentId) -> bool {
+pub(super) fn concerns(call: &Call, agent: &AgentId) -> bool {
     let dials = call
         .legs
         .get(&LegNumber::FIRST)

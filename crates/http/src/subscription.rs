@@ -26,6 +26,8 @@ pub struct Wanted {
     calls: BTreeSet<CallId>,
     /// Queues to show: those whose callers or agents are meant.
     shown: BTreeSet<QueueId>,
+    /// The subscriber's scope, if it is limited. A queue that they may name can have other teams' calls.
+    within: Option<Box<Self>>,
 }
 
 impl Wanted {
@@ -70,11 +72,12 @@ impl Wanted {
             .iter()
             .filter(|(_, config)| config.queues.iter().any(|queue| teams.contains(queue)));
         agents.extend(of_teams.map(|(agent, _)| agent.clone()));
-        let wanted = Self { said, agents, queues, calls, shown };
-        if reach.is_some_and(|reach| !reach.covers(&wanted, center)) {
+        let mut wanted = Self { said, agents, queues, calls, shown, within: None };
+        if reach.as_ref().is_some_and(|reach| !reach.covers(&wanted, center)) {
             let message = format!("{} does not supervise all of that", who.agent);
             return Err(ErrorBody::new(ErrorCode::WrongRole, message));
         }
+        wanted.within = reach.map(|reach| Box::new(Self { calls: wanted.calls.clone(), ..reach }));
         Ok(Some(wanted))
     }
 
@@ -147,7 +150,7 @@ impl Wanted {
         // A lead sees how the queues of the team are doing, but not other teams' calls in them.
         let served = members().filter_map(|member| people.get(member)).flat_map(|of| &of.queues);
         let shown = served.chain(&queues).cloned().collect();
-        Some(Self { said: Subscription::default(), agents, queues, calls: BTreeSet::new(), shown })
+        Some(Self { agents, queues, shown, ..Self::default() })
     }
 
     fn covers(&self, other: &Self, center: &Center) -> bool {
@@ -193,6 +196,9 @@ impl Wanted {
     }
 
     pub(super) fn has_call(&self, call: &Call) -> bool {
+        if self.within.as_ref().is_some_and(|scope| !scope.has_call(call)) {
+            return false;
+        }
         let people = call.legs.values().filter_map(|leg| leg.role.agent());
         let mut people = people.chain(call.offers().iter().map(|offer| &offer.agent));
         self.calls.contains(&call.id)
@@ -202,6 +208,9 @@ impl Wanted {
 
     /// Whether an event concerns what is meant.
     pub(super) fn has_event(&self, what: &Happened) -> bool {
+        if self.within.as_ref().is_some_and(|scope| !scope.has_event(what)) {
+            return false;
+        }
         let agent = |agent: &AgentId| self.agents.contains(agent);
         let call = |call: &CallId| self.calls.contains(call);
         let queue = |queue: &QueueId| self.queues.contains(queue);

@@ -143,6 +143,13 @@ impl EventLog {
         inner.trim();
     }
 
+    /// A configuration was published, with these events. Teams and scopes can change while the directory stays the same.
+    pub(crate) fn published(&self, events: &[Event]) {
+        if !events.iter().any(|event| matches!(event.what, Happened::Reconfigured { .. })) {
+            self.directories.send_modify(|count| *count += 1);
+        }
+    }
+
     /// The state was replaced by one at `index`: what happened before cannot be told.
     pub fn restart_at(&self, index: Index) {
         self.directories.send_modify(|count| *count += 1);
@@ -169,7 +176,7 @@ impl EventLog {
         entries
     }
 
-    /// Counts the directories that held one after the other.
+    /// Counts the directories and publications that held one after the other.
     #[must_use]
     pub fn directories(&self) -> watch::Receiver<u64> {
         self.directories.subscribe()

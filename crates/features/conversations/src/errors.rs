@@ -2,6 +2,7 @@
 
 tandem_protocol::errors! {
     pub(crate) recipient_is_fixed(): NotAllowed, "this channel can only answer the sender", "此渠道只能回复发件人";
+    pub(crate) recipient_in_other_queue(): Conflict, "this customer has an open conversation in another queue: ask a supervisor to hand it to you", "该客户在其他队列有未结束的会话：请让班长转交给您";
     pub(crate) recipient_invalid(to): BadRequest, "this channel cannot send to {to}", "此渠道无法发送到 {to}";
     /// Read the conversation again, and send the answer if the new recipient is right.
     pub(crate) recipient_changed(): Conflict, "a colleague has changed the recipient", "同事已更改收件人";

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use rusqlite::Connection;
 use tandem_channels::{sms, wechat};
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::channels::{ChannelKind, Template};
@@ -19,6 +20,7 @@ use super::delivery::{self, OutboxTask};
 use super::incoming::{channel, taken};
 use super::mail::MailOptions;
 use super::opt_outs;
+use super::query::Viewer;
 use super::setup::{self, ChannelSettings};
 use super::update::{self, ConversationUpdate, Step, cut};
 use crate::errors;
@@ -261,11 +263,7 @@ fn with<'a>(
             None => return Err(errors::sms_number_invalid(cut(to, 80)).into()),
         },
         ChannelKind::Chat | ChannelKind::Wechat | ChannelKind::Hook => {
-            let text = "SELECT address FROM conversation WHERE number IN (SELECT number FROM conversation WHERE channel = ?1 AND address = ?2
-                        UNION ALL SELECT number FROM conversation WHERE phone = ?3 AND +channel = ?1) ORDER BY number DESC LIMIT 1";
-            let Some(address) =
-                all(tx.db, text, (&terms.id, to, terms.number(to)), |row| row.get(0))?.pop()
-            else {
+            let Some(address) = known_address(tx.db, &terms, to)? else {
                 return Err(errors::recipient_unknown_on_channel(cut(to, 80), terms.id).into());
             };
             address
@@ -276,6 +274,35 @@ fn with<'a>(
         .transpose()?;
     last.filter(|last| last.it.state != State::Closed)
         .map_or_else(|| ConversationUpdate::new(tx, terms, &address), Ok)
+}
+
+/// The address from which somebody with this address or phone number last wrote on a channel.
+fn known_address(
+    db: &Connection,
+    terms: &ChannelSettings,
+    to: &str,
+) -> rusqlite::Result<Option<String>> {
+    let text = "SELECT address FROM conversation WHERE number IN (SELECT number FROM conversation WHERE channel = ?1 AND address = ?2
+                UNION ALL SELECT number FROM conversation WHERE phone = ?3 AND +channel = ?1) ORDER BY number DESC LIMIT 1";
+    Ok(all(db, text, (&terms.id, to, terms.number(to)), |row| row.get(0))?.pop())
+}
+
+impl Viewer<'_> {
+    /// False if a first message to this recipient would join an open conversation that they may not read.
+    pub(super) fn may_write_to(&self, channel: &str, to: &str) -> rusqlite::Result<bool> {
+        let Some(terms) = ChannelSettings::read(self.from, channel)? else { return Ok(true) };
+        let address = match terms.kind {
+            ChannelKind::Mail | ChannelKind::Form | ChannelKind::Fax => None,
+            ChannelKind::Sms => terms.number(to.trim()),
+            ChannelKind::Chat | ChannelKind::Wechat | ChannelKind::Hook => {
+                known_address(self.from, &terms, to.trim())?
+            }
+        };
+        let Some(address) = address else { return Ok(true) };
+        let Some(number) = update::latest(self.from, channel, &address)? else { return Ok(true) };
+        let open = update::read(self.from, number)?.filter(|(it, _)| it.state != State::Closed);
+        open.map_or(Ok(true), |(it, _)| self.may_read(&it))
+    }
 }
 
 /// Whether mail can be sent there, as far as can be seen.

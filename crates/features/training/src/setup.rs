@@ -3,6 +3,7 @@
 use rusqlite::{Connection, OptionalExtension as _, Row};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_http::staff::Scope;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_store::events::Audience;
 use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
@@ -37,14 +38,16 @@ pub struct LearningSetup {
 ///
 /// # Errors
 /// The file cannot be read.
-pub fn read(from: &Connection) -> rusqlite::Result<LearningSetup> {
-    let to_mark = format!("state = 'marking' ORDER BY number LIMIT {TO_MARK_MAX}");
+pub fn read(from: &Connection, scope: &Scope) -> rusqlite::Result<LearningSetup> {
+    let people = scope.0.as_ref().map(|only| json(&only.agents));
+    let within = "(?1 IS NULL OR person IN (SELECT value FROM json_each(?1)))";
+    let to_mark = format!("state = 'marking' AND {within} ORDER BY number LIMIT {TO_MARK_MAX}");
     Ok(LearningSetup {
         banks: every(from)?,
         courses: courses(from)?,
         exams: every(from)?,
         plans: every(from)?,
-        to_mark: attempt::those(from, &to_mark, [])?,
+        to_mark: attempt::those(from, &to_mark, [people])?,
     })
 }
 

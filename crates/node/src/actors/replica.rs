@@ -154,6 +154,9 @@ impl Machine for CenterMachine {
                 self.count(reply, &touched, &records);
                 self.count_losses(&events);
                 self.note_losses(entry.index, &events);
+                if records.iter().any(|record| matches!(record, Record::Published(_))) {
+                    self.events.published(&events);
+                }
                 self.events.push(entry.index, Millis(entry.at), events);
                 Applied { reply: Ok(reply), records: rows }
             }

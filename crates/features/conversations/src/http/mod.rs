@@ -351,6 +351,7 @@ async fn begin(
     }
     new.markdown &= is_upgraded(&api).await?;
     require_attachable(&api, &who, None, new.files.iter().map(|file| &file.hash)).await?;
+    require_recipient(&api, &who, &new.channel, &new.to).await?;
     enter(&api, &who, query.0, &ConversationCommand::Begin(new)).await
 }
 
@@ -361,7 +362,24 @@ async fn notify(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
-    enter(&api, &who, query.0, &ConversationCommand::Notify(json(&who, payload, BODY).await?)).await
+    let notice: Box<NewNotice> = json(&who, payload, BODY).await?;
+    require_recipient(&api, &who, &notice.channel, &notice.to).await?;
+    enter(&api, &who, query.0, &ConversationCommand::Notify(notice)).await
+}
+
+/// On most channels a customer has one open conversation, and a message to them joins it.
+async fn require_recipient(
+    api: &Api,
+    who: &Claims,
+    channel: &str,
+    to: &str,
+) -> Result<(), ErrorBody> {
+    if reach(api, who).await?.is_none() {
+        return Ok(());
+    }
+    let (records, channel, to) = (reader(api, true).await?, channel.to_owned(), to.to_owned());
+    let may = ask((api, who), records, move |viewer, _| viewer.may_write_to(&channel, &to)).await?;
+    if may { Ok(()) } else { Err(errors::recipient_in_other_queue()) }
 }
 
 async fn enter(

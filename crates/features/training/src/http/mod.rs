@@ -19,6 +19,7 @@ use tandem_http::shared::Api;
 use tandem_http::staff::Scope;
 use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::ErrorBody;
+use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 
 use crate::analysis::{self, ExamAnalysis};
@@ -160,6 +161,13 @@ async fn act(
             return Err(errors::trainee_not_found(format_args!("{stranger:.64}")));
         }
     }
+    if let LearningAct::Mark { sitting, .. }
+    | LearningAct::GiveBack { sitting }
+    | LearningAct::Revoke { sitting, .. } = &act
+        && Scope::of(&api, &who).await?.0.is_some()
+    {
+        paper_in_scope(&api, who.clone(), *sitting).await?;
+    }
     let entry = TrainingCommand::Act(act);
     Ok(HttpResponse::Ok().json(done::<Learning>(&api, Some(&who), query.0.command, &entry).await?))
 }
@@ -176,7 +184,8 @@ async fn samples(
 
 async fn set_up(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
-    Ok(HttpResponse::Ok().json(ask!(&api, |from| setup::read(from)).await?))
+    let scope = Scope::of(&api, &who).await?;
+    Ok(HttpResponse::Ok().json(ask!(&api, |from| setup::read(from, &scope)).await?))
 }
 
 async fn questions(api: &Api, bank: i64) -> Result<Vec<Stored<ExamQuestion>>, ErrorBody> {
@@ -199,7 +208,10 @@ async fn results(
     exam: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
-    Ok(HttpResponse::Ok().json(ask!(&api, |from| analysis::read(from, *exam)).await?))
+    let scope = Scope::of(&api, &who).await?;
+    let mut found = ask!(&api, |from| analysis::read(from, *exam)).await?;
+    found.sittings.retain(|sitting| scope.has_person(&sitting.person));
+    Ok(HttpResponse::Ok().json(found))
 }
 
 async fn sitting(
@@ -207,10 +219,14 @@ async fn sitting(
     Person(who): Person,
     number: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let number = number.into_inner();
-    let found = ask!(&api, |from| paper::read(from, (&who.agent, who.role), number)).await?;
-    let missing = || errors::attempt_not_found(number);
-    Ok(HttpResponse::Ok().json(found.ok_or_else(missing)?))
+    Ok(HttpResponse::Ok().json(paper_in_scope(&api, who, *number).await?))
+}
+
+async fn paper_in_scope(api: &Api, who: Claims, number: i64) -> Result<SittingPaper, ErrorBody> {
+    let scope = Scope::of(api, &who).await?;
+    let found = ask!(api, |from| paper::read(from, (&who.agent, who.role), number)).await?;
+    let found = found.filter(|paper| scope.has_person(&paper.sitting.person));
+    found.ok_or_else(|| errors::attempt_not_found(number))
 }
 
 async fn trainees(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {

@@ -1,5 +1,7 @@
 //! What single people do, and what they may not.
 
+use tandem_http::staff::Scope;
+
 use super::super::attempt::SittingState;
 use super::super::items::{Exam, ExamBank};
 use super::super::{analysis, bank, setup};
@@ -92,7 +94,8 @@ fn a_text_waits_for_a_person_whose_correction_takes_the_certificate_back() {
     school.is_refused("sue", marks(sitting, 3, 2.0), "not handed in");
     school.does("ana", json!({ "do": "hand-in", "sitting": sitting }));
     school.is_refused("ana", json!({ "do": "start", "exam": EXAM }), "not marked yet");
-    assert_eq!(setup::read(&school.from).unwrap().to_mark.len(), 1);
+    let to_mark = |scope| setup::read(&school.from, &scope).unwrap().to_mark.len();
+    assert_eq!([Scope::default(), Scope::own("nobody")].map(to_mark), [1, 0]);
     school.is_refused("sue", marks(sitting, 3, 4.5), "0 to 4 points");
     school.does("sue", marks(sitting, 3, 2.0));
     assert_eq!(school.certified(), json!({ "ana": ["tolls"] }), "6 of 8 are 75 %");
