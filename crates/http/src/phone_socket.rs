@@ -106,7 +106,9 @@ async fn open(
         let agent = claims.agent_id();
         (Some((claims, standing)), (agent, None))
     };
-    let opened = phones.open(who, &offer, kept.as_deref()).await;
+    // In the query, because a node of an earlier version refuses a `hello` with an unknown field.
+    let waits_for_audio = request.query_string().split('&').any(|it| it == "wait_for_audio=true");
+    let opened = phones.open(who, (&offer, waits_for_audio), kept.as_deref()).await;
     let opened =
         opened.map_err(|error| ErrorBody::new(ErrorCode::BadRequest, error.to_string()))?;
     Ok((owner, opened))

@@ -34,7 +34,7 @@ pub(crate) enum PageSays {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "kebab-case")]
 pub(crate) enum PhoneSays {
-    /// It is there, and calls come to it from now on.
+    /// It is there, and calls come to it while its audio works.
     Ready {
         /// The answer (SDP) to the browser's offer.
         answer: String,

@@ -13,6 +13,7 @@
 //! with keys that may not be used twice. SIP in the page (RFC 7118) would need a registration that
 //! follows the page from node to node.
 
+mod audio_watch;
 mod crypto;
 pub(crate) mod frames;
 mod line;
@@ -172,7 +173,7 @@ impl BrowserPhones {
     pub(crate) async fn open(
         self: &Arc<Self>,
         (agent, dials): (AgentId, Option<String>),
-        offer: &str,
+        (offer, waits_for_audio): (&str, bool),
         kept: Option<&str>,
     ) -> Result<Opened, PeerError> {
         let told = where_browsers_send(&self.node);
@@ -192,6 +193,7 @@ impl BrowserPhones {
         };
         let (kept_here, ringing) = self.enter(&name, entry).map(|it| (it.kept, it.ringing)).unzip();
         let kept = kept.map(str::to_owned).or(kept_here.flatten());
+        let peer = (peer, waits_for_audio);
         let session =
             Session::new(Arc::clone(self), (agent, dials), peer, (page_says, phone_says), browser);
         match session.await {

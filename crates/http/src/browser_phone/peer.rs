@@ -61,6 +61,8 @@ pub(super) struct Peer {
     seam: Seam,
     /// By what its first packet names it.
     pub(super) fragment: String,
+    /// ICE and DTLS have succeeded.
+    pub(super) has_connected: bool,
 }
 
 impl std::fmt::Debug for Peer {
@@ -76,6 +78,8 @@ pub(super) enum Effect {
     Send(Remote, Vec<u8>),
     /// The person says something.
     Heard(Header, Arc<[u8]>),
+    /// Audio can flow from now on.
+    Connected,
     /// Nothing until then.
     Wait(Instant),
     /// It is over.
@@ -127,7 +131,10 @@ impl Peer {
         let offer = SdpOffer::from_sdp_string(offer).map_err(|error| wrong(&error))?;
         let answer = rtc.sdp_api().accept_offer(offer).map_err(|error| wrong(&error))?;
         let seam = Seam::new(ways.codec.clock_rate());
-        Ok((Self { rtc, here, stream: None, seam, fragment }, answer.to_sdp_string()))
+        Ok((
+            Self { rtc, here, stream: None, seam, fragment, has_connected: false },
+            answer.to_sdp_string(),
+        ))
     }
 
     /// A datagram from the browser, or from somebody who would like to be it.
@@ -187,6 +194,10 @@ impl Peer {
                         ssrc: 0,
                     };
                     return Effect::Heard(header, packet.payload);
+                }
+                Ok(Output::Event(Event::Connected)) => {
+                    self.has_connected = true;
+                    return Effect::Connected;
                 }
                 Ok(Output::Event(_)) => (),
             }
@@ -249,7 +260,8 @@ mod tests {
                     Output::Transmit(_) => (),
                 }
             }
-            while let Effect::Send(_, bytes) = peer.poll() {
+            while let effect @ (Effect::Send(..) | Effect::Connected) = peer.poll() {
+                let Effect::Send(_, bytes) = effect else { continue };
                 let contents = bytes.as_slice().try_into().unwrap();
                 let (proto, source, destination) = (Protocol::Udp, outside, home);
                 let came = Receive { proto, source, destination, contents };

@@ -29,18 +29,26 @@ pub(super) fn transport(node: &Node) -> Transport {
     if is_sealed { Transport::Sealed } else { Transport::Udp }
 }
 
-/// From now on calls for `agent` come to this address; without one, to no page.
-pub(super) async fn register(
-    node: &Arc<Node>,
-    agent: &AgentId,
-    at: Option<SocketAddr>,
-    own: SocketAddr,
-) {
+/// What becomes of a phone's binding.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Binding {
+    Add,
+    /// It replaces that of the agent's previous page, if there is one, so that a reload or a failover leaves no gap.
+    Move,
+    Remove,
+}
+
+/// Changes whether calls for `agent` come to the phone at `own`.
+pub(super) async fn register(node: &Arc<Node>, agent: &AgentId, change: Binding, own: SocketAddr) {
     // Another node may have changed them a moment ago.
     if node.replica.read_linear(|_| ()).await.is_err() {
         return;
     }
     let before = node.registrations(agent).map(|known| known.bindings).unwrap_or_default();
+    if change == Binding::Move && before.iter().all(|binding| binding.uri().param(MARK).is_none()) {
+        return;
+    }
+    let at = (change != Binding::Remove).then_some(own);
     let is_own = |uri: &str| uri.contains(&own.to_string());
     let mut bindings = before.clone();
     bindings.retain(|binding| {

@@ -18,10 +18,11 @@ use tokio::net::UdpSocket;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{sleep_until, timeout};
 
+use super::audio_watch::AudioWatch;
 use super::frames::{PageSays, PhoneSays};
 use super::line::{self, Line, Place, answer_to_stranger, hop, new_call};
 use super::peer::{self, Peer, datagram};
-use super::registering::{register, transport};
+use super::registering::{Binding, register, transport};
 use super::{BrowserPhones, DATAGRAM_BYTES_MAX, Datagram};
 
 /// How long a phone waits for its page: a person reloads it, or it goes to another node and the call
@@ -42,6 +43,9 @@ pub(super) struct Session {
     /// Of a visitor: the one number that it calls. It registers nowhere, and takes no calls.
     dials: Option<String>,
     peer: Peer,
+    audio: AudioWatch,
+    /// What was last registered.
+    binding: Binding,
     line: Option<Line>,
     /// What it says and is told; nothing while it is not there.
     page: Option<(mpsc::Receiver<PageSays>, mpsc::Sender<PhoneSays>)>,
@@ -80,7 +84,7 @@ impl Session {
     pub(super) async fn new(
         phones: Arc<BrowserPhones>,
         (agent, dials): (AgentId, Option<String>),
-        peer: Peer,
+        (peer, waits_for_audio): (Peer, bool),
         page: (mpsc::Receiver<PageSays>, mpsc::Sender<PhoneSays>),
         browser: mpsc::Receiver<Datagram>,
     ) -> io::Result<Self> {
@@ -95,6 +99,8 @@ impl Session {
             agent,
             dials,
             peer,
+            audio: AudioWatch::new(beat, waits_for_audio),
+            binding: Binding::Remove,
             line,
             page,
             browser,
@@ -144,7 +150,12 @@ impl Session {
             match input {
                 Input::Page(Some(frame)) => self.obeys(now, &frame),
                 Input::Page(None) => self.page_is_gone(now),
-                Input::Browser(Some((from, bytes))) => self.peer.receive(now, from, &bytes),
+                Input::Browser(Some((from, bytes))) => {
+                    if self.peer.has_connected {
+                        self.audio.heard(now);
+                    }
+                    self.peer.receive(now, from, &bytes);
+                }
                 // The person has another phone now, which goes on with the call.
                 Input::Browser(None) => return self.hand_over(successor),
                 Input::Sip(length, from) => self.is_told(now, &sip[..length], from).await,
@@ -154,7 +165,7 @@ impl Session {
         }
         self.phones.leave(&self.peer.fragment);
         if self.dials.is_none() {
-            register(&self.phones.node, &self.agent, None, self.place.sip).await;
+            register(&self.phones.node, &self.agent, Binding::Remove, self.place.sip).await;
         }
     }
 
@@ -202,15 +213,22 @@ impl Session {
                     self.phones.send_by_tcp(&self.peer.fragment, to, bytes);
                 }
                 peer::Effect::Heard(header, payload) => self.says(header, &payload),
+                peer::Effect::Connected => self.audio.heard(now),
             }
         };
+        if self.audio.binding(now) != self.binding {
+            self.registers();
+        }
         if self.page.is_none() && self.line.is_none()
             || self.ends.is_some_and(|end| end + FAREWELL <= now)
         {
             return None;
         }
         let line = self.line.as_ref().and_then(Line::poll_timeout);
-        [Some(peer), line, self.ends, Some(self.beat)].into_iter().flatten().min()
+        [Some(peer), line, self.ends, Some(self.beat), self.audio.deadline(now)]
+            .into_iter()
+            .flatten()
+            .min()
     }
 
     /// What the person says goes to the call.
@@ -321,13 +339,14 @@ impl Session {
         }
     }
 
-    /// Says where the phone is, without waiting for it.
+    /// Says where the phone is, or that it has no audio, without waiting for it.
     fn registers(&mut self) {
         self.beat = Instant::now() + BEAT;
+        self.binding = self.audio.binding(Instant::now());
         if self.page.is_some() && self.dials.is_none() {
             let (node, agent) = (Arc::clone(&self.phones.node), self.agent.clone());
-            let at = self.place.sip;
-            tokio::spawn(async move { register(&node, &agent, Some(at), at).await });
+            let (binding, at) = (self.binding, self.place.sip);
+            tokio::spawn(async move { register(&node, &agent, binding, at).await });
         }
     }
 

@@ -1,0 +1,57 @@
+//! Whether a browser's audio works, and so whether its phone is registered for calls.
+
+use std::time::{Duration, Instant};
+
+use super::registering::Binding;
+
+/// A phone without audio for this long gets no calls. Browsers send a check every 4 to 6 s at least (RFC 7675 §5.1).
+const TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The audio connection of one phone.
+#[derive(Debug)]
+pub(super) struct AudioWatch {
+    /// What holds until the deadline.
+    binding: Binding,
+    deadline: Instant,
+}
+
+impl AudioWatch {
+    /// Released clients may dial as soon as they are told `ready`, so waiting for the audio is the client's choice.
+    pub(super) fn new(now: Instant, waits_for_audio: bool) -> Self {
+        let binding = if waits_for_audio { Binding::Move } else { Binding::Add };
+        Self { binding, deadline: now + TIMEOUT }
+    }
+
+    /// The encrypted connection was set up, or a packet has arrived since.
+    pub(super) fn heard(&mut self, now: Instant) {
+        *self = Self { binding: Binding::Add, deadline: now + TIMEOUT };
+    }
+
+    pub(super) fn binding(&self, now: Instant) -> Binding {
+        if now < self.deadline { self.binding } else { Binding::Remove }
+    }
+
+    /// When the binding changes by itself.
+    pub(super) fn deadline(&self, now: Instant) -> Option<Instant> {
+        (now < self.deadline).then_some(self.deadline)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Binding::{Add, Move, Remove};
+    use super::*;
+
+    #[test]
+    fn a_phone_is_registered_until_it_has_had_no_audio_for_ten_seconds() {
+        let start = Instant::now();
+        let at = |seconds| start + Duration::from_secs(seconds);
+        for (waits_for_audio, first) in [(true, Move), (false, Add)] {
+            let mut watch = AudioWatch::new(start, waits_for_audio);
+            assert_eq!([9, 10].map(|time| watch.binding(at(time))), [first, Remove]);
+            watch.heard(at(20));
+            assert_eq!([29, 30].map(|time| watch.binding(at(time))), [Add, Remove]);
+            assert_eq!([29, 30].map(|time| watch.deadline(at(time))), [Some(at(30)), None]);
+        }
+    }
+}
