@@ -143,6 +143,8 @@ pub enum Command {
     Sites(Box<crate::sites::SitesCommand>),
     /// A change of a person's second factor or sessions.
     Account(Box<crate::account::AccountChange>),
+    /// Somebody has signed out: the tokens of that session end.
+    Revoke(crate::revocation::Revocation),
 }
 
 /// Why bytes are not a command.

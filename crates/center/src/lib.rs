@@ -55,6 +55,7 @@ pub mod record;
 pub mod recordings;
 mod registration;
 mod reply;
+pub mod revocation;
 mod seats;
 mod served;
 pub mod service;

@@ -61,6 +61,8 @@ pub struct Touched {
     pub own_passwords: BTreeSet<AgentId>,
     /// Accounts.
     pub accounts: BTreeSet<AgentId>,
+    /// Logins whose revoked sessions have changed.
+    pub revoked: BTreeSet<AgentId>,
     /// Tasks.
     pub tasks: BTreeSet<crate::task::TaskId>,
     /// People who were given a task, or have left.
@@ -93,6 +95,7 @@ impl Touched {
         self.fraud.extend(more.fraud.iter().cloned());
         self.dialer.extend(&more.dialer);
         self.given.extend(more.given.iter().cloned());
+        self.revoked.extend(more.revoked.iter().cloned());
         self.accounts.extend(more.accounts.iter().cloned());
         self.own_passwords.extend(more.own_passwords.iter().cloned());
     }

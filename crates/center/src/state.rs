@@ -64,6 +64,7 @@ pub struct Center {
     pub(crate) holds: BTreeMap<RecordingId, Hold>,
     pub(crate) own_passwords: BTreeMap<AgentId, OwnPassword>,
     pub(crate) accounts: BTreeMap<AgentId, crate::account::Account>,
+    pub(crate) revoked: BTreeMap<AgentId, crate::revocation::Revoked>,
     pub(crate) tasks: Tasks,
     pub(crate) dialer: crate::dialer::Dialer,
     pub(crate) fraud: crate::fraud::Fraud,

@@ -104,6 +104,8 @@ mod tag {
     pub(super) const FRAUD: u8 = b'F';
     pub(super) const SITES: u8 = b'Z';
     pub(super) const ACCOUNT: u8 = b'A';
+    /// Of version 6.
+    pub(super) const REVOKED: u8 = b'X';
     /// Of version 7.
     #[cfg(feature = "next-version")]
     pub(super) const REHEARSED: u8 = b'v';
@@ -186,6 +188,9 @@ impl Center {
         pairs.extend(touched.own_passwords.iter().map(|id| {
             (key(tag::OWN_PASSWORD, id.as_str()), self.own_passwords.get(id).map(encode))
         }));
+        for id in &touched.revoked {
+            pairs.push((key(tag::REVOKED, id.as_str()), self.revoked.get(id).map(encode)));
+        }
         for id in &touched.accounts {
             pairs.push((key(tag::ACCOUNT, id.as_str()), self.accounts.get(id).map(encode)));
         }
@@ -275,6 +280,7 @@ impl Center {
                 .flat_map(|(queue, of)| of.keys().map(|id| (queue.clone(), id.clone())))
                 .collect(),
             holds: self.holds.keys().cloned().collect(),
+            revoked: self.revoked.keys().cloned().collect(),
             accounts: self.accounts.keys().cloned().collect(),
             own_passwords: self.own_passwords.keys().cloned().collect(),
             tasks: self.tasks.all.keys().copied().collect(),

@@ -355,6 +355,9 @@ impl Conversation {
         frame: Result<ClientFrame, ErrorFrame>,
     ) -> Result<(), End> {
         self.mind_rights(socket).await?;
+        if super::sign_in::is_signed_out(&self.api, &self.who).await {
+            self.check_rights(socket).await?;
+        }
         let answer = match frame {
             Ok(ClientFrame::Command(frame)) => {
                 let id = frame.id.clone();

@@ -274,7 +274,8 @@ impl Host {
             agents.find(|(_, agent)| is_one(agent.role)).map(|(id, _)| id.as_str().to_owned())
         })?;
         let expires = unix_ms() / 1_000 + TOKEN_SECONDS;
-        Some(self.key.sign(&Claims::new(agent, Role::Administrator, expires)))
+        let claims = Claims::new(agent, Role::Administrator, expires);
+        Some(self.key.sign(&Claims { session: rand::random(), ..claims }))
     }
 }
 

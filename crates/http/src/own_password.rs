@@ -55,7 +55,8 @@ pub(super) async fn change(
     submit_patiently(&api, Order::ChangePassword { change }.by(agent, command)).await?;
     tracing::info!(agent = who.agent, "somebody has changed their password");
     let known = Standing { password: hash.into(), ..known };
-    Ok(HttpResponse::Ok().json(known.granted(&api, who.agent, who.session_ends).await))
+    Ok(HttpResponse::Ok()
+        .json(known.granted(&api, who.agent, (who.session, who.session_ends)).await))
 }
 
 fn check(new: &Secret, name: &str) -> Result<(), ErrorBody> {

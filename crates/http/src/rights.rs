@@ -83,6 +83,7 @@ pub(super) async fn of_request(request: &HttpRequest) -> Result<(Claims, Standin
 /// Who has a token, with the role that they have now, and what it rests on.
 pub(super) async fn holder(api: &Api, token: &str) -> Result<(Claims, Standing), ErrorBody> {
     let (claims, mark) = api.key.read(token, api.backend.now()).map_err(not_logged_in)?;
+    sign_in::require_unrevoked(api, &claims).await?;
     sign_in::require_running(api, &claims).await?;
     let mut judged = Err(not_logged_in("this user no longer exists"));
     // A node that is behind may not know yet who is new, or the new password.

@@ -173,15 +173,15 @@ pub(super) async fn known_by(
 }
 
 impl Standing {
-    /// A token, from now on.
+    /// A new token of the session with this id and end.
     pub(super) async fn granted(
         self,
         api: &Api,
         agent: String,
-        session_ends: Option<u64>,
+        (session, session_ends): (u64, Option<u64>),
     ) -> LoginAnswer {
         let expires = api.backend.now().plus_seconds(api.config.token_seconds).0 / 1000;
-        let claims = Claims { session_ends, ..Claims::new(agent, self.role, expires) };
+        let claims = Claims { session, session_ends, ..Claims::new(agent, self.role, expires) };
         // The role in the answer only chooses the desk's pages. Each request looks the rights up again.
         let claims = crate::grants::complete(api, claims.clone()).await.unwrap_or(claims);
         let token = api.key.sign_for(&claims, &self.mark());

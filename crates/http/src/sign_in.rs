@@ -4,7 +4,7 @@
 
 use actix_web::HttpRequest;
 use tandem_center::account::{Account, AccountChange};
-use tandem_center::{AgentId, Command, Rejected};
+use tandem_center::{AgentId, Center, Command, Millis, Rejected};
 use tandem_protocol::error::{ErrorBody, ErrorCode, SubmitError};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
@@ -65,7 +65,9 @@ impl Identified {
 
     /// Starts a session, which lasts while their account has this epoch, and at most until `ends`, in Unix seconds.
     pub async fn admit(self, api: &Api, epoch: u64, ends: Option<u64>) -> LoginAnswer {
-        Standing { epoch, ..self.standing }.granted(api, self.agent.to_string(), ends).await
+        Standing { epoch, ..self.standing }
+            .granted(api, self.agent.to_string(), (rand::random(), ends))
+            .await
     }
 
     /// Starts a session if every feature agrees.
@@ -78,7 +80,7 @@ impl Identified {
         for feature in api.config.features.0 {
             feature.check_sign_in(api, request, &self, code).await?;
         }
-        Ok(self.standing.granted(api, self.agent.to_string(), None).await)
+        Ok(self.standing.granted(api, self.agent.to_string(), (rand::random(), None)).await)
     }
 }
 
@@ -135,8 +137,28 @@ pub async fn change_account<T>(
     Err(errors::login_busy())
 }
 
-/// Refuses a session that has reached its end. A call in progress may be finished first.
+/// Refuses a token whose session was signed out.
+pub(crate) async fn require_unrevoked(api: &Api, who: &Claims) -> Result<(), ErrorBody> {
+    let (id, session) = (who.agent_id(), who.session);
+    let expires = Millis(who.expires.saturating_mul(1000));
+    let is_revoked = read(&*api.backend, Freshness::Local, move |center| {
+        center.is_token_revoked(&id, session, expires)
+    });
+    if is_revoked.await? { Err(session_has_ended()) } else { Ok(()) }
+}
+
+/// Whether the session of an open connection was signed out. A node that cannot tell is stopping, and closes it anyway.
+pub(crate) async fn is_signed_out(api: &Api, who: &Claims) -> bool {
+    let (id, session) = (who.agent_id(), who.session);
+    let is_revoked = move |center: &Center| center.is_session_revoked(&id, session);
+    who.grant.key.is_none() && read(&*api.backend, Freshness::Local, is_revoked).await == Ok(true)
+}
+
+/// Refuses a session that was signed out or has reached its end. At its end, a call in progress may be finished first.
 pub(crate) async fn require_running(api: &Api, who: &Claims) -> Result<(), ErrorBody> {
+    if is_signed_out(api, who).await {
+        return Err(session_has_ended());
+    }
     match who.session_ends.and_then(|end| (api.backend.now().0 / 1000).checked_sub(end)) {
         None => Ok(()),
         Some(late) if late < CALL_GRACE_SECONDS && is_on_call(api, who).await? => Ok(()),

@@ -103,9 +103,10 @@ const TABLE: &[Endpoint] = &[
     .named("renewSession")
     .authorized_by(Authorization::TokenOrCookie)
     .gives(Content::Json(|schemas| schemas.subschema_for::<LoginAnswer>())),
-    delete("/api/v1/session", "Ends the login of this browser", || {
-        web::delete().to(browser_session::forget)
+    delete("/api/v1/session", "Signs out: ends the session of the token or cookie on all nodes", || {
+        web::delete().to(browser_session::sign_out)
     })
+    .asks(|schemas| schemas.subschema_for::<browser_session::SignOutQuery>())
     .gives(Content::Nothing),
     post("/api/v1/login", "Logs in; the token is valid on every node", || {
         web::post().to(routes::login)

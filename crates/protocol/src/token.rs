@@ -64,6 +64,9 @@ pub struct Claims {
     /// When the session ends, however often the token is renewed, in seconds of Unix time. Single sign-on sets it.
     #[serde(rename = "end", default, skip_serializing_if = "Option::is_none")]
     pub session_ends: Option<u64>,
+    /// The id of the session, which renewed tokens keep. Tokens of version 5 have none, and count as one session.
+    #[serde(rename = "sid", default)]
+    pub session: u64,
     /// What the configuration adds to the role. It is looked up for each request, and is not in the token.
     #[serde(skip)]
     pub grant: Grant,
@@ -203,7 +206,7 @@ impl Claims {
     /// With a preset role, and no teams.
     #[must_use]
     pub fn new(agent: String, role: Role, expires: u64) -> Self {
-        Self { agent, role, expires, session_ends: None, grant: Grant::default() }
+        Self { agent, role, expires, session_ends: None, session: 0, grant: Grant::default() }
     }
 
     /// The same person with the role that they have in an area of the product.

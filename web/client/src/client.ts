@@ -127,6 +127,7 @@ export class Client {
   private socket: Socket | undefined;
   private isWelcome = false;
   private isOver = false;
+  private hasSignedOut = false;
   /** Which server is tried next, and how many tries in a row came to nothing. */
   private next = 0;
   private tries = 0;
@@ -235,6 +236,16 @@ export class Client {
     return (body as { token: string }).token;
   }
 
+  /** Ends the token that this client got with its password. If that fails, the token expires. */
+  private logOut(): void {
+    if (this.options.token || this.token === undefined) return;
+    fetch(this.servers[this.next % this.servers.length] + "/api/v1/session", {
+      method: "DELETE",
+      headers: { Authorization: `Bearer ${this.token}` },
+      signal: AbortSignal.timeout(CONNECT_MS),
+    }).catch(() => undefined);
+  }
+
   private hello(): void {
     this.refusal = undefined;
     const { token, session } = this;
@@ -310,6 +321,7 @@ export class Client {
   }
 
   private closing(why: CloseReason): void {
+    this.hasSignedOut ||= why === "signed-out";
     if (FINAL.includes(why)) return this.end(why);
     if (why === "refused") {
       const code = this.refusal?.code;
@@ -325,6 +337,7 @@ export class Client {
   private succeed(reply: ReplyFrame): void {
     const command = this.underWay.get(reply.id);
     this.underWay.delete(reply.id);
+    this.hasSignedOut ||= command?.frame.command.do === "sign-out" && command.frame.command.agent == null;
     command?.done(reply.result);
     this.sendWaiting();
   }
@@ -371,6 +384,7 @@ export class Client {
   private end(why: string): void {
     if (this.isOver) return;
     this.isOver = true;
+    if (this.hasSignedOut) this.logOut();
     this.disconnect();
     this.timers.forEach(clearTimeout);
     this.timers.clear();

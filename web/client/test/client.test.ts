@@ -141,5 +141,8 @@ test("desk and supervisor go on at another node, with each event once and each c
   }
   assert.deepEqual(await ana.client.command({ do: "sign-out" }), { is: "done" });
   await until("the desk is over", () => ana.news.some((news) => news.is === "over"));
+  const headers = { Authorization: `Bearer ${JSON.parse(ana.sent[0]!).token}` };
+  const renewal = `${ana.connections().at(-1)!.server}/api/v1/session`;
+  await until("its token has ended", async () => (await fetch(renewal, { headers })).status === 401);
   sue.client.stop();
 });

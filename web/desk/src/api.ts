@@ -23,6 +23,8 @@ interface Question {
   body?: Blob;
   /** Milliseconds until an answer, where it takes longer than usual. */
   within?: number;
+  token?: string;
+  keepalive?: boolean;
 }
 
 /** A question was refused, or nobody answered it. */
@@ -74,9 +76,14 @@ export class Api {
     return asked;
   }
 
-  async logOut(): Promise<void> {
+  /** Ends the session of this token on all nodes; false if none has confirmed that. */
+  async logOut(token: string): Promise<boolean> {
     this.person = undefined;
-    await this.ask(SESSION, { method: "DELETE" }).catch(() => undefined);
+    return this.askAll(SESSION, { method: "DELETE", token, keepalive: true }).then(() => true, () => false);
+  }
+
+  async deleteCookie(): Promise<void> {
+    await this.askAll(`${SESSION}?cookie_only=true`, { method: "DELETE" }).catch(() => undefined);
   }
 
   /** A token that holds for a minute at least; nothing when somebody has to log in. */
@@ -140,11 +147,11 @@ export class Api {
     return answer.blob();
   }
 
-  private fetch(url: string, { method = "GET", json, body, within = ANSWER_WITHIN_MS }: Question): Promise<Response> {
+  private fetch(url: string, { method = "GET", json, body, within = ANSWER_WITHIN_MS, token = this.person?.token, keepalive = false }: Question): Promise<Response> {
     const headers: Record<string, string> = {};
-    if (this.person) headers["Authorization"] = `Bearer ${this.person.token}`;
+    if (token) headers["Authorization"] = `Bearer ${token}`;
     if (json !== undefined) headers["Content-Type"] = "application/json";
     const signal = AbortSignal.timeout(within);
-    return fetch(url, { method, headers, signal, ...(json === undefined ? {} : { body: JSON.stringify(json) }), ...(body ? { body } : {}) });
+    return fetch(url, { method, headers, signal, keepalive, ...(json === undefined ? {} : { body: JSON.stringify(json) }), ...(body ? { body } : {}) });
   }
 }

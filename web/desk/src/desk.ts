@@ -135,15 +135,16 @@ export class Desk {
     this.phone.stop();
   }
 
-  /** Signs out all tabs. */
-  async signOut(): Promise<void> {
+  /** Signs out all tabs; false if the session may still be valid. */
+  async signOut(): Promise<boolean> {
+    const { token } = this.api.person ?? this.person;
     await this.notes.save(true);
     this.notes.tidy(undefined);
     this.tabs.post({ is: "over", why: "signed-out" });
     this.tabs.stop();
     await this.command({ do: "sign-out" }).catch(() => undefined);
     this.end("signed-out");
-    await this.api.logOut();
+    return this.api.logOut(token);
   }
 
   /** Does something, once, whatever becomes of the connection. */

@@ -14,7 +14,7 @@ use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::{WebSocketStream, client_async};
 
 use crate::client::{Answer, COMMANDS_MAX, Ended, Given, News, NotDone, Options, Request};
-use crate::login::{LoginError, log_in};
+use crate::login::{LoginError, log_in, log_out};
 use crate::probe::replacement;
 use crate::protocol::{
     ClientFrame, CloseReason, ErrorBody, ErrorCode, ErrorFrame, Events, ServerFrame, Subscription,
@@ -124,6 +124,12 @@ impl Connection {
                 }
                 Err(end) => end,
             };
+            if let (End::Over(Ended::Closed(CloseReason::SignedOut)), Some(token)) =
+                (&end, &self.token)
+            {
+                // If this fails, the token expires: it was never handed to anybody who could renew it.
+                drop(timeout(CONNECT, log_out(&server, token)).await);
+            }
             // Said once, not at each try.
             let is_news = std::mem::take(&mut self.is_welcome) || self.tries == 0;
             match end {

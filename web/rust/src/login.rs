@@ -1,4 +1,4 @@
-//! Logging in: one HTTP request, written out, so that nobody needs an HTTP client for it.
+//! Logging in and out: one HTTP request each, written out, so that nobody needs an HTTP client for it.
 
 use std::io::ErrorKind;
 
@@ -63,4 +63,16 @@ pub(crate) async fn log_in(
         return serde_json::from_str::<Answer>(body).map(|of| of.token).map_err(|_| lost());
     }
     Err(serde_json::from_str(body).map_or_else(|_| lost(), LoginError::Refused))
+}
+
+/// Ends the session of this token, and waits until the node has answered.
+pub(crate) async fn log_out(server: &str, token: &str) -> std::io::Result<()> {
+    let mut socket = connect(server).await?;
+    let address = host(server);
+    let request = format!(
+        "DELETE /api/v1/session HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\
+         Authorization: Bearer {token}\r\n\r\n"
+    );
+    socket.write_all(request.as_bytes()).await?;
+    socket.read_u8().await.map(drop)
 }

@@ -61,6 +61,7 @@ impl Center {
             Command::Dialer(command) => self.run_dialer(turn, command),
             Command::DialFax(dial) => self.dial_fax(turn, *dial),
             Command::Account(change) => self.change_account(turn, *change),
+            Command::Revoke(revocation) => Ok(self.revoke(turn, revocation)),
             Command::Sites(command) => self.change_sites(turn, *command),
             Command::Fraud(command) => self.run_fraud_command(turn, command),
             Command::SetClock => Ok(self.set_clock(turn)),

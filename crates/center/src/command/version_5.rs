@@ -6,7 +6,7 @@
 use super::Command;
 
 /// Each of these recognises commands that came with version 6.
-const IS_NEW: &[fn(&Command) -> bool] = &[];
+const IS_NEW: &[fn(&Command) -> bool] = &[|command| matches!(command, Command::Revoke(_))];
 
 /// Whether a node of version 5 can read this command.
 pub(super) fn has(command: &Command) -> bool {

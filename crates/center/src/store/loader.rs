@@ -85,6 +85,7 @@ impl Loader {
                 center.own_passwords.insert(agent(id)?, decode("own password", value)?);
             }
             tag::ACCOUNT => drop(center.accounts.insert(agent(id)?, decode("account", value)?)),
+            tag::REVOKED => drop(center.revoked.insert(agent(id)?, decode("revoked", value)?)),
             tag::FLOW => self.take_flow(id, value)?,
             tag::TASK => drop(center.tasks.all.insert(decode("task", id)?, decode("task", value)?)),
             tag::GIVEN => drop(center.tasks.given.insert(agent(id)?, decode("time", value)?)),

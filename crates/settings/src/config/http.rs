@@ -26,9 +26,8 @@ pub struct Http {
     /// address in this list can pretend to be any client; for a proxy that is missing here, the log
     /// shows the proxy instead of its clients.
     pub trusted_proxies: Vec<Network>,
-    /// How long a token is valid after a login. 900 s; a stolen token can be used for that long,
-    /// and clients log in again that often. A WebSocket that is open stays open, unless the role or
-    /// the password of its owner changes.
+    /// How long a token is valid: 900 s. Within that time it can be renewed, until its session is
+    /// signed out. An open WebSocket stays open until then, or until its owner's role or password changes.
     pub token_seconds: TokenSeconds,
     /// Wrong passwords in a row after which a name is locked for logins from the same address. A
     /// lower number locks out people who mistype; a higher one helps attackers who guess. For all

@@ -91,6 +91,10 @@ export const agent = {
   sessionEnded: ["Your session has ended.", "登录已失效。"],
   signedOutChanged: ["You were signed out because your account was changed.", "您的账号已变更，请重新登录。"],
   signedOutForced: ["A supervisor signed you out.", "您已被班长强制签出。"],
+  signOutUnconfirmed: [
+    "The server did not confirm that you are signed out. On a shared computer, clear this site's cookies.",
+    "服务器未确认您已签出。如果这是公用电脑，请清除本站的 Cookie。",
+  ],
   signOutAfterCall: ["End the call before you sign out.", "请先结束通话再签出。"],
   soundBlocked: ["The browser has blocked the call audio.", "浏览器已阻止播放通话声音。"],
   soundBlockedElsewhere: ["The browser has blocked the call audio. Turn it on in the tab that has the headset.", "浏览器已阻止播放通话声音。请在连接耳机的标签页中打开声音。"],

@@ -1,6 +1,6 @@
 // The bar at the top of every page: status, the current call, the page-wide tools, dialling, headset and account.
 
-import { Button, Tooltip } from "antd";
+import { App, Button, Tooltip } from "antd";
 import { type ReactNode, useLayoutEffect, useRef, useState } from "react";
 
 import { useDialFailedNotice } from "../agent/dial-failed";
@@ -134,9 +134,14 @@ function SignOut({ leave }: { leave: () => void }): ReactNode {
   const { t } = useText();
   // The server refuses to sign out an agent who is in a call. Without a connection, the call may be long over.
   const isInCall = useShown(desk.lights).connection === "connected" && !floor.offer && ownCall(floor) !== undefined;
+  const { modal } = App.useApp();
+  async function signOut(): Promise<void> {
+    if (!(await desk.signOut())) modal.warning({ content: t("signOutUnconfirmed") });
+    leave();
+  }
   return (
     <>
-      <Button disabled={isInCall} onClick={() => void desk.signOut().then(leave)}>
+      <Button disabled={isInCall} onClick={() => void signOut()}>
         {t("signOut")}
       </Button>
       {isInCall && <span className="soft small">{t("signOutAfterCall")}</span>}

@@ -64,8 +64,8 @@ export function SignInPopup(): ReactNode {
   useEffect(() => {
     if (!person || !window.opener) return;
     window.opener.postMessage({ person }, location.origin);
-    // The frame could not delete the cookie at sign-out, and it would let the next person in.
-    void api.logOut().then(() => window.close());
+    // The frame cannot delete the cookie, which would let the next person in if signing out failed.
+    void api.deleteCookie().then(() => window.close());
   }, [person]);
   if (person === null) return <Login api={api} enter={setPerson} choices={choices} />;
   // A provider's Cross-Origin-Opener-Policy cuts the link to the frame. The next popup finds the cookie.
