@@ -154,6 +154,7 @@ impl Credentials {
             }
             standing = person_named(api, person).await?.ok_or_else(|| act_as_unknown(person))?;
         }
+        api.config.features.0.iter().try_for_each(|of| of.check_api_key(api, owner, person))?;
         let who = Claims::new(person.clone(), standing.role, key.expires.0 / 1000);
         let mut who = crate::grants::complete(api, who).await?;
         let lower = |(area, role)| (area, who.in_area(area).role.min(staff::preset(role)));
@@ -195,7 +196,7 @@ fn scopes_in(area: &str, least: Role) -> Vec<Permission> {
 tandem_protocol::errors! {
     api_key_unknown(): NotLoggedIn, "this API key does not exist or was revoked", "该 API 密钥不存在或已被吊销";
     api_key_expired(name): NotLoggedIn, "the API key \"{name}\" has expired", "API 密钥“{name}”已过期";
-    api_key_owner_removed(name): NotLoggedIn, "the owner of the API key \"{name}\" was removed; create a new key", "API 密钥“{name}”的所有者已被删除，请创建新密钥";
+    api_key_owner_removed(name): NotLoggedIn, "the owner of the API key \"{name}\" was removed or has lost access; create a new key", "API 密钥“{name}”的所有者已被删除或已失去访问权限，请创建新密钥";
     api_key_not_accepted(): WrongRole, "an API key cannot do this; sign in as a person", "API 密钥不能执行此操作，请以人员身份登录";
     api_key_scope_missing(name, scopes): WrongRole, "the API key \"{name}\" needs one of these scopes: {scopes}", "API 密钥“{name}”需要以下权限之一：{scopes}";
     api_key_may_not_act_for(name, person): WrongRole, "the API key \"{name}\" may not act for {person}", "API 密钥“{name}”无权代表 {person} 操作";

@@ -65,6 +65,20 @@ pub trait Feature: Service {
         None
     }
 
+    /// May refuse an API key of `owner` that acts as `person`.
+    fn check_api_key(&self, _api: &Api, _owner: &str, _person: &str) -> Result<(), ErrorBody> {
+        Ok(())
+    }
+
+    /// Ends this person's API keys for good, if it stores keys.
+    fn end_api_keys<'a>(
+        &self,
+        _api: &'a Api,
+        _owner: &'a str,
+    ) -> LocalBoxFuture<'a, Result<(), ErrorBody>> {
+        Box::pin(async { Ok(()) })
+    }
+
     /// May refuse somebody whose password is right. `code` is what they gave as their second factor.
     fn check_sign_in<'a>(
         &self,

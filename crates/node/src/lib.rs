@@ -5,6 +5,7 @@
 //! [`in_force`] what is configured, [`alarms`] what an operator has to know. Answers nobody but callers: that is the
 //! API's.
 
+mod account_advice;
 pub mod actors;
 pub mod advice;
 pub mod alarms;

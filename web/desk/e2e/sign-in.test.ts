@@ -20,6 +20,7 @@ const [ONE, TWO, THREE] = SERVERS as [string, string, string];
 const HOST = "127.0.0.14";
 const SOON = { timeout: 30_000 };
 const RULES = `
+api_key_days = 30
 group = [{ name = "qa", custom_role = "qa" }, { name = "staff", role = "agent", team = "day", queues = ["support"] }]
 [[team]]
 id = "day"
@@ -189,6 +190,32 @@ test("groups decide at every sign-in, and a name takes over nobody's account", a
   expect(outcome(await signOn("eva"))).toBe("sso-no-group");
   await expect.poll(() => renews(eva.token), SOON).toBe("not-logged-in");
   await isAudited(`person=${eva.agent}`, ["single-sign-on", "apply-groups", "sso-no-group"]);
+});
+
+test("API keys end with their owner's group, and need a recent sign-in", async () => {
+  const key = async (owner: string): Promise<string> => {
+    const wanted = { name: owner, owner, scopes: ["take-calls"], acts_for: ["*"] };
+    return (await ask<Http.CreatedApiKey>("POST api-keys", admin, wanted)).secret;
+  };
+  const uses = async (secret: string, person: string): Promise<string> => {
+    const headers = { Authorization: `Bearer ${secret}`, "Tandem-Act-As": person };
+    const answer = await fetch(`http://${THREE}/api/v1/queues`, { headers });
+    return answer.ok ? "works" : outcome(await answer.json());
+  };
+  const { agent } = await signOn("namesake");
+  const keys = [await key(agent), await key("admin")];
+  const both = (): Promise<string[]> => Promise.all(keys.map((secret) => uses(secret, agent)));
+  await expect.poll(both, SOON).toEqual(["works", "works"]);
+  accounts.namesake.groups = [];
+  expect(outcome(await signOn("namesake"))).toBe("sso-groups-missing");
+  await expect.poll(both, SOON).toEqual(["api-key-owner-removed", "sso-key-person-refused"]);
+  accounts.namesake.groups = ["staff"];
+  await signOn("namesake");
+  await expect.poll(both, SOON).toEqual(["api-key-owner-removed", "works"]);
+
+  await ask("PUT configuration/people/absent", admin, { identity: `https://${HOST}:9000#absent` });
+  const unused = await key("absent");
+  await expect.poll(() => uses(unused, "absent"), SOON).toBe("sso-key-owner-absent");
 });
 
 test("somebody who was refused can use another account", async () => {

@@ -31,6 +31,14 @@ impl Feature for Access {
     ) -> Option<LocalBoxFuture<'a, Result<Option<ApiKey>, ErrorBody>>> {
         Some(Box::pin(key_routes::find(api, secret)))
     }
+
+    fn end_api_keys<'a>(
+        &self,
+        api: &'a Api,
+        owner: &'a str,
+    ) -> LocalBoxFuture<'a, Result<(), ErrorBody>> {
+        Box::pin(key_routes::disown(api, owner))
+    }
 }
 
 impl Service for Access {

@@ -141,6 +141,17 @@ async fn revoke(
     Ok(HttpResponse::NoContent().finish())
 }
 
+/// Ends all keys of this owner.
+pub(crate) async fn disown(api: &Api, owner: &str) -> Result<(), ErrorBody> {
+    let mut owned = reader(api, true).await?.ask(keys::list).await?;
+    owned.retain(|key| key.owner == owner && !key.owner_removed);
+    if !owned.is_empty() {
+        let command = KeyCommand::Disown(owned.iter().map(|key| key.number).collect());
+        done::<Access>(api, None, None, &command).await?;
+    }
+    Ok(())
+}
+
 /// The key with this secret. A node that is behind may not have a new one yet.
 pub(crate) async fn find(api: &Api, secret: &str) -> Result<Option<ApiKey>, ErrorBody> {
     for linear in [false, true] {

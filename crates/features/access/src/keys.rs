@@ -31,7 +31,7 @@ pub struct ApiKeyView {
     pub prefix: String,
     /// The person that it acts as without `Tandem-Act-As`.
     pub owner: String,
-    /// Whether that person was removed, which has ended the key.
+    /// Whether that person was removed or has lost access at the identity provider, which has ended the key.
     pub owner_removed: bool,
     /// What it may do, as far as the person may.
     pub scopes: Vec<Permission>,

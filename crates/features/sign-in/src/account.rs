@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use tandem_center::account::Account;
-use tandem_center::{AgentId, Center};
+use tandem_center::{AgentId, Center, Millis};
 use tandem_http::shared::Api;
 use tandem_http::sign_in::change_account;
 use tandem_protocol::error::ErrorBody;
@@ -22,6 +22,9 @@ pub(crate) struct Credentials {
     pub(crate) factor: Option<Factor>,
     /// When the latest single sign-ons started, in Unix milliseconds, in ascending order.
     sign_ons: Vec<u64>,
+    /// The latest single sign-on was refused because of the person's groups.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_refused: bool,
 }
 
 impl Credentials {
@@ -60,6 +63,13 @@ impl Credentials {
         change_account(api, agent, reset).await
     }
 
+    /// Whether the provider has confirmed the person's groups within so many days.
+    pub(crate) fn has_signed_on_within(&self, days: u32, now: Millis) -> bool {
+        self.sign_ons
+            .last()
+            .is_some_and(|at| now.0.saturating_sub(*at) < u64::from(days) * 86_400_000)
+    }
+
     /// Uses up the single sign-on that started at this time. Returns the epoch of its session.
     pub(crate) fn sign_on(&mut self, started_ms: u64) -> Result<u64, ErrorBody> {
         let is_full = self.sign_ons.len() >= SIGN_ONS_KEPT;
@@ -68,6 +78,7 @@ impl Credentials {
         if is_full {
             self.sign_ons.remove(0);
         }
+        self.is_refused = false;
         // Without a password, only the epoch tells this person's tokens from those of a removed one with the same login.
         if self.epoch == 0 {
             self.epoch = rand::random();
@@ -86,6 +97,16 @@ mod tests {
         assert!([2, 1].into_iter().chain(3..20).all(|at| credentials.sign_on(at).is_ok()));
         assert!((1..20).all(|at| credentials.sign_on(at) == Err(errors::sso_replayed())));
         assert_eq!(credentials.sign_ons.len(), SIGN_ONS_KEPT);
+    }
+
+    #[test]
+    fn a_sign_on_counts_for_the_given_days_and_lifts_a_refusal() {
+        let mut credentials = Credentials { is_refused: true, ..Credentials::default() };
+        assert!(!credentials.has_signed_on_within(2, Millis(0)));
+        credentials.sign_on(1).unwrap();
+        let within = |now| credentials.has_signed_on_within(2, Millis(now));
+        assert_eq!([172_800_000, 172_800_001].map(within), [true, false]);
+        assert!(!credentials.is_refused);
     }
 
     #[test]

@@ -18,7 +18,7 @@ use tandem_store::views::{
 };
 use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
-use crate::{SignIn, http, second_factor, sso};
+use crate::{SignIn, http, lost_access, second_factor, sso};
 
 impl Data for SignIn {
     fn name(&self) -> &'static str {
@@ -121,6 +121,10 @@ impl Feature for SignIn {
         code: Option<&'a str>,
     ) -> LocalBoxFuture<'a, Result<(), ErrorBody>> {
         Box::pin(second_factor::check(api, request, who, code))
+    }
+
+    fn check_api_key(&self, api: &Api, owner: &str, person: &str) -> Result<(), ErrorBody> {
+        lost_access::check_api_key(api, owner, person)
     }
 
     fn check_renewal(&self, api: &Api, who: &Claims) -> Result<(), ErrorBody> {

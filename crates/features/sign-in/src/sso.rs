@@ -25,9 +25,9 @@ use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_settings::config::sign_in::IdentityProvider;
 
 use crate::account::Credentials;
-use crate::errors;
 use crate::mapping::Profile;
 use crate::provider::{Challenge, Provider};
+use crate::{errors, lost_access};
 
 const ACTION: &str = "single-sign-on";
 
@@ -207,11 +207,12 @@ async fn admit(
         })
     };
     if let Err(error) = saved.await {
-        // Their other sessions have rights that the provider no longer gives.
-        if [ErrorCode::WrongRole, ErrorCode::BadConfiguration].contains(&error.code)
-            && profile.person(config).is_some()
-        {
-            Credentials::reset(api, &agent).await?;
+        // Their sessions and keys have rights that the provider no longer gives.
+        let is_known = profile.person(config).is_some();
+        if is_known && error.code == ErrorCode::WrongRole {
+            lost_access::end(api, &agent).await?;
+        } else if is_known && error.code == ErrorCode::BadConfiguration {
+            lost_access::suspend(api, &agent).await?;
         }
         return Err(error);
     }

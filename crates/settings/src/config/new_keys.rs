@@ -13,6 +13,7 @@ const NEW_KEYS: &[(&str, &str, u8)] = &[
     ("call_limit", "per", 5),
     ("custom_role", "id", 5),
     ("identity_provider", "id", 5),
+    ("identity_provider", "api_key_days", 6),
     ("second_factor", "role", 5),
     ("agent", "identity", 5),
     ("agent", "team", 5),

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::check::Whole;
 use super::entries::Role;
-use super::types::{HttpUrl, Name, Secret, WaitMinutes};
+use super::types::{HttpUrl, KeepDays, Name, Secret, WaitMinutes};
 use super::{Config, messages};
 
 tandem_center::diagnostics! {
@@ -50,6 +50,9 @@ pub struct IdentityProvider {
     /// How long a session lasts. Somebody whom the provider has disabled can work for this long at most.
     #[serde(default = "WaitMinutes::of::<720>")]
     pub session_minutes: WaitMinutes,
+    /// A person's API keys work for this many days after their last sign-in. Without it, the keys of somebody who has left
+    /// work until you remove the person.
+    pub api_key_days: Option<KeepDays>,
     /// What groups give. A person gets the first role, the first team and all queues of their groups.
     #[serde(default)]
     pub group: Vec<ProviderGroup>,

@@ -21,7 +21,7 @@ export const access = {
   apiKeyExpires: ["Expires", "到期时间"],
   apiKeyInDays: ["In {days} days", "{days} 天后"],
   apiKeyExpired: ["Expired", "已过期"],
-  apiKeyOrphaned: ["Ended: owner removed", "已失效：所有者已删除"],
+  apiKeyOrphaned: ["Ended: owner lost access", "已失效：所有者无权访问"],
   apiKeyLastUsed: ["Last used", "最近使用"],
   apiKeyNever: ["Never", "从未使用"],
   apiKeyRevoke: ["Revoke", "吊销"],

@@ -14,6 +14,7 @@ export function fresh(draft: Draft, section: string): Entry {
     return { name: idFrom("office", taken(draft, section), "office"), zone: Intl.DateTimeFormat().resolvedOptions().timeZone, hours: { "mon-fri": ["09:00-17:00"] } };
   }
   if (section === "channel") return queues.length === 1 ? { queue: queues[0] } : {};
+  if (section === "identity_provider") return { api_key_days: 30 };
   if (section === "screen") return { action: "deny" };
   if (section === "phone") return { name: idFrom("desk", taken(draft, section), "desk"), password: readable() };
   if (section === "trunk") return { name: idFrom("provider", taken(draft, section), "provider"), ...ACCOUNT.entry };

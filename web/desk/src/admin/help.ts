@@ -185,6 +185,7 @@ const HELP: Record<string, [string, (string | undefined)?]> = {
   "identity_provider.group": ["按顺序取第一个角色、第一个班组和全部队列。"],
   "identity_provider.groups_claim": ["包含用户组的声明。嵌套的声明用点分隔。", "The claim that holds the groups. Separate nested claims with dots."],
   "identity_provider.scopes": ["登录时另外申请的授权范围。", "Requested in addition to openid."],
+  "identity_provider.api_key_days": ["人员的 API 密钥在其最近一次登录后的这些天内可用。不填则离职人员的密钥在删除该人员前一直可用。"],
   "identity_provider.session_minutes": ["到期后须重新登录。被提供方停用的人员最多还能使用这么久。"],
   "identity_provider.ca_pem": ["PEM 格式，代替系统信任的证书。"],
   "group.name": ["须与提供方发送的值完全一致。"],

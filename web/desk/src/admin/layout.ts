@@ -46,7 +46,7 @@ export const LAYOUTS: Record<string, Layout> = {
   },
   team: { usual: ["name", "lead"], more: { names: ["id"] } },
   custom_role: { usual: ["name", "permissions"], more: { names: ["id"] } },
-  identity_provider: { usual: ["name", "id", "issuer", "client_id", "secret", "group"], more: { rest: ["groups_claim", "scopes", "session_minutes", "ca_pem"] } },
+  identity_provider: { usual: ["name", "id", "issuer", "client_id", "secret", "group"], more: { rest: ["groups_claim", "scopes", "session_minutes", "api_key_days", "ca_pem"] } },
   group: { usual: ["name", "role", "custom_role", "team", "queues"], more: {} },
   second_factor: { usual: ["role"], more: {} },
   number: { usual: ["number", "+answer"], more: { sometimes: ["when"], rest: ["prefix"] } },

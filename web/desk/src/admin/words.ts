@@ -196,6 +196,7 @@ const WORDS: Record<string, [string, string]> = {
   "section:identity_provider": ["Identity providers", "身份提供方"], "one:identity_provider": ["identity provider", "身份提供方"], "identity_provider.name": ["Name", "名称"],
   issuer: ["Issuer", "颁发者地址"], client_id: ["Client ID", "客户端标识"], "identity_provider.secret": ["Client secret", "客户端密钥"], scopes: ["Scopes", "授权范围"],
   "identity_provider.group": ["Groups", "用户组"], "group.name": ["Group", "用户组"], groups_claim: ["Groups claim", "用户组声明"], session_minutes: ["Session length", "会话时长"],
+  api_key_days: ["API keys after last sign-in", "登录后 API 密钥可用时长"],
   "identity_provider.ca_pem": ["Private CA certificates", "私有 CA 证书"], "group:sso": ["Single sign-on", "单点登录"], "agent.identity": ["Identity", "单点登录身份"],
   "section:second_factor": ["Second factor", "两步验证"], "one:second_factor": ["requirement", "要求"],
   "section:team": ["Teams", "班组"], "section:custom_role": ["Custom roles", "自定义角色"], "one:team": ["team", "班组"], "one:custom_role": ["custom role", "自定义角色"],
