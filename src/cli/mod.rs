@@ -45,6 +45,7 @@ use std::process::ExitCode;
 use clap::{Parser, Subcommand};
 use tandem_settings::config::types::Secret;
 use tandem_settings::config::{Config, ConfigError};
+use tandem_settings::password_rule;
 use tandem_settings::passwords::hash as hash_password;
 
 /// A call centre that keeps its calls when a machine dies.
@@ -161,7 +162,12 @@ impl Cli {
 }
 
 fn hash(password: anyhow::Result<Secret>) -> anyhow::Result<()> {
-    screen::say(&hash_password(&password?));
+    let password = password?;
+    if let Some(problem) = password_rule::problem(password.reveal(), "this person", "password") {
+        // Scripts that were written for an earlier release must still get their hash.
+        screen::complain(&anyhow::anyhow!("warning: {}", problem.message));
+    }
+    screen::say(&hash_password(&password));
     Ok(())
 }
 

@@ -13,6 +13,7 @@ tandem_protocol::errors! {
     pub(crate) login_busy(): Unavailable, "too many log-ins at once", "同时登录的人过多，请重试";
     pub(crate) password_too_short(min): NotAllowed, "a password needs at least {min} characters", "密码至少需要 {min} 个字符";
     pub(crate) password_too_long(max): NotAllowed, "a password can have at most {max} bytes", "密码最多 {max} 字节";
+    pub(crate) password_obvious(): NotAllowed, "this password is too easy to guess", "此密码太容易被猜到";
     pub(crate) password_is_name(): NotAllowed, "the password must not be the name", "密码不能与用户名相同";
 
     pub(crate) draft_not_toml(): BadRequest, "the text is no TOML", "文本中有格式错误，请先在“文本”中改正";

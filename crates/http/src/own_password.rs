@@ -1,6 +1,6 @@
 //! One's own password over HTTP.
 //!
-//! Owns what a new one must be. The old one is checked, and wrong ones are counted, as at a log-in. Every token of the
+//! The old one is checked, and wrong ones are counted, as at a log-in. Every token of the
 //! person ends with the old password but the one that is answered.
 
 use actix_web::{HttpRequest, HttpResponse, web};
@@ -10,6 +10,7 @@ use tandem_center::directory::PasswordHash;
 use tandem_center::{Order, PasswordChange};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::config::types::Secret;
+use tandem_settings::password_rule::{PASSWORD_CHARS_MIN, Weakness, weakness};
 use tandem_settings::passwords;
 use tandem_settings::passwords::PASSWORD_BYTES_MAX;
 
@@ -20,9 +21,6 @@ use super::routes::{Person, known_by};
 use super::sessions::submit_patiently;
 use super::shared::Api;
 use super::sign_in::require_renewable;
-
-/// Characters of a password that somebody chooses (NIST SP 800-63B §5.1.1.2).
-const PASSWORD_CHARS_MIN: usize = 8;
 
 /// A new password.
 #[derive(Deserialize, JsonSchema)]
@@ -42,7 +40,7 @@ pub(super) async fn change(
     body: web::Json<NewPassword>,
 ) -> Result<HttpResponse, ErrorBody> {
     let NewPassword { old, new } = body.into_inner();
-    check(&new, &who.agent)?;
+    check(&api, &new, &who.agent)?;
     let known = known_by(&api, &request, &who.agent, old).await?;
     require_renewable(&api, &who, known.role).await?;
     let hash = tokio::task::spawn_blocking(move || passwords::hash(&new)).await;
@@ -59,31 +57,13 @@ pub(super) async fn change(
         .json(known.granted(&api, who.agent, (who.session, who.session_ends)).await))
 }
 
-fn check(new: &Secret, name: &str) -> Result<(), ErrorBody> {
-    let new = new.reveal();
-    if new.chars().count() < PASSWORD_CHARS_MIN {
-        return Err(errors::password_too_short(PASSWORD_CHARS_MIN));
-    }
-    if new.len() > PASSWORD_BYTES_MAX {
-        return Err(errors::password_too_long(PASSWORD_BYTES_MAX));
-    }
-    if new.eq_ignore_ascii_case(name) {
-        return Err(errors::password_is_name());
-    }
-    Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_password_is_neither_short_nor_the_name() {
-        let judged = |new: &str| check(&Secret::new(new), "annamaria").map_err(|error| error.code);
-        assert_eq!(judged("a long one"), Ok(()));
-        assert_eq!(judged("密码是八个字符的"), Ok(()));
-        for wrong in ["short", "AnnaMaria", &"x".repeat(257)] {
-            assert_eq!(judged(wrong), Err(ErrorCode::NotAllowed), "{wrong}");
-        }
+fn check(api: &Api, new: &Secret, name: &str) -> Result<(), ErrorBody> {
+    let is_strict = api.backend.running().is_some_and(|node| node.config.http.strong_passwords);
+    match weakness(new.reveal(), name) {
+        Some(Weakness::Short) => Err(errors::password_too_short(PASSWORD_CHARS_MIN)),
+        Some(Weakness::Long) => Err(errors::password_too_long(PASSWORD_BYTES_MAX)),
+        Some(Weakness::Name) => Err(errors::password_is_name()),
+        Some(Weakness::Obvious) if is_strict => Err(errors::password_obvious()),
+        Some(Weakness::Obvious) | None => Ok(()),
     }
 }

@@ -1,6 +1,7 @@
 //! Advice on settings that leave people's accounts open to others.
 
 use tandem_settings::config::Config;
+use tandem_settings::password_rule;
 
 use crate::advice::Advice;
 
@@ -12,4 +13,61 @@ pub(crate) fn api_keys(config: &Config) -> Option<Advice> {
         provider.id
     );
     Some(Advice { key: "[[identity_provider]] api_key_days", message })
+}
+
+/// A centre that listens only on loopback is a trial, and gets none.
+pub(crate) fn passwords(config: &Config) -> Vec<Advice> {
+    let mut addresses = config.sip.udp.iter().chain(&config.sip.tcp).chain([&config.http.listen]);
+    if config.agent.is_empty() || addresses.all(|address| address.ip().is_loopback()) {
+        return Vec::new();
+    }
+    let unchecked = (!config.http.strong_passwords).then(|| Advice {
+        key: "[http] strong_passwords",
+        message:
+            "administrators can set passwords as weak as \"1\". Set strong_passwords = true on \
+                  every node; existing passwords keep working"
+                .to_owned(),
+    });
+    let people = config.agent.iter().flat_map(|of| {
+        [
+            (&of.password, of.id.as_str(), "password"),
+            (&of.phone_password, of.id.as_str(), "phone_password"),
+        ]
+    });
+    let phones = config.phone.iter().map(|of| (&of.password, of.name.as_str(), "password"));
+    let services = config.service.iter().map(|of| (&of.secret, of.id.as_str(), "secret"));
+    let mut weak = people.chain(phones).chain(services).filter_map(|(password, name, key)| {
+        password_rule::problem(password.as_ref()?.reveal(), name, key)
+    });
+    let weak = weak.next().map(|first| Advice {
+        key: "password",
+        message: format!("{} (weak passwords in all: {})", first.message, weak.count() + 1),
+    });
+    unchecked.into_iter().chain(weak).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use super::*;
+
+    fn keys(http: &str, password: &str, provider: &str) -> Vec<&'static str> {
+        let text = format!(
+            "[http]\nlisten = '0.0.0.0:8080'\n{http}\n[[agent]]\nid = 'ana'\nphone_password = '{password}'
+            [[identity_provider]]\nid = 'x'\nissuer = 'https://id.example'\nclient_id = 'tandem'
+            group = [{{ name = 'staff', role = 'agent' }}]\n{provider}"
+        );
+        let config = Config::parse(&text, Path::new("node.toml")).unwrap();
+        passwords(&config).into_iter().chain(api_keys(&config)).map(|advice| advice.key).collect()
+    }
+
+    #[test]
+    fn settings_of_an_earlier_release_get_warnings_until_they_are_changed() {
+        assert_eq!(
+            keys("", "1", ""),
+            ["[http] strong_passwords", "password", "[[identity_provider]] api_key_days"]
+        );
+        assert_eq!(keys("strong_passwords = true", "a long one", "api_key_days = 30"), [""; 0]);
+    }
 }

@@ -22,7 +22,7 @@ use tandem_center::{AgentId, Directory, Index};
 use tandem_cluster::driver::PROPOSAL_BYTES_MAX;
 use tandem_protocol::error::ErrorReason;
 use tandem_settings::config::entries::Role;
-use tandem_settings::config::published::{completed, entries, hashed, shown};
+use tandem_settings::config::published::{completed, entries, hashed, shown, weak_passwords};
 use tandem_settings::config::rights::{Rights, widened_unit, with_limited_scope};
 use tandem_settings::config::staff::SYSTEM;
 use tandem_settings::config::types::{Name, Secret};
@@ -237,6 +237,14 @@ impl Publisher {
         }
     }
 
+    fn refuse_weak_passwords(&self, text: &str, before: &str) -> Result<(), Vec<Fault>> {
+        if !self.node.config.http.strong_passwords {
+            return Ok(());
+        }
+        let faults = Vec::from_iter(weak_passwords(text, before).into_iter().map(fault));
+        if faults.is_empty() { Ok(()) } else { Err(faults) }
+    }
+
     fn read(&self, draft: &Draft) -> Result<(String, Config), Vec<Fault>> {
         fits(draft.text.len())?;
         let (_, before, _) = self.held();
@@ -269,6 +277,7 @@ impl Publisher {
                 together(&config, draft)?;
                 self.all_nodes_read(&whole)?;
                 let whole = self.keep_scopes(whole, &config, &before)?;
+                self.refuse_weak_passwords(&whole, &before)?;
                 self.passwords().check(&config, whole.len())?;
                 return Ok((whole, config));
             }

@@ -76,6 +76,7 @@ tcp = ["{sip}"]
 # Browsers give a page the microphone only over HTTPS: docs/operate/networks.md.
 [http]
 listen = "{http}"
+strong_passwords = true
 
 # Where the other nodes reach this one: a network of your own.
 [cluster]
@@ -288,6 +289,7 @@ pub(super) mod tests {
         );
         assert!(config.trunk.is_empty() && config.agent.len() == 2);
         assert!(config.agent.iter().all(|agent| agent.password.is_none()));
+        assert!(config.http.strong_passwords);
         let (a, b) = (Passwords::drawn(), Passwords::drawn());
         assert!(a.admin != a.ana && a.admin != b.admin && secret() != secret());
     }

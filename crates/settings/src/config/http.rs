@@ -36,6 +36,9 @@ pub struct Http {
     pub login_failures_max: LoginFailures,
     /// How long a name stays locked.
     pub lock_seconds: LockSeconds,
+    /// Refuse short and obvious passwords that are set at the desk or through the API, for people, phones and
+    /// services. Existing passwords keep working. `tandem init` turns this on. Set it on every node.
+    pub strong_passwords: bool,
     /// WebSocket clients of this node at a time; one more is refused with 503.
     pub sessions_max: SessionsMax,
     /// Visitors of web chats who wait for news at this node at a time, each with a connection; one more is refused with 503.
@@ -57,6 +60,7 @@ impl Default for Http {
             token_seconds: TokenSeconds::of::<900>(),
             login_failures_max: LoginFailures::of::<10>(),
             lock_seconds: LockSeconds::of::<60>(),
+            strong_passwords: false,
             sessions_max: SessionsMax::of::<5_000>(),
             visitors_max: SessionsMax::of::<5_000>(),
             session_grace_seconds: GraceSeconds::of::<15>(),

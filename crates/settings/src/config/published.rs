@@ -3,12 +3,15 @@
 //! Owns which sections it has, and its passwords: who looks at it or edits it sees [`UNCHANGED`] in
 //! their place. Nothing in it names a file, since other nodes do not have that.
 
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
+use tandem_center::diagnostic::Diagnostic;
 use toml_edit::{DocumentMut, Item, TableLike};
 
 use super::types::Secret;
 use super::{Config, Problem, check, messages, redaction};
+use crate::password_rule;
 use crate::passwords::HASH_BYTES;
 
 /// The sections of the call centre. All others are each node's own.
@@ -204,6 +207,21 @@ pub fn completed(text: &str, before: &str) -> Result<String, Vec<Problem>> {
         });
     }
     if problems.is_empty() { Ok(document.to_string()) } else { Err(problems) }
+}
+
+/// The passwords in `text` that break the rule, unless `before` has them too. Those that providers choose are not checked.
+#[must_use]
+pub fn weak_passwords(text: &str, before: &str) -> Vec<Diagnostic> {
+    let is_ours = |section: &str, key: &str| {
+        ["agent", "phone", "service"].contains(&section) && key != "password_hash"
+    };
+    let before = LazyCell::new(|| known(before));
+    let weak = known(text).into_iter().filter(|((section, _, key), _)| is_ours(section, key));
+    let weak = weak.filter_map(|(place, password)| {
+        let problem = password_rule::problem(&password, &place.1, place.2)?;
+        (before.get(&place) != Some(&password)).then_some(problem)
+    });
+    weak.collect()
 }
 
 fn known(text: &str) -> Known {
