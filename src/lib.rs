@@ -4,5 +4,6 @@ pub mod backup;
 pub mod cli;
 pub mod features;
 pub mod log_lines;
+mod reset_requests;
 pub mod shared;
 pub mod start;

@@ -44,6 +44,7 @@ pub async fn run(config: Config) -> anyhow::Result<()> {
     let metrics = Arc::new(Metrics::new());
     // Before a standby is waited for: it is to take over without looking for voices.
     let voice = voice(&config).await;
+    let data = config.node.data.clone();
     let Some((config, holder)) = hold(config, &metrics).await? else { return Ok(()) };
     let lease = holder.as_ref().map_or_else(DirectoryLease::alone, Holder::lease);
     let https = renewal::at_start(&config)?;
@@ -92,6 +93,7 @@ pub async fn run(config: Config) -> anyhow::Result<()> {
     tokio::select! {
         told = told_to_end() => told?,
         () = told => (),
+        () = crate::reset_requests::serve(&data, &api.shared) => (),
     }
     notify::stopping();
     let _ending = notify::TakesTime::begin();

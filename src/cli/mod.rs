@@ -32,6 +32,7 @@ mod recordings;
 mod records;
 mod recover;
 mod replay;
+mod reset_password;
 mod run;
 mod screen;
 mod sip_trace;
@@ -92,6 +93,8 @@ enum Command {
     Encryption(encryption::Arguments),
     /// Make the remaining node the cluster, when the others are lost for ever.
     Recover(recover::Arguments),
+    /// Set a new password for somebody who has forgotten theirs. Run it as root on a running node.
+    ResetPassword(reset_password::Arguments),
     /// Test with real processes that no call is lost when a node dies.
     Drill(drill::Arguments),
     /// Plan outbound campaigns.
@@ -140,6 +143,7 @@ impl Cli {
             Command::Restore(arguments) => arguments.run(),
             Command::Encryption(arguments) => arguments.run(),
             Command::Recover(arguments) => arguments.run(),
+            Command::ResetPassword(arguments) => arguments.run(),
             Command::Drill(arguments) => arguments.run(),
             Command::Campaign(arguments) => arguments.run(),
             Command::Speech(arguments) => arguments.run(),

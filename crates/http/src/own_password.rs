@@ -7,7 +7,7 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::directory::PasswordHash;
-use tandem_center::{Order, PasswordChange};
+use tandem_center::{AgentId, Order, PasswordChange};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::config::types::Secret;
 use tandem_settings::password_rule::{PASSWORD_CHARS_MIN, Weakness, weakness};
@@ -46,15 +46,25 @@ pub(super) async fn change(
     let hash = tokio::task::spawn_blocking(move || passwords::hash(&new)).await;
     let hash = hash.map_err(|error| ErrorBody::new(ErrorCode::Internal, error.to_string()))?;
     let from = PasswordHash(known.password.clone());
-    let change = Box::new(PasswordChange { from, to: PasswordHash(hash.as_str().into()) });
-    let id = format!("password-{}", api.backend.new_session());
-    let command = command_id(&api, &id, None).await?;
-    let agent = who.agent_id();
-    submit_patiently(&api, Order::ChangePassword { change }.by(agent, command)).await?;
+    let change = PasswordChange { from, to: PasswordHash(hash.as_str().into()) };
+    replace_password(&api, who.agent_id(), change).await?;
     tracing::info!(agent = who.agent, "somebody has changed their password");
     let known = Standing { password: hash.into(), ..known };
     Ok(HttpResponse::Ok()
         .json(known.granted(&api, who.agent, (who.session, who.session_ends)).await))
+}
+
+/// Commits a new password, which ends the person's sessions.
+pub async fn replace_password(
+    api: &Api,
+    agent: AgentId,
+    change: PasswordChange,
+) -> Result<(), ErrorBody> {
+    let id = format!("password-{}", api.backend.new_session());
+    let command = command_id(api, &id, None).await?;
+    submit_patiently(api, Order::ChangePassword { change: Box::new(change) }.by(agent, command))
+        .await?;
+    Ok(())
 }
 
 fn check(api: &Api, new: &Secret, name: &str) -> Result<(), ErrorBody> {

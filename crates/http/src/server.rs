@@ -54,6 +54,8 @@ const STOP_SECONDS: u64 = 5;
 pub struct ApiHandle {
     /// Where it listens.
     pub address: SocketAddr,
+    /// What its handlers share, while it runs.
+    pub shared: std::sync::Weak<Api>,
     draining: watch::Sender<bool>,
     server: ServerHandle,
 }
@@ -139,7 +141,8 @@ impl ApiConfig {
         let server = server.run();
         let handle = server.handle();
         tokio::spawn(server);
-        Ok(ApiHandle { address, draining: drain, server: handle })
+        let shared = Arc::downgrade(&shared.into_inner());
+        Ok(ApiHandle { address, shared, draining: drain, server: handle })
     }
 }
 

@@ -13,6 +13,7 @@ use tandem_settings::config::types::Secret;
 use crate::backend::{Freshness, read};
 pub use crate::browser_session::session_cookie;
 use crate::jobs::require_version_5;
+pub use crate::own_password::replace_password;
 use crate::rights::Standing;
 use crate::routes::{LoginAnswer, known_by};
 use crate::sessions::submit_patiently;

@@ -387,6 +387,35 @@ test("an administrator gets in while the provider is down, sees why, and resets 
   await page.close();
 });
 
+test("an operator's reset keeps the second factor, unless it is to be removed", async () => {
+  await enrol("ben");
+  const password = "a long one";
+  const afterReset = async (...flags: string[]): Promise<string> => {
+    const words = ["reset-password", "ben", "--data", join(cluster.folder, "node1"), ...flags];
+    execFileSync(process.env["TANDEM"] ?? "tandem", words, { input: password });
+    return outcome(await ask("POST login", "", { user: "ben", password }));
+  };
+  expect(await afterReset()).toBe("second-factor-needed");
+  expect(await afterReset("--remove-second-factor")).toBe("ben");
+});
+
+test("signing out at the desk ends copies of its cookie and their tokens", async () => {
+  const page = await opens("person");
+  await types(page, "ana");
+  await page.getByTestId("person").click();
+  const cookie = (await page.context().cookies()).map(({ name, value }) => `${name}=${value}`).join("; ");
+  const byCookie = async (): Promise<Answer> =>
+    (await fetch(`http://${ONE}/api/v1/session`, { headers: { cookie } })).json();
+  const { token } = await byCookie();
+  expect(await renews(token)).toBe("ana");
+  // The embedded phone has no cookie either.
+  await page.context().clearCookies();
+  await page.getByRole("button", { name: "Sign out" }).click();
+  await page.locator("#user").waitFor();
+  expect([await renews(token), outcome(await byCookie())]).toEqual(["session-has-ended", "not-logged-in"]);
+  await page.close();
+});
+
 test("without a majority no code is accepted, and a file lets the administrator in once", async () => {
   const [code] = (await enrol("admin")).recovery_codes;
   cluster.kill(TWO);

@@ -11,6 +11,7 @@ mod http;
 mod lost_access;
 mod mapping;
 mod provider;
+pub mod reset;
 mod second_factor;
 mod sso;
 

@@ -31,6 +31,7 @@ export const ACTIONS: Names = [
   ["end-sessions", "End sessions", "结束会话"],
   ["apply-groups", "Rights set from groups", "按用户组设置权限"],
   ["sign-in", "Sign in", "登录"],
+  ["reset-password", "Password reset on a node", "在节点上重置密码"],
   ["single-sign-on", "Single sign-on", "单点登录"],
   ["database-query", "Try a database query", "试运行数据库查询"],
   ["restore-backup", "Restore a backup", "从备份恢复"],
