@@ -20,6 +20,7 @@
 //! people log in with, and who talked with whom.
 
 mod after;
+mod announcement;
 mod arrive;
 mod bridge;
 mod call_back;

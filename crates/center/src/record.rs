@@ -205,6 +205,9 @@ pub struct Cdr {
     pub supervisors: Vec<AgentId>,
 }
 
+/// What the names of the built-in flows begin with that tell callers why their call ends.
+pub(crate) const ANNOUNCEMENT: &str = "announcement:";
+
 impl Cdr {
     /// What came of each of its segments, in their order.
     #[must_use]
@@ -221,6 +224,9 @@ impl Cdr {
         };
         match next.map(|next| &next.kind) {
             Some(SegmentKind::Talk(_)) if waits => SegmentEnd::Answered,
+            Some(SegmentKind::Ivr(flow)) if flow.starts_with(ANNOUNCEMENT) => {
+                self.end_of(segment, None)
+            }
             Some(_) => SegmentEnd::FlowedOut,
             // Another call has its place.
             None if waits && self.cause == Cause::Transferred => SegmentEnd::FlowedOut,

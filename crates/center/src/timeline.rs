@@ -179,6 +179,8 @@ pub enum What {
     AnsweredBy { answerer: crate::dialer::Answerer },
     /// A call limit refused or ended an outgoing leg. From version 5 on.
     Limited { limited: crate::fraud::Limited },
+    /// The call will end this way once the caller has been told why. From version 6 on.
+    EndAnnounced { by: Side, cause: Cause, result: CallResult },
 }
 
 /// Why this agent was chosen.
@@ -409,6 +411,7 @@ impl fmt::Display for What {
             Self::Ended { by, cause, result } => {
                 write!(f, "ended by the {}: {cause}, {}", by.name(), result.name())
             }
+            Self::EndAnnounced { .. } => f.write_str("the caller is told why the call ends"),
             Self::Consults { leg, to } => write!(f, "leg {leg} consults {to}"),
             Self::Alternates { leg, aside: true } => {
                 write!(f, "leg {leg} talks with the consulted party")

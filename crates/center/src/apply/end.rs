@@ -12,19 +12,21 @@ use crate::{
 };
 
 /// Who ends a call, why, and what it came to.
+#[derive(Clone, Copy)]
 pub(super) struct End(pub(super) Side, pub(super) Cause, pub(super) CallResult);
 
 impl Center {
     /// Ends a call. Whoever ended it has had their leg changed before. Nothing if it is over.
     pub(super) fn end_call(&mut self, turn: &mut Turn, id: CallId, end: End) {
-        let End(by, cause, result) = end;
         let Some(call) = self.calls.get(&id).filter(|call| !call.has_ended()).cloned() else {
             return;
         };
+        let end = call.announced_end().filter(|_| end.1 != Cause::Transferred).unwrap_or(end);
+        let End(by, cause, result) = end;
         if let (Phase::Dialing { leg, .. }, Cause::NoAnswer) = (&call.phase, cause) {
             self.dial_timed_out(turn, id, *leg);
         }
-        if self.comes_back(turn, &call, cause) {
+        if self.comes_back(turn, &call, cause) || self.announces_end(turn, &call, end) {
             return;
         }
         let result = if call.has_talked() { CallResult::Answered } else { result };

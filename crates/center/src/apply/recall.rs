@@ -37,8 +37,14 @@ impl Center {
     pub(super) fn comes_back(&mut self, turn: &mut Turn, call: &Call, cause: Cause) -> bool {
         let Some(agent) = call.recall.clone() else { return false };
         let Some(way) = self.way_back(turn.at, call, &agent) else { return false };
-        let id = call.id;
-        self.edit_call(turn, id, |call| {
+        self.release_others(turn, call, cause);
+        self.goes_back(turn, call.id, &agent, way);
+        true
+    }
+
+    /// Ends every leg but the served one, and frees the agents who were on them or had an offer.
+    pub(super) fn release_others(&mut self, turn: &mut Turn, call: &Call, cause: Cause) {
+        self.edit_call(turn, call.id, |call| {
             let others: Vec<LegNumber> =
                 call.legs.keys().copied().filter(|leg| *leg != call.served).collect();
             for leg in others {
@@ -51,8 +57,6 @@ impl Center {
         for other in call.agents_of(others).into_iter().chain(offered) {
             self.free_agent(turn, call, &other, (Side::System, cause));
         }
-        self.goes_back(turn, id, &agent, way);
-        true
     }
 
     fn way_back(&self, at: Millis, call: &Call, agent: &AgentId) -> Option<WayBack> {

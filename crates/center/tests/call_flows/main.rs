@@ -3,6 +3,7 @@
 
 mod after;
 mod agents;
+mod announcements;
 mod audit;
 mod call_back;
 mod campaign_calls;

@@ -182,6 +182,7 @@ impl Fold {
             }
             What::Parked { slot, .. } => format!("parked in slot {slot}"),
             What::PickedUp { by, .. } => format!("on its way to {by}"),
+            What::EndAnnounced { .. } => "hearing an announcement".to_owned(),
             What::Held { .. } => return self.held = true,
             What::Retrieved { .. } => return self.held = false,
             What::Screened { .. }
@@ -242,9 +243,10 @@ impl Fold {
         match what {
             What::Arrived { .. } => (Lane::Caller, Lane::Node),
             What::Dialled { .. } => (Lane::Agent, Lane::Node),
-            What::Screened { .. } | What::Ended { .. } | What::ToBeCalledBack { .. } => {
-                (Lane::Node, Lane::Caller)
-            }
+            What::EndAnnounced { .. }
+            | What::Screened { .. }
+            | What::Ended { .. }
+            | What::ToBeCalledBack { .. } => (Lane::Node, Lane::Caller),
             What::EnteredFlow { .. }
             | What::Step { .. }
             | What::ActionFailed { .. }

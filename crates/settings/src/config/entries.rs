@@ -189,7 +189,7 @@ pub struct Queue {
     #[serde(default)]
     pub record: bool,
     /// Overflow: the number to which callers are sent when the queue is full or closed, when it has
-    /// no agents, or when they have waited too long. Without it the call ends.
+    /// no agents, or when they have waited too long. Without it they hear why, and the call ends.
     pub overflow: Option<Dialled>,
     /// What its agents are also given while they are in a call, as far as their points go.
     #[serde(default)]

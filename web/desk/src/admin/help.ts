@@ -131,7 +131,7 @@ const HELP: Record<string, [string, (string | undefined)?]> = {
   "queue.priority": ["同一批坐席服务多个队列时，数字大的优先。", "When queues share agents, the queue with the higher number is served first."],
   "queue.age_seconds": ["等待多少秒相当于提高一级优先级，使低优先级的客户最终也能得到服务。0：始终高优先级先接。", "A caller's priority rises by one each time they have waited this long, so low-priority calls are answered eventually. With 0, higher priority always goes first."],
   "queue.last_agent_seconds": ["再次来电的客户为上次接待的坐席等待多久。0：不等待。", "How long a repeat caller waits for their previous agent, if that agent is signed in. 0 turns this off."],
-  "queue.overflow": ["队列已满或等待过久的客户转到哪个号码。不选：结束通话。", "Where callers go when the queue is full, closed or without agents, or when they have waited too long. Leave empty to end the call."],
+  "queue.overflow": ["队列已满或等待过久的客户转到哪个号码。不选：播报原因后结束通话。", "Where callers go when the queue is full, closed or without agents, or when they have waited too long. Leave empty to tell them why and end the call."],
   "queue.overflow_wait": ["等待过久的客户改转到这里。", "Where callers go after the maximum wait time. Defaults to the overflow number."],
   "queue.overflow_full": ["队列已满时改转到这里。", "Where callers go when the queue is full. Defaults to the overflow number."],
   "queue.overflow_closed": ["非营业时间的来电改转到这里。", "Where callers go outside business hours. Defaults to the overflow number."],

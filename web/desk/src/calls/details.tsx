@@ -73,7 +73,7 @@ export function Details({ call, tellsAll, remote }: { call: Cdr; tellsAll: boole
             return (
               <li key={place} style={{ "--tone": colour(kind?.tone ?? "away") } as CSSProperties}>
                 <span className="number soft">+{clock(segment.began - call.arrived)}</span>
-                <b>{kind ? t(kind.text, { with: queues[whom]?.name ?? agents[whom]?.name ?? whom }) : segment.kind}</b>
+                <b>{whom.startsWith("announcement:") ? t("toldWhyCallEnds") : kind ? t(kind.text, { with: queues[whom]?.name ?? agents[whom]?.name ?? whom }) : segment.kind}</b>
                 <span className="number">{clock(lasted(segment, call))}{segment.held_ms > 0 && ` (${t("callHeld", { time: clock(segment.held_ms) })})`}</span>
               </li>
             );
