@@ -47,19 +47,12 @@ struct Table {
     /// Those that have begun, moved or ended since they were stored.
     unsaved: BTreeSet<String>,
     answered: Answered,
-    /// The time in the last nonce.
-    nonce_ms: u64,
 }
 
 impl Default for Subscriptions {
     fn default() -> Self {
         let answered = Answered::with_room(ANSWERED_MAX);
-        Self(Mutex::new(Table {
-            active: BTreeMap::new(),
-            unsaved: BTreeSet::new(),
-            answered,
-            nonce_ms: 0,
-        }))
+        Self(Mutex::new(Table { active: BTreeMap::new(), unsaved: BTreeSet::new(), answered }))
     }
 }
 

@@ -27,9 +27,6 @@ const REQUEST_BYTES_MAX: usize = 4_096;
 
 const EXPIRES_SECONDS_MIN: u32 = 30;
 
-/// How far the time in a nonce may run ahead, so that each one differs.
-const NONCE_LEAD_MS_MAX: u64 = 5_000;
-
 /// The status and the reason phrase.
 type Refusal = (u16, &'static str);
 
@@ -47,7 +44,7 @@ impl Node {
         if let Some(Answer::Sent(peer, bytes)) = table.answered.get(now, &asked) {
             return self.send_sip(peer, bytes.clone());
         }
-        let phone = match table.authenticate(self, request) {
+        let phone = match self.subscriber(request) {
             Ok(phone) => phone,
             Err(challenge) => return self.send_sip(&back, challenge),
         };
@@ -67,21 +64,19 @@ impl Node {
         self.send_sip(&back, response.to_bytes());
         table.answered.keep(now, asked, Answer::Sent(back, response.to_bytes()));
     }
+
+    /// The phone's name, or the challenge.
+    fn subscriber(&self, request: &Request) -> Result<String, Vec<u8>> {
+        let (in_force, now_ms) = (self.in_force(), unix_ms());
+        let password = |user: &str| in_force.phones.get(user).cloned().map(Secret::Password);
+        let mut authenticator = self.dial_out.lock().unwrap_or_else(PoisonError::into_inner);
+        authenticator.verify(request, now_ms, password).map_err(|denied| {
+            authenticator.deny(request, denied, now_ms, &tag_of(request)).to_bytes()
+        })
+    }
 }
 
 impl Table {
-    /// The phone's name, or the challenge.
-    fn authenticate(&mut self, node: &Node, request: &Request) -> Result<String, Vec<u8>> {
-        let (in_force, now_ms) = (node.in_force(), unix_ms());
-        let password = |user: &str| in_force.phones.get(user).cloned().map(Secret::Password);
-        let mut authenticator = node.dial_out.lock().unwrap_or_else(PoisonError::into_inner);
-        authenticator.verify(request, now_ms, password).map_err(|denied| {
-            // A phone subscribes for all its keys at once. With one nonce, all answers but the first would be replays.
-            self.nonce_ms = (self.nonce_ms + 1).clamp(now_ms, now_ms + NONCE_LEAD_MS_MAX);
-            authenticator.deny(request, denied, self.nonce_ms, &tag_of(request)).to_bytes()
-        })
-    }
-
     fn accept(
         &mut self,
         node: &Node,

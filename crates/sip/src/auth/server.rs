@@ -1,10 +1,11 @@
 //! The server's side: challenges, and who a request is from (RFC 3261 §22.2, RFC 7616 §3.4.6).
 //!
-//! A nonce carries its time and is signed with the server's key, so that any node with the key
+//! A nonce carries its time and a serial number, and is signed with the server's key, so that any node with the key
 //! knows it as its own, and nothing is remembered of challenges that nobody answers. Remembered
 //! is only how far the count of an answered nonce has come.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicU32, Ordering};
 
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
@@ -28,6 +29,9 @@ pub const NONCES_MAX: usize = 16_384;
 /// Hexadecimal digits of a nonce's time in milliseconds.
 const TIME_DIGITS: usize = 12;
 
+/// Hexadecimal digits of its serial number.
+const SERIAL_DIGITS: usize = 8;
+
 /// Bytes of the signature that are sent: 128 bits.
 const SIGNATURE_BYTES: usize = 16;
 
@@ -37,6 +41,8 @@ pub struct Authenticator {
     realm: String,
     key: Key,
     algorithms: Vec<Algorithm>,
+    /// Makes each nonce unique. If two clients shared one, the second answer would look like a replay.
+    serial: AtomicU32,
     /// The highest count that was used, by nonce; nonces sort by their time.
     used: BTreeMap<String, u32>,
     /// Nonces of this time or before are stale, whatever their lifetime.
@@ -78,6 +84,7 @@ impl Authenticator {
             realm: realm.to_owned(),
             key: Key(key.to_vec()),
             algorithms: vec![Algorithm::Sha256, Algorithm::Md5],
+            serial: AtomicU32::new(0),
             used: BTreeMap::new(),
             forgotten_ms: 0,
             room: NONCES_MAX,
@@ -132,6 +139,28 @@ impl Authenticator {
         now_ms: u64,
         secret_of: impl FnOnce(&str) -> Option<Secret>,
     ) -> Result<String, Denied> {
+        let (username, nonce, count) = self.read(request, secret_of)?;
+        self.use_count(&nonce, count, now_ms)?;
+        Ok(username)
+    }
+
+    /// Checks the password and the nonce's age, and leaves the count unused. A replay passes, so this grants nothing.
+    pub fn check(
+        &self,
+        request: &Request,
+        now_ms: u64,
+        secret_of: impl FnOnce(&str) -> Option<Secret>,
+    ) -> Result<(), Denied> {
+        let (_, nonce, _) = self.read(request, secret_of)?;
+        self.check_age(&nonce, now_ms)
+    }
+
+    /// The user, nonce and count of credentials with the right password.
+    fn read(
+        &self,
+        request: &Request,
+        secret_of: impl FnOnce(&str) -> Option<Secret>,
+    ) -> Result<(String, String, u32), Denied> {
         let given = self.credentials(request).ok_or(Denied::NoCredentials)?;
         let field = |name| given.get(name).unwrap_or_default();
         let (username, nonce, uri) = (field("username"), field("nonce"), field("uri"));
@@ -151,8 +180,7 @@ impl Authenticator {
         if !is_uri_of(request, uri) {
             return Err(Denied::OtherUri);
         }
-        self.use_count(nonce, count, now_ms)?;
-        Ok(username.to_owned())
+        Ok((username.to_owned(), nonce.to_owned(), count))
     }
 
     /// The credentials for our realm; a request may have others (RFC 3261 §22.3). Without
@@ -163,13 +191,18 @@ impl Authenticator {
         })
     }
 
-    /// Uses up a nonce's count, which must be higher than those before (RFC 7616 §3.4).
-    fn use_count(&mut self, nonce: &str, count: u32, now_ms: u64) -> Result<(), Denied> {
+    fn check_age(&self, nonce: &str, now_ms: u64) -> Result<(), Denied> {
         let issued_ms = self.issued_ms(nonce).ok_or(Denied::Stale)?;
         let age_ms = now_ms.saturating_sub(issued_ms);
         if age_ms > NONCE_SECONDS * 1_000 || issued_ms <= self.forgotten_ms {
             return Err(Denied::Stale);
         }
+        Ok(())
+    }
+
+    /// Uses up a nonce's count, which must be higher than those before (RFC 7616 §3.4).
+    fn use_count(&mut self, nonce: &str, count: u32, now_ms: u64) -> Result<(), Denied> {
+        self.check_age(nonce, now_ms)?;
         match self.used.get_mut(nonce) {
             Some(highest) if *highest >= count => Err(Denied::Stale),
             Some(highest) => {
@@ -196,20 +229,23 @@ impl Authenticator {
     }
 
     fn nonce(&self, now_ms: u64) -> String {
-        let time = time_digits(now_ms);
-        let signature = hex(&self.signer(&time).finalize().into_bytes()[..SIGNATURE_BYTES]);
-        time + &signature
+        let serial = self.serial.fetch_add(1, Ordering::Relaxed);
+        self.signed(&format!("{}{serial:0SERIAL_DIGITS$x}", time_digits(now_ms)))
+    }
+
+    fn signed(&self, stamp: &str) -> String {
+        stamp.to_owned() + &hex(&self.signer(stamp).finalize().into_bytes()[..SIGNATURE_BYTES])
     }
 
     /// When a nonce of ours was made; none when it is not ours.
     fn issued_ms(&self, nonce: &str) -> Option<u64> {
         let issued_ms = issued_ms(nonce)?;
-        is_same(&self.nonce(issued_ms), nonce).then_some(issued_ms)
+        is_same(&self.signed(nonce.get(..TIME_DIGITS + SERIAL_DIGITS)?), nonce).then_some(issued_ms)
     }
 
-    fn signer(&self, time: &str) -> Hmac<Sha256> {
+    fn signer(&self, stamp: &str) -> Hmac<Sha256> {
         let mut mac = Hmac::<Sha256>::new_from_slice(&self.key.0).expect("a key of any length");
-        mac.update(time.as_bytes());
+        mac.update(stamp.as_bytes());
         mac.update(self.realm.as_bytes());
         mac
     }

@@ -357,3 +357,14 @@ fn comparison_is_exact() {
     assert!(is_same("abc", "abc"));
     assert!(!is_same("abc", "abd") && !is_same("abc", "ab") && !is_same("", "a"));
 }
+
+#[test]
+fn phones_that_are_challenged_in_the_same_millisecond_all_get_in() {
+    let mut script = Script::new();
+    let challenges = [(); 50].map(|()| script.challenge());
+    for challenge in challenges {
+        let request = script.answered(&challenge, &bob(), 1);
+        assert_eq!(script.server.check(&request, NOW_MS, secret_of), Ok(()));
+        assert_eq!(script.verify(&request), Ok("bob".into()));
+    }
+}
