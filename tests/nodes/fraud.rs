@@ -140,6 +140,42 @@ fn a_scanner_is_banned_everywhere_and_trunks_phones_and_callers_are_not() {
 }
 
 #[test]
+fn an_office_at_a_new_address_renews_its_lamps_and_a_guesser_learns_nothing() {
+    let entries = format!(
+        "[[number]]\nnumber = 'echo'\necho = true\n[[agent]]\nid = 'ben'\npassword = 'ben'\nphone_password = 'ben'{DISTRUST}"
+    );
+    let node = crate::support::inside::Inside::start("127.0.137.70", &entries, &[]);
+    let ignored = || node.node().metrics.sip_ignored_total.get();
+    let signed = |challenge: &Response, password: &str| {
+        let credentials = Credentials { username: "ben".into(), password: password.into() };
+        let uri = Uri::parse(b"sip:ben@tandem").unwrap();
+        let answer = respond(challenge, &credentials, &Method::Subscribe, &uri, "1").unwrap();
+        format!("Event: dialog\r\nAuthorization: {}\r\n", answer[0].1)
+    };
+    assert_eq!(Sender::at("127.0.137.71", node.sip()).registers_ben("ben"), 200);
+
+    // Each lamp has a socket here, so that no NOTIFY is taken for a response.
+    let lamps = [(); 120].map(|()| Sender::at("127.0.137.72", node.sip()));
+    let challenges = lamps.each_ref().map(|lamp| {
+        lamp.asks("OPTIONS", "ben", "");
+        lamp.asks("SUBSCRIBE", "ben", "Event: dialog\r\n")
+    });
+    for (lamp, challenge) in lamps.iter().zip(&challenges) {
+        assert_eq!(lamp.asks("SUBSCRIBE", "ben", &signed(challenge, "ben")).status(), 200);
+    }
+    assert!(!node.node().may_ban("127.0.137.72".parse().unwrap()));
+    assert_eq!(ignored(), 0);
+
+    let guesser = Sender::at("127.0.137.73", node.sip());
+    let challenge = guesser.asks("SUBSCRIBE", "ben", "");
+    for password in std::iter::repeat_n("wrong", 25).chain(["ben"]) {
+        guesser.sends("SUBSCRIBE", "ben", &signed(&challenge, password));
+    }
+    wait_until("all guesses after the twentieth get silence", A_MINUTE, || ignored() == 6);
+    assert!(node.node().may_ban("127.0.137.73".parse().unwrap()));
+}
+
+#[test]
 fn a_limit_holds_on_all_nodes_and_raises_an_alarm_until_it_is_raised() {
     let ip = "127.0.137.40";
     let more = "[[number]]\nnumber = 'night'\noutside = '90305551234'\n\

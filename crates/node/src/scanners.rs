@@ -15,6 +15,8 @@ use std::time::{Duration, Instant};
 use tandem_center::fraud::{FraudCommand, NEW_BANS_MAX, Offence};
 use tandem_center::{AgentId, Command};
 use tandem_settings::address::network::Reach;
+use tandem_settings::clock::unix_ms;
+use tandem_sip::auth::{Denied, Secret};
 use tandem_sip::wire::{HeaderName, Method, Peer, Request};
 
 use self::sources::Sources;
@@ -32,6 +34,11 @@ const STRIKE_FADES: Duration = Duration::from_secs(2);
 
 /// The same for logins as one phone. A phone with a mistyped password retries more slowly.
 const LOGIN_FADES: Duration = Duration::from_secs(5);
+
+/// Requests in one phone's name that guess nothing, such as keep-alives and subscriptions before their challenge. It is
+/// enough for a console to send each of its 256 subscriptions four times. Further ones are suspicious.
+const ROUTINE_MAX: u32 = 1_024;
+const ROUTINE_FADES: Duration = Duration::from_millis(100);
 
 /// Parts of the user agents of scanning tools, in lower case.
 const TOOLS: [&str; 7] = [
@@ -70,11 +77,19 @@ struct State {
     sources: Sources,
     strikes: Strikes<IpAddr>,
     logins: Strikes<(IpAddr, AgentId)>,
+    routine: Strikes<(IpAddr, AgentId)>,
     /// To be banned in the next round. When it is full, others follow with their next request.
     offenders: HashMap<IpAddr, Offence>,
     offended: Arc<tokio::sync::Notify>,
     /// A sorted copy of the replicated bans, so that a flood does not wait for the state's lock.
     banned: Vec<IpAddr>,
+}
+
+impl State {
+    /// Whether even requests for phones that exist get silence. Answering only those would give their names away.
+    fn is_silenced(&self, source: IpAddr, standing: Standing, now: Instant) -> bool {
+        standing != Standing::Known && self.strikes.count(&source, now, STRIKE_FADES) > ANSWERED_MAX
+    }
 }
 
 impl Scanners {
@@ -159,6 +174,12 @@ impl Node {
         {
             return None;
         }
+        if phone
+            .as_ref()
+            .is_some_and(|phone| self.is_routine(request, peer.remote.ip(), phone, standing))
+        {
+            return None;
+        }
         if *method == Method::Register || request.header(HeaderName::Authorization).is_some() {
             return self.offence_in_login(source_of(peer.remote.ip()), phone, standing);
         }
@@ -177,6 +198,45 @@ impl Node {
         (!is_expected).then_some(Offence::UnknownNumbers)
     }
 
+    /// Whether this is what a real phone sends from a new address. The right password makes that address known at once.
+    fn is_routine(
+        &self,
+        request: &Request,
+        ip: IpAddr,
+        phone: &AgentId,
+        standing: Standing,
+    ) -> bool {
+        let (in_force, now, source) = (self.in_force(), Instant::now(), source_of(ip));
+        let password = |user: &str| {
+            in_force
+                .phones
+                .get(user)
+                .filter(|_| user == phone.as_str())
+                .cloned()
+                .map(Secret::Password)
+        };
+        let checked = self.dial_out.lock().unwrap_or_else(PoisonError::into_inner).check(
+            request,
+            unix_ms(),
+            password,
+        );
+        let (mut state, key) = (self.scanners.state(), (source, phone.clone()));
+        // A guesser who is over the limit must not learn that a guess was right.
+        let may_log_in = state.logins.count(&key, now, LOGIN_FADES) < ANSWERED_MAX;
+        let is_routine = match checked {
+            Ok(()) | Err(Denied::Stale) => may_log_in,
+            Err(Denied::NoCredentials) => {
+                !matches!(request.method(), Method::Register | Method::Invite)
+                    && !state.is_silenced(source, standing, now)
+            }
+            Err(Denied::Wrong | Denied::OtherUri) => false,
+        };
+        if is_routine && checked.is_ok() {
+            state.sources.remember_phone(ip);
+        }
+        is_routine && state.routine.add(key, now, ROUTINE_FADES, ROUTINE_MAX) <= ROUTINE_MAX
+    }
+
     /// Each phone has its own count, so that a whole office can start at once, also with wrong passwords.
     fn offence_in_login(
         &self,
@@ -185,9 +245,7 @@ impl Node {
         standing: Standing,
     ) -> Option<Offence> {
         let (mut state, now) = (self.scanners.state(), Instant::now());
-        // Answering only for the phones that exist would give their names away.
-        let is_silenced = standing != Standing::Known
-            && state.strikes.count(&source, now, STRIKE_FADES) > ANSWERED_MAX;
+        let is_silenced = state.is_silenced(source, standing, now);
         let Some(phone) = phone else { return Some(Offence::UnknownUsers) };
         let logins = state.logins.add((source, phone), now, LOGIN_FADES, ANSWERED_MAX);
         (is_silenced || logins > ANSWERED_MAX).then_some(Offence::PasswordGuessing)

@@ -36,6 +36,14 @@ impl Sources {
         }
     }
 
+    /// A phone there has given its password.
+    pub(super) fn remember_phone(&mut self, ip: IpAddr) {
+        // Half of the room is left for registered phones.
+        if self.known.len() < KNOWN_MAX / 2 {
+            self.known.insert(source_of(ip), Instant::now());
+        }
+    }
+
     /// It may be a server of a provider that no trunk's `sources` lists.
     pub(super) fn remember_caller(&mut self, ip: IpAddr) {
         if self.callers.len() < KNOWN_MAX || self.callers.contains_key(&source_of(ip)) {
