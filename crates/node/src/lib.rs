@@ -34,6 +34,7 @@ pub mod notify;
 pub mod others;
 pub mod own_address;
 pub mod own_files;
+mod own_numbers;
 pub mod ports;
 pub mod publishing;
 mod purge;

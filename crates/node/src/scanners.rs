@@ -194,7 +194,8 @@ impl Node {
             || phone.is_some() && standing == Standing::Known
             || self
                 .replica
-                .read_local(|machine| machine.center().directory().route_of(&called).is_some());
+                .read_local(|machine| machine.center().directory().route_of(&called).is_some())
+            || crate::own_numbers::as_configured(&in_force.directory, &called).is_some();
         (!is_expected).then_some(Offence::UnknownNumbers)
     }
 

@@ -6,6 +6,7 @@
 //! us or to another node.
 
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_center::call::{TEXT_BYTES_MAX, WIRE_BYTES_MAX};
@@ -54,6 +55,7 @@ impl State {
                 return self.turn_away(invite);
             }
         };
+        let called = self.in_our_notation(called, phone.is_some());
         let salt = rand::random();
         let names = LegNames::derive(self.id, salt, LegNumber::FIRST);
         // What a caller is told of us follows the network that the call came by.
@@ -97,6 +99,14 @@ impl State {
             wire,
             answer_ready: true,
         })));
+    }
+
+    fn in_our_notation(&self, called: String, is_phone: bool) -> String {
+        if is_phone {
+            return called;
+        }
+        let directory = self.node.replica.read_local(|it| Arc::clone(it.center().directory()));
+        crate::own_numbers::as_configured(&directory, &called).unwrap_or(called)
     }
 
     /// Opens the leg's port and answers its offer. The error is the status of the refusal.
