@@ -287,6 +287,7 @@ pub(super) mod tests {
                 && of_trunks.closes_premium
                 && of_trunks.minutes.is_some()
         );
+        assert_eq!(config.directory(Default::default()).refuses("anonymous"), None);
         assert!(config.trunk.is_empty() && config.agent.len() == 2);
         assert!(config.agent.iter().all(|agent| agent.password.is_none()));
         assert!(config.http.strong_passwords);
