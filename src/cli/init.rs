@@ -126,7 +126,7 @@ impl Arguments {
         let sip = config.sip.udp.first().map_or(ip, |sip| sip.ip());
         self.starts()?;
         let at = format!("http://{ip}:{}", text::HTTP);
-        screen::say(&format!("\n  call it       any SIP phone to sip:1000@{sip}"));
+        screen::say(&format!("\n  call it       sip:1000@{sip}, from the phone below"));
         screen::say(&format!("  the desk      {at} as admin, password {}", passwords.admin));
         screen::say(&format!("  a phone       user ana, password {}, server {sip}", passwords.ana));
         screen::say("                (ana logs in at the desk with the same)");

@@ -44,7 +44,7 @@ fn a_node_is_made_and_two_join_it_while_a_caller_talks() {
     nodes[0].wait_ready();
     let mut line = Line::new("127.0.0.1", sip(1));
     let offer = line.sdp("sendrecv");
-    line.calls("alice", "echo", &offer);
+    line.calls_as(("ana", &phone_password(&folder, 1)), "echo", &offer);
     let answer = line.repeats_until(&[200], HALF_A_MINUTE);
     line.goes_on(&answer);
     line.acks("");
@@ -110,7 +110,7 @@ fn with_few_open_files_a_node_says_so_and_takes_calls() {
     let mut lines: Vec<Line> = (0..40).map(|_| Line::new("127.0.0.1", sip(7))).collect();
     for line in &mut lines {
         let offer = line.sdp("sendrecv");
-        line.calls("alice", "echo", &offer);
+        line.calls_as(("ana", &phone_password(&folder, 7)), "echo", &offer);
         let answer = line.repeats_until(&[200], HALF_A_MINUTE);
         line.goes_on(&answer);
         line.acks("");
@@ -167,6 +167,11 @@ fn a_node_is_ready_when_channels_and_order_types_exist_and_does_not_wait_for_eve
     cluster.nodes[1].wait_ready();
     let ready = get(cluster.http(2), "/readyz", None).unwrap().1;
     assert!(ready.contains("order types of this node's configuration are not in force"), "{ready}");
+}
+
+fn phone_password(folder: &Path, node: usize) -> String {
+    let text = fs::read_to_string(file(folder, node)).unwrap();
+    text.split_once("phone_password = ").unwrap().1.split('"').nth(1).unwrap().to_owned()
 }
 
 fn sip(node: usize) -> SocketAddr {

@@ -32,7 +32,7 @@ fn a_machine_gets_the_package_a_call_an_upgrade_and_is_clean_afterwards() {
     assert!(machine.has("usr/share/bash-completion/completions/tandem"));
     let said = machine.does(&["tandem", "init", "--address", IP]);
     println!("installed and configured in {:?}", begun.elapsed());
-    calls_echo();
+    calls_echo(&said);
 
     // It is a user of its own, with what the unit gives it.
     let status = machine.status_of_node();
@@ -63,7 +63,7 @@ fn a_machine_gets_the_package_a_call_an_upgrade_and_is_clean_afterwards() {
     assert_ne!(machine.pid(), before, "the new program runs");
     assert!(machine.does(&["dpkg-query", "-W", "tandem"]).contains("0.0.2"));
     assert_eq!(logs_in(), 200);
-    calls_echo();
+    calls_echo(&said);
 
     machine.does(&["apt-get", "remove", "-y", "-qq", "tandem"]);
     assert!(get(http(), "/healthz", None).is_err(), "the node has ended");
@@ -76,10 +76,12 @@ fn http() -> std::net::SocketAddr {
     format!("{IP}:8080").parse().unwrap()
 }
 
-fn calls_echo() {
+/// With the phone that `tandem init` has printed.
+fn calls_echo(said: &str) {
+    let password = said.split_once("user ana, password ").unwrap().1.split(',').next().unwrap();
     let mut line = Line::new("127.0.0.1", format!("{IP}:5060").parse().unwrap());
     let offer = line.sdp("sendrecv");
-    line.calls("alice", "echo", &offer);
+    line.calls_as(("ana", password), "echo", &offer);
     let answer = line.repeats_until(&[200], Duration::from_secs(30));
     line.goes_on(&answer);
     line.acks("");

@@ -1,6 +1,6 @@
 //! What would be silent: addresses that peers are told and cannot reach, and caller IDs that providers refuse.
 //!
-//! Owns the advice that `check-config` and the start of a node give. Refuses nothing, since it cannot
+//! Owns the advice that `tandem check`, the log and the desk show. Refuses nothing, since it cannot
 //! know all networks; it says what it sees, and what to write.
 
 use std::fmt;
@@ -51,7 +51,17 @@ impl fmt::Display for Advice {
 #[must_use]
 pub fn advice(config: &Config, own: &[Own]) -> Vec<Advice> {
     let is_contained = MARKS_OF_CONTAINERS.iter().any(|mark| Path::new(mark).exists());
-    advice_in(config, own, is_contained)
+    [crate::admission::advice(config), advice_in(config, own, is_contained)].concat()
+}
+
+/// Every warning about the configuration in force at this node, for its administrators. It reads files.
+#[must_use]
+pub fn in_force(node: &crate::node::Node) -> Vec<String> {
+    let config = &node.in_force().config;
+    let own = tandem_settings::address::machine::addresses().unwrap_or_default();
+    let found = node.refused_callers.advice().into_iter().chain(advice(config, &own));
+    let found = found.map(|advice| advice.to_string());
+    found.chain(config.fraud_advice()).chain(crate::lacks::of(config)).collect()
 }
 
 fn advice_in(config: &Config, own: &[Own], is_contained: bool) -> Vec<Advice> {

@@ -7,6 +7,7 @@
 
 mod account_advice;
 pub mod actors;
+mod admission;
 pub mod advice;
 pub mod alarms;
 pub mod apart;

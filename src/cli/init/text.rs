@@ -72,6 +72,8 @@ data = {data:?}
 [sip]
 udp = ["{sip}"]
 tcp = ["{sip}"]
+# Only trunks and phones with a password may call: docs/operate/fraud.md.
+require_authentication = true
 
 # Browsers give a page the microphone only over HTTPS: docs/operate/networks.md.
 [http]
@@ -288,6 +290,7 @@ pub(super) mod tests {
                 && of_trunks.minutes.is_some()
         );
         assert_eq!(config.directory(Default::default()).refuses("anonymous"), None);
+        assert!(config.sip.require_authentication);
         assert!(config.trunk.is_empty() && config.agent.len() == 2);
         assert!(config.agent.iter().all(|agent| agent.password.is_none()));
         assert!(config.http.strong_passwords);

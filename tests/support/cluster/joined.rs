@@ -16,6 +16,8 @@ impl Cluster {
         assert!(init(&format!("{prefix}1"), &folder).status().unwrap().success());
         let file = folder.join("node.toml");
         let text = fs::read_to_string(&file).unwrap();
+        // The callers of these tests have no passwords.
+        let text = text.replace("require_authentication = true", "");
         let (others, _) = text.split_once("id = \"admin\"").unwrap();
         let people = "id = \"admin\"\npassword = \"admin\"\nrole = \"administrator\"\n\
                       [[agent]]\nid = \"sue\"\npassword = \"sue\"\nrole = \"supervisor\"\n";

@@ -5,6 +5,23 @@ use std::time::{Duration, Instant};
 use super::{Line, Message};
 
 impl Line {
+    /// Calls as a phone does: it is challenged, and sends the INVITE again with its password.
+    pub fn calls_as(&mut self, (user, password): (&str, &str), number: &str, sdp: &str) {
+        use tandem_sip::{auth, wire};
+        self.calls(user, number, sdp);
+        let challenge = self.repeats_until(&[401], Duration::from_secs(30));
+        self.acks_refusal();
+        let challenge =
+            wire::Message::parse(challenge.0.as_bytes()).unwrap().into_response().unwrap();
+        let credentials = auth::Credentials { username: user.into(), password: password.into() };
+        let uri = wire::Uri::parse(self.target.as_bytes()).unwrap();
+        let answer =
+            auth::respond(&challenge, &credentials, &wire::Method::Invite, &uri, "1").unwrap();
+        self.referring = format!("Authorization: {}\r\n", answer[0].1);
+        self.tries_again(number, sdp);
+        self.referring.clear();
+    }
+
     /// Waits for a new call, and ignores what is left of the previous one.
     pub fn is_called_within(&mut self, time: Duration) -> Message {
         let (deadline, mut buffer) = (Instant::now() + time, [0; 65_536]);

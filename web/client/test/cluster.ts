@@ -16,13 +16,13 @@ export class Cluster {
   private readonly nodes: ChildProcess[] = [];
 
   /** With the call centre of a solution, or of a folder like one, in place of their own, if one is named, and more entries. */
-  async start(solution?: string, more = ""): Promise<void> {
+  async start(solution?: string, more = "", sip = ""): Promise<void> {
     const program = process.env["TANDEM"];
     if (!program) throw new Error("TANDEM is to name the program of a node");
     for (const node of [1, 2, 3]) {
       let config = join(ROOT, `config/cluster/node${node}.toml`);
       if (solution) {
-        const [own] = readFileSync(config, "utf8").split("[flows]");
+        const [own] = readFileSync(config, "utf8").replace("[sip]\n", `[sip]\n${sip}\n`).split("[flows]");
         const folder = resolve(ROOT, "config/solutions", solution);
         config = join(this.folder, `node${node}.toml`);
         writeFileSync(config, `${own}[flows]\ndirectory = "${folder}/flows"\n${readFileSync(join(folder, "centre.toml"), "utf8")}${more}`);

@@ -99,7 +99,7 @@ beforeAll(async () => {
   writeFileSync(join(folder, "flows/menu.toml"), FLOW);
   writeFileSync(join(folder, "centre.toml"), CENTRE);
   const solution = relative(fileURLToPath(new URL("../../../config/solutions", import.meta.url)), folder);
-  await Promise.all([cluster.start(solution), once(site.listen(0, "127.0.0.1"), "listening")]);
+  await Promise.all([cluster.start(solution, "", "require_authentication = true"), once(site.listen(0, "127.0.0.1"), "listening")]);
   chromium = await browser(600);
   ({ token } = await api<{ token: string }>("login", { user: "sue", password: "sue" }));
   await new Promise((done) => (desk.listen(({ is }) => is === "connected" && done(is)), desk.start()));

@@ -12,6 +12,7 @@ use rand::distr::{Alphanumeric, SampleString as _};
 use serde::{Deserialize, Serialize};
 use tandem_media::srtp;
 use tandem_node::call_encryption::engine_keys;
+use tandem_sip::auth::Credentials;
 use tandem_sip::leg::{
     Identity, Leg, LegEvent, LegExport, LegStatus, Outgoing, Output, Settings, answer_stray,
     cseq_skip,
@@ -119,6 +120,7 @@ impl Line {
         (user, place): (&str, Place),
         codec: CodecKind,
         (number, peer): (&str, Peer),
+        credentials: Credentials,
     ) -> Self {
         let (session, to) = (rand::random::<u64>() >> 2, format!("sip:{number}@{}", peer.remote));
         let capabilities = capabilities(codec, peer.transport, &[]);
@@ -132,7 +134,7 @@ impl Line {
             routes: Vec::new(),
             peer,
             sdp: said.clone(),
-            credentials: None,
+            credentials: Some(credentials),
             headers: Vec::new(),
             max_forwards: 70,
         };

@@ -275,7 +275,8 @@ impl Session {
                     hop(self.transport, station.facing(self.place.sip), self.place.sip),
                 ),
             );
-            self.line = Some(Line::calls(now, from, self.phones.ways.codec, to));
+            let credentials = self.phones.node.visitor_credentials();
+            self.line = Some(Line::calls(now, from, self.phones.ways.codec, to, credentials));
         }
         let Some(line) = &mut self.line else { return };
         match frame {

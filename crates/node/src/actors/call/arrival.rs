@@ -51,8 +51,9 @@ impl State {
         let phone = match self.dialling_agent(invite, &peer, &called) {
             Ok(phone) => phone,
             Err(challenge) => {
-                self.node.send_sip(&reply_to(invite, &peer), challenge.to_bytes());
-                return self.turn_away(invite);
+                // First, or a quick answer to the challenge would come to this actor as it stops.
+                self.turn_away(invite);
+                return self.node.send_sip(&reply_to(invite, &peer), challenge.to_bytes());
             }
         };
         let called = self.in_our_notation(called, phone.is_some());

@@ -1,0 +1,177 @@
+//! Who may call under `[sip] require_authentication`, and warnings about who is let in or kept out.
+//!
+//! Everybody but a trunk gets the same challenge, so it reveals neither phones nor numbers. A provider that calls from
+//! an unlisted address cannot answer it, so such calls are shown to administrators.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use sha2::{Digest as _, Sha256};
+use tandem_center::directory::Screening;
+use tandem_settings::clock::unix_ms;
+use tandem_settings::config::Config;
+use tandem_settings::config::entries::ScreenAction;
+use tandem_sip::auth::{Credentials, Secret};
+use tandem_sip::wire::{Peer, Request, Response};
+
+use crate::actors::sip_transport::tag_of;
+use crate::advice::Advice;
+use crate::node::Node;
+use crate::own_numbers;
+
+/// The user of calls from a web chat. No phone can have this name.
+const VISITOR: &str = "(visitor)";
+
+/// Refused addresses that are kept, and for how long. A further one replaces the oldest.
+const REFUSED_MAX: usize = 8;
+const REFUSED_FOR: Duration = Duration::from_secs(86_400);
+
+/// When each address last called one of our numbers in vain, and which one.
+#[derive(Debug, Default)]
+pub(crate) struct RefusedCallers(Mutex<BTreeMap<IpAddr, (Instant, String)>>);
+
+impl RefusedCallers {
+    fn recent(&self) -> MutexGuard<'_, BTreeMap<IpAddr, (Instant, String)>> {
+        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        all.retain(|_, (at, _)| at.elapsed() < REFUSED_FOR);
+        all
+    }
+
+    fn note(&self, ip: IpAddr, called: &str) {
+        let mut all = self.recent();
+        all.insert(ip, (Instant::now(), called.to_owned()));
+        let oldest = all.iter().min_by_key(|(_, (at, _))| *at).map(|(ip, _)| *ip);
+        if let Some(oldest) = oldest.filter(|_| all.len() > REFUSED_MAX) {
+            all.remove(&oldest);
+        }
+    }
+
+    pub(crate) fn advice(&self) -> Option<Advice> {
+        let calls: Vec<_> =
+            self.recent().iter().map(|(ip, (_, to))| format!("{ip} to {to}")).collect();
+        let message = format!(
+            "calls from unknown addresses were refused in the last 24 hours: {}. If your provider \
+             confirms that an address is theirs, add it to the trunk's allowed IP addresses",
+            calls.join(", ")
+        );
+        (!calls.is_empty()).then_some(Advice { key: "[[trunk]] sources", message })
+    }
+}
+
+impl Node {
+    /// What this node's own gateway authenticates with when a web visitor calls.
+    #[must_use]
+    pub fn visitor_credentials(&self) -> Credentials {
+        let hash = Sha256::new().chain_update(VISITOR).chain_update(self.nonce_key).finalize();
+        let password = hash.iter().map(|byte| format!("{byte:02x}")).collect();
+        Credentials { username: VISITOR.to_owned(), password }
+    }
+
+    /// Whether the setting asks this caller for a password. `is_phone`: the INVITE comes from the phone that it names.
+    pub(crate) fn must_authenticate(&self, invite: &Request, peer: &Peer, is_phone: bool) -> bool {
+        if !self.config.sip.require_authentication {
+            return false;
+        }
+        let (in_force, ip) = (self.in_force(), peer.remote.ip().to_canonical());
+        let routes = &in_force.routes;
+        // A trunk that lists no sources calls from the servers that we call.
+        let unlisted = routes.trunks().filter(|trunk| trunk.sources.is_empty());
+        let mut servers = unlisted.filter_map(|trunk| routes.servers(trunk, None).ok()).flatten();
+        let is_trunk = crate::trunks::Brought::by(&in_force, invite, peer.remote).trunk.is_some()
+            || servers.any(|hop| hop.address.ip() == ip);
+        // A configured device without a password has only its address to show.
+        let is_device = is_phone && !self.names_a_phone(invite);
+        if is_trunk {
+            self.refused_callers.recent().remove(&ip);
+        }
+        !is_trunk && !is_device
+    }
+
+    /// The user whose password an INVITE carries, or the challenge.
+    pub(crate) fn authenticate(
+        &self,
+        invite: &Request,
+        peer: &Peer,
+        called: &str,
+    ) -> Result<String, Box<Response>> {
+        let (in_force, now, ip) = (self.in_force(), unix_ms(), peer.remote.ip().to_canonical());
+        let password = |user: &str| {
+            let of_visitor = (user == VISITOR).then(|| self.visitor_credentials().password);
+            of_visitor.or_else(|| in_force.phones.get(user).cloned()).map(Secret::Password)
+        };
+        let mut authenticator = self.dial_out.lock().unwrap_or_else(PoisonError::into_inner);
+        let user = authenticator.verify(invite, now, password);
+        let user =
+            user.map_err(|why| Box::new(authenticator.deny(invite, why, now, &tag_of(invite))));
+        drop(authenticator);
+        let is_ours = || {
+            in_force.directory.route_of(called).is_some()
+                || own_numbers::as_configured(&in_force.directory, called).is_some()
+        };
+        if user.is_ok() {
+            self.refused_callers.recent().remove(&ip);
+        } else if !self.names_a_phone(invite) && is_ours() {
+            self.refused_callers.note(ip, called);
+        }
+        user
+    }
+
+    /// Whether From names a phone that has a password.
+    fn names_a_phone(&self, invite: &Request) -> bool {
+        let user = invite.from().uri().user_unescaped().unwrap_or_default();
+        self.in_force().phones.contains_key(&*String::from_utf8_lossy(&user))
+    }
+}
+
+/// Settings of earlier installations that let strangers in, or keep customers out.
+pub(crate) fn advice(config: &Config) -> Vec<Advice> {
+    let mut found = Vec::new();
+    let is_reachable = config.sip.listens().iter().any(|at| !at.ip().is_loopback());
+    if is_reachable && !config.sip.require_authentication && !config.is_witness() {
+        let message = "anybody who reaches this node can ring its extensions, and cause paid calls through \
+                       numbers that lead outside. List your providers' addresses in their trunks' sources, \
+                       then set this to true in each node's file (docs/operate/fraud.md)";
+        found.push(Advice { key: "[sip] require_authentication", message: message.to_owned() });
+    }
+    let refuses_hidden = config.screen.iter().any(|entry| {
+        entry.pattern.as_str() == "anonymous"
+            && entry.action == ScreenAction::Deny
+            && entry.status.get() == Screening::STATUS_DEFAULT
+    });
+    if refuses_hidden {
+        let message = "callers who hide their number are refused without a reason. Remove the entry for \
+                       anonymous callers, or set its status to 433, which tells their network why";
+        found.push(Advice { key: "[[screen]]", message: message.to_owned() });
+    }
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_defaults_of_earlier_installations_get_warnings() {
+        let keys = |sip: &str, screen: &str| {
+            let text = format!(
+                "[sip]\nudp = ['192.0.2.1:5060']\ntcp = []\n{sip}\n\
+                 [[screen]]\npattern = 'anonymous'\naction = 'deny'\n{screen}"
+            );
+            let config = Config::parse(&text, std::path::Path::new("node.toml")).unwrap();
+            Vec::from_iter(advice(&config).iter().map(|advice| advice.key))
+        };
+        assert_eq!(keys("", ""), ["[sip] require_authentication", "[[screen]]"]);
+        assert_eq!(keys("require_authentication = true", "status = 433"), [""; 0]);
+        assert_eq!(advice(&Config::built_in()), []);
+    }
+
+    #[test]
+    fn only_the_latest_refused_addresses_are_kept() {
+        let refused = RefusedCallers::default();
+        (1..=20).for_each(|host| refused.note([192, 0, 2, host].into(), "1000"));
+        assert_eq!(refused.recent().len(), REFUSED_MAX);
+        assert!(refused.advice().unwrap().message.contains("192.0.2.20 to 1000"));
+    }
+}
