@@ -10,6 +10,7 @@ mod support;
 mod accounts;
 mod actors_die;
 mod addresses;
+mod admission;
 mod after;
 mod agreed;
 mod alarms;

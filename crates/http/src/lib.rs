@@ -83,6 +83,7 @@ mod table;
 mod team;
 mod trunks;
 pub mod visitors;
+mod warnings;
 
 pub use clock::{ClockSet, ClockView, NodeClock};
 pub use configuration::{Change, Changes, Edition, PublishedAs, ToPublish};

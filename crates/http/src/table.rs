@@ -55,6 +55,7 @@ pub(super) fn all(features: FeatureList) -> impl Iterator<Item = &'static Endpoi
         super::directory::ROUTES,
         super::fraud::ROUTES,
         super::jobs::ROUTES,
+        super::warnings::ROUTES,
     ]
     .into_iter()
     .chain(of_features)

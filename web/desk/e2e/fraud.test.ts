@@ -79,4 +79,10 @@ test("a refusal names its cause, and one button each raises the limit and lifts 
   await page.getByRole("link", { name: "Edit call limits" }).click();
   await page.getByText("Each agent").first().click();
   await page.getByRole("combobox", { name: "International numbers" }).waitFor();
+
+  for (const path of ["configuration", "cluster"]) {
+    await page.goto(page.url().replace(/#.*/, `#/${path}`));
+    await page.reload();
+    await page.getByTestId("configuration-warnings").getByText("the bill of trunk carrier").waitFor();
+  }
 });

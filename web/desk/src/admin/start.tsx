@@ -8,6 +8,7 @@ import type { Draft } from "./drafts";
 import { called, listOf } from "./entries";
 import { help } from "./help";
 import { FIRST } from "./layout";
+import { ConfigurationWarnings } from "./warnings";
 import { word } from "./words";
 
 /** So many are named. */
@@ -32,6 +33,7 @@ export function Start({ draft, rest }: { draft: Draft; rest: (readonly [key: str
   }
   return (
     <div className="stack">
+      <ConfigurationWarnings />
       <ol className="sheet set-steps" aria-label={t("setUp")}>
         {FIRST.map((section) => {
           const there = names(section);

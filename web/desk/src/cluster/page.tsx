@@ -3,6 +3,7 @@
 import { App, Button } from "antd";
 import type { Alarm } from "tandem-client";
 
+import { ConfigurationWarnings } from "../admin/warnings";
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import { Figure, Head, Hint, Mark, Sheet, When } from "../parts";
@@ -112,6 +113,7 @@ export default function ClusterPage() {
             );
           })}
         </div>
+        {isAdministrator && <ConfigurationWarnings />}
         {nodes.length === 1 && <Hint>{t("oneNode")}</Hint>}
         {ofAlarms.answer && alarms.length === 0 && !failure && <Mark tone="free">{t("alarmsNone")}</Mark>}
       </div>

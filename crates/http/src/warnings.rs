@@ -1,0 +1,39 @@
+//! Shows administrators what `tandem check` would warn of, for the configuration in force.
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::Serialize;
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::words::Role;
+
+use super::commands::require;
+use super::endpoint::{Content, Endpoint, get};
+use super::routes::Who;
+use super::shared::Api;
+
+pub(super) const ROUTES: &[Endpoint] = &[get(
+    "/api/v1/configuration/warnings",
+    "Settings in force that are unsafe or will not work, as this node sees them",
+    || web::get().to(list),
+)
+.named("getConfigurationWarnings")
+.of_role(Role::Administrator)
+.gives(Content::Json(|schemas| schemas.subschema_for::<ConfigurationWarnings>()))];
+
+/// Warnings about the configuration in force.
+#[derive(Debug, Serialize, JsonSchema)]
+struct ConfigurationWarnings {
+    /// Each says in English what would happen, and what to change. The wording may change.
+    warnings: Vec<String>,
+}
+
+async fn list(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
+    require(&who.0, Role::Administrator)?;
+    let node = api.backend.running();
+    let found = web::block(move || node.map(|node| tandem_node::advice::in_force(&node))).await;
+    let warnings = found.map_or_else(
+        |error| vec![format!("the configuration could not be checked: {error}")],
+        Option::unwrap_or_default,
+    );
+    Ok(HttpResponse::Ok().json(ConfigurationWarnings { warnings }))
+}

@@ -1,0 +1,25 @@
+// What the node warns of in the configuration in force. Only administrators may ask for it.
+
+import type { ReactElement } from "react";
+
+import { useText } from "../context";
+import { Hint, Mark, Sheet } from "../parts";
+import { useGet } from "../query";
+
+const POLL = { everyMs: 10_000 };
+
+export function ConfigurationWarnings(): ReactElement | null {
+  const { t } = useText();
+  const { answer, error } = useGet<{ warnings: string[] }>("/api/v1/configuration/warnings", POLL);
+  if (!error && !answer?.warnings.length) return null;
+  return (
+    <Sheet title={<Mark tone="held">{t("configurationWarnings")}</Mark>} data-testid="configuration-warnings">
+      <Hint>{error ?? t("configurationWarningsHint")}</Hint>
+      <ul lang="en" style={{ marginBottom: 0, overflowWrap: "anywhere" }}>
+        {answer?.warnings.map((warning) => (
+          <li key={warning}>{warning}</li>
+        ))}
+      </ul>
+    </Sheet>
+  );
+}
