@@ -96,7 +96,8 @@ test("every tab controls the call, one rings, and another continues the call whe
   expect([await hasRung(first), await hasRung(second)]).toEqual([true, false]);
 
   await press(second, "Mute");
-  await first.getByRole("button", { name: "Unmute" }).waitFor();
+  // Each tab learns of it over its own connection, and the shortcut toggles what its tab shows.
+  for (const tab of [first, second]) await tab.getByRole("button", { name: "Unmute" }).waitFor();
   await second.keyboard.press("Alt+M");
   await second.keyboard.press("Alt+H");
   await Promise.all([state(first, "held"), customer.hears(ANA, false)]);
