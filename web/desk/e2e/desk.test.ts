@@ -93,7 +93,7 @@ test("an agent takes a call, holds it, loses the node, and says what it came to"
   expect(await removed.json()).toMatchObject({ changed: true });
   await ana.getByTestId("call").waitFor({ state: "detached" });
   await Promise.all([pageHears(ana, CUSTOMER), customer.hears(ANA)]);
-  const phone = sockets.filter((socket) => socket.url().endsWith("/phone") && !socket.isClosed());
+  const phone = sockets.filter((socket) => socket.url().includes("/phone?") && !socket.isClosed());
   expect(phone).toHaveLength(1);
   customer.hangsUp();
   await phone[0]!.waitForEvent("close");

@@ -37,7 +37,7 @@ test("the agent can still answer, and the record shows the takeover and the hold
   let rings = 0;
   ana.on("websocket", (socket) => {
     socket.on("framereceived", ({ payload }) => {
-      if (socket.url().endsWith("/phone") && String(payload).includes('"rings"')) rings += 1;
+      if (socket.url().includes("/phone?") && String(payload).includes('"rings"')) rings += 1;
     });
   });
   cluster.kill(ONE);

@@ -27,7 +27,7 @@ test("a call in the browser goes on when its node falls silent", async () => {
   await ana.getByRole("button", { name: /^Answer/ }).click();
   await pageHears(ana, CUSTOMER);
 
-  const moved = ana.waitForEvent("websocket", (socket) => socket.url().endsWith("/phone"));
+  const moved = ana.waitForEvent("websocket", (socket) => socket.url().includes("/phone?"));
   cluster.kill(LOST, "SIGSTOP");
   expect((await moved).url()).not.toContain(LOST);
   await pageHears(ana, CUSTOMER);

@@ -28,6 +28,9 @@ const SHOW_WITHIN_MS = 33;
 const BEGINS_AT_PHONE: Do["do"][] = ["dial", "supervise", "take-over", "pick-up"];
 const LIFTS_WITHIN_MS = 5_000;
 
+/** The node registers the phone once its audio has connected, and a call that is dialled before that would fail. */
+const REGISTERS_WITHIN_MS = 2_000;
+
 const SESSION = "tandem.session";
 
 export const HAS_PHONE = "tandem.phone-on";
@@ -70,6 +73,8 @@ export const isPhoneOn = (phone: PhoneState) => ["ready", "ringing", "talking"].
 
 /** The phone is on, and nobody would hear anything. */
 export const lacksAudio = ({ phone, hasNoAudio }: Lights) => hasNoAudio === true && isPhoneOn(phone);
+
+const takesCalls = (lights: Lights) => isPhoneOn(lights.phone) && !lacksAudio(lights);
 
 export class Desk {
   readonly floor: Shown<Floor>;
@@ -167,7 +172,7 @@ export class Desk {
 
   /** Whether a phone could ring for this person: that of the page, or another one. */
   async hasPhone(): Promise<boolean> {
-    if (isPhoneOn(this.lights.get().phone)) return true;
+    if (takesCalls(this.lights.get())) return true;
     await this.directory.look();
     return !this.directory.isWithoutPhone(this.person.agent);
   }
@@ -176,15 +181,21 @@ export class Desk {
   async takePhone(): Promise<boolean> {
     await this.tabs.takeOver();
     sessionStorage.setItem(HAS_PHONE, "yes");
-    return new Promise((then) => {
+    const works = await new Promise<boolean>((then) => {
       const stop = this.lights.listen(() => {
         const { phone } = this.lights.get();
         if (phone.is === "connecting") return;
         stop();
-        then(isPhoneOn(phone));
+        then(takesCalls(this.lights.get()));
       });
       void this.phone.start();
     });
+    const deadline = Date.now() + REGISTERS_WITHIN_MS;
+    while (works && this.directory.isWithoutPhone(this.person.agent) && Date.now() < deadline) {
+      await new Promise((then) => setTimeout(then, 50));
+      await this.directory.look();
+    }
+    return works;
   }
 
   /** There is nothing more to be said about the last call. */

@@ -4,6 +4,7 @@
 // one: when a node dies, or the page is reloaded, the audio is back by itself.
 
 import type { Explained } from "./errors";
+import { Microphone } from "./microphone";
 
 export type PhoneState =
   | { is: "off" }
@@ -45,7 +46,7 @@ const AUDIO_MS = 10_000;
 export const KEPT = "tandem.phone";
 /** The node at which a call rings. After a reload, that node hands the call over without ringing anew. */
 export const RINGS_AT = "tandem.rings-at";
-const DEVICE = "tandem.microphone";
+const SPEAKER = "tandem.speaker";
 
 export interface PhoneOptions {
   /** Translates a refusal. The chat on a customer's site has no room for the texts of all errors. */
@@ -63,7 +64,10 @@ export interface PhoneOptions {
 
 export class BrowserPhone {
   private state: PhoneState = { is: "off" };
-  private microphone: MediaStream | undefined;
+  readonly microphone = new Microphone();
+  private isSpeaking = false;
+  /** The node is ready, but sends no calls until the audio has connected. */
+  private awaitsAudio = false;
   private connection: RTCPeerConnection | undefined;
   private sender: RTCRtpSender | undefined;
   private socket: WebSocket | undefined;
@@ -80,28 +84,37 @@ export class BrowserPhone {
 
   /** Asks for the microphone, and connects. */
   async start(): Promise<void> {
-    if (this.isOn) return this.tell(this.state);
+    if (this.isOn) return this.options.tell(this.state);
     if (!navigator.mediaDevices) return this.tell({ is: "insecure" });
     this.isOn = true;
     this.tell({ is: "connecting" });
     try {
-      await this.openMicrophone();
+      if (!(await this.microphone.open())) return;
     } catch (error) {
-      this.isOn = false;
-      const isBlocked = error instanceof DOMException && error.name === "NotAllowedError";
-      return this.tell(isBlocked ? { is: "blocked" } : { is: "failed", why: this.options.noMicrophone?.() ?? String(error) });
+      return this.stopWithoutMicrophone(error);
     }
-    if (!this.isOn) return this.microphone?.getTracks().forEach((track) => track.stop());
-    this.unconnectedSince = undefined;
-    void this.connect();
+    navigator.mediaDevices.addEventListener("devicechange", this.restoreDevices);
+    this.restoreSpeaker();
+    this.noteAudio(true);
+    this.connect().catch((error) => this.turnOff({ is: "failed", why: String(error) }));
   }
 
   stop(): void {
-    this.isOn = false;
     sessionStorage.removeItem(KEPT);
+    this.turnOff({ is: "off" });
+  }
+
+  private turnOff(state: PhoneState): void {
+    this.isOn = false;
     this.disconnect();
-    this.microphone?.getTracks().forEach((track) => track.stop());
-    this.tell({ is: "off" });
+    this.microphone.close();
+    navigator.mediaDevices?.removeEventListener("devicechange", this.restoreDevices);
+    this.tell(state);
+  }
+
+  private stopWithoutMicrophone(error?: unknown): void {
+    const isBlocked = error instanceof DOMException && error.name === "NotAllowedError";
+    this.turnOff(isBlocked ? { is: "blocked" } : { is: "failed", why: this.options.noMicrophone?.() ?? String(error) });
   }
 
   /** Lifts the phone. */
@@ -117,18 +130,14 @@ export class BrowserPhone {
     this.say({ type: "hang-up" });
   }
 
-  /** The microphone's stream, for a meter. */
-  get stream(): MediaStream | undefined {
-    return this.microphone;
+  /** Speaks through another microphone from now on. */
+  async use(device?: string): Promise<void> {
+    if (await this.microphone.open(device)) this.speaks(this.isSpeaking);
   }
 
-  /** Speaks through another microphone from now on. */
-  async use(device: string): Promise<void> {
-    localStorage.setItem(DEVICE, device);
-    const before = this.microphone;
-    await this.openMicrophone();
-    before?.getTracks().forEach((track) => track.stop());
-    if (this.state.is === "talking") await this.speaks(true);
+  async chooseSpeaker(device: string): Promise<void> {
+    await this.options.speaker.setSinkId(device);
+    localStorage.setItem(SPEAKER, device);
   }
 
   async quality(): Promise<Quality | undefined> {
@@ -144,12 +153,25 @@ export class BrowserPhone {
     return { rttMs: Math.round(rttMs), lostPercent: Math.round(lostPercent * 10) / 10 };
   }
 
-  private async openMicrophone(): Promise<void> {
-    const deviceId = localStorage.getItem(DEVICE);
-    const audio = {
-      echoCancellation: true, noiseSuppression: true, autoGainControl: true, ...(deviceId ? { deviceId } : {}),
+  /** A headset was plugged in or out. */
+  private readonly restoreDevices = (): void => {
+    if (this.microphone.isSubstitute) this.reopenMicrophone();
+    this.restoreSpeaker();
+  };
+
+  private restoreSpeaker(): void {
+    const { speaker } = this.options;
+    const device = localStorage.getItem(SPEAKER);
+    if (device) speaker.setSinkId(device).catch(() => speaker.setSinkId(""));
+  }
+
+  /** Without a microphone the phone turns off, so that it gets no calls. A call in progress waits for one instead. */
+  private reopenMicrophone(): void {
+    const giveUp = (error?: unknown) => {
+      if (!this.microphone.isLive && !this.isSpeaking) this.stopWithoutMicrophone(error);
     };
-    this.microphone = await navigator.mediaDevices.getUserMedia({ audio });
+    if (!this.microphone.isOpening) this.use().catch(giveUp);
+    else if (this.hasNoAudio) giveUp(); // Nobody answers the browser's question.
   }
 
   private async connect(): Promise<void> {
@@ -168,7 +190,10 @@ export class BrowserPhone {
       this.options.speaker.play().catch(() => undefined); // The page shows a button then.
     };
     connection.onconnectionstatechange = () => {
-      if (connection === this.connection && connection.connectionState === "failed") this.again();
+      if (connection !== this.connection) return;
+      const { connectionState } = connection;
+      if (connectionState !== "connecting") this.noteAudio(connectionState === "connected" && this.microphone.isLive);
+      if (connectionState === "failed") this.again();
     };
     // The node is found by its address and finds us by our checks: no candidate is waited for.
     await connection.setLocalDescription(await connection.createOffer());
@@ -176,7 +201,7 @@ export class BrowserPhone {
     if (connection !== this.connection) return;
     if (token === undefined) return this.stop();
     this.options.speaker.dataset["server"] = server;
-    const socket = new WebSocket(server.replace(/^http/, "ws") + "/phone");
+    const socket = new WebSocket(server.replace(/^http/, "ws") + "/phone?wait_for_audio=true");
     this.socket = socket;
     this.heard = Date.now() + CONNECT_MS - SILENCE_MS;
     socket.onopen = () => {
@@ -186,7 +211,7 @@ export class BrowserPhone {
     socket.onmessage = ({ data }) => {
       if (socket !== this.socket) return;
       this.heard = Math.max(this.heard, Date.now());
-      void this.receive(JSON.parse(String(data)) as Said);
+      this.receive(JSON.parse(String(data)) as Said);
     };
     socket.onclose = () => {
       if (socket === this.socket) this.again();
@@ -208,40 +233,43 @@ export class BrowserPhone {
   private looks(): void {
     if (Date.now() - this.heard > SILENCE_MS) return this.again();
     if (this.socket?.readyState === WebSocket.OPEN) this.say({ type: "ping" });
-    if (this.connection?.remoteDescription) this.noteAudio(this.connection.connectionState === "connected");
+    if (this.connection?.remoteDescription) this.noteAudio(this.connection.connectionState === "connected" && this.microphone.isLive);
+    if (this.isOn && !this.microphone.isLive) this.reopenMicrophone();
   }
 
   private noteAudio(isConnected: boolean): void {
     this.unconnectedSince = isConnected ? undefined : (this.unconnectedSince ?? Date.now());
     const hasNoAudio = this.unconnectedSince !== undefined && Date.now() - this.unconnectedSince >= AUDIO_MS;
     if (hasNoAudio !== this.hasNoAudio) this.options.tellNoAudio((this.hasNoAudio = hasNoAudio));
+    if (this.awaitsAudio && (isConnected || hasNoAudio)) this.tell({ is: "ready" });
   }
 
-  private async receive(said: Said): Promise<void> {
+  /** Awaits nothing, or the state of one frame could overwrite that of the next. */
+  private receive(said: Said): void {
     if (said.type !== "pong") sessionStorage.removeItem(RINGS_AT);
     switch (said.type) {
       case "ready":
         this.tries = 0;
-        await this.connection?.setRemoteDescription({ type: "answer", sdp: said.answer });
-        if (said.resumes) return this.speaks(true);
+        void this.connection?.setRemoteDescription({ type: "answer", sdp: said.answer });
+        this.speaks(said.resumes);
+        if (said.resumes) return;
         sessionStorage.removeItem(KEPT);
-        // A call may have begun to ring meanwhile.
-        return sessionStorage.getItem(RINGS_AT) ? undefined : this.tell({ is: "ready" });
+        this.tell({ is: "connecting" });
+        this.awaitsAudio = true;
+        return;
       case "rings":
         sessionStorage.setItem(RINGS_AT, this.options.speaker.dataset["server"]!);
         return this.tell({ is: "ringing", from: said.from });
       case "talks":
         sessionStorage.setItem(KEPT, said.kept);
-        if (this.state.is !== "talking") await this.speaks(true);
+        this.speaks(true);
         return this.tell({ is: "talking" });
       case "idle":
         sessionStorage.removeItem(KEPT);
-        await this.speaks(false);
+        this.speaks(false);
         return this.tell({ is: "ready" });
       case "taken-over":
-        this.isOn = false;
-        this.disconnect();
-        return this.tell({ is: "taken" });
+        return this.turnOff({ is: "taken" });
       case "refused":
         return this.tell({ is: "failed", why: this.options.explain?.(said.error) ?? said.error.message });
       case "pong":
@@ -250,8 +278,10 @@ export class BrowserPhone {
   }
 
   /** The microphone stays open, or the browser lets the page sleep; it is heard only during calls. */
-  private async speaks(does: boolean): Promise<void> {
-    await this.sender?.replaceTrack(does ? (this.microphone?.getAudioTracks()[0] ?? null) : null);
+  private speaks(does: boolean): void {
+    this.isSpeaking = does;
+    // The browser applies replacements in their order. One fails only when its connection has closed.
+    this.sender?.replaceTrack((does && this.microphone.track) || null).catch(() => undefined);
   }
 
   private again(): void {
@@ -279,6 +309,7 @@ export class BrowserPhone {
 
   private tell(state: PhoneState): void {
     this.state = state;
+    this.awaitsAudio = false;
     this.options.tell(state);
   }
 }

@@ -54,13 +54,24 @@ function Devices(): ReactNode {
   const { t } = useText();
   const [devices, setDevices] = useState<MediaDeviceInfo[]>([]);
   const [quality, setQuality] = useState<Quality>();
-  const [stream, setStream] = useState(phone.stream);
+  const [hasFailed, setFailed] = useState(false);
+  const { stream, track, isSubstitute } = phone.microphone;
 
   useEffect(() => {
-    void navigator.mediaDevices.enumerateDevices().then(setDevices);
-    const timer = setInterval(() => void phone.quality().then(setQuality), 2_000);
+    function refresh(): void {
+      void navigator.mediaDevices.enumerateDevices().then(setDevices);
+      void phone.quality().then(setQuality);
+    }
+    refresh();
+    const timer = setInterval(refresh, 2_000);
     return () => clearInterval(timer);
   }, [phone]);
+
+  async function choose(change: Promise<void>): Promise<void> {
+    setFailed(false);
+    await change.catch(() => setFailed(true));
+    setDevices(await navigator.mediaDevices.enumerateDevices());
+  }
 
   function optionsOf(kind: MediaDeviceKind): { value: string; label: string }[] {
     const usable = devices.filter((device) => device.kind === kind && device.deviceId);
@@ -71,18 +82,22 @@ function Devices(): ReactNode {
   const speakers = "setSinkId" in speaker ? optionsOf("audiooutput") : [];
   return (
     <>
+      {hasFailed && <Alert type="error" title={t("deviceFailed")} />}
+      {isSubstitute && <Alert type="warning" title={t("microphoneSubstitute")} />}
       <Select
         aria-label={t("microphone")}
         placeholder={t("microphone")}
         options={optionsOf("audioinput")}
-        onChange={(device: string) => void phone.use(device).then(() => setStream(phone.stream))}
+        value={(devices.length > 0 && track?.getSettings().deviceId) || null}
+        onSelect={(device: string) => void choose(phone.use(device))}
       />
       {speakers.length > 0 && (
         <Select
           aria-label={t("loudspeaker")}
           placeholder={t("loudspeaker")}
           options={speakers}
-          onChange={(device: string) => void speaker.setSinkId(device)}
+          value={speaker.sinkId || null}
+          onChange={(device: string) => void choose(phone.chooseSpeaker(device))}
         />
       )}
       <Level stream={stream} label={t("microphone")} />

@@ -6,7 +6,7 @@ import { NotDone } from "tandem-client";
 
 import { mayDial } from "../campaigns/agent/do-not-call";
 import { useText } from "../context";
-import { Desk, wrong } from "../desk";
+import { Desk, lacksAudio, wrong } from "../desk";
 import { SignedIn } from "../frame/app";
 import { ENDINGS } from "../frame/frame";
 import { useShown } from "../shown";
@@ -117,8 +117,10 @@ function useClickToCall(desk: Desk | null | undefined, isListed: boolean | undef
 
 function MicrophoneProblem({ desk }: { desk: Desk }): ReactNode {
   const { t } = useText();
-  const { phone } = useShown(desk.lights);
+  const lights = useShown(desk.lights);
+  const { phone } = lights;
   const problem =
+    (lacksAudio(lights) && t("phoneNoAudioHint")) ||
     (phone.is === "insecure" && t("embedNeedsHttps")) ||
     (phone.is === "blocked" && whyBlocked(t)) ||
     (phone.is === "failed" && t("phoneFailed", { why: phone.why }));
