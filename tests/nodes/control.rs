@@ -5,6 +5,9 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use tandem_center::{AgentId, CallId, Command, CommandId, Order, Reply};
+use tandem_media::codec::g711::{ulaw_decode, ulaw_encode};
+use tandem_media::dtmf::{self, Digit, DtmfDetector};
+use tandem_media::frame::Rate;
 
 use crate::support;
 use crate::support::inside::Inside;
@@ -153,7 +156,7 @@ fn what_is_said_during_a_pause_is_not_in_the_recording() {
     talk.ana.line.is_hung_up();
     is_over(&talk.node, talk.call);
     let folder = talk.node.flows.parent().unwrap().join("data/recordings");
-    let sample = |voice| tandem_media::codec::g711::ulaw_decode(voice);
+    let sample = ulaw_decode;
     let mut parts: Vec<Vec<i16>> = Vec::new();
     wait_until("both parts are complete", PATIENCE, || {
         let files = std::fs::read_dir(&folder).unwrap().filter_map(Result::ok);
@@ -169,6 +172,36 @@ fn what_is_said_during_a_pause_is_not_in_the_recording() {
         parts.len() == 2 && has(CALLER) && has(0x55)
     });
     assert!(!parts.iter().any(|part| part.contains(&sample(0x44))), "the card number is kept");
+}
+
+#[test]
+fn keys_pressed_during_a_pause_do_not_reach_the_agent() {
+    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut talk = Talk::begins("127.0.54.2");
+    let mut tone = [0; 800];
+    dtmf::render(Digit::Five, Rate::Khz8, &mut tone);
+    for (paused, expected) in [(true, ""), (false, "57")] {
+        talk.gives("ana", |agent, call, id| Order::PauseRecording { call, paused }.by(agent, id));
+        talk.recordings_are(u64::from(!paused));
+        let (Side { line, audio, .. }, mut detector) = (&mut talk.caller, DtmfDetector::new());
+        // The caller's voice follows each key, so the key has passed once that is heard.
+        let mut hears = |voice| {
+            talk.ana.line.hears().is_some_and(|frame| {
+                detector.handle_pcm(&Vec::from_iter(frame.iter().copied().map(ulaw_decode)));
+                frame.iter().all(|sample| *sample == voice)
+            })
+        };
+        line.speaks_until(*audio, 0x43, || hears(0x43));
+        tone.map(ulaw_encode).chunks(160).for_each(|frame| line.sends_frame(*audio, frame));
+        line.speaks_until(*audio, 0x44, || hears(0x44));
+        line.presses('7');
+        for voice in [0x45, 0x46, 0x47] {
+            line.speaks_until(*audio, voice, || hears(voice));
+        }
+        let heard: String =
+            std::iter::from_fn(|| detector.poll_digit()).map(Digit::as_char).collect();
+        assert_eq!(heard, expected);
+    }
 }
 
 #[test]

@@ -84,6 +84,11 @@ impl Line {
 
     /// Sends one packet of 20 ms.
     pub fn speaks(&mut self, to: SocketAddr, sample: u8) {
+        self.sends_frame(to, &[sample; 160]);
+    }
+
+    /// Sends 20 ms of G.711 µ-law.
+    pub fn sends_frame(&mut self, to: SocketAddr, frame: &[u8]) {
         self.rtp_sequence = self.rtp_sequence.wrapping_add(1);
         let sequence = self.rtp_sequence;
         let timestamp = u32::from(sequence) * 160;
@@ -91,7 +96,7 @@ impl Line {
         packet.extend(sequence.to_be_bytes());
         packet.extend(timestamp.to_be_bytes());
         packet.extend(0x1234_5678_u32.to_be_bytes());
-        packet.extend([sample; 160]);
+        packet.extend(frame);
         self.rtp.send_to(&packet, to).unwrap();
     }
 

@@ -4,9 +4,11 @@
 //! [`crate::telephone_event`].
 
 mod detector;
+mod mute;
 mod window;
 
 pub use detector::DtmfDetector;
+pub(crate) use mute::ToneMute;
 
 use crate::frame::{Rate, saturate_f32};
 use serde::{Deserialize, Serialize};

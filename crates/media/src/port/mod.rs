@@ -35,6 +35,7 @@ pub use say::PACKET_BYTES_MAX;
 
 use crate::answer_detection::{Awaited, Verdict};
 use crate::codec::{CodecKind, Encoder};
+use crate::dtmf::ToneMute;
 use crate::frame::Rate;
 use crate::heard_keys::{Form, HeardKeys};
 use crate::quality::{PACKETS_MIN, PeerReports, Quality};
@@ -74,6 +75,7 @@ pub struct Port {
     early: Option<Box<EarlyMedia>>,
     seat: Option<Box<Seat>>,
     keypad: Option<Box<Keys>>,
+    tone_mute: Option<Box<ToneMute>>,
     detection: Detection,
     /// Where RTCP of the peer comes from.
     rtcp_source: Option<SocketAddr>,
@@ -146,6 +148,7 @@ impl Port {
             early: None,
             seat: None,
             keypad: None,
+            tone_mute: None,
             detection: Detection::Off,
             rtcp_source: None,
             peer_reports: PeerReports::default(),
@@ -195,6 +198,7 @@ impl Port {
             self.translator = None;
             self.begin_source(now);
         }
+        self.tone_mute.take_if(|_| !self.plan.mutes_keys);
         self.take_seat();
         self.begin_digits();
         self.plan_detection(before.detects, now);

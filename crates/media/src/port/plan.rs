@@ -62,6 +62,8 @@ pub struct PortPlan {
     pub streams: bool,
     /// Whether clips are played quietly, because the peer has begun to speak.
     pub lowered: bool,
+    /// Whether the keys that others press are kept from the peer. Their tones are removed only from a [`Source::Mix`].
+    pub mutes_keys: bool,
     /// After how long a silence of the peer the call is told, again and again.
     pub patience: Option<Duration>,
     /// Where what the peer says is recorded.
@@ -94,6 +96,7 @@ impl PortPlan {
             detects: None,
             streams: false,
             lowered: false,
+            mutes_keys: false,
             patience: None,
             record: None,
             digits: None,

@@ -187,6 +187,11 @@ impl Port {
         now: Instant,
     ) -> Option<usize> {
         let (room, payload) = split(out);
+        let pcm = if self.plan.mutes_keys {
+            self.tone_mute.get_or_insert_default().filter(pcm)
+        } else {
+            pcm
+        };
         let bytes = self.seat.as_mut()?.encode(pcm, payload)?;
         if self.is_pressing() {
             return None;
@@ -240,6 +245,9 @@ impl Port {
     /// Somebody whom the peer hears holds a key down. What they told as a tone, the peer hears in any
     /// case, and is told in another form only if it takes one.
     pub fn hold_key(&mut self, key: char, form: Form) {
+        if self.plan.mutes_keys {
+            return;
+        }
         if form != Form::Tone || self.plan.events.is_some() || self.plan.signals_keys {
             self.keypad.get_or_insert_default().keypad.hold(key);
         }

@@ -37,7 +37,10 @@ impl State {
 
     /// Describes what each leg hears.
     pub(super) fn arrange_audio(&self, wants: &Wants) {
-        let speakers: BTreeSet<LegNumber> = wants.media.values().flat_map(mixed).collect();
+        let speakers: BTreeSet<LegNumber> = (wants.media.iter())
+            .filter(|(number, hears)| self.is_mixed(**number, hears))
+            .flat_map(|(_, hears)| hears.voices())
+            .collect();
         let mut plans = Vec::new();
         for (&number, leg) in &self.legs {
             let Some(agreed) = &leg.audio.agreed else {
@@ -71,6 +74,7 @@ impl State {
                     || self.greeting.stream(number).is_some()
                     || number == self.served() && self.performer.needs_audio(),
                 lowered: number == self.served() && self.performer.is_interrupted(),
+                mutes_keys: self.mutes_keys(number),
                 patience: self.patience(leg),
                 record: wants
                     .record
@@ -130,6 +134,17 @@ impl State {
         })
     }
 
+    /// Agents and supervisors get no keys while the recording is paused. A payment line in the conference still does.
+    fn mutes_keys(&self, number: LegNumber) -> bool {
+        let paused = self.call.as_ref().filter(|call| call.recording_paused);
+        paused.and_then(|call| call.legs.get(&number)?.role.agent()).is_some()
+    }
+
+    /// Relayed packets are not decoded, so a leg that must not hear tones gets even a single voice from the mixer.
+    fn is_mixed(&self, number: LegNumber, hears: &Hears) -> bool {
+        matches!(hears, Hears::Mix(_)) || self.mutes_keys(number)
+    }
+
     /// A call is in one conference at most: its own.
     fn conference(&self) -> u64 {
         port_key(self.id, LegNumber::FIRST).call
@@ -138,9 +153,12 @@ impl State {
     fn source(&self, me: LegNumber, hears: &Hears, speakers: &BTreeSet<LegNumber>) -> Source {
         match hears {
             Hears::Nothing => Source::Silence,
-            Hears::Leg(number) => Source::Relay(port_key(self.id, *number)),
-            Hears::Mix(legs) => {
-                let left_out = speakers.difference(legs).filter(|number| **number != me);
+            Hears::Leg(number) if !self.is_mixed(me, hears) => {
+                Source::Relay(port_key(self.id, *number))
+            }
+            Hears::Leg(_) | Hears::Mix(_) => {
+                let legs: BTreeSet<LegNumber> = hears.voices().collect();
+                let left_out = speakers.difference(&legs).filter(|number| **number != me);
                 let without = left_out.map(|number| port_key(self.id, *number)).collect();
                 Source::Mix { conference: self.conference(), without }
             }
@@ -191,19 +209,6 @@ impl State {
         // Who speaks a message is to be heard falling silent.
         let tells_voice = self.call.as_ref().is_some_and(|call| call.act().is_some());
         RecordTap { path, channel: u8::from(!is_left), epoch, tells_voice }
-    }
-}
-
-/// The legs that a leg hears at once.
-fn mixed(hears: &Hears) -> Vec<LegNumber> {
-    match hears {
-        Hears::Mix(legs) => legs.iter().copied().collect(),
-        Hears::Nothing
-        | Hears::Leg(_)
-        | Hears::Music
-        | Hears::Ringback
-        | Hears::Prompts { .. }
-        | Hears::Echo => Vec::new(),
     }
 }
 
