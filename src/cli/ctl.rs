@@ -558,6 +558,9 @@ fn check_flows(config: &Config, folder: &Path) -> anyhow::Result<Vec<String>> {
     flows.look(&around)?;
     let mut problems: Vec<String> = flows.errors().iter().map(ToString::to_string).collect();
     let names = flows.texts();
+    for advice in tandem_node::secret_input::advice(&names) {
+        screen::say(&format!("advice: {advice}"));
+    }
     problems.extend(silent_prompts(&config.input(&config.prompts.directory), &around, &names));
     let limited = tandem_node::call_limits::limited_flows(config);
     let unknown = limited.filter(|name| !names.contains_key(*name));

@@ -43,6 +43,16 @@ on_failure = "none"
 on_unavailable = "down"
 "#;
 
+/// Its second query fails.
+const PIN_FLOW: &str = r#"
+start = "ask"
+steps.ask = { do = "ask", secret_input = true, text = "PIN?", variable = "pin", next = "find", on_failure = "bye" }
+steps.find = { do = "database", database = "shop", query = "SELECT name FROM accounts WHERE big = $1", parameters = ["{pin}"], save = { holder = "name" }, next = "fail", on_failure = "bye" }
+steps.fail = { do = "database", database = "shop", query = "SELECT 1 WHERE current_setting($1) = ''", parameters = ["{pin}"], next = "bye", on_failure = "bye", on_unavailable = "tell" }
+steps.tell = { do = "play", prompts = "Sorry, {holder}", next = "bye" }
+steps.bye = { do = "hang_up" }
+"#;
+
 /// The SIP statuses by which that flow tells its branches apart.
 const FOUND: u16 = 486;
 const NO_ROW: u16 = 404;
@@ -65,7 +75,8 @@ impl Centre {
         let config = format!(
             "sip = {{ udp = ['{ip}:5060'], tcp = [] }}\nhttp.listen = '{ip}:8080'\nflows.directory = 'flows'
             queue = [{{ id = 'support' }}]\nnumber = [{{ number = '1000', flow = 'account' }}]
-            channel = [{{ id = 'chat', queue = 'support', flow = 'account', chat = {{}} }}]
+            channel = [{{ id = 'chat', queue = 'support', flow = 'account', chat = {{}} }},
+              {{ id = 'pin', queue = 'support', flow = 'pin', chat = {{}} }}]
             agent = [{{ id = 'admin', password = 'admin', role = 'administrator' }}]
             database = [
               {{ id = 'shop', address = '{address}', password_file = 'password', flows_only = true }},
@@ -80,6 +91,7 @@ impl Centre {
             ("node.toml", config),
             ("password", PASSWORD.to_owned()),
             ("flows/account.toml", dialect(FLOW, is_mysql)),
+            ("flows/pin.toml", PIN_FLOW.to_owned()),
             ("server.pem", made.cert.pem()),
             ("server.key", made.signing_key.serialize_pem()),
         ] {
@@ -227,6 +239,17 @@ impl Centre {
         assert!(!self.node.log_text().contains(PASSWORD));
     }
 
+    fn keeps_secret_input(&self) {
+        let (mut visitor, pin) = (Visitor::new("pin", vec![self.node.http]), "9007199254740993");
+        visitor.writes("My balance");
+        visitor.is_told("PIN?");
+        visitor.writes(pin);
+        visitor.is_told("Sorry, 王芳𠮷");
+        let alarms = || self.admin.gets("alarms").to_string();
+        wait_until("the alarm names the query", A_MINUTE, || alarms().contains("current_setting"));
+        assert!(!(alarms() + &self.node.log_text()).contains(pin));
+    }
+
     fn checks_flows(&self) {
         let text = &self.admin.gets("configuration")["text"];
         for (right, wrong, reason) in [
@@ -236,7 +259,7 @@ impl Centre {
             ("\"shop\"", "\"shpo\"", "flow_reference_unknown"),
             ("{message}", "{massage}", "flow_variable_unset"),
         ] {
-            let draft = json!({ "draft": { "text": text, "flows": { "account": FLOW.replace(right, wrong) } } });
+            let draft = json!({ "draft": { "text": text, "flows": { "account": FLOW.replace(right, wrong), "pin": PIN_FLOW } } });
             let fault: &Value = &self.admin.posts("configuration/draft", &draft)["faults"][0];
             assert_eq!(
                 fault["reason"]["code"].as_str().unwrap().replace('-', "_"),
@@ -289,6 +312,7 @@ fn flows_read_postgresql() {
     centre.alarms();
     runtime.block_on(server.go_on());
     assert_eq!(centre.is_called_by("4711"), FOUND);
+    centre.keeps_secret_input();
 }
 
 #[test]

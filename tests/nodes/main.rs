@@ -84,6 +84,7 @@ mod routing;
 mod rules;
 mod scope;
 mod screening;
+mod secret_input;
 mod secrets;
 mod service_address;
 mod services;

@@ -8,6 +8,7 @@
 
 mod certificates;
 mod datagrams;
+mod sealer;
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -19,6 +20,7 @@ use rustls::{ClientConfig, Connection, ServerConfig};
 pub use certificates::{is_certificate_of, is_node_name, node_name};
 use datagrams::Sessions;
 pub use datagrams::{OVERHEAD_BYTES, Session};
+pub use sealer::Sealer;
 
 /// What one node needs to talk to the others.
 pub struct Keyring {

@@ -113,7 +113,6 @@ impl IvrHttp {
                 let url = reqwest::Url::parse(&request.url).ok();
                 let host = url.as_ref().and_then(reqwest::Url::host_str).unwrap_or_default();
                 tracing::warn!(host, %error, "a web service failed a flow");
-                tracing::debug!(path = url.as_ref().map(reqwest::Url::path), "the failed request");
                 IvrResult::Http { ok: false, fields: BTreeMap::new() }
             }
         }
@@ -162,6 +161,8 @@ fn builder() -> reqwest::ClientBuilder {
         .user_agent(concat!("tandem/", env!("CARGO_PKG_VERSION")))
         // A proxy of the environment is meant for people's tools, not for calls.
         .no_proxy()
+        // After a redirect it would repeat the URL, which may hold secret input.
+        .referer(false)
         .pool_max_idle_per_host(IDLE_PER_HOST_MAX)
         .pool_idle_timeout(IDLE_FOR)
         .tcp_nodelay(true)

@@ -46,6 +46,7 @@ pub mod retention;
 pub mod routes;
 pub mod running;
 pub mod scanners;
+pub mod secret_input;
 pub mod services;
 pub mod sip_tls;
 pub mod sites;

@@ -96,6 +96,8 @@ pub struct Node {
     pub speech: tandem_audio::speech::Process,
     /// Web services that flows ask.
     pub web: Arc<IvrHttp>,
+    /// Encrypts the secret input of flows.
+    pub(crate) sealer: tandem_replica::Sealer,
     /// Figures.
     pub metrics: Arc<Metrics>,
     /// What desks see.
@@ -417,14 +419,15 @@ impl Node {
 
     /// Asks a web service for a flow; `then` runs on the runtime.
     pub fn ask_web_service(
-        &self,
+        self: &Arc<Self>,
+        call: CallId,
         request: HttpRequest,
         then: impl FnOnce(IvrResult) + Send + 'static,
     ) {
-        let web = Arc::clone(&self.web);
+        let node = Arc::clone(self);
         let requests = self.metrics.ivr_http_requests_total.clone();
         tokio::spawn(async move {
-            let result = web.execute(&request).await;
+            let result = node.run_http_step(&call.to_string(), &request).await;
             let is_ok = matches!(result, IvrResult::Http { ok: true, .. });
             requests.with_label_values(&[if is_ok { "ok" } else { "failed" }]).inc();
             then(result);

@@ -144,6 +144,7 @@ impl Running {
             announced: AtomicBool::new(false),
             search: Arc::new(Search::beside(records.file(), features.catalog.clone())),
             records,
+            sealer: tandem_replica::Sealer::new(&config.cluster.node_secrets()),
             dial_out: Mutex::new(authenticator(&config.sip, &nonce_key)),
             nonce_key,
             alone: AtomicBool::new(config.cluster.member.len() < 2 && !config.cluster.join),

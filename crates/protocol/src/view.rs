@@ -326,7 +326,7 @@ impl CallView {
             answered: call.answered.map(|at| at.0),
             owner: call.owner.0,
             priority: call.priority,
-            variables: pairs(call.variables.iter()),
+            variables: pairs(call.variables.shown()),
             screen_variables: call.screen_variables(),
             recording: call.recording.as_ref().map(ToString::to_string),
             slot: call.slot(),

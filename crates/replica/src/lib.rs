@@ -41,7 +41,7 @@ pub use place::Place;
 pub use presence::Lease;
 pub use records::{Compared, Fault, RecordsHandle};
 pub use recovery::{RecoverError, Recovery};
-pub use tandem_keyring::Keyring;
+pub use tandem_keyring::{Keyring, Sealer};
 
 use background_writer::BackgroundWriter;
 use fatal::run_or_fail;

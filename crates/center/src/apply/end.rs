@@ -39,7 +39,11 @@ impl Center {
         let has_message = self.calls.get(&id).is_some_and(|call| call.messages > 0);
         let is_message = has_message && result != CallResult::Answered;
         let result = if is_message { CallResult::LeftMessage } else { result };
+        let has_secret_input = self.version() >= 6;
         let ended = self.edit_call(turn, id, |call| {
+            if has_secret_input {
+                call.variables.forget_secrets();
+            }
             call.close_hold(at);
             call.close_ring(at);
             call.end_segment(at);

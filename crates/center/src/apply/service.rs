@@ -165,7 +165,7 @@ impl Center {
         let place = call.in_flow()?;
         let Action::Await(ended) = &place.act.action else { return None };
         let mut screen = self.screen(&Turn::new(self.index, self.at), call);
-        let variables = call.variables.iter();
+        let variables = call.variables.shown();
         screen.variables = variables.map(|(name, of)| (name.to_owned(), of.to_owned())).collect();
         Some(Happened::Asked {
             service: place.service()?.clone(),

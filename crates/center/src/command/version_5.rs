@@ -6,9 +6,15 @@
 use super::Command;
 
 /// Each of these recognises commands that came with version 6.
-const IS_NEW: &[fn(&Command) -> bool] = &[|command| matches!(command, Command::Revoke(_))];
+const IS_NEW: &[fn(&Command) -> bool] =
+    &[has_secret_input, |command| matches!(command, Command::Revoke(_))];
 
 /// Whether a node of version 5 can read this command.
 pub(super) fn has(command: &Command) -> bool {
     !IS_NEW.iter().any(|is_new| is_new(command))
+}
+
+fn has_secret_input(command: &Command) -> bool {
+    let directory = super::version_4::directory(command);
+    directory.into_iter().flat_map(super::version_4::flows).any(|flow| flow.has_secret_keys())
 }

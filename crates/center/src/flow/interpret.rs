@@ -95,6 +95,12 @@ fn after_keys(mut walk: Walk<'_>, position: &Position, result: IvrResult) -> Nex
             walk.goes(&position.step, went)
         }
         Some(Step::Collect(collect)) => {
+            if let IvrResult::Digits { digits } = &result
+                && walk.flow.secrets.contains(&position.step)
+                && super::secret::is_in(digits)
+            {
+                return walk.answered_with(position, Some(digits.clone()));
+            }
             walk.ahead.clear();
             let went = walk.collect(collect, position.attempt, pressed(result));
             walk.goes(&position.step, went)

@@ -20,6 +20,7 @@ mod names;
 mod parse;
 mod query;
 mod render;
+pub mod secret;
 mod speech;
 mod stream;
 mod template;

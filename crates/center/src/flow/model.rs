@@ -28,6 +28,10 @@ pub struct Flow {
     pub steps: BTreeMap<StepName, Step>,
     /// How it listens, if it does.
     pub speech: Option<Speech>,
+    /// The steps with `secret_input = true`.
+    pub secrets: BTreeSet<StepName>,
+    /// The steps with `secret_input = false`, which get no warning.
+    pub not_secret: BTreeSet<StepName>,
 }
 
 /// One step.
@@ -235,6 +239,12 @@ impl Flow {
     pub(crate) fn has_speech_keys(&self) -> bool {
         self.speech.as_ref().is_some_and(|speech| speech.is_written)
             || self.steps.values().any(|step| matches!(step, Step::Stream(_)))
+    }
+
+    /// Whether it has the key `secret_input`, which version 5 cannot read.
+    #[must_use]
+    pub fn has_secret_keys(&self) -> bool {
+        !self.secrets.is_empty() || !self.not_secret.is_empty()
     }
 
     /// The ids of all queues that it leads to.

@@ -67,10 +67,7 @@ fn speakable(text: &str) -> String {
 /// The request with its variables, or nothing if they make it one that must not be sent.
 pub(super) fn request(step: &HttpStep, variables: &Variables) -> Option<HttpRequest> {
     let url = step.url.render_with(variables, percent_encode);
-    let path = url.split(['?', '#']).next().unwrap_or_default();
-    // A value of ".." in a path would name another resource than the one that was meant; the
-    // fixed part cannot hold one, the checker sees to it.
-    if url.len() > URL_BYTES_MAX || path.split('/').any(|segment| matches!(segment, "." | "..")) {
+    if url.len() > URL_BYTES_MAX || has_dot_segment(&url) {
         return None;
     }
     let headers = (step.headers.iter())
@@ -90,8 +87,15 @@ pub(super) fn request(step: &HttpStep, variables: &Variables) -> Option<HttpRequ
     })
 }
 
+/// A value of ".." in a path would name another resource than the one that was meant; the
+/// fixed part cannot hold one, the checker sees to it.
+pub(super) fn has_dot_segment(url: &str) -> bool {
+    let path = url.split(['?', '#']).next().unwrap_or_default();
+    path.split('/').any(|segment| matches!(segment, "." | ".."))
+}
+
 /// All but the unreserved characters of RFC 3986 §2.3 is percent-encoded.
-fn percent_encode(value: &str, out: &mut String) {
+pub(super) fn percent_encode(value: &str, out: &mut String) {
     for byte in value.bytes() {
         match byte {
             b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' => {
@@ -103,7 +107,7 @@ fn percent_encode(value: &str, out: &mut String) {
 }
 
 /// What a header's value may hold in every client: visible ASCII and spaces (RFC 9110 §5.5).
-fn header_text(value: &str, out: &mut String) {
+pub(super) fn header_text(value: &str, out: &mut String) {
     out.extend(value.chars().map(|c| if matches!(c, ' '..='~') { c } else { '?' }));
 }
 
@@ -156,6 +160,11 @@ impl Json {
 /// A JSON string (RFC 8259 §7).
 fn quote(text: &str, out: &mut String) {
     out.push('"');
+    json_text(text, out);
+    out.push('"');
+}
+
+pub(super) fn json_text(text: &str, out: &mut String) {
     for c in text.chars() {
         match c {
             '"' => out.push_str("\\\""),
@@ -167,7 +176,6 @@ fn quote(text: &str, out: &mut String) {
             c => out.push(c),
         }
     }
-    out.push('"');
 }
 
 /// Whether a variable passes the test of a branch.

@@ -106,6 +106,18 @@ impl Variables {
         self.0.iter().map(|(name, value)| (name.as_str(), value.as_str()))
     }
 
+    /// All variables as people and programs see them, without secret input.
+    pub fn shown(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.iter().map(|(name, value)| (name, super::secret::shown(value)))
+    }
+
+    /// Replaces secret input and its copies by a mask, for good.
+    pub fn forget_secrets(&mut self) {
+        for value in self.0.values_mut().filter(|value| super::secret::is_in(value)) {
+            super::secret::MASK.clone_into(value);
+        }
+    }
+
     /// How many variables are set.
     #[must_use]
     pub fn len(&self) -> usize {

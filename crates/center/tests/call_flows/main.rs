@@ -32,6 +32,7 @@ mod reconfigure;
 mod recordings;
 mod refer;
 mod script;
+mod secret_input;
 mod service;
 mod sites;
 mod supervise;

@@ -112,6 +112,18 @@ pub struct Received {
     /// Of a mail: its recipients other than our mailboxes.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub others: Vec<String>,
+    /// What `text` said before it was masked, if a flow has asked for a secret. Since version 6.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub secret: Option<SecretAnswer>,
+}
+
+/// The answer to a secret question.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct SecretAnswer {
+    /// The encrypted input; empty if it is not valid.
+    pub token: String,
+    /// The message has asked for a person among other words.
+    pub wants_person: bool,
 }
 
 /// What a flow was waiting for.

@@ -15,7 +15,7 @@ use tandem_store::{Failure, Transaction, json};
 
 use super::bot::intent::Intent;
 use super::bot::{GOODBYE, WELCOME};
-use super::command::{ConversationResult, Found};
+use super::command::{ConversationResult, Found, SecretAnswer};
 use super::conversation::{ConversationState as State, Message, MessageChoice, Writer};
 use super::delivery::{self, OutboxTask};
 use super::setup;
@@ -44,7 +44,9 @@ pub(super) struct FlowRun<'a, 'b> {
 impl ConversationUpdate<'_> {
     fn flow(&self, name: &str) -> rusqlite::Result<Option<Flow>> {
         let text: Option<String> = setup::read(self.tx.db, "flow", name)?;
-        Ok(text.and_then(|text| Flow::parse(name, &text).ok()))
+        let is_upgraded = self.tx.version()? >= 6;
+        let flow = text.and_then(|text| Flow::parse(name, &text).ok());
+        Ok(flow.filter(|flow| is_upgraded || !flow.has_secret_keys()))
     }
 
     /// Begins the flow of this name with what the customer wrote, or goes on with it.
@@ -253,6 +255,9 @@ impl<'a, 'b> FlowRun<'a, 'b> {
         if !self.may_speak {
             return self.enqueue();
         }
+        if let Some(answer) = self.work.secret.take() {
+            return self.hears_secret(flow, position, answer);
+        }
         let action = flow::action_at(flow, position, &self.work.lifecycle.variables)
             .map(Action::without_speech);
         if let Some(action) = action.as_ref().filter(|_| self.has_intents)
@@ -265,11 +270,7 @@ impl<'a, 'b> FlowRun<'a, 'b> {
                 let clicked = choices(&written(&prompts))
                     .into_iter()
                     .find(|of| squeezed(&of.label) == squeezed(text));
-                let typed = text
-                    .chars()
-                    .map(narrow)
-                    .filter(|of| !of.is_whitespace() && !"-.。#".contains(*of));
-                let digits = clicked.map_or_else(|| typed.collect(), |choice| choice.key);
+                let digits = clicked.map_or_else(|| typed_keys(text), |choice| choice.key);
                 self.is_puzzled =
                     digits.is_empty() || !digits.chars().all(|of| of.is_ascii_digit() || of == '*');
                 self.work.lifecycle.question.take_if(|_| !self.is_puzzled);
@@ -298,6 +299,21 @@ impl<'a, 'b> FlowRun<'a, 'b> {
             // The flow has changed under it.
             Some(_) | None => self.enqueue(),
         }
+    }
+
+    fn hears_secret(&mut self, flow: &Flow, position: &Position, answer: SecretAnswer) -> Step {
+        let SecretAnswer { token, wants_person } = answer;
+        (self.intent, self.work.lifecycle.question) = (None, None);
+        if wants_person {
+            return self.enqueue();
+        }
+        self.is_puzzled = token.is_empty();
+        if let Some(flow::Step::Feature(ask)) = flow.step(&position.step) {
+            let fields = ask.save.keys().map(|name| (name.clone(), token.clone()));
+            return self.goes_on(flow, position, (!token.is_empty()).then(|| fields.collect()));
+        }
+        let next = self.resumes(flow, position, IvrResult::Digits { digits: token });
+        self.follow(flow, next)
     }
 
     /// Acts on a message that does not answer the step that waits, and says whether it was one.
@@ -362,6 +378,8 @@ impl<'a, 'b> FlowRun<'a, 'b> {
             let is_self_service =
                 matches!(action, Action::Collect { .. }) || is(&action, Operation::Bot);
             let result = match action {
+                // The answer would stay in the mailbox, and later mails would quote it.
+                _ if flow.secrets.contains(&position.step) && self.work.is_mail() => break,
                 _ if is_self_service && self.wants_person() => break,
                 _ if is_self_service && self.may_speak && self.intent == Some(Intent::Goodbye) => {
                     return self.says_goodbye();
@@ -476,6 +494,11 @@ impl<'a, 'b> FlowRun<'a, 'b> {
         self.work.knows(who)?;
         self.work.waits(false)
     }
+}
+
+/// A message without what people type between and after digits.
+pub(super) fn typed_keys(text: &str) -> String {
+    text.chars().map(narrow).filter(|of| !of.is_whitespace() && !"-.。#".contains(*of)).collect()
 }
 
 fn is(action: &Action, operation: Operation) -> bool {

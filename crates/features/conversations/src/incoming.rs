@@ -10,6 +10,7 @@ use super::command::{ChannelEvent, ConversationResult, FILES_MAX, Received, TEXT
 use super::conversation::{ConversationBudget, ConversationState as State, Message, Writer};
 use super::opt_outs;
 use super::rules::Trigger;
+use super::secret_input::Question;
 use super::setup::ChannelSettings;
 use super::update::{self, ConversationUpdate, Step, TYPING_MS, cut};
 use super::{threads, triage};
@@ -83,6 +84,12 @@ fn take(
         return Ok(first);
     }
     let (mut update, is_new) = conversation_for(tx, terms, &message)?;
+    if let Some(question) =
+        Question::of(tx.db, terms, &update.lifecycle)?.filter(|_| !message.is_aside)
+    {
+        question.conceal(&mut message, |_| String::new());
+        update.secret = message.secret.take();
+    }
     // Anybody can type another's address into a form.
     let is_automatic = message.is_automatic || terms.answers_by.is_some();
     let (from, is_aside) = (message.from.clone(), message.is_aside);

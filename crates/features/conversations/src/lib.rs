@@ -39,6 +39,7 @@ mod rating;
 pub mod replies;
 pub mod rules;
 pub mod sealed;
+mod secret_input;
 pub mod service_level;
 pub mod setup;
 #[cfg(test)]

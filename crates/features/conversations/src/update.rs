@@ -112,6 +112,8 @@ pub(super) struct ConversationUpdate<'a> {
     pub(super) called: BTreeSet<String>,
     /// The message that this entry is about.
     pub(super) message: Option<i64>,
+    /// What that message has answered to a secret question.
+    pub(super) secret: Option<crate::command::SecretAnswer>,
     /// Its `merged_into` when it was read.
     was_merged_into: Option<i64>,
     /// Its rows of `conversation_mark` when it was read.
@@ -151,7 +153,17 @@ impl<'a> ConversationUpdate<'a> {
         let terms = ChannelSettings::read(tx.db, &it.channel)?
             .unwrap_or_else(|| ChannelSettings { kind: it.kind, ..ChannelSettings::default() });
         let (was_merged_into, marks, called) = (it.merged_into, it.marks(), BTreeSet::new());
-        Ok(Self { tx, terms, it, lifecycle, called, message: None, was_merged_into, marks })
+        Ok(Self {
+            tx,
+            terms,
+            it,
+            lifecycle,
+            called,
+            message: None,
+            secret: None,
+            was_merged_into,
+            marks,
+        })
     }
 
     /// A new conversation, still closed. It has the budget and language of the last one with this address, but not its
@@ -194,6 +206,7 @@ impl<'a> ConversationUpdate<'a> {
             called: BTreeSet::new(),
             marks: Vec::new(),
             message: None,
+            secret: None,
             was_merged_into: None,
         })
     }
@@ -443,6 +456,9 @@ impl<'a> ConversationUpdate<'a> {
         }
         let settings = HelpDesk::read(tx.db)?;
         let is_late = self.track_service_level(&settings)?;
+        if self.it.state != State::Flow && tx.version()? >= 6 {
+            self.lifecycle.variables.forget_secrets();
+        }
         self.it.version += 1;
         self.it.typing.retain(|_, until| *until > tx.at);
         let (it, who) = (&self.it, &self.it.who);

@@ -30,7 +30,7 @@ impl Service for Databases {
     }
 
     fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, StepResult>> {
-        Some(Box::pin(step::run(node, DatabaseQuery::of(&step.request)?)))
+        Some(Box::pin(step::run(node, step.owner(), DatabaseQuery::of(&step.request)?)))
     }
 
     fn alarms(&self, node: &Node) -> Vec<Condition> {

@@ -8,6 +8,7 @@ use tandem_http::DatabaseQuery;
 use tandem_node::alarms::Condition;
 use tandem_node::features::{StepError, StepResult};
 use tandem_node::node::Node;
+use tandem_node::secret_input::UNUSABLE;
 use tandem_protocol::alarm::Kind;
 
 use crate::pool::{Pools, locked};
@@ -18,6 +19,9 @@ const SHOWN_FOR: Duration = Duration::from_secs(15 * 60);
 /// Characters of a query by which the alarm names it.
 const QUOTED_MAX: usize = 60;
 
+const WITHHELD: &str =
+    "the error is hidden because it may quote secret input; test the step in the designer";
+
 /// What a node keeps in memory.
 #[derive(Default)]
 pub(crate) struct State {
@@ -26,7 +30,9 @@ pub(crate) struct State {
     failures: Mutex<BTreeMap<(String, String), (Instant, String)>>,
 }
 
-pub(crate) async fn run(node: &Node, query: DatabaseQuery) -> StepResult {
+pub(crate) async fn run(node: &Node, owner: &str, mut query: DatabaseQuery) -> StepResult {
+    let secrets = node.reveal_inputs(owner, query.parameters.iter_mut());
+    let secrets = secrets.ok_or_else(|| StepError::Unavailable(UNUSABLE.to_owned()))?;
     let state: &State = node.features.state();
     let read = state.pools.read(&node.config, &query).await;
     let (mut failures, key) = (locked(&state.failures), (query.database, query.query));
@@ -36,6 +42,8 @@ pub(crate) async fn run(node: &Node, query: DatabaseQuery) -> StepResult {
             Ok(row.ok_or("the query finds no row")?.into_iter().collect())
         }
         Err(why) => {
+            // A server's error may quote a parameter, also in part or converted.
+            let why = if secrets.is_empty() { why } else { WITHHELD.to_owned() };
             let words = Vec::from_iter(key.1.split_whitespace()).join(" ");
             let why = format!("database {}, query \"{words:.QUOTED_MAX$}\": {why}", key.0);
             failures.insert(key, (Instant::now(), why.clone()));

@@ -31,6 +31,14 @@ pub struct Step {
     pub request: FeatureRequest,
 }
 
+impl Step {
+    /// The call or conversation whose secret input it may use: its reference without the number of the step.
+    #[must_use]
+    pub fn owner(&self) -> &str {
+        self.reference.rsplit_once('-').map_or("", |(owner, _)| owner)
+    }
+}
+
 /// The object whose fields become variables of the flow.
 pub type StepResult = Result<serde_json::Value, StepError>;
 

@@ -68,7 +68,7 @@ fn check_variables(notes: &Notes<'_>) {
     ];
     let most = VARIABLES_MAX - given.len();
     let given = [&given[..], &OF_CONVERSATIONS].concat();
-    for (name, at) in notes.used() {
+    for (name, at, _) in notes.used() {
         if !set.contains_key(&name) && !given.contains(&name.as_str()) {
             let near =
                 notes.hint(&name, set.keys().map(String::as_str).chain(given.iter().copied()));

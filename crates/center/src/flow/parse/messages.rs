@@ -10,6 +10,12 @@ crate::diagnostics! {
     pub(super) flow_calendar_unknown(name, hint): "there is no calendar `{name}`{hint}", "没有营业时间 {name}";
     pub(super) flow_prompt_unknown(name, hint): "there is no prompt file `{name}`{hint}", "没有提示音文件 {name}";
     pub(super) flow_variable_unset(name, hint): "no step sets variable `{name}`{hint}", "没有步骤设置变量 {name}";
+    pub(super) flow_secret_used(name):
+        "variable `{name}` holds secret input: only `http`, `database`, `stream` and `set` steps can use it",
+        "变量 {name} 含有保密输入，只能用于 http、database、stream 和 set 步骤";
+    pub(super) step_secret_spoken(step):
+        "step `{step}` takes secret input, so it cannot have `phrases` or `read_back`",
+        "步骤 {step} 接收保密输入，不能设置短语或复述确认";
     pub(super) step_unknown(step, hint): "there is no step `{step}`{hint}", "没有步骤 {step}";
     pub(super) step_unreached(step):
         "step `{step}` is never reached", "没有步骤通向 {step}", "nothing leads to step {step}";

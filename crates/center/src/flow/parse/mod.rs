@@ -11,6 +11,7 @@ mod messages;
 mod nearest;
 mod query;
 mod reader;
+mod secret;
 mod speech;
 mod steps;
 #[cfg(test)]
@@ -87,6 +88,8 @@ fn read(name: &str, text: &str, table: &DeTable<'_>, notes: &Notes<'_>) -> Optio
     let speech = speech.speech(&mut steps, &language);
     let is_called = notes.around.called.as_ref().is_some_and(|called| called.contains(name));
     check::check(start, &steps, is_called, notes);
+    secret::check(&steps, notes);
+    let [secrets, not_secret] = [true, false].map(|value| secret::marked(&steps, value));
     let steps = steps
         .into_iter()
         .map(|step| Some((StepName::from(step.name), step.step?)))
@@ -99,6 +102,8 @@ fn read(name: &str, text: &str, table: &DeTable<'_>, notes: &Notes<'_>) -> Optio
         variables,
         steps,
         speech,
+        secrets,
+        not_secret,
     })
 }
 

@@ -70,8 +70,8 @@ pub(super) struct Notes<'a> {
     errors: RefCell<BTreeSet<(usize, Diagnostic, Option<String>)>>,
     /// The step that is being read or checked.
     step: RefCell<Option<String>>,
-    /// Variables that are put in somewhere, with the place.
-    used: RefCell<Vec<(String, usize)>>,
+    /// Variables that are put in somewhere, with the place and the step.
+    used: RefCell<Vec<(String, usize, String)>>,
     /// Variables that are set somewhere, with the first place.
     set: RefCell<BTreeMap<String, usize>>,
     /// Nearest names that were looked for.
@@ -140,7 +140,7 @@ impl<'a> Notes<'a> {
 
     /// A variable is put in at this place.
     pub(super) fn uses(&self, variable: &str, at: usize) {
-        self.used.borrow_mut().push((variable.to_owned(), at));
+        self.used.borrow_mut().push((variable.to_owned(), at, self.step()));
     }
 
     /// A variable is set at this place.
@@ -152,7 +152,7 @@ impl<'a> Notes<'a> {
         self.set.borrow_mut().entry(variable.to_owned()).or_insert(at);
     }
 
-    pub(super) fn used(&self) -> Vec<(String, usize)> {
+    pub(super) fn used(&self) -> Vec<(String, usize, String)> {
         self.used.borrow().clone()
     }
 

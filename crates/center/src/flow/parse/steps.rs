@@ -6,7 +6,7 @@ use toml::de::{DeTable, DeValue};
 
 use super::messages;
 use super::reader::{Fields, Notes, Value};
-use super::{feature, query, speech};
+use super::{feature, query, secret, speech};
 use crate::flow::{
     Case, Collect, Comparison, DIGITS_MAX, Digits, FaxStep, HangUpCause, HttpMethod, HttpStep,
     Listen, Menu, MessageStep, Rate, Say, Spoken, Step, StepName, Template, Test, When,
@@ -126,11 +126,13 @@ pub(super) struct ReadStep<'a> {
     pub(super) step: Option<Step>,
     /// What it accepts besides keys.
     pub(super) spoken: Option<Spoken>,
+    /// Its key `secret_input`.
+    pub(super) secret: Option<bool>,
 }
 
 impl<'a> ReadStep<'a> {
     pub(super) fn unreadable(name: &'a str, at: usize) -> Self {
-        Self { name, at, kind: None, targets: vec![], step: None, spoken: None }
+        Self { name, at, kind: None, targets: vec![], step: None, spoken: None, secret: None }
     }
 }
 
@@ -154,11 +156,12 @@ pub(super) fn read<'a>(
     let reading = Reading { fields, language, targets: RefCell::default() };
     let step = reading.step(kind);
     let Reading { fields, targets, .. } = reading;
-    let spoken = matches!(kind, Kind::Menu | Kind::Collect)
+    let mut spoken = matches!(kind, Kind::Menu | Kind::Collect)
         .then(|| speech::spoken(&fields, kind, step.as_ref(), language))
         .flatten();
+    let secret = secret::read(&fields, kind, spoken.as_mut());
     fields.finish();
-    ReadStep { name, at, kind: Some(kind), targets: targets.into_inner(), step, spoken }
+    ReadStep { name, at, kind: Some(kind), targets: targets.into_inner(), step, spoken, secret }
 }
 
 struct Reading<'a> {

@@ -301,8 +301,13 @@ async fn write(
         };
         crate::check(&text, &files)?;
         require_attachable(&api, (&channel, &address), &files).await?;
-        let message =
+        let mut message =
             Received { id, from: address.clone(), account, text, files, ..Received::default() };
+        if let Some(node) =
+            api.backend.running().filter(|node| crate::secret_input::is_in_use(node))
+        {
+            crate::secret_input::conceal(&node, &channel, &mut message).await?;
+        }
         let entry = ConversationCommand::Hear {
             channel: channel.clone(),
             news: vec![ChannelEvent::Message(Box::new(message))],

@@ -210,7 +210,7 @@ fn a_hand_over_keeps_the_question_and_not_greetings_keys_or_the_request_for_a_pe
 
 /// The toll service's flow, in which a few commands lead to services and all else to the bot.
 fn with_bot_first() -> Shop {
-    let shop = with_articles();
+    let shop = stocked(Shop::at_version(6));
     let flow = include_str!("../../../../../config/solutions/etc/flows/written.toml");
     let replace = "UPDATE channel_setup SET body = ?1 WHERE name = 'flow guide'";
     assert_eq!(shop.from.execute(replace, [json!(flow).to_string()]), Ok(1));

@@ -178,14 +178,23 @@ impl Inbox for Log {
                 cursor,
             };
             let (mut news, mut bytes) = (Vec::new(), 0);
+            let has_secrets = crate::secret_input::is_in_use(&node);
             for one in heard {
-                if bytes > BATCH_BYTES {
+                // Whether a message is secret depends on those before it.
+                let is_next_answer =
+                    has_secrets && !news.is_empty() && matches!(one, Heard::Message(_));
+                if bytes > BATCH_BYTES || is_next_answer {
                     node.execute::<Conversations>(&entry(std::mem::take(&mut news), None)).await?;
                     bytes = 0;
                 }
                 let one = match one {
                     Heard::Message(message) => {
-                        ChannelEvent::Message(Box::new(received(&node, *message).await?))
+                        let mut message = received(&node, *message).await?;
+                        if has_secrets {
+                            crate::secret_input::conceal(&node, &self.channel, &mut message)
+                                .await?;
+                        }
+                        ChannelEvent::Message(Box::new(message))
                     }
                     Heard::Receipt { id, delivery, detail } => {
                         ChannelEvent::Receipt { id: line(&id), delivery, detail: line(&detail) }
@@ -274,5 +283,6 @@ async fn received(node: &Node, mut message: Incoming) -> anyhow::Result<Received
         is_automatic: message.is_automatic,
         is_aside: message.is_aside,
         budget: message.budget,
+        secret: None,
     })
 }

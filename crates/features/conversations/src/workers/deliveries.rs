@@ -23,6 +23,7 @@ use crate::Conversations;
 use crate::command::{ConversationCommand, Found};
 use crate::conversation::MessageFile;
 use crate::delivery::{OutboxTask, outgoing};
+use crate::secret_input::owner;
 use crate::workers::channels::adapter;
 use crate::workers::channels::status::note_send;
 
@@ -54,9 +55,9 @@ pub(crate) async fn run(
         OutboxTask::Ask { number, step, request } => {
             let result = match stored_by_version_4(&request) {
                 Some(request) => node.run_step(request, None, reference(number, step)).await,
-                None => {
-                    timeout(TIMEOUT, node.web.execute(&request)).await.unwrap_or(IvrResult::NoInput)
-                }
+                None => timeout(TIMEOUT, node.run_http_step(&owner(number), &request))
+                    .await
+                    .unwrap_or(IvrResult::NoInput),
             };
             (number, step, Found::Fields(fields(result)))
         }
@@ -211,7 +212,7 @@ async fn read_files(
 }
 
 fn reference(conversation: i64, step: u32) -> String {
-    format!("conversation-{conversation}-{step}")
+    format!("{}-{step}", owner(conversation))
 }
 
 fn fields(result: IvrResult) -> Option<std::collections::BTreeMap<String, String>> {

@@ -4,16 +4,16 @@
 //! next one. Decides nothing: the end of an action is proposed with its number, and the flow goes
 //! on in the state machine.
 
+mod secret;
 mod speech;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use tandem_audio::media_engine::{Clip, PortEvent, Source};
 use tandem_audio::sounds;
 use tandem_center::call::Act;
-use tandem_center::flow::IvrResult;
-use tandem_center::flow::{Action, Prompt};
+use tandem_center::flow::{Action, IvrResult, Prompt, StepName};
 use tandem_center::{LegNumber, Seen, Wants};
 
 use super::dictation::Dictation;
@@ -52,6 +52,9 @@ pub(super) struct Performer {
     /// The turn, while the caller may speak.
     listener: Option<speech::Listener>,
     echo: EchoGate,
+    secret: Option<secret::SecretFlowStep>,
+    /// The prompts that were skipped since the last key.
+    skipped: BTreeSet<StepName>,
 }
 
 /// How far the action is.
@@ -100,6 +103,8 @@ impl Default for Performer {
             restarts: 0,
             listener: None,
             echo: EchoGate::default(),
+            secret: None,
+            skipped: BTreeSet::new(),
         }
     }
 }
@@ -171,13 +176,14 @@ impl State {
             (self.performer.stage, self.performer.listener) = (Stage::Idle, None);
             return;
         };
-        if self.performer.seq == *seq {
+        if self.performer.seq == *seq || !self.find_secret_step() {
             return;
         }
         (self.performer.seq, self.performer.restarts, self.performer.listener) = (*seq, 0, None);
         let resumes = std::mem::take(&mut self.performer.resumes);
         let heard_ms = self.call.as_ref().and_then(|call| call.heard_ms()).unwrap_or(0);
-        self.performer.from_ms = if resumes { heard_ms } else { 0 };
+        // The keys of a secret stay behind with the former node, so its question starts again.
+        self.performer.from_ms = if resumes && !self.performer.is_secret() { heard_ms } else { 0 };
         (self.performer.began, self.performer.played) = (Some(Instant::now()), None);
         let from_ms = self.performer.from_ms;
         tracing::debug!(call = %self.id, epoch = self.epoch, seq, resumes, from_ms, "performs");
@@ -194,12 +200,7 @@ impl State {
                 self.prepare(if ready { &[] } else { prompts }, Digits::of(action));
             }
             Action::Listen(turn) => self.listen(seq, turn, resumes),
-            Action::Stream(request) => {
-                let then = self.begin_asking(seq);
-                self.performer.typed.clear();
-                self.performer.stage =
-                    Stage::Streaming(Bot::connect(self.id, (**request).clone(), resumes, then));
-            }
+            Action::Stream(request) => self.connect_bot(seq, (**request).clone(), resumes),
             Action::Music { ms } => {
                 self.performer.stage = Stage::Music;
                 let left = Duration::from_millis(ms.saturating_sub(from_ms).into());
@@ -245,7 +246,7 @@ impl State {
             }
             None => {
                 let then = self.begin_asking(seq);
-                self.node.ask_web_service(request.clone(), then);
+                self.node.ask_web_service(self.id, request.clone(), then);
             }
         }
     }
@@ -414,7 +415,7 @@ impl State {
 
     /// A prompt or music is over, with the keys that ended it: they count for what follows.
     fn report_interrupted(&mut self) {
-        let digits = std::mem::take(&mut self.performer.typed);
+        let digits = self.performer.take_interruption();
         self.report(if digits.is_empty() {
             IvrResult::Finished
         } else {
@@ -437,6 +438,7 @@ impl State {
         }
         if self.performer.typed.len() < DIGITS_AHEAD_MAX {
             self.performer.typed.push(digit);
+            self.performer.skipped.clear();
         }
         match &self.performer.stage {
             Stage::Playing { barge_in: true, .. } => self.prompts_ended(),
@@ -491,7 +493,7 @@ impl State {
             | Stage::Dictating(_)
             | Stage::Music => false,
         };
-        if gathers && !self.performer.typed.is_empty() {
+        if gathers && !self.performer.typed.is_empty() && !self.performer.may_hold_secret() {
             let (seq, digits) = (self.performer.seq, self.performer.typed.as_str().into());
             self.propose(Seen::Typed { seq, digits }.of(self.id));
         }
@@ -541,7 +543,7 @@ impl State {
         (self.performer.stage, self.performer.listener) = (Stage::Idle, None);
         self.performer.generation += 1;
         let (call, seq) = (self.id, self.performer.seq);
-        self.propose(Seen::Ivr { seq, result }.of(call));
+        self.propose(Seen::Ivr { seq, result: self.conceal(result) }.of(call));
     }
 }
 

@@ -1,0 +1,178 @@
+//! Secret input: a PIN or a password that a flow passes on and cannot read.
+//!
+//! The node that receives the input encrypts it before the log. The variable holds a token with the ciphertext, which passes
+//! through `set`, URLs and JSON unchanged. The node that sends a request puts the input back. Keys are the node's business.
+
+use std::collections::BTreeSet;
+
+use super::render::{has_dot_segment, header_text, json_text, percent_encode};
+use super::{
+    DIGITS_MAX, Expect, Flow, HttpRequest, IvrResult, Operation, Prompt, Step, StepName, Utterance,
+};
+
+/// What people and programs see in place of secret input.
+pub const MASK: &str = "••••";
+
+/// Bytes of one input, so that its token fits into a variable. A longer one counts as invalid.
+pub const BYTES_MAX: usize = 256;
+
+/// What surrounds the ciphertext. No escaping changes these characters.
+const START: &str = "~secret~";
+const END: char = '~';
+
+/// Words in a variable's name or in a question that suggest a secret.
+const WORDS: [&str; 9] =
+    ["pin", "pincode", "password", "passcode", "passwd", "pwd", "cvv", "cvc", "otp"];
+const PHRASES: [&str; 9] = [
+    "query code",
+    "security code",
+    "verification code",
+    "access code",
+    "密码",
+    "查询码",
+    "验证码",
+    "安全码",
+    "口令",
+];
+
+/// The token for a ciphertext of letters and digits.
+#[must_use]
+pub fn token(ciphertext: &str) -> String {
+    format!("{START}{ciphertext}{END}")
+}
+
+/// Whether a value has a token in it.
+#[must_use]
+pub fn is_in(value: &str) -> bool {
+    value.contains(START)
+}
+
+/// A variable's value as it is shown.
+#[must_use]
+pub fn shown(value: &str) -> &str {
+    if is_in(value) { MASK } else { value }
+}
+
+/// The text with each token replaced by what `open` makes of its ciphertext; nothing if one does not open.
+pub fn revealed(text: &str, mut open: impl FnMut(&str) -> Option<String>) -> Option<String> {
+    let (mut whole, mut rest) = (String::new(), text);
+    while let Some((before, after)) = rest.split_once(START) {
+        let (ciphertext, after) = after.split_once(END)?;
+        whole.push_str(before);
+        whole.push_str(&open(ciphertext)?);
+        rest = after;
+    }
+    Some(whole + rest)
+}
+
+impl HttpRequest {
+    /// The request to send, with secret input escaped like any other value.
+    pub fn revealed(&self, open: impl Fn(&str) -> Option<String>) -> Option<Self> {
+        let reveal = |text: &str, escape: fn(&str, &mut String)| {
+            revealed(text, |ciphertext| {
+                let mut escaped = String::new();
+                escape(&open(ciphertext)?, &mut escaped);
+                Some(escaped)
+            })
+        };
+        let mut request = self.clone();
+        request.url = reveal(&self.url, percent_encode).filter(|url| !has_dot_segment(url))?;
+        for (_, value) in &mut request.headers {
+            *value = reveal(value, header_text)?;
+        }
+        if let Some(body) = &mut request.body {
+            *body = reveal(body, json_text)?;
+        }
+        Some(request)
+    }
+}
+
+impl Step {
+    /// The variable that a `collect` or an `ask` fills.
+    pub(super) fn input_variable(&self) -> Option<&str> {
+        if let Self::Collect(collect) = self {
+            return Some(&collect.variable);
+        }
+        let Self::Feature(step) = self else { return None };
+        step.save.keys().next().map(String::as_str).filter(|_| step.operation == Operation::Ask)
+    }
+}
+
+impl Flow {
+    /// The result of a step as the log may have it. `seal` makes a token, whose content nobody can check later, so the length is
+    /// checked here.
+    pub fn conceal(
+        &self,
+        step: &str,
+        result: IvrResult,
+        seal: impl Fn(&str) -> String,
+    ) -> IvrResult {
+        let Some(Step::Collect(collect)) = self.step(step).filter(|_| self.secrets.contains(step))
+        else {
+            return result;
+        };
+        let min = usize::from(collect.digits.min).max(1);
+        if let IvrResult::Digits { digits } = &result {
+            let is_valid = (min..=usize::from(DIGITS_MAX)).contains(&digits.len());
+            return IvrResult::Digits {
+                digits: if is_valid { seal(digits) } else { String::new() },
+            };
+        }
+        let IvrResult::Heard(said) = result else { return result };
+        let spoken = self.speech.as_ref().and_then(|speech| speech.steps.get(step));
+        let (value, lengths) = if spoken.is_some_and(|spoken| spoken.expect == Expect::Sentence) {
+            (said.text.trim_matches(|c: char| !c.is_alphanumeric()), 1..=BYTES_MAX)
+        } else {
+            (said.digits.as_deref().unwrap_or_default(), min..=usize::from(collect.digits.max))
+        };
+        if said.phrase.is_none() && lengths.contains(&value.len()) {
+            return IvrResult::Digits { digits: seal(value) };
+        }
+        // The step has no phrases of its own, so this one is a request such as "a person, please".
+        let text = said.phrase.clone().unwrap_or_else(|| MASK.to_owned());
+        IvrResult::Heard(Box::new(Utterance { text, phrase: said.phrase, digits: None }))
+    }
+
+    /// Whether keys that are pressed ahead at this step may be for a secret one.
+    #[must_use]
+    pub fn leads_to_secret(&self, step: &str) -> bool {
+        let mut open = self.step(step).map(Step::targets).unwrap_or_default();
+        let mut seen = BTreeSet::new();
+        while let Some(name) = open.pop() {
+            if self.secrets.contains(name) {
+                return true;
+            }
+            if seen.insert(name) {
+                open.extend(self.step(name).into_iter().flat_map(Step::targets));
+            }
+        }
+        false
+    }
+
+    /// The steps that seem to ask for a secret, and do not say whether they do.
+    pub fn suspected_secrets(&self) -> impl Iterator<Item = &StepName> {
+        let unmarked =
+            |name: &StepName| !self.secrets.contains(name) && !self.not_secret.contains(name);
+        self.steps
+            .iter()
+            .filter(move |(name, step)| unmarked(name) && seems_secret(name, step))
+            .map(|(name, _)| name)
+    }
+}
+
+fn seems_secret(name: &str, step: &Step) -> bool {
+    let Some(variable) = step.input_variable() else { return false };
+    let mut texts = vec![name.to_owned(), variable.to_owned()];
+    let unset = super::Variables::default();
+    if let Step::Collect(collect) = step {
+        let prompts = super::render::said(&collect.listen.prompts, &unset);
+        texts.extend(
+            prompts.into_iter().map(|(Prompt::File(text) | Prompt::Text { text, .. })| text),
+        );
+    } else if let Step::Feature(ask) = step {
+        texts.extend(ask.arguments.values().map(|text| text.render(&unset)));
+    }
+    let text = texts.join("\n").to_lowercase().replace('_', " ");
+    PHRASES.iter().any(|phrase| text.contains(phrase))
+        || text.split(|c: char| !c.is_ascii_alphabetic()).any(|word| WORDS.contains(&word))
+}

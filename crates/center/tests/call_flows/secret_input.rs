@@ -1,0 +1,93 @@
+//! What a flow may do with secret input, and what the log gets of it.
+
+use tandem_center::flow::secret::{MASK, token};
+use tandem_center::flow::{
+    Action, Context, Flow, IvrResult, Next, Utterance, Variables, resume, start,
+};
+
+const FLOW: &str = r#"
+start = "pin"
+[steps]
+pin = { do = "collect", secret_input = true, speech = "digits", prompts = ["Go on."], variable = "pin", digits_min = 4, digits_max = 4, next = "copy", on_failure = "person" }
+copy = { do = "set", variables = { copy = "x{pin}" }, next = "check" }
+check = { do = "http", method = "POST", url = "http://localhost/{pin}", headers = { Pin = "{pin}" }, json = { pin = "{copy}" }, on_ok = "last", on_error = "person" }
+person = { do = "enqueue", queue = "sales" }
+last = { do = "hang_up" }
+"#;
+
+fn after(result: IvrResult) -> (Next, Variables) {
+    let (flow, mut variables) = (Flow::parse("test", FLOW).unwrap(), Variables::default());
+    let first = start(&flow, &mut variables, Context { open: &|_| true, rated: &mut vec![] });
+    let Next::Act(position, _) = first else { panic!("{first:?}") };
+    let logged = flow.conceal("pin", result, |input| {
+        assert_eq!(input, "7391");
+        token("ab")
+    });
+    assert!(!format!("{logged:?}").contains("739"), "{logged:?}");
+    let context = Context { open: &|_| true, rated: &mut vec![] };
+    (resume(&flow, &position, logged, &mut variables, context), variables)
+}
+
+fn said(digits: &str, phrase: Option<String>) -> IvrResult {
+    let (text, digits) = (format!("It is {digits}."), Some(digits.to_owned()));
+    IvrResult::Heard(Box::new(Utterance { text, phrase, digits }))
+}
+
+#[test]
+fn keys_and_speech_reach_only_the_request() {
+    for input in [IvrResult::Digits { digits: "7391".into() }, said("7391", None)] {
+        let (next, variables) = after(input);
+        let Next::Act(_, Action::Http(request)) = next else { panic!("{next:?}") };
+        let shown: Vec<_> = variables.shown().collect();
+        assert_eq!(shown, [("announced", "yes"), ("copy", MASK), ("pin", MASK)]);
+        let sent = request.revealed(|_| Some("a/\"\n".into())).unwrap();
+        assert_eq!(sent.url, "http://localhost/a%2F%22%0A");
+        assert_eq!(sent.headers[0].1, "a/\"?");
+        assert_eq!(sent.body.unwrap(), r#"{"pin":"xa/\"\u000a"}"#);
+        assert_eq!(request.revealed(|_| Some("..".into())), None);
+        assert_eq!(request.revealed(|_| None), None);
+    }
+}
+
+#[test]
+fn a_wrong_length_is_asked_for_again_and_a_person_is_still_reached() {
+    for input in [IvrResult::Digits { digits: "739".into() }, said("73915", None)] {
+        let Next::Act(position, _) = after(input).0 else { panic!("the flow has ended") };
+        assert_eq!((&*position.step, position.attempt), ("pin", 1));
+    }
+    let (next, _) = after(said("7391", Some("operator".into())));
+    assert!(matches!(next, Next::Enqueue { .. }), "{next:?}");
+}
+
+#[test]
+fn a_step_that_would_store_or_read_a_secret_is_refused() {
+    let reasons = |text: String| -> Vec<_> {
+        let errors = Flow::parse("test", &text).unwrap_err().into_iter();
+        errors.map(|error| error.reason.unwrap().name).collect()
+    };
+    for step in [
+        r#""play", prompts = ["{pin}"], next = "person""#,
+        r#""enqueue", queue = "sales", data = { shown = "{copy}" }"#,
+        r#""transfer", number = "{copy}""#,
+        r#""notify", channel = "sms", text = "{pin}", next = "person", on_failure = "person""#,
+        r#""branch", cases = [{ variable = "pin", equals = "1", next = "person" }], otherwise = "person""#,
+    ] {
+        assert_eq!(reasons(FLOW.replace("\"hang_up\"", step)), ["flow_secret_used"], "{step}");
+    }
+    assert_eq!(reasons(FLOW.replace("speech", "read_back = true, speech")), ["step_secret_spoken"]);
+}
+
+#[test]
+fn a_question_for_a_pin_is_suspected_until_it_is_marked() {
+    let suspected = |text: &str| -> Vec<String> {
+        Flow::parse("test", text).unwrap().suspected_secrets().map(ToString::to_string).collect()
+    };
+    let unmarked = FLOW.replace("secret_input = true,", "");
+    assert_eq!(suspected(&unmarked), ["pin"]);
+    let released =
+        include_str!("../../../../tests/released/4/programs/config/solutions/etc/flows/main.toml");
+    assert_eq!(suspected(released), ["code"]);
+    for text in [FLOW, &FLOW.replace("true", "false"), &unmarked.replace("pin", "shipping")] {
+        assert_eq!(suspected(text), [""; 0]);
+    }
+}

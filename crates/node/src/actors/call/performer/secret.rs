@@ -1,0 +1,77 @@
+//! Keeps a caller's secret input out of the log: the answer itself, and keys that are pressed before its question.
+
+use std::sync::Arc;
+
+use tandem_center::flow::{Flow, IvrResult, StepName, StreamRequest};
+
+use super::Stage;
+use crate::actors::call::State;
+use crate::secret_input::UNUSABLE;
+use crate::speech::bot::Bot;
+
+impl State {
+    /// Looks up the step of the action that begins. False if its flow is gone, because the call has left it meanwhile.
+    pub(super) fn find_secret_step(&mut self) -> bool {
+        let Some(place) = self.call.as_ref().and_then(|call| call.in_flow()) else { return false };
+        let flow =
+            self.node.replica.read_local(|machine| machine.center().flow(&place.flow).cloned());
+        let Some(flow) = flow else { return false };
+        let has_secrets = !flow.secrets.is_empty();
+        let step = has_secrets.then(|| SecretFlowStep { flow, name: place.position.step.clone() });
+        let before = std::mem::replace(&mut self.performer.secret, step);
+        if before.is_some() && !has_secrets {
+            self.performer.typed.clear();
+        }
+        true
+    }
+
+    /// The result of the action, as the log may have it.
+    pub(super) fn conceal(&self, result: IvrResult) -> IvrResult {
+        let Some(SecretFlowStep { flow, name }) = &self.performer.secret else { return result };
+        flow.conceal(name, result, |input| self.node.seal_input(&self.id.to_string(), input))
+    }
+
+    pub(super) fn connect_bot(&mut self, seq: u32, mut request: StreamRequest, resumes: bool) {
+        self.performer.typed.clear();
+        if self.node.reveal_inputs(&self.id.to_string(), request.parameters.values_mut()).is_none()
+        {
+            return self.report(IvrResult::Failed { reason: UNUSABLE.to_owned() });
+        }
+        let then = self.begin_asking(seq);
+        self.performer.stage = Stage::Streaming(Bot::connect(self.id, request, resumes, then));
+    }
+}
+
+/// A step of a flow that takes secret input somewhere.
+#[derive(Debug)]
+pub(super) struct SecretFlowStep {
+    flow: Arc<Flow>,
+    name: StepName,
+}
+
+impl super::Performer {
+    pub(super) fn is_secret(&self) -> bool {
+        self.secret.as_ref().is_some_and(|step| step.flow.secrets.contains(&step.name))
+    }
+
+    /// Whether the keys that wait may be part of a secret. While a step collects, they are all its own.
+    pub(super) fn may_hold_secret(&self) -> bool {
+        let is_ahead = !matches!(self.stage, Stage::Collecting { digits } if digits.max > 0);
+        self.is_secret()
+            || is_ahead
+                && self.secret.as_ref().is_some_and(|step| step.flow.leads_to_secret(&step.name))
+    }
+
+    /// The keys that have interrupted a prompt, unless they have to stay here for a later step. Those skip each prompt once, so
+    /// that a loop of prompts does not spin.
+    pub(super) fn take_interruption(&mut self) -> String {
+        let Some(step) = self.secret.as_ref().filter(|_| self.may_hold_secret()) else {
+            return std::mem::take(&mut self.typed);
+        };
+        if self.typed.is_empty() || !self.skipped.insert(step.name.clone()) {
+            self.typed.clear();
+            self.skipped.clear();
+        }
+        String::new()
+    }
+}
