@@ -402,6 +402,8 @@ const HELP: Record<string, [string, (string | undefined)?]> = {
   "notice.template": ["通过渠道发送时，可用模板代替内容。", "With a channel, a template can be sent instead of the text."],
   "do:ask.text": ["向客户提出的问题。会话一开始就有 {channel}、{message} 和 {written_in}。", "The question for the customer. {channel}, {message} and {written_in} are available from the start."],
   "do:ask.variable": ["保存客户的回答。", "Stores the customer's answer."],
+  "do:ask.secret_input": ["用于密码。回答不会显示，只能发给 HTTP 请求或数据库查询。", "For a password. The answer is never shown, and only an HTTP request or a database query can use it."],
+  "do:collect.secret_input": ["用于密码。输入不会显示或复述，只能发给 HTTP 请求、数据库查询或外部语音机器人。", "For a PIN. It is never shown or read back, and only an HTTP request, a database query or an external voice bot can use it."],
   "do:menu.phrases": ["左边填选项的按键，右边填来电者可以说的词，用逗号分隔。", "An option's key, and the phrases that choose it, separated by commas."],
   "do:menu.spoken_prompts": ["语音识别可用时，代替上面的提示音播放。", "Played instead of the prompts above while speech recognition works."],
   "do:menu.confirm": ["说出这些按键的关键词后，先复述确认，例如挂机。", "Keys whose phrases are read back first, such as the one that hangs up."],

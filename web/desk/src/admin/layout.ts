@@ -103,7 +103,7 @@ export const LAYOUTS: Record<string, Layout> = {
     more: { speech: ["phrases", "spoken_prompts", "confirm"], listening: ["retries", "invalid", "no_input", "first_digit_ms", "between_digits_ms", "barge_in"] },
   },
   "do:collect": {
-    usual: ["prompts", "variable", "digits_max", "next", "on_failure"],
+    usual: ["prompts", "variable", "secret_input", "digits_max", "next", "on_failure"],
     more: {
       speech: ["speech", "read_back", "phrases", "spoken_prompts", "confirm"],
       listening: ["digits_min", "terminator", "retries", "invalid", "no_input", "first_digit_ms", "between_digits_ms", "barge_in"],

@@ -48,7 +48,7 @@ const KINDS: Record<string, Record<string, Schema>> = {
   menu: { prompts: PROMPTS, choices: PAIRS, ...LISTEN, ...SPOKEN },
   collect: {
     variable: TEXT, prompts: PROMPTS, digits_max: number(1, 64, 1), digits_min: number(0, 64, 1), terminator: TEXT, next: TEXT, ...LISTEN,
-    speech: { enum: ["digits", "sentence"], default: null }, read_back: FLAG, ...SPOKEN,
+    speech: { enum: ["digits", "sentence"], default: null }, read_back: FLAG, ...SPOKEN, secret_input: { ...FLAG, default: false },
   },
   set: { variables: PAIRS, next: TEXT },
   branch: { cases: { type: "array", items: CASE }, otherwise: TEXT },
@@ -71,7 +71,7 @@ const KINDS: Record<string, Record<string, Schema>> = {
     verb: { enum: ["find", "urge", "rate", "open"], default: "find" }, number: TEXT, value: TEXT, type: TEXT, text: TEXT, fields: PAIRS, next: TEXT,
     on_failure: TEXT, on_unavailable: TEXT,
   },
-  ask: { text: TEXT, variable: TEXT, next: TEXT, on_failure: TEXT },
+  ask: { text: TEXT, variable: TEXT, secret_input: { ...FLAG, default: false }, next: TEXT, on_failure: TEXT },
   bot: { text: TEXT, next: TEXT, on_failure: TEXT },
   notify: { channel: TEXT, to: TEXT, template: TEXT, text: TEXT, values: PAIRS, next: TEXT, on_failure: TEXT, on_unavailable: TEXT },
   service: { service: TEXT, next: TEXT, on_error: TEXT },
