@@ -34,6 +34,7 @@ mod diagnostics;
 mod directory;
 mod drain;
 mod drill;
+mod emergency;
 mod encrypted_calls;
 mod exam;
 mod fax;

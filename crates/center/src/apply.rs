@@ -36,6 +36,7 @@ mod dial;
 mod dialled;
 mod dispatch;
 mod elsewhere;
+mod emergency;
 mod end;
 mod entries;
 mod failover;

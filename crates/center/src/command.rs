@@ -145,6 +145,8 @@ pub enum Command {
     Account(Box<crate::account::AccountChange>),
     /// Somebody has signed out: the tokens of that session end.
     Revoke(crate::revocation::Revocation),
+    /// Emergency numbers take these routes from now on.
+    SetEmergencyRoutes(crate::emergency::Routes),
 }
 
 /// Why bytes are not a command.

@@ -26,6 +26,7 @@ pub mod diagnostic;
 mod dial_failure;
 pub mod dialer;
 pub mod directory;
+pub mod emergency;
 pub mod entry;
 pub mod erasure;
 pub mod event;

@@ -49,6 +49,8 @@ pub struct Touched {
     pub trunks: BTreeSet<Arc<str>>,
     /// The directory.
     pub directory: bool,
+    /// The emergency routes and calls.
+    pub emergency: bool,
     /// The version that is written: everything is stored anew.
     pub version: bool,
     /// Remembered results of an agent's commands, by slot.
@@ -87,6 +89,7 @@ impl Touched {
         self.served.extend(more.served.iter().cloned());
         self.trunks.extend(more.trunks.iter().cloned());
         self.directory |= more.directory;
+        self.emergency |= more.emergency;
         self.version |= more.version;
         self.results.extend(more.results.iter().cloned());
         self.messages.extend(more.messages.iter().cloned());

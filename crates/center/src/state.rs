@@ -43,6 +43,7 @@ pub struct Center {
     pub(crate) directory: Arc<Directory>,
     pub(crate) directory_hash: u64,
     pub(crate) sites: Arc<crate::sites::Sites>,
+    pub(crate) emergency: crate::emergency::Emergency,
     /// What the directory was made of, if that was published.
     pub(crate) published: Published,
     pub(crate) calls: BTreeMap<CallId, Arc<Call>>,

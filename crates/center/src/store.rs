@@ -106,6 +106,7 @@ mod tag {
     pub(super) const ACCOUNT: u8 = b'A';
     /// Of version 6.
     pub(super) const REVOKED: u8 = b'X';
+    pub(super) const EMERGENCY: u8 = b'E';
     /// Of version 7.
     #[cfg(feature = "next-version")]
     pub(super) const REHEARSED: u8 = b'v';
@@ -208,6 +209,9 @@ impl Center {
     }
 
     fn push_trunks_and_limits(&self, pairs: &mut Vec<Change>, touched: &Touched) {
+        if touched.emergency && self.version() >= 6 {
+            pairs.push((vec![tag::EMERGENCY], Some(encode(&self.emergency))));
+        }
         for key in &touched.fraud {
             pairs.push(([vec![tag::FRAUD], encode(key)].concat(), self.fraud.stored(key)));
         }
@@ -288,6 +292,7 @@ impl Center {
             dialer: self.dialer.keys().collect(),
             fraud: self.fraud.keys().collect(),
             directory: true,
+            emergency: true,
             version: false,
             results: self
                 .results

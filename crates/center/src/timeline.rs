@@ -181,6 +181,8 @@ pub enum What {
     Limited { limited: crate::fraud::Limited },
     /// The call will end this way once the caller has been told why. From version 6 on.
     EndAnnounced { by: Side, cause: Cause, result: CallResult },
+    /// An agent or a shared phone dialled an emergency number. From version 6 on.
+    Emergency { by: AgentId, number: Arc<str> },
 }
 
 /// Why this agent was chosen.
@@ -422,6 +424,7 @@ impl fmt::Display for What {
             Self::ConsultationEnded { leg } => write!(f, "leg {leg}: the consultation has ended"),
             Self::Dropped { leg, by } => write!(f, "{by} removes leg {leg} from the conversation"),
             Self::EndedByHand { by } => write!(f, "{by} ends the call"),
+            Self::Emergency { by, number } => write!(f, "{by} dials the emergency number {number}"),
             Self::Limited { limited } => limited.fmt(f),
             Self::DialFailed { failure } => write!(f, "the outgoing call failed: {failure}"),
             Self::Redirected { leg, targets } => {

@@ -60,7 +60,10 @@ pub(super) async fn try_route(
     require(&who.0, Role::Supervisor)?;
     let Trial { from, to, at, site } = body.into_inner();
     let dialled = to.clone();
-    let ways = move |center: &Center| (Arc::clone(center.directory()), center.trunks_to(&dialled));
+    let ways = move |center: &Center| {
+        let emergency = center.emergency_route(&dialled).map(|route| route.trunks.clone());
+        (Arc::clone(center.directory()), emergency.unwrap_or_else(|| center.trunks_to(&dialled)))
+    };
     let (directory, trunks) = read(&*api.backend, Freshness::Local, ways).await?;
     let outbound =
         trunks.iter().map(|(trunk, sent)| (trunk.to_string(), sent.to_string())).collect();

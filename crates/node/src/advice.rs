@@ -51,7 +51,12 @@ impl fmt::Display for Advice {
 #[must_use]
 pub fn advice(config: &Config, own: &[Own]) -> Vec<Advice> {
     let is_contained = MARKS_OF_CONTAINERS.iter().any(|mark| Path::new(mark).exists());
-    [crate::admission::advice(config), advice_in(config, own, is_contained)].concat()
+    [
+        crate::emergency::advice(config),
+        crate::admission::advice(config),
+        advice_in(config, own, is_contained),
+    ]
+    .concat()
 }
 
 /// Every warning about the configuration in force at this node, for its administrators. It reads files.

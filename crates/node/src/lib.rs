@@ -18,6 +18,7 @@ pub mod certificate;
 pub mod clock;
 pub mod diagnostics;
 pub mod drain;
+mod emergency;
 pub mod events;
 pub mod fax;
 pub mod features;

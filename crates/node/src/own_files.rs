@@ -35,6 +35,9 @@ impl OwnFiles {
         let web = config.web_origin.iter().map(hash::of_value);
         let web = web.chain(config.call_page.iter().map(hash::of_value));
         let of_features = of_features.chain(web.flat_map(u64::to_be_bytes));
+        let emergency =
+            config.lists_emergency_numbers().then(|| hash::of_value(&config.emergency_routes()));
+        let of_features = of_features.chain(emergency.into_iter().flat_map(u64::to_be_bytes));
         let marks = Files {
             directory: hash::of_value(&(shared_part(&directory).hash(), &directory.numbering)),
             secrets: mark_of(secrets(config)),

@@ -82,6 +82,8 @@ pub enum Kind {
     EndpointFailing,
     /// Erased data cannot be removed from this node's disk.
     ErasurePending,
+    /// Somebody has dialled an emergency number.
+    EmergencyCall,
     /// An agent, flow or trunk has used up its calls or minutes of the day.
     CallLimitReached,
     /// One is near such a limit, or a closed number was dialled.
@@ -123,7 +125,7 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 43] = [
+    pub const ALL: [Self; 44] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodesFlapping,
@@ -156,6 +158,7 @@ impl Kind {
         Self::JobFailing,
         Self::EndpointFailing,
         Self::ErasurePending,
+        Self::EmergencyCall,
         Self::CallLimitReached,
         Self::CallLimitWarning,
         Self::PartnerUnreached,
@@ -478,6 +481,14 @@ impl Kind {
                 false,
                 600_000,
                 "Remove the cause that the alarm names. The node tries again every 30 seconds.",
+            ),
+            Self::EmergencyCall => (
+                "emergency-call",
+                page,
+                true,
+                0,
+                "Go to the person who called. Make sure that the call got through and that help can \
+                 find them.",
             ),
             Self::CallLimitReached => (
                 "call-limit-reached",

@@ -95,6 +95,9 @@ http = "{own_http}"
 # country_code = "49"
 # national_prefix = "0"
 
+# Nobody can call an emergency number until you add a trunk. List the numbers in its emergency_numbers:
+# docs/administer/emergency-calls.md.
+
 # How calls go on at another node when this one dies.
 [takeover]
 {takeover}

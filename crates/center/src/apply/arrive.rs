@@ -100,12 +100,10 @@ impl Center {
         turn: &mut Turn,
         mut arrived: Arrived,
     ) -> Result<Reply, Rejected> {
-        check_wire(&arrived.wire)?;
-        check_text(&arrived.called)?;
-        check_text(&arrived.caller.number)?;
-        check_text(arrived.caller.name.as_deref().unwrap_or_default())?;
+        check_sizes(&arrived)?;
         // One that is not configured any more has no limits.
         arrived.trunk = arrived.trunk.filter(|name| self.directory.trunks.contains_key(name));
+        let emergency = self.emergency_of(&arrived);
         arrived.phone = arrived.phone.filter(|agent| self.directory.agents.contains_key(agent));
         let known = arrived.home.and_then(|(id, epoch)| Some((id, epoch, self.homes.get(&id)?)));
         arrived.home = known.map(|(id, epoch, _)| (id, epoch));
@@ -116,9 +114,10 @@ impl Center {
             return Err(Rejected::AddressMoved { home });
         }
 
-        let blocked = self.directory.refuses(&arrived.caller.number);
+        let blocked =
+            self.directory.refuses(&arrived.caller.number).filter(|_| emergency.is_none());
         // Who is not let in anyway takes no place.
-        let full = arrived.trunk.clone().filter(|_| blocked.is_none());
+        let full = arrived.trunk.clone().filter(|_| blocked.is_none() && emergency.is_none());
         let full = full.filter(|trunk| !self.take_one_in(turn, trunk));
         if full.is_some() {
             // It is not on the trunk: it would take the place of one that is.
@@ -173,7 +172,10 @@ impl Center {
             self.refuse(turn, id, 503);
             return Ok(Reply::Done);
         }
-        self.leads_on(turn, id, &arrived.called);
+        match emergency {
+            Some(destination) => self.send_to(turn, id, destination),
+            None => self.leads_on(turn, id, &arrived.called),
+        }
         Ok(Reply::Done)
     }
 
@@ -236,32 +238,6 @@ impl Center {
                 None => self.refuse(turn, id, 404),
             },
         }
-    }
-
-    /// Sends a call to a number that was dialled here.
-    pub(super) fn send_to(&mut self, turn: &mut Turn, id: CallId, destination: Destination) {
-        match destination {
-            Destination::Inside(route) => self.route(turn, id, &route),
-            Destination::Outside(outside) => {
-                let Some(call) = self.calls.get(&id) else { return };
-                let payers = self.payers(call);
-                let attempt = Attempt::first(outside.clone(), self.shown_by_dialler(id));
-                match self.way_out(turn.at, call, attempt, &payers) {
-                    Some(invitation) => self.dial_leg(turn, id, invitation),
-                    None => {
-                        let limited = self.limit_on(turn.at, &payers, &outside, None);
-                        let end = self.no_way_out(turn, id, outside.number, limited);
-                        self.end_call(turn, id, end);
-                    }
-                }
-            }
-        }
-    }
-
-    /// The number that the agent who dialled this call shows, if there is one of their own.
-    fn shown_by_dialler(&self, id: CallId) -> Option<Arc<str>> {
-        let first = self.calls.get(&id)?.legs.get(&LegNumber::FIRST)?;
-        self.config_of(first.role.agent()?)?.shows.clone()
     }
 
     /// Ends a call that is not wanted, with a status if it is not answered yet.
@@ -543,6 +519,13 @@ impl Center {
         self.charge(turn, (id, leg), bill);
         leg
     }
+}
+
+fn check_sizes(arrived: &Arrived) -> Result<(), Rejected> {
+    check_wire(&arrived.wire)?;
+    check_text(&arrived.called)?;
+    check_text(&arrived.caller.number)?;
+    check_text(arrived.caller.name.as_deref().unwrap_or_default())
 }
 
 /// Whom to invite, and how.

@@ -81,7 +81,7 @@ impl Center {
     }
 
     fn leads_to_customer(&self, number: &str) -> bool {
-        match self.destination(number) {
+        match self.destination(number).filter(|_| self.emergency_route(number).is_none()) {
             Some(Destination::Outside(_) | Destination::Inside(Route::Target(_))) => true,
             Some(Destination::Inside(
                 Route::Flow(_)

@@ -115,6 +115,9 @@ impl Center {
         (call, leg): (&Call, LegNumber),
         to: &Target,
     ) -> Result<Bill, Limited> {
+        if call.legs.get(&leg).is_some_and(crate::Leg::is_emergency) {
+            return Ok(Bill::default());
+        }
         let mut payers = self.payers_of_leg((call.id, leg));
         if payers.counted.is_empty() {
             payers = self.payers(call);
@@ -186,6 +189,9 @@ impl Center {
         agent: &AgentId,
         number: &str,
     ) -> Result<(), Rejected> {
+        if self.emergency_route(number).is_some() {
+            return Ok(());
+        }
         let limited = self.limit_on_number(at, &Bill::of(Some(agent), None), number);
         limited.map_or(Ok(()), |limited| Err(Rejected::Limited(limited)))
     }

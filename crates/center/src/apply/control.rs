@@ -145,7 +145,7 @@ impl Center {
             let is = call.phase_name();
             return Err(Rejected::WrongPhase { call: id, is, needs });
         }
-        let destination = self.destination(&to);
+        let destination = self.destination_for(agent, &to);
         let destination = destination.ok_or_else(|| Rejected::NoWayTo { number: to.clone() })?;
         self.check_limits(turn.at, agent, &to)?;
         self.withdraw_others(turn, id, agent);

@@ -34,11 +34,11 @@ impl Center {
         check_text(&to)?;
         let config = self.config_of(&id).cloned();
         let config = config.ok_or_else(|| Rejected::NoSuchAgent { agent: id.clone() })?;
-        self.can_dial(&id)?;
+        let emergency = self.check_dial(&id, call, &to)?;
         let Some(device) = self.device_of(&id).cloned() else {
             return Err(Rejected::NoDevice { agent: id });
         };
-        let Some(then) = self.destination(&to) else {
+        let Some(then) = emergency.or_else(|| self.destination(&to)) else {
             return Err(Rejected::NoWayTo { number: to });
         };
         self.check_new_call(call, owner)?;
@@ -72,20 +72,20 @@ impl Center {
         let screen = self.screen(turn, &new);
         turn.announce(Happened::CallBegan { call: screen.clone() });
         self.insert_call(turn, new);
+        if let Destination::Outside(outside) = &then {
+            self.note_emergency(turn, call, outside);
+        }
 
         let by_itself = config.answers_on != AnswersOn::Phone;
         let ring_seconds = if by_itself { CONNECT_SECONDS } else { OWN_RING_SECONDS };
         let until = turn.at.plus_seconds(ring_seconds);
-        let leg = self.invite(
-            turn,
-            call,
-            Invitation {
-                shows: Some(to),
-                auto_answer: by_itself,
-                ring_seconds,
-                ..Invitation::to(Role::Agent(id.clone()), device)
-            },
-        );
+        let own_phone = Invitation {
+            shows: Some(to),
+            auto_answer: by_itself,
+            ring_seconds,
+            ..Invitation::to(Role::Agent(id.clone()), device)
+        };
+        let leg = self.invite(turn, call, own_phone);
         self.enter(turn, call, SegmentKind::Ringing, |_| Phase::Dialing {
             leg,
             until,
@@ -95,6 +95,24 @@ impl Center {
         self.set_agent(turn, &id, AgentState::Reserved { since: turn.at, call });
         turn.tell(&id, Happened::Dialing { agent: id.clone(), call: screen });
         Ok(Reply::Dialing { call })
+    }
+
+    /// Whether the agent may dial now, and the emergency route if the call takes it. That needs neither a sign-in nor a
+    /// disposition. A campaign's lead never takes it.
+    fn check_dial(
+        &self,
+        id: &AgentId,
+        call: CallId,
+        to: &str,
+    ) -> Result<Option<Destination>, Rejected> {
+        let emergency =
+            self.emergency_destination(id, to).filter(|_| self.progress_of(call).is_none());
+        if emergency.is_none() {
+            self.can_dial(id)?;
+        } else if !matches!(self.agent_of(id)?.state, AgentState::LoggedOut { .. }) {
+            self.in_no_call(id)?;
+        }
+        Ok(emergency)
     }
 
     /// Refuses who is not there, is in a call, or has to say what the last one came to.

@@ -1,12 +1,15 @@
-//! Numbers in commands, as people wrote and pasted them and phones and trunks sent them.
+//! Numbers in commands, as people wrote and pasted them and phones and trunks sent them, and where they lead.
 
 use std::sync::Arc;
 
 use super::call_limits::Bill;
 use crate::directory::Destination;
+use crate::leg::Attempt;
 use crate::numbering::dial_string;
 use crate::service::Instruction;
-use crate::{Center, Command, Order, Seen};
+use crate::timeline::What;
+use crate::turn::Turn;
+use crate::{CallId, Center, Command, LegNumber, Order, Seen};
 
 impl Center {
     /// Where a number leads that a desk, a flow or a service dials, or that is called back.
@@ -21,10 +24,46 @@ impl Center {
         let number = dial_string(number)?;
         let with_prefix = || self.directory.outside_with_prefix(&number).map(Destination::Outside);
         let as_written = self.directory.destination(&number);
+        if matches!(&as_written, Some(Destination::Outside(way)) if self.truncates_emergency_number(way))
+        {
+            return None;
+        }
         if matches!(&as_written, Some(Destination::Outside(way)) if self.directory.garbles(way)) {
             return with_prefix().or(as_written);
         }
         as_written.or_else(with_prefix)
+    }
+
+    /// Sends a call to a number that was dialled here.
+    pub(super) fn send_to(&mut self, turn: &mut Turn, id: CallId, destination: Destination) {
+        match destination {
+            Destination::Inside(route) => self.route(turn, id, &route),
+            Destination::Outside(outside) if self.truncates_emergency_number(&outside) => {
+                let to = format!("nowhere ({})", self.no_way_to(&outside.number)).into();
+                self.note(turn, id, What::SentOn { to });
+                self.refuse(turn, id, 404);
+            }
+            Destination::Outside(outside) => {
+                self.note_emergency(turn, id, &outside);
+                let Some(call) = self.calls.get(&id) else { return };
+                let payers = self.payers(call);
+                let attempt = Attempt::first(outside.clone(), self.shown_by_dialler(id));
+                match self.way_out(turn.at, call, attempt, &payers) {
+                    Some(invitation) => self.dial_leg(turn, id, invitation),
+                    None => {
+                        let limited = self.limit_on(turn.at, &payers, &outside, None);
+                        let end = self.no_way_out(turn, id, outside.number, limited);
+                        self.end_call(turn, id, end);
+                    }
+                }
+            }
+        }
+    }
+
+    /// The number that the agent who dialled this call shows, if there is one of their own.
+    fn shown_by_dialler(&self, id: CallId) -> Option<Arc<str>> {
+        let first = self.calls.get(&id)?.legs.get(&LegNumber::FIRST)?;
+        self.config_of(first.role.agent()?)?.shows.clone()
     }
 
     /// The trunks by which a desk or a campaign reaches a number, each with the number that it is sent. Those on which
@@ -46,6 +85,9 @@ impl Center {
     pub(super) fn no_way_to(&self, number: &str) -> String {
         if self.version() < 5 {
             return format!("no rule says how to dial {number:?}");
+        }
+        if self.emergency_route(number).is_some() {
+            return format!("cannot dial {number:?}: only staff can use the emergency route");
         }
         format!("cannot dial {number:?}: it is no number here, and no trunk's prefix matches it")
     }

@@ -63,6 +63,7 @@ impl Center {
             Command::Account(change) => self.change_account(turn, *change),
             Command::Revoke(revocation) => Ok(self.revoke(turn, revocation)),
             Command::Sites(command) => self.change_sites(turn, *command),
+            Command::SetEmergencyRoutes(routes) => self.set_emergency_routes(turn, routes),
             Command::Fraud(command) => self.run_fraud_command(turn, command),
             Command::SetClock => Ok(self.set_clock(turn)),
         }

@@ -167,6 +167,28 @@ impl Cause {
 }
 
 impl Call {
+    /// What a call comes to when a party leaves it now.
+    pub(super) fn result_if_left(&self) -> CallResult {
+        match &self.phase {
+            Phase::Bridged { .. } => CallResult::Answered,
+            Phase::Echo => CallResult::IvrCompleted,
+            // Fax machines hang up when they are done. The fax says whether it is complete.
+            Phase::Ivr(place) if matches!(place.act.action, crate::flow::Action::Fax { .. }) => {
+                CallResult::IvrCompleted
+            }
+            // The usual end of a message.
+            Phase::Ivr { .. } if self.messages > 0 || self.has_spoken() => CallResult::IvrCompleted,
+            Phase::Arriving
+            | Phase::Ivr { .. }
+            | Phase::Queued { .. }
+            | Phase::Direct { .. }
+            | Phase::Dialing { .. }
+            | Phase::Parked { .. }
+            | Phase::Listening { .. }
+            | Phase::Ended { .. } => CallResult::Abandoned,
+        }
+    }
+
     /// Two parties of it have talked.
     pub(super) fn has_talked(&self) -> bool {
         self.segments.iter().any(|segment| matches!(segment.kind, SegmentKind::Talk(_)))

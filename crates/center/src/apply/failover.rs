@@ -1,7 +1,7 @@
 //! An outgoing call failed: try the next server, the next contact of a redirect or the next trunk, or
 //! record why it failed.
 //!
-//! A phone that has rung is not called again by another way. These are the rules from version 5 on;
+//! A phone that has rung is not called again by another way, except in an emergency. These are the rules from version 5 on;
 //! `trunks` has the older ones, and chooses among trunks.
 
 use std::sync::Arc;
@@ -52,7 +52,7 @@ impl Center {
             let leg = self.calls_instead(turn, (id, number), next, report.status);
             self.note(turn, id, What::Redirected { leg, targets: Box::new(targets) });
         } else if is_awaited
-            && !targets.rang
+            && (!targets.rang || leg.is_emergency())
             && let Some(next) = self.next_trunk(turn.at, (&call, number), &report)
         {
             self.note(turn, id, What::DialFailed { failure });
@@ -99,8 +99,9 @@ impl Center {
         report: &InviteFailure,
     ) -> Option<Invitation> {
         let leg = call.legs.get(&number)?;
-        let config = self.directory.trunks.get(leg.trunk()?)?;
-        let attempt = leg.attempt.as_deref().filter(|_| report.fails_over(&config.failover))?;
+        let config = leg.trunk().and_then(|name| self.directory.trunks.get(name));
+        let fails_over = config.is_some_and(|config| report.fails_over(&config.failover));
+        let attempt = leg.attempt.as_deref().filter(|_| fails_over || leg.is_emergency())?;
         self.way_out(at, call, attempt.clone(), &self.payers_of_leg((call.id, number)))
     }
 

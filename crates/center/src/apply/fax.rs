@@ -16,7 +16,8 @@ impl Center {
     /// Where a fax to this number goes: to a trunk by the rules for calls, or to a SIP address such as a fax adapter.
     #[must_use]
     pub fn fax_destination(&self, number: &str) -> Option<Destination> {
-        let destination = self.destination(number);
+        let destination =
+            self.destination(number).filter(|_| self.emergency_route(number).is_none());
         destination.filter(|to| {
             matches!(to, Destination::Outside(_) | Destination::Inside(Route::Target(_)))
         })

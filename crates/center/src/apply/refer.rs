@@ -259,7 +259,7 @@ impl Center {
         other: CallId,
     ) -> Result<Reply, Rejected> {
         let to = self.looked_up(other)?.called.clone();
-        if self.destination(&to).is_none() {
+        if self.destination_for(agent, &to).is_none() {
             return Err(Rejected::NoWayTo { number: to });
         }
         self.check_limits(turn.at, agent, &to)?;

@@ -23,8 +23,8 @@ use crate::record::SegmentKind;
 use crate::timeline::{Returned, What, Why};
 use crate::turn::Turn;
 use crate::{
-    AgentId, AgentState, Call, CallId, CallResult, Cause, Center, LegNumber, Millis, Phase,
-    Rejected, Reply, Role, Route, Side,
+    AgentId, AgentState, Call, CallId, Cause, Center, LegNumber, Millis, Phase, Rejected, Reply,
+    Role, Route, Side,
 };
 
 /// Who can be consulted: somebody who answers a phone.
@@ -119,6 +119,9 @@ impl Center {
                 self.hold_agent_for(turn, id, &asked);
             }
             Person::Phone(invitation) => {
+                if let Some(attempt) = &invitation.attempt {
+                    self.note_emergency(turn, id, &attempt.outside);
+                }
                 let until = at.plus_seconds(invitation.ring_seconds);
                 let leg = self.invite(turn, id, invitation);
                 self.set_consultation(turn, id, by, Reach::Dialing { leg, until });
@@ -136,7 +139,7 @@ impl Center {
         call: &Call,
         to: &Arc<str>,
     ) -> Result<Person, Rejected> {
-        match self.destination_now(at, call, to) {
+        match self.emergency_destination(asks, to).or_else(|| self.destination_now(at, call, to)) {
             None => Err(Rejected::NoWayTo { number: to.clone() }),
             Some(Destination::Inside(Route::Agent(agent))) => {
                 let found = self.agent_of(&agent)?;
@@ -358,7 +361,7 @@ impl Center {
     ) -> Result<Reply, Rejected> {
         check_text(&to)?;
         let served = self.other_of_two(id, talk)?;
-        let Some(destination) = self.destination(&to) else {
+        let Some(destination) = self.destination_for(agent, &to) else {
             return Err(Rejected::NoWayTo { number: to });
         };
         self.check_limits(turn.at, agent, &to)?;
@@ -425,6 +428,9 @@ impl Center {
             if consultation.by == number {
                 self.consultation_ends(turn, id, Cause::Withdrawn);
             }
+        }
+        if self.keeps_emergency_ringing(turn, &call, (number, cause)) {
+            return;
         }
         let others: Vec<LegNumber> = parties.iter().copied().filter(|leg| *leg != number).collect();
         let asked = consultation.filter(|consultation| consultation.by != number);
@@ -571,28 +577,6 @@ impl Call {
         self.drop_leg(number, cause);
         if let Some(LegState::Ended { .. }) = self.legs.get(&number).map(|leg| leg.state) {
             self.legs.remove(&number);
-        }
-    }
-
-    /// What a call comes to when a party leaves it now.
-    fn result_if_left(&self) -> CallResult {
-        match &self.phase {
-            Phase::Bridged { .. } => CallResult::Answered,
-            Phase::Echo => CallResult::IvrCompleted,
-            // Fax machines hang up when they are done. The fax says whether it is complete.
-            Phase::Ivr(place) if matches!(place.act.action, crate::flow::Action::Fax { .. }) => {
-                CallResult::IvrCompleted
-            }
-            // The usual end of a message.
-            Phase::Ivr { .. } if self.messages > 0 || self.has_spoken() => CallResult::IvrCompleted,
-            Phase::Arriving
-            | Phase::Ivr { .. }
-            | Phase::Queued { .. }
-            | Phase::Direct { .. }
-            | Phase::Dialing { .. }
-            | Phase::Parked { .. }
-            | Phase::Listening { .. }
-            | Phase::Ended { .. } => CallResult::Abandoned,
         }
     }
 }

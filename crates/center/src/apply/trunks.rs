@@ -87,6 +87,9 @@ impl Center {
         attempt: Attempt,
         payers: &Bill,
     ) -> Option<Invitation> {
+        if let Some(by) = attempt.outside.emergency_caller() {
+            return self.emergency_way_out(at, call, &by, attempt);
+        }
         // A campaign's customer is called only by the trunks that allow its caller ID.
         let terms = self
             .terms_of(call.id)

@@ -6,8 +6,11 @@
 use super::Command;
 
 /// Each of these recognises commands that came with version 6.
-const IS_NEW: &[fn(&Command) -> bool] =
-    &[has_secret_input, |command| matches!(command, Command::Revoke(_))];
+const IS_NEW: &[fn(&Command) -> bool] = &[
+    |command| matches!(command, Command::SetEmergencyRoutes(_)),
+    has_secret_input,
+    |command| matches!(command, Command::Revoke(_)),
+];
 
 /// Whether a node of version 5 can read this command.
 pub(super) fn has(command: &Command) -> bool {

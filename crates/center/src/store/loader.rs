@@ -64,9 +64,7 @@ impl Loader {
             tag::SERVED => {
                 center.served.insert(text(id)?.into(), decode("served caller", value)?);
             }
-            tag::TRUNK => {
-                center.trunks.insert(text(id)?.into(), decode("trunk", value)?);
-            }
+            tag::TRUNK => drop(center.trunks.insert(text(id)?.into(), decode("trunk", value)?)),
             tag::TRUNK_STANDING => {
                 center.trunk_standings.insert(text(id)?.into(), decode("registration", value)?);
             }
@@ -97,6 +95,7 @@ impl Loader {
             }
             tag::DIALER => center.dialer.load(id, value)?,
             tag::SITES => center.sites = Arc::new(decode("sites", value)?),
+            tag::EMERGENCY => center.emergency = decode("emergency routes", value)?,
             tag::FRAUD => center.fraud.load(id, value)?,
             tag::RESULT => self.take_result(id, value)?,
             tag::COUNTS => self.counts = Some(decode("counts", value)?),

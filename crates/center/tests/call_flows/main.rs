@@ -14,6 +14,7 @@ mod desk;
 mod dial_failures;
 mod dialled_numbers;
 mod distribution;
+mod emergency;
 mod endings;
 mod entries;
 mod fax;

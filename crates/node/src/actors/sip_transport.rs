@@ -273,6 +273,10 @@ impl Dispatcher {
         }
         let place = match self.node.admit_from(peer.remote) {
             Ok(place) => place,
+            // Without a majority it could not be committed, and a prompt refusal lets the phone try another server.
+            Err(_) if !self.node.is_cut_off() && self.node.is_emergency_call(&invite, &peer) => {
+                None
+            }
             Err(no_place) => {
                 self.node.metrics.calls_refused_total.with_label_values(&[no_place.reason()]).inc();
                 return self.respond(&no_place_for(&invite, no_place).build(), &invite, &peer);

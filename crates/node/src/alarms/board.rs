@@ -32,9 +32,10 @@ pub struct Condition {
 }
 
 impl Condition {
-    /// Which alarm it belongs to. Each failing channel has its own, so that the second one is announced too.
+    /// Which alarm it belongs to. Each failing channel and emergency call has its own, so that the second one is announced too.
     fn key(&self) -> (Kind, Option<u64>) {
-        (self.kind, if self.kind == Kind::ChannelFailing { self.mark } else { self.about })
+        let is_each = matches!(self.kind, Kind::ChannelFailing | Kind::EmergencyCall);
+        (self.kind, if is_each { self.mark } else { self.about })
     }
 }
 

@@ -65,6 +65,7 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
     }
     let mut found = of_nodes(node, &mut before.flapping);
     found.extend(of_rows(node).chain(crate::call_limits::alarms(node)));
+    found.extend(crate::emergency::alarms(node));
     found.extend(of_features(node).chain(of_clocks(node)).chain(node.alarms.of_queues()));
     let own = |kind, detail: String| Condition { kind, about: None, detail, mark: None };
     if node.has_no_room() {

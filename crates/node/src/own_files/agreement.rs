@@ -103,7 +103,7 @@ impl Node {
         }
         if leader.is_some_and(|leader| ![0, own.marks.orders].contains(&leader.files.orders)) {
             differ.push(
-                "[[order_type]], [[unit]], [[partner]], [[channel]], [[template]], [[capacity]], [[call_limit]], [[web_origin]], [[call_page]], sign-in, teams or sites",
+                "[[order_type]], [[unit]], [[partner]], [[channel]], [[template]], [[capacity]], [[call_limit]], [[web_origin]], [[call_page]], emergency numbers, sign-in, teams or sites",
             );
         }
         differ

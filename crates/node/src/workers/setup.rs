@@ -45,6 +45,8 @@ pub(super) async fn follow_configuration(node: Weak<Node>) {
 }
 
 async fn check(node: &Node) -> anyhow::Result<()> {
+    // First, so that damaged records cannot hold it up.
+    crate::emergency::configure(node).await?;
     let (services, now) = (node.features.services.clone(), node.replica.log_time().cast_signed());
     let find = move |db: &Connection| {
         let mut found = Vec::new();

@@ -208,6 +208,7 @@ impl Fold {
             | What::Answered { .. }
             | What::LegFailed { .. }
             | What::DialFailed { .. }
+            | What::Emergency { .. }
             | What::Limited { .. }
             | What::Redirected { .. }
             | What::LegEnded { .. }
@@ -236,6 +237,7 @@ impl Fold {
         *self = Self { place: format!("over: {}", result.name()), ..Self::default() };
     }
 
+    #[expect(clippy::too_many_lines, reason = "a table with a line for each kind of note")]
     fn lanes(&self, what: &What) -> (Lane, Lane) {
         let of_leg = |leg: &LegNumber| {
             if *leg == LegNumber::FIRST && !self.is_outbound { Lane::Caller } else { Lane::Agent }
@@ -262,6 +264,7 @@ impl Fold {
             | What::Planned { .. }
             | What::Instructed { .. }
             | What::DialFailed { .. }
+            | What::Emergency { .. }
             | What::Limited { .. }
             | What::Redirected { .. }
             | What::TakenOver { .. } => (Lane::Node, Lane::Node),

@@ -8,6 +8,9 @@ use tandem_center::diagnostic::Diagnostic;
 tandem_center::diagnostics! {
     pub(super) trunk_certificate_incomplete():
         "a client certificate needs both tls_certificate and tls_key", "客户端证书需要同时设置 tls_certificate 和 tls_key";
+    pub(super) emergency_routes_too_large(max):
+        "the emergency routes take more than {max} bytes: list fewer numbers, or list them on fewer trunks",
+        "紧急呼叫路由超过 {max} 字节：请减少号码，或只在部分中继上填写";
     pub(super) trunk_without_tls():
         "this trunk is set up for TLS, but would send in clear: add ;transport=tls here",
         "该中继设置了 TLS，但会以明文发送：请在此处加上 ;transport=tls";

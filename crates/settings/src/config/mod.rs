@@ -17,6 +17,7 @@ mod directory;
 pub mod distribution;
 mod document;
 pub mod edits;
+mod emergency;
 pub mod encryption;
 pub mod entries;
 pub mod fraud;

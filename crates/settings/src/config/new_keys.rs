@@ -30,6 +30,8 @@ const NEW_KEYS: &[(&str, &str, u8)] = &[
     ("trunk", "tls_name", 5),
     ("trunk", "tls_certificate", 5),
     ("trunk", "tls_key", 5),
+    ("trunk", "emergency_numbers", 6),
+    ("trunk", "emergency_prefix", 6),
     ("template", "fields", 5),
     ("template", "lengths", 5),
     ("channel", "sms.media_field", 5),

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::directory::TRUNKS_OF_PREFIX_MAX;
+use tandem_center::emergency::{ROUTES_BYTES_MAX, encoded_bytes};
 
 use super::distribution::Staffing;
 use super::plan::Answers;
@@ -222,6 +223,12 @@ impl Config {
                 }
             }
             problems.extend(trunk.tls_problem().map(|(key, message)| (index, key, message)));
+        }
+        if self.lists_emergency_numbers()
+            && encoded_bytes(&self.emergency_routes()) > ROUTES_BYTES_MAX
+        {
+            let message = messages::emergency_routes_too_large(ROUTES_BYTES_MAX);
+            problems.push((0, "emergency_numbers", message));
         }
         problems
     }

@@ -11,9 +11,9 @@ use super::messages;
 use super::spoken::asks_for_tls;
 use super::trunk_headers::Header;
 use super::types::{
-    AccountSeconds, CallsPerSecond, Dialled, Host, Name, ProbeMisses, ProbeSeconds, RefuseStatus,
-    ResponseSeconds, RingSeconds, Secret, SipUri, Source, TrunkCallsMax, TrunkPriority, Weight,
-    WrapUpSeconds,
+    AccountSeconds, CallsPerSecond, Dialled, EmergencyNumber, Host, Name, ProbeMisses,
+    ProbeSeconds, RefuseStatus, ResponseSeconds, RingSeconds, Secret, SipUri, Source,
+    TrunkCallsMax, TrunkPriority, Weight, WrapUpSeconds,
 };
 
 /// In which header besides From a trunk gets the caller's number.
@@ -175,6 +175,13 @@ pub struct Trunk {
     /// What is put in front of the number after that, such as `+`.
     #[serde(default)]
     pub add_prefix: String,
+    /// The emergency numbers that this provider connects, such as `["112", "110"]`. Staff reach them with or without
+    /// `prefix`, whatever the limits, and supervisors are alerted. If no trunk lists any, Tandem guesses and warns.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub emergency_numbers: Vec<EmergencyNumber>,
+    /// What is put in front of an emergency number in place of `add_prefix`, such as the outside line of a PBX.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub emergency_prefix: Option<Dialled>,
     /// The number shown to the called party, unless the agent has one; without either, the agent's
     /// id.
     pub shows: Option<Dialled>,

@@ -66,6 +66,12 @@ pub enum ValueError {
         /// What the file says.
         value: String,
     },
+    /// An emergency number with anything but digits.
+    #[error("{value:?} is not an emergency number: write 2 to 15 digits")]
+    NotAnEmergencyNumber {
+        /// What the file says.
+        value: String,
+    },
     /// What stands before numbers, with something else than digits in it.
     #[error("{value:?} is no prefix of numbers: 1 to 5 digits")]
     NotAPrefix {
@@ -472,6 +478,12 @@ text!(
     NumberPrefix, "^[0-9]{1,5}$", |value| {
         (1..=5).contains(&value.len()) && value.bytes().all(|byte| byte.is_ascii_digit())
     }, NotAPrefix);
+
+text!(
+    /// An emergency number, without any prefix.
+    EmergencyNumber, "^[0-9]{2,15}$", |value| {
+        (2..=15).contains(&value.len()) && value.bytes().all(|byte| byte.is_ascii_digit())
+    }, NotAnEmergencyNumber);
 
 text!(
     /// A SIP or SIPS URI that a call is sent to.

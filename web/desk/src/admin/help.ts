@@ -243,6 +243,8 @@ const HELP: Record<string, [string, (string | undefined)?]> = {
   "trunk.user": ["运营商提供的用户名。", "From your provider."],
   "trunk.password": ["运营商提供的密码。", "From your provider."],
   "trunk.shows": ["被叫看到的号码，坐席自己的号码优先。", "The number that the called party sees, unless the agent has their own caller ID."],
+  "trunk.emergency_numbers": ["该运营商能接通的紧急号码，如 110、119、120。无需字冠，不受限额限制，并会通知班长。", "Those that this provider connects, such as 112 or 911. They need no prefix, pass all limits and alert the supervisors."],
+  "trunk.emergency_prefix": ["通常留空。仅在中继需要路由码或交换机的出局字冠时填写。", "Usually empty. For a trunk that needs a routing code, or the outside line of a PBX."],
   "trunk.caller_ids": ["运营商允许的其他外显号码，供外呼活动选用。", "Other numbers that your provider allows as caller ID. Campaigns can show them."],
   "trunk.prefix": ["拨打外线时先拨的数字，例如 9 或 0。不填：所有号码。", "The digits that agents dial to use this trunk, such as 9. Leave empty to use it for all numbers."],
   "trunk.strip_prefix": ["发送前去掉前缀。", "Removes the dial prefix before the number is sent."],

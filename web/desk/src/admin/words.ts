@@ -67,6 +67,7 @@ const WORDS: Record<string, [string, string]> = {
   share: ["Percentage of calls", "比例"], shows: ["Caller ID", "外显号码"], site: ["Site", "站点"], skills: ["Skills", "技能"], sources: ["Allowed IP addresses", "来源地址"],
   special: ["Special hours", "特殊日期"], status: ["Reject with", "拒绝状态码"], stay_needs: ["Condition to stay", "留队条件"], strategy: ["Routing method", "分配策略"],
   dtmf: ["DTMF mode", "按键发送方式"], forwarded: ["Call forwarding header", "呼叫转移头域"], from_domain: ["From domain", "主叫域名"], from_user: ["From user", "主叫用户"],
+  emergency_numbers: ["Emergency numbers", "紧急号码"], emergency_prefix: ["Added before emergency numbers", "紧急号码前加拨"],
   caller_ids: ["Further caller IDs", "其他外显号码"], identity: ["Caller ID header", "主叫号码标识"], proxy: ["Outbound proxy", "代理服务器"], register_seconds: ["Registration interval", "注册时长"],
   "group:sip": ["Codecs and SIP headers", "编解码与 SIP 头域"], "trunk.codecs": ["Codecs", "编解码"], "trunk.headers": ["Extra headers", "附加头域"],
   "group:encryption": ["Encryption", "加密"],

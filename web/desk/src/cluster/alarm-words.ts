@@ -219,6 +219,13 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
       "有导入、数据清除或迁移任务未完成。管理员可在任务页面查看错误。",
     ],
   ],
+  "emergency-call": [
+    ["Somebody has dialled an emergency number", "有人拨打了紧急号码"],
+    [
+      "Go to them. Make sure that the call got through and that help can find them.",
+      "请立即前往，确认电话已接通，并引导救援人员到达。",
+    ],
+  ],
   "call-limit-reached": [
     ["A daily call limit is reached", "已达每日呼出限额"],
     [

@@ -20,6 +20,7 @@ import { OWN, pagesOf } from "./pages";
 const Search = lazy(() => import("../search/search"));
 const Knowledge = lazy(() => import("../knowledge/everywhere"));
 const CampaignWatcher = lazy(() => import("../campaigns/agent/watcher"));
+const EmergencyAlerts = lazy(() => import("../supervisor/emergency"));
 const Told = lazy(() => import("../orders/told"));
 const Alerts = lazy(() => import("../quality/alerts"));
 
@@ -79,6 +80,7 @@ export function Frame({ leave }: { leave: () => void }) {
       <div className="work">
         {!isBarOnly && <DemoBar />}
         <CustomerDrafts />
+        <Guarded><EmergencyAlerts /></Guarded>
         <Guarded><Told /></Guarded>
         <Guarded><Alerts /></Guarded>
         {desk.person.role !== "handler" && isAtLeast(desk.person, "agent", "campaigns") && <Guarded><CampaignWatcher /></Guarded>}

@@ -24,11 +24,12 @@ export function Troubles({ live, isWall = false }: { live: Live; isWall?: boolea
   const { person } = useDesk();
   const does = useCommand();
   const found = troubles(floor, live.backlogs.filter(({ queue, medium }) => isIn(scope, queue, medium)), now);
-  const alarms = Object.values(floor.alarms).sort((a, b) => Number(b.severity === "page") - Number(a.severity === "page"));
+  const alarms = Object.values(floor.alarms).sort((a, b) => Number(b.name === "emergency-call") - Number(a.name === "emergency-call") || Number(b.severity === "page") - Number(a.severity === "page"));
   // Alarms of one kind share a row: an outage of the network makes all channels fail.
   const kinds = alarms.filter((alarm) => alarms.find(({ name }) => name === alarm.name) === alarm);
   const [moreAlarms, moreQueues] = [kinds.length - ROWS_MAX, found.length - ROWS_MAX];
   function buttonFor(alarm: string) {
+    if (alarm === "emergency-call") return null;
     if (alarm.startsWith("call-limit")) return roleIn(person, "system") === "administrator" && <Button href="#/fraud">{t("fraud")}</Button>;
     if (alarm === "holidays-unknown") return roleIn(person, "system") === "administrator" && <Button href="#/configuration/calendar">{t("configuration")}</Button>;
     return /^(trunk|channel)-/.test(alarm) ? <Button href="#/lines">{t("lines")}</Button> : <Button href="#/cluster">{t("nodes")}</Button>;

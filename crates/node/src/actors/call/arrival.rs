@@ -48,7 +48,7 @@ impl State {
             return self.turn_away(invite);
         }
         caller.name = caller.name.map(|name| beginning(&name).into());
-        let phone = match self.dialling_agent(invite, &peer, &called) {
+        let phone = match self.dialler(invite, &peer, &called) {
             Ok(phone) => phone,
             Err(challenge) => {
                 // First, or a quick answer to the challenge would come to this actor as it stops.

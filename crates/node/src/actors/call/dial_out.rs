@@ -40,7 +40,7 @@ impl State {
     }
 
     /// Who sits at the phone that registers as this user.
-    fn agent_at(&self, user: &str) -> Option<AgentId> {
+    pub(super) fn agent_at(&self, user: &str) -> Option<AgentId> {
         let phone = AgentId::parse(user).ok()?;
         self.node
             .replica

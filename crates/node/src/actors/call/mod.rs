@@ -15,6 +15,7 @@ mod arrival;
 mod audio;
 mod dial_out;
 mod dictation;
+mod emergency;
 mod events;
 mod failure;
 mod fax;

@@ -1,0 +1,76 @@
+//! The routes of emergency numbers, and the latest calls to them. Since version 6.
+//!
+//! Which digits mean which number is worked out from the configuration before the log, so those tables can change
+//! without a new version. `apply/emergency.rs` routes by the result.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::directory::Outside;
+use crate::{AgentId, CallId, Index, Millis};
+
+/// Bytes of all encoded routes, which are stored as one value. More are refused.
+pub const ROUTES_BYTES_MAX: usize = 64 << 10;
+
+/// Calls that are remembered for the alarm. One more replaces the oldest.
+pub(crate) const CALLS_MAX: usize = 32;
+
+/// [`Outside`] is a released type, so an emergency call has this and its caller in place of a trunk's prefix.
+const MARK: &str = "emergency call by ";
+
+/// The routes by what is dialled: each number as it is, and after a trunk's prefix.
+pub type Routes = BTreeMap<Arc<str>, EmergencyRoute>;
+
+/// How an emergency number is reached.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EmergencyRoute {
+    /// The number without any prefix.
+    pub number: Arc<str>,
+    /// The trunks, each with the number that it is sent.
+    pub trunks: Vec<(Arc<str>, Arc<str>)>,
+}
+
+/// Somebody has dialled an emergency number, whether or not the call got through.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EmergencyCall {
+    /// The command that dialled it.
+    pub index: Index,
+    /// When.
+    pub at: Millis,
+    /// In which call.
+    pub call: CallId,
+    /// The agent, or a shared phone at which nobody is signed in.
+    pub by: AgentId,
+    /// The shared phone at which the agent sits.
+    pub phone: Option<AgentId>,
+    /// The number without any prefix.
+    pub number: Arc<str>,
+}
+
+/// The replicated value.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Emergency {
+    /// The routes in force.
+    pub routes: Routes,
+    /// The latest calls, oldest first.
+    pub calls: VecDeque<EmergencyCall>,
+}
+
+/// The size that [`ROUTES_BYTES_MAX`] applies to.
+#[must_use]
+pub fn encoded_bytes(routes: &Routes) -> usize {
+    crate::store::encode(routes).len()
+}
+
+impl Outside {
+    pub(crate) fn emergency(by: &AgentId, dialled: &str) -> Self {
+        Self { prefix: format!("{MARK}{by}").into(), number: dialled.into() }
+    }
+
+    /// Who has dialled it, if it takes the emergency route.
+    pub(crate) fn emergency_caller(&self) -> Option<AgentId> {
+        AgentId::parse(self.prefix.strip_prefix(MARK)?).ok()
+    }
+}

@@ -1,0 +1,74 @@
+//! The node's part in emergency calls: it commits their routes, recognises their INVITEs, and raises the alarm.
+
+use tandem_center::emergency::EmergencyCall;
+use tandem_center::{Center, Command, Millis};
+use tandem_protocol::alarm::Kind;
+use tandem_settings::config::Config;
+use tandem_sip::wire::{Peer, Request};
+
+use crate::advice::Advice;
+use crate::alarms::Condition;
+use crate::node::Node;
+use crate::trunks::Brought;
+
+/// The alarm outlasts the call, because help arrives later and a call that failed is over at once.
+const ALARM_SECONDS: u32 = 15 * 60;
+
+impl Node {
+    /// Whether an INVITE is for an emergency number and names one of our phones. It still has to give the password.
+    pub(crate) fn is_emergency_call(&self, invite: &Request, peer: &Peer) -> bool {
+        let in_force = self.in_force();
+        invite.from().uri().user().is_some_and(|user| in_force.phones.contains_key(user))
+            && self.is_emergency_number(&Brought::by(&in_force, invite, peer.remote).called)
+    }
+
+    pub(crate) fn is_emergency_number(&self, dialled: &str) -> bool {
+        self.replica.read_local(|machine| machine.center().emergency_route(dialled).is_some())
+    }
+}
+
+/// Commits the routes of the configuration in force. The first routes do not wait for the nodes' files to agree.
+pub(crate) async fn configure(node: &Node) -> anyhow::Result<()> {
+    let in_force = node.in_force();
+    let routes = in_force.config.emergency_routes();
+    let (revision, known) = node.replica.read_local(|machine| {
+        (machine.center().published().revision, machine.center().emergency().routes.clone())
+    });
+    let holds = in_force.revision == revision && (revision > 0 || node.agreed_files().is_some());
+    if node.version() >= 6 && routes != known && (holds || known.is_empty()) {
+        node.propose(&Command::SetEmergencyRoutes(routes)).await?.reply?;
+    }
+    Ok(())
+}
+
+/// What would keep an emergency call from getting through.
+pub(crate) fn advice(config: &Config) -> Vec<Advice> {
+    let messages = config.emergency_advice().into_iter().filter(|_| !config.is_witness());
+    messages.map(|message| Advice { key: "[[trunk]] emergency_numbers", message }).collect()
+}
+
+/// One alarm for each recent call.
+pub(crate) fn alarms(node: &Node) -> Vec<Condition> {
+    let now = Millis(node.replica.log_time());
+    node.replica.read_local(|machine| {
+        let calls = machine.center().emergency().calls.iter();
+        let recent = calls.filter(|call| now < call.at.plus_seconds(ALARM_SECONDS));
+        let condition = |call: &EmergencyCall| Condition {
+            kind: Kind::EmergencyCall,
+            about: None,
+            detail: describe(machine.center(), call),
+            mark: Some(call.index),
+        };
+        recent.map(condition).collect()
+    })
+}
+
+fn describe(center: &Center, call: &EmergencyCall) -> String {
+    let EmergencyCall { call, by, phone, number, .. } = call;
+    let agent = center.directory().agents.get(by);
+    let who = agent.map_or_else(|| format!("phone {by}"), |agent| format!("{} ({by})", agent.name));
+    let phone = phone.as_ref().map(|phone| format!(" at phone {phone}")).unwrap_or_default();
+    let site = center.sites().assignments.agents.get(by);
+    let site = site.map(|site| format!(" at site {site}")).unwrap_or_default();
+    format!("{who}{phone}{site} dialled {number} in call {call}")
+}

@@ -1,0 +1,33 @@
+// Tells supervisors of each emergency call, on whatever page they are. Only their connections receive alarms.
+
+import { App } from "antd";
+import { useEffect, useRef, useSyncExternalStore } from "react";
+
+import { alarmWords } from "../cluster/alarm-words";
+import { useDesk, useText } from "../context";
+
+export default function EmergencyAlerts(): null {
+  const desk = useDesk();
+  const { language } = useText();
+  const { notification } = App.useApp();
+  const alarms = useSyncExternalStore(desk.floor.listen, () => desk.floor.get().alarms);
+  // By their text, because an alarm has another id at each node.
+  const told = useRef(new Set<string>());
+  useEffect(() => {
+    for (const { name, detail } of Object.values(alarms)) {
+      if (name !== "emergency-call" || told.current.has(detail)) continue;
+      told.current.add(detail);
+      const { title, explanation } = alarmWords(name, language);
+      const description = (
+        <>
+          <p lang="en">{detail}</p>
+          {explanation}
+        </>
+      );
+      notification.error({ key: detail, title, description, duration: 0, placement: "bottomLeft" });
+      if (desk.isHolder && document.hidden && window.Notification?.permission === "granted")
+        new Notification(title, { tag: detail, body: detail, requireInteraction: true });
+    }
+  }, [alarms, desk, language, notification]);
+  return null;
+}
