@@ -3,6 +3,7 @@
 //!
 //! `tests/released/*/programs` has them as they were released.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -11,7 +12,16 @@ use serde_json::Value;
 
 use crate::support;
 
-const RELEASED: [&str; 2] = ["tests/released/3/programs", "tests/released/4/programs"];
+const RELEASED: [&str; 3] =
+    ["tests/released/3/programs", "tests/released/4/programs", "tests/released/5/programs"];
+
+/// The distinct lines of a list that every release since version 4 has.
+fn listed(name: &str) -> BTreeSet<String> {
+    let texts = RELEASED[1..]
+        .iter()
+        .map(|folder| fs::read_to_string(Path::new(folder).join(name)).unwrap());
+    texts.flat_map(|text| text.lines().map(str::to_owned).collect::<Vec<_>>()).collect()
+}
 
 #[test]
 fn released_configurations_are_accepted() {
@@ -62,10 +72,9 @@ fn released_commands_have_their_flags_and_need_nothing_more() {
 
 /// A line of `flags.txt` is a command, or a command and one of its flags.
 #[test]
-fn the_commands_and_flags_of_version_4_are_still_there() {
-    let released = fs::read_to_string(Path::new(RELEASED[1]).join("flags.txt")).unwrap();
+fn released_commands_and_flags_are_still_there() {
     let mut help = String::new();
-    for line in released.lines() {
+    for line in listed("flags.txt") {
         if let Some((_, flag)) = line.split_once(" --") {
             assert!(help.split([' ', ',', '\n']).any(|word| word == format!("--{flag}")), "{line}");
         } else {
@@ -85,9 +94,9 @@ fn the_typescript_client_exports_what_it_did() {
         .lines()
         .filter_map(|line| line.strip_prefix("export ")?.split([' ', '(', '<']).nth(1));
     let exported: Vec<_> = exported.collect();
-    let released =
-        fs::read_to_string(Path::new(RELEASED[1]).join("typescript-exports.txt")).unwrap();
-    let gone: Vec<_> = released.lines().filter(|name| !exported.contains(name)).collect();
+    let released = listed("typescript-exports.txt");
+    let gone: Vec<_> =
+        released.iter().map(String::as_str).filter(|name| !exported.contains(name)).collect();
     assert_eq!(gone, [""; 0]);
 }
 
@@ -141,9 +150,13 @@ fn requests_and_answers_are_still_there(released: &str) {
 /// A schema is named after its Rust type. `#[schemars(rename = "…")]` keeps the name when the type gets another.
 #[test]
 fn released_schemas_keep_their_names_and_their_meaning() {
+    RELEASED[1..].iter().copied().for_each(schemas_are_kept);
+}
+
+fn schemas_are_kept(released: &str) {
     let mut lost = Vec::new();
     for (file, place) in [("openapi.json", "/components/schemas"), ("cti-schema.json", "/$defs")] {
-        let (before, now) = (read(RELEASED[1], file), read("docs", file));
+        let (before, now) = (read(released, file), read("docs", file));
         for (name, old) in before.pointer(place).unwrap().as_object().unwrap() {
             let new = now.pointer(&format!("{place}/{name}")).unwrap_or(&Value::Null);
             let mut judge =
@@ -212,12 +225,14 @@ fn read(folder: &str, name: &str) -> Value {
     serde_json::from_str(&fs::read_to_string(Path::new(folder).join(name)).unwrap()).unwrap()
 }
 
-/// All but the flows.
+/// The files of nodes: no flows, calling rules or parts of the built-in demo.
 fn configurations(folder: &Path) -> Vec<PathBuf> {
     let mut files = Vec::new();
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
-        if path.is_dir() && !path.ends_with("flows") {
+        if path.is_dir()
+            && !["flows", "calling-rules", "demo"].iter().any(|name| path.ends_with(name))
+        {
             files.extend(configurations(&path));
         } else if path.extension().is_some_and(|ending| ending == "toml") {
             files.push(path);

@@ -24,9 +24,13 @@ fn at_time(seconds: i64) -> Vec<String> {
 /// The rows of each table, each with the names of its columns.
 type Tables = BTreeMap<String, BTreeSet<String>>;
 
+fn stored(version: u8, name: &str) -> String {
+    format!("{}/tests/released/{version}/{name}", env!("CARGO_MANIFEST_DIR"))
+}
+
 fn unpacked(version: u8, archive: &str) -> PathBuf {
     let folder = fresh_directory("released");
-    let stored = format!("{}/tests/released/{version}/{archive}", env!("CARGO_MANIFEST_DIR"));
+    let stored = stored(version, archive);
     let status = Command::new("tar").args(["xJf", &stored, "-C"]).arg(&folder).status().unwrap();
     assert!(status.success(), "tar and xz are there");
     folder
@@ -128,6 +132,7 @@ fn each_command_of_version_3_is_read_and_written_as_it_was() {
 fn a_node_of_each_version_goes_on_with_its_calls_and_has_all_its_records() {
     node_goes_on(3, 1_797_965_495, ["01a29f1827ef0003", "01a29f1827ef0004"]);
     node_goes_on(4, 1_798_262_145, ["01a2b0c6a1710003", "01a2b0c6a1780004"]);
+    node_goes_on(5, 1_798_710_188, ["01a2cb7b44bc0003", "01a2cb7b44bd0004"]);
 }
 
 /// `killed_at` is in Unix seconds.
@@ -156,9 +161,10 @@ fn node_goes_on(version: u8, killed_at: i64, live: [&str; 2]) {
     is_whole(&data, &before);
     wait_until("the prompt is moved", HALF_A_MINUTE, || has_moved(&data) == 1);
     is_whole(&data, &before);
-    // And what it has written since is read again.
+    // And what it has written since is read again. After a day, stored deadlines would fire.
     node.kill();
-    let mut node = Node::start_in(&folder.join("node.toml"), "127.0.5.1:8080", &data);
+    let later = at_time(killed_at + 12 * 3_600);
+    let mut node = Node::start_under(&later, &folder.join("node.toml"), "127.0.5.1:8080", &data);
     node.wait_ready();
     is_whole(&data, &before);
 }
@@ -167,6 +173,7 @@ fn node_goes_on(version: u8, killed_at: i64, live: [&str; 2]) {
 fn a_cluster_of_each_version_starts_and_has_all_its_records() {
     cluster_starts(3);
     cluster_starts(4);
+    cluster_starts(5);
 }
 
 fn cluster_starts(version: u8) {
@@ -210,19 +217,26 @@ fn recording_parts(data: &Path) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn orders_chats_articles_and_exams_of_version_4_are_all_there() {
-    let folder = unpacked(4, "subjects.tar.xz").join("tandem-etc");
-    let (config, data) = (folder.join("node.toml"), folder.join("data"));
-    let mut node = Node::start_under(&at_time(1_798_262_040), &config, "127.0.0.1:8080", &data);
-    node.wait_ready();
-    has_all_subjects(&node).await;
-    wait_until("the attachments are moved", HALF_A_MINUTE, || has_moved(&data) == 3);
-    has_all_subjects(&node).await;
+async fn orders_chats_articles_and_exams_of_each_version_are_all_there() {
+    subjects_open(4, 1_798_262_040).await;
+    subjects_open(5, 1_798_710_148).await;
 }
 
-async fn has_all_subjects(node: &Node) {
-    let expected: Vec<serde_json::Value> =
-        serde_json::from_str(include_str!("../released/4/subjects-expected.json")).unwrap();
+async fn subjects_open(version: u8, killed_at: i64) {
+    let folder = unpacked(version, "subjects.tar.xz").join("tandem-etc");
+    let (config, data) = (folder.join("node.toml"), folder.join("data"));
+    let mut node = Node::start_under(&at_time(killed_at), &config, "127.0.0.1:8080", &data);
+    node.wait_ready();
+    has_all_subjects(&node, version).await;
+    wait_until("the attachments are moved", HALF_A_MINUTE, || has_moved(&data) == 3);
+    has_all_subjects(&node, version).await;
+}
+
+async fn has_all_subjects(node: &Node, version: u8) {
+    let expected: Vec<serde_json::Value> = serde_json::from_str(
+        &std::fs::read_to_string(stored(version, "subjects-expected.json")).unwrap(),
+    )
+    .unwrap();
     assert_eq!(expected.len(), 17);
     drop(rustls::crypto::ring::default_provider().install_default());
     for case in expected {
@@ -243,5 +257,46 @@ async fn has_all_subjects(node: &Node) {
         for words in case["has"].as_array().into_iter().flatten() {
             assert!(text.contains(words.as_str().unwrap()), "{path} lacks {words}: {text}");
         }
+    }
+}
+
+#[test]
+fn campaigns_sales_reviews_shifts_and_keys_of_version_5_are_all_there() {
+    demo_opens("hotline", 1_798_710_600);
+    demo_opens("telesales", 1_798_710_302);
+}
+
+fn demo_opens(name: &str, stopped_at: i64) {
+    let folder = unpacked(5, &format!("demo-{name}.tar.xz"));
+    let (config, data) = (folder.join("node1.toml"), folder.join("data1"));
+    let mut node = Node::start_under(&at_time(stopped_at), &config, "127.0.0.1:8080", &data);
+    node.wait_ready();
+    let admin = Person::at(node.http, "admin");
+    admin.sees("status", "/agreed", NEWEST);
+
+    let expected = stored(5, &format!("demo-{name}-expected.json.gz"));
+    let expected = Command::new("zcat").arg(expected).output().unwrap().stdout;
+    let expected: serde_json::Value = serde_json::from_slice(&expected).unwrap();
+    let paths: BTreeMap<String, BTreeSet<String>> =
+        serde_json::from_value(expected["has"].clone()).unwrap();
+    assert!(paths.len() >= 19);
+    for (path, wanted) in paths {
+        let found = BTreeSet::from_iter(fields("", &admin.gets(&path)));
+        let missing: Vec<_> = wanted.difference(&found).collect();
+        assert!(missing.is_empty(), "{name}: {path} lacks {missing:?}");
+    }
+    assert_eq!(get(node.http, "/api/v1/status", expected["api_key"].as_str()).unwrap().0, 200);
+    let login = r#"{"user": "eva", "password": "kept password 5"}"#;
+    assert_eq!(request(node.http, "POST", "/api/v1/login", None, login).unwrap().0, 200);
+}
+
+/// Every `field=value` in an answer, at any depth.
+fn fields(name: &str, value: &serde_json::Value) -> Vec<String> {
+    use serde_json::Value::{Array, Bool, Null, Number, Object, String};
+    match value {
+        Object(all) => all.iter().flat_map(|(name, value)| fields(name, value)).collect(),
+        Array(all) => all.iter().flat_map(|value| fields(name, value)).collect(),
+        String(text) => vec![format!("{name}={text}")],
+        Null | Bool(_) | Number(_) => vec![format!("{name}={value}")],
     }
 }
