@@ -5,6 +5,7 @@ import { Button, Input, InputNumber, Select } from "antd";
 import { useRef, useState, type KeyboardEvent } from "react";
 
 import { useText } from "../context";
+import { copy } from "../plain-http";
 import { idFrom, type Choice } from "./entries";
 import { word } from "./words";
 
@@ -106,8 +107,8 @@ export function Handed({ label, value, change }: Of<string | undefined>) {
         ref={(input) => void (field.current = input?.input ?? null)} aria-label={label} autoComplete="off" spellCheck={false} placeholder={isKept ? t("kept") : ""} value={isKept ? "" : (value ?? "")}
         onFocus={(event) => event.target.select()} onChange={(event) => change(event.target.value || undefined)}
       />
-      {value && !isKept && navigator.clipboard ? (
-        <Button onClick={() => void navigator.clipboard.writeText(value)}>{t("copy")}</Button>
+      {value && !isKept ? (
+        <Button onClick={() => void copy(value)}>{t("copy")}</Button>
       ) : (
         <Button aria-label={`${t("makeOne")}: ${label}`} onClick={() => change(readable())}>{t("makeOne")}</Button>
       )}

@@ -9,6 +9,7 @@ import { applyPatch, structuredPatch } from "diff";
 import { Refused } from "../api";
 import { Shown, wrong, type Desk } from "../desk";
 import type { Explained } from "../errors";
+import { newId } from "../plain-http";
 import { renaming, type Change } from "./entries";
 import { rebase } from "./rebase";
 
@@ -221,7 +222,7 @@ export class Drafts {
     await this.judge();
     const draft = this.draft.get();
     if (!draft) return;
-    const command = crypto.randomUUID();
+    const command = newId();
     try {
       await this.desk.api.ask(PATH, { method: "PUT", json: { over: draft.over, draft: textsOf(draft), note, command } });
     } catch (error) {

@@ -8,6 +8,7 @@ import type { Call } from "../floor";
 import { Guarded, preloaded } from "../frame/guarded";
 import { isOpen } from "../notes";
 import { Sheet } from "../parts";
+import { copy } from "../plain-http";
 import "./agent.css";
 import { Title } from "./who";
 
@@ -65,7 +66,7 @@ export function Leftovers() {
             <Title call={note.call} />
             <p className="desk-said">{note.text || note.result}</p>
             <div className="row">
-              <Button size="small" onClick={() => void navigator.clipboard?.writeText(note.text).then(() => desk.notes.forget(id))}>{t("copy")}</Button>
+              <Button size="small" onClick={() => copy(note.text) && desk.notes.forget(id)}>{t("copy")}</Button>
               <Button size="small" danger onClick={() => desk.notes.forget(id)}>{t("throwAway")}</Button>
             </div>
           </li>

@@ -8,6 +8,7 @@ import { useDesk, useText } from "../context";
 import { useWork } from "../orders/asking";
 import { Attached, Wrong } from "../orders/parts";
 import { When } from "../parts";
+import { copy } from "../plain-http";
 import { ARTICLES, enters, KNOWLEDGE, notes, useKnown, type Occasion } from "./asking";
 import { Markdown } from "./markdown";
 import { Suggest } from "./parts";
@@ -15,15 +16,6 @@ import { languageName } from "./words";
 
 /** How somebody came to an article. */
 export type Coming = Occasion & Pick<Http.KnowledgeNote, "question">;
-
-/** Pages of plain HTTP have no `navigator.clipboard`. */
-function copy(text: string): boolean {
-  const put = (event: ClipboardEvent) => (event.clipboardData?.setData("text/plain", text), event.preventDefault());
-  document.addEventListener("copy", put);
-  const isDone = document.execCommand("copy");
-  document.removeEventListener("copy", put);
-  return isDone;
-}
 
 export function Body({ detail, coming, open }: { detail: Http.ArticleDetail; coming?: Coming | undefined; open: (number: number) => void }) {
   const { api } = useDesk();

@@ -6,6 +6,7 @@ import type { Change, Http } from "tandem-client";
 import { useDesk } from "../context";
 import { useKept } from "../kept";
 import { useGet } from "../query";
+import { newId } from "../plain-http";
 
 export const ORDERS = "/api/v1/orders";
 
@@ -30,8 +31,7 @@ export const codeOf = (error: unknown) => (error as { body?: Http.ErrorBody } | 
 /** Types and units, whose changes are those of no order. */
 export const useSetup = () => useAsked<Http.OrderSetup>(`${ORDERS}/setup`, 0).answer;
 
-/** Not `randomUUID`, which browsers have on pages of HTTPS only. */
-export const newId = () => crypto.getRandomValues(new Uint32Array(4)).join("-");
+export { newId };
 
 /** A form's values, kept over a reload until they are sent or thrown away. */
 export function useDraft<T>(name: string): [T | undefined, (draft: T | undefined) => void] {
