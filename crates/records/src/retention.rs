@@ -122,7 +122,11 @@ pub fn bytes_used(of: &Connection) -> rusqlite::Result<u64> {
     of.query_row(text, [], |row| row.get::<_, i64>(0)).map(|bytes| bytes as u64)
 }
 
-pub(crate) fn expired(of: &Connection) -> rusqlite::Result<Expired> {
+/// What has been deleted so far.
+///
+/// # Errors
+/// The rows cannot be read.
+pub fn expired(of: &Connection) -> rusqlite::Result<Expired> {
     if !of.table_exists(None, "expired")? {
         return Ok(Expired::default());
     }

@@ -8,6 +8,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_center::{AgentState, Center};
 use tandem_records::grain::Grain;
+use tandem_records::retention;
 use tandem_store::all;
 
 use crate::shift::{self, Shift};
@@ -88,8 +89,11 @@ impl Present {
         &self,
         db: &Connection,
         shift: &Shift,
-        grace_ms: i64,
+        (grace_ms, kept_from): (i64, i64),
     ) -> rusqlite::Result<(AttendanceStatus, i64)> {
+        if shift.from < kept_from {
+            return Ok((AttendanceStatus::Expired, 0));
+        }
         let first = self
             .stints(db, &shift.person, (shift.from, shift.to), 1)?
             .first()
@@ -118,6 +122,14 @@ pub enum AttendanceStatus {
     /// They worked without a shift.
     #[default]
     Unplanned,
+    /// The agents' states of that time have been deleted, so it is not known.
+    Expired,
+}
+
+/// The tolerance for lateness, and the time before which retention has deleted agents' states.
+fn limits(db: &Connection) -> rusqlite::Result<(i64, i64)> {
+    let grace_ms = i64::from(shift::grace_minutes(db)?) * MINUTE_MS;
+    Ok((grace_ms, retention::expired(db)?.before.0.cast_signed()))
 }
 
 /// One person's shift, or their work outside of shifts on one day. Times are Unix milliseconds.
@@ -166,7 +178,7 @@ pub(crate) fn report(
     present: &Present,
 ) -> rusqlite::Result<Vec<Attendance>> {
     let _snapshot = tandem_store::snapshot(db)?;
-    let grace_ms = i64::from(shift::grace_minutes(db)?) * MINUTE_MS;
+    let limits @ (grace_ms, _) = limits(db)?;
     let shifts = shift::between(db, (from - DAY_MS, to + 2 * DAY_MS))?;
     let days =
         Grain::Day.begins((from.cast_unsigned(), to.cast_unsigned()), zone).unwrap_or_default();
@@ -180,7 +192,7 @@ pub(crate) fn report(
         for (shift, window) in
             own.iter().zip(&windows).filter(|(shift, _)| (from..to).contains(&shift.from))
         {
-            let (status, late_ms) = present.arrival(db, shift, grace_ms)?;
+            let (status, late_ms) = present.arrival(db, shift, limits)?;
             let mut row = Attendance {
                 person: person.clone(),
                 shift: Some((*shift).clone()),
@@ -232,7 +244,7 @@ fn windows(shifts: &[&Shift]) -> Vec<(i64, i64)> {
     windows
 }
 
-/// The shifts of a period that have begun, each with whether its person was on time.
+/// The shifts of a period that have begun and not expired, each with whether its person was on time.
 ///
 /// # Errors
 /// The rows cannot be read.
@@ -241,13 +253,13 @@ pub fn punctuality(
     period: (i64, i64),
     present: &Present,
 ) -> rusqlite::Result<Vec<(Shift, bool)>> {
-    let (grace_ms, mut begun) = (i64::from(shift::grace_minutes(db)?) * MINUTE_MS, Vec::new());
+    let (limits, mut begun) = (limits(db)?, Vec::new());
     for shift in shift::between(db, (period.0, period.1.min(present.now)))?
         .into_iter()
         .filter(|shift| shift.from >= period.0)
     {
-        let (status, _) = present.arrival(db, &shift, grace_ms)?;
-        if status != AttendanceStatus::Planned {
+        let (status, _) = present.arrival(db, &shift, limits)?;
+        if !matches!(status, AttendanceStatus::Planned | AttendanceStatus::Expired) {
             begun.push((shift, status == AttendanceStatus::OnTime));
         }
     }

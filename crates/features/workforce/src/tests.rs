@@ -219,3 +219,16 @@ fn coverage_shows_the_half_hours_with_too_few_people() {
         ["11 09:00: 1 of 14", "11 09:30: 2 of 0", "11 10:00: 1 of 0"]
     );
 }
+
+#[test]
+fn a_shift_whose_states_have_expired_is_no_absence() {
+    let shifts = [shift("ana", "04 09:00", "04 17:00"), shift("ana", "05 09:00", "05 17:00")];
+    let centre = Centre::planning(&shifts);
+    centre.db.execute("UPDATE expired SET before_ms = ?1", [at("05 00:00")]).unwrap();
+    let (period, present) = ((at("04 00:00"), at("06 00:00")), Present::nobody(at("06 08:00")));
+    let rows = attendance::report(&centre.db, &["ana".into()], (period, &zone()), &present);
+    let statuses: Vec<_> = rows.unwrap().iter().map(|row| format!("{:?}", row.status)).collect();
+    assert_eq!(statuses, ["Expired", "Absent"]);
+    let counted = attendance::punctuality(&centre.db, period, &present).unwrap();
+    assert_eq!(counted, [(shifts[1].clone(), false)]);
+}

@@ -26,6 +26,7 @@ const STATUSES: Record<Http.AttendanceStatus, [Key, Colour]> = {
   late: ["shiftLate", "held"],
   absent: ["shiftAbsent", "talks"],
   unplanned: ["shiftUnplanned", "away"],
+  expired: ["shiftExpired", "away"],
 };
 
 const TEXTS: Key[] = ["name", "shiftDay", "shift", "state", "shiftSignedIn", "shiftSignedOut", "shiftBreaks"];

@@ -46,6 +46,7 @@ export const workforce = {
   shiftOnTime: ["On time", "准时"],
   shiftLate: ["Late", "迟到"],
   shiftAbsent: ["Absent", "缺勤"],
+  shiftExpired: ["Records expired", "记录已过期"],
   shiftUnplanned: ["No shift", "未排班"],
   shiftSignedIn: ["Signed in", "签入"],
   shiftSignedOut: ["Signed out", "签出"],
