@@ -54,7 +54,7 @@ pub struct CampaignListProgress {
     pub name: String,
     /// Its share of the calls, against the weights of the other lists.
     pub weight: u32,
-    /// `loading`, `active` or `paused`.
+    /// `loading`, `active`, `paused`, or `unchecked` while it waits for its source to answer.
     pub state: String,
     /// Its leads in each state.
     pub leads: BTreeMap<LeadState, i64>,

@@ -113,17 +113,37 @@ impl Rules for FollowUp {
                 withdrawal::withdraw(tx, list, &leads, &delayed)?;
             }
             FollowUpCommand::Written { list, rows } => write_back::settle(tx, list, rows)?,
-            FollowUpCommand::Report { list, duty, error: Some(error) } => tx.run(
-                "INSERT INTO follow_up_error VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO UPDATE SET error = ?3",
-                (list, word(&duty), json(&error), tx.at),
-            )?,
-            FollowUpCommand::Report { list, duty, error: None } => {
-                let sql = "DELETE FROM follow_up_error WHERE list = ?1 AND duty = ?2";
-                tx.run(sql, (list, word(&duty)))?;
-            }
+            FollowUpCommand::Report { list, duty, error } => report(tx, list, duty, error)?,
             FollowUpCommand::Notify { leads } => notice::send(tx, &leads)?,
         }
         Ok(0)
+    }
+}
+
+/// Notes that a duty fails or works again. A list rests while its leads cannot be checked, because somebody who has paid
+/// meanwhile would still be reminded.
+fn report(
+    tx: &Transaction<'_>,
+    list: i64,
+    duty: SourceDuty,
+    error: Option<ErrorBody>,
+) -> rusqlite::Result<()> {
+    if duty == SourceDuty::Check && tx.version()? >= 6 {
+        let sql = if error.is_some() {
+            // Only at the first failure, so that a planner can resume the list anyway.
+            "UPDATE campaign_list SET state = 'unchecked' WHERE number = ?1 AND state = 'active'
+             AND NOT EXISTS (SELECT 1 FROM follow_up_error WHERE list = ?1 AND duty = 'check')"
+        } else {
+            "UPDATE campaign_list SET state = 'active' WHERE number = ?1 AND state = 'unchecked'"
+        };
+        tx.run(sql, [list])?;
+    }
+    match error {
+        Some(error) => tx.run(
+            "INSERT INTO follow_up_error VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO UPDATE SET error = ?3",
+            (list, word(&duty), json(&error), tx.at),
+        ),
+        None => tx.run("DELETE FROM follow_up_error WHERE list = ?1 AND duty = ?2", (list, word(&duty))),
     }
 }
 

@@ -136,7 +136,10 @@ export const followUp = {
   sourceResume: ["Resume reading", "继续读取"],
   sourceRetry: ["Try again now", "立即重试"],
   sourceReadFails: ["New rows cannot be read", "无法读取新数据"],
-  sourceCheckFails: ["Waiting leads cannot be checked, and are still dialled", "无法核对待呼名单，仍会继续呼叫"],
+  sourceCheckFails: [
+    "Waiting leads cannot be checked. The list pauses until they can, unless you resume it",
+    "无法核对待呼名单。恢复前名单暂停，也可手动继续",
+  ],
   sourceWriteFails: ["Results cannot be written back", "无法回写结果"],
   sourceWritesFailed: ["Results that could not be written back: {count}", "回写失败的结果：{count}"],
   sourceCounts: ["Rows read: {rows} · Skipped: {skipped}", "已读取：{rows} · 跳过：{skipped}"],

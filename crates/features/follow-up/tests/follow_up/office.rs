@@ -213,3 +213,24 @@ impl Office {
         ));
     }
 }
+
+#[tokio::test]
+async fn a_list_rests_while_its_leads_cannot_be_checked() {
+    let office = Office::new();
+    let list = office.adds(json!({ "kind": "missed-calls" })).await;
+    let after = async |fails: bool| {
+        let error =
+            fails.then(|| ErrorBody::new(tandem_protocol::error::ErrorCode::Unavailable, "down"));
+        let report = FollowUpCommand::Report { list, duty: SourceDuty::Check, error };
+        office.commit(report).await.unwrap();
+        office.texts("SELECT state FROM campaign_list").concat()
+    };
+    assert_eq!([after(true).await, after(false).await], ["active"; 2], "as version 5 did");
+    office.write(&Record::Agreed { version: 6 });
+    assert_eq!([after(true).await, after(false).await], ["unchecked", "active"]);
+    for chosen in ["active", "paused"] {
+        after(true).await;
+        office.run(&format!("UPDATE campaign_list SET state = '{chosen}'"));
+        assert_eq!([after(true).await, after(false).await], [chosen; 2]);
+    }
+}

@@ -104,7 +104,8 @@ function ListRow({ campaign, list }: { campaign: Campaign; list: Http.CampaignLi
   const change = (json: Http.CampaignListChange): Promise<unknown> =>
     send(api, "PUT", `/${campaign.number}/lists/${number}/dialing`, json);
   const counts = Object.entries(LEAD_STATES).filter(([one]) => leads[one]);
-  const action = t(state === "paused" ? "planResume" : "planPause");
+  const rests = state === "paused" || state === "unchecked";
+  const action = t(rests ? "planResume" : "planPause");
   return (
     <li>
       <div className="plan-campaign">
@@ -114,7 +115,7 @@ function ListRow({ campaign, list }: { campaign: Campaign; list: Http.CampaignLi
           </a>
           <div>
             <Mark tone={state === "active" ? "free" : "held"}>
-              {t(state === "active" ? "planActive" : state === "paused" ? "planPaused" : "planLoading")}
+              {t(state === "active" ? "planActive" : rests ? "planPaused" : "planLoading")}
             </Mark>
           </div>
         </div>
@@ -151,7 +152,7 @@ function ListRow({ campaign, list }: { campaign: Campaign; list: Http.CampaignLi
             size="small"
             disabled={isFixed || isBusy}
             aria-label={`${action} ${name}`}
-            onClick={() => does(() => change({ paused: state !== "paused" }))}
+            onClick={() => does(() => change({ paused: !rests }))}
           >
             {action}
           </Button>
