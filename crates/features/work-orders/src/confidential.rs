@@ -99,6 +99,18 @@ pub(crate) fn revealed_to(from: &Connection, order: i64) -> rusqlite::Result<Vec
     all(from, text, [order], |row| row.get(0))
 }
 
+/// An order's text as anybody may read it, if it or a related order has a confidential reporter.
+pub(crate) fn masked_text(
+    from: &Connection,
+    order: &WorkOrder,
+) -> rusqlite::Result<Option<String>> {
+    let mut mask = Mask::of_related(from, order)?;
+    if order.concealed || !revealed_to(from, order.number)?.is_empty() {
+        mask = mask.with(order);
+    }
+    Ok((!mask.is_empty()).then(|| mask.masked(&order.text)))
+}
+
 impl Person<'_> {
     pub(crate) fn knows_reporter(
         &self,

@@ -80,6 +80,9 @@ pub struct OrderDetail {
     /// What reporters have replied to its notices, the latest 100. Only for those who may know the reporter.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub replies: Vec<OrderReply>,
+    /// Its text without the details of confidential reporters, for passing it on. Only if there is such a reporter.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub masked_text: Option<String>,
 }
 
 /// What is configured of work orders, and what the asker is to them.
@@ -220,6 +223,7 @@ impl<'a> Viewer<'a> {
             family: self.family(number)?,
             customer: if hidden.has_reporter { None } else { self.customer_of(&order.reporter)? },
             replies: replies::of_order(from, &person, number, &hidden.mask)?,
+            masked_text: crate::confidential::masked_text(from, &order)?,
             order: hidden.apply(order),
             can_reopen,
             names: BTreeMap::new(),

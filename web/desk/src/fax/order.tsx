@@ -25,13 +25,15 @@ export function OrderFax({ detail, files }: { detail: Http.OrderDetail; files: H
       .ask(`${ORDERS}/${order.number}?command=${newId()}`, { method: "POST", json })
       .catch((error: unknown) => message.error(wrong(error)));
   }
+  const isConfidential = typeof detail.masked_text === "string";
   const initial = {
     subject: `${name(detail.type)} ${order.number}`,
-    text: content(order.text),
-    files: files.map(({ hash, name }) => ({ hash, name })),
+    text: content(detail.masked_text ?? order.text),
+    // Files cannot be masked.
+    files: isConfidential ? [] : files.map(({ hash, name }) => ({ hash, name })),
     cover: true,
     // With the link, an erasure of the customer finds the fax. It would give a confidential reporter away.
-    who: { customer: order.concealed ? null : (detail.customer ?? null) },
+    who: { customer: isConfidential ? null : (detail.customer ?? null) },
   };
   return (
     <div className="fax-of-order">

@@ -182,3 +182,14 @@ fn the_upgrade_recovers_a_reporter_whom_version_4_forgot() {
     line.upgrades();
     assert_eq!((line.tells("tao", edited), line.order(orders[0])), ([false; 4], untouched));
 }
+
+#[test]
+fn the_text_for_a_fax_is_masked_even_for_a_supervisor() {
+    let mut line = Hotline::at_version(&shipped(), 5);
+    let order = line.opens_complaint();
+    line.plays(order, "rui review, rui assign");
+    let seen = line.sees("sue", order).unwrap();
+    assert_eq!(seen.order.text, TEXT);
+    assert!(!names_reporter(&json!(seen.masked_text)));
+    assert_eq!(seen.masked_text, Some(line.sees("tao", order).unwrap().order.text));
+}
