@@ -5,7 +5,21 @@ use std::collections::BTreeMap;
 use tandem_sheets::workbook::{self, Sheet, column_name};
 
 use crate::blocks::{Block, Cell, Span, Store};
+use crate::package::Package;
 use crate::{Document, Error, WarningKind, markdown};
+
+/// What the cells' values do not show: the beginning of a part's name, and the XML that gives it away there.
+const LOSSES: [(&str, &str, WarningKind); 9] = [
+    ("xl/s", "<strike/>", WarningKind::Strikethrough),
+    ("xl/s", "<strike val=\"true\"", WarningKind::Strikethrough),
+    ("xl/s", "<strike val=\"1\"", WarningKind::Strikethrough),
+    ("xl/drawings/drawing", "<a:t>", WarningKind::TextBoxes),
+    ("xl/comments", "<", WarningKind::Comments),
+    ("content.xml", "text-line-through-style=\"solid\"", WarningKind::Strikethrough),
+    ("content.xml", "<draw:text-box", WarningKind::TextBoxes),
+    ("content.xml", "<draw:custom-shape", WarningKind::TextBoxes),
+    ("content.xml", "<office:annotation", WarningKind::Comments),
+];
 
 pub(crate) fn read(content: &[u8]) -> Result<Document, Error> {
     let sheets = workbook::read(content).map_err(|error| Error::Unreadable(error.message))?;
@@ -20,7 +34,11 @@ pub(crate) fn read(content: &[u8]) -> Result<Document, Error> {
             .extend((visible.len() > 1).then(|| Block::Heading(2, vec![Span::plain(&sheet.name)])));
         blocks.push(table(sheet, &mut store)?);
     }
-    if let Ok(archive) = zip::ZipArchive::new(std::io::Cursor::new(content)) {
+    // An XLS file is no archive, but may contain one.
+    if content.starts_with(b"PK")
+        && let Ok(archive) = zip::ZipArchive::new(std::io::Cursor::new(content))
+    {
+        let mut package = Package::open(content)?;
         for part in archive.file_names().flatten().filter(|part| !part.ends_with('/')) {
             let objects = [
                 "xl/media/",
@@ -31,8 +49,15 @@ pub(crate) fn read(content: &[u8]) -> Result<Document, Error> {
             ];
             if objects.iter().any(|folder| part.starts_with(folder)) {
                 blocks.push(Block::Mark(WarningKind::Object, part.rsplit('/').take(1).collect()));
-            } else if part.starts_with("xl/comments") {
-                store.warnings.add(WarningKind::Comments, "");
+            } else if LOSSES.iter().any(|(name, ..)| part.starts_with(name)) {
+                let xml = package.bytes(&part)?.unwrap_or_default();
+                for (name, sign, kind) in LOSSES {
+                    if part.starts_with(name)
+                        && memchr::memmem::find(&xml, sign.as_bytes()).is_some()
+                    {
+                        store.warnings.add(kind, "");
+                    }
+                }
             }
         }
     }

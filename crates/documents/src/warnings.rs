@@ -30,6 +30,8 @@ pub enum WarningKind {
     Encoding,
     HiddenCells,
     HiddenText,
+    Strikethrough,
+    TextBoxes,
     Changes,
     Comments,
     Slides,
@@ -39,6 +41,7 @@ pub enum WarningKind {
 
 impl WarningKind {
     /// The English and the Chinese text about these places.
+    #[expect(clippy::too_many_lines, reason = "a table with one entry for each kind")]
     pub(crate) fn texts(self, places: &str) -> [String; 2] {
         let texts = match self {
             Self::UnreadPage => {
@@ -94,6 +97,8 @@ impl WarningKind {
                 "合并单元格已拆分，以下数值会重复出现：{}",
             ],
             Self::HiddenText => ["Hidden text was left out.", "隐藏文字未导入。"],
+            Self::Strikethrough => ["Strikethrough was removed.", "删除线未保留，请核对。"],
+            Self::TextBoxes => ["Text boxes were left out.", "文本框未导入。"],
             Self::Changes => ["Tracked changes were accepted.", "已按接受全部修订导入。"],
             Self::Comments => ["Comments were left out.", "批注未导入。"],
             Self::Slides => [

@@ -62,3 +62,14 @@ fn libreoffice_repeats_cells_within_a_limit() {
     assert_eq!(markdown(ods(2)), "| 50% | 50% |\n| --- | --- |\n| 50% | 50% |\n");
     assert!(refusal(ods(4_000_000_000)).contains("too large"));
 }
+
+#[test]
+fn a_struck_price_and_a_text_box_are_reported() {
+    let mut workbook = Workbook::new();
+    let sheet = workbook.add_worksheet();
+    sheet.write_with_format(0, 0, 25, &Format::new().set_font_strikethrough()).unwrap();
+    sheet.insert_shape(2, 2, &rust_xlsxwriter::Shape::textbox().set_text("Now 30")).unwrap();
+    let document =
+        tandem_documents::read("fares.xlsx", &workbook.save_to_buffer().unwrap()).unwrap();
+    assert_eq!(crate::warnings(&document), "Strikethrough was removed.\nText boxes were left out.");
+}
