@@ -11,6 +11,7 @@ mod mandarin;
 mod polyphones;
 mod scan;
 mod sentences;
+mod service_numbers;
 #[cfg(test)]
 mod tests;
 mod value;
@@ -20,7 +21,7 @@ pub use scan::normalize;
 pub use sentences::sentences;
 
 /// Goes up when a text is read differently than before, so that cached speech is rendered again.
-pub const REVISION: u32 = 2;
+pub const REVISION: u32 = 3;
 
 /// A language whose numbers can be written as words.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

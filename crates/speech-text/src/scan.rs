@@ -4,6 +4,7 @@ use std::sync::LazyLock;
 
 use regex_lite::{Captures, Regex};
 
+use crate::service_numbers::is_dialled;
 use crate::value::{Quantity, UNITS, Unit, Value};
 use crate::{Language, chinese, english, is_han};
 
@@ -212,6 +213,7 @@ fn quantity<'a>(found: &Captures<'a>, before: &str, after: &str) -> Option<Value
         written.len() > 2
     } else {
         written.len() > BARE_DIGITS_MAX && sign != Some('-') && !is_counted(after)
+            || sign.is_none() && is_dialled(written, before, after)
     };
     let digits = written.replace(',', "");
     if digits.len() > NUMBER_DIGITS_MAX || is_identifier && !is_amount {
@@ -222,7 +224,7 @@ fn quantity<'a>(found: &Captures<'a>, before: &str, after: &str) -> Option<Value
 }
 
 /// Whether the text after a number says what it counts.
-fn is_counted(after: &str) -> bool {
+pub(crate) fn is_counted(after: &str) -> bool {
     const COUNTED: [&str; 9] =
         ["points", "people", "shares", "miles", "times", "calls", "degrees", "pounds", "items"];
     let word = after.trim_start();

@@ -73,6 +73,27 @@ fn chinese_values_are_written_as_words() {
 }
 
 #[test]
+fn service_numbers_are_read_digit_by_digit_and_amounts_are_not() {
+    let english = "
+        Hang up and call 911. | Hang up and call nine one one.
+        110 | one one zero
+        Dial 120 for injuries, 119 for fire | Dial one two zero for injuries, one one nine for fire
+        112 is the emergency number | one one two is the emergency number
+        extension 2005 | extension two zero zero five
+        We call within 120 minutes | We call within one hundred twenty minutes
+        Call us. You owe 110. | Call us. You owe one hundred ten.
+        a call costs $911 | a call costs nine hundred eleven dollars";
+    check(english, Language::English);
+    let chinese = "
+        请拨打 110，或 119、122 | 请拨打幺幺零，或幺幺九、幺二二
+        120急救中心 | 幺二零急救中心
+        请拨打12328人工服务 | 请拨打幺二三二八人工服务
+        紧急事件 120 分钟 | 紧急事件一百二十分钟
+        电话费110元 | 电话费一百一十元";
+    check(chinese, Language::Chinese);
+}
+
+#[test]
 fn no_mixture_of_digits_and_signs_is_left_unread() {
     let parts = [
         "0",
