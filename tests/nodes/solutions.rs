@@ -62,7 +62,7 @@ fn each_serves_its_callers_and_goes_on_with_what_its_user_has_changed() {
     presses(sip, ("4711", "1000"), "11021#29");
     sue.sees("cdrs", "/items/0/variables/customer_name", "Maria Keller (sample)");
     sue.sees("cdrs", "/items/0/variables/said", "Sample weather for Shanghai: rain, 11 degrees.");
-    presses(sip, ("4712", "1000"), "1");
+    presses(sip, ("4712", "1000"), "11");
     sue.sees("cdrs", "/items/0/from/number", "4712");
     assert!(
         sue.gets("cdrs")["items"][0]["variables"]["said"].is_null(),

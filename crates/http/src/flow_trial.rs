@@ -217,6 +217,7 @@ fn play(flow: &Flow, trial: FlowTrial) -> FlowTrialView {
             break Some(end);
         }
         let Next::Act(position, action) = next else { break None };
+        let action = flow.safeguarded(&position, action, &variables);
         let action = if trial.speech { action } else { action.without_speech() };
         places.push(place(&position, action.clone()));
         let Some(deed) = deeds.next() else { break None };
@@ -296,6 +297,9 @@ fn ended(next: &Next) -> Option<TrialEnd> {
         Next::Act(..) => return None,
     })
 }
+
+#[cfg(test)]
+mod solution_tests;
 
 #[cfg(test)]
 mod tests {

@@ -135,9 +135,16 @@ impl Center {
         };
         let waiting = self.calls.get(&id).filter(|call| call.is_queued());
         let standing = waiting.and_then(|call| self.position(call));
+        let version = self.version();
         let next = self.walk(turn, id, |call, context| {
             call.tell_standing(standing);
-            flow::resume(&flow, &position, result, &mut call.variables, context)
+            flow::resume_in_version(
+                version,
+                (&flow, &position),
+                result,
+                &mut call.variables,
+                context,
+            )
         });
         self.leads(turn, id, key, next);
     }
@@ -163,6 +170,11 @@ impl Center {
             self.note(turn, id, What::ActionFailed { reason: reason.clone().into() });
             return self.go_on(turn, id, (key, position), IvrResult::Failed { reason });
         }
+        let action = match self.flow(&key).zip(self.calls.get(&id)).filter(|_| self.version() >= 6)
+        {
+            Some((flow, call)) => flow.safeguarded(&position, action, &call.variables),
+            None => action,
+        };
         let action = if self.version() < 5 { action.without_speech() } else { action };
         let action = match action {
             Action::Feature(request) if self.version() < 5 => Action::Http(request.for_version_4()),

@@ -65,21 +65,35 @@ pub fn resume(
     variables: &mut Variables,
     context: Context<'_>,
 ) -> Next {
+    resume_in_version(crate::version::NEWEST, (flow, position), result, variables, context)
+}
+
+/// [`resume`] by the rules of a format version. They differ only for callers who speak.
+pub(crate) fn resume_in_version(
+    version: u8,
+    (flow, position): (&Flow, &Position),
+    result: IvrResult,
+    variables: &mut Variables,
+    context: Context<'_>,
+) -> Next {
     let ahead = position.ahead.clone();
     let walk = Walk::new(flow, (variables, context), position.answered, ahead);
-    let result = match flow.speech.as_ref().zip(flow.step(&position.step)) {
-        Some((speech, step)) => match speech.meaning(step, position, result, walk.variables) {
-            Meaning::Keys(result) => result,
-            Meaning::Value(value) => return walk.answered_with(position, Some(value)),
-            Meaning::Invalid => return walk.answered_with(position, None),
-            Meaning::Stay(attempt, stage) => {
-                return walk.without_keys().waits(&position.step, attempt, Again::Spoken(stage));
-            }
-            Meaning::Go(next) => return walk.without_keys().run(next),
-        },
-        None => result,
+    let meaning = match flow.speech.as_ref().zip(flow.step(&position.step)) {
+        Some((speech, step)) if version < 6 => {
+            speech.meaning(step, position, result, walk.variables)
+        }
+        Some((speech, step)) => speech.safe_meaning((flow, step), position, result, walk.variables),
+        None => Meaning::Keys(result),
     };
-    after_keys(walk, position, result)
+    match meaning {
+        Meaning::Keys(result) => after_keys(walk, position, result),
+        Meaning::Value(value) => walk.answered_with(position, Some(value)),
+        Meaning::Invalid => walk.answered_with(position, None),
+        Meaning::Stay(attempt, stage) => {
+            walk.without_keys().waits(&position.step, attempt, Again::Spoken(stage))
+        }
+        Meaning::Go(next) | Meaning::GiveUp(next) => walk.without_keys().run(next),
+    }
 }
 
 fn after_keys(mut walk: Walk<'_>, position: &Position, result: IvrResult) -> Next {

@@ -34,10 +34,10 @@ pub use action::{
 };
 pub use fax::FaxStep;
 pub use feature::{FEATURE_TIMEOUT_MS, FeatureRequest, FeatureStep, Operation, VERSION_4_URL};
-pub(crate) use interpret::is_key;
 pub use interpret::{
     Context, STEPS_PER_TRANSITION_MAX, action_at, go_to, resume, start, start_after,
 };
+pub(crate) use interpret::{is_key, resume_in_version};
 pub use model::{
     Case, Collect, Comparison, Digits, Flow, HttpStep, Json, Listen, Menu, MessageStep, Rate, Say,
     Step, Test, When,

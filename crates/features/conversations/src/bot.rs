@@ -199,7 +199,13 @@ impl FlowRun<'_, '_> {
             None if self.has_intents && word.len() == 1 && word.parse::<u8>().is_ok() => {
                 self.makes_small_talk(Intent::Greeting)
             }
-            None => self.looks_for(text).map(|()| None),
+            None => {
+                // A customer who asks again has found none of the offered articles right.
+                let bot = &mut self.work.lifecycle.bot;
+                bot.misses +=
+                    u8::from(self.has_safeguards && !bot.offered.is_empty() && !bot.offers_topics);
+                self.looks_for(text).map(|()| None)
+            }
         }
     }
 
@@ -241,6 +247,9 @@ impl FlowRun<'_, '_> {
                 self.notes(BotOutcome::Answered)?;
             }
             return self.answers(best.article);
+        }
+        if self.has_safeguards && self.work.lifecycle.bot.misses >= MISSES_MAX {
+            return self.misses(UNKNOWN);
         }
         self.asks(WHICH, offered.iter().map(|of| of.title.clone()), PERSON);
         let bot = &mut self.work.lifecycle.bot;

@@ -37,6 +37,8 @@ pub(super) struct FlowRun<'a, 'b> {
     is_puzzled: bool,
     /// Whether the rules are those of version 5: intents, commands at any turn, and starter topics.
     pub(super) has_intents: bool,
+    /// Whether they are those of version 6: only a clear goodbye closes, and more ways lead to a person.
+    pub(super) has_safeguards: bool,
     /// What the last message wants, unless it is a question or the answer to one.
     pub(super) intent: Option<Intent>,
 }
@@ -60,7 +62,8 @@ impl ConversationUpdate<'_> {
         let question = format!("{} {text}", self.it.subject).trim().to_owned();
         let mut walk = FlowRun::new(self, may_speak)?;
         if walk.has_intents {
-            walk.intent = Intent::of(if place.is_some() { text } else { &question });
+            walk.intent =
+                Intent::of(if place.is_some() { text } else { &question }, walk.has_safeguards);
         }
         let lifecycle = &mut walk.work.lifecycle;
         if walk.has_intents && place.is_none() {
@@ -130,7 +133,16 @@ impl ConversationUpdate<'_> {
 impl<'a, 'b> FlowRun<'a, 'b> {
     fn new(work: &'b mut ConversationUpdate<'a>, may_speak: bool) -> Result<Self, Failure> {
         let (said, has_intents) = (Message::default(), work.tx.version()? >= 5);
-        Ok(Self { work, said, may_speak, is_puzzled: false, has_intents, intent: None })
+        let has_safeguards = work.tx.version()? >= 6;
+        Ok(Self {
+            work,
+            said,
+            may_speak,
+            is_puzzled: false,
+            has_intents,
+            has_safeguards,
+            intent: None,
+        })
     }
 
     pub(super) fn wants_person(&self) -> bool {
@@ -339,7 +351,7 @@ impl<'a, 'b> FlowRun<'a, 'b> {
         match self.intent {
             _ if command.is_some() => self.starts(flow, command)?,
             Some(Intent::Person) if !is_bot => self.enqueue()?,
-            Some(Intent::PersonAndMore) if !is_bot && !is_ask => {
+            Some(Intent::PersonAndMore) if !is_bot && (!is_ask || self.has_safeguards) => {
                 self.keeps_question(text);
                 self.enqueue()?;
             }

@@ -42,7 +42,7 @@ impl Question {
     /// Moves the answer into `message.secret`. A message that only asks for a person, the menu or an opt-out stays as it is.
     pub(crate) fn conceal(&self, message: &mut Received, seal: impl Fn(&str) -> String) {
         let text = message.text.trim();
-        let (intent, word) = (Intent::of(text), squeezed(text));
+        let (intent, word) = (Intent::of(text, true), squeezed(text));
         if message.secret.is_some()
             || matches!(intent, Some(Intent::Person | Intent::Restart))
             || self.stop_words.iter().any(|stop| squeezed(stop) == word)

@@ -1,6 +1,7 @@
 //! Recognised text: its words and how they sound. The speech process and the designer's test call share it.
 
 pub mod digits;
+mod leaving;
 pub mod phrases;
 #[cfg(test)]
 mod tests;

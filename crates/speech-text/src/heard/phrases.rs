@@ -5,6 +5,7 @@
 use std::cmp::Reverse;
 use std::ops::Range;
 
+use super::leaving::{is_clear_goodbye, is_farewell, request_for_person};
 use super::{FILLERS, Language, Word, clean, digits, words};
 
 /// The limits of a menu. A stream that exceeds one is refused.
@@ -23,8 +24,8 @@ const ALLOWANCE: f32 = 2.0;
 const LEAD: f32 = 1.0;
 /// The allowance where something other than a phrase is likely: a sentence, a number, or a filler.
 const STRICT_ALLOWANCE: f32 = 0.5;
-/// How similar a text must sound to be scored as a wish for a person. Every menu has several such phrases, and the model finds
-/// them probable after any noise.
+/// How similar a text must sound to be scored as a wish for a person, or as a goodbye. There are several such phrases, and the
+/// model finds them probable after any noise.
 const PERSON_SIMILARITY_MIN: f32 = 0.5;
 
 const NEGATIONS: &str =
@@ -141,16 +142,28 @@ impl Menu {
             found.is_misheard_wish(&english) || !is_negated(&english, &found.words, is_matched)
         };
         let meant: Vec<_> = kept.iter().filter(is_meant).collect();
-        match meant.split_first() {
-            None if kept.is_empty() => Found::Nothing,
-            Some((longest, rest))
-                if rest.iter().all(|other| longest.phrase.is_related(other.phrase))
-                    && !(alone && others > 2) =>
+        let chosen = meant.first().map(|longest| longest.phrase).filter(|longest| {
+            // In a menu, "no thanks" may be an answer like any other.
+            if alone && is_farewell(&longest.text) || ["goodbye", "再见"].contains(&&*longest.text)
             {
-                Found::Phrase(&longest.phrase.text)
+                return is_clear_goodbye(text);
             }
-            _ => Found::Unclear,
+            meant.iter().all(|other| longest.is_related(other.phrase)) && !(alone && others > 2)
+        });
+        let own = chosen.filter(|phrase| phrase.yes_or_no().is_none());
+        match own.or_else(|| self.person(&english, &kept)).or(chosen) {
+            Some(phrase) => Found::Phrase(&phrase.text),
+            None if kept.is_empty() => Found::Nothing,
+            None => Found::Unclear,
         }
+    }
+
+    /// The phrase that stands for a request for a person, if the text has one and the menu offers one.
+    fn person<'a>(&'a self, said: &[Word], found: &[Match<'a>]) -> Option<&'a Phrase> {
+        let usual = self.phrases.iter().find(|of| ["a person", "转人工"].contains(&&*of.text))?;
+        let request = request_for_person(said)?;
+        let named = found.iter().find(|found| found.words.contains(&(request.end - 1)));
+        Some(named.map_or(usual, |found| found.phrase))
     }
 
     /// The most similar come first.
@@ -175,7 +188,13 @@ impl Menu {
         let mut candidates = Vec::new();
         for phrase in self.phrases.iter().filter(could_be) {
             let similarity = strsim::normalized_levenshtein(&heard, &sounds(&phrase.words)) as f32;
-            if similarity >= PERSON_SIMILARITY_MIN || !names_a_person(&phrase.text) {
+            let is_similar = similarity >= PERSON_SIMILARITY_MIN;
+            let is_possible = if is_farewell(&phrase.text) {
+                is_similar && is_clear_goodbye(text)
+            } else {
+                is_similar || !names_a_person(&phrase.text)
+            };
+            if is_possible {
                 candidates.push(Candidate { phrase, similarity });
             }
         }
@@ -262,18 +281,22 @@ impl Phrase {
         is_near.then_some(Likeness::Near)
     }
 
+    /// Its place in [`SYNONYMS`], if it means yes or no.
+    fn yes_or_no(&self) -> Option<usize> {
+        let text: String = self.words.iter().map(|word| word.text.as_str()).collect();
+        SYNONYMS[..2].iter().position(|list| list.split(' ').any(|word| word == text))
+    }
+
     fn is_related(&self, other: &Self) -> bool {
         let [own, others] = [self, other].map(|phrase| {
             let separator = if phrase.language == Language::Chinese { "" } else { " " };
             let words: Vec<&str> = phrase.words.iter().map(|word| word.text.as_str()).collect();
             format!("{separator}{}{separator}", words.join(separator))
         });
-        let group = |text: &str| {
-            let is_any = |list: &str| list.split(' ').any(|word| word == text.replace(' ', ""));
-            SYNONYMS[..2].iter().position(|list| is_any(list)).or(names_a_person(text).then_some(2))
-        };
+        let group =
+            |phrase: &Self, text: &str| phrase.yes_or_no().or(names_a_person(text).then_some(2));
         let negates = |phrase: &Self| phrase.words.iter().any(|word| word.is_in(NEGATIONS));
-        match (group(&own), group(&others)) {
+        match (group(self, &own), group(other, &others)) {
             (Some(own), Some(others)) => own == others,
             _ => {
                 negates(self) == negates(other) && (own.contains(&others) || others.contains(&own))
@@ -287,7 +310,7 @@ fn names_a_person(phrase: &str) -> bool {
 }
 
 /// Whether the word is the middle of a question like 能不能 or 有没有.
-fn is_question(said: &[Word], at: usize) -> bool {
+pub(super) fn is_question(said: &[Word], at: usize) -> bool {
     let around = at.checked_sub(1).and_then(|before| said.get(before..at + 2));
     around.is_some_and(|words| {
         words[1].is_in("不 没")

@@ -167,3 +167,47 @@ fn emotions_and_descriptions_are_removed() {
     assert!(["", "Mhm.", "嗯，啊", "Thanks for watching!"].into_iter().all(says_nothing));
     assert!(!says_nothing("Uh, no."));
 }
+
+/// The texts in which a bot with these phrases finds one, or finds none.
+fn where_found<'a>(is_found: bool, phrases: &str, texts: &'a str) -> Vec<&'a str> {
+    let menu = menu(phrases);
+    texts
+        .split('|')
+        .filter(|text| matches!(menu.find(text, true), Found::Phrase(_)) == is_found)
+        .collect()
+}
+
+#[test]
+fn only_a_clear_goodbye_is_one() {
+    let phrases = "没有了|不用了|没问题了|再见|no thanks|that's all|nothing else|goodbye";
+    let clear = "没有了|好的，没有了，谢谢，再见|嗯，不用了谢谢你|No, thanks.|That's all, thank you very much. Goodbye!";
+    assert_eq!(where_found(false, phrases, clear), [""; 0]);
+    let other = "我的卡没有了|钱没有了|我的没有了|没有了吗|这个卡我不用了|没油了|在建|那个号码不用了|Nothing else works|\
+                 That's all wrong|That's all?|That's all I get|No thanks to you|Don't say goodbye";
+    assert_eq!(where_found(true, phrases, other), [""; 0]);
+    for misheard in ["卡没了", "嗯", ""] {
+        assert!(menu(phrases).candidates(misheard, Language::Chinese).is_empty(), "{misheard}");
+    }
+}
+
+#[test]
+fn a_request_for_a_person_counts_anywhere_in_a_sentence() {
+    let requests = "别说了赶紧给我转人工|别废话赚人工|听不懂转人工|怎么还不给我转人工|能不能找个人跟我说|扣了两次钱我要人工|\
+                    发票开不了我要找客服|不要机器人我要真人|救命|快叫救护车|This is useless. Operator!|\
+                    I was charged twice and need to speak with somebody about it|That didn't help get me a human now|\
+                    Why won't you let me talk to an agent|My wife is hurt, send an ambulance";
+    assert_eq!(where_found(false, "转人工|a person", requests), [""; 0]);
+    let other = "别给我转人工|不需要转人工|我要人工智能的资料|客服电话是多少|可以转给别人吗|怎么修改联系人|I don't want to talk to a person|\
+                 I need an operator licence|The agent was rude|I need someone to fix the road|I don't need an ambulance|\
+                 Can I stop in the emergency lane|Can I transfer my card to someone";
+    assert_eq!(where_found(true, "转人工|a person", other), [""; 0]);
+    assert_chooses(
+        "在线客服|天气|不对|别再打|转人工|客服",
+        &[
+            ("我要找在线客服", Some("在线客服")),
+            ("天气查错了，转人工", Some("转人工")),
+            ("不对，我要真人", Some("转人工")),
+            ("别再打了，我要报警", Some("别再打")),
+        ],
+    );
+}

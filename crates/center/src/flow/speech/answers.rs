@@ -1,6 +1,6 @@
 //! What the result of a turn means for its step.
 
-use super::asking::ANSWER;
+use super::asking::{ANSWER, GUESS};
 use super::words::{self, Words};
 use super::{ANNOUNCED, DIALOGUE, Expect, HEARD, Speech, Spoken, Stage, Utterance};
 use crate::flow::{
@@ -25,6 +25,8 @@ pub(in crate::flow) enum Meaning {
     /// The step goes on at this attempt and stage.
     Stay(u8, Stage),
     Go(StepName),
+    /// The bot cannot help. This is its `on_failure`.
+    GiveUp(StepName),
 }
 
 impl Speech {
@@ -95,6 +97,7 @@ impl Speech {
         let (misses, has_answered) = match stage {
             Some(Stage::Searching { misses, .. } | Stage::Missed { misses }) => (*misses, false),
             Some(Stage::Answering { .. }) => (0, true),
+            Some(Stage::Guessing { misses, .. }) => (*misses, true),
             Some(Stage::Confirming { .. }) | None => (0, false),
         };
         let is_searching = matches!(stage, Some(Stage::Searching { .. }));
@@ -102,7 +105,7 @@ impl Speech {
             misses if misses < MISSES_MAX => {
                 Meaning::Stay(position.attempt, Stage::Missed { misses })
             }
-            _ => Meaning::Go(step.on_failure.clone()),
+            _ => Meaning::GiveUp(step.on_failure.clone()),
         };
         match result {
             IvrResult::Heard(said)
@@ -115,7 +118,13 @@ impl Speech {
                 Stage::Searching { question: cut(&said.text), misses },
             ),
             IvrResult::Http { ok, mut fields } if is_searching => {
+                let is_guess = fields.get(GUESS).is_some_and(|guess| guess == "yes");
                 match fields.remove(ANSWER).filter(|_| ok) {
+                    Some(_) if is_guess && misses >= MISSES_MAX => missed(),
+                    Some(answer) if is_guess => Meaning::Stay(
+                        position.attempt,
+                        Stage::Guessing { answer: cut(&answer), misses: misses + 1 },
+                    ),
                     Some(answer) => {
                         Meaning::Stay(position.attempt, Stage::Answering { answer: cut(&answer) })
                     }
@@ -127,7 +136,9 @@ impl Speech {
             IvrResult::Digits { digits } if digits == "0" => {
                 Meaning::Go(self.person.as_ref().unwrap_or(&step.on_failure).clone())
             }
-            IvrResult::Heard(_) | IvrResult::Digits { .. } => Meaning::Go(step.on_failure.clone()),
+            IvrResult::Heard(_) | IvrResult::Digits { .. } => {
+                Meaning::GiveUp(step.on_failure.clone())
+            }
             IvrResult::Finished
             | IvrResult::Http { .. }
             | IvrResult::Failed { .. }

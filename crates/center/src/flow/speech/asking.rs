@@ -12,6 +12,9 @@ use crate::flow::{
 pub(super) const QUESTION: &str = "question";
 pub(super) const ANSWER: &str = "answer";
 
+/// The result field that is `yes` if the bot is not sure of its answer. Version 5 does not ask for it.
+pub(super) const GUESS: &str = "guess";
+
 /// Milliseconds to say yes or no.
 const CONFIRM_MS: u32 = 5_000;
 
@@ -72,8 +75,7 @@ impl Speech {
         if self.announce && variables.get(ANNOUNCED).is_none() {
             prompts.splice(..0, Prompt::text(language.clone(), words.notice));
         }
-        phrases.extend(owned(words.person));
-        phrases.extend(owned(words.do_not_call).filter(|_| self.do_not_call.is_some()));
+        phrases.extend(self.common_phrases(words));
         let only_phrases = matches!(fallback, Action::Play { .. })
             || matches!(step, Step::Menu(menu) if menu.listen.retries == 0);
         Action::Listen(Box::new(SpokenTurn {
@@ -84,6 +86,12 @@ impl Speech {
             only_phrases,
             fallback,
         }))
+    }
+
+    /// The phrases that work in every turn.
+    pub(super) fn common_phrases(&self, words: &words::Words) -> Vec<String> {
+        let opt_outs = owned(words.do_not_call).filter(|_| self.do_not_call.is_some());
+        owned(words.person).chain(opt_outs).collect()
     }
 
     /// The sentences that any call may hear, so that they can be rendered beforehand.
@@ -149,7 +157,7 @@ fn bot(again: &Again, keys: Action, language: &str) -> Question {
     let words = words::of(language);
     let greeting = if let Action::Feature(request) = &keys { request.argument("text") } else { "" };
     let prompts = match again {
-        Again::Spoken(Stage::Answering { answer }) => {
+        Again::Spoken(Stage::Answering { answer } | Stage::Guessing { answer, .. }) => {
             spoken(language, &[answer, words.anything_else])
         }
         Again::Spoken(Stage::Missed { .. }) => spoken(language, &[words.nothing_found]),

@@ -3,10 +3,12 @@
 //! Speech is laid over a flow that works by keys. Each [`SpokenTurn`] carries the action that its step has without speech, so a
 //! node falls back to keys without another command, and written conversations ignore speech altogether.
 //!
-//! Read in this order: this file (the values), `asking` (what the caller hears), `answers` (what an utterance means), `words`.
+//! Read in this order: this file (the values), `asking` (what the caller hears), `answers` (what an utterance means),
+//! `safeguards`, `words`.
 
 mod answers;
 mod asking;
+mod safeguards;
 #[cfg(test)]
 mod tests;
 mod words;
@@ -103,4 +105,6 @@ pub enum Stage {
     Answering { answer: String },
     /// The bot has found nothing, or heard nothing, so many times in a row.
     Missed { misses: u8 },
+    /// The bot reads out an article that it is not sure of, which counts as a miss. Since version 6.
+    Guessing { answer: String, misses: u8 },
 }

@@ -196,9 +196,7 @@ fn the_bot_answers_until_the_caller_is_done_and_gives_up_after_two_misses() {
     assert_eq!(request.argument("question"), "When are you open?");
     let answered = || asking().gets_answer(Some("From nine."));
     assert_eq!(answered().hears(), "From nine. Do you have another question?");
-    assert!(
-        answered().says("No.").is_hung_up() && answered().does(IvrResult::NoInput).is_hung_up()
-    );
+    assert!(answered().says("No.").is_hung_up());
     assert_eq!(answered().presses("0").queued().0, "people");
     assert_eq!(
         asking().gets_answer(None).says("Opening hours").gets_answer(None).queued().0,
@@ -238,4 +236,47 @@ fn mistakes_in_speech_keys_are_named() {
         let errors = Flow::parse("test", &FLOW.replace(right, wrong)).unwrap_err();
         assert!(errors[0].message.contains(message), "{errors:?}");
     }
+}
+
+/// Whether version 5 would end the call at this result.
+fn ends_in_version_5(caller: &Caller, result: IvrResult) -> bool {
+    let Next::Act(position, _) = &caller.next else { panic!("{:?}", caller.next) };
+    let context = Context { open: &|_| true, rated: &mut vec![] };
+    let (place, mut variables) = ((&caller.flow, position), caller.variables.clone());
+    let next = crate::flow::resume_in_version(5, place, result, &mut variables, context);
+    matches!(next, Next::HangUp { .. })
+}
+
+#[test]
+fn silence_after_an_answer_is_no_goodbye() {
+    let caller = Caller::at_menu().presses("2").says("When?").gets_answer(Some("From nine."));
+    assert!(ends_in_version_5(&caller, IvrResult::NoInput));
+    let caller = caller.does(IvrResult::NoInput);
+    assert_eq!(caller.hears(), "Do you have another question?");
+    assert_eq!(caller.does(IvrResult::NoInput).queued().0, "failed");
+}
+
+#[test]
+fn repeated_misses_lead_to_a_person_where_the_flow_would_hang_up() {
+    let flow = FLOW.replacen("on_failure = \"failed\"", "on_failure = \"end\"", 2);
+    let menu = || Caller::of(&flow).does(IvrResult::Finished);
+    let missed = || menu().says("apples").says("pears");
+    assert!(ends_in_version_5(&missed(), IvrResult::Heard(Box::default())));
+    assert_eq!(missed().says("plums").queued().0, "people");
+    assert_eq!(missed().does(IvrResult::NoInput).queued().0, "people");
+    assert!((0..3).fold(menu(), |caller, _| caller.does(IvrResult::NoInput)).is_hung_up());
+    let bot = (0..2).fold(menu().presses("2"), |caller, _| caller.says("Why?").gets_answer(None));
+    assert_eq!(bot.queued().0, "people");
+    assert!(menu().presses("2").says("Goodbye").is_hung_up());
+}
+
+#[test]
+fn the_bot_guesses_at_most_twice_in_a_row() {
+    let guesses = |caller: Caller| {
+        let fields = [("answer".into(), "Maybe.".into()), ("guess".into(), "yes".into())].into();
+        caller.says("Why?").does(IvrResult::Http { ok: true, fields })
+    };
+    let caller = guesses(guesses(Caller::at_menu().presses("2")));
+    assert_eq!(caller.hears(), "Maybe. Do you have another question?");
+    assert_eq!(guesses(caller).queued().0, "failed");
 }

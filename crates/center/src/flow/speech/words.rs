@@ -51,6 +51,9 @@ const ENGLISH: Words = Words {
     done: &["no thanks", "no thank you", "that's all", "nothing else", "goodbye"],
 };
 
+/// "No more" after the bot has asked for further questions, and otherwise "it is gone".
+pub(super) const NO_MORE: &str = "没有了";
+
 const CHINESE: Words = Words {
     notice: "您好，现在为您服务的是智能语音助手。",
     not_understood: "抱歉，我没有听清。",
@@ -63,7 +66,7 @@ const CHINESE: Words = Words {
     do_not_call: &["不要再打", "别再打", "别给我打", "不要给我打", "不要打了", "不要打电话"],
     yes: &["是的", "对的", "对", "正确", "没错"],
     no: &["不是", "不对", "错了", "不正确"],
-    done: &["没有了", "不用了", "没问题了", "再见"],
+    done: &[NO_MORE, "不用了", "没问题了", "再见"],
 };
 
 /// Chinese for `zh` with any region, and otherwise English.

@@ -123,20 +123,36 @@ const PHRASES: [(Phrase, &str); 15] = [
     ),
 ];
 
+/// Calls for help, and complaints that no person has come yet. They lead to a person wherever they stand.
+const URGENT: &str = "an ambulance|is an emergency|its an emergency|have an emergency|call the police|call 911|had an accident|\
+                      been an accident|is on fire|heart attack|救命|叫救护车|要救护车|出车祸|着火了|起火了|有人受伤|我要报警|\
+                      帮我报警|么不转人工|还不转人工|再不转人工|不给我转人工";
+
+/// Fillers that turn a goodbye into a question or a complaint: 怎么没有了, "can I see you".
+const DOUBTS: &str = "?|吗|呢|怎么|如何|能|我的|服务|how |can |could |may |to see";
+
 impl Intent {
-    /// None for a question, and for a message without text.
-    pub(crate) fn of(text: &str) -> Option<Self> {
+    /// None for a question, and for a message without text. `has_safeguards` selects the rules of version 6.
+    pub(crate) fn of(text: &str, has_safeguards: bool) -> Option<Self> {
         let is_kept = |of: &char| !"'’".contains(*of);
         let text: String = folded(text.trim()).filter(is_kept).take(CHARACTERS_MAX).collect();
         let clauses: Vec<_> = text.split(|of| ",.;:!?\n。、…".contains(of)).map(phrases).collect();
         let all = clauses.concat();
         let has = |phrase| all.contains(&phrase);
         let is_staff_alone = has(Staff) && all.iter().all(|of| matches!(of, Staff | Filler));
-        if is_staff_alone || clauses.iter().any(|clause| asks_for_person(clause)) {
+        let mentions = |list: &str| list.split('|').any(|phrase| text.contains(phrase));
+        if has_safeguards && mentions(URGENT) {
+            return Some(Self::PersonAndMore);
+        }
+        if is_staff_alone || clauses.iter().any(|clause| asks_for_person(clause, has_safeguards)) {
             return Some(if has(Other) { Self::PersonAndMore } else { Self::Person });
         }
         let declines_person = has(Not) && (has(Human) || has(Staff));
         if text.is_empty() || has(Other) || (has(Talk) || has(Not)) && !declines_person {
+            return None;
+        }
+        let is_clear = !mentions(DOUBTS) && all.iter().all(|of| matches!(of, Social(_) | Filler));
+        if has_safeguards && has(Social(Self::Goodbye)) && !is_clear {
             return None;
         }
         [Self::Restart, Self::Goodbye, Self::No, Self::Thanks, Self::Greeting, Self::Yes]
@@ -173,14 +189,19 @@ fn phrases(clause: &str) -> Vec<Phrase> {
 }
 
 /// Looks at the phrases that lead up to each noun. An unknown word after the noun makes it another one: 人工智能.
-fn asks_for_person(clause: &[Phrase]) -> bool {
+/// With safeguards, a verb of contact outweighs that: 转人工查余额.
+fn asks_for_person(clause: &[Phrase], has_safeguards: bool) -> bool {
     let is_lead = |of: &Phrase| matches!(of, Talk | Want | Filler | Human | Staff);
     let is_plain = !clause.iter().any(|of| matches!(of, Other | Not));
-    (0..clause.len()).filter(|at| clause.get(at + 1) != Some(&Other)).any(|at| {
+    (0..clause.len()).any(|at| {
         let start = clause[..at].iter().rposition(|of| !is_lead(of));
         let is_negated = start.is_some_and(|start| clause[start] == Not);
         let lead = &clause[start.map_or(0, |start| start + 1)..at];
         let (talks, wants) = (lead.contains(&Talk), lead.contains(&Want));
+        let is_explicit = has_safeguards && talks && matches!(clause[at], Human | Staff);
+        if clause.get(at + 1) == Some(&Other) && !is_explicit {
+            return false;
+        }
         match clause[at] {
             Human => !is_negated && (talks || wants || is_plain),
             Staff => !is_negated && (talks || wants),
@@ -196,7 +217,8 @@ mod tests {
     use super::*;
 
     fn all_mean(intent: Option<Intent>, messages: &str) {
-        let wrong = messages.split('|').map(|text| (text, Intent::of(text)));
+        let both = |text| [false, true].map(|is_new| (text, Intent::of(text, is_new)));
+        let wrong = messages.split('|').flat_map(both);
         assert_eq!(wrong.filter(|of| of.1 != intent).collect::<Vec<_>>(), [], "{intent:?}");
     }
 

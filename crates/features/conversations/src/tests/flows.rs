@@ -158,6 +158,32 @@ fn small_talk_repeats_what_is_open_and_is_never_a_miss() {
 }
 
 #[test]
+fn only_a_clear_goodbye_closes_and_requests_and_repeated_misses_reach_a_person() {
+    let mut shops = [5, 6].map(|version| stocked(Shop::at_version(version)));
+    let vague = "the lamp flickers at night";
+    for (lines, states) in [
+        (&["hi", "2", "我的卡没有了"][..], ["flow", "flow"]),
+        (&["hi", "2", "怎么没有了"], ["closed", "flow"]),
+        (&["hi", "2", "机器没有了"], ["closed", "flow"]),
+        (&["hi", "2", "That's all?"], ["closed", "flow"]),
+        (&["hi", "2", "没有了，谢谢"], ["closed", "closed"]),
+        (&["hi", "2", "别说了赶紧给我转人工"], ["waiting", "waiting"]),
+        (&["hi", "2", "怎么还不转人工"], ["flow", "waiting"]),
+        (&["hi", "转人工查余额"], ["flow", "waiting"]),
+        (&["hi", "Let me talk to a human immediately"], ["flow", "waiting"]),
+        (&["hi", "I need an ambulance"], ["flow", "waiting"]),
+        (&["hi", "2", vague, vague], ["flow", "flow"]),
+        (&["hi", "2", vague, vague, vague], ["flow", "waiting"]),
+    ] {
+        let reached = shops.each_mut().map(|shop| {
+            let chat = says_all(shop, ("guided", &lines.concat()), lines);
+            shop.is(chat)
+        });
+        assert_eq!(reached, states, "{lines:?}");
+    }
+}
+
+#[test]
 fn only_visitors_who_were_helped_count_as_resolved_by_the_bot() {
     let (mut shop, hours) = (with_articles(), "When are you open?");
     for (visitor, lines, state, by_bot) in [

@@ -14,11 +14,12 @@ pub(crate) async fn answer(node: &Node, step: &Step) -> StepResult {
     }
     let language = if step.request.argument("language").starts_with("zh") { "zh" } else { "en" };
     let found = super::model::helped(node, question, language).await?;
-    let article = found.first().ok_or("no article is near the question")?.article;
+    let best = found.first().ok_or("no article is near the question")?;
+    let (article, guess) = (best.article, if best.is_sure { "no" } else { "yes" });
     let now = i64::try_from(unix_ms()).unwrap_or(i64::MAX);
     let answer = node.ask(move |db| tandem_knowledge::bot::answer(db, article, now)).await?;
     let answer = answer.ok_or("the article is no longer published")?;
-    Ok(json!({ "answer": speakable(&answer.title, &answer.text, language) }))
+    Ok(json!({ "answer": speakable(&answer.title, &answer.text, language), "guess": guess }))
 }
 
 /// A long article is cut after a sentence, and the caller is told so.

@@ -141,7 +141,11 @@ impl State {
             Event::Heard(heard)
                 if may_interrupt && (heard.phrase.is_some() || !listener.only_phrases) =>
             {
-                let text = with_phrase(heard.text, heard.phrase.as_deref());
+                // Callers read out the numbers that they are asked to type, and those must not be kept.
+                let is_typing = listener.only_phrases
+                    && matches!(listener.fallback, Action::Collect { digits_max: 2.., .. });
+                let text = if is_typing { String::new() } else { heard.text };
+                let text = with_phrase(text, heard.phrase.as_deref());
                 let utterance = Utterance { text, phrase: heard.phrase, digits: heard.digits };
                 self.node.metrics.speech_turns_total.with_label_values(&["heard"]).inc();
                 self.report(IvrResult::Heard(Box::new(utterance)));

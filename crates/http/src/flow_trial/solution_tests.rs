@@ -1,0 +1,81 @@
+//! The shipped flows that listen, with typed text in place of recognition.
+
+use super::*;
+
+const CAR: &str = include_str!("../../../../config/solutions/car/flows/main.toml");
+const CAR_ZH: &str = include_str!("../../../../config/solutions/car/flows/chinese.toml");
+const ETC: &str = include_str!("../../../../config/solutions/etc/flows/main.toml");
+const HOTLINE: &str = include_str!("../../../../config/solutions/hotline/flows/main.toml");
+const DEMO: &str = include_str!("../../../../config/demo/bot.toml");
+
+/// Where a caller is who says these things from a step on, and then lets all announcements pass. The bot always has an answer.
+fn after(flow: &Flow, step: &str, texts: &[&str]) -> String {
+    let mut variables = Variables::default();
+    let context = Context { open: &|_| true, rated: &mut vec![] };
+    let mut next = flow::go_to(flow, (step.into(), true), &mut variables, context);
+    let mut texts = texts.iter();
+    while let Next::Act(position, action) = next {
+        let action = flow.safeguarded(&position, action, &variables);
+        let input = if let Action::Feature(_) = action {
+            TrialInput::Answered { fields: [("answer".into(), "Yes.".into())].into() }
+        } else if let Some(text) = texts.next() {
+            TrialInput::Said { text: (*text).to_owned() }
+        } else if let Action::Play { .. } = action.clone().without_speech() {
+            TrialInput::Listened
+        } else {
+            return position.step.to_string();
+        };
+        let context = Context { open: &|_| true, rated: &mut vec![] };
+        next = flow::resume(flow, &position, result(input, &action, None), &mut variables, context);
+    }
+    if matches!(next, Next::Enqueue { .. }) { "queued" } else { "ended" }.to_owned()
+}
+
+#[test]
+fn a_request_for_a_person_or_an_ambulance_works_at_every_prompt() {
+    for text in [CAR, CAR_ZH, ETC, HOTLINE, DEMO] {
+        let flow = Flow::parse("test", text).unwrap();
+        for (name, step) in &flow.steps {
+            use flow::Step::{Collect, Menu, Play};
+            let name = name.to_string();
+            if name != "ask" && !matches!(step, Menu(_) | Collect(_) | Play { barge_in: true, .. })
+            {
+                continue;
+            }
+            for said in [
+                "别说了赶紧给我转人工",
+                "出车祸了，快叫救护车",
+                "Stop talking and let me speak with somebody",
+                "I crashed, I need an ambulance",
+            ] {
+                assert_eq!(after(&flow, &name, &[said]), "queued", "{name}: {said}");
+            }
+        }
+    }
+}
+
+#[test]
+fn three_misses_lead_to_a_person_from_every_menu() {
+    for text in [CAR, CAR_ZH, ETC, HOTLINE] {
+        let flow = Flow::parse("test", text).unwrap();
+        for (name, _) in flow.steps.iter().filter(|(_, step)| matches!(step, flow::Step::Menu(_))) {
+            let name = name.to_string();
+            assert_eq!(after(&flow, &name, &["bananas"; 3]), "queued", "{name}");
+        }
+    }
+}
+
+#[test]
+fn the_bot_hangs_up_only_on_a_clear_goodbye() {
+    for (text, said, place) in [
+        (ETC, &["我的卡没有了"][..], "ask"),
+        (ETC, &["没有了"], "ask"),
+        (ETC, &["怎么充值", "我的卡没有了"], "ask"),
+        (ETC, &["怎么充值", "没有了，谢谢"], "ended"),
+        (HOTLINE, &["末班车几点", "车没有了"], "ask"),
+        (DEMO, &["How do I pay?", "Nothing else works"], "ask"),
+        (DEMO, &["How do I pay?", "That's all, goodbye"], "ended"),
+    ] {
+        assert_eq!(after(&Flow::parse("test", text).unwrap(), "ask", said), place, "{said:?}");
+    }
+}
