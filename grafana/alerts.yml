@@ -169,7 +169,7 @@ groups:
     # What a node alarms stands long enough already. node-missed, no-leader and the queues' alarms have rules of their own, for all nodes.
     rules:
       - alert: TandemAlarmNow
-        expr: max by (cluster, instance, name) (max_over_time(tandem_alarm{name=~"lease-lost|address-missing|clock-jumped|disk-low|disk-failing|files-lost|encryption-failing|records-damaged|records-differ|emergency-call|call-limit-reached|overload|calls-full|trunk-unreached|trunk-unregistered"}[2m])) > 0
+        expr: max by (cluster, instance, name) (max_over_time(tandem_alarm{name=~"lease-lost|address-missing|clock-jumped|disk-low|recordings-over-limit|disk-failing|files-lost|encryption-failing|records-damaged|records-differ|emergency-call|call-limit-reached|overload|calls-full|trunk-unreached|trunk-unregistered"}[2m])) > 0
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }}: alarm {{ $labels.name }}"

@@ -160,7 +160,8 @@ fn what_is_due_is_deleted_by_the_clock_and_what_is_held_stays() {
     let folder = fresh_directory("due");
     let http: SocketAddr = "127.0.0.42:8080".parse().unwrap();
     let config = configured(&folder, "node.toml", &[("127.0.0.1:", "127.0.0.42:")], 5_086);
-    let rule = "\n[[retention]]\nqueue = \"sales\"\nkeep_days = 30\n";
+    let rule = "\n[[retention]]\nkeep_days = 1\n[[retention]]\nqueue = \"sales\"\nkeep_days = 30\n\
+                [recording]\ndisk_mb_max = 0\n";
     fs::write(&config, fs::read_to_string(&config).unwrap() + rule).unwrap();
     let mut node = Node::start(&config, &http.to_string());
     for _ in 0..2 {
@@ -173,6 +174,9 @@ fn what_is_due_is_deleted_by_the_clock_and_what_is_held_stays() {
             metric(http, "tandem_recordings_active") == Some(0.0)
         });
     }
+    wait_until("the disk limit gives way to the rules", HALF_A_MINUTE * 2, || {
+        metric(http, "tandem_alarm{name=\"recordings-over-limit\"}") == Some(1.0)
+    });
     let both = recordings(&node.data);
     assert_eq!(both.len(), 2);
     let hold = format!("/api/v1/recordings/{}/hold", both[0]);
@@ -192,7 +196,7 @@ fn what_is_due_is_deleted_by_the_clock_and_what_is_held_stays() {
     wait_until("one is deleted", HALF_A_MINUTE, || recordings(&node.data).len() == 1);
     assert_eq!(recordings(&node.data), both[..1]);
     let accesses = json(http, "/api/v1/access", &token_of("admin", http));
-    assert_eq!(accesses["items"][0]["detail"], "retention rule 1: 30 days", "{accesses}");
+    assert_eq!(accesses["items"][0]["detail"], "retention rule 2: 30 days", "{accesses}");
 }
 
 /// The HTTP address of a node of [`three_nodes`].

@@ -81,7 +81,7 @@ pub struct Directory {
     pub phones: BTreeMap<AgentId, Arc<str>>,
     /// Those of the numbers that also stand for all that begin like them and are not there.
     pub ranges: BTreeSet<Arc<str>>,
-    /// How long recordings are kept; the first that speaks of a call counts.
+    /// How long recordings are kept; the longest rule that matches a call counts.
     pub retention: Vec<Retention>,
     /// Programs outside that control calls. Where they are told of calls is each node's own
     /// configuration.
@@ -391,8 +391,8 @@ pub struct Outside {
     pub number: Arc<str>,
 }
 
-/// How long recordings of some calls are kept. Of all rules the first that speaks of a call counts;
-/// what none speaks of is kept.
+/// How long recordings of some calls are kept. Of the rules that match a call, the longest counts.
+/// A recording that none matches is kept.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Retention {
     /// Calls that were in this queue at some time. None: any.

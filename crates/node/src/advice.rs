@@ -54,6 +54,7 @@ pub fn advice(config: &Config, own: &[Own]) -> Vec<Advice> {
     [
         crate::emergency::advice(config),
         crate::admission::advice(config),
+        crate::retention::advice::of(config),
         advice_in(config, own, is_contained),
     ]
     .concat()

@@ -148,6 +148,8 @@ pub struct Node {
     pub desks_go: tokio::sync::watch::Sender<bool>,
     /// New calls are refused: there is no room on the disk.
     pub disk_full: AtomicBool,
+    /// Recordings that must stay take more than `[recording] disk_mb_max`.
+    pub(crate) recordings_over_limit: AtomicBool,
     /// Why erased data is still on this node's disk.
     pub(crate) purge_failure: Mutex<Option<String>>,
     pub(crate) settings: Arc<Settings>,

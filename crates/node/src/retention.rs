@@ -7,15 +7,17 @@
 //! wrong then deletes nothing by itself, since the one that chooses and the one that stamps the
 //! command both have to say that it is time.
 
+pub(crate) mod advice;
 mod records;
 
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use tandem_center::recordings::{DELETED_MAX, Doing, Retention, Use};
 use tandem_center::{Center, Command, Directory, Millis, RecordingId};
 use tandem_protocol::error::Unavailable;
-use tandem_records::recordings::{Stop, overdue};
+use tandem_records::recordings::{Stop, has_rule, overdue};
 use tandem_settings::clock::unix_ms;
 use tandem_store::Reader;
 
@@ -51,7 +53,7 @@ pub async fn watch(node: Weak<Node>) {
                 Err(error) => tracing::warn!(%error, "recordings are not compared with the rules"),
             }
         }
-        make_room(&node).await;
+        make_room(&node, directory, hash).await;
     }
 }
 
@@ -68,7 +70,7 @@ async fn tour(node: &Node, directory: &Directory, hash: u64) -> Result<(), Unava
             node.replica
                 .read_local(|machine| due.retain(|(id, _)| !must_stay(machine.center(), id)));
             for some in due.chunks(DELETED_MAX) {
-                delete(node, some.to_vec(), &reason(number, rule), Some(hash)).await;
+                delete(node, some.to_vec(), &reason(number, rule), hash).await;
             }
         }
         match found.next {
@@ -79,21 +81,25 @@ async fn tour(node: &Node, directory: &Directory, hash: u64) -> Result<(), Unava
     }
 }
 
-/// Has the oldest recordings deleted for which this node has no room, if that is limited.
-async fn make_room(node: &Arc<Node>) {
+/// Has the oldest recordings deleted for which this node has no room, if that is limited. Those that have a rule go only by it.
+async fn make_room(node: &Arc<Node>, directory: Arc<Directory>, hash: u64) {
     let Some(max) = node.config.recording.disk_mb_max else { return };
-    let own = Arc::clone(node);
+    let (own, bytes_max) = (Arc::clone(node), max.get() << 20);
     let surplus = tokio::task::spawn_blocking(move || {
-        own.recordings.surplus((max.get() << 20, DELETED_MAX), |id| {
-            own.replica.read_local(|machine| must_stay(machine.center(), id))
-        })
+        let records = Reader::of_node(&own.config.node.data).connect()?;
+        let (surplus, excess) = own.recordings.surplus((bytes_max, DELETED_MAX), |id| {
+            has_rule(&records, &directory.retention, &id.0).unwrap_or(true)
+                || own.replica.read_local(|machine| must_stay(machine.center(), id))
+        })?;
+        own.recordings_over_limit.store(excess > 0, Ordering::Relaxed);
+        anyhow::Ok(surplus)
     });
     match surplus.await {
         Ok(Ok(surplus)) if surplus.is_empty() => {}
         Ok(Ok(surplus)) => {
             let recordings = surplus.into_iter().map(|id| (id, Millis(0))).collect();
             let why = format!("node {} has no more room: {} MB", node.id, max.get());
-            delete(node, recordings, &why, None).await;
+            delete(node, recordings, &why, hash).await;
         }
         Ok(Err(error)) => tracing::error!(%error, "the room of recordings is not known"),
         Err(error) => tracing::error!(%error, "the room of recordings was not looked at"),
@@ -106,14 +112,9 @@ fn must_stay(center: &Center, recording: &RecordingId) -> bool {
         || recording.call().is_some_and(|call| center.call(call).is_some())
 }
 
-async fn delete(
-    node: &Node,
-    recordings: Vec<(RecordingId, Millis)>,
-    why: &str,
-    directory: Option<u64>,
-) {
+async fn delete(node: &Node, recordings: Vec<(RecordingId, Millis)>, why: &str, directory: u64) {
     let count = recordings.len();
-    let what = Doing::Delete { recordings, why: why.into(), directory };
+    let what = Doing::Delete { recordings, why: why.into(), directory: Some(directory) };
     let used = Use { by: None, from: "".into(), what };
     match node.propose(&Command::Recordings(Box::new(used))).await {
         Ok(answer) => match answer.reply {

@@ -130,6 +130,7 @@ impl Running {
             draining: AtomicBool::new(false),
             desks_go: tokio::sync::watch::Sender::new(false),
             disk_full: AtomicBool::new(false),
+            recordings_over_limit: AtomicBool::new(false),
             purge_failure: Mutex::default(),
             settings: Arc::new(settings(&config)),
             dispatcher: OnceLock::new(),

@@ -106,6 +106,8 @@ pub enum Kind {
     DatabaseFailing,
     /// The speech process or an outside speech engine fails.
     SpeechEngineFailed,
+    /// Recordings that rules or holds keep take more than `[recording] disk_mb_max`.
+    RecordingsOverLimit,
 }
 
 /// What holds for all alarms of a kind.
@@ -125,7 +127,7 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 44] = [
+    pub const ALL: [Self; 45] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodesFlapping,
@@ -170,6 +172,7 @@ impl Kind {
         Self::ListSource,
         Self::DatabaseFailing,
         Self::SpeechEngineFailed,
+        Self::RecordingsOverLimit,
     ];
 
     /// See [`Facts`].
@@ -266,6 +269,13 @@ impl Kind {
                 0,
                 "New calls are refused here. Move old recordings away first. Never delete below \
                  replica/.",
+            ),
+            Self::RecordingsOverLimit => (
+                "recordings-over-limit",
+                page,
+                false,
+                15_000,
+                "The disk will fill. Shorten the retention rules, or add space and raise disk_mb_max.",
             ),
             Self::DiskFailing => (
                 "disk-failing",

@@ -4,6 +4,7 @@
 //! Owns the meaning of retention rules, by the same conditions that records are searched with.
 //! Deletes nothing.
 
+use std::cmp::Reverse;
 use std::fmt::Write as _;
 
 use rusqlite::types::Value;
@@ -23,6 +24,11 @@ const LOOKED_AT_MAX: usize = 2_000;
 const DELETIONS_MAX: usize = 10_000;
 
 const DAY_MS: u64 = 86_400_000;
+
+/// Recordings with what the rules ask about: their call and its last disposition.
+const WITH_CALLS: &str = "recording JOIN cdr ON cdr.call = recording.call
+    LEFT JOIN disposition AS said ON said.log_index =
+      (SELECT max(log_index) FROM disposition WHERE disposition.call = cdr.call)";
 
 /// When a recording was deleted, if it was. Blocks on the disk.
 ///
@@ -99,18 +105,9 @@ pub fn overdue(
     let horizon = Millis(now.0.saturating_sub(u64::from(days_min) * DAY_MS));
     let mut values: Vec<Value> =
         vec![sql_time(stop.0.0).into(), stop.1.clone().into(), sql_time(horizon.0).into()];
-    let mut cases = String::new();
-    for (number, rule) in rules.iter().enumerate() {
-        let queue = rule.queue.as_ref().map(|queue| Condition::Queue(queue.to_string()));
-        let said = rule.disposition.as_ref().map(|said| Condition::Disposition(said.to_string()));
-        let all = Condition::All(queue.into_iter().chain(said).collect());
-        let _ = write!(cases, " WHEN {} THEN {number}", all.to_sql(&mut values));
-    }
+    let rule = longest_rule(rules, &mut values);
     let text = format!(
-        "SELECT recording.recording, recording.ended_ms, CASE{cases} END
-         FROM recording JOIN cdr ON cdr.call = recording.call
-         LEFT JOIN disposition AS said ON said.log_index =
-           (SELECT max(log_index) FROM disposition WHERE disposition.call = cdr.call)
+        "SELECT recording.recording, recording.ended_ms, {rule} FROM {WITH_CALLS}
          WHERE recording.deleted_ms IS NULL AND recording.ended_ms <= ?3
            AND (recording.ended_ms, recording.recording) > (?1, ?2)
          ORDER BY recording.ended_ms, recording.recording LIMIT {LOOKED_AT_MAX}"
@@ -135,6 +132,40 @@ pub fn overdue(
     }
     found.next = found.next.filter(|_| looked_at == LOOKED_AT_MAX);
     Ok(found)
+}
+
+/// Whether a rule says how long this recording is kept, or may say so once its call is recorded. Blocks on the disk.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn has_rule(
+    connection: &Connection,
+    rules: &[Retention],
+    recording: &str,
+) -> rusqlite::Result<bool> {
+    if rules.is_empty() {
+        return Ok(false);
+    }
+    let mut values = vec![Value::from(recording.to_owned())];
+    let rule = longest_rule(rules, &mut values);
+    let text =
+        format!("SELECT 1 FROM {WITH_CALLS} WHERE recording.recording = ?1 AND {rule} IS NULL");
+    let has_none = connection.prepare_cached(&text)?.exists(params_from_iter(values))?;
+    Ok(!has_none)
+}
+
+/// SQL for the number of the matching rule that keeps a recording longest. There must be at least one rule.
+fn longest_rule(rules: &[Retention], values: &mut Vec<Value>) -> String {
+    let mut rules: Vec<_> = rules.iter().enumerate().collect();
+    rules.sort_by_key(|(_, rule)| Reverse(rule.days.unwrap_or(u32::MAX)));
+    let mut cases = String::new();
+    for (number, rule) in rules {
+        let queue = rule.queue.as_ref().map(|queue| Condition::Queue(queue.to_string()));
+        let said = rule.disposition.as_ref().map(|said| Condition::Disposition(said.to_string()));
+        let all = Condition::All(queue.into_iter().chain(said).collect());
+        let _ = write!(cases, " WHEN {} THEN {number}", all.to_sql(values));
+    }
+    format!("CASE{cases} END")
 }
 
 /// An access to recordings.

@@ -519,7 +519,7 @@ fn access(action: Action, name: &str) -> Record {
 }
 
 #[test]
-fn a_recording_is_due_by_the_first_rule_that_speaks_of_its_call() {
+fn the_longest_rule_that_matches_a_call_counts_in_any_order() {
     let day = 86_400_000;
     let recorded = |call: Cdr| {
         let recording = Some(RecordingId(format!("r{}", call.call.0).into()));
@@ -546,19 +546,22 @@ fn a_recording_is_due_by_the_first_rule_that_speaks_of_its_call() {
     };
     let rules = [
         rule(None, Some("dispute"), None),
-        rule(Some("sales"), None, Some(30)),
-        rule(None, None, Some(90)),
+        rule(Some("sales"), None, Some(90)),
+        rule(None, None, Some(30)),
     ];
-    let due = |now: u64| -> Vec<(String, usize)> {
-        let found = overdue(&from, &rules, Millis(now), &Stop::default()).unwrap();
-        assert_eq!(found.next, None);
-        found.recordings.into_iter().map(|(id, _, rule)| (id.to_string(), rule)).collect()
-    };
-    let ended = NOON + 120_000;
-    assert_eq!(due(ended + 30 * day - 1), []);
-    assert_eq!(due(ended + 30 * day), [("r1".to_owned(), 1)]);
-    let all = [("r1".to_owned(), 1), ("r3".to_owned(), 2), ("r4".to_owned(), 2)];
-    assert_eq!(due(ended + 100 * day), all, "and r2 stays for ever");
+    for order in [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]] {
+        let rules = order.map(|at: usize| rules[at].clone());
+        let due = |age: u64| -> Vec<String> {
+            let found = overdue(&from, &rules, Millis(NOON + 120_000 + age), &Stop::default());
+            let found = found.unwrap().recordings.into_iter();
+            found.map(|(id, _, rule)| format!("{id} by {}", order[rule])).collect()
+        };
+        assert_eq!(due(30 * day - 1), [""; 0]);
+        assert_eq!(due(90 * day - 1), ["r3 by 2", "r4 by 2"]);
+        assert_eq!(due(90 * day), ["r1 by 1", "r3 by 2", "r4 by 2"], "r2 stays for ever");
+    }
+    let has_rule = |id| recordings::has_rule(&from, &rules[..2], id).unwrap();
+    assert_eq!(["r1", "r2", "r3", "unknown"].map(has_rule), [true, true, false, true]);
     let found = overdue(&from, &rules[..1], Millis(u64::MAX), &Stop::default()).unwrap();
     assert_eq!(found, Overdue::default());
 }

@@ -89,8 +89,8 @@ impl Recordings {
     }
 
     /// The oldest recordings on this disk that have to go for all of them to fit into `bytes_max`, at
-    /// most `limit`, without those that have to stay. Also tells the file store how much room is
-    /// left. Blocks on the disk.
+    /// most `limit`, without those that have to stay; and the bytes that are still too many then. Also
+    /// tells the file store how much room is left. Blocks on the disk.
     ///
     /// # Errors
     /// The index cannot be read.
@@ -98,14 +98,14 @@ impl Recordings {
         &self,
         (bytes_max, limit): (u64, usize),
         must_stay: impl Fn(&RecordingId) -> bool,
-    ) -> rusqlite::Result<Vec<RecordingId>> {
+    ) -> rusqlite::Result<(Vec<RecordingId>, u64)> {
         let bytes = self.folder.index.bytes_here()?;
         // Otherwise the copies that a repair brings would have old recordings deleted.
         self.files.set_folder_room(bytes_max.saturating_sub(bytes));
         let mut excess = bytes.saturating_sub(bytes_max);
         let mut surplus = Vec::new();
         if excess == 0 {
-            return Ok(surplus);
+            return Ok((surplus, 0));
         }
         for (name, bytes) in self.folder.index.oldest_here()? {
             if excess == 0 || surplus.len() == limit {
@@ -117,7 +117,7 @@ impl Recordings {
                 surplus.push(id);
             }
         }
-        Ok(surplus)
+        Ok((surplus, excess))
     }
 
     /// Every file that is of some recording.

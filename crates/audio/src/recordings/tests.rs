@@ -273,7 +273,7 @@ async fn for_want_of_room_the_oldest_go_first_without_those_that_must_stay() {
     let one = alone(folder.path()).await;
     // Each has 32 kB.
     let surplus = |kilobytes: u64, limit: usize, stays: &str| -> String {
-        let found = one.surplus((kilobytes << 10, limit), |id| &*id.0 == stays).unwrap();
+        let found = one.surplus((kilobytes << 10, limit), |id| &*id.0 == stays).unwrap().0;
         found.iter().map(ToString::to_string).collect()
     };
     assert_eq!(surplus(200, 9, ""), "");

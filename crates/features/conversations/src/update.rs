@@ -380,6 +380,8 @@ impl<'a> ConversationUpdate<'a> {
                 self.event("woke".to_owned())?;
                 self.waits(true)?;
             }
+            // The period was raised after this deadline was set. Saving sets the new one.
+            State::Closed if self.tx.version()? >= 6 && self.deadline() > Some(self.tx.at) => (),
             State::Closed if self.terms.keep_ms.is_some() => return self.forget(),
             State::Waiting | State::Given | State::Closed => (),
         }

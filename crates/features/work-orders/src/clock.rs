@@ -12,6 +12,10 @@ use super::sales;
 use super::setup::Setup;
 use super::update::{FORGET, OrderUpdate, Step};
 
+/// The parts of an order, and the orders that were merged into it.
+const BELOW: &str =
+    "SELECT number FROM work_order WHERE parent = ?1 OR merged_into = ?1 ORDER BY number";
+
 pub(super) fn set_up(
     tx: &Transaction<'_>,
     setup: &Setup,
@@ -71,7 +75,12 @@ impl OrderUpdate<'_> {
 
     pub(super) fn fire(&self, number: i64, kind: &str) -> Step {
         if kind == FORGET {
-            return self.forget(number);
+            let until = if self.tx.version()? >= 6 { self.kept_until(number)? } else { Some(0) };
+            return match until {
+                Some(at) if at <= self.tx.at => self.forget(number),
+                Some(at) => Ok(self.tx.set_deadlines(number, &[(FORGET.to_owned(), at)])?),
+                None => Ok(()),
+            };
         }
         let (what, clock) = kind.split_once(' ').unwrap_or_default();
         self.step(number, what, clock, "")?;
@@ -91,12 +100,25 @@ impl OrderUpdate<'_> {
         self.remind(&target, on)
     }
 
+    /// Until when the types, as they are now, keep an order or any that would be deleted with it. None means for ever.
+    fn kept_until(&self, number: i64) -> Result<Option<i64>, Failure> {
+        let (mut until, mut going) = (0, vec![number]);
+        while let Some(number) = going.pop() {
+            going.extend(all(self.tx.db, BELOW, [number], |row| row.get::<_, i64>(0))?);
+            let order = self.load(number)?;
+            let terms = self.terms(&order)?;
+            let kind = self.setup.kind(&order.kind).unwrap_or(&terms.kind);
+            let Some(days) = kind.keep_days else { return Ok(None) };
+            until = until.max(order.closed.unwrap_or(0) + i64::from(days.get()) * 86_400_000);
+        }
+        Ok(Some(until))
+    }
+
     /// With its parts and what was merged into them.
     fn forget(&self, number: i64) -> Step {
         let (tx, mut going) = (self.tx, vec![number]);
         while let Some(number) = going.pop() {
-            let below = "SELECT number FROM work_order WHERE parent = ?1 OR merged_into = ?1 ORDER BY number";
-            going.extend(all(tx.db, below, [number], |row| row.get::<_, i64>(0))?);
+            going.extend(all(tx.db, BELOW, [number], |row| row.get::<_, i64>(0))?);
             if let Some(order) = order::read(tx.db, number)? {
                 sales::notify(tx, &order, sales::EXPIRED)?;
             }

@@ -68,10 +68,7 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
     found.extend(crate::emergency::alarms(node));
     found.extend(of_features(node).chain(of_clocks(node)).chain(node.alarms.of_queues()));
     let own = |kind, detail: String| Condition { kind, about: None, detail, mark: None };
-    if node.has_no_room() {
-        let free = node.metrics.disk_free_bytes.get() >> 20;
-        found.push(own(Kind::DiskLow, format!("{free} MB are left on it")));
-    }
+    found.extend(of_disk_space(node).into_iter().map(|(kind, detail)| own(kind, detail)));
     if let Some(why) = before.disk.failure(Written::of(node)) {
         found.push(own(Kind::DiskFailing, why));
     }
@@ -127,6 +124,19 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
         }
         // They have alarms of their own, or are wanted.
         Err(NoPlace::Draining | NoPlace::DiskFull | NoPlace::CutOff) | Ok(()) => (),
+    }
+    found
+}
+
+fn of_disk_space(node: &Node) -> Vec<(Kind, String)> {
+    let (free, mut found) = (node.metrics.disk_free_bytes.get() >> 20, Vec::new());
+    if node.has_no_room() {
+        found.push((Kind::DiskLow, format!("{free} MB are left on it")));
+    }
+    if node.recordings_over_limit.load(std::sync::atomic::Ordering::Relaxed) {
+        let detail =
+            format!("recordings exceed [recording] disk_mb_max; {free} MB of the disk are free");
+        found.push((Kind::RecordingsOverLimit, detail));
     }
     found
 }

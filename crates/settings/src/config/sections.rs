@@ -246,7 +246,7 @@ pub struct Recording {
     /// The folder of recordings; without it, `recordings` in `node.data`.
     pub directory: Option<PathBuf>,
     /// How much this node's recordings may take on its disk, copies of other nodes' among them. Past
-    /// it the oldest are deleted, on every node, whatever `[[retention]]` says; held ones stay.
+    /// it the oldest are deleted, on every node, except those that a hold or a `[[retention]]` rule keeps.
     /// Without it nothing is deleted for want of room.
     pub disk_mb_max: Option<Megabytes>,
     /// The program that makes MP3, GSM and ADPCM files of recordings.

@@ -82,6 +82,13 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
       "该节点正在拒绝新来电。请释放空间，可先迁走旧录音。",
     ],
   ],
+  "recordings-over-limit": [
+    ["Recordings exceed their disk limit", "录音超出磁盘限额"],
+    [
+      "Retention rules or holds keep them, so the disk will fill. Shorten the rules or add space.",
+      "这些录音受保留规则或保全保护，磁盘将被占满。请缩短保留期限或扩容。",
+    ],
+  ],
   "disk-failing": [
     ["A disk is failing or too slow", "磁盘故障或过慢"],
     [

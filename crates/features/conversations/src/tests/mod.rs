@@ -9,6 +9,7 @@ mod inbox;
 mod mail;
 mod presence;
 mod privacy;
+mod retention;
 mod secret_input;
 mod shop;
 mod stress;

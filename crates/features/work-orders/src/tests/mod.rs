@@ -9,6 +9,7 @@ mod import;
 mod jobs;
 mod outside;
 mod replies;
+mod retention;
 mod stress;
 mod table;
 
