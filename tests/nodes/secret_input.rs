@@ -70,6 +70,9 @@ fn a_pin_reaches_its_web_service_across_a_failover_and_nothing_else() {
 
     let answers = all_answers(&admin, &call, chat);
     assert!(answers.contains(CARD) && !answers.contains(PIN) && !answers.contains("~secret~"));
+    let warnings = admin.gets("configuration/warnings").to_string();
+    assert!(warnings.contains("step pin of flow old seems"), "{warnings}");
+    assert!(!warnings.contains("flow bank seems"), "{warnings}");
     for node in &mut cluster.nodes {
         if !node.has_ended() {
             node.kill();
@@ -81,8 +84,11 @@ fn a_pin_reaches_its_web_service_across_a_failover_and_nothing_else() {
 }
 
 fn cluster(flow: &str) -> Cluster {
+    let unmarked = flow.replace("secret_input = true,", "");
     let flows = fresh_directory("flows");
-    for (name, text) in tandem_node::flows::BUILT_IN.into_iter().chain([("bank", flow)]) {
+    for (name, text) in
+        tandem_node::flows::BUILT_IN.into_iter().chain([("bank", flow), ("old", &*unmarked)])
+    {
         fs::write(flows.join(format!("{name}.toml")), text).unwrap();
     }
     let cluster = Cluster::start_with("127.0.54.1", 15, |_, text| {

@@ -66,7 +66,8 @@ pub fn in_force(node: &crate::node::Node) -> Vec<String> {
     let config = &node.in_force().config;
     let own = tandem_settings::address::machine::addresses().unwrap_or_default();
     let found = node.refused_callers.advice().into_iter().chain(advice(config, &own));
-    let found = found.map(|advice| advice.to_string());
+    let flows = node.replica.read_local(|machine| machine.center().directory().flows.clone());
+    let found = found.chain(crate::secret_input::advice(&flows)).map(|advice| advice.to_string());
     found.chain(config.fraud_advice()).chain(crate::lacks::of(config)).collect()
 }
 
