@@ -63,12 +63,20 @@ pub struct Pacer {
     models: BTreeMap<CampaignId, Model>,
     /// Stands in for a campaign that has not been observed yet.
     prior: Model,
+    confirmed: BTreeMap<CampaignId, u64>,
 }
 
 impl Pacer {
+    /// Lets only this many of the campaign's answers today earn a budget of abandoned calls. The centre counts every call
+    /// that reaches an agent, and never learns that it was a mailbox.
+    pub fn confirm_answers(&mut self, campaign: CampaignId, answers: u64) {
+        self.confirmed.insert(campaign, answers);
+    }
+
     /// Learns from the centre's calls and agents. Call it on every tick (100 to 500 ms), once for all campaigns.
     pub fn observe(&mut self, center: &Center, now: Millis) {
         self.models.retain(|id, _| center.campaign_terms(*id).is_some());
+        self.confirmed.retain(|id, _| center.campaign_terms(*id).is_some());
         for (id, state) in center.campaigns() {
             let Some(terms) = center.campaign_terms(id) else { continue };
             // A campaign without calls teaches nothing, and there may be a thousand of them.

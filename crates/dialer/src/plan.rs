@@ -91,6 +91,9 @@ impl Pacer {
         let most = TICKETS_MAX.min(lines.min(or_any(terms.calls_per_second)) as usize);
         let counted = state.budget.at(now, now);
         let budget = self.model(campaign).discounted(counted);
+        let confirmed = self.confirmed.get(&campaign).copied().unwrap_or(u64::MAX);
+        let [counted, budget] =
+            [counted, budget].map(|of| Budget { answered: of.answered.min(confirmed), ..of });
         let room = |budget: Budget| budget.room(terms.abandon_limit).min(most as u64) as usize;
         let forecast = &self.model(campaign).forecast;
         let calls = match pace {

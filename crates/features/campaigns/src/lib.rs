@@ -5,6 +5,7 @@
 //! centre checks each call again, and reports it to [`attempts`]. [`work`] is what agents do, and [`status`] says why
 //! nothing is dialled. [`handover`] gives leads to idle agents, and [`holds`] sets aside those that cannot be dialled.
 
+pub mod answers;
 pub mod attempts;
 mod audit;
 pub mod calling_rules;

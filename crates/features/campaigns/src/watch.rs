@@ -8,6 +8,7 @@ use tandem_node::alarms::Condition;
 use tandem_node::node::Node;
 use tandem_protocol::alarm::Kind;
 
+use crate::answers;
 use crate::campaign::{self, Campaign};
 use crate::command::{CampaignCommand, Campaigns};
 use crate::dialing::CallerIds;
@@ -70,7 +71,12 @@ pub(crate) async fn look(
             (summary, CampaignLines::of(center, *number), budget.at(at, at))
         });
         let CampaignSummary { name, status, .. } = summary;
-        let (answered, abandoned) = (budget.answered as i64, budget.abandoned as i64);
+        let (mut answered, abandoned) = (budget.answered as i64, budget.abandoned as i64);
+        if abandoned > 0 {
+            let campaign = facts.campaign.clone();
+            let answers = node.ask(move |db| answers::today(db, &campaign, now)).await?;
+            answered = abandoned.max(answered - i64::from(answers.mailboxes));
+        }
         let limit = settings.rules.abandon_percent;
         if status.needs_attention {
             stalled.push(format!("Campaign {number} ({name}): {}", status.text));

@@ -16,7 +16,8 @@ use crate::dialing::{self, CallerIds, Egress};
 use crate::handover::{self, Claims};
 use crate::leads::LeadState;
 use crate::picking::{self, Picked};
-use crate::{holds, outage, watch};
+use crate::settings::DialingMode;
+use crate::{answers, holds, outage, watch};
 
 pub(crate) const TICK: Duration = Duration::from_millis(100);
 
@@ -29,6 +30,9 @@ const BACK_OFF_MS: i64 = 1_000;
 /// How often alarms and metrics are brought up to date.
 const WATCH_MS: i64 = 2_000;
 
+/// How often a campaign's answers are counted. An older count only gives a smaller budget.
+const COUNT_MS: i64 = 1_000;
+
 /// Characters of an error that a campaign's status shows. The log has all of it.
 const ERROR_CHARACTERS_MAX: usize = 200;
 
@@ -39,6 +43,8 @@ struct Memory {
     /// The leads that each campaign has picked, which mixes its lists.
     turns: BTreeMap<i64, u64>,
     waits_until: BTreeMap<i64, i64>,
+    /// When the answers of each campaign were counted, if that is recent.
+    counted: BTreeMap<i64, i64>,
     /// The errors of campaigns whose last round failed.
     errors: BTreeMap<i64, String>,
     /// When each agent was last offered a lead, so that two absent agents do not pass it back and forth.
@@ -136,6 +142,7 @@ impl Memory {
         read(node, |center| self.pacer.observe(center, Millis(now as u64)));
         let caller_ids = CallerIds::of_config(&node.in_force().config);
         self.waits_until.retain(|_, until| *until > now);
+        self.counted.retain(|_, at| (now - *at).abs() < COUNT_MS);
         // Campaigns that share agents or trunks take turns at being first.
         let first = rand::random_range(0..running.len());
         running.rotate_left(first);
@@ -213,6 +220,14 @@ impl Memory {
 
     async fn dial(&mut self, node: &Node, round: &Round, calls_max: usize) -> anyhow::Result<()> {
         let (campaign, now) = (&round.campaign, unix_ms() as i64);
+        if matches!(campaign.settings.mode, DialingMode::Power | DialingMode::Predictive)
+            && !self.counted.contains_key(&campaign.number)
+        {
+            let shared = Arc::clone(campaign);
+            let answers = node.ask(move |db| answers::today(db, &shared, now)).await?;
+            self.pacer.confirm_answers(campaign.number, answers.confirmed.into());
+            self.counted.insert(campaign.number, now);
+        }
         let (plan, owners) = read(node, |center| {
             let plan = dialing::plan_around(center, &self.pacer, campaign, now, &self.claims);
             (plan, outage::owners_reaching(center, &round.egress))

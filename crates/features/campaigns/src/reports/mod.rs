@@ -52,7 +52,7 @@ pub fn reported(
 }
 
 /// A stored time zone. It was checked when its campaign was saved.
-fn zone(name: &str) -> rusqlite::Result<TimeZone> {
+pub(crate) fn zone(name: &str) -> rusqlite::Result<TimeZone> {
     TimeZone::get(name)
         .map_err(|error| rusqlite::Error::ToSqlConversionFailure(error.to_string().into()))
 }

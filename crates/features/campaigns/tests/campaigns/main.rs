@@ -3,6 +3,7 @@
 #![cfg(test)]
 
 mod handover;
+mod mailboxes;
 mod obstacles;
 mod office;
 
