@@ -9,7 +9,6 @@ use std::sync::{Arc, Mutex, Weak};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use rand::seq::IndexedRandom as _;
 use tandem_dialer::simulation::{Customer, Response as Reaction};
 use tandem_sip::wire::{HeaderName, Message, Request, Response};
 
@@ -148,7 +147,9 @@ impl Phones {
                 let audio = audio_address(request.body());
                 let (mut call, mut delay) = (None, script.phone_delay);
                 if !request.header_str(HeaderName::To).unwrap().contains("sip:agent") {
-                    let customer = *script.customers.choose(&mut rand::rng()).unwrap();
+                    // In prime steps. Chance would give runs of refusals, which pause a campaign.
+                    let place = self.calls as usize * 7_919 % script.customers.len();
+                    let customer = script.customers[place];
                     self.calls += 1;
                     (call, delay) = (Some(self.calls), Duration::from_millis(customer.ring_ms));
                     let (answered, ended, hears, is_heard) = (None, None, None, None);

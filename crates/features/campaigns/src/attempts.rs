@@ -12,7 +12,7 @@ use crate::handover::LeadHandover;
 use crate::leads::{self, CampaignLead, LeadState};
 use crate::outcome::CampaignOutcome;
 use crate::settings::{CampaignResultKind, CampaignSettings};
-use crate::{DAY_MS, MINUTE_MS, campaign, do_not_call, events, outage, texts, word};
+use crate::{DAY_MS, MINUTE_MS, breaker, campaign, do_not_call, events, outage, texts, word};
 
 /// How far apart two times of day must be to count as different.
 const OTHER_TIME_MS: i64 = 180 * MINUTE_MS;
@@ -118,7 +118,8 @@ fn end(tx: &Transaction<'_>, record: &AttemptRecord) -> rusqlite::Result<()> {
     } else {
         retry(tx, &settings, &mut lead, outcome)?;
     }
-    leads::update(tx, &lead)
+    leads::update(tx, &lead)?;
+    breaker::check(tx, campaign, &call)
 }
 
 fn store_end(

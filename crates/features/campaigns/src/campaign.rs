@@ -10,7 +10,7 @@ use tandem_store::{Failure, Transaction, all, json, of_json};
 
 use crate::leads::LeadState;
 use crate::settings::CampaignSettings;
-use crate::{ensure, errors, events, of_word, word};
+use crate::{breaker, ensure, errors, events, of_word, word};
 
 /// How far a campaign is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -98,6 +98,12 @@ pub fn running(db: &Connection) -> rusqlite::Result<Vec<Campaign>> {
     all(db, &format!("{SELECT} WHERE state = 'running' ORDER BY number"), [], read)
 }
 
+/// The campaigns that run, or that the breaker has paused.
+pub(crate) fn watched(db: &Connection) -> rusqlite::Result<Vec<Campaign>> {
+    let tripped = "state = 'paused' AND number IN (SELECT campaign FROM campaign_breaker WHERE resumed_ms IS NULL)";
+    all(db, &format!("{SELECT} WHERE state = 'running' OR {tripped} ORDER BY number"), [], read)
+}
+
 /// At most `limit` of the wanted campaigns below a number, the newest first.
 pub(crate) fn newest(
     db: &Connection,
@@ -179,6 +185,9 @@ pub(crate) fn set_state(
         (Draft, Approved) | (Approved | Paused, Running) | (Running, Paused) | (_, Finished)
     );
     ensure(is_step, || errors::campaign_state_unreachable(word(&state), word(&wanted)))?;
+    if wanted == Running {
+        breaker::reset(tx, number)?;
+    }
     if wanted == Approved {
         let approve = "UPDATE campaign SET approved_by = ?2, approved_ms = ?3 WHERE number = ?1";
         tx.run(approve, params![number, tx.person(), tx.at])?;

@@ -8,6 +8,7 @@
 pub mod answers;
 pub mod attempts;
 mod audit;
+mod breaker;
 pub mod calling_rules;
 pub mod campaign;
 pub mod checks;

@@ -117,3 +117,8 @@ CREATE TRIGGER IF NOT EXISTS campaign_attempt_consent AFTER INSERT ON campaign_a
   UPDATE campaign_attempt SET consent = lead.consent FROM campaign_lead AS lead
   WHERE call = new.call AND lead.number = new.lead AND lead.consent IS NOT NULL;
 END;
+
+-- The last run of refused calls that paused a campaign. It began at `since_ms`. `resumed_ms` is null until the campaign runs again.
+CREATE TABLE IF NOT EXISTS campaign_breaker (
+  campaign INTEGER PRIMARY KEY, since_ms INTEGER NOT NULL, sip_status INTEGER, resumed_ms INTEGER
+);

@@ -9,6 +9,7 @@ use tandem_center::Center;
 use tandem_center::fraud::Scope;
 use tandem_dialer::{Pacer, Wait};
 
+use crate::breaker::{self, Tripped};
 use crate::campaign::{self, Campaign, CampaignStage};
 use crate::dialing::{self, CallerIds};
 use crate::holds::{self, LeadHold, LeadHoldCause};
@@ -84,6 +85,7 @@ reasons! {
     Draft: "draft", "Its settings wait for approval.", "活动设置等待批准。";
     NotStarted: "not-started", "It is approved, but nobody has started it.", "活动已批准，但尚未启动。";
     Paused: "paused", "It is paused.", "活动已暂停。";
+    Refused: "calls-refused", "It has paused itself because many calls in a row were refused. Their leads are waiting again. Check the number format, the caller ID and the account with the carrier, then resume it.", "连续多个呼叫被拒绝，活动已自动暂停，相关号码已退回待拨。请检查号码格式、主叫号码和运营商账户，然后继续活动。";
     Finished: "finished", "It is finished.", "活动已结束。";
     BeforeSchedule: "before-schedule", "Its schedule has not begun.", "尚未到计划开始时间。";
     AfterSchedule: "after-schedule", "Its schedule is over.", "已过计划结束时间。";
@@ -120,7 +122,7 @@ impl Reason {
     fn needs_attention(self) -> bool {
         use Reason::{
             CallLimit, Error, MissingValues, NoCallerId, NoFlow, NoHours, NoQueue, NoRoute,
-            TrunksDown,
+            Refused, TrunksDown,
         };
         matches!(
             self,
@@ -131,6 +133,7 @@ impl Reason {
                 | NoHours
                 | MissingValues
                 | TrunksDown
+                | Refused
                 | Error
                 | CallLimit
         )
@@ -157,6 +160,7 @@ pub struct RowFacts {
     obstacle: Option<(Reason, Option<i64>)>,
     has_dialed_lately: bool,
     has_outage: bool,
+    tripped: Option<Tripped>,
 }
 
 /// Reads what the status of a campaign needs from the rows.
@@ -188,7 +192,8 @@ pub fn facts(db: &Connection, campaign: Campaign, now: i64) -> rusqlite::Result<
         .prepare_cached("SELECT error FROM campaign WHERE number = ?1")?
         .query_row([number], |row| row.get(0))?;
     let has_outage = outage::next_trial(db, number, now)?.is_some();
-    Ok(RowFacts { campaign, error, leads, hold, obstacle, has_dialed_lately, has_outage })
+    let tripped = breaker::tripped(db, number)?;
+    Ok(RowFacts { campaign, error, leads, hold, obstacle, has_dialed_lately, has_outage, tripped })
 }
 
 /// What the earliest of the waiting leads waits for; none if one can be dialled now.
@@ -227,6 +232,7 @@ impl RowFacts {
         let (reason, until_ms) = match state {
             CampaignStage::Draft => (Reason::Draft, None),
             CampaignStage::Approved => (Reason::NotStarted, None),
+            CampaignStage::Paused if self.tripped.is_some() => (Reason::Refused, None),
             CampaignStage::Paused => (Reason::Paused, None),
             CampaignStage::Finished => (Reason::Finished, None),
             CampaignStage::Running if settings.until_ms.is_some_and(|until| until <= now) => {
@@ -264,6 +270,13 @@ impl RowFacts {
         let mut status = reason.status(until_ms);
         if let Some(error) = self.error.as_ref().filter(|_| reason == Reason::Error) {
             status.add(&format!("The error: {error}."), &format!("错误：{error}。"));
+        }
+        if let (Reason::Refused, Some(Tripped { sip_status: Some(code) })) = (reason, self.tripped)
+        {
+            status.add(
+                &format!("The carrier answered SIP {code}."),
+                &format!("运营商返回 SIP {code}。"),
+            );
         }
         if reason == Reason::Finished {
             return status;

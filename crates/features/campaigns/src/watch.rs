@@ -46,15 +46,15 @@ pub(crate) fn reset(node: &Node, stalled: &[String], abandoning: &[String]) {
     node.metrics.campaign_abandon_limit_ratio.reset();
 }
 
-/// Looks at every running campaign. `errors` are what this node's dialer has last met, by campaign.
+/// Looks at every campaign that should be running. `errors` are what this node's dialer has last met, by campaign.
 pub(crate) async fn look(
     node: &Node,
     errors: &BTreeMap<i64, String>,
     now: i64,
 ) -> anyhow::Result<()> {
     let facts = node.ask(move |db| {
-        let running = campaign::running(db)?.into_iter();
-        running.map(|campaign| status::facts(db, campaign, now)).collect::<Result<Vec<_>, _>>()
+        let watched = campaign::watched(db)?.into_iter();
+        watched.map(|campaign| status::facts(db, campaign, now)).collect::<Result<Vec<_>, _>>()
     });
     let (facts, caller_ids) = (facts.await?, CallerIds::of_config(&node.in_force().config));
     let (mut stalled, mut abandoning, mut figures) = (Vec::new(), Vec::new(), Vec::new());

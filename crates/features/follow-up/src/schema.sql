@@ -55,6 +55,10 @@ WHEN new.state = 'exhausted' AND old.state != 'exhausted' BEGIN
     AND NOT EXISTS (SELECT 1 FROM campaign_attempt WHERE lead = new.number AND outcome IN ('connected', 'reached'))
     AND NOT EXISTS (SELECT 1 FROM follow_up_unreached WHERE lead = new.number);
 END;
+-- A lead that is given back after a run of refused calls may still be reached.
+CREATE TRIGGER IF NOT EXISTS follow_up_lead_given_back AFTER UPDATE OF trunk_fault ON campaign_attempt WHEN new.outcome != 'congestion' BEGIN
+  DELETE FROM follow_up_unreached WHERE lead = new.lead AND letter IS NULL;
+END;
 -- Errors may quote an answer or an address.
 CREATE TRIGGER IF NOT EXISTS follow_up_lead_erased AFTER UPDATE OF phone ON campaign_lead WHEN new.phone GLOB 'erased-*' BEGIN
   UPDATE follow_up_row SET writes = 0, written = changes, error = NULL WHERE lead = new.number;

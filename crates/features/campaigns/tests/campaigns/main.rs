@@ -2,6 +2,7 @@
 
 #![cfg(test)]
 
+mod breaker;
 mod handover;
 mod mailboxes;
 mod obstacles;

@@ -142,6 +142,11 @@ impl Office {
         office
     }
 
+    pub(crate) fn upgraded(mut self) -> Self {
+        self.gives(Command::Agree { version: 6, nodes: vec![NODE] });
+        self
+    }
+
     #[track_caller]
     pub(crate) fn gives(&mut self, command: Command) -> Reply {
         self.index += 1;
