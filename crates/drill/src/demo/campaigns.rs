@@ -118,7 +118,7 @@ async fn add_list(
         let fields: Map<_, _> = samples
             .map(|(field, values)| (field.clone(), json!(values.choose(&mut rand::rng()))))
             .collect();
-        let consent = cast.says("Simulated consent", "模拟的同意记录");
+        let consent = cast.says("yes: simulated", "yes: 模拟的同意记录");
         json!({ "phones": [phone], "name": name, "consent": consent, "fields": fields })
     };
     // In steps of three, so that people who answer and numbers that fail take turns.

@@ -43,6 +43,9 @@ pub struct Campaign {
     pub approved_by: Option<String>,
     /// When.
     pub approved_ms: Option<i64>,
+    /// The log index of its last decision about a consent value.
+    #[serde(skip)]
+    pub(crate) consent_index: Option<i64>,
 }
 
 /// A list and how far its leads are.
@@ -70,8 +73,8 @@ impl Campaign {
     }
 }
 
-const SELECT: &str =
-    "SELECT number, state, revision, settings, approved_by, approved_ms FROM campaign";
+const SELECT: &str = "SELECT number, state, revision, settings, approved_by, approved_ms,
+    (SELECT max(log_index) FROM campaign_consent WHERE campaign = number) FROM campaign";
 
 fn read(row: &Row<'_>) -> rusqlite::Result<Campaign> {
     Ok(Campaign {
@@ -81,6 +84,7 @@ fn read(row: &Row<'_>) -> rusqlite::Result<Campaign> {
         settings: of_json(row, 3)?,
         approved_by: row.get(4)?,
         approved_ms: row.get(5)?,
+        consent_index: row.get(6)?,
     })
 }
 

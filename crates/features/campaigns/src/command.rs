@@ -16,7 +16,7 @@ use crate::lists::job::ListImport;
 use crate::picking::{self, RefusedLead};
 use crate::settings::CampaignSettings;
 use crate::work::{self, CampaignCallResult};
-use crate::{VERSION, do_not_call, ensure, errors, events, leads};
+use crate::{VERSION, consent, do_not_call, ensure, errors, events, leads};
 
 /// What can be done. Settings, numbers and queues are checked before the log.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -36,6 +36,8 @@ pub enum CampaignCommand {
     RemoveDoNotCall { phone: String },
     /// The lead is not called again.
     WithdrawConsent { campaign: i64, lead: i64 },
+    /// Says what the unclear consent value with this [`consent::key`] means. From version 6.
+    DecideConsent { campaign: i64, key: i64, is_consent: bool },
     /// Keeps a lead for the agent.
     Claim { lead: i64 },
     /// Gives a claimed lead back.
@@ -65,6 +67,7 @@ impl CampaignCommand {
             | Self::SetState { .. }
             | Self::ChangeList { .. }
             | Self::AddDoNotCall { .. }
+            | Self::DecideConsent { .. }
             | Self::WithdrawConsent { .. } => true,
             Self::SaveResult { opts_out, .. } => *opts_out,
             Self::Create { .. }
@@ -96,6 +99,7 @@ impl CampaignCommand {
             | Self::SetState { .. }
             | Self::ChangeList { .. }
             | Self::Reassign { .. }
+            | Self::DecideConsent { .. }
             | Self::WithdrawConsent { .. } => Some(Role::Supervisor),
             Self::RemoveDoNotCall { .. } => Some(Role::Administrator),
         }
@@ -115,6 +119,10 @@ impl CampaignCommand {
             Self::AddDoNotCall { .. } => ("add-do-not-call".to_owned(), String::new()),
             Self::RemoveDoNotCall { phone } => ("remove-do-not-call".to_owned(), phone.clone()),
             Self::WithdrawConsent { lead, .. } => ("withdraw-consent".to_owned(), lead.to_string()),
+            Self::DecideConsent { campaign, is_consent, .. } => {
+                let verb = if *is_consent { "accept" } else { "reject" };
+                (format!("{verb}-consent-value"), campaign.to_string())
+            }
             Self::Claim { lead } => ("claim".to_owned(), lead.to_string()),
             Self::SaveResult { call, .. } => ("save-result".to_owned(), call.clone()),
             Self::Refuse { leads } => ("refuse".to_owned(), leads.len().to_string()),
@@ -164,6 +172,9 @@ impl CampaignCommand {
                 ensure(tx.db.execute(update, [lead, campaign])? > 0, || {
                     errors::campaign_has_no_lead(lead)
                 })?;
+            }
+            Self::DecideConsent { campaign, key, is_consent } => {
+                consent::decide(tx, campaign, key, is_consent)?;
             }
             Self::Claim { lead } => work::claim(tx, lead)?,
             Self::SaveResult { call, result, is_talking, opts_out } => {

@@ -42,5 +42,7 @@ tandem_protocol::errors! {
     pub(crate) campaign_handover_impossible(name, value): BadRequest, "{name} has {value}, which no call can be handed over for", "{name} 中的 {value} 不可能触发转人工";
     pub(crate) campaign_lead_no_callback(): WrongState, "the lead is not a personal callback", "此名单记录不是个人回呼";
     pub(crate) campaign_agent_not_in_queue(agent): BadRequest, "{agent} is not an agent of the campaign's queue", "{agent} 不是此外呼活动队列的坐席";
+    pub(crate) campaign_consent_known(value): BadRequest, "{value:?} is a known yes or no, and its meaning cannot be changed", "“{value}”的含义是明确的，不能更改";
+    pub(crate) campaign_consent_needs_upgrade(): WrongVersion, "consent values can be confirmed once all nodes are upgraded", "所有节点升级后才能确认同意记录的含义";
     pub(crate) do_not_call_not_listed(phone): NotFound, "{phone} is not on the do-not-call list", "{phone} 不在禁呼名单中";
 }

@@ -129,6 +129,7 @@ impl Feature for Campaigns {
             crate::lists::http::ROUTES,
             http::do_not_call::ROUTES,
             http::supervising::ROUTES,
+            http::consent::ROUTES,
             http::planning::ROUTES,
         ]
     }

@@ -1,4 +1,5 @@
-//! Leads that cannot be dialled as things are: no trunk leads to their number, or they lack a value that is spoken.
+//! Leads that cannot be dialled as things are: no trunk leads to their number, they lack a value that is spoken, or
+//! their consent is unclear.
 //!
 //! A lead is held under a fingerprint of the campaign's settings and the routes. When that changes, the lead is released and
 //! judged again, so a corrected prefix or text needs no further step.
@@ -41,7 +42,7 @@ pub struct LeadHold {
 pub enum LeadHoldCause {
     /// No trunk that allows the caller ID leads to its number, or a call limit has closed it.
     NoRoute,
-    /// A spoken text needs a value that it lacks, or that is too long.
+    /// A spoken text needs a value that it lacks, or that is too long. With the field `consent`: its consent is unclear.
     MissingValue,
 }
 
@@ -52,6 +53,12 @@ pub struct HeldLead {
     pub lead: i64,
     /// Why.
     pub hold: LeadHold,
+}
+
+impl LeadHold {
+    pub(crate) fn is_for_consent(&self) -> bool {
+        self.field.as_deref() == Some(crate::consent::FIELD)
+    }
 }
 
 impl HeldLead {
@@ -67,6 +74,7 @@ pub fn fingerprint(center: &Center, campaign: &Campaign, egress: &Egress) -> i64
     (campaign.revision, &egress.trunks, json(&directory.outbound), json(&directory.numbering))
         .hash(&mut hasher);
     tandem_center::hash::of_value(center.call_limits()).hash(&mut hasher);
+    campaign.consent_index.hash(&mut hasher);
     hasher.finish() as i64
 }
 

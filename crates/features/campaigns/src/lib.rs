@@ -13,6 +13,7 @@ pub mod calling_rules;
 pub mod campaign;
 pub mod checks;
 pub mod command;
+pub mod consent;
 pub mod dialing;
 pub mod do_not_call;
 mod errors;

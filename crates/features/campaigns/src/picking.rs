@@ -10,6 +10,7 @@ use tandem_store::{Transaction, all};
 
 use crate::campaign::Campaign;
 use crate::command::CampaignCommand;
+use crate::consent::{self, words::Reading};
 use crate::holds::{HeldLead, LeadHoldCause};
 use crate::leads::{self, CampaignLead, LeadState};
 use crate::{DAY_MS, MINUTE_MS, do_not_call, texts, word};
@@ -164,6 +165,14 @@ pub(crate) fn pick_of(
 }
 
 impl Picked {
+    /// Why the first lead that an agent asked for is not called.
+    pub(crate) fn refusal(&self) -> Option<Refusal> {
+        let held = self.held.first().map(|lead| {
+            if lead.hold.is_for_consent() { Refusal::NoConsent } else { Refusal::NoRoute }
+        });
+        self.refused.first().map(|lead| lead.refusal).or(held)
+    }
+
     /// The commands that block, postpone and hold the leads that are not called. See [`crate::holds::fingerprint`].
     pub fn into_commands(self, under: i64) -> impl Iterator<Item = CampaignCommand> {
         let Self { refused, held, .. } = self;
@@ -199,6 +208,10 @@ impl Picked {
                     self.held.push(HeldLead::new(&lead, LeadHoldCause::MissingValue, Some(name)));
                 }
             },
+            Err(Refusal::NoConsent) if consent::of(db, &lead)? == Reading::Unclear => {
+                let field = Some(consent::FIELD.to_owned());
+                self.held.push(HeldLead::new(&lead, LeadHoldCause::MissingValue, field));
+            }
             Err(refusal) => {
                 self.refused.push(RefusedLead { lead: lead.number, due_ms: lead.due_ms, refusal });
             }
@@ -223,9 +236,10 @@ pub(crate) fn history(
     let abandoned = "SELECT max(ended_ms) FROM campaign_attempt WHERE phone = ?1 AND abandoned";
     let abandoned: Option<i64> =
         db.prepare_cached(abandoned)?.query_row([&lead.phone], |row| row.get(0))?;
+    let reading = consent::of(db, lead)?;
     Ok(History {
-        do_not_call: do_not_call::contains(db, &lead.phone)?,
-        has_consent: lead.consent.as_ref().is_some_and(|evidence| !evidence.is_empty()),
+        do_not_call: reading >= Reading::Objects || do_not_call::contains(db, &lead.phone)?,
+        has_consent: reading == Reading::Yes,
         hours: (time(opens), time(closes)),
         attempts: lead.attempts,
         latest,

@@ -122,3 +122,8 @@ END;
 CREATE TABLE IF NOT EXISTS campaign_breaker (
   campaign INTEGER PRIMARY KEY, since_ms INTEGER NOT NULL, sip_status INTEGER, resumed_ms INTEGER
 );
+
+-- What a planner has said that an unclear value of the consent column means. `value` is its hash.
+CREATE TABLE IF NOT EXISTS campaign_consent (
+  campaign INTEGER NOT NULL, value INTEGER NOT NULL, is_consent INTEGER NOT NULL, log_index INTEGER NOT NULL, PRIMARY KEY (campaign, value)
+) WITHOUT ROWID;

@@ -104,6 +104,7 @@ reasons! {
     NoRoute: "no-route", "No trunk that allows its caller ID leads to the numbers that were due, or a call limit has closed them.", "允许其主叫号码的中继都无法到达待拨号码，或呼出限额未开通这些号码。";
     CallLimit: "call-limit", "Its trunks have reached their daily limit. It continues when that is raised, or at midnight UTC.", "活动的中继已达每日限额，提高限额后或 UTC 零点将自动继续。";
     MissingValues: "missing-values", "The leads that were due lack a value for its spoken texts.", "待拨号码缺少播报文本所需的值。";
+    UnclearConsent: "unclear-consent", "The leads that were due have consent values that are not a known yes. Say what they mean.", "待拨号码的同意记录含义不明确，请确认其含义。";
     TrunksDown: "trunks-down", "Its trunks are down or take no calls. It continues when one works again.", "活动的中继已中断或不接受呼叫，恢复后将自动继续。";
     Error: "dialer-error", "The dialer has failed, and tries again every second.", "拨号器出错，每秒重试一次。";
     Starting: "starting", "The dialer is about to start it.", "拨号器即将启动此活动。";
@@ -122,7 +123,7 @@ impl Reason {
     fn needs_attention(self) -> bool {
         use Reason::{
             CallLimit, Error, MissingValues, NoCallerId, NoFlow, NoHours, NoQueue, NoRoute,
-            Refused, TrunksDown,
+            Refused, TrunksDown, UnclearConsent,
         };
         matches!(
             self,
@@ -133,6 +134,7 @@ impl Reason {
                 | NoHours
                 | MissingValues
                 | TrunksDown
+                | UnclearConsent
                 | Refused
                 | Error
                 | CallLimit
@@ -180,6 +182,11 @@ pub fn facts(db: &Connection, campaign: Campaign, now: i64) -> rusqlite::Result<
         hold.is_some() && !has_dialed_lately && (!has(LeadState::Waiting) || lately(held)?);
     let obstacle = match hold.as_ref().filter(|_| only_holds).map(|hold| hold.cause) {
         Some(LeadHoldCause::NoRoute) => Some((Reason::NoRoute, None)),
+        Some(LeadHoldCause::MissingValue)
+            if hold.as_ref().is_some_and(LeadHold::is_for_consent) =>
+        {
+            Some((Reason::UnclearConsent, None))
+        }
         Some(LeadHoldCause::MissingValue) => Some((Reason::MissingValues, None)),
         None if lists.is_empty() => Some((Reason::NoLists, None)),
         None if has(LeadState::Waiting) && campaign.dials_at(now) => next_lead(db, &campaign, now)?,
@@ -293,6 +300,9 @@ impl RowFacts {
         }
         if let Some(hold) = &self.hold {
             let (english, chinese) = match &hold.field {
+                Some(_) if hold.is_for_consent() => {
+                    ("clear consent".to_owned(), "明确的同意记录".to_owned())
+                }
                 Some(field) => (format!("a value for {{{field}}}"), format!(" {{{field}}} 的值")),
                 None => ("a route".to_owned(), "路由".to_owned()),
             };

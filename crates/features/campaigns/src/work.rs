@@ -82,6 +82,8 @@ pub fn next(
             return Ok(picked);
         }
     }
+    // A personal callback is never put on hold, so it would be found again and again.
+    picked.held.clear();
     let agents_dial = matches!(campaign.settings.mode, DialingMode::Manual | DialingMode::Preview);
     for state in
         [LeadState::NeedsAgent].into_iter().chain(agents_dial.then_some(LeadState::Waiting))
@@ -89,6 +91,7 @@ pub fn next(
         let fresh =
             picking::pick_of(db, campaign, state, std::slice::from_ref(&taker), (now, turn))?;
         picked.refused.extend(fresh.refused);
+        picked.held.extend(fresh.held);
         if !fresh.leads.is_empty() {
             picked.leads = fresh.leads;
             break;

@@ -11,6 +11,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use tandem_campaigns::campaign::Campaign;
+use tandem_campaigns::consent::{ConsentValue, words};
 use tandem_campaigns::events;
 use tandem_campaigns::leads::{self, NewLead};
 use tandem_campaigns::lists::plan::{self, CheckedRow, LeadBody, Target};
@@ -168,8 +169,9 @@ impl Checker {
             country_code: "",
             allow_unknown_numbers: self.definition.allow_unknown_numbers,
         };
+        let for_all = self.definition.consent.as_deref().map(words::vouched);
         let leads = rows.iter().map(|row| LeadBody {
-            consent: row.lead.consent.clone().or_else(|| self.definition.consent.clone()),
+            consent: row.lead.consent.clone().or_else(|| for_all.clone()),
             reference: Some(row.key.clone()),
             ..row.lead.clone()
         });
@@ -292,6 +294,8 @@ pub struct SourcePreview {
     pub problems: Vec<SourceProblem>,
     /// The first ten leads.
     pub first: Vec<LeadBody>,
+    /// The consent values that are neither a known yes nor a known no.
+    pub consent_values: Vec<ConsentValue>,
     /// Whether the source has more rows than were read: 2,000, or what five seconds allow.
     pub is_partial: bool,
 }
@@ -345,12 +349,12 @@ pub async fn preview(
     let settings = &campaign.settings;
     let checker = pages.checker(campaign.number, &settings.time_zone);
     let checked = records.query(move |db| Ok((checker.check(db, &rows)?, rows)));
-    let ((ListReport { counts, first, .. }, checked), rows) = checked.await?;
+    let ((ListReport { counts, first, consent_values, .. }, checked), rows) = checked.await?;
     let problems = rows.iter().zip(checked).filter_map(|(row, lead)| {
         let (reason, error) = lead.err()?;
         Some(SourceProblem { key: row.key.clone(), reason, error })
     });
     let problems = problems.take(PROBLEMS_MAX).collect();
     let [notes, notes_zh] = counts.notes(&settings.time_zone, settings.rules.needs_consent);
-    Ok(SourcePreview { counts, notes, notes_zh, problems, first, is_partial })
+    Ok(SourcePreview { counts, notes, notes_zh, problems, first, consent_values, is_partial })
 }

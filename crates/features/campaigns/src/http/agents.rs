@@ -207,15 +207,18 @@ async fn next(
     for _ in 0..TRIES_MAX {
         let (campaign, agent, now) =
             (workable(&api, &who, *number).await?, who.agent_id(), now(&api));
-        let records = reader(&api, false).await?;
+        let (egress, copy) = (caller_ids(&api).await?.egress(&campaign.settings), campaign.clone());
+        let fingerprint = read(&*api.backend, Freshness::Local, move |center| {
+            egress.map_or(0, |egress| holds::fingerprint(center, &copy, &egress))
+        });
+        let (fingerprint, records) = (fingerprint.await?, reader(&api, false).await?);
         let picked = records.ask(move |db| match chosen {
             Some(lead) => work::chosen(db, &campaign, &agent, lead, now),
             None => work::next(db, &campaign, &agent, now, rand::random()).map(Some),
         });
         let mut picked = picked.await?.ok_or_else(errors::campaign_lead_taken)?;
-        let (lead, refusal) = (picked.leads.pop(), picked.refused.first().map(|lead| lead.refusal));
-        // Nothing is spoken in an agent's call, so no lead is held here.
-        set_aside(&api, picked, 0).await?;
+        let (lead, refusal) = (picked.leads.pop(), picked.refusal());
+        set_aside(&api, picked, fingerprint).await?;
         let lead = match (lead, refusal) {
             (Some(picked), _) => picked.lead,
             (None, Some(_)) if chosen.is_none() => continue,
@@ -278,7 +281,7 @@ async fn try_dial(
     });
     let (picked, fingerprint, has_terms, owners) = state.await?;
     if picked.leads.is_empty() {
-        let refusal = picked.refused.first().map_or(Refusal::NoRoute, |lead| lead.refusal);
+        let refusal = picked.refusal().unwrap_or(Refusal::NoRoute);
         set_aside(api, picked, fingerprint).await?;
         return Ok(Err(refusal));
     }

@@ -1,6 +1,7 @@
 //! Campaigns over HTTP: what the routes share, and who may see which campaign.
 
 pub(crate) mod agents;
+pub(crate) mod consent;
 pub(crate) mod do_not_call;
 pub(crate) mod planning;
 pub(crate) mod supervising;

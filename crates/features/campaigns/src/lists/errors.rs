@@ -17,6 +17,7 @@ tandem_protocol::errors! {
     pub(super) lead_duplicate(line): BadRequest, "line {line} has the same number", "与第 {line} 行的号码相同";
     pub(super) lead_already_in_campaign(): BadRequest, "the campaign already has this number", "外呼活动中已有此号码";
     pub(super) lead_not_to_be_called(): BadRequest, "the number must not be called", "此号码禁止呼叫";
+    pub(super) lead_has_refused(text): BadRequest, "the person has refused calls or opted out: {text:?}", "客户已拒绝来电或已退订：“{text}”";
     pub(super) lead_status_final(status): BadRequest, "the status {status} needs no further call", "状态 {status} 无需再呼叫";
     pub(super) lead_without_number(): BadRequest, "there is no telephone number", "没有电话号码";
     pub(super) lead_number_forbidden(phone): BadRequest, "{phone} is on the do-not-call list", "{phone} 在禁呼名单中";

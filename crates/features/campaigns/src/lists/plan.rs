@@ -16,6 +16,8 @@ use super::job::{self, Part, Repeats};
 use super::report::RowSkipReason::{AlreadyInCampaign, DoNotCall, Duplicate, Finished, Invalid};
 use super::report::{ListCounts, ListReport, RowSkipReason, Skipped};
 use super::{ROWS_MAX, columns, errors, table};
+use crate::consent::Tally;
+use crate::consent::words::{self, Reading};
 use crate::do_not_call;
 use crate::leads::NewLead;
 use crate::numbers::{CheckedNumber, Numbers};
@@ -34,41 +36,9 @@ const INPUT_BYTES_MAX: usize = 384 << 20;
 /// Leads that a report shows.
 const FIRST: usize = 10;
 
-/// VICIdial's system statuses, as its `MySQL_AST_CREATE_tables.sql` defines them. Every other one, such as NEW, NA or B, is called.
-const DO_NOT_CALL: [&str; 3] = ["DNC", "DNCL", "DNCC"];
+/// VICIdial's system statuses, as its `MySQL_AST_CREATE_tables.sql` defines them. Others, such as NEW, NA or B, are called.
 const FINISHED: [&str; 9] = ["SALE", "XFER", "NI", "DEC", "NP", "DC", "ADC", "AFAX", "MLINAT"];
 const CALLBACK: [&str; 3] = ["CALLBK", "CBHOLD", "QCFAIL"];
-
-/// What a consent column says when there is none.
-const NO_CONSENT: [&str; 27] = [
-    "no",
-    "n",
-    "false",
-    "f",
-    "0",
-    "0.0",
-    "-",
-    "none",
-    "null",
-    "nan",
-    "n/a",
-    "unknown",
-    "pending",
-    "withdrawn",
-    "revoked",
-    "refused",
-    "declined",
-    "opt-out",
-    "opted out",
-    "nein",
-    "falsch",
-    "widerrufen",
-    "否",
-    "无",
-    "不同意",
-    "未授权",
-    "拒绝",
-];
 
 /// A person to call.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -81,7 +51,7 @@ pub struct LeadBody {
     pub name: String,
     /// IANA time zones, comma-separated. They are added to those of the numbers.
     pub time_zone: Option<String>,
-    /// The evidence of consent, such as where and when it was given.
+    /// The evidence of consent, such as `web form 2026-03-01`. Put `yes:` before evidence in your own words.
     pub consent: Option<String>,
     /// The person's key in your own system.
     pub reference: Option<String>,
@@ -127,7 +97,10 @@ pub fn of_file(
             planner.report.columns.extend_from_slice(&columns);
         }
         let lead = table::lead(table, &columns, row, (target.numbering, target.country_code));
-        let must_stay = lead.as_ref().is_ok_and(|lead| DO_NOT_CALL.contains(&&*status(lead)));
+        let must_stay = checked.is_err()
+            && lead
+                .as_ref()
+                .is_ok_and(|lead| words::of_lead(None, &lead.fields).0 == Reading::DoNotCall);
         planner
             .add(if must_stay { lead } else { checked.map_err(|fault| fault.error).and(lead) }, row)
     })?;
@@ -157,7 +130,7 @@ pub fn of_leads(
 /// A row as a lead, or why it is none.
 pub type CheckedRow = Result<NewLead, (RowSkipReason, ErrorBody)>;
 
-/// Checks some rows of a source that is read in pages. The report has only `counts` and `first`.
+/// Checks some rows of a source that is read in pages. The report has only `counts`, `first` and `consent_values`.
 pub fn of_rows(
     db: &Connection,
     target: Target<'_>,
@@ -167,7 +140,7 @@ pub fn of_rows(
     let mut planner = Planner { repeats, ..Planner::new(db, target) };
     let checked = (1..).zip(rows).map(|(line, lead)| planner.count(Ok(lead), line));
     let checked = checked.collect::<Result<_, _>>()?;
-    Ok((planner.report, checked))
+    Ok((ListReport { consent_values: planner.unclear.finish(), ..planner.report }, checked))
 }
 
 struct Planner<'a> {
@@ -185,6 +158,7 @@ struct Planner<'a> {
     parts: Vec<String>,
     input_bytes: usize,
     skipped: Skipped,
+    unclear: Tally,
     report: ListReport,
 }
 
@@ -202,6 +176,7 @@ impl<'a> Planner<'a> {
             parts: Vec::new(),
             input_bytes: 0,
             skipped: Skipped::default(),
+            unclear: Tally::default(),
             report: ListReport::default(),
         }
     }
@@ -251,16 +226,16 @@ impl<'a> Planner<'a> {
 
     fn judge(&mut self, lead: LeadBody, line: usize) -> rusqlite::Result<CheckedRow> {
         let status = status(&lead);
+        let (reading, value) = words::of_lead(lead.consent.as_deref(), &lead.fields);
         // Before any other check: a flaw in the row must not lose the request.
-        if DO_NOT_CALL.contains(&status.as_str()) {
-            let mut phones =
-                lead.phones.iter().map(|phone| self.numbers.e164(phone)).collect::<Vec<_>>();
-            self.forbidden.extend(phones.iter().flatten().cloned());
-            if phones.iter().any(Result::is_ok) {
-                return Ok(Err((DoNotCall, errors::lead_not_to_be_called())));
+        if reading == Reading::DoNotCall {
+            return Ok(Err(self.forbid(&lead)));
+        }
+        if reading == Reading::Objects {
+            for phone in lead.phones.iter().filter_map(|phone| self.numbers.e164(phone).ok()) {
+                self.seen.entry(phone).or_insert(line);
             }
-            let error = phones.pop().and_then(Result::err);
-            return Ok(Err((Invalid, error.unwrap_or_else(errors::lead_without_number))));
+            return Ok(Err((DoNotCall, errors::lead_has_refused(format!("{value:.64}")))));
         }
         if self.is_vicidial && FINISHED.contains(&status.as_str()) {
             return Ok(Err((Finished, errors::lead_status_final(status))));
@@ -304,13 +279,16 @@ impl<'a> Planner<'a> {
         for error in &dropped {
             self.skipped.mention(line, error, Some("the lead has another number"));
         }
+        let has_consent = reading == Reading::Yes
+            || reading == Reading::Unclear
+                && self.unclear.add(self.db, self.target.campaign, value)?;
         let LeadBody { name, consent, reference, fields, .. } = lead;
-        let consent = consent.filter(|text| is_consent(text));
+        let consent = consent.filter(|_| reading != Reading::No);
         let counts = &mut self.report.counts;
         counts.numbers_dropped += dropped.len() as u32;
         counts.without_time_zone += u32::from(zones.is_empty());
         counts.several_time_zones += u32::from(zones.len() > 1);
-        counts.without_consent += u32::from(consent.is_none());
+        counts.without_consent += u32::from(!has_consent);
         counts.callbacks += u32::from(self.is_vicidial && CALLBACK.contains(&status.as_str()));
         counts.called_before += u32::from(self.is_vicidial && called_count(&fields) > 0);
         if zones.is_empty() {
@@ -318,6 +296,16 @@ impl<'a> Planner<'a> {
         }
         let name = one_line(&name);
         Ok(Ok(NewLead { phones, name, zones: Vec::from_iter(zones), consent, fields, reference }))
+    }
+
+    /// Notes a row's numbers for the do-not-call list, and returns why the row is skipped.
+    fn forbid(&mut self, lead: &LeadBody) -> (RowSkipReason, ErrorBody) {
+        let mut phones = Vec::from_iter(lead.phones.iter().map(|phone| self.numbers.e164(phone)));
+        self.forbidden.extend(phones.iter().flatten().cloned());
+        if phones.iter().any(Result::is_ok) {
+            return (DoNotCall, errors::lead_not_to_be_called());
+        }
+        (Invalid, phones.pop().and_then(Result::err).unwrap_or_else(errors::lead_without_number))
     }
 
     fn check(&mut self, written: &str) -> Result<CheckedNumber, ErrorBody> {
@@ -377,6 +365,7 @@ impl<'a> Planner<'a> {
         let parts =
             forbidden.chunks(STEP_NUMBERS).map(|phones| json(&Part::DoNotCall(phones.to_vec())));
         self.parts.extend(parts);
+        self.report.consent_values = self.unclear.finish();
         self.report.problem_details = std::mem::take(&mut self.skipped.details);
         (self.report.problems, self.report.skipped_csv) = self.skipped.finish();
         Ok(Plan { report: self.report, parts: self.parts })
@@ -396,11 +385,6 @@ pub(super) fn called_count(fields: &BTreeMap<String, String>) -> u16 {
 fn one_line(name: &str) -> String {
     let parts = name.split(char::is_control).map(str::trim).filter(|part| !part.is_empty());
     parts.collect::<Vec<_>>().join(" ")
-}
-
-fn is_consent(text: &str) -> bool {
-    let text = text.trim().to_lowercase();
-    !tandem_sheets::cells::is_placeholder(&text) && !NO_CONSENT.contains(&text.as_str())
 }
 
 fn check_sizes(lead: &LeadBody) -> Result<(), ErrorBody> {

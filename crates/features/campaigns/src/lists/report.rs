@@ -7,6 +7,7 @@ use tandem_sheets::{Fault, FileReport, Rejects, Row, Table};
 
 pub use super::columns::ListColumn;
 use super::plan::LeadBody;
+use crate::consent::ConsentValue;
 
 /// Problems that are named one by one.
 const PROBLEMS_MAX: usize = 20;
@@ -25,7 +26,7 @@ pub struct ListCounts {
     pub duplicates: u32,
     /// Rows whose first number belongs to a lead that the campaign already has.
     pub already_in_campaign: u32,
-    /// Rows whose numbers are all on the do-not-call list, or whose status puts them there.
+    /// Rows whose numbers are all on the do-not-call list, or that say that the person has refused.
     pub do_not_call: u32,
     /// Rows whose VICIdial status needs no further call, such as SALE.
     pub finished: u32,
@@ -37,7 +38,7 @@ pub struct ListCounts {
     pub without_time_zone: u32,
     /// Leads that may be in several time zones.
     pub several_time_zones: u32,
-    /// Leads without evidence of consent.
+    /// Leads without evidence of consent, or with a value that nobody has confirmed.
     pub without_consent: u32,
     /// Leads that VICIdial had marked for a callback.
     pub callbacks: u32,
@@ -68,6 +69,9 @@ pub struct ListReport {
     pub skipped_csv: Option<String>,
     /// The first ten leads as they are loaded. Their `time_zone` may have several names.
     pub first: Vec<LeadBody>,
+    /// The values of the consent column that are neither a known yes nor a known no.
+    #[serde(default)]
+    pub consent_values: Vec<ConsentValue>,
     /// The result for each sheet, column and row of a file.
     #[serde(default)]
     pub file: FileReport,
@@ -190,8 +194,8 @@ const NOTES: [(&str, &str); 12] = [
         "可能位于多个时区、仅在各时区都允许时呼叫的记录",
     ),
     (
-        "Leads that will not be called because the campaign needs consent and they have none in a column `consent`",
-        "因活动要求客户同意而 `consent` 列没有同意记录、不会呼叫的记录",
+        "Leads that will not be called because the campaign needs consent and they have no clear yes in a column `consent`",
+        "因活动要求客户同意而 `consent` 列没有明确的同意记录、不会呼叫的记录",
     ),
     (
         "VICIdial callbacks loaded as ordinary leads, because the file does not have their times",

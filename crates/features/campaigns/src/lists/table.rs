@@ -17,6 +17,7 @@ use tandem_store::words::squeezed;
 use super::columns::ListColumn;
 use super::plan::LeadBody;
 use super::{ROWS_MAX, errors};
+use crate::consent;
 
 /// Characters of a bare number that show that it is no running number.
 const BARE_DIGITS_MIN: usize = 7;
@@ -49,6 +50,12 @@ impl<const HAS_LEADS: bool> Layout for ListLayout<HAS_LEADS> {
     }
 
     fn refine(&self, table: &mut Table) {
+        for (heading, meaning) in table.headings.iter().zip(&mut table.meanings) {
+            // "Do not phone" is no column of numbers.
+            if HAS_LEADS && *meaning != Meaning::Consent && consent::words::is_flag(heading) {
+                *meaning = Meaning::Field;
+            }
+        }
         let has_phone = table.has(Meaning::Phone);
         for (heading, meaning) in table.headings.iter().zip(&mut table.meanings) {
             let is = |words| is_among(&squeezed(heading), words);

@@ -3,6 +3,7 @@
 #![cfg(test)]
 
 mod breaker;
+mod consent;
 mod handover;
 mod mailboxes;
 mod obstacles;

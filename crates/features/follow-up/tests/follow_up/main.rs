@@ -47,6 +47,34 @@ fn forbids(office: &Office, phone: &str) {
 }
 
 #[tokio::test]
+async fn a_customers_own_refusal_outweighs_the_consent_of_the_source() {
+    let office = Office::new();
+    let fields = [
+        ("Town", "Bonn"),
+        ("同意", "未同意"),
+        ("Consent", "maybe"),
+        ("Consent", "Unsubscribed"),
+        ("Do Not Call", "TRUE"),
+    ];
+    for (number, (name, value)) in (1..).zip(fields) {
+        let contacts = vec![Contact { channel: Channel::Phone, address: phone(number) }];
+        let (fields, name) = ([(name.to_owned(), value.to_owned())].into(), "Ann".to_owned());
+        let customer = Customer { id: id(number), name, contacts, fields, ..Customer::default() };
+        office
+            .enters::<Customers>(Some(Role::Supervisor), &Edit::Put { customer, over: 0 })
+            .unwrap();
+    }
+    let source = json!({ "from": { "kind": "customers" }, "consent": "club rules" });
+    let source = office.checked(source).await.unwrap();
+    let preview =
+        filling::preview(&office, &office.context, &office.campaign(), &source).await.unwrap();
+    let consents = Vec::from_iter(preview.first.iter().map(|lead| lead.consent.as_deref()));
+    assert_eq!(consents, [Some("yes: club rules"), None, Some("maybe")]);
+    assert_eq!((preview.counts.do_not_call, preview.counts.without_consent), (2, 2));
+    assert_eq!(preview.consent_values[0].value, "maybe");
+}
+
+#[tokio::test]
 async fn customers_pass_the_checks_of_a_file_and_are_added_once() {
     let office = Office::new();
     customer(&office, (1, "Ann"), "gold", &phone(1));

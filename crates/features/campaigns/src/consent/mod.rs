@@ -1,0 +1,135 @@
+//! Whether a lead has consented: by known [`words`], or by what a planner has said that another value means.
+//!
+//! A lead is judged when it is loaded and again before each call, so lists that an earlier release loaded need no migration.
+//! Rules never read words: all of this but `decide` runs before the log.
+
+pub mod words;
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use rusqlite::{Connection, OptionalExtension as _};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_store::{Failure, Transaction, of_json};
+
+use self::words::Reading;
+use crate::leads::CampaignLead;
+use crate::{campaign, ensure, errors, events};
+
+/// The first format version that stores what values mean.
+pub(crate) const VERSION: u8 = 6;
+
+/// What a lead lacks that is on hold for its unclear consent.
+pub(crate) const FIELD: &str = "consent";
+
+/// Different values that are listed. All further ones are counted under [`OTHERS`].
+const LISTED_MAX: usize = 50;
+
+/// Stands for every unclear value that has no decision of its own.
+const OTHERS: &str = "*";
+
+/// Decisions of one campaign. Another one is refused.
+const DECISIONS_MAX: i64 = 1_000;
+
+/// A value of the consent column that is neither a known yes nor a known no.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ConsentValue {
+    /// As one lead has it. Others may differ in case, dates and long numbers. `*` stands for all further values.
+    pub value: String,
+    /// How many leads have it.
+    pub leads: u32,
+    /// What a planner has said that it means. None: nobody has.
+    pub is_consent: Option<bool>,
+}
+
+/// What a decision is stored under. A hash, because evidence may name a person, and the decision outlasts their erasure.
+#[must_use]
+pub fn key(value: &str) -> i64 {
+    let mut text = value.trim().to_lowercase();
+    // Short numbers may be codes with different meanings.
+    if text.contains(char::is_alphabetic) && text.bytes().filter(u8::is_ascii_digit).count() >= 4 {
+        text.retain(|sign| !sign.is_ascii_digit());
+    }
+    tandem_center::hash::of_bytes(text.as_bytes()) as i64
+}
+
+fn decision(db: &Connection, campaign: i64, value: &str) -> rusqlite::Result<Option<bool>> {
+    let select = "SELECT is_consent FROM campaign_consent WHERE campaign = ?1 AND value IN (?2, ?3) ORDER BY value = ?3 LIMIT 1";
+    db.prepare_cached(select)?
+        .query_row([campaign, key(value), key(OTHERS)], |row| row.get(0))
+        .optional()
+}
+
+/// What holds for a stored lead. A value that a planner has called a refusal blocks it even if its campaign needs no consent.
+pub(crate) fn of(db: &Connection, lead: &CampaignLead) -> rusqlite::Result<Reading> {
+    let (reading, value) = words::of_lead(lead.consent.as_deref(), &lead.fields);
+    let decided =
+        if reading == Reading::Unclear { decision(db, lead.campaign, value)? } else { None };
+    Ok(decided
+        .map_or(reading, |is_consent| if is_consent { Reading::Yes } else { Reading::Objects }))
+}
+
+pub(crate) fn decide(
+    tx: &Transaction<'_>,
+    campaign: i64,
+    key: i64,
+    is_consent: bool,
+) -> Result<(), Failure> {
+    ensure(tx.version()? >= VERSION, errors::campaign_consent_needs_upgrade)?;
+    campaign::require(tx.db, campaign)?;
+    let count = "SELECT count(*) FROM campaign_consent WHERE campaign = ?1 AND value != ?2";
+    let others: i64 = tx.db.query_row(count, [campaign, key], |row| row.get(0))?;
+    ensure(others < DECISIONS_MAX, || {
+        errors::campaign_too_many_items("consent-values", DECISIONS_MAX)
+    })?;
+    tx.run(
+        "INSERT OR REPLACE INTO campaign_consent VALUES (?1, ?2, ?3, ?4)",
+        (campaign, key, is_consent, tx.index),
+    )?;
+    Ok(events::changed(tx, campaign)?)
+}
+
+/// Counts unclear values.
+#[derive(Debug, Default)]
+pub(crate) struct Tally(BTreeMap<i64, ConsentValue>);
+
+impl Tally {
+    /// Returns whether the value counts as consent.
+    pub(crate) fn add(
+        &mut self,
+        db: &Connection,
+        campaign: i64,
+        value: &str,
+    ) -> rusqlite::Result<bool> {
+        let is_listed = self.0.len() < LISTED_MAX || self.0.contains_key(&key(value));
+        let shown = if is_listed { value } else { OTHERS };
+        let is_consent = decision(db, campaign, shown)?;
+        let new = || ConsentValue { value: shown.to_owned(), leads: 0, is_consent };
+        self.0.entry(key(shown)).or_insert_with(new).leads += 1;
+        Ok(Some(true) == if is_listed { is_consent } else { decision(db, campaign, value)? })
+    }
+
+    /// The most frequent first.
+    pub(crate) fn finish(self) -> Vec<ConsentValue> {
+        let mut values = Vec::from_iter(self.0.into_values());
+        values.sort_by_key(|of| (of.value == OTHERS, Reverse(of.leads), of.value.clone()));
+        values
+    }
+}
+
+/// The unclear values of the leads that a campaign may still call. Reads all of those that have evidence.
+pub fn unclear(db: &Connection, campaign: i64) -> rusqlite::Result<Vec<ConsentValue>> {
+    let mut select = db.prepare_cached(
+        "SELECT consent, fields FROM campaign_lead WHERE list IN (SELECT number FROM campaign_list WHERE campaign = ?1)
+           AND state IN ('held', 'waiting', 'callback', 'needs-agent') AND consent IS NOT NULL",
+    )?;
+    let (mut rows, mut tally) = (select.query([campaign])?, Tally::default());
+    while let Some(row) = rows.next()? {
+        let (consent, fields): (String, _) = (row.get(0)?, of_json(row, 1)?);
+        if let (Reading::Unclear, value) = words::of_lead(Some(&consent), &fields) {
+            tally.add(db, campaign, value)?;
+        }
+    }
+    Ok(tally.finish())
+}

@@ -1,0 +1,175 @@
+//! What the words of a list say about calling a person. Only known words are a yes, so a refusal in unknown words is never one.
+
+use std::collections::BTreeMap;
+
+use tandem_sheets::cells::{is_among, is_placeholder};
+use tandem_store::words::squeezed;
+
+/// What a lead's values say, from the most permissive to the least.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Reading {
+    /// The person has consented.
+    Yes,
+    /// A planner has to say what the value means.
+    Unclear,
+    /// There is no consent. A campaign that needs none may call.
+    No,
+    /// The person has refused or withdrawn. The lead is never called.
+    Objects,
+    /// The same, and its numbers belong on the do-not-call list.
+    DoNotCall,
+}
+
+const TRUE: &str = "yes y true t 1 x ✓ ✔ √ ja wahr oui si sí 是 是的 有";
+const FALSE: &str = "no n false f 0 nein falsch non 否 不 不是";
+
+/// Words that say yes, or name the place where consent is given.
+const EVIDENCE: &str = "yes true ja ok agreed accepted granted given consented confirmed subscribed signed optin optedin \
+    form webform signup contract written verbal erteilt zugestimmt eingewilligt formular vertrag";
+const EVIDENCE_ZH: [&str; 7] = ["同意", "授权", "订阅", "表单", "合同", "门店", "书面"];
+
+/// Words that may stand beside those.
+const FILLERS: &str =
+    "consent web website online paper phone store double express on at in by via am pm t z utc";
+const FILLERS_ZH: [&str; 12] =
+    ["已", "客户", "本人", "网页", "官网", "在线", "电话", "口头", "登记", "年", "月", "日"];
+
+/// The beginnings of words that refuse.
+const OBJECTIONS: &str = "unsub optout optedout withdr revok refus declin denied reject objected donot dnc widerr widersp abgelehnt abgemeldet";
+const OBJECTIONS_ZH: [&str; 8] =
+    ["撤回", "撤销", "退订", "拒绝", "不同意", "勿扰", "禁呼", "黑名单"];
+
+const NEGATIONS: &str = "no not never false pending expired nein nicht kein keine";
+const NEGATIONS_ZH: [&str; 5] = ["未同意", "未授权", "未取得", "未获", "没有同意"];
+
+/// Headings and statuses, without spaces. DNC, DNCL and DNCC are VICIdial's.
+const DO_NOT_CALL: &str = "dnc dncl dncc donotcall dontcall donotphone donotdial donotcontact donotallowphonecalls nocall nocalls \
+    nichtanrufen 禁呼 禁止呼叫 禁止外呼 请勿来电 拒绝来电 勿扰 免打扰 请勿打扰";
+const OPTED_OUT: &str = "optout optedout phoneoptout calloptout optedoutofcalls unsubscribe unsubscribed consentwithdrawn consentrevoked \
+    blacklist blacklisted werbesperre 黑名单";
+
+/// Headings of further columns that matter.
+const STATUS: &str = "status contactstatus callstatus customerstatus disposition lastdisposition tags class 状态 客户状态 线索状态 标签";
+const CONSENT: &str = "consent optin optedin consentstatus optinstatus marketingconsent phoneconsent callconsent consenttocall \
+    tcpaconsent phoneoptin einwilligung 同意 客户同意 同意记录";
+
+/// What a cell of a consent column says.
+#[must_use]
+pub fn read(text: &str) -> Reading {
+    let text = bare(text);
+    if is_false(&text) {
+        return Reading::No;
+    }
+    let mut spaced = text.replace(|sign: char| !sign.is_alphabetic(), " ");
+    for phrase in ["opt in", "opted in", "opt out", "opted out", "sign up", "do not"] {
+        spaced = spaced.replace(phrase, &phrase.replace(' ', ""));
+    }
+    let words = Vec::from_iter(spaced.split_whitespace());
+    // "Not opted out" and 未退订 are neither a refusal nor a yes.
+    let objections = (0..words.len()).filter(|at| is_objection(words[*at]));
+    let is_negated = |at: usize| {
+        words[at].contains('未') || at > 0 && is_among(words[at - 1], "not never nicht")
+    };
+    let objects = objections.map(|at| !is_negated(at)).max();
+    if objects == Some(true) || text == "stop" || is_among(&squeezed(&text), DO_NOT_CALL) {
+        Reading::Objects
+    } else if is_among(&text, TRUE) || text.starts_with("yes:") || is_evidence(&text, &spaced) {
+        Reading::Yes
+    } else if objects.is_none()
+        && words.first().is_some_and(|first| {
+            is_among(first, NEGATIONS) || NEGATIONS_ZH.iter().any(|word| first.starts_with(word))
+        })
+    {
+        Reading::No
+    } else {
+        Reading::Unclear
+    }
+}
+
+fn bare(text: &str) -> String {
+    text.trim().trim_end_matches(['.', '!', '。']).trim_end_matches(".0").to_lowercase()
+}
+
+fn is_false(text: &str) -> bool {
+    is_placeholder(text) || is_among(text, FALSE)
+}
+
+fn is_objection(word: &str) -> bool {
+    OBJECTIONS.split(' ').any(|stem| word.starts_with(stem))
+        || OBJECTIONS_ZH.iter().any(|stem| word.contains(stem))
+}
+
+/// Whether it names evidence or a date, and has no unknown word or sign.
+fn is_evidence(text: &str, spaced: &str) -> bool {
+    let mut rest = spaced.to_owned();
+    if !rest.is_ascii() {
+        rest = EVIDENCE_ZH.iter().fold(rest, |rest, word| rest.replace(word, " yes "));
+        rest = FILLERS_ZH.iter().fold(rest, |rest, word| rest.replace(word, " "));
+    }
+    let numbers =
+        Vec::from_iter(text.split(|sign: char| !sign.is_ascii_digit()).filter(|of| !of.is_empty()));
+    let has_date =
+        numbers.len() >= 3 && numbers.iter().any(|of| of.len() == 4 && of.starts_with("20"));
+    numbers != ["0"]
+        && text.chars().all(|sign| {
+            sign.is_alphanumeric() || sign.is_whitespace() || "-_/.,:+#()，：（）".contains(sign)
+        })
+        && rest.split_whitespace().all(|word| is_among(word, EVIDENCE) || is_among(word, FILLERS))
+        && (has_date || rest.split_whitespace().any(|word| is_among(word, EVIDENCE)))
+}
+
+/// A heading without what CRMs put around it, as in `Is_DNC__c`.
+fn heading(name: &str) -> String {
+    let name = squeezed(name.trim_end_matches("_c"));
+    let prefixes = ["lead", "is", "has", "on", "是否"].into_iter();
+    let name =
+        prefixes.fold(name.as_str(), |name, prefix| name.strip_prefix(prefix).unwrap_or(name));
+    name.trim_end_matches("flag").replace("dnclist", "dnc").replace("calllist", "call")
+}
+
+/// Whether a column with this heading can forbid a call, whatever else its words suggest.
+pub(crate) fn is_flag(name: &str) -> bool {
+    let name = heading(name);
+    [DO_NOT_CALL, OPTED_OUT, CONSENT].iter().any(|names| is_among(&name, names))
+}
+
+fn read_field(name: &str, value: &str) -> Option<Reading> {
+    let name = heading(name);
+    if is_among(&name, STATUS) || name == "dncstatus" {
+        let has = |words| {
+            value.split([',', ';', '|', '(', '，']).any(|part| is_among(&squeezed(part), words))
+        };
+        has(DO_NOT_CALL)
+            .then_some(Reading::DoNotCall)
+            .or(has(OPTED_OUT).then_some(Reading::Objects))
+    } else if is_among(&name, DO_NOT_CALL) && is_among(&bare(value), TRUE) {
+        Some(Reading::DoNotCall)
+    } else if is_among(&name, DO_NOT_CALL) || is_among(&name, OPTED_OUT) {
+        let is_clear =
+            is_false(&bare(value)) || is_among(&bare(value), "allow clear clean ok 正常");
+        (!is_clear).then_some(Reading::Objects)
+    } else {
+        (is_among(&name, CONSENT) && !value.trim().is_empty()).then(|| read(value))
+    }
+}
+
+/// The least permissive of what a lead's consent and fields say, with the value that says it.
+#[must_use]
+pub fn of_lead<'a>(
+    consent: Option<&'a str>,
+    fields: &'a BTreeMap<String, String>,
+) -> (Reading, &'a str) {
+    let consent = consent.unwrap_or_default();
+    let others =
+        fields.iter().filter_map(|(name, value)| Some((read_field(name, value)?, value.as_str())));
+    others.fold(
+        (read(consent), consent),
+        |worst, other| if other.0 > worst.0 { other } else { worst },
+    )
+}
+
+/// The evidence that a planner has typed for all rows of a source. They need not be asked what it means.
+#[must_use]
+pub fn vouched(text: &str) -> String {
+    if read(text) == Reading::Unclear { format!("yes: {text}") } else { text.to_owned() }
+}

@@ -1,0 +1,89 @@
+//! The routes with which a planner says what unclear values of the consent column mean.
+
+use std::time::Duration;
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use tandem_center::Center;
+use tandem_center::flow::VALUE_BYTES_MAX;
+use tandem_http::backend::{Freshness, read};
+use tandem_http::body::json;
+use tandem_http::endpoint::{Content, Endpoint, get, put};
+use tandem_http::page::Page;
+use tandem_http::routes::Person;
+use tandem_http::shared::Api;
+use tandem_http::submit::reader;
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::words::Role;
+
+use super::planning::{DETAILS, details};
+use super::{BODY, execute, planned};
+use crate::command::CampaignCommand;
+use crate::consent::words::{self, Reading};
+use crate::consent::{self, ConsentValue};
+use crate::{checks, ensure, errors};
+
+/// How long reading a campaign's leads may take.
+const TIMEOUT: Duration = Duration::from_secs(60);
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get(
+        "/api/v1/campaigns/{campaign}/consent-values",
+        "The unclear consent values of a campaign's open leads",
+        || web::get().to(list),
+    )
+    .named("listConsentValues")
+    .with_integers(&["campaign"])
+    .of_role(Role::Supervisor)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<ConsentValue>>())),
+    put(
+        "/api/v1/campaigns/{campaign}/consent-values",
+        "Says whether an unclear value means consent, in all lists of a campaign",
+        || web::put().to(decide),
+    )
+    .named("decideConsentValue")
+    .with_integers(&["campaign"])
+    .of_role(Role::Supervisor)
+    .takes(|schemas| schemas.subschema_for::<ConsentDecision>())
+    .gives(DETAILS),
+];
+
+/// What an unclear value means.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ConsentDecision {
+    /// The value, or `*` for every unclear value that has no decision of its own.
+    value: String,
+    /// If false, its leads are blocked when they are due.
+    is_consent: bool,
+}
+
+async fn list(
+    api: web::Data<Api>,
+    Person(who): Person,
+    number: web::Path<i64>,
+) -> Result<HttpResponse, ErrorBody> {
+    let campaign = planned(&api, &who, *number).await?.number;
+    let records = reader(&api, false).await?;
+    let items = records.ask_within(TIMEOUT, move |db| consent::unclear(db, campaign)).await?;
+    Ok(HttpResponse::Ok().json(Page { items, next: None }))
+}
+
+async fn decide(
+    api: web::Data<Api>,
+    Person(who): Person,
+    number: web::Path<i64>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let campaign = planned(&api, &who, *number).await?.number;
+    let ConsentDecision { value, is_consent } = json(&who, payload, BODY).await?;
+    checks::fits("value", &value, VALUE_BYTES_MAX)?;
+    ensure(words::read(&value) == Reading::Unclear, || errors::campaign_consent_known(&value))?;
+    let version = read(&*api.backend, Freshness::Local, Center::version).await?;
+    ensure(version >= consent::VERSION, errors::campaign_consent_needs_upgrade)?;
+    let command =
+        CampaignCommand::DecideConsent { campaign, key: consent::key(&value), is_consent };
+    execute(&api, Some(&who), None, &command).await?;
+    details(&api, campaign).await
+}

@@ -1,0 +1,161 @@
+//! Only a known yes is consent, in new lists and in those that are already loaded.
+
+use serde_json::json;
+use tandem_campaigns::command::CampaignCommand;
+use tandem_campaigns::consent::{self, words, words::Reading};
+use tandem_campaigns::leads::NewLead;
+use tandem_campaigns::lists::plan::{self, Target};
+use tandem_campaigns::lists::report::ListReport;
+use tandem_campaigns::work;
+use tandem_center::numbering::Numbering;
+use tandem_sheets::Import;
+
+use crate::office::{MINUTE, Office, agent, lead};
+use crate::{agentless, reason};
+
+fn preview(office: &Office, file: &str) -> ListReport {
+    let numbering = &Numbering::default();
+    let target = Target {
+        campaign: 1,
+        zone: "UTC",
+        numbering,
+        country_code: "1",
+        allow_unknown_numbers: false,
+    };
+    plan::of_file(&office.db, target, &mut Import::of(file)).unwrap().report
+}
+
+fn decision(value: &str, is_consent: bool) -> CampaignCommand {
+    CampaignCommand::DecideConsent { campaign: 1, key: consent::key(value), is_consent }
+}
+
+/// Leads as version 5 stored them.
+fn loaded() -> Vec<NewLead> {
+    let values = [
+        "yes",
+        "Unsubscribed",
+        "未同意",
+        "Fair 2026-03-01",
+        "fair 2026-04-17",
+        "leave me be",
+        "yes",
+    ];
+    let with = |(at, value): (u32, &str)| NewLead { consent: Some(value.into()), ..lead(at) };
+    let mut leads = Vec::from_iter((1..).zip(values).map(with));
+    leads[6].fields.insert("do_not_call".into(), "TRUE".into());
+    leads
+}
+
+fn states(office: &Office) -> String {
+    office.texts("SELECT state FROM campaign_lead ORDER BY number").join(" ")
+}
+
+#[test]
+fn only_known_words_are_a_yes() {
+    for (reading, values) in [
+        (
+            Reading::Yes,
+            "yes| Y |TRUE|1|1.0|Opted-in|web form 2026-03-01|3/1/2026|2026-03-01T10:00:00Z|已同意|网页表单 2026-03-01|门店登记 2026-03-02|2026-03-01 门店|yes: at the fair",
+        ),
+        (
+            Reading::Unclear,
+            "maybe|yes?|2|-1|opt-in: 0|form not signed|unconfirmed|yes, email only|not opted out|0000-00-00|待同意|取消授权|未退订|✗|*",
+        ),
+        (
+            Reading::No,
+            "|-|no|No.|FALSE|0|0.0|n/a|No consent|Not given|not opted in|pending|未同意|否",
+        ),
+        (
+            Reading::Objects,
+            "Unsubscribed|withdrawn 2026-05-02|Opted-out|opt out|Do not call|Don't call|denied|STOP|yes: revoked|已撤回|不同意",
+        ),
+    ] {
+        for value in values.split('|') {
+            assert_eq!(words::read(value), reading, "{value:?}");
+        }
+    }
+}
+
+#[test]
+fn a_column_that_forbids_calls_skips_its_row() {
+    let office = Office::of_version(5);
+    for (heading, allows, forbids, listed) in [
+        ("Do Not Call", "FALSE", "TRUE", 1),
+        ("Do not phone", "", "x", 1),
+        ("Is_DNC__c", "0", "1", 1),
+        ("是否禁呼", "否", "是", 1),
+        ("Status", "Declined", "Do not call", 1),
+        ("Lead Status", "Open", "DNC", 1),
+        ("Do not allow Phone Calls", "Allow", "Do Not Allow", 0),
+        ("Opt-out", "no", "2026-05-02", 0),
+        ("Consent", "yes", "Unsubscribed", 0),
+        ("Phone consent", "yes", "withdrawn", 0),
+    ] {
+        let file = format!(
+            "Name,Phone,DNC checked,{heading}\nAnn,2125550123,yes,{allows}\nBo,2125550124,,{forbids}\nBo,2125550124,,\n"
+        );
+        let ListReport { first, counts, .. } = preview(&office, &file);
+        assert_eq!(
+            (counts.loaded, &*first[0].name, counts.added_to_do_not_call),
+            (1, "Ann", listed),
+            "{heading}"
+        );
+    }
+}
+
+#[test]
+fn the_preview_lists_unclear_values_and_follows_the_answers() {
+    let mut office = Office::running(&agentless(), Vec::new()).upgraded();
+    let rows = Vec::from_iter((10..70).map(|at| format!("21255501{at},code {at}\n")));
+    let file = format!("phone,consent\n{}", rows.concat());
+    assert_eq!(preview(&office, &file).counts.without_consent, 60);
+    office.tries("sue", &decision("Code 10", false)).unwrap();
+    office.tries("sue", &decision("*", true)).unwrap();
+    let ListReport { counts, consent_values, .. } = preview(&office, &file);
+    assert_eq!(
+        json!([counts.without_consent, consent_values[0], consent_values[50]]),
+        json!([1, { "value": "code 10", "leads": 1, "is_consent": false }, { "value": "*", "leads": 10, "is_consent": true }])
+    );
+}
+
+#[test]
+fn loaded_refusals_are_blocked_and_unclear_values_wait_for_a_planner() {
+    let mut more = agentless();
+    more["rules"] = json!({ "needs_consent": true });
+    let mut office = Office::running(&more, loaded());
+    office.dials();
+    assert_eq!(states(&office), "calling blocked blocked held held held blocked");
+    office.now += MINUTE;
+    assert_eq!(office.status().0, "unclear-consent");
+    let values = consent::unclear(&office.db, 1).unwrap();
+    let values = Vec::from_iter(values.iter().map(|of| (&*of.value, of.leads, of.is_consent)));
+    assert_eq!(values, [("Fair 2026-03-01", 2, None), ("leave me be", 1, None)]);
+
+    let yes = decision("Fair 2026-03-01", true);
+    assert!(reason(office.tries("sue", &yes)).ends_with("upgrade"));
+    let mut office = office.upgraded();
+    assert!(reason(office.tries("ana", &yes)).ends_with("forbidden"));
+    assert!(!office.releases());
+    office.tries("sue", &yes).unwrap();
+    office.tries("sue", &decision("leave me be", false)).unwrap();
+    assert!(office.releases());
+    office.dials();
+    assert_eq!(states(&office), "calling blocked blocked calling calling blocked blocked");
+}
+
+#[test]
+fn a_campaign_that_needs_no_consent_still_respects_refusals() {
+    let mut office = Office::running(&agentless(), loaded());
+    office.dials();
+    assert_eq!(states(&office), "calling blocked calling calling calling calling blocked");
+}
+
+#[test]
+fn an_agent_is_given_no_lead_with_unclear_consent() {
+    let more = json!({ "mode": "preview", "rules": { "needs_consent": true } });
+    let mut office = Office::running(&more, loaded().split_off(5));
+    let picked = work::next(&office.db, &office.campaign(), &agent("ana"), office.now, 0).unwrap();
+    assert_eq!(picked.leads, []);
+    office.sets_aside(picked);
+    assert_eq!(states(&office), "held blocked");
+}
