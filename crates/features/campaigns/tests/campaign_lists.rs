@@ -287,6 +287,38 @@ fn a_list_of_another_country_is_read_as_its_people_write_numbers() {
 }
 
 #[test]
+fn country_codes_and_american_zone_names_are_read() {
+    let file = "Country Code,Phone,Time Zone\n44,2079460123,\n1,2125550123,EST\n1,2125550124,Pacific Time (US & Canada)\n86,13800138000,CST\n";
+    let office = Office::new(usa());
+    let leads = office.plan(file).report.first.into_iter();
+    assert_eq!(
+        Vec::from_iter(leads.map(|lead| format!("{} {}", lead.phones[0], lead.time_zone.unwrap()))),
+        [
+            "+442079460123 Europe/London",
+            "+12125550123 America/New_York",
+            "+12125550124 America/Los_Angeles,America/New_York"
+        ]
+    );
+    assert_eq!(office.plan("Country Code,Phone\nUS,2125550123\n").report.counts.loaded, 1);
+}
+
+#[test]
+fn a_do_not_call_file_may_have_remarks_or_separate_area_codes() {
+    for file in [
+        "303,5550101\n303,5550102\n415,5550103\n",
+        "Number\n303-555-0101 (home)\n303.555.0102 and (415) 555 0103\n",
+    ] {
+        let mut office = Office::new(Numbering::default());
+        let (job, _) = office.start_do_not_call(file, "1");
+        office.finish(job);
+        assert_eq!(
+            office.texts("SELECT phone FROM do_not_call"),
+            ["+13035550101", "+13035550102", "+14155550103"]
+        );
+    }
+}
+
+#[test]
 fn a_vicidial_download_is_loaded_by_its_statuses() {
     let mut office = Office::new(china());
     let mut file = "lead_id\tstatus\tvendor_lead_code\tlist_id\tphone_code\tphone_number\tfirst_name\tlast_name\talt_phone\n".to_owned();

@@ -69,7 +69,9 @@ pub fn plan(
     file.read::<_, Failure>(&table::ListLayout::<false>, |table, row, checked| {
         skipped.enter(table);
         counts.rows += 1;
-        let (written, mut problem) = match table::lead(table, &[], row, (numbering, country_code)) {
+        let bare = table::bare_numbers(table, row, numbering);
+        let (written, mut problem) = match table::lead(table, &[], &bare, (numbering, country_code))
+        {
             Ok(lead) if lead.phones.is_empty() => (Vec::new(), Some(errors::lead_without_number())),
             Ok(lead) => (lead.phones, checked.err().map(|fault| fault.error)),
             Err(error) => (Vec::new(), Some(error)),

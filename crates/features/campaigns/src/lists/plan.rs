@@ -324,8 +324,15 @@ impl<'a> Planner<'a> {
     /// The zones that the lead names.
     fn zones_of(&mut self, lead: &LeadBody) -> Result<BTreeSet<String>, ErrorBody> {
         let names = lead.time_zone.iter().flat_map(|text| text.split([',', ';'])).map(str::trim);
+        // Elsewhere these names mean other zones: CST is also China's.
+        let is_american = lead.time_zone.is_some()
+            && lead
+                .phones
+                .first()
+                .is_some_and(|phone| self.numbers.e164(phone).is_ok_and(|of| of.starts_with("+1")));
         names
             .filter(|name| !name.is_empty())
+            .map(|name| american_zone(name).filter(|_| is_american).unwrap_or(name))
             .map(|name| self.numbers.zone_name(name).ok_or_else(|| errors::lead_zone_unknown(name)))
             .collect()
     }
@@ -369,6 +376,19 @@ impl<'a> Planner<'a> {
         self.report.problem_details = std::mem::take(&mut self.skipped.details);
         (self.report.problems, self.report.skipped_csv) = self.skipped.finish();
         Ok(Plan { report: self.report, parts: self.parts })
+    }
+}
+
+/// The zone of a name such as `EST`, `Central` or `Pacific Time (US & Canada)`.
+fn american_zone(name: &str) -> Option<&'static str> {
+    let name = tandem_store::words::squeezed(name);
+    let suffixes = ["uscanada", "time", "standard", "daylight"].into_iter();
+    match suffixes.fold(name.as_str(), |name, suffix| name.trim_end_matches(suffix)) {
+        "eastern" | "et" | "est" | "edt" => Some("America/New_York"),
+        "central" | "ct" | "cst" | "cdt" => Some("America/Chicago"),
+        "mountain" | "mt" | "mst" | "mdt" => Some("America/Denver"),
+        "pacific" | "pt" | "pst" | "pdt" => Some("America/Los_Angeles"),
+        _ => None,
     }
 }
 

@@ -22,6 +22,11 @@ use crate::consent;
 /// Characters of a bare number that show that it is no running number.
 const BARE_DIGITS_MIN: usize = 7;
 
+const COUNTRY_CODES: &str = "countrycode dialcode dialingcode diallingcode callingcode ländervorwahl 国家代码 国家码 国际区号";
+
+/// The implied headings of a do-not-call file with lines such as `212,5550123`.
+const SPLIT_NUMBER: [&str; 2] = ["area code", "phone"];
+
 /// A list of leads, or only of numbers.
 pub(super) struct ListLayout<const HAS_LEADS: bool>;
 
@@ -68,6 +73,15 @@ impl<const HAS_LEADS: bool> Layout for ListLayout<HAS_LEADS> {
                 *meaning = Meaning::Field;
             }
         }
+        // VICIdial's `country_code` has letters, such as USA.
+        let is_code = |cell: &str| is_digits(&counted(cell.trim_start_matches('+')));
+        let code = (0..table.headings.len()).find(|&at| {
+            is_among(&squeezed(&table.headings[at]), COUNTRY_CODES)
+                && table.samples(at).any(is_code)
+        });
+        if let Some(at) = code.filter(|_| !table.has(Meaning::CountryCode)) {
+            table.meanings[at] = Meaning::CountryCode;
+        }
         let account = table.headings.iter().position(|heading| Meaning::Account.is_called(heading));
         if let Some(at) = account.filter(|_| HAS_LEADS && !table.has(Meaning::Reference)) {
             table.meanings[at] = Meaning::Reference;
@@ -75,9 +89,47 @@ impl<const HAS_LEADS: bool> Layout for ListLayout<HAS_LEADS> {
     }
 
     fn implied_headings(&self, first: &Row) -> Option<Vec<String>> {
+        if let [area, local] = &first.cells[..]
+            && !HAS_LEADS
+            && is_split(area, local)
+        {
+            return Some(SPLIT_NUMBER.map(str::to_owned).into());
+        }
         let [only] = &first.cells[..] else { return headings::of_vicidial(first) };
         (digits(&counted(only))?.len() >= BARE_DIGITS_MIN).then(|| vec!["phone".to_owned()])
     }
+}
+
+fn is_split(area: &str, local: &str) -> bool {
+    (area.len(), local.len()) == (3, 7) && is_digits(area) && is_digits(local)
+}
+
+/// A row of a do-not-call file with only numbers in its cells. Remarks such as "(mobile)" or "or" must not lose a request.
+pub(super) fn bare_numbers(table: &Table, row: &Row, numbering: &Numbering) -> Row {
+    let mut row = row.clone();
+    if let [area, local] = &mut row.cells[..]
+        && table.headings == SPLIT_NUMBER
+        && is_split(area, local)
+    {
+        local.insert_str(0, area);
+    }
+    for (cell, meaning) in row.cells.iter_mut().zip(&table.meanings) {
+        if *meaning != Meaning::Phone
+            || !cell.contains(char::is_alphabetic)
+            || cells::contacts(Channel::Phone, cell, (numbering, "")).is_ok()
+        {
+            continue;
+        }
+        let words = Vec::from_iter(cell.split_whitespace());
+        let parts = words
+            .split(|word| word.contains(char::is_alphabetic) && !word.contains(char::is_numeric));
+        let numbers =
+            Vec::from_iter(parts.filter(|part| !part.is_empty()).map(|part| part.join(" ")));
+        if !numbers.is_empty() {
+            *cell = numbers.join(";");
+        }
+    }
+    row
 }
 
 /// Whether its `status` column has VICIdial's statuses.
