@@ -185,3 +185,19 @@ test("a copy becomes a survey that hands one answer to agents", async () => {
     },
   });
 });
+
+test("the preview asks what a consent value means, and the loaded list keeps the answer", async () => {
+  await ask("campaigns", "POST", { name: "Fair", queue: "sales", rules: { needs_consent: true } });
+  await page.goto(`${page.url().split("#")[0]}#/campaigns/3/lists?dialog=upload`);
+  await uploads("fair.csv", "phone,consent\n+12125550141,trade fair\n+12125550142,maybe\n+12125550143,Unsubscribed\n");
+  await page.getByText("under this campaign's rules: 2").waitFor();
+  const row = page.getByTestId("consent-values").getByRole("row", { name: /trade fair/ });
+  await row.getByRole("radio", { name: "Consent" }).click();
+  await page.getByText("under this campaign's rules: 1").waitFor();
+  await button("Load leads (2)").click();
+  await page.getByText("Leads loaded: 2").waitFor();
+  await page.getByRole("dialog").getByRole("button", { name: "Close" }).click();
+  await page.getByRole("dialog").waitFor({ state: "hidden" });
+  await row.getByRole("radio", { name: "Consent", checked: true }).waitFor();
+  expect(await serious(page)).toEqual([]);
+});

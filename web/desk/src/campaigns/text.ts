@@ -129,6 +129,20 @@ export const planner = {
     "Leads without consent will not be called under this campaign's rules: {count}",
     "有 {count} 位客户没有同意记录，按本活动的规则不会被呼叫",
   ],
+  planConsentNotNeeded: [
+    "Leads without consent: {count}. This campaign calls them unless you turn on “Call only leads with consent”.",
+    "有 {count} 位客户没有同意记录。如不开启“仅呼叫已同意的客户”，本活动仍会呼叫他们。",
+  ],
+  planConsentAsk: ["Do these values mean consent?", "这些内容是否表示同意？"],
+  planConsentAskHelp: [
+    "They do not count as consent until you say so. Your answer applies at once to all lists of this campaign. A refusal blocks its leads for good when they are due.",
+    "确认之前，这些内容不算同意。您的选择立即适用于本活动的所有名单。选择“拒绝”后，相关客户轮到拨打时将被永久禁止呼叫。",
+  ],
+  planConsentMeaning: ["Meaning", "含义"],
+  planConsentYes: ["Consent", "同意"],
+  planConsentNo: ["Refusal", "拒绝"],
+  planConsentOthers: ["Every unclear value without an answer", "所有尚未确认的其他内容"],
+  planConsentUnclear: ["Consent is unclear", "同意记录不明确"],
   planProblems: ["Problems", "问题"],
   planProblemsHelp: [
     "Download the skipped rows, correct them and upload that file.",

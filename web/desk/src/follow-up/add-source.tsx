@@ -5,6 +5,7 @@ import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { CAMPAIGNS, send, useCampaign } from "../campaigns/api";
+import { ConsentValues } from "../campaigns/planner/consent";
 import { useDesk, useText } from "../context";
 import { errorText } from "../errors";
 import { newId, useWork } from "../orders/asking";
@@ -166,6 +167,7 @@ function SourceForm({ campaign, added, choices }: FormProps & { choices: Http.Fo
         )}
       </div>
       <Wrong error={error} />
+      <ConsentValues campaign={campaign} values={current?.preview.consent_values} onDecided={preview} />
       {current && <Preview preview={current.preview} />}
     </div>
   );

@@ -23,6 +23,8 @@ export interface Spreadsheet<R> {
   /** By sheet (`2`), by column (`2.C`), and `encoding`. */
   choices: Record<string, string>;
   change: (key: string, value: string) => void;
+  /** Repeats the preview, after a change on the node. */
+  again: () => void;
   /** The route with all choices. */
   path: string;
   isChecking: boolean;
@@ -39,6 +41,7 @@ export function useSpreadsheet<R extends Previewed>(route: string, limitMib: num
   const [file, setFile] = useState<File>();
   const [choices, setChoices] = useState<Record<string, string>>({});
   const [answer, setAnswer] = useState<{ path: string; report?: R; error?: unknown }>();
+  const [round, setRound] = useState(0);
   const { encoding, ...places } = choices;
   const mapping = Object.entries(places)
     .map((pair) => pair.join(":"))
@@ -46,6 +49,7 @@ export function useSpreadsheet<R extends Previewed>(route: string, limitMib: num
   const path = `${route}${route.includes("?") ? "&" : "?"}${new URLSearchParams({ mapping, ...(encoding && { encoding }) })}`;
   const isTooLarge = (file?.size ?? 0) > limitMib * 2 ** 20;
 
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a new round repeats the same request.
   useEffect(() => {
     if (!file || isTooLarge) return;
     let isWanted = true;
@@ -61,7 +65,7 @@ export function useSpreadsheet<R extends Previewed>(route: string, limitMib: num
       isWanted = false;
       clearTimeout(timer);
     };
-  }, [api, file, isTooLarge, path]);
+  }, [api, file, isTooLarge, path, round]);
 
   function choose(chosen: File | undefined): void {
     setFile(chosen);
@@ -77,6 +81,7 @@ export function useSpreadsheet<R extends Previewed>(route: string, limitMib: num
     path,
     account,
     change: (key, value) => setChoices({ ...choices, [key]: value }),
+    again: () => setRound((before) => before + 1),
     isChecking: Boolean(file) && !isTooLarge && !current,
     report: account?.error ? undefined : current?.report,
     error: isTooLarge ? t("fileTooLarge", { limit: limitMib }) : current?.error,

@@ -129,7 +129,8 @@ function Cause({ lead: { hold, handover } }: { lead: Http.CampaignLead }): React
   const { t, language } = useText();
   const words = (code: string): string => outcomeWords(code)[language === "zh" ? 1 : 0];
   let cause: string;
-  if (hold) cause = hold.field ? t("planLacksValue", { field: hold.field }) : words(hold.cause);
+  if (hold?.field === "consent") cause = t("planConsentUnclear");
+  else if (hold) cause = hold.field ? t("planLacksValue", { field: hold.field }) : words(hold.cause);
   else if (handover?.question) cause = handover.question + t("colon") + handover.answer;
   else if (handover) cause = words(handover.outcome);
   else return null;

@@ -11,6 +11,7 @@ import { useWork } from "../../orders/asking";
 import { Wrong } from "../../orders/parts";
 import { Mark, Sheet, Vacant } from "../../parts";
 import { type Campaign, send } from "../api";
+import { LoadedConsentValues } from "./consent";
 import { Leads } from "./leads";
 import { LEAD_STATES, LeadProgress, leadsOf } from "./progress";
 import { ListUpload } from "./upload";
@@ -77,6 +78,7 @@ export function Lists({ campaign }: { campaign: Campaign }): ReactElement {
           </div>
         </Sheet>
       )}
+      {campaign.state !== "finished" && <LoadedConsentValues campaign={number} />}
       <UnreachedNotice campaign={number} />
       {dialog === "upload" && (
         <Drawer

@@ -39,7 +39,7 @@ export function StageMark({ state }: { state: Http.CampaignStage }): ReactElemen
 /** Where a cause is removed, by status code: an address within the campaign, or one that begins with `#`. */
 const FIXES: [codes: string[], label: Key, address: string][] = [
   [["no-lists", "no-leads"], "planAddList", "/lists?dialog=upload"],
-  [["lists-inactive"], "planFixLists", "/lists"],
+  [["lists-inactive", "unclear-consent"], "planFixLists", "/lists"],
   [["only-callbacks"], "planFixLeads", "/lists?state=callback"],
   [["only-handovers"], "planFixLeads", "/lists?state=needs-agent"],
   [["missing-values"], "planFixLeads", "/lists?state=held"],

@@ -8,6 +8,7 @@ import { useText } from "../../context";
 import { FilePreview } from "../../imports/preview";
 import { Figure, Mark, Sheet } from "../../parts";
 import { CAMPAIGNS, type Campaign } from "../api";
+import { ConsentValues } from "./consent";
 import { Chooser, Skipped, TextOption, useImport } from "./importing";
 
 /** National numbers of these rule sets' countries begin with neither + nor 0, so a file needs the code. */
@@ -30,7 +31,7 @@ export function ListUpload({ campaign: { number, settings } }: { campaign: Campa
     isBusy,
   } = upload;
   const name = named && named.file === file ? named.name : (file?.name.replace(/\.\w+$/, "").slice(0, 100) ?? "");
-  const { loaded = 0, added_to_do_not_call = 0, without_consent = 0 } = report?.counts ?? {};
+  const { loaded = 0, added_to_do_not_call = 0 } = report?.counts ?? {};
   const load = (): void =>
     upload.run({ name }, (first, result) => ({ ...first, ...(result as Pick<Http.ListReport, "counts">) }));
   return (
@@ -53,9 +54,8 @@ export function ListUpload({ campaign: { number, settings } }: { campaign: Campa
       </Chooser>
       {report && (
         <>
-          {settings.rules.needs_consent && without_consent > 0 && (
-            <Alert type="warning" showIcon title={t("planWithoutConsent", { count: without_consent })} />
-          )}
+          <WithoutConsent report={report} isNeeded={settings.rules.needs_consent} />
+          {!isDone && <ConsentValues campaign={number} values={report.consent_values} onDecided={upload.sheet.again} />}
           <Counts report={report}>
             {!isDone && (
               <Button type="primary" loading={isBusy} disabled={loaded + added_to_do_not_call === 0} onClick={load}>
@@ -69,6 +69,15 @@ export function ListUpload({ campaign: { number, settings } }: { campaign: Campa
       <FilePreview of={upload.sheet} isLocked={isBusy || isDone} />
       {report && !isDone && <Preview report={report} />}
     </div>
+  );
+}
+
+function WithoutConsent({ report, isNeeded }: { report: Http.ListReport; isNeeded: boolean }): ReactElement | null {
+  const { t } = useText();
+  const count = report.counts.without_consent ?? 0;
+  if (count === 0 || !(isNeeded || report.columns.some(({ becomes }) => becomes === "consent"))) return null;
+  return (
+    <Alert type="warning" showIcon title={t(isNeeded ? "planWithoutConsent" : "planConsentNotNeeded", { count })} />
   );
 }
 

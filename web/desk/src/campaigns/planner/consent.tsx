@@ -1,0 +1,69 @@
+// Asks what the unclear values of a consent column mean: in a preview, and for the lists that a campaign has.
+
+import { Alert, Radio } from "antd";
+import type { ReactElement } from "react";
+import type { Http } from "tandem-client";
+
+import { useDesk, useText } from "../../context";
+import { useWork } from "../../orders/asking";
+import { Wrong } from "../../orders/parts";
+import { Sheet } from "../../parts";
+import { useGet } from "../../query";
+import { CAMPAIGNS, send } from "../api";
+
+interface Props {
+  campaign: number;
+  values: Http.ConsentValue[] | undefined;
+  onDecided?: () => unknown;
+}
+
+export function ConsentValues({ campaign, values = [], onDecided }: Props): ReactElement | null {
+  const { api } = useDesk();
+  const { t } = useText();
+  const { isBusy, error, does } = useWork();
+  if (values.length === 0) return null;
+  const decide = (json: Http.ConsentDecision): void =>
+    does(() => send(api, "PUT", `/${campaign}/consent-values`, json).then(onDecided));
+  const label = (value: string): string => (value === "*" ? t("planConsentOthers") : value);
+  return (
+    <Sheet title={t("planConsentAsk")} data-testid="consent-values">
+      <div className="soft">{t("planConsentAskHelp")}</div>
+      <table className="list">
+        <thead>
+          <tr>
+            <th>{t("planConsent")}</th>
+            <th>{t("planLeads")}</th>
+            <th>{t("planConsentMeaning")}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {values.map(({ value, leads, is_consent }) => (
+            <tr key={value}>
+              <th scope="row">{label(value)}</th>
+              <td>{leads}</td>
+              <td>
+                <Radio.Group
+                  aria-label={label(value)}
+                  disabled={isBusy}
+                  value={is_consent}
+                  onChange={(event) => decide({ value, is_consent: event.target.value })}
+                >
+                  <Radio value={true}>{t("planConsentYes")}</Radio>
+                  <Radio value={false}>{t("planConsentNo")}</Radio>
+                </Radio.Group>
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      <Wrong error={error} />
+    </Sheet>
+  );
+}
+
+/** The node reads every open lead for this, so it is not polled. */
+export function LoadedConsentValues({ campaign }: { campaign: number }): ReactElement {
+  const { answer, error } = useGet<{ items: Http.ConsentValue[] }>(`${CAMPAIGNS}/${campaign}/consent-values`);
+  if (error) return <Alert type="error" showIcon title={error} />;
+  return <ConsentValues campaign={campaign} values={answer?.items} />;
+}
