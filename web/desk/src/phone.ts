@@ -74,6 +74,7 @@ export class BrowserPhone {
   private beat: ReturnType<typeof setInterval> | undefined;
   private retry: ReturnType<typeof setTimeout> | undefined;
   private heard = 0;
+  private silentBeats = 0;
   private tries = 0;
   private isOn = false;
   /** Kept over reconnections, as a failed connection is replaced by one that may fail too. */
@@ -211,12 +212,14 @@ export class BrowserPhone {
     socket.onmessage = ({ data }) => {
       if (socket !== this.socket) return;
       this.heard = Math.max(this.heard, Date.now());
+      this.silentBeats = 0;
       this.receive(JSON.parse(String(data)) as Said);
     };
     socket.onclose = () => {
       if (socket === this.socket) this.again();
     };
     clearInterval(this.beat);
+    this.silentBeats = 0;
     this.beat = setInterval(() => this.looks(), PING_MS);
   }
 
@@ -231,7 +234,9 @@ export class BrowserPhone {
 
   /** A node that says nothing is gone, long before the network says so. */
   private looks(): void {
-    if (Date.now() - this.heard > SILENCE_MS) return this.again();
+    // A page that was busy has sent no pings, so the time alone says nothing about the node.
+    this.silentBeats += 1;
+    if (this.silentBeats * PING_MS > SILENCE_MS && Date.now() - this.heard > SILENCE_MS) return this.again();
     if (this.socket?.readyState === WebSocket.OPEN) this.say({ type: "ping" });
     if (this.connection?.remoteDescription) this.noteAudio(this.connection.connectionState === "connected" && this.microphone.isLive);
     if (this.isOn && !this.microphone.isLive) this.reopenMicrophone();

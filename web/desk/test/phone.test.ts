@@ -128,6 +128,16 @@ test("a call that is answered while the phone connects can still be resumed", as
   expect([state, sent, sessionStorage.getItem("tandem.phone")]).toEqual(["talking", "laptop", "call"]);
 });
 
+test("a page that was busy keeps its connection, and leaves a node that is silent for two seconds", async () => {
+  await start("talks");
+  vi.setSystemTime(Date.now() + 5_000);
+  await settle();
+  expect(sockets.length).toBe(1);
+  for (const socket of sockets) socket.send = vi.fn();
+  await vi.advanceTimersByTimeAsync(2_010);
+  expect(sockets.length).toBe(2);
+});
+
 test("the chosen microphone is used whenever it is plugged in", async () => {
   await start("talks");
   await phone.use("headset");
