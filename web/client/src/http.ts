@@ -274,7 +274,7 @@ export type ApiKeyView = {
    */
   owner: string;
   /**
-   * Whether that person was removed, which has ended the key.
+   * Whether that person was removed or has lost access at the identity provider, which has ended the key.
    */
   owner_removed: boolean;
   /**
@@ -995,7 +995,7 @@ export type AttendanceReport = {
 /**
  * How somebody has begun a shift.
  */
-export type AttendanceStatus = "planned" | "on-time" | "late" | "absent" | "unplanned";
+export type AttendanceStatus = "planned" | "on-time" | "late" | "absent" | "unplanned" | "expired";
 
 /**
  * The period in which the legs ended.
@@ -2360,7 +2360,7 @@ export type CampaignListProgress = {
    */
   number: number;
   /**
-   * `loading`, `active` or `paused`.
+   * `loading`, `active`, `paused`, or `unchecked` while it waits for its source to answer.
    */
   state: string;
   /**
@@ -3625,6 +3625,16 @@ export type CommandFrame = {
 };
 
 /**
+ * Warnings about the configuration in force.
+ */
+export type ConfigurationWarnings = {
+  /**
+   * Each says in English what would happen, and what to change. The wording may change.
+   */
+  warnings: Array<string>;
+};
+
+/**
  * Which entries.
  */
 export type ConfiguredQuery = {
@@ -3636,6 +3646,38 @@ export type ConfiguredQuery = {
    * The number of rows, 1,000 at most; 100 by default.
    */
   limit?: number | null;
+};
+
+/**
+ * What an unclear value means.
+ */
+export type ConsentDecision = {
+  /**
+   * If false, its leads are blocked when they are due.
+   */
+  is_consent: boolean;
+  /**
+   * The value, or `*` for every unclear value that has no decision of its own.
+   */
+  value: string;
+};
+
+/**
+ * A value of the consent column that is neither a known yes nor a known no.
+ */
+export type ConsentValue = {
+  /**
+   * What a planner has said that it means. None: nobody has.
+   */
+  is_consent?: boolean | null;
+  /**
+   * How many leads have it.
+   */
+  leads: number;
+  /**
+   * As one lead has it. Others may differ in case, dates and long numbers. `*` stands for all further values.
+   */
+  value: string;
 };
 
 /**
@@ -5092,7 +5134,7 @@ export type DocumentWarning = {
 /**
  * What a warning is about. The most serious kinds come first.
  */
-export type DocumentWarningKind = "unread-page" | "missing-package" | "damaged" | "recognised" | "characters" | "overlap" | "table" | "formulas" | "object" | "drawing" | "cell-error" | "merged" | "encoding" | "hidden-cells" | "hidden-text" | "changes" | "comments" | "slides" | "watermark" | "margins";
+export type DocumentWarningKind = "unread-page" | "missing-package" | "damaged" | "recognised" | "characters" | "overlap" | "table" | "formulas" | "object" | "drawing" | "cell-error" | "merged" | "encoding" | "hidden-cells" | "hidden-text" | "strikethrough" | "text-boxes" | "changes" | "comments" | "slides" | "watermark" | "margins";
 
 /**
  * The texts that can be edited and published.
@@ -5173,7 +5215,8 @@ export type Edit = {
 export type EditQuery = {
   /**
    * Different for each edit, 1 to 64 bytes: one that is repeated with the same id, at any node,
-   * is not done again and gets the first result.
+   * is not done again and gets the first result. Ids are kept for a day. The header `Idempotency-Key`
+   * does the same.
    */
   command?: string | null;
 };
@@ -7111,7 +7154,7 @@ export type Language = "en" | "zh";
  */
 export type LeadBody = {
   /**
-   * The evidence of consent, such as where and when it was given.
+   * The evidence of consent, such as `web form 2026-03-01`. Put `yes:` before evidence in your own words.
    */
   consent?: string | null;
   /**
@@ -7842,7 +7885,7 @@ export type ListCounts = {
    */
   called_before?: number;
   /**
-   * Rows whose numbers are all on the do-not-call list, or whose status puts them there.
+   * Rows whose numbers are all on the do-not-call list, or that say that the person has refused.
    */
   do_not_call?: number;
   /**
@@ -7874,7 +7917,7 @@ export type ListCounts = {
    */
   several_time_zones?: number;
   /**
-   * Leads without evidence of consent.
+   * Leads without evidence of consent, or with a value that nobody has confirmed.
    */
   without_consent?: number;
   /**
@@ -7891,6 +7934,10 @@ export type ListReport = {
    * How each column of the file is used.
    */
   columns: Array<ListColumn>;
+  /**
+   * The values of the consent column that are neither a known yes nor a known no.
+   */
+  consent_values?: Array<ConsentValue>;
   /**
    * The rows, counted by outcome.
    */
@@ -9034,6 +9081,10 @@ export type OrderDetail = {
    */
   letters: Array<LetterView>;
   /**
+   * Its text without the details of confidential reporters, for passing it on. Only if there is such a reporter.
+   */
+  masked_text?: string | null;
+  /**
    * The names of the people in its history, by login name.
    */
   names?: Record<string, string>;
@@ -9963,6 +10014,20 @@ export type PageOfColleague = {
 /**
  * A page of a list.
  */
+export type PageOfConsentValue = {
+  /**
+   * The rows.
+   */
+  items: Array<ConsentValue>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
 export type PageOfConversation = {
   /**
    * The rows.
@@ -10532,6 +10597,11 @@ export type PersonEntry = {
    */
   role?: PersonRole;
   /**
+   * Whose work a supervisor sees. Without it: `limited` while they lead a team or supervise a queue, and otherwise
+   * `everybody`. Publishing writes `limited` down, so that it outlasts their last team or queue.
+   */
+  scope?: SupervisorScope | null;
+  /**
    * The number shown to people whom this person calls; without it, the trunk's.
    */
   shows?: string | null;
@@ -10544,7 +10614,7 @@ export type PersonEntry = {
    */
   skills?: Record<string, number>;
   /**
-   * The queues whose agents and callers a supervisor supervises; empty: all.
+   * The queues whose agents and callers a supervisor supervises. See also `scope`.
    */
   supervises?: Array<string>;
   /**
@@ -10608,6 +10678,11 @@ export type PersonEntryChange = {
    */
   role?: PersonRole;
   /**
+   * Whose work a supervisor sees. Without it: `limited` while they lead a team or supervise a queue, and otherwise
+   * `everybody`. Publishing writes `limited` down, so that it outlasts their last team or queue.
+   */
+  scope?: SupervisorScope | null;
+  /**
    * The number shown to people whom this person calls; without it, the trunk's.
    */
   shows?: string | null;
@@ -10620,7 +10695,7 @@ export type PersonEntryChange = {
    */
   skills?: Record<string, number>;
   /**
-   * The queues whose agents and callers a supervisor supervises; empty: all.
+   * The queues whose agents and callers a supervisor supervises. See also `scope`.
    */
   supervises?: Array<string>;
   /**
@@ -11262,7 +11337,7 @@ export type QueueEntry = {
   no_answer_penalty?: number | null;
   /**
    * Overflow: the number to which callers are sent when the queue is full or closed, when it has
-   * no agents, or when they have waited too long. Without it the call ends.
+   * no agents, or when they have waited too long. Without it they hear why, and the call ends.
    */
   overflow?: string | null;
   /**
@@ -11422,7 +11497,7 @@ export type QueueEntryChange = {
   no_answer_penalty?: number | null;
   /**
    * Overflow: the number to which callers are sent when the queue is full or closed, when it has
-   * no agents, or when they have waited too long. Without it the call ends.
+   * no agents, or when they have waited too long. Without it they hear why, and the call ends.
    */
   overflow?: string | null;
   /**
@@ -13414,6 +13489,16 @@ export type SignInOptions = {
 };
 
 /**
+ * What to end.
+ */
+export type SignOutQuery = {
+  /**
+   * Only deletes the browser's cookie. The session goes on.
+   */
+  cookie_only?: boolean;
+};
+
+/**
  * Whether a message was received or sent.
  */
 export type SipDirection = "in" | "out";
@@ -13799,6 +13884,10 @@ export type SourceOrigin = {
  */
 export type SourcePreview = {
   /**
+   * The consent values that are neither a known yes nor a known no.
+   */
+  consent_values: Array<ConsentValue>;
+  /**
    * The rows, counted by outcome.
    */
   counts: ListCounts;
@@ -14117,6 +14206,11 @@ export type SupervisionView = {
    */
   of: string;
 };
+
+/**
+ * Whose work a supervisor sees.
+ */
+export type SupervisorScope = "limited" | "everybody";
 
 /**
  * An entry of `[[team]]` in the configuration, with its defaults.

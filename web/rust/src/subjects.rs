@@ -848,6 +848,9 @@ pub struct OrderDetail {
     pub family: Vec<WorkOrder>,
     /// What was sent to partners about it.
     pub letters: Vec<LetterView>,
+    /// Its text without the details of confidential reporters, for passing it on. Only if there is such a reporter.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub masked_text: Option<String>,
     /// The names of the people in its history, by login name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub names: BTreeMap<String, String>,
