@@ -155,17 +155,33 @@ pub fn has_rule(
 }
 
 /// SQL for the number of the matching rule that keeps a recording longest. There must be at least one rule.
+///
+/// A rule does not cover the calls of an exception above it. One below it could not shorten it without deleting recordings that
+/// released configurations keep.
 fn longest_rule(rules: &[Retention], values: &mut Vec<Value>) -> String {
-    let mut rules: Vec<_> = rules.iter().enumerate().collect();
-    rules.sort_by_key(|(_, rule)| Reverse(rule.days.unwrap_or(u32::MAX)));
-    let mut cases = String::new();
-    for (number, rule) in rules {
+    let mut matches = |rule: &Retention| {
         let queue = rule.queue.as_ref().map(|queue| Condition::Queue(queue.to_string()));
         let said = rule.disposition.as_ref().map(|said| Condition::Disposition(said.to_string()));
-        let all = Condition::All(queue.into_iter().chain(said).collect());
-        let _ = write!(cases, " WHEN {} THEN {number}", all.to_sql(values));
+        Condition::All(queue.into_iter().chain(said).collect()).to_sql(values)
+    };
+    let mut longest_first: Vec<_> = rules.iter().enumerate().collect();
+    longest_first.sort_by_key(|(_, rule)| Reverse(rule.days.unwrap_or(u32::MAX)));
+    let mut cases = String::new();
+    for (number, rule) in longest_first {
+        let _ = write!(cases, " WHEN CASE");
+        for above in rules[..number].iter().filter(|above| is_exception(above, rule)) {
+            let _ = write!(cases, " WHEN {} THEN 0", matches(above));
+        }
+        let _ = write!(cases, " WHEN {} THEN 1 END THEN {number}", matches(rule));
     }
     format!("CASE{cases} END")
+}
+
+/// Whether a rule has all conditions of a more general one, and a further one.
+fn is_exception(rule: &Retention, general: &Retention) -> bool {
+    (general.queue.is_none() || general.queue == rule.queue)
+        && (general.disposition.is_none() || general.disposition == rule.disposition)
+        && (&general.queue, &general.disposition) != (&rule.queue, &rule.disposition)
 }
 
 /// An access to recordings.

@@ -1,5 +1,7 @@
 //! Records through the tables and back: what was written is what is found, counted and listed.
 
+mod recording_rules;
+
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -516,54 +518,6 @@ fn access(action: Action, name: &str) -> Record {
         recording: Some(RecordingId(name.into())),
         detail: "".into(),
     }))
-}
-
-#[test]
-fn the_longest_rule_that_matches_a_call_counts_in_any_order() {
-    let day = 86_400_000;
-    let recorded = |call: Cdr| {
-        let recording = Some(RecordingId(format!("r{}", call.call.0).into()));
-        Record::Cdr(Box::new(Cdr { recording, ..call }))
-    };
-    let mut records: Vec<_> =
-        [waits(1, "sales", 60), waits(2, "sales", 60), waits(3, "rest", 60), cdr(4)]
-            .map(recorded)
-            .into();
-    records.push(Record::Disposition(Disposition {
-        call: CallId(2),
-        agent: agent("ana"),
-        queue: None,
-        disposition: "dispute".into(),
-        note: None,
-        at: Millis(NOON),
-    }));
-    let (_folder, path) = kept(&records);
-    let from = Reader::new(&path).connect().unwrap();
-    let rule = |queue: Option<&str>, said: Option<&str>, days| Retention {
-        queue: queue.map(|name| QueueId::parse(name).unwrap()),
-        disposition: said.map(Into::into),
-        days,
-    };
-    let rules = [
-        rule(None, Some("dispute"), None),
-        rule(Some("sales"), None, Some(90)),
-        rule(None, None, Some(30)),
-    ];
-    for order in [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]] {
-        let rules = order.map(|at: usize| rules[at].clone());
-        let due = |age: u64| -> Vec<String> {
-            let found = overdue(&from, &rules, Millis(NOON + 120_000 + age), &Stop::default());
-            let found = found.unwrap().recordings.into_iter();
-            found.map(|(id, _, rule)| format!("{id} by {}", order[rule])).collect()
-        };
-        assert_eq!(due(30 * day - 1), [""; 0]);
-        assert_eq!(due(90 * day - 1), ["r3 by 2", "r4 by 2"]);
-        assert_eq!(due(90 * day), ["r1 by 1", "r3 by 2", "r4 by 2"], "r2 stays for ever");
-    }
-    let has_rule = |id| recordings::has_rule(&from, &rules[..2], id).unwrap();
-    assert_eq!(["r1", "r2", "r3", "unknown"].map(has_rule), [true, true, false, true]);
-    let found = overdue(&from, &rules[..1], Millis(u64::MAX), &Stop::default()).unwrap();
-    assert_eq!(found, Overdue::default());
 }
 
 #[test]

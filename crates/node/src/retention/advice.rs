@@ -8,10 +8,14 @@ use crate::advice::Advice;
 pub(crate) fn of(config: &Config) -> Vec<Advice> {
     let (rules, mut found) = (&config.retention, Vec::new());
     for (number, rule) in (1..).zip(rules) {
-        if let Some((longer, _)) = (1..).zip(rules).find(|(_, other)| outlasts(other, rule)) {
+        let overrules = |(place, other): &(usize, &Retention)| {
+            let is_twin = (&other.queue, &other.disposition) == (&rule.queue, &rule.disposition);
+            (*place < number || is_twin) && outlasts(other, rule)
+        };
+        if let Some((longer, _)) = (1..).zip(rules).find(overrules) {
             found.push(format!(
                 "rule {number} deletes nothing, because rule {longer} keeps the same recordings longer. \
-                 Limit rule {longer} to other queues, or remove one of them"
+                 A shorter exception must come first: remove rule {longer}, and add it again if it is the more general one"
             ));
         }
         if let Some(code) = rule.disposition.as_ref().filter(|code| is_unknown(code, &config.queue))

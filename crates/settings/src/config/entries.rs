@@ -298,8 +298,8 @@ pub enum AnswersOn {
     Auto,
 }
 
-/// How long recordings are kept. Of the entries that match a call, the longest counts, in any order. Without
-/// one, the recording is kept.
+/// How long recordings are kept. Of the entries that match a call, the longest counts. A shorter exception must
+/// come before the more general entry. A recording that matches none is kept.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Retention {

@@ -106,7 +106,7 @@ const HELP: Record<string, [string, (string | undefined)?]> = {
   "section:screen": ["谁的来电被拒绝，谁的始终放行。", "Callers who are blocked, and callers who are always allowed."],
   "section:class": ["重要客户优先，或由专人接听。", "Give some callers priority, or route them to agents with certain skills."],
   "section:phone": ["多人轮流使用的话机。", "Shared phones that any agent can use."],
-  "section:retention": ["录音保留多久。多条规则同时适用时，以最长的为准，与顺序无关。没有适用规则的录音一直保留，除非超出节点的磁盘限额。", "How long recordings are kept. If several rules match a call, the longest counts, in any order. A recording without a rule is kept unless a node's disk limit is reached."],
+  "section:retention": ["录音保留多久。多条规则同时适用时，以最长的为准；保留时间更短的例外须排在通用规则之前。没有适用规则的录音一直保留，除非超出节点的磁盘限额。", "How long recordings are kept. If several rules match a call, the longest counts. A shorter exception must come before the general rule. A recording without a rule is kept unless a node's disk limit is reached."],
   "section:service": ["由您自己的程序控制的通话。", "Your own applications that control calls."],
   "section:agent_range": ["一次创建许多编号坐席，例如用于压力测试。", "Create many numbered agents at once, for example for a load test."],
 
