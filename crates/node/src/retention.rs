@@ -17,7 +17,7 @@ use std::time::{Duration, Instant};
 use tandem_center::recordings::{DELETED_MAX, Doing, Retention, Use};
 use tandem_center::{Center, Command, Directory, Millis, RecordingId};
 use tandem_protocol::error::Unavailable;
-use tandem_records::recordings::{Stop, has_rule, overdue};
+use tandem_records::recordings::{Stop, has_rule, is_kept_if_renamed, overdue};
 use tandem_settings::clock::unix_ms;
 use tandem_store::Reader;
 
@@ -58,12 +58,24 @@ pub async fn watch(node: Weak<Node>) {
 }
 
 /// Compares all recordings with the rules, and has those deleted that none keeps.
-async fn tour(node: &Node, directory: &Directory, hash: u64) -> Result<(), Unavailable> {
+async fn tour(node: &Node, directory: &Arc<Directory>, hash: u64) -> Result<(), Unavailable> {
     let reader = Reader::of_node(&node.config.node.data);
     let mut stop: Stop = Stop::default();
     loop {
-        let (rules, now) = (directory.retention.clone(), Millis(unix_ms()));
-        let found = reader.ask(move |from| overdue(from, &rules, now, &stop)).await?;
+        let (own, now) = (Arc::clone(directory), Millis(unix_ms()));
+        let found = reader.ask(move |from| {
+            let mut found = overdue(from, &own.retention, now, &stop)?;
+            let kept =
+                found.recordings.extract_if(.., |(id, ..)| may_be_renamed(from, &own, id)).count();
+            if kept > 0 {
+                tracing::warn!(
+                    kept,
+                    "recordings are kept longer, because their queue may have been renamed"
+                );
+            }
+            Ok(found)
+        });
+        let found = found.await?;
         for (number, rule) in directory.retention.iter().enumerate() {
             let of_rule = found.recordings.iter().filter(|(_, _, by)| *by == number);
             let mut due: Vec<_> = of_rule.map(|(id, due, _)| (id.clone(), *due)).collect();
@@ -89,6 +101,7 @@ async fn make_room(node: &Arc<Node>, directory: Arc<Directory>, hash: u64) {
         let records = Reader::of_node(&own.config.node.data).connect()?;
         let (surplus, excess) = own.recordings.surplus((bytes_max, DELETED_MAX), |id| {
             has_rule(&records, &directory.retention, &id.0).unwrap_or(true)
+                || may_be_renamed(&records, &directory, id)
                 || own.replica.read_local(|machine| must_stay(machine.center(), id))
         })?;
         own.recordings_over_limit.store(excess > 0, Ordering::Relaxed);
@@ -110,6 +123,13 @@ async fn make_room(node: &Arc<Node>, directory: Arc<Directory>, hash: u64) {
 fn must_stay(center: &Center, recording: &RecordingId) -> bool {
     center.holds().contains_key(recording)
         || recording.call().is_some_and(|call| center.call(call).is_some())
+}
+
+/// In doubt, the recording stays.
+fn may_be_renamed(records: &rusqlite::Connection, directory: &Directory, id: &RecordingId) -> bool {
+    let exists = |queue: &str| directory.queues.keys().any(|known| known.as_str() == queue);
+    is_kept_if_renamed(records, (&directory.retention, exists), &id.0, Millis(unix_ms()))
+        .unwrap_or(true)
 }
 
 async fn delete(node: &Node, recordings: Vec<(RecordingId, Millis)>, why: &str, directory: u64) {

@@ -154,6 +154,43 @@ pub fn has_rule(
     Ok(!has_none)
 }
 
+/// Whether a rule would still keep this recording if its call's queue, which is gone, has only been renamed. Records keep
+/// the old id while rules follow the new one. Two queues that took calls side by side are not the same. Blocks on the disk.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn is_kept_if_renamed(
+    connection: &Connection,
+    (rules, exists): (&[Retention], impl Fn(&str) -> bool),
+    recording: &str,
+    now: Millis,
+) -> rusqlite::Result<bool> {
+    let text = format!(
+        "SELECT segment.queue, recording.ended_ms, said.disposition FROM {WITH_CALLS}
+         CROSS JOIN segment ON segment.call = cdr.call WHERE recording.recording = ?1 AND +segment.kind = 'queue'"
+    );
+    let queues: Vec<(String, i64, Option<String>)> =
+        tandem_store::all(connection, &text, [recording], |row| row.try_into())?;
+    let mut side_by_side = connection.prepare_cached(
+        "SELECT 1 FROM call_by WHERE what = 'queue' AND name = ?1
+           AND arrived_ms > (SELECT min(arrived_ms) FROM call_by WHERE what = 'queue' AND name = ?2)
+           AND arrived_ms < (SELECT max(arrived_ms) FROM call_by WHERE what = 'queue' AND name = ?2)",
+    )?;
+    for (gone, ended, said) in queues.iter().filter(|(queue, ..)| !exists(queue)) {
+        let age = now.0.saturating_sub(ended.cast_unsigned());
+        let keeping = rules.iter().filter(|rule| {
+            rule.days.is_none_or(|days| age < u64::from(days) * DAY_MS)
+                && (rule.disposition.is_none() || rule.disposition.as_deref() == said.as_deref())
+        });
+        for queue in keeping.filter_map(|rule| rule.queue.as_ref()) {
+            if !side_by_side.exists([queue.as_str(), gone.as_str()])? {
+                return Ok(true);
+            }
+        }
+    }
+    Ok(false)
+}
+
 /// SQL for the number of the matching rule that keeps a recording longest. There must be at least one rule.
 ///
 /// A rule does not cover the calls of an exception above it. One below it could not shorten it without deleting recordings that

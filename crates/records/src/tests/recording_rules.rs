@@ -58,3 +58,22 @@ fn the_longest_rule_that_matches_a_call_counts_unless_an_exception_is_above_it()
     let found = overdue(&from, &rules[..1], Millis(u64::MAX), &Stop::default()).unwrap();
     assert_eq!(found, Overdue::default());
 }
+
+#[test]
+fn a_rule_keeps_what_its_queue_recorded_under_an_earlier_id() {
+    let calls = (1..).zip(["sales", "support", "sales", "orders"]).map(|(id, queue)| {
+        let recording = Some(RecordingId(format!("r{id}").into()));
+        Record::Cdr(Box::new(Cdr { recording, arrived: Millis(NOON + id), ..waits(id, queue, 60) }))
+    });
+    let (_folder, path) = kept(&Vec::from_iter(calls));
+    let from = Reader::new(&path).connect().unwrap();
+    let is_kept = |queue, recording, days: u64| {
+        let rule =
+            Retention { queue: QueueId::parse(queue).ok(), disposition: None, days: Some(90) };
+        let (exists, now) = (|queue: &str| queue != "sales", Millis(NOON + days * 86_400_000));
+        recordings::is_kept_if_renamed(&from, (&[rule], exists), recording, now).unwrap()
+    };
+    assert_eq!([89, 91].map(|days| is_kept("orders", "r1", days)), [true, false]);
+    assert!(!is_kept("orders", "r2", 89), "its queue still exists");
+    assert!(!is_kept("support", "r1", 89), "both queues took calls at the same time");
+}
