@@ -232,9 +232,7 @@ impl<'a> Planner<'a> {
             return Ok(Err(self.forbid(&lead)));
         }
         if reading == Reading::Objects {
-            for phone in lead.phones.iter().filter_map(|phone| self.numbers.e164(phone).ok()) {
-                self.seen.entry(phone).or_insert(line);
-            }
+            self.note_refusal(&lead, line)?;
             return Ok(Err((DoNotCall, errors::lead_has_refused(format!("{value:.64}")))));
         }
         if self.is_vicidial && FINISHED.contains(&status.as_str()) {
@@ -296,6 +294,20 @@ impl<'a> Planner<'a> {
         }
         let name = one_line(&name);
         Ok(Ok(NewLead { phones, name, zones: Vec::from_iter(zones), consent, fields, reference }))
+    }
+
+    /// Keeps the campaign from calling the numbers of a row with an opt-out.
+    fn note_refusal(&mut self, lead: &LeadBody, line: usize) -> rusqlite::Result<()> {
+        for phone in lead.phones.iter().filter_map(|phone| self.numbers.e164(phone).ok()) {
+            // Skipping this row would not stop the lead of an earlier row or list.
+            if self.seen.get(&phone).is_some_and(|first| *first != line)
+                || job::is_in_campaign(self.db, self.target.campaign, &phone, Repeats::WhenClosed)?
+            {
+                self.forbidden.extend([phone.clone()]);
+            }
+            self.seen.entry(phone).or_insert(line);
+        }
+        Ok(())
     }
 
     /// Notes a row's numbers for the do-not-call list, and returns why the row is skipped.

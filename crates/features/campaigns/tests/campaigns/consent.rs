@@ -159,3 +159,14 @@ fn an_agent_is_given_no_lead_with_unclear_consent() {
     office.sets_aside(picked);
     assert_eq!(states(&office), "held blocked");
 }
+
+#[test]
+fn an_opt_out_stops_the_lead_of_an_earlier_row_or_list() {
+    let office = Office::running(&agentless(), vec![lead(1)]);
+    let listed = |rows: &str| {
+        preview(&office, &format!("phone,consent\n{rows}\n")).counts.added_to_do_not_call
+    };
+    assert_eq!(listed("2125550177,yes\n2125550177,Unsubscribed"), 1);
+    assert_eq!(listed(&format!("{},Unsubscribed", lead(1).phones[0])), 1);
+    assert_eq!(listed("2125550177,yes\n2125550178,Unsubscribed"), 0);
+}
