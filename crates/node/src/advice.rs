@@ -103,6 +103,7 @@ fn advice_in(config: &Config, own: &[Own], is_contained: bool) -> Vec<Advice> {
     }
     found.extend(unstated_scopes(config));
     found.extend(browsers(config, &station));
+    found.extend(north_american_prefixes(config));
     found.extend(crate::links::weak_secret(config));
     found.extend(crate::account_advice::api_keys(config));
     found.extend(crate::account_advice::passwords(config));
@@ -226,6 +227,16 @@ fn browsers(config: &Config, station: &Station) -> Option<Advice> {
     })
 }
 
+fn north_american_prefixes(config: &Config) -> Option<Advice> {
+    let rule = config.numbering.rule();
+    (rule.country == "1" && rule.international == "00").then(|| Advice {
+        key: "[numbering] international_prefix",
+        message: "numbers may be dialled with 00, which does not work in North America. Write \
+                  international_prefix = \"011\", national_prefix = \"1\" and national_digits = 10"
+            .to_owned(),
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use tandem_settings::address::network::Network;
@@ -246,6 +257,15 @@ mod tests {
         let config = Config::parse(text, Path::new("node.toml")).unwrap();
         let said = advice_in(&config, &own(ips), is_contained);
         said.iter().map(ToString::to_string).collect()
+    }
+
+    #[test]
+    fn north_america_needs_its_own_prefixes() {
+        let warns = ["", "international_prefix = '011'"].map(|more| {
+            let text = format!("[numbering]\ncountry_code = '1'\n{more}");
+            said(&text, &[], false).concat().contains("dialled with 00")
+        });
+        assert_eq!(warns, [true, false]);
     }
 
     fn sip(lines: &str) -> String {

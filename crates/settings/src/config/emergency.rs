@@ -69,6 +69,15 @@ impl Config {
                 }
             }
         }
+        // North Americans put a 1 before every number, and so do their phones' dial plans.
+        if let Some(route) =
+            routes.get("911").filter(|_| self.numbering.rule().country == "1").cloned()
+        {
+            let all = self.with_prefixes("1911").into_iter().chain(["1911".into(), "+1911".into()]);
+            for dialled in all.filter(|dialled| !self.is_extension(dialled, &people)) {
+                routes.entry(dialled.into()).or_insert_with(|| route.clone());
+            }
+        }
         routes
     }
 
@@ -231,7 +240,10 @@ mod tests {
 
     #[test]
     fn each_trunk_is_sent_the_whole_number() {
-        let cases: [(&[&str], &str, &str); 17] = [
+        let cases: [(&[&str], &str, &str); 20] = [
+            (&[NINE, "[numbering]\ncountry_code = '1'"], "91911", "a:911"),
+            (&[NINE, "[numbering]\ncountry_code = '1'"], "+1911", "a:911"),
+            (&[LISTS, "[numbering]\ncountry_code = '1'\n[[agent]]\nid = '1911'"], "1911", ""),
             (&[NINE], "911", "a:911"),
             (&[NINE], "9911", "a:911"),
             (&[NINE], "999", "a:999"),
