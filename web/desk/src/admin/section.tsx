@@ -10,6 +10,7 @@ import { Labels } from "./controls";
 import type { Draft, Entry } from "./drafts";
 import { called, choicesFor, listOf } from "./entries";
 import { help } from "./help";
+import { ConfigurationWarnings } from "./warnings";
 import { COLUMNS, TOGETHER } from "./layout";
 import { PeopleImport } from "./people-import";
 import { masked } from "./secrets";
@@ -47,6 +48,7 @@ export function Section({ name, draft }: { name: string; draft: Draft }) {
       {add}
     </>}>
       <p className="soft">{help(language, `section:${name}`)}</p>
+      <ConfigurationWarnings section={name} />
       {entries.length === 0 ? (
         <Vacant title={t("vacant")} />
       ) : (

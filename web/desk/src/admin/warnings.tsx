@@ -8,15 +8,17 @@ import { useGet } from "../query";
 
 const POLL = { everyMs: 10_000 };
 
-export function ConfigurationWarnings(): ReactElement | null {
+/** With a section, only the warnings that name it. */
+export function ConfigurationWarnings({ section }: { section?: string }): ReactElement | null {
   const { t } = useText();
   const { answer, error } = useGet<{ warnings: string[] }>("/api/v1/configuration/warnings", POLL);
-  if (!error && !answer?.warnings.length) return null;
+  const warnings = (answer?.warnings ?? []).filter((warning) => !section || warning.startsWith(`[[${section}]]`));
+  if (!error && warnings.length === 0) return null;
   return (
     <Sheet title={<Mark tone="held">{t("configurationWarnings")}</Mark>} data-testid="configuration-warnings">
       <Hint>{error ?? t("configurationWarningsHint")}</Hint>
       <ul lang="en" style={{ marginBottom: 0, overflowWrap: "anywhere" }}>
-        {answer?.warnings.map((warning) => (
+        {warnings.map((warning) => (
           <li key={warning}>{warning}</li>
         ))}
       </ul>

@@ -6,6 +6,15 @@ import { useEffect, useRef, useSyncExternalStore } from "react";
 import { alarmWords } from "../cluster/alarm-words";
 import { useDesk, useText } from "../context";
 
+/** An alarm's detail is English. This one must be understood at once. */
+function inChinese(detail: string): string {
+  return detail
+    .replace(/^phone /, "话机 ")
+    .replace(" at phone ", "，话机 ")
+    .replace(" at site ", "，站点 ")
+    .replace(/ dialled (\d+) in call /, " 拨打了 $1，通话 ");
+}
+
 export default function EmergencyAlerts(): null {
   const desk = useDesk();
   const { language } = useText();
@@ -14,19 +23,22 @@ export default function EmergencyAlerts(): null {
   // By their text, because an alarm has another id at each node.
   const told = useRef(new Set<string>());
   useEffect(() => {
-    for (const { name, detail } of Object.values(alarms)) {
+    for (const { name, detail, since } of Object.values(alarms)) {
       if (name !== "emergency-call" || told.current.has(detail)) continue;
       told.current.add(detail);
       const { title, explanation } = alarmWords(name, language);
+      const who = language === "zh" ? inChinese(detail) : detail;
       const description = (
         <>
-          <p lang="en">{detail}</p>
+          <p>
+            {new Date(since).toLocaleTimeString(language)} {who}
+          </p>
           {explanation}
         </>
       );
       notification.error({ key: detail, title, description, duration: 0, placement: "bottomLeft" });
       if (desk.isHolder && document.hidden && window.Notification?.permission === "granted")
-        new Notification(title, { tag: detail, body: detail, requireInteraction: true });
+        new Notification(title, { tag: detail, body: who, requireInteraction: true });
     }
   }, [alarms, desk, language, notification]);
   return null;
