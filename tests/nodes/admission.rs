@@ -1,4 +1,4 @@
-//! Who gets in under `require_authentication`, what they hear, and what administrators are warned of.
+//! Admission of callers under `require_authentication`, their announcements, and configuration warnings.
 
 use serde_json::json;
 

@@ -69,7 +69,7 @@ impl Outside {
         Self { prefix: format!("{MARK}{by}").into(), number: dialled.into() }
     }
 
-    /// Who has dialled it, if it takes the emergency route.
+    /// The agent or phone that dialled, if this is an emergency call.
     pub(crate) fn emergency_caller(&self) -> Option<AgentId> {
         AgentId::parse(self.prefix.strip_prefix(MARK)?).ok()
     }

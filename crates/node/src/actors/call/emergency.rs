@@ -1,4 +1,4 @@
-//! Who dials an emergency number. A phone's password is enough: it need not be registered, or have anybody signed in.
+//! Authenticates emergency callers. A phone's password is enough: it need not be registered, or have anybody signed in.
 
 use tandem_center::AgentId;
 use tandem_sip::wire::{Peer, Request, Response};
