@@ -4,8 +4,8 @@ use tandem_center::fraud::{FraudCommand, Limit, Scope};
 use tandem_center::version::NEWEST;
 use tandem_center::{Command, Role};
 
-use crate::World;
-use crate::directory::directory;
+use super::World;
+use super::directory::directory;
 
 #[test]
 fn every_answered_leg_to_a_trunk_is_metered() {

@@ -4,8 +4,8 @@ use tandem_center::flow::{Action, IvrResult, Prompt};
 use tandem_center::service::{Instruct, Instruction, Question};
 use tandem_center::{CallId, Command, Seen};
 
-use crate::World;
-use crate::directory::service;
+use super::World;
+use super::directory::service;
 
 impl World {
     pub(crate) fn ivr(&mut self) -> Command {

@@ -4,7 +4,7 @@ use tandem_center::entry::{Care, Entry};
 use tandem_center::recordings::{Action, Doing, Reading, Use};
 use tandem_center::{CallId, Command, RecordingId, Wire};
 
-use crate::World;
+use super::World;
 
 impl World {
     /// Something about the recording of a call, of one that is over if there is one.

@@ -4,7 +4,7 @@
 use tandem_center::timeline::What;
 use tandem_center::{Happened, Outcome, Record};
 
-use crate::World;
+use super::World;
 
 impl World {
     /// Keeps what is rarely reached, to be counted at the end.

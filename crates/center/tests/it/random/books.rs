@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use tandem_center::record::{SEGMENTS_MAX, SegmentEnd, SegmentKind};
 use tandem_center::{AgentId, Center, Millis, QueueId, Record, RecordingId};
 
-use crate::directory::queue;
+use super::directory::queue;
 
 /// What the records say of queues and agents, beside what the state counts.
 #[derive(Default)]
