@@ -2,11 +2,11 @@
 
 mod centres;
 #[allow(clippy::print_stderr, reason = "its log says why a test has failed")]
-#[path = "../../crates/channels/tests/mail/dovecot.rs"]
+#[path = "../../crates/channels/tests/it/mail/dovecot.rs"]
 mod dovecot;
 mod providers;
 mod services;
-#[path = "../../crates/channels/tests/mail/sink.rs"]
+#[path = "../../crates/channels/tests/it/mail/sink.rs"]
 mod sink;
 mod status;
 mod storm;

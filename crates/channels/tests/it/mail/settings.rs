@@ -2,11 +2,11 @@
 
 use tandem_channels::mail::Mail;
 
-use crate::secret;
+use super::secret;
 
 #[test]
 fn the_examples_of_the_manual_have_no_problem() {
-    let manual = include_str!("../../../../docs/administer/mail.md");
+    let manual = include_str!("../../../../../docs/administer/mail.md");
     let examples: Vec<_> = manual.split("\n[channel.mail]\n").skip(1).collect();
     assert!(examples.len() >= 3);
     for example in examples {

@@ -7,8 +7,8 @@ use tandem_channels::{Adapter, Outgoing, Push, Sent};
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 
+use super::{SECRET, mock, open};
 use crate::peers::{Kept, Program, file, outgoing};
-use crate::{SECRET, mock, open};
 
 #[tokio::test]
 async fn what_customers_write_arrives_once_through_failures_and_a_restart() {

@@ -2,7 +2,6 @@
 
 #![cfg(test)]
 
-mod peers;
 mod telegram;
 
 use std::sync::Arc;
@@ -13,7 +12,7 @@ use tandem_channels::{
     Adapter, Answer, Budget, Delivery, Heard, Incoming, Outgoing, Push, Secrets, Sent,
 };
 
-use self::peers::{Kept, Program, file, outgoing};
+use crate::peers::{Kept, Program, file, outgoing};
 
 const SECRET: &str = "0123456789abcdef";
 

@@ -3,8 +3,8 @@
 use futures_util::future::join_all;
 use tandem_channels::mail::{Mail, Security};
 
-use crate::dovecot::Dovecot;
-use crate::{PASSWORD, open, secret};
+use super::dovecot::Dovecot;
+use super::{PASSWORD, open, secret};
 
 #[tokio::test]
 async fn a_test_tells_password_host_port_and_certificate_apart_for_both_servers() {

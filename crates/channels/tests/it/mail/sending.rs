@@ -9,11 +9,11 @@ use mail_parser::{MessageParser, MimeHeaders};
 use tandem_channels::mail::{Mail, Security};
 use tandem_channels::{Attachment, Delivery, Heard, Outgoing, Sent};
 
-use crate::dovecot::Dovecot;
-use crate::kept::Kept;
-use crate::proxy::{self, Step};
-use crate::sink::Sink;
-use crate::{open, secret};
+use super::dovecot::Dovecot;
+use super::kept::Kept;
+use super::proxy::{self, Step};
+use super::sink::Sink;
+use super::{open, secret};
 
 pub(crate) fn to(address: &str) -> Outgoing {
     Outgoing {

@@ -4,11 +4,11 @@ use tandem_channels::mail::{Mail, Security};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::TcpListener;
 
-use crate::dovecot::Dovecot;
-use crate::kept::Kept;
-use crate::proxy::{self, Step};
-use crate::reading::through;
-use crate::{open, until};
+use super::dovecot::Dovecot;
+use super::kept::Kept;
+use super::proxy::{self, Step};
+use super::reading::through;
+use super::{open, until};
 
 /// Answers the FETCH of the first mail with this.
 fn serves(line: &str, mail: &str) -> Step {

@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex};
 
 use tandem_channels::{Adapter, Heard, Inbox, Incoming, Later};
 
-use crate::until;
+use super::until;
 
 #[derive(Default)]
 pub(crate) struct Kept {

@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 use tandem_channels::wechat::WeCom;
 use tandem_channels::{Adapter, Answer, Budget, Delivery, Heard, Incoming, Outgoing, Sent};
 
+use super::{PNG, lies, merged, mock, push, secrets, seen};
 use crate::peers::{Kept, Program, file, outgoing};
-use crate::{PNG, lies, merged, mock, push, secrets, seen};
 
 const SYNC: &str = "kf/sync_msg";
 

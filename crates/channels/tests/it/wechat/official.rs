@@ -9,8 +9,8 @@ use tandem_channels::{
     Adapter, Answer, Budget, Delivery, Heard, Incoming, Outgoing, Push, Secrets, Sent,
 };
 
+use super::{OLD_KEY, PNG, lies, merged, mock, push, secrets, seen};
 use crate::peers::{Kept, Program, file, outgoing};
-use crate::{OLD_KEY, PNG, lies, merged, mock, push, secrets, seen};
 
 const WRITTEN: i64 = 1_700_000_000;
 const SEND: &str = "message/custom/send";

@@ -4,15 +4,13 @@
 
 mod checks;
 mod official;
-#[path = "../hook/peers.rs"]
-mod peers;
 mod wecom;
 
 use serde_json::{Value, json};
 use tandem_channels::wechat::{WeChat, WeCom};
 use tandem_channels::{Push, Secrets};
 
-use self::peers::Program;
+use crate::peers::Program;
 
 /// Their last letters leave bits over, as those of most real keys do.
 const KEY: &str = "abcdefghijklmnopqrstuvwxyz0123456789ABCDEFG";

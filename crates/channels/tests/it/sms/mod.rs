@@ -26,7 +26,7 @@ fn secrets() -> Secrets {
 
 /// The example under a heading of the manual.
 fn documented<T: DeserializeOwned>(heading: &str) -> T {
-    let manual = include_str!("../../../../docs/administer/sms.md");
+    let manual = include_str!("../../../../../docs/administer/sms.md");
     let (_, section) = manual.split_once(&format!("# {heading}")).unwrap();
     let example = section.split("```").nth(1).unwrap();
     toml::from_str(example.splitn(3, '\n').nth(2).unwrap()).unwrap()

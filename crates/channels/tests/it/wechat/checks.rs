@@ -4,7 +4,7 @@ use serde_json::json;
 use tandem_channels::Secrets;
 use tandem_channels::wechat::{WeChat, WeCom};
 
-use crate::{lies, mock, secrets, seen};
+use super::{lies, mock, secrets, seen};
 
 #[tokio::test]
 async fn a_test_tells_the_secret_the_address_list_the_account_and_the_host_apart() {

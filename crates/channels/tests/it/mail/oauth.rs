@@ -8,9 +8,9 @@ use tandem_channels::{Outgoing, Sent};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpListener;
 
-use crate::dovecot::Dovecot;
-use crate::kept::Kept;
-use crate::secret;
+use super::dovecot::Dovecot;
+use super::kept::Kept;
+use super::secret;
 
 /// Gives these answers one after the other. Answers its address, and the forms that it gets.
 async fn issuer(answers: Vec<(u16, Value)>) -> (String, Arc<Mutex<Vec<String>>>) {

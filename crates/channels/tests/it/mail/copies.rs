@@ -4,10 +4,10 @@ use mail_parser::MessageParser;
 use tandem_channels::mail::{Mail, Security};
 use tandem_channels::{Outgoing, Sent};
 
-use crate::dovecot::Dovecot;
-use crate::open;
-use crate::sending::{accepted, relay, to};
-use crate::sink::Sink;
+use super::dovecot::Dovecot;
+use super::open;
+use super::sending::{accepted, relay, to};
+use super::sink::Sink;
 
 fn list(addresses: &str) -> Vec<String> {
     addresses.split(' ').map(str::to_owned).collect()

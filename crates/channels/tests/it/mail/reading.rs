@@ -8,10 +8,10 @@ use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use tandem_channels::mail::{Mail, Security};
 
-use crate::dovecot::{Dovecot, mail};
-use crate::kept::Kept;
-use crate::proxy::{self, Step};
-use crate::{PASSWORD, open, secret, until};
+use super::dovecot::{Dovecot, mail};
+use super::kept::Kept;
+use super::proxy::{self, Step};
+use super::{PASSWORD, open, secret, until};
 
 pub(crate) async fn through(
     dovecot: &Dovecot,
