@@ -1,0 +1,4 @@
+//! The detectors on synthetic speech. `no_allocation` is a separate program, because it replaces the allocator.
+
+mod answer_detection;
+mod talk_off;
