@@ -1,6 +1,6 @@
 //! Answers that are acknowledged only when they are kept (RFC 3261 §13.2.2.4).
 
-use crate::script::{ANSWER, Way};
+use super::script::{ANSWER, Way};
 
 #[test]
 fn an_answer_that_has_to_be_kept_is_acknowledged_when_it_is() {

@@ -2,7 +2,7 @@
 
 use tandem_sip::wire::HeaderName;
 
-use crate::script::{
+use super::script::{
     ANSWER, HELD, OFFER, Script, Way, credentials, each_way, outgoing, settings, timed_settings,
 };
 

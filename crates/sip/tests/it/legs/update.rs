@@ -5,7 +5,7 @@ use tandem_sip::{
     wire::{HeaderName, Message},
 };
 
-use crate::script::{
+use super::script::{
     ANSWER, HELD, OFFER, Script, Way, each_way, on_one_machine, settings, timed_settings,
 };
 

@@ -8,7 +8,7 @@ use tandem_sip::{
     wire::{Peer, Transport},
 };
 
-use crate::script::{
+use super::script::{
     ANSWER, HELD, OFFER, Script, Way, each_way, identity, invite_text, outgoing, request, settings,
     some_instant, udp,
 };
@@ -205,7 +205,7 @@ fn a_phone_that_gets_another_port_in_the_middle_of_a_call_is_followed() {
 #[test]
 fn a_phone_that_registers_anew_is_followed_and_told_what_it_has_missed() {
     each_way(|way| {
-        let mut peer = crate::script::peer(Transport::Tcp);
+        let mut peer = super::script::peer(Transport::Tcp);
         peer.remote = "203.0.113.9:40000".parse().unwrap();
         let target = "sip:bob@192.168.1.5:5060;transport=tcp".into();
         let mut call = way.caller_with(&Outgoing { target, peer, ..outgoing(settings()) });
@@ -224,7 +224,7 @@ fn a_phone_that_registers_anew_is_followed_and_told_what_it_has_missed() {
 #[test]
 fn our_contact_names_the_transport_that_the_far_end_is_to_use() {
     each_way(|way| {
-        let peer = crate::script::peer(Transport::Tcp);
+        let peer = super::script::peer(Transport::Tcp);
         let mut call = way.callee_over(peer, "", Some(OFFER), settings());
         call.answers();
         let contact = call.last_response().contact().unwrap();
@@ -238,11 +238,11 @@ fn our_contact_names_the_transport_that_the_far_end_is_to_use() {
 #[test]
 fn every_contact_in_a_call_over_tcp_names_tcp_also_after_a_move_19_1_1() {
     each_way(|way| {
-        let peer = crate::script::peer(Transport::Tcp);
-        let credentials = Some(crate::script::credentials());
+        let peer = super::script::peer(Transport::Tcp);
+        let credentials = Some(super::script::credentials());
         let outgoing = Outgoing { peer, credentials, ..outgoing(settings()) };
         let mut call = way.caller_with(&outgoing);
-        call.far_says("INVITE", 407, crate::challenged::CHALLENGE, "");
+        call.far_says("INVITE", 407, super::challenged::CHALLENGE, "");
         call.far_says("INVITE", 180, "", "").far_asks("UPDATE", "", "");
         call.far_says("INVITE", 200, "", ANSWER);
         call.far_asks("OPTIONS", "", "").far_asks("INVITE", "", ANSWER).far_acks("");
@@ -265,7 +265,7 @@ fn every_contact_in_a_call_over_tcp_names_tcp_also_after_a_move_19_1_1() {
 
 #[test]
 fn a_dialog_over_tls_stays_on_tls_whatever_the_contact_says() {
-    let peer = crate::script::peer(Transport::Tls);
+    let peer = super::script::peer(Transport::Tls);
     for (contact, remote) in [
         ("<sip:bob@192.0.2.7;transport=udp>", peer.remote),
         ("<sips:bob@192.0.2.7;transport=tcp>", "192.0.2.7:5061".parse().unwrap()),

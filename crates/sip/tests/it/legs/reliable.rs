@@ -2,7 +2,7 @@
 
 use tandem_sip::wire::HeaderName;
 
-use crate::script::{
+use super::script::{
     ANSWER, OFFER, Script, Way, each_way, eager_settings, on_one_machine, settings,
 };
 

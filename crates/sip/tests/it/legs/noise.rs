@@ -9,7 +9,7 @@ use tandem_sip::{
     wire::Message,
 };
 
-use crate::script::{
+use super::script::{
     ANSWER, HELD, OFFER, Script, Way, credentials, outgoing, settings, timed_settings, udp,
 };
 

@@ -6,7 +6,7 @@ use tandem_sip::{
     wire::{HeaderName, Message, Method, Peer, Request, Transport},
 };
 
-use crate::script::{ANSWER, HELD, OFFER, Script, Way, each_way, outgoing, settings, udp};
+use super::script::{ANSWER, HELD, OFFER, Script, Way, each_way, outgoing, settings, udp};
 
 const DESK: (&str, u16) = ("desk", 5061);
 const MOBILE: (&str, u16) = ("mobile", 5062);

@@ -2,7 +2,7 @@
 
 use tandem_sip::wire::HeaderName;
 
-use crate::script::{
+use super::script::{
     ANSWER, HELD, OFFER, Way, credentials, each_way, on_one_machine, outgoing, settings,
 };
 

@@ -15,7 +15,7 @@ use tandem_sip::{
     wire::{Message, Peer, Transport},
 };
 
-use crate::script::{Way, outgoing, settings, some_instant};
+use super::script::{Way, outgoing, settings, some_instant};
 
 /// Of the messages, in hundredths.
 const LOST: u64 = 25;
@@ -128,7 +128,7 @@ fn identity(name: &str, at: &str) -> Identity {
         branch_seed: name.into(),
         contact: format!("sip:{name}@{at}"),
         sent_by: at.into(),
-        ..crate::script::identity(settings())
+        ..super::script::identity(settings())
     }
 }
 

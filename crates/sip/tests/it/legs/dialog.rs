@@ -5,7 +5,7 @@ use tandem_sip::{
     wire::{HeaderName, Transport},
 };
 
-use crate::script::{
+use super::script::{
     ANSWER, HELD, OFFER, Script, Way, each_way, outgoing, peer, request, settings, udp,
 };
 
@@ -217,25 +217,25 @@ fn a_leg_that_moved_speaks_from_its_new_address() {
 
 #[test]
 fn a_call_without_a_contact_is_refused_12_1_1() {
-    let text = crate::script::invite_text(Transport::Udp, "", Some(OFFER))
+    let text = super::script::invite_text(Transport::Udp, "", Some(OFFER))
         .replace("Contact: <sip:bob@192.0.2.1:5060>\r\n", "");
-    let now = crate::script::some_instant();
-    let identity = crate::script::identity(settings());
+    let now = super::script::some_instant();
+    let identity = super::script::identity(settings());
     let refused = Leg::incoming(now, &request(&text), udp(), identity);
     assert_eq!(refused.unwrap_err().status, 400);
 }
 
 #[test]
 fn a_caller_of_rfc_2543_without_a_contact_is_reached_at_its_from() {
-    let invite = crate::script::invite_text(Transport::Udp, "", Some(OFFER))
+    let invite = super::script::invite_text(Transport::Udp, "", Some(OFFER))
         .replace("Contact: <sip:bob@192.0.2.1:5060>\r\n", "")
         .replace(";tag=far", "");
     let ack = invite
         .replace("INVITE sip", "ACK sip")
         .replace("1 INVITE", "1 ACK")
         .replace("<sip:tandem@example.com>", "<sip:tandem@example.com>;tag=ours");
-    let now = crate::script::some_instant();
-    let identity = crate::script::identity(settings());
+    let now = super::script::some_instant();
+    let identity = super::script::identity(settings());
     let mut leg = Leg::incoming(now, &request(&invite), udp(), identity).unwrap();
     leg.answer(now, ANSWER.into()).unwrap();
     leg.handle_request(now, &request(&ack), udp());

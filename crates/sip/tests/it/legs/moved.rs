@@ -3,7 +3,7 @@
 
 use tandem_sip::leg::{LegExport, LegStatus};
 
-use crate::script::{ANSWER, HELD, Script, Way};
+use super::script::{ANSWER, HELD, Script, Way};
 
 const NEW_HOST: &str = "198.51.100.10";
 

@@ -5,7 +5,7 @@ use tandem_sip::{
     wire::{HeaderName, Message, Transport},
 };
 
-use crate::script::{
+use super::script::{
     ANSWER, OFFER, Script, each_way, on_one_machine, peer, settings, stateless, udp,
 };
 
@@ -258,12 +258,12 @@ fn equal_requests_must_get_equal_stateless_answers_8_2_7() {
     let headers = "Require: teleport\r\n";
     let refused = || stateless(headers, Some(OFFER), settings());
     assert_eq!(refused(), refused());
-    let text = crate::script::invite_text(Transport::Udp, "", None).replace("INVITE", "BYE");
-    let stray = || answer_stray(&crate::script::request(&text), udp()).unwrap();
+    let text = super::script::invite_text(Transport::Udp, "", None).replace("INVITE", "BYE");
+    let stray = || answer_stray(&super::script::request(&text), udp()).unwrap();
     assert_eq!(stray(), stray());
     // Another call gets another tag (§19.3).
     let tag = |text: &str| {
-        let answer = answer_stray(&crate::script::request(text), udp()).unwrap();
+        let answer = answer_stray(&super::script::request(text), udp()).unwrap();
         Message::parse(&answer.bytes).unwrap().head().to_tag().unwrap().to_owned()
     };
     assert_ne!(tag(&text), tag(&text.replace("call@test", "other@test")));
@@ -271,14 +271,14 @@ fn equal_requests_must_get_equal_stateless_answers_8_2_7() {
 
 #[test]
 fn an_ack_must_never_be_answered_17() {
-    let text = crate::script::invite_text(Transport::Udp, "", None).replace("INVITE", "ACK");
-    assert_eq!(answer_stray(&crate::script::request(&text), udp()), None);
+    let text = super::script::invite_text(Transport::Udp, "", None).replace("INVITE", "ACK");
+    assert_eq!(answer_stray(&super::script::request(&text), udp()), None);
 }
 
 #[test]
 fn a_caller_without_a_tag_must_be_served_12_1_1() {
     let without = |text: &str| text.replace(";tag=far", "");
-    let text = without(&crate::script::invite_text(Transport::Udp, "", Some(OFFER)));
+    let text = without(&super::script::invite_text(Transport::Udp, "", Some(OFFER)));
     let mut call = Script::called_by(&text);
     call.answers().gives(&["200 INVITE+sdp"]);
     let bye = call.request_text("BYE", "", "");
@@ -296,7 +296,7 @@ fn a_refused_caller_that_tries_again_begins_another_call_8_1_3_5() {
             let first = call.invite.clone().unwrap();
             let text = String::from_utf8(first.to_bytes()).unwrap();
             let anew = text.replace("far-1", "far-9").replace("CSeq: 1", "CSeq: 2");
-            let anew = crate::script::request(&anew);
+            let anew = super::script::request(&anew);
             call.does(|leg, now| leg.refuse(now, status, "", &[]).unwrap());
             assert!(call.leg.begins_another(&anew) && !call.leg.owns(&anew));
             // The refused INVITE itself, and what belongs to it, do not.
@@ -306,7 +306,7 @@ fn a_refused_caller_that_tries_again_begins_another_call_8_1_3_5() {
             let refused = format!("{status} INVITE");
             call.gives(&[&refused, "Ended WeRefused"]);
             call.does(|leg, now| leg.handle_request(now, &anew, udp())).gives(&["481 INVITE"]);
-            let elsewhere = crate::script::request(&text.replace("call@test", "other@test"));
+            let elsewhere = super::script::request(&text.replace("call@test", "other@test"));
             assert!(!call.leg.begins_another(&elsewhere));
         }
         // By another way it is the same call (§8.2.2.2), and with our tag it is in its dialog.
@@ -315,7 +315,7 @@ fn a_refused_caller_that_tries_again_begins_another_call_8_1_3_5() {
         let merged = text.replace("far-1", "far-9");
         let inside = merged.replace("example.com>\r\nCall", "example.com>;tag=ours\r\nCall");
         for known in [merged, inside] {
-            assert!(!call.leg.begins_another(&crate::script::request(&known)), "{known}");
+            assert!(!call.leg.begins_another(&super::script::request(&known)), "{known}");
         }
     });
 }
@@ -400,14 +400,14 @@ fn an_unknown_extension_gets_420_and_is_named_8_2_2_3() {
 #[test]
 fn a_body_that_is_no_sdp_gets_415_and_what_is_accepted_8_2_3() {
     let headers = "Content-Type: text/plain\r\nContent-Disposition: session\r\n";
-    let text = crate::script::invite_text(Transport::Udp, headers, Some("hello"));
+    let text = super::script::invite_text(Transport::Udp, headers, Some("hello"));
     let text = text.replacen("Content-Type: application/sdp\r\n", "", 1);
-    let invite = crate::script::request(&text);
+    let invite = super::script::request(&text);
     let refused = tandem_sip::leg::Leg::incoming(
-        crate::script::some_instant(),
+        super::script::some_instant(),
         &invite,
         udp(),
-        crate::script::identity(settings()),
+        super::script::identity(settings()),
     )
     .unwrap_err();
     assert_eq!(refused.status, 415);
@@ -416,11 +416,11 @@ fn a_body_that_is_no_sdp_gets_415_and_what_is_accepted_8_2_3() {
 
 #[test]
 fn an_invite_in_an_unknown_dialog_gets_481_12_2_2() {
-    let text = crate::script::invite_text(Transport::Udp, "", Some(OFFER))
+    let text = super::script::invite_text(Transport::Udp, "", Some(OFFER))
         .replace("To: <sip:tandem@example.com>", "To: <sip:tandem@example.com>;tag=gone");
-    let invite = crate::script::request(&text);
-    let identity = crate::script::identity(settings());
-    let now = crate::script::some_instant();
+    let invite = super::script::request(&text);
+    let identity = super::script::identity(settings());
+    let now = super::script::some_instant();
     let refused = tandem_sip::leg::Leg::incoming(now, &invite, udp(), identity).unwrap_err();
     assert_eq!(refused.status, 481);
     let stray = answer_stray(&invite, udp()).unwrap();

@@ -6,7 +6,7 @@ use tandem_sip::{
     wire::HeaderName,
 };
 
-use crate::script::{ANSWER, HELD, OFFER, Script, Way, settings};
+use super::script::{ANSWER, HELD, OFFER, Script, Way, settings};
 
 const REQUIRED: &str = "Require: 100rel\r\n";
 const RACK: &str = "RAck: 1 1 INVITE\r\n";
@@ -233,8 +233,8 @@ fn an_offer_that_waits_for_theirs_does_not_keep_the_timer_due() {
 
 #[test]
 fn a_password_is_not_in_an_export() {
-    let mut with = crate::script::outgoing(settings());
-    with.credentials = Some(crate::script::credentials());
+    let mut with = super::script::outgoing(settings());
+    with.credentials = Some(super::script::credentials());
     let mut call = Way::Straight.caller_with(&with);
     let asks = "WWW-Authenticate: Digest realm=\"r\", nonce=\"n\"";
     call.far_says("INVITE", 401, asks, "").gives(&["INVITE+sdp", "ACK", "INVITE+sdp"]);

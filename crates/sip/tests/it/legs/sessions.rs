@@ -2,7 +2,7 @@
 
 use tandem_sip::{leg::Leg, wire::HeaderName};
 
-use crate::script::{
+use super::script::{
     ANSWER, HELD, OFFER, Script, Way, each_way, outgoing, settings, stateless, timed_settings,
 };
 

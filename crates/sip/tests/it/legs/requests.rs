@@ -6,7 +6,7 @@ use tandem_sip::{
     wire::{HeaderName, Message, Transport},
 };
 
-use crate::script::{ANSWER, HELD, OFFER, Script, each_way, invite_text, request, settings};
+use super::script::{ANSWER, HELD, OFFER, Script, each_way, invite_text, request, settings};
 
 const RELAY: &str = "Content-Type: application/dtmf-relay\r\n";
 
@@ -47,7 +47,7 @@ fn a_key_says_how_long_it_was_pressed() {
         for body in ["Signal=1\r\nDuration=400\r\n", "Signal=2\r\n"] {
             let text = call.request_text("INFO", RELAY, body);
             let info = Message::parse(&text).unwrap().into_request().unwrap();
-            call.leg.handle_request(call.now, &info, crate::script::udp());
+            call.leg.handle_request(call.now, &info, super::script::udp());
             while let Some(output) = call.leg.poll_output() {
                 if let Output::Event(LegEvent::Digit(InfoDigit { digit, duration_ms })) = output {
                     digits.push((digit, duration_ms));
@@ -119,7 +119,7 @@ fn allow_must_name_what_is_served_and_nothing_else_8_2_1_20_5() {
 #[test]
 fn replaces_must_not_be_claimed_while_nothing_is_replaced_3891_3() {
     let headers = "Require: replaces\r\nReplaces: x;to-tag=a;from-tag=b\r\n";
-    let refused = crate::script::stateless(headers, Some(OFFER), settings());
+    let refused = super::script::stateless(headers, Some(OFFER), settings());
     assert_eq!(refused.status, 420);
     assert!(String::from_utf8_lossy(&refused.bytes).contains("Unsupported: replaces\r\n"));
     each_way(|way| {
@@ -303,7 +303,7 @@ mod transfer_3515 {
                            from-tag%3Db%3Bearly-only>\r\nReferred-By: <sip:bob@example.com>\r\n";
             let text = call.request_text("REFER", headers, "");
             let refer = Message::parse(&text).unwrap().into_request().unwrap();
-            call.leg.handle_request(call.now, &refer, crate::script::udp());
+            call.leg.handle_request(call.now, &refer, crate::legs::script::udp());
             let Some(Output::Event(LegEvent::Refer(refer))) = call.leg.poll_output() else {
                 panic!("no transfer");
             };

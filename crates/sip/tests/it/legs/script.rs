@@ -10,7 +10,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use crate::words::{word_of, word_of_event};
+use super::words::{word_of, word_of_event};
 use tandem_sip::{
     auth::Credentials,
     leg::{

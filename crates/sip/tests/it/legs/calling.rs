@@ -5,7 +5,7 @@ use tandem_sip::{
     wire::{HeaderName, Message, Transport},
 };
 
-use crate::script::{ANSWER, OFFER, Script, Way, credentials, each_way, outgoing, peer, settings};
+use super::script::{ANSWER, OFFER, Script, Way, credentials, each_way, outgoing, peer, settings};
 
 #[test]
 fn a_call_rings_is_answered_and_we_hang_up() {
@@ -215,7 +215,7 @@ fn a_response_with_two_vias_is_dropped_8_1_3_3() {
 
 #[test]
 fn a_redirection_names_its_contacts_8_1_3_4() {
-    let mut leg = Leg::outgoing(crate::script::some_instant(), &outgoing(settings()));
+    let mut leg = Leg::outgoing(super::script::some_instant(), &outgoing(settings()));
     drop(leg.poll_output());
     each_way(|way| {
         let mut call = way.caller();
