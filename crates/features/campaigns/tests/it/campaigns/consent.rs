@@ -10,8 +10,8 @@ use tandem_campaigns::work;
 use tandem_center::numbering::Numbering;
 use tandem_sheets::Import;
 
-use crate::office::{MINUTE, Office, agent, lead};
-use crate::{agentless, reason};
+use super::office::{MINUTE, Office, agent, lead};
+use super::{agentless, reason};
 
 fn preview(office: &Office, file: &str) -> ListReport {
     let numbering = &Numbering::default();

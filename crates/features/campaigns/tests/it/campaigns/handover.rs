@@ -12,8 +12,8 @@ use tandem_center::dialer::Taker;
 use tandem_center::flow::IvrResult;
 use tandem_store::Data as _;
 
-use crate::office::{MINUTE, Office, START, agent, lead, phone, settings};
-use crate::{HOUR, reason};
+use super::office::{MINUTE, Office, START, agent, lead, phone, settings};
+use super::{HOUR, reason};
 
 /// Busy numbers are tried twice, and then go to a person, as do scores of 1.
 fn survey(more: &Value) -> Value {

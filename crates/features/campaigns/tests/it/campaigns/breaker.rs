@@ -6,8 +6,8 @@ use tandem_campaigns::leads::NewLead;
 use tandem_center::dialer::Taker;
 use tandem_center::{InviteFailure, LegNumber, Seen};
 
-use crate::agentless;
-use crate::office::{MINUTE, Office, lead, phone};
+use super::agentless;
+use super::office::{MINUTE, Office, lead, phone};
 
 fn office(leads: impl Iterator<Item = NewLead>) -> Office {
     let mut more = agentless();

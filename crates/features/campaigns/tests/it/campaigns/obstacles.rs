@@ -7,8 +7,8 @@ use tandem_campaigns::leads::{LeadState, NewLead};
 use tandem_campaigns::{checks, outage, texts};
 use tandem_center::{CallId, Command, InviteFailure, LegNumber, Seen};
 
-use crate::office::{MINUTE, NODE, Office, START, lead, settings};
-use crate::{HOUR, agentless};
+use super::office::{MINUTE, NODE, Office, START, lead, settings};
+use super::{HOUR, agentless};
 
 fn debtor(number: u32, amount: &str) -> NewLead {
     NewLead {

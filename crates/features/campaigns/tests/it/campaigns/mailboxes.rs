@@ -7,7 +7,7 @@ use tandem_center::CallId;
 use tandem_center::dialer::Taker;
 use tandem_dialer::Pacer;
 
-use crate::office::{MINUTE, Office, agent, lead};
+use super::office::{MINUTE, Office, agent, lead};
 
 fn connects(office: &mut Office) -> CallId {
     office.is_ready("ana");
