@@ -8,7 +8,7 @@ use raft::eraftpb::EntryType;
 use std::collections::BTreeSet;
 use tandem_cluster::{ConfState, Log, MembershipChange, MemoryLog, Millis, NodeId, ProposalId};
 
-use crate::world::{self, World};
+use super::world::{self, World};
 
 /// Seeds of a run, unless `TANDEM_SEEDS` says another number.
 const SEEDS: u64 = 250;
@@ -298,7 +298,7 @@ fn members_change_in_a_storm_and_nothing_is_lost() {
             Ok(counts) => passed.push(counts),
             Err(why) => println!(
                 "seed {seed}: {why}\n  TANDEM_SEED={seed} cargo test -p tandem-cluster --test \
-                 membership_storm replay -- --nocapture"
+                 it membership_storm::replay -- --nocapture"
             ),
         }
     }
@@ -325,7 +325,7 @@ fn members_change_in_a_storm_and_nothing_is_lost() {
     assert!(mean(|counts| counts.disk_failures) > 20, "failed disks of ten seeds");
 }
 
-/// `TANDEM_SEED=42 cargo test -p tandem-cluster --test simulation membership_storm::replay -- --nocapture`
+/// `TANDEM_SEED=42 cargo test -p tandem-cluster --test it membership_storm::replay -- --nocapture`
 #[test]
 fn replay() {
     let seed = environment("TANDEM_SEED").unwrap_or(0);

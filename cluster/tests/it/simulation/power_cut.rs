@@ -1,6 +1,6 @@
 //! Power cuts: what was acknowledged is never lost, wherever the power goes.
 
-use crate::world::{self, World};
+use super::world::{self, World};
 
 /// Proposes at whoever leads, under loss, and cuts the power of whoever performs step `cut`.
 fn cut_after(seed: u64, cut: u64) -> World {

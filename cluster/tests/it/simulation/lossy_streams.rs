@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::world::{Streams, World};
+use super::world::{Streams, World};
 
 const SEEDS: u64 = 20;
 

@@ -2,7 +2,7 @@
 //!
 //! It silences panics while it runs, because a lost vote makes raft-rs itself panic.
 
-use crate::world;
+use super::world;
 
 #[test]
 fn a_program_that_acknowledges_before_it_syncs_is_caught() {

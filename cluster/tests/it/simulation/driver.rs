@@ -6,7 +6,7 @@ use tandem_cluster::{
     Entry, MembershipChange, MemoryLog, Message, MessageType, Options, ProposalId,
 };
 
-use crate::world::{self, World};
+use super::world::{self, World};
 
 fn data(history: &world::History) -> Vec<&[u8]> {
     history.iter().map(|(_, _, data)| data.as_slice()).collect()

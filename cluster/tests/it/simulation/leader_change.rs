@@ -4,7 +4,7 @@
 use tandem_cluster::driver::ProposeError;
 use tandem_cluster::{Entry, Log, Message, MessageType, NodeId, Output, ProposalId, ReadId};
 
-use crate::world::{TICK_MS, World};
+use super::world::{TICK_MS, World};
 
 /// A read is given up after so many ticks: four election time-outs.
 const READ_TICKS_MAX: u64 = 48;

@@ -1,0 +1,4 @@
+//! The Raft driver and the shared storage under simulated faults.
+
+mod shared_storage;
+mod simulation;
