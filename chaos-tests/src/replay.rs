@@ -125,8 +125,8 @@ fn smallest(seed: u64, shrunk: &Shrunk) -> String {
     );
     match written(&format!("seed-{seed}.schedule"), &text) {
         Ok(path) => format!(
-            "{said}\nto replay it: TANDEM_SCHEDULE={} cargo test -p chaos-tests --test schedules \
-             one -- --nocapture\nto keep it as a test: copy it to {}",
+            "{said}\nto replay it: TANDEM_SCHEDULE={} cargo test -p chaos-tests --test it \
+             schedules::one -- --nocapture\nto keep it as a test: copy it to {}",
             path.display(),
             schedules().display()
         ),

@@ -56,7 +56,7 @@ fn read(path: &Path) -> Schedule {
     Schedule::parse(&text).expect("the schedule is one")
 }
 
-/// `TANDEM_SCHEDULE=path cargo test -p chaos-tests --test schedules one -- --nocapture`
+/// `TANDEM_SCHEDULE=path cargo test -p chaos-tests schedules::one -- --nocapture`
 #[test]
 fn one() {
     let Ok(path) = std::env::var("TANDEM_SCHEDULE") else { return };

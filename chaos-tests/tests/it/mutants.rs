@@ -3,9 +3,6 @@
 //!
 //! What caught one is kept and played first, since a search takes minutes. A kept storm that does
 //! not catch its mutant any more, because the centre decides otherwise by now, is searched anew.
-//!
-//! In a file of its own, since it silences panics: the centre's own checks of a debug build and
-//! raft-rs panic, too, at what the claims call wrong.
 
 use std::path::PathBuf;
 use std::sync::Mutex;

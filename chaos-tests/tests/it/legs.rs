@@ -14,7 +14,7 @@ fn number(name: &str) -> Option<u64> {
 /// Says what breaks, in the fewest steps that were found.
 fn describe(plan: &LegPlan, claim: &str) -> String {
     let smallest = plan.shrunk(claim);
-    let again = format!("TANDEM_LEG_SEED={} cargo test -p chaos-tests --test legs one", plan.seed);
+    let again = format!("TANDEM_LEG_SEED={} cargo test -p chaos-tests legs::one", plan.seed);
     format!("{smallest:#?}\n{}\nto replay it: {again} -- --nocapture", smallest.lines().join("\n"))
 }
 
@@ -66,7 +66,7 @@ fn equal_plans_give_equal_worlds() {
     }
 }
 
-/// `TANDEM_LEG_SEED=42 cargo test -p chaos-tests --test legs one -- --nocapture`
+/// `TANDEM_LEG_SEED=42 cargo test -p chaos-tests legs::one -- --nocapture`
 #[test]
 fn one_seed_again() {
     let plan = LegPlan::seeded(number("TANDEM_LEG_SEED").unwrap_or(1));
