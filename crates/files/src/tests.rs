@@ -91,6 +91,17 @@ async fn the_scrub_finds_a_flipped_bit_and_the_repair_loop_replaces_the_copy() {
 }
 
 #[tokio::test]
+async fn the_pause_of_the_scrub_depends_on_the_files_and_not_on_a_stall() {
+    let site = Site::of(1).await;
+    site.put(1, b"contract").await;
+    *lock(&site.rows(1).delay) = Duration::from_millis(200);
+    assert_eq!(site.at(1).scrub_round().await.unwrap(), Duration::from_secs(10));
+    site.put(1, &vec![0; 1_000_000 - 8]).await;
+    // A hundred times 125 ms for the bytes and 2 ms for the files.
+    assert_eq!(site.at(1).scrub_round().await.unwrap(), Duration::from_millis(12_700));
+}
+
+#[tokio::test]
 async fn a_copy_continues_where_it_stopped_and_a_wrong_beginning_is_discarded() {
     let site = Site::of(2).await;
     for (content, beginning) in [("first file", "first"), ("second file", "wrong")] {

@@ -27,6 +27,8 @@ struct Node {
 pub(super) struct Rows {
     pub(super) needed: Mutex<BTreeMap<Key, Need>>,
     pub(super) are_in_doubt: AtomicBool,
+    /// How long reading a page takes.
+    pub(super) delay: Mutex<Duration>,
 }
 
 impl Site {
@@ -170,7 +172,13 @@ impl Needs for Rows {
     fn page(&self, after: Option<Key>) -> Pending<'_, io::Result<Vec<Key>>> {
         let needed = lock(&self.needed);
         let later = needed.keys().filter(|key| Some(*key) > after.as_ref());
-        Box::pin(std::future::ready(Ok(later.take(7).cloned().collect())))
+        let (page, delay) = (later.take(7).cloned().collect(), *lock(&self.delay));
+        Box::pin(async move {
+            if !delay.is_zero() {
+                tokio::time::sleep(delay).await;
+            }
+            Ok(page)
+        })
     }
 
     fn of(&self, keys: Vec<Key>) -> Pending<'_, io::Result<Vec<Need>>> {
