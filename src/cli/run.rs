@@ -11,6 +11,7 @@ use tandem_drill::solutions::{self, Solution};
 use tandem_settings::address::machine;
 use tandem_settings::config::entries::Role;
 use tandem_settings::config::sections::{Log, LogFormat};
+use tandem_settings::config::types::DelayMs;
 use tandem_settings::config::{Config, Origin};
 use tracing_subscriber::EnvFilter;
 
@@ -59,6 +60,8 @@ impl Arguments {
         if let Some(data) = self.data {
             config.node.data = data;
         }
+        replace_delay("TANDEM_TASK_DELAY_MS_MAX", &mut config.limits.task_delay_ms_max)?;
+        replace_delay("TANDEM_SPEECH_TIMEOUT_MS", &mut config.speech.timeout_ms)?;
         if file.is_some() && config.speech.models.is_none() && !has_models(&config) {
             // `tandem speech install` knows nothing of solutions, and one copy serves them all.
             config.speech.models = Config::built_in().speech_models().canonicalize().ok();
@@ -106,6 +109,15 @@ impl Arguments {
         }
         runtime.block_on(start::run(config))
     }
+}
+
+/// Replaces a setting with an environment variable, which also reaches the nodes of a demo or a drill.
+fn replace_delay(variable: &str, setting: &mut DelayMs) -> anyhow::Result<()> {
+    let Some(text) = std::env::var_os(variable) else { return Ok(()) };
+    let number: i64 =
+        text.to_string_lossy().parse().with_context(|| format!("{variable} is not a number"))?;
+    *setting = DelayMs::try_from(number).with_context(|| format!("{variable} is out of range"))?;
+    Ok(())
 }
 
 fn has_models(config: &Config) -> bool {

@@ -6,13 +6,16 @@
 use std::fs;
 use std::net::SocketAddr;
 use std::path::Path;
+use std::process::Command;
 use std::time::Duration;
 
 use tandem::start::start;
 use tandem_settings::config::Config;
+use tandem_settings::config::types::DelayMs;
 
 use crate::support::line::Line;
-use crate::support::{fresh_directory, wait_until};
+use crate::support::person::A_MINUTE;
+use crate::support::{fresh_directory, program, wait_until};
 
 const ADDRESS: &str = "127.0.0.9";
 /// Well below Timer H.
@@ -72,6 +75,47 @@ fn an_invite_that_has_no_hop_left_leaves_nothing_behind() {
     wait_until("nothing is left", SOON, || {
         node.router.calls_active() == 0 && node.router.dialogs_bound() == 0
     });
+}
+
+#[test]
+fn calls_are_refused_while_tasks_are_later_than_the_setting() {
+    let default = config().limits.task_delay_ms_max;
+    assert_eq!(default.get(), 150);
+    for (limit, status) in [(default, 503), (DelayMs::of::<1_000>(), 200)] {
+        let ip = format!("127.0.{}.9", status / 100);
+        let mut config = config_on(&ip);
+        config.limits.task_delay_ms_max = limit;
+        let mut runtime = tokio::runtime::Builder::new_multi_thread();
+        let runtime = runtime.worker_threads(1).enable_all().build().unwrap();
+        let running = runtime.block_on(start(config)).unwrap();
+        let node = &running.node;
+        wait_until("the configuration is in force", A_MINUTE, || {
+            node.replica.read_local(|machine| !machine.center().directory().numbers.is_empty())
+        });
+        // Occupies the node's only thread, so that every other task is late.
+        runtime.spawn(async {
+            loop {
+                std::thread::sleep(Duration::from_millis(300));
+                tokio::task::yield_now().await;
+            }
+        });
+        wait_until("tasks are late", A_MINUTE, || node.lag.get() > default.duration());
+        let mut caller = Line::new(&ip, format!("{ip}:5060").parse().unwrap());
+        let sdp = caller.sdp("sendrecv");
+        caller.calls("caller", "echo", &sdp);
+        assert_eq!(caller.repeats_until(&[200, 503], A_MINUTE).status(), status);
+    }
+}
+
+#[test]
+fn a_bad_limit_in_the_environment_is_named() {
+    for (value, error) in [("soon", "is not a number"), ("10", "is out of range")] {
+        let mut run = Command::new(program());
+        run.arg("run").current_dir(fresh_directory("places"));
+        let said = run.env("TANDEM_TASK_DELAY_MS_MAX", value).output().unwrap().stderr;
+        let said = String::from_utf8(said).unwrap();
+        assert!(said.contains(&format!("TANDEM_TASK_DELAY_MS_MAX {error}")), "{said}");
+    }
 }
 
 fn config() -> Config {

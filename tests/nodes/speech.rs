@@ -8,8 +8,8 @@ mod latency;
 mod outside_bot;
 
 use std::net::SocketAddr;
+use std::path::PathBuf;
 use std::process::Command;
-use std::sync::Mutex;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -23,9 +23,6 @@ use crate::support::{Node, fresh_directory, program, wait_until};
 /// After this time without an effect a caller speaks again: the words fell into an announcement or a takeover.
 const REPEATS_AFTER: Duration = Duration::from_secs(4);
 
-/// A caller who is not heard in time speaks again, so these tests do not share the cores.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
-
 /// The section that gives a node its models.
 fn with_models() -> String {
     let models = std::env::var("TANDEM_SPEECH_MODELS")
@@ -35,6 +32,12 @@ fn with_models() -> String {
 
 /// One node at this address, with an administrator, the queue `service`, and flows that are dialled by their names.
 fn node_with(ip: &str, flows: &[(&str, &str)], more: &str) -> (Node, Person) {
+    let node = Node::start(&config_with(ip, flows, more), &format!("{ip}:8080"));
+    let admin = Person::at(node.http, "admin");
+    (node, admin)
+}
+
+fn config_with(ip: &str, flows: &[(&str, &str)], more: &str) -> PathBuf {
     let folder = fresh_directory("speech");
     std::fs::create_dir(folder.join("flows")).unwrap();
     let mut text = format!(
@@ -46,9 +49,7 @@ fn node_with(ip: &str, flows: &[(&str, &str)], more: &str) -> (Node, Person) {
         text += &format!("[[number]]\nnumber = '{name}'\nflow = '{name}'\n");
     }
     std::fs::write(folder.join("node.toml"), text).unwrap();
-    let node = Node::start(&folder.join("node.toml"), &format!("{ip}:8080"));
-    let admin = Person::at(node.http, "admin");
-    (node, admin)
+    folder.join("node.toml")
 }
 
 /// Waits until the node's speech process has become ready so many times.

@@ -68,11 +68,6 @@ const CALLS_ENDED_MAX: usize = 16_384;
 /// election: callers wait for its end, as they do for any commit.
 const ELECTION_MAX: Duration = Duration::from_secs(2);
 
-/// Delay of the runtime's tasks at which calls are refused. SIP's T1 is 500 ms: what is answered
-/// later than that is sent twice, and the load doubles.
-/// A debug build tolerates more: it is slower, and tests run many nodes on the same cores.
-const LAG_MAX: Duration = Duration::from_millis(if cfg!(debug_assertions) { 900 } else { 150 });
-
 /// What the actors of a node share.
 #[derive(Debug)]
 pub struct Node {
@@ -213,7 +208,7 @@ impl Node {
         } else if ended >= CALLS_ENDED_MAX {
             Err(NoPlace::Unacknowledged)
         } else if self.arrivals_uncommitted.load(Ordering::Relaxed) >= ARRIVALS_UNCOMMITTED_MAX
-            || self.lag.get() > LAG_MAX
+            || self.lag.get() > self.config.limits.task_delay_ms_max.duration()
         {
             Err(NoPlace::Overload)
         } else {

@@ -1,14 +1,14 @@
 //! Whole dialogues, and what happens to them when a node or its speech process dies.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
 use tandem_drill::solutions;
 
-use super::{Caller, ONE_AT_A_TIME, add_article, install, is_listening, node_with, with_models};
+use super::{Caller, add_article, config_with, install, is_listening, node_with, with_models};
 use crate::support::cluster::{Cluster, others};
 use crate::support::person::{A_MINUTE, Person};
-use crate::support::wait_until;
+use crate::support::{Node, fresh_directory, wait_until};
 
 /// What a driver says in English and in Chinese: the file, the phrase that it holds, and a part of what they are told then.
 const DRIVER: [[(&str, &str, &str); 2]; 11] = [
@@ -30,7 +30,6 @@ const TURNS_BEFORE_THE_KILL: usize = 2;
 
 #[test]
 fn drivers_get_everything_by_voice_in_both_languages_though_their_node_is_killed() {
-    let _alone = ONE_AT_A_TIME.lock();
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let answers = concat!(env!("CARGO_MANIFEST_DIR"), "/config/solutions/car/service.json");
     runtime.block_on(async { solutions::serve(answers.into(), solutions::SERVICE).unwrap() });
@@ -79,7 +78,6 @@ fn drivers_get_everything_by_voice_in_both_languages_though_their_node_is_killed
 
 #[test]
 fn the_bot_answers_from_an_article_and_keys_take_over_when_the_speech_process_is_killed() {
-    let _alone = ONE_AT_A_TIME.lock();
     let flow = r#"
         start = "pick_up"
         steps.pick_up = { do = "answer", next = "ask" }
@@ -98,6 +96,43 @@ fn the_bot_answers_from_an_article_and_keys_take_over_when_the_speech_process_is
     caller.says("when-do-you-open", "open");
     caller.says("no-thanks", "thank");
     caller.voice.hears_speech_after(Instant::now());
+    kill_process(speech_process(&node), Signal::KILL).unwrap();
+    wait_until("keys are offered", A_MINUTE, || node.log_text().contains("offered keys"));
+    caller.line.presses('1');
+    caller.waits_for_an_agent();
+    is_listening(&node, 2);
+}
+
+#[test]
+fn a_frozen_speech_process_is_given_up_after_the_default_timeout() {
+    let flow = r#"
+        start = "pick_up"
+        steps.pick_up = { do = "answer", next = "menu" }
+        steps.menu = { do = "menu", prompts = "Press 1.", choices = { 1 = "person" }, phrases = { 1 = ["news"] }, on_failure = "menu" }
+        steps.person = { do = "enqueue", queue = "service" }
+    "#;
+    let config = config_with("127.0.33.9", &[("menu", flow)], &with_models());
+    let by_default = ["env", "-u", "TANDEM_SPEECH_TIMEOUT_MS"].map(String::from);
+    let mut node =
+        Node::start_under(&by_default, &config, "127.0.33.9:8080", &fresh_directory("node"));
+    node.wait_new_cluster();
+    is_listening(&node, 1);
+    let admin = Person::at(node.http, "admin");
+    let mut caller = Caller::dials("menu", "127.0.33.9:5060".parse().unwrap(), &admin);
+    caller.voice.hears_speech_after(Instant::now());
+
+    let (process, frozen) = (speech_process(&node), Instant::now());
+    kill_process(process, Signal::STOP).unwrap();
+    wait_until("keys are offered", A_MINUTE, || node.log_text().contains("offered keys"));
+    let waited = frozen.elapsed();
+    kill_process(process, Signal::CONT).unwrap();
+    // The default is 0.7 s. The other tests allow 5 s.
+    assert!(waited < Duration::from_secs(4), "{waited:?}");
+    caller.line.presses('1');
+    caller.waits_for_an_agent();
+}
+
+fn speech_process(node: &Node) -> Pid {
     let tasks = std::fs::read_dir(format!("/proc/{}/task", node.pid())).unwrap();
     let children: String = tasks
         .map(|task| {
@@ -109,9 +144,5 @@ fn the_bot_answers_from_an_article_and_keys_take_over_when_the_speech_process_is
             .is_ok_and(|line| line.contains("speech\0serve"))
     };
     let child = children.split_whitespace().find(is_speech).unwrap();
-    kill_process(Pid::from_raw(child.parse().unwrap()).unwrap(), Signal::KILL).unwrap();
-    wait_until("keys are offered", A_MINUTE, || node.log_text().contains("offered keys"));
-    caller.line.presses('1');
-    caller.waits_for_an_agent();
-    is_listening(&node, 2);
+    Pid::from_raw(child.parse().unwrap()).unwrap()
 }

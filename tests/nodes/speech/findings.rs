@@ -6,7 +6,7 @@ use serde_json::json;
 use tandem_client::protocol::Do;
 use tandem_client::{Client, Options};
 
-use super::{Caller, ONE_AT_A_TIME, is_listening, node_with, with_models};
+use super::{Caller, is_listening, node_with, with_models};
 use crate::support::line::Line;
 use crate::support::person::A_MINUTE;
 use crate::support::wait_until;
@@ -14,7 +14,6 @@ use crate::support::wait_until;
 #[test]
 #[ignore = "a measurement"]
 fn a_rule_finds_its_phrase_while_the_call_goes_on() {
-    let _alone = ONE_AT_A_TIME.lock();
     let sip = "127.0.33.35:5060".parse().unwrap();
     let mut phone = Line::new("127.0.0.1", sip);
     let more = format!(

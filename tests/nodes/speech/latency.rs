@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use tandem_client::protocol::Do;
 use tandem_client::{Client, Options};
 
-use super::{Caller, ONE_AT_A_TIME, add_article, is_listening, node_with, with_models};
+use super::{Caller, add_article, is_listening, node_with, with_models};
 use crate::support::line::Line;
 use crate::support::line::voice::{LOUD, Voice};
 use crate::support::person::A_MINUTE;
@@ -25,7 +25,6 @@ fn flow(step: &str) -> String {
 #[test]
 #[ignore = "a measurement"]
 fn the_wait_for_an_answer_and_for_the_prompt_to_get_quieter() {
-    let _alone = ONE_AT_A_TIME.lock();
     let prompts = fresh_directory("prompts");
     let mut sox = std::process::Command::new("sox");
     sox.args(["-n", "-r8000", "-b16"]).arg(prompts.join("tone.wav"));
@@ -68,7 +67,6 @@ fn the_wait_for_an_answer_and_for_the_prompt_to_get_quieter() {
 #[test]
 #[ignore = "a measurement"]
 fn the_wait_for_a_live_line_and_its_suggestion() {
-    let _alone = ONE_AT_A_TIME.lock();
     let sip = "127.0.33.13:5060".parse().unwrap();
     let phones: Vec<Line> = (0..5).map(|_| Line::new("127.0.0.1", sip)).collect();
     let mut more = with_models();

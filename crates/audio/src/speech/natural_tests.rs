@@ -195,7 +195,12 @@ impl Fixture {
     fn run(&self, model: &str) {
         let url = format!("http://{}", self.listener.local_addr().unwrap());
         let status = Status { voice_model: Some(model.into()), ..Status::default() };
-        self.process.set(Some(Endpoint { url, token: Secret::new("secret"), status }));
+        self.process.set(Some(Endpoint {
+            url,
+            token: Secret::new("secret"),
+            status,
+            timeout: std::time::Duration::from_secs(5),
+        }));
     }
 
     fn restart(&mut self) {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
 use tandem_settings::config::types::Secret;
 use tandem_speech_api::Status;
@@ -16,6 +17,8 @@ pub struct Endpoint {
     pub token: Secret,
     /// What it can do.
     pub status: Status,
+    /// It counts as frozen when a sign of life takes longer.
+    pub timeout: Duration,
 }
 
 /// A handle; its clones name the same process. The node's supervisor keeps it current.

@@ -12,8 +12,6 @@ use tokio::time::{Instant, sleep_until};
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 
-use super::supervisor::ANSWER_WITHIN;
-
 /// Packets that wait for the process: five seconds. Later ones are dropped, and become silence.
 pub(super) const PACKETS_MAX: usize = 250;
 
@@ -104,7 +102,7 @@ async fn run(
             () = sleep_until(clock.overdue()) => SampleClock::SILENCE.to_vec(),
         };
         ensure!(
-            is_answered || pinged.elapsed() < ANSWER_WITHIN,
+            is_answered || pinged.elapsed() < endpoint.timeout,
             "the speech process is behind with the audio"
         );
         if !is_transcript && is_answered && pinged.elapsed() > PING_EVERY {
@@ -165,8 +163,12 @@ mod tests {
     async fn a_turn_gives_up_on_a_process_that_does_not_read_its_audio() {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap());
-        let endpoint =
-            Arc::new(Endpoint { url, token: Secret::new("t"), status: Status::default() });
+        let endpoint = Arc::new(Endpoint {
+            url,
+            token: Secret::new("t"),
+            status: Status::default(),
+            timeout: tandem_settings::config::Config::built_in().speech.timeout_ms.duration(),
+        });
         let listen = Listen { expect: Expect::Choice, language: None, phrases: Vec::new() };
         let ((_sender, audio), mut tell) = (mpsc::channel(1), drop);
         let accept =

@@ -19,11 +19,8 @@ use crate::node::Node;
 
 const ENGINE: &str = "the speech process";
 
-/// How often the process is asked whether it is there, and how long it may take. Together they bound how long callers talk
-/// to a frozen process. A debug build tolerates more, because tests share their cores.
+/// How often the process is checked. With `[speech] timeout_ms`, it bounds how long callers talk to a frozen process.
 const ASK_EVERY: Duration = Duration::from_millis(250);
-pub(super) const ANSWER_WITHIN: Duration =
-    Duration::from_millis(if cfg!(debug_assertions) { 5_000 } else { 700 });
 
 /// A child that has not answered for this long is killed and started again.
 const SILENT_MAX: Duration = Duration::from_secs(20);
@@ -45,7 +42,7 @@ pub(crate) async fn supervise(node: Weak<Node>) {
         let Err(error) = match &config.url {
             Some(url) => {
                 let token = config.token.clone().unwrap_or_else(|| Secret::new(""));
-                watch(&process, url.as_str().trim_end_matches('/'), token).await
+                watch(&process, &config, url.as_str().trim_end_matches('/'), token).await
             }
             None if models.join("installed.json").exists() => {
                 run_child(&process, &config, &models).await
@@ -109,13 +106,19 @@ async fn run_child(
     let url = format!("http://{address}");
     tokio::select! {
         status = child.wait() => bail!("it ended ({})", status?),
-        error = watch(process, &url, Secret::new(&token)) => error,
+        error = watch(process, config, &url, Secret::new(&token)) => error,
     }
 }
 
 /// Returns when the process has been silent for too long.
-async fn watch(process: &Process, url: &str, token: Secret) -> anyhow::Result<Infallible> {
-    let client = reqwest::Client::builder().no_proxy().timeout(ANSWER_WITHIN).build()?;
+async fn watch(
+    process: &Process,
+    config: &Speech,
+    url: &str,
+    token: Secret,
+) -> anyhow::Result<Infallible> {
+    let timeout = config.timeout_ms.duration();
+    let client = reqwest::Client::builder().no_proxy().timeout(timeout).build()?;
     let mut answered = Instant::now();
     loop {
         let request = client.get(format!("{url}{STATUS_PATH}")).bearer_auth(token.reveal());
@@ -128,6 +131,7 @@ async fn watch(process: &Process, url: &str, token: Secret) -> anyhow::Result<In
                         url: url.to_owned(),
                         token: token.clone(),
                         status,
+                        timeout,
                     }));
                     process.report(ENGINE, None);
                 }

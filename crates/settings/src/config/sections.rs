@@ -11,8 +11,8 @@ use serde::{Deserialize, Serialize};
 
 use super::secrets::Secrets;
 use super::types::{
-    AnswerSeconds, CallsMax, DrainSeconds, ElectionTicks, HttpUrl, KeepDays, Megabytes, Name,
-    NodeNumber, RecordsMegabytes, ReloadSeconds, Secret, SnapshotEntries, TickMs,
+    AnswerSeconds, CallsMax, DelayMs, DrainSeconds, ElectionTicks, HttpUrl, KeepDays, Megabytes,
+    Name, NodeNumber, RecordsMegabytes, ReloadSeconds, Secret, SnapshotEntries, TickMs,
 };
 
 /// This node.
@@ -167,11 +167,19 @@ pub struct Limits {
     /// progress can still be written down. Below 256 MB they are refused whatever is set here: the
     /// log needs that.
     pub disk_free_mb_min: Megabytes,
+    /// New calls are refused while work waits longer than this for a core. Phones repeat a request after 500 ms, so a
+    /// value near that can double the load. 1000 or more turns this off. The variable
+    /// `TANDEM_TASK_DELAY_MS_MAX` replaces it.
+    pub task_delay_ms_max: DelayMs,
 }
 
 impl Default for Limits {
     fn default() -> Self {
-        Self { calls_max: CallsMax::of::<5_000>(), disk_free_mb_min: Megabytes::of::<64>() }
+        Self {
+            calls_max: CallsMax::of::<5_000>(),
+            disk_free_mb_min: Megabytes::of::<64>(),
+            task_delay_ms_max: DelayMs::of::<150>(),
+        }
     }
 }
 

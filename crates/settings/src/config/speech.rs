@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Config;
-use super::types::{EngineUrl, HttpUrl, Megabytes, Secret, SpeechThreads};
+use super::types::{DelayMs, EngineUrl, HttpUrl, Megabytes, Secret, SpeechThreads};
 
 /// Speech synthesis and recognition: docs/operate/speech.md.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
@@ -24,6 +24,9 @@ pub struct Speech {
     pub models: Option<PathBuf>,
     /// The cores that this process may use for recognition.
     pub threads: SpeechThreads,
+    /// Callers use keys while the speech process takes longer than this to show that it is alive. The variable
+    /// `TANDEM_SPEECH_TIMEOUT_MS` replaces it.
+    pub timeout_ms: DelayMs,
     /// A speech process on another machine, which is used instead.
     pub url: Option<HttpUrl>,
     /// The token that it was started with. Prefer `token_file`.
@@ -82,6 +85,7 @@ impl Default for Speech {
             cache_mb_max: Megabytes::of::<256>(),
             models: None,
             threads: SpeechThreads::of::<1>(),
+            timeout_ms: DelayMs::of::<700>(),
             url: None,
             token: None,
             token_file: None,

@@ -226,6 +226,18 @@ bounded!(
     /// Threads that recognise speech.
     SpeechThreads: u16, 1..=64, " threads");
 bounded!(
+    /// How late something may be, in milliseconds.
+    DelayMs: u64, 50..=10_000, " ms");
+
+impl DelayMs {
+    /// The delay as a duration.
+    #[must_use]
+    pub const fn duration(self) -> std::time::Duration {
+        std::time::Duration::from_millis(self.0)
+    }
+}
+
+bounded!(
     /// Milliseconds of one Raft tick.
     TickMs: u64, 5..=1_000, " ms");
 bounded!(
