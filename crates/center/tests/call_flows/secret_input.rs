@@ -16,7 +16,8 @@ last = { do = "hang_up" }
 "#;
 
 fn after(result: IvrResult) -> (Next, Variables) {
-    let (flow, mut variables) = (Flow::parse("test", FLOW).unwrap(), Variables::default());
+    let (flow, mut variables) =
+        (Flow::parse("test", FLOW).expect("it is valid"), Variables::default());
     let first = start(&flow, &mut variables, Context { open: &|_| true, rated: &mut vec![] });
     let Next::Act(position, _) = first else { panic!("{first:?}") };
     let logged = flow.conceal("pin", result, |input| {
