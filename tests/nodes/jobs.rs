@@ -1,6 +1,4 @@
 //! Jobs on three nodes: an import and an inspection outlive their job leader. An import can be cancelled, and holds up nobody.
-//!
-//! `TANDEM_CUSTOMERS=100000` with `--release` makes the last test a benchmark.
 
 use std::net::SocketAddr;
 use std::process::Command;
@@ -79,7 +77,18 @@ fn an_import_and_an_inspection_outlive_the_job_leader_and_an_import_is_cancelled
 
 #[test]
 fn chats_and_lookups_go_on_during_an_import() {
-    let count = std::env::var("TANDEM_CUSTOMERS").map_or(2_000_u32, |count| count.parse().unwrap());
+    slowest_during_an_import(2_000);
+}
+
+#[test]
+#[ignore = "a benchmark: benches/run import"]
+fn a_large_import_delays_nobody_for_long() {
+    let slowest = slowest_during_an_import(100_000);
+    assert!(slowest < LATENCY_MAX, "{slowest:?}");
+}
+
+/// Asserts that chat messages and lookups succeed during an import, and that its steps are short.
+fn slowest_during_an_import(count: u32) -> Duration {
     let cluster = Cluster::start_with("127.0.36.2", 15, |_, text| {
         let text = text.replacen("[http]\n", "[http]\ntrusted_proxies = ['127.0.0.0/8']\n", 1);
         text + "\n[[channel]]\nid = 'chat'\nqueue = 'support'\nchat = {}\n"
@@ -99,7 +108,7 @@ fn chats_and_lookups_go_on_during_an_import() {
     });
     assert_eq!((status, &answer["added"]), (200, &json!(count)), "{answer}");
     println!("{count} customers were imported in {:.1?}", began.elapsed());
-    for (what, mut times) in ["chat message", "customer lookup"].into_iter().zip(times) {
+    for (what, times) in ["chat message", "customer lookup"].into_iter().zip(&mut times) {
         times.sort();
         let (median, p99) = (times[times.len() / 2], times[times.len() * 99 / 100]);
         let slowest = times[times.len() - 1];
@@ -107,12 +116,12 @@ fn chats_and_lookups_go_on_during_an_import() {
             "{what}: p50 {median:.0?}, p99 {p99:.0?}, slowest {slowest:.0?} of {}",
             times.len()
         );
-        assert!(cfg!(debug_assertions) || slowest < LATENCY_MAX);
     }
     let steps = "SELECT steps FROM job WHERE kind = 'customer-import'";
     let records = tandem_store::Reader::of_node(&cluster.nodes[0].data).connect().unwrap();
     let steps: u32 = records.query_row(steps, [], |row| row.get(0)).unwrap();
     assert!(steps >= count / 100, "{steps} steps are too few to be short");
+    times.into_iter().flatten().max().unwrap()
 }
 
 /// Sends a file with the customers of these account numbers.
