@@ -3,9 +3,9 @@
 import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 
-import type { Browser } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser } from "@playwright/test";
 
+import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
 
 const SERVER = "127.0.138.90:8080";
@@ -27,10 +27,10 @@ id = "sales"
 let node: ChildProcess;
 let chromium: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE), browser(600)]);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   cleanUp();

@@ -2,10 +2,10 @@
 
 import type { ChildProcess } from "node:child_process";
 
-import type { Browser, Locator, Page } from "playwright-core";
+import type { Browser, Locator, Page } from "@playwright/test";
 import type { Http } from "tandem-client";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
+import { expect, test } from "./harness";
 import { browser, Caller, cleanUp, goesReady, pageHears, serious, signsIn, singleNode, takesHeadset } from "./world";
 
 const SERVER = "127.0.46.51:8080";
@@ -37,8 +37,6 @@ const RULES = {
   gap_minutes: 0,
   attempts_per_day: 0,
 };
-
-const POLL = { timeout: 30_000 };
 
 let node: ChildProcess;
 let chromium: Browser;
@@ -88,7 +86,10 @@ async function customerHangsUp(): Promise<void> {
   await isIn("wrap-up");
 }
 
-beforeAll(async () => {
+// Each test builds on the one before.
+test.describe.configure({ mode: "serial" });
+
+test.beforeAll(async () => {
   customer = new Caller(PHONE, TRUNK, CUSTOMER_HERTZ);
   [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE), browser(600)]);
   for (const user of ["ana", "sue"])
@@ -103,18 +104,18 @@ beforeAll(async () => {
   await goesReady(ana);
   await isIn("ready");
 });
-afterEach(async () => {
+test.afterEach(async () => {
   for (const number of started.splice(0))
     await request("sue", "POST", `campaigns/${number}/state`, { state: "finished" });
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   cleanUp();
 });
 
 test("an abnormal follow-up call goes to an idle agent, who dials it and saves a result", async () => {
-  expect(await ana.locator("main h2").allTextContents()).not.toContain("Campaigns");
+  await expect(ana.locator("main h2").getByText("Campaigns", { exact: true })).toHaveCount(0);
   await ana.getByRole("link", { name: "Customers" }).click();
   const campaign = await starts({
     name: "Repair survey",
@@ -147,7 +148,7 @@ test("an abnormal follow-up call goes to an idle agent, who dials it and saves a
 
   await sue.goto(`http://${SERVER}/#/customers/${CUSTOMER}`);
   const attempts = sue.locator("[data-kind=campaign-attempt] .timeline-title > span");
-  await expect.poll(() => attempts.allTextContents(), POLL).toEqual(["Not interested", "Busy"]);
+  await expect(attempts).toHaveText(["Not interested", "Busy"]);
 });
 
 test("a progressive call brings its script and form, and its sale shows in the results", async () => {
@@ -161,14 +162,12 @@ test("a progressive call brings its script and form, and its sale shows in the r
   await lead().getByText("Hello Lena <b>Voss</b>, how is your Kettle?").waitFor();
   await ana.getByRole("button", { name: "Answer" }).click();
   await customerAnswers();
-  expect(await ana.getByLabel("Call result").count()).toBe(0);
+  await expect(ana.getByLabel("Call result")).toHaveCount(0);
 
   await sue.goto(`http://${SERVER}/#/floor`);
   const running = sue.getByTestId("running-campaigns").getByRole("row").filter({ hasText: "Winter offer" });
   await running.getByText("No lead is left to dial.").waitFor();
-  await expect
-    .poll(async () => (await running.getByRole("cell").allTextContents()).slice(0, 2), POLL)
-    .toEqual(["0", "1"]);
+  await expect.poll(async () => (await running.getByRole("cell").allTextContents()).slice(0, 2)).toEqual(["0", "1"]);
 
   await lead().getByLabel("Sale", { exact: true }).check();
   await lead().getByLabel("Add a product").click();
@@ -176,12 +175,12 @@ test("a progressive call brings its script and form, and its sale shows in the r
   await lead().getByRole("button", { name: "Save result" }).click();
   await lead().getByText("Place the order first").waitFor();
   await lead().getByRole("button", { name: "Place order" }).click();
-  await expect.poll(() => lead().getByLabel("Amount").inputValue(), POLL).toBe("19.90");
+  await expect(lead().getByLabel("Amount")).toHaveValue("19.90");
   await customerHangsUp();
   await ana.reload();
-  expect(await lead().getByLabel("Amount").inputValue()).toBe("19.90");
+  await expect(lead().getByLabel("Amount")).toHaveValue("19.90");
   await ana.getByTestId("after-call").getByRole("link", { name: "Enter result" }).waitFor();
-  expect(await ana.getByRole("button", { name: "Done" }).count()).toBe(0);
+  await expect(ana.getByRole("button", { name: "Done" })).toHaveCount(0);
   await lead().getByRole("button", { name: "Save result" }).click();
   await lead().getByText("A sale needs: Colour").waitFor();
   expect(await serious(ana)).toEqual([]);
@@ -197,7 +196,7 @@ test("a progressive call brings its script and form, and its sale shows in the r
   await sue.goto(`http://${SERVER}/#/campaigns/${campaign}/results?by=agent`);
   const total = (name: string): Promise<string | null> =>
     sue.locator(".totals button").filter({ hasText: name }).locator("b").textContent();
-  expect(await Promise.all(["Sales", "Revenue", "Cost"].map(total))).toEqual(["1", "19.90", "0.25"]);
+  await expect.poll(() => Promise.all(["Sales", "Revenue", "Cost"].map(total))).toEqual(["1", "19.90", "0.25"]);
   await sue.getByRole("rowheader", { name: "Ana" }).waitFor();
   await sue.getByTestId("campaign-answers").getByRole("row", { name: "Blue 1 100 %" }).waitFor();
   const [file] = await Promise.all([sue.waitForEvent("download"), sue.getByRole("button", { name: "Excel" }).click()]);
@@ -223,7 +222,7 @@ test("a chosen lead keeps its input during another call, and its callback brings
   await ana.getByTestId("unfinished").getByText("Renewals").waitFor();
   await ana.getByRole("button", { name: "Answer" }).click();
   await customerAnswers();
-  expect(await lead().getByLabel("Note", { exact: true }).inputValue()).toBe("");
+  await expect(lead().getByLabel("Note", { exact: true })).toHaveValue("");
   await customerHangsUp();
   // The form books whole minutes, which a test cannot wait for.
   const { current } = await request<Http.CampaignWork>("ana", "GET", "campaigns/work");
@@ -231,7 +230,7 @@ test("a chosen lead keeps its input during another call, and its callback brings
   await request("ana", "POST", `campaigns/calls/${current?.call}/result`, soon);
 
   await lead().getByText("Renewals").waitFor();
-  expect(await lead().getByLabel("Note", { exact: true }).inputValue()).toBe("After lunch");
+  await expect(lead().getByLabel("Note", { exact: true })).toHaveValue("After lunch");
   await lead().getByLabel("Callback", { exact: true }).check();
   const day = new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 10);
   await lead().getByLabel("Call back at").fill(`${day}T13:00`);

@@ -3,9 +3,9 @@
 import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 
-import type { Browser, Locator, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Locator, Page } from "@playwright/test";
 
+import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
 
 const SERVER = "127.0.36.77:8080";
@@ -39,11 +39,14 @@ let node: ChildProcess;
 let chromium: Browser;
 let page: Page;
 
-beforeAll(async () => {
+// Each test builds on the one before.
+test.describe.configure({ mode: "serial" });
+
+test.beforeAll(async () => {
   [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE), browser(600)]);
   page = await signsIn(await chromium.newContext(), SERVER, "sue");
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   cleanUp();
@@ -97,9 +100,9 @@ test("a spreadsheet with a bad row becomes a running campaign", async () => {
   await uploads("spring.csv", SPREADSHEET);
   await button("Load leads (2)").click();
   await page.getByText("Leads loaded: 2").waitFor();
-  expect(await page.getByTestId("counts").getByRole("listitem").allTextContents()).toEqual([
-    expect.stringMatching(/no valid number.*: 1/),
-    expect.stringMatching(/must not be called: 1/),
+  await expect(page.getByTestId("counts").getByRole("listitem")).toHaveText([
+    /no valid number.*: 1/,
+    /must not be called: 1/,
   ]);
   const [download] = await Promise.all([page.waitForEvent("download"), button("Download skipped rows").click()]);
   expect(readFileSync(await download.path(), "utf8")).toContain("Cy Dunn,call me,Lamp");

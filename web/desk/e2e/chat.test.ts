@@ -9,14 +9,14 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 
-import type { Browser, BrowserContextOptions, Page } from "playwright-core";
+import type { Browser, BrowserContextOptions, Page } from "@playwright/test";
 import { Client, type Http, type Socket } from "tandem-client";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
 import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
 import WebSocket from "../../client/node_modules/ws/wrapper.mjs";
 import { reachable } from "../chat/nodes";
 import { pieces } from "../chat/parts";
+import { expect, test } from "./harness";
 import { browser, cleanUp, goesReady, pageHears, serious, signsIn } from "./world";
 
 const [ONE, , THREE] = SERVERS as [string, string, string];
@@ -94,7 +94,7 @@ let chromium: Browser;
 let token: string;
 let faults: string[] = [];
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   mkdirSync(join(folder, "flows"));
   writeFileSync(join(folder, "flows/menu.toml"), FLOW);
   writeFileSync(join(folder, "centre.toml"), CENTRE);
@@ -104,13 +104,13 @@ beforeAll(async () => {
   ({ token } = await api<{ token: string }>("login", { user: "sue", password: "sue" }));
   await new Promise((done) => (desk.listen(({ is }) => is === "connected" && done(is)), desk.start()));
 });
-afterEach(async () => {
+test.afterEach(async () => {
   await Promise.all(chromium.contexts().map((context) => context.close()));
   const found = faults;
   faults = [];
   expect(found).toEqual([]);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   desk.stop();
   site.close();
@@ -154,7 +154,7 @@ test("a visitor and an agent write, type and read, and a reload loses nothing", 
   expect(await page.title()).toBe("Shop");
   await row(page, "<b>Bell</b> broken").getByText("Sent").waitFor();
   await page.getByText("You are next in line.").waitFor();
-  expect(await box(page).evaluate((box) => getComputedStyle(box).letterSpacing)).toBe("normal");
+  await expect(box(page)).toHaveCSS("letter-spacing", "normal");
 
   const number = await conversation("Bell");
   await act(number, { verb: "take" });
@@ -164,7 +164,7 @@ test("a visitor and an agent write, type and read, and a reload loses nothing", 
   await page.getByText("Typing…").waitFor();
   await act(number, { verb: "whisper", text: "Not for the customer" });
   await says(number, "See (https://example.com/bells?size=2). Or javascript:alert(1)");
-  expect(await row(page, "See").getByRole("link").getAttribute("href")).toBe("https://example.com/bells?size=2");
+  await expect(row(page, "See").getByRole("link")).toHaveAttribute("href", "https://example.com/bells?size=2");
   await page.getByRole("log").getByText(/^Sue: See/).waitFor({ state: "attached" });
   await until("the answer is read", async () => (await detail(number)).messages.some(({ fate }) => fate === "read"));
   await box(page).pressSequentially("Half a th");
@@ -172,7 +172,7 @@ test("a visitor and an agent write, type and read, and a reload loses nothing", 
 
   await page.reload();
   await row(page, "See").waitFor();
-  expect(await box(page).inputValue()).toBe("Half a th");
+  await expect(box(page)).toHaveValue("Half a th");
   expect(await page.getByText("Not for the customer").count()).toBe(0);
   expect(await serious(page)).toEqual([]);
   await shot(page, "desktop");
@@ -250,13 +250,14 @@ test("on a phone, in Chinese and in a pale colour, a flow asks with buttons", as
   await keys.send("Input.imeSetComposition", { text: "nihao", selectionStart: 5, selectionEnd: 5 });
   await keys.send("Input.dispatchKeyEvent", { type: "rawKeyDown", key: "Enter", windowsVirtualKeyCode: 229 });
   await keys.send("Input.insertText", { text: "你好" });
-  expect([await box(page).inputValue(), await page.getByRole("listitem").count()]).toEqual(["你好", 0]);
+  await expect(box(page)).toHaveValue("你好");
+  await expect(page.getByRole("listitem")).toHaveCount(0);
   await page.keyboard.press("Enter");
 
   const choices = page.locator(".choices").getByRole("button");
   await choices.nth(1).waitFor();
   expect(await serious(page)).toEqual([]);
-  expect(await page.locator("dialog:modal").boundingBox()).toEqual({ x: 0, y: 0, ...PHONE.viewport });
+  await expect.poll(() => page.locator("dialog:modal").boundingBox()).toEqual({ x: 0, y: 0, ...PHONE.viewport });
   expect(await lowestContrast(page)).toBeGreaterThanOrEqual(4.5);
   await shot(page, "phone");
   // What a keyboard leaves of the screen.
@@ -267,7 +268,7 @@ test("on a phone, in Chinese and in a pale colour, a flow asks with buttons", as
   });
   await choices.first().tap();
   await page.getByText(/您当前排在第 \d+ 位|下一位就是您/).waitFor();
-  expect(await choices.count()).toBe(0);
+  await expect(choices).toHaveCount(0);
 });
 
 test("a signed-in user finds their history on another device, page by page", async () => {
@@ -284,10 +285,10 @@ test("a signed-in user finds their history on another device, page by page", asy
   await has(number, ["Signed in", "Written meanwhile"]);
   await other.getByRole("button", { name: "Show earlier messages" }).click();
   await row(other, "Signed in").waitFor();
-  expect(await other.getByRole("listitem").count()).toBe(103);
+  await expect(other.getByRole("listitem")).toHaveCount(103);
   await other.evaluate("TandemChat.user(null)");
   await other.getByText("Hello! How can we help?").waitFor();
-  expect(await other.getByRole("listitem").count()).toBe(0);
+  await expect(other.getByRole("listitem")).toHaveCount(0);
 });
 
 test("the node's own page is the chat, also where the browser keeps nothing", async () => {
@@ -309,7 +310,8 @@ test("the node's own page is the chat, also where the browser keeps nothing", as
   await page.getByText("Please keep this page open.").waitFor();
   await page.context().setOffline(false);
   await has(await conversation("Without storage"), [longest, "Without storage"]);
-  expect([await page.title(), await serious(page)]).toEqual(["Bicycle shop", []]);
+  await expect(page).toHaveTitle("Bicycle shop");
+  expect(await serious(page)).toEqual([]);
   await shot(page, "page");
 });
 
@@ -396,7 +398,7 @@ test("no word is lost or doubled: not by a closed tab, a lost answer, a silent n
   console.log(`all words were at another node ${Date.now() - killed} ms after the kill`);
   await says(number, "All there.");
   await row(second, "All there.").waitFor();
-  expect(await second.locator(".text").allTextContents()).toEqual([...words, "All there."]);
+  await expect(second.locator(".text")).toHaveText([...words, "All there."]);
   expect(await written(number)).toEqual(words);
 });
 

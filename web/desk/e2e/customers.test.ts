@@ -3,17 +3,15 @@
 import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 
-import type { Browser, Locator, Page } from "playwright-core";
+import type { Browser, Locator, Page } from "@playwright/test";
 import type { CustomerView, Http } from "tandem-client";
-import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { until } from "../../client/dist/test/cluster.js";
+import { expect, test } from "./harness";
 import { browser, Caller, cleanUp, serious, signsIn, singleNode } from "./world";
 
 const [SERVER, PHONE] = ["127.0.36.41:8080", "127.0.36.42"];
 const [ZOE, DUPLICATE, NOAH] = ["00000000000000a1", "00000000000000a2", "00000000000000b1"];
-
-const POLL = { timeout: 30_000 };
 
 const CENTRE = `
 [numbering]
@@ -93,7 +91,10 @@ async function action(name: string): Promise<void> {
   await page.getByRole("menuitem", { name }).click();
 }
 
-beforeAll(async () => {
+// Each test builds on the one before.
+test.describe.configure({ mode: "serial" });
+
+test.beforeAll(async () => {
   [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE, { voicemail: VOICEMAIL }), browser(600)]);
   new Caller("0305551601", PHONE, 1_000).calls("4001", SERVER);
   ({ token } = await api<{ token: string }>("login", { user: "admin", password: "admin" }));
@@ -120,7 +121,7 @@ beforeAll(async () => {
   page = await signsIn(await chromium.newContext(), SERVER, "admin");
   await until("the call has ended", async () => (await api<Http.PageOfCdrView>("cdrs")).items.length === 1);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   cleanUp();
@@ -130,13 +131,13 @@ test("a voicemail and a call lead to their customer in one click, and the timeli
   await visit("messages?tab=all");
   await page.getByTestId("voicemail").getByRole("link").click();
   await heading("Zoë Müller-Lüdenscheidt");
-  expect(hash()).toBe(`#/customers/${ZOE}`);
+  await expect.poll(hash).toBe(`#/customers/${ZOE}`);
   await link("Work order 1001").waitFor();
   await button("Play recording").click();
   await page.locator("audio[aria-label=Recording]").waitFor();
-  expect(await button("Call").isEnabled()).toBe(true);
-  expect(await link("New work order").getAttribute("href")).toBe(`#/orders/new?customer=${ZOE}`);
-  expect(await link("Send message").getAttribute("href")).toBe(`#/inbox/new?customer=${ZOE}`);
+  await expect(button("Call")).toBeEnabled();
+  await expect(link("New work order")).toHaveAttribute("href", `#/orders/new?customer=${ZOE}`);
+  await expect(link("Send message")).toHaveAttribute("href", `#/inbox/new?customer=${ZOE}`);
   expect(await serious(page)).toEqual([]);
 
   await link("Inbound call").click();
@@ -163,7 +164,7 @@ test("the filters of calls and the search for customers survive a reload and Bac
     .click();
   await heading("Zoë Müller-Lüdenscheidt");
   await page.goBack();
-  expect(await field("Number").inputValue()).toBe("+49 30 555 1601");
+  await expect(field("Number")).toHaveValue("+49 30 555 1601");
 
   await visit("customers");
   await page.getByRole("searchbox").fill("noph");
@@ -173,7 +174,8 @@ test("the filters of calls and the search for customers survive a reload and Bac
   await heading("Noah Nophone");
   await page.goBack();
   await link("Noah Nophone").waitFor();
-  expect([hash(), await page.getByRole("searchbox").inputValue()]).toEqual(["#/customers?q=noph", "noph"]);
+  await expect.poll(hash).toBe("#/customers?q=noph");
+  await expect(page.getByRole("searchbox")).toHaveValue("noph");
 });
 
 test("Ctrl+K finds what people type", async () => {
@@ -237,15 +239,13 @@ test("the form shows each problem beside its field, in Chinese too, and an agent
   await ana.goto(`http://${SERVER}/#/customers?dialog=new`);
   await input("电话 1").fill("不知道");
   expect(await problems.count()).toBe(0);
-  expect((await input("电话 1").boundingBox())!.width).toBeGreaterThan(180);
+  await expect.poll(async () => (await input("电话 1").boundingBox())?.width).toBeGreaterThan(180);
   await save.click();
-  await expect
-    .poll(() => problems.allInnerTexts(), POLL)
-    .toEqual(["请输入姓名。", "请输入一个电话号码（2 至 15 位数字）。"]);
+  await expect(problems).toHaveText(["请输入姓名。", "请输入一个电话号码（2 至 15 位数字）。"], { useInnerText: true });
   await input("姓名").fill("王小明");
   await input("电话 1").fill("030 1234567 030 7654321");
   await save.click();
-  await expect.poll(() => problems.allInnerTexts(), POLL).toEqual(["请输入一个电话号码（2 至 15 位数字）。"]);
+  await expect(problems).toHaveText(["请输入一个电话号码（2 至 15 位数字）。"], { useInnerText: true });
   await input("电话 1").fill("030 1234567");
   await input("客户号").fill("20261234");
   await save.click();
@@ -259,9 +259,9 @@ test("the form shows each problem beside its field, in Chinese too, and an agent
   await ana.reload();
   await save.click();
   await ana.getByRole("heading", { name: "王小明" }).waitFor();
-  const details = await ana.getByTestId("details").locator("dd").allInnerTexts();
-  expect(details).toEqual(["+49301234567", "wang@example.cn", "77", "沪B88888"]);
-  expect(await ana.getByRole("button", { name: "更多操作" }).count()).toBe(0);
+  const details = ana.getByTestId("details").locator("dd");
+  await expect(details).toHaveText(["+49301234567", "wang@example.cn", "77", "沪B88888"], { useInnerText: true });
+  await expect(ana.getByRole("button", { name: "更多操作" })).toHaveCount(0);
 
   await ana.getByRole("button", { name: "退订 Texts +49301234567" }).click();
   await ana.getByText("已退订").waitFor();
@@ -280,10 +280,8 @@ test("an edit keeps a colleague's edit, and another customer's number offers a m
   await api(`customers/${ZOE}`, { version, name, account, contacts, class: "gold" }, "PUT");
   await button("Save").click();
   await page.getByText(/^Somebody else has just changed/).waitFor();
-  expect([await field("Category").inputValue(), await field("Note").inputValue()]).toEqual([
-    "gold",
-    "Prefers mornings",
-  ]);
+  await expect(field("Category")).toHaveValue("gold");
+  await expect(field("Note")).toHaveValue("Prefers mornings");
 
   await button("Add phone").click();
   await field("Phone 3").fill("0171-2223344");
@@ -301,9 +299,9 @@ test("an edit keeps a colleague's edit, and another customer's number offers a m
   await visit(`customers/${DUPLICATE}`);
   await page.waitForURL(new RegExp(`${ZOE}$`));
   const entries = page.getByTestId("history").getByRole("listitem");
-  await expect.poll(() => entries.count(), POLL).toBe(25);
+  await expect(entries).toHaveCount(25);
   await button("Show more").click();
-  await expect.poll(() => entries.count(), POLL).toBe(28);
+  await expect(entries).toHaveCount(28);
 });
 
 test("a customer is exported and erased, except for a recording on legal hold", async () => {
@@ -322,13 +320,13 @@ test("a customer is exported and erased, except for a recording on legal hold", 
   await button("Done").click();
 
   await action("Erase personal data");
-  expect(await button("Erase").isDisabled()).toBe(true);
+  await expect(button("Erase")).toBeDisabled();
   await page.getByRole("checkbox").check();
   await button("Erase").click();
   await heading("Erased customer");
-  const report = await page.getByTestId("erasure").innerText();
-  expect(report).toMatch(/Erased: calls 1 · recordings 0 · .* work orders 27/);
-  expect(report).toContain("Recordings on legal hold were kept: Recording 1");
+  const report = page.getByTestId("erasure");
+  await expect(report).toHaveText(/Erased: calls 1 · recordings 0 · .* work orders 27/, { useInnerText: true });
+  await expect(report).toContainText("Recordings on legal hold were kept: Recording 1", { useInnerText: true });
   await link("Recording 1").click();
   await page.getByRole("dialog").getByText("Erased customer").waitFor();
 

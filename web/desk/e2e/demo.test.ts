@@ -3,24 +3,24 @@
 
 import type { ChildProcess } from "node:child_process";
 
-import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Browser, Page } from "playwright-core";
+import type { Browser, Page } from "@playwright/test";
 
 import { until } from "../../client/dist/test/cluster.js";
-import { browser, cleanUp, demonstration, goesReady, serious } from "./world";
+import { expect, test } from "./harness";
+import { browser, cleanUp, demonstration, goesReady, serious, stops } from "./world";
 
 let demo: ChildProcess;
 let desk: string;
 let silent: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   [demo, desk] = await demonstration("--cluster", "--at", "127.0.49.1");
   // Customers speak when nobody else does.
   silent = await browser(0);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await silent?.close();
-  demo.kill("SIGINT");
+  await stops(demo);
   cleanUp();
 });
 

@@ -1,9 +1,9 @@
 // A browser is enough: agents and supervisors work in the pages of three real nodes.
 
-import type { Browser, Page, WebSocket } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Page, WebSocket } from "@playwright/test";
 
 import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
+import { expect, test } from "./harness";
 import { browser, Caller, cleanUp, goesReady, pageHears, serious, signsIn } from "./world";
 
 const [ONE, TWO] = SERVERS as [string, string, string];
@@ -15,11 +15,11 @@ const CUSTOMER = 1_000;
 const cluster = new Cluster();
 let anas: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   await cluster.start();
   anas = await browser(ANA);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await anas?.close();
   cluster.end();
   cleanUp();
@@ -60,7 +60,7 @@ test("an agent takes a call, holds it, loses the node, and says what it came to"
   await ana.getByLabel("Note").fill("Wants the blue one");
   await ana.getByRole("button", { name: "Hang up", exact: true }).click();
   await ana.getByTestId("wrap-up").waitFor();
-  expect(await ana.getByLabel("Note").inputValue()).toBe("Wants the blue one");
+  await expect(ana.getByLabel("Note")).toHaveValue("Wants the blue one");
   await ana.getByRole("radio", { name: "Sold" }).check();
   await ana.getByRole("button", { name: "Done", exact: true }).click();
   await is(ana, "ready");
@@ -78,9 +78,9 @@ test("an agent takes a call, holds it, loses the node, and says what it came to"
   await is(ana, "ready");
   await ana.getByLabel("Note").pressSequentially("on Friday");
   await ana.getByTestId("own-calls").getByText("Will call again on Friday").waitFor();
-  const stored = await ana.evaluate(() => localStorage.getItem("tandem.notes.ana"));
-  expect(Object.values(JSON.parse(stored!))).toMatchObject([{ text: "Will call again on Friday" }]);
-  expect(await ana.getByTestId("phone").textContent()).toBe("Headset connected");
+  const stored = () => ana.evaluate(() => localStorage.getItem("tandem.notes.ana"));
+  await expect.poll(async () => Object.values(JSON.parse((await stored()) ?? "{}"))).toMatchObject([{ text: "Will call again on Friday" }]);
+  await expect(ana.getByTestId("phone")).toHaveText("Headset connected");
   expect(await serious(ana)).toEqual([]);
 
   // She is removed during a call. Her desk closes at once, and her phone only when the caller has hung up.
@@ -95,8 +95,9 @@ test("an agent takes a call, holds it, loses the node, and says what it came to"
   await Promise.all([pageHears(ana, CUSTOMER), customer.hears(ANA)]);
   const phone = sockets.filter((socket) => socket.url().includes("/phone?") && !socket.isClosed());
   expect(phone).toHaveLength(1);
+  const closed = phone[0]!.waitForEvent("close");
   customer.hangsUp();
-  await phone[0]!.waitForEvent("close");
+  await closed;
   customer.end();
   await ana.close();
 });

@@ -1,7 +1,10 @@
 // An agent is warned of a spoofed number, and an administrator then reads that call's audio quality and SIP trace.
 
-import { expect, onTestFinished, test } from "vitest";
+import type { ChildProcess } from "node:child_process";
 
+import type { Browser } from "@playwright/test";
+
+import { expect, test } from "./harness";
 import { browser, Caller, cleanUp, goesReady, pageHears, serious, signsIn, singleNode, takesHeadset } from "./world";
 
 const SERVER = "127.0.115.1:8080";
@@ -30,13 +33,19 @@ prefix = "0"
 sources = ["${CARRIER}"]
 `;
 
+let node: ChildProcess;
+let chromium: Browser;
+
+test.beforeAll(async () => {
+  [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE), browser(700)]);
+});
+test.afterAll(async () => {
+  await chromium?.close();
+  node?.kill("SIGKILL");
+  cleanUp();
+});
+
 test("a call shows its verstat, its audio quality and its SIP trace", async () => {
-  const [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE), browser(700)]);
-  onTestFinished(async () => {
-    node.kill("SIGKILL");
-    await chromium.close();
-    cleanUp();
-  });
   const ana = await signsIn(await chromium.newContext(), SERVER, "ana");
   await takesHeadset(ana);
   await goesReady(ana);

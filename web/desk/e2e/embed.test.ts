@@ -5,11 +5,11 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 
-import type { Browser, FrameLocator, Page } from "playwright-core";
+import type { Browser, FrameLocator, Page } from "@playwright/test";
 import type { Http } from "tandem-client";
-import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
+import { expect, test } from "./harness";
 import { startProvider } from "./provider";
 import { browser, Caller, cleanUp, pageHears, serious } from "./world";
 
@@ -82,7 +82,7 @@ async function bothHear(page: Page, customer: Caller): Promise<void> {
   await Promise.all([pageHears(page.frames()[1]!, CUSTOMER), customer.hears(AGENT)]);
 }
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   crm.listen(8090, "127.0.0.1");
   provider = await startProvider("127.0.0.1:9000", SERVERS, {
     eva: { preferred_username: "eva@example.com", name: "Eva", groups: ["agents"] },
@@ -96,7 +96,7 @@ beforeAll(async () => {
   chromium = await browser(AGENT, "--disable-features=", "--test-third-party-cookie-phaseout");
 });
 
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   receiver?.kill("SIGKILL");
   cluster.end();
@@ -111,7 +111,7 @@ test("the API reference is searched and tried without any other server", async (
   page.on("request", (request) => hosts.add(new URL(request.url()).host));
   await page.goto(`http://${ONE}/api/docs`);
   await page.getByRole("searchbox").fill("process answers");
-  await until("one route is left", async () => (await page.locator(".opblock").count()) === 1);
+  await expect(page.locator(".opblock")).toHaveCount(1);
   await page.getByText("Whether the process answers").click();
   await page.getByRole("button", { name: "Try it out" }).click();
   await page.getByRole("button", { name: "Execute" }).click();
@@ -226,7 +226,7 @@ test("an agent signs in through the provider and takes a call, whose webhook arr
   await page.reload();
   await bothHear(page, customer);
   const call = await page.evaluate<string>("TandemPhone.state.call.id");
-  expect(await page.evaluate("TandemPhone.state.call.variables")).toEqual({ contract: "C-4711" });
+  await expect.poll(() => page.evaluate("TandemPhone.state.call.variables")).toEqual({ contract: "C-4711" });
   await click(page, "Hang up");
   await page.getByText(`Call ${call} has ended`).waitFor();
   await until("the webhook arrives", () => received.includes(call));

@@ -4,9 +4,9 @@ import type { ChildProcess } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 
-import type { Browser } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser } from "@playwright/test";
 
+import { expect, test } from "./harness";
 import { browser, cleanUp, signsIn, singleNode, takesHeadset } from "./world";
 
 const NODE = "127.0.211.80";
@@ -35,10 +35,10 @@ strip_prefix = true
 let node: ChildProcess;
 let chromium: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE), browser(600)]);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   cleanUp();

@@ -2,9 +2,9 @@
 
 import { type ChildProcess, execFileSync } from "node:child_process";
 
-import type { Browser, Locator, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Locator, Page } from "@playwright/test";
 
+import { expect, test } from "./harness";
 import { browser, cleanUp, goesReady, serious, signsIn, singleNode } from "./world";
 
 const SHOP = { host: "127.0.0.61", number: "+12025550198", header: "Acme Ltd" };
@@ -46,13 +46,13 @@ fax = { number = "${own.number}", header = "${own.header}" }
 `;
 }
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   nodes.push(await singleNode(`${SHOP.host}:8080`, centre(SHOP, CUSTOMER)));
   nodes.push(await singleNode(`${CUSTOMER.host}:8080`, centre(CUSTOMER, SHOP)));
   chromium = await browser(440);
 });
 
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   for (const node of nodes) node.kill("SIGKILL");
   cleanUp();
@@ -107,7 +107,8 @@ async function annotate(viewer: Locator): Promise<void> {
   await paper.click({ position: { x: 780, y: 160 } });
 }
 
-test("a fax is received, annotated and answered", { timeout: 300_000 }, async () => {
+test("a fax is received, annotated and answered", async () => {
+  test.setTimeout(300_000);
   await addCustomer();
   const [ana, wang] = [await inbox(SHOP.host, "en"), await inbox(CUSTOMER.host, "zh")];
   await button(wang, "发传真").click();

@@ -2,9 +2,9 @@
 
 import type { ChildProcess } from "node:child_process";
 
-import type { Browser, Locator, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Locator, Page } from "@playwright/test";
 
+import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
 
 const SERVER = "127.0.36.79:8080";
@@ -36,7 +36,10 @@ let node: ChildProcess;
 let chromium: Browser;
 let page: Page;
 
-beforeAll(async () => {
+// Each test builds on the one before.
+test.describe.configure({ mode: "serial" });
+
+test.beforeAll(async () => {
   [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE), browser(600)]);
   page = await signsIn(await chromium.newContext(), SERVER, "sue");
   const url = `http://${SERVER}/api/v1`;
@@ -46,7 +49,7 @@ beforeAll(async () => {
   await page.request.post(`${url}/campaigns`, { ...options, data: { name: "Care", queue: "sales" } });
   await page.goto(`http://${SERVER}/#/campaigns/1/lists`);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   cleanUp();
@@ -60,7 +63,7 @@ test("a list is filled from the customers, after a preview", async () => {
   await button("Preview").click();
   const preview = page.getByTestId("source-preview");
   await preview.getByText("Ann Lee").waitFor();
-  expect(await preview.innerText()).toContain("is not a valid number in its country");
+  await expect(preview).toContainText("is not a valid number in its country", { useInnerText: true });
   expect(await serious(page)).toEqual([]);
   await button("Add the list").click();
   await page.getByTestId("list-source").getByText("Rows read: 2 · Skipped: 1").waitFor();

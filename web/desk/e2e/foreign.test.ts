@@ -1,17 +1,17 @@
 // A web client of another maker calls by way of Kamailio, with the configuration that is shipped.
 
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-import type { Page } from "playwright-core";
-import { afterAll, beforeAll, test } from "vitest";
+import type { Page } from "@playwright/test";
 import { build } from "vite";
 
-import { until } from "../../client/dist/test/cluster.js";
+import { logOf, until } from "../../client/dist/test/cluster.js";
+import { test } from "./harness";
 import type { Foreign } from "./foreign";
 import { browser, Caller, cleanUp, pageHears } from "./world";
 
@@ -24,7 +24,7 @@ const programs: ChildProcess[] = [];
 let site: Server;
 
 function runs(name: string, words: string[]): void {
-  const log = openSync(join(folder, `${name.split("/").pop()}.log`), "w");
+  const log = logOf(name.split("/").pop()!);
   programs.push(spawn(name, words, { stdio: ["ignore", log, log] }));
 }
 
@@ -38,7 +38,7 @@ async function script(): Promise<string> {
   return first.output[0]!.code;
 }
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   const config = join(folder, "node.toml");
   writeFileSync(config, `${readFileSync(join(ROOT, "config/node.toml"), "utf8")}
 [[number]]
@@ -64,7 +64,7 @@ directory = "${ROOT}config/prompts"
   await until("the node is ready", async () => (await fetch(`http://${NODE}:8080/readyz`).catch(() => undefined))?.ok ?? false);
 });
 
-afterAll(() => {
+test.afterAll(() => {
   site?.close();
   programs.forEach((program) => program.kill("SIGTERM"));
   cleanUp();

@@ -3,9 +3,9 @@
 import type { ChildProcess } from "node:child_process";
 import { createSocket } from "node:dgram";
 
-import type { Browser } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser } from "@playwright/test";
 
+import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn, singleNode, takesHeadset } from "./world";
 
 const NODE = "127.0.137.80";
@@ -38,10 +38,10 @@ premium = "closed"
 let node: ChildProcess;
 let chromium: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE), browser(600)]);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   cleanUp();

@@ -1,24 +1,24 @@
 // A call that goes through several hands, all of them in browsers: asked, handed over, listened to, and still
 // there after a reload.
 
-import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Browser } from "playwright-core";
+import type { Browser } from "@playwright/test";
 
-import { Cluster, SERVERS } from "../../client/dist/test/cluster.js";
+import { Cluster } from "../../client/dist/test/cluster.js";
+import { expect, LONG, test } from "./harness";
 import { browser, Caller, cleanUp, goesReady, pageHears, serious, signsIn, takesHeadset } from "./world";
 
-const [ONE, TWO, THREE] = SERVERS as [string, string, string];
+const cluster = new Cluster(LONG ? 3 : 1);
+const [ONE, TWO, THREE] = cluster.servers;
 
 const [ANA, BEN, SUE, CUSTOMER] = [600, 1_450, 1_900, 1_000] as const;
 
-const cluster = new Cluster();
 let browsers: Browser[];
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   await cluster.start();
   browsers = await Promise.all([ANA, BEN, SUE].map((hertz) => browser(hertz)));
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await Promise.all((browsers ?? []).map((one) => one.close()));
   cluster.end();
   cleanUp();

@@ -2,9 +2,9 @@
 
 import type { ChildProcess } from "node:child_process";
 
-import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Page } from "@playwright/test";
 
+import { expect, test } from "./harness";
 import { browser, Caller, cleanUp, goesReady, pageHears, signsIn, singleNode } from "./world";
 
 const SERVER = "127.0.46.161:8080";
@@ -28,10 +28,10 @@ type Watched = Window & { connection?: RTCPeerConnection };
 let node: ChildProcess;
 let chromium: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE), browser(ANA)]);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   cleanUp();

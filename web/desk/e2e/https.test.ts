@@ -6,10 +6,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Browser, Page } from "playwright-core";
+import type { Browser, Page } from "@playwright/test";
 
-import { until } from "../../client/dist/test/cluster.js";
+import { logOf, until } from "../../client/dist/test/cluster.js";
+import { expect, test } from "./harness";
 import { browser, Caller, cleanUp, goesReady, pageHears } from "./world";
 
 const IP = "127.0.83.41";
@@ -60,8 +60,8 @@ on_failure = "end"
 do = "hang_up"
 `;
 
-/** What somebody says takes its time. */
-const SAYS_MS = 5_000;
+/** The length of the voicemail, from the answer. */
+const SAYS_MS = 3_000;
 
 const program = process.env["TANDEM"] ?? "tandem";
 const folder = mkdtempSync(join(tmpdir(), "tandem-https-"));
@@ -69,11 +69,11 @@ let node: ChildProcess;
 let chromium: Browser;
 
 async function starts(): Promise<void> {
-  node = spawn(program, ["run", "--config", join(folder, "node.toml"), "--data", join(folder, "data")], { stdio: "ignore" });
+  node = spawn(program, ["run", "--config", join(folder, "node.toml"), "--data", join(folder, "data")], { stdio: ["ignore", "ignore", logOf("node")] });
   await until("the node is ready", () => fetch(`http://${IP}:8443/readyz`).then((answer) => answer.ok, () => false));
 }
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   execFileSync(program, ["certificate", "--name", IP, "--folder", join(folder, "https")]);
   writeFileSync(join(folder, "node.toml"), CONFIG);
   mkdirSync(join(folder, "flows"));
@@ -81,7 +81,7 @@ beforeAll(async () => {
   await starts();
   chromium = await browser(ANA);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   rmSync(folder, { recursive: true, force: true });
@@ -135,14 +135,13 @@ test("an agent talks with a customer over a restart of the only node, hears a me
   await page.getByLabel("Note").fill("Will send the pap");
   await page.reload();
   await state(page, "wrap-up");
-  expect(await page.getByLabel("Note").inputValue()).toBe("Will send the pap");
+  await expect(page.getByLabel("Note")).toHaveValue("Will send the pap");
   // The key for ready ends the wrap-up, and sets no break.
   await page.keyboard.press("Alt+KeyR");
   await state(page, "ready");
 
   // The customer leaves a message, which is played and dealt with.
-  customer.calls("voicemail", `${IP}:8443`);
-  await new Promise((then) => setTimeout(then, SAYS_MS));
+  await customer.callsFor("voicemail", `${IP}:8443`, SAYS_MS);
   customer.hangsUp();
   await page.goto(`https://${IP}:8443/#/messages`);
   const voicemail = page.getByTestId("voicemail");

@@ -4,11 +4,11 @@ import type { ChildProcess } from "node:child_process";
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 
-import type { Browser, Locator, Page, Route } from "playwright-core";
+import type { Browser, Locator, Page, Route } from "@playwright/test";
 import type { Http } from "tandem-client";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
 import { until } from "../../client/dist/test/cluster.js";
+import { expect, test } from "./harness";
 import { browser, cleanUp, goesReady, serious, signsIn, singleNode } from "./world";
 
 const [HOST, GATEWAY_PORT] = ["127.0.0.14", 8081];
@@ -74,12 +74,12 @@ const gateway = createServer(async (request, answer) => {
 let node: ChildProcess;
 let chromium: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   gateway.listen(GATEWAY_PORT, HOST);
   node = await singleNode(SERVER, CENTRE);
   chromium = await browser(600);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   gateway.close();
@@ -101,16 +101,16 @@ function visitor(digits: string, channel = "web") {
 }
 
 const at = async (user: string, language = "en") => signsIn(await chromium.newContext({ viewport: { width: 1440, height: 900 } }), SERVER, user, language);
-afterEach(() => Promise.all(chromium.contexts().map((context) => context.close())));
+test.afterEach(() => Promise.all(chromium.contexts().map((context) => context.close())));
 
 const presses = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
 const reads = (page: Page, text: string) => page.getByRole("log").getByText(text).first().waitFor();
 const box = (page: Page) => page.getByTestId("composer").locator("textarea:not([aria-hidden])");
-const holds = (page: Page, text: string) => until(`the box holds "${text}"`, async () => (await box(page).inputValue()) === text);
+const holds = (page: Page, text: string) => expect(box(page)).toHaveValue(text);
 
 /** The text of an element, with single spaces. */
 const textOf = async (locator: Locator) => (await locator.innerText()).replace(/\s+/g, " ").trim();
-const shows = (locator: Locator, text: RegExp) => expect.poll(() => textOf(locator), { timeout: 30_000 }).toMatch(text);
+const shows = (locator: Locator, text: RegExp) => expect.poll(() => textOf(locator)).toMatch(text);
 
 async function asks(user: string, path: string, json: unknown, method = "POST"): Promise<unknown> {
   const post = async (path: string, json: unknown, method: string, token?: string) => {
@@ -137,8 +137,8 @@ test("37 waiting chats show on the live floor and on the wall, and a failed sour
   await shows(figure("overdue-orders"), /^0 Overdue orders$/);
   await shows(figure("alerts"), /Returns · Chats: 37 waiting and no agent is signed in/);
   await shows(figure("queues").locator("tbody tr").first(), /^Returns 0 37 \d:\d\d 0 \/ 0 (–|0 %) 0$/);
-  await expect.poll(() => figure("waiting").getByRole("listitem").count(), { timeout: 30_000 }).toBe(37);
-  expect(await figure("waiting").getByRole("link", { name: `Open: Visitor ${numbers[0]}`, exact: true }).getAttribute("href")).toBe(`#/inbox/${numbers[0]}`);
+  await expect(figure("waiting").getByRole("listitem")).toHaveCount(37);
+  await expect(figure("waiting").getByRole("link", { name: `Open: Visitor ${numbers[0]}`, exact: true })).toHaveAttribute("href", `#/inbox/${numbers[0]}`);
   expect(await serious(sue)).toEqual([]);
 
   await presses(sue, "0 Ready");
@@ -175,7 +175,7 @@ test("the floor has the chats' service level, and links to the conversations tha
   // A supervisor may not delete it.
   await sue.getByTestId("conversation").getByRole("button", { name: "More", exact: true }).click();
   await sue.getByRole("menuitem", { name: "Snooze" }).waitFor();
-  expect(await sue.getByRole("menuitem", { name: "Delete conversation" }).count()).toBe(0);
+  await expect(sue.getByRole("menuitem", { name: "Delete conversation" })).toHaveCount(0);
 });
 
 test("the inbox keeps its view in the address, links to the customer, and an administrator deletes a conversation", async () => {
@@ -196,7 +196,7 @@ test("the inbox keeps its view in the address, links to the customer, and an adm
   await page.goBack();
   await page.reload();
   await presses(page, "Back to the list");
-  expect(await search.inputValue()).toBe("20261226-000815");
+  await expect(search).toHaveValue("20261226-000815");
   await page.getByRole("link", { name: /Invoice 20261226/ }).click();
 
   await page.getByTestId("conversation").getByRole("button", { name: "More", exact: true }).click();
@@ -210,7 +210,7 @@ test("the inbox keeps its view in the address, links to the customer, and an adm
 
   await page.goto(`http://${SERVER}/#/inbox/new?customer=${id}`);
   await page.getByRole("heading", { name: "New message: Noor" }).waitFor();
-  expect(await page.getByLabel("To", { exact: true }).inputValue()).toBe("+4930555012");
+  await expect(page.getByLabel("To", { exact: true })).toHaveValue("+4930555012");
 });
 
 test("a chat is given, answered, whispered in, handed over and closed, and the second who answers is stopped", async () => {
@@ -311,7 +311,7 @@ test("an agent takes a chat, sends a picture, names the customer, opens an order
   await page.getByLabel("Description").press("Control+Enter");
   await page.getByTestId("history").getByRole("link", { name: /^Work order/ }).click();
   await page.getByTestId("order").locator("img[alt='盖子.png']").waitFor();
-  expect(await page.getByTestId("order").getByRole("link", { name: "Mei" }).getAttribute("href")).toMatch(/^#\/customers\/\w+/);
+  await expect(page.getByTestId("order").getByRole("link", { name: "Mei" })).toHaveAttribute("href", /^#\/customers\/\w+/);
   await page.getByTestId("order").getByRole("link", { name: /^Conversation \d+$/ }).click();
   await page.getByTestId("conversation").getByRole("heading", { name: "Mei" }).waitFor();
 
@@ -323,7 +323,7 @@ test("an agent takes a chat, sends a picture, names the customer, opens an order
   await presses(page, "Resend");
   await page.locator("[data-fate=accepted]").waitFor();
   expect(texted).toEqual(Array(2).fill(`${"好".repeat(66)} Shop`));
-  expect(await page.getByRole("button", { name: "Resend" }).count()).toBe(0);
+  await expect(page.getByRole("button", { name: "Resend" })).toHaveCount(0);
 
   await more("Merge");
   await page.getByTestId("verb").getByRole("button", { name: `Web chat ${number}` }).click();
@@ -346,7 +346,7 @@ test("an administrator adds a chat, and is given the line for the site", async (
   const page = await at("admin");
   await page.getByRole("link", { name: "Inbox" }).click();
   await Promise.all([page.getByTestId("conversations").waitFor(), page.locator(".notice").waitFor()]);
-  expect(await page.evaluate(() => document.documentElement.scrollHeight - innerHeight), "under a notice too, the inbox fits").toBe(0);
+  await expect.poll(() => page.evaluate(() => document.documentElement.scrollHeight - innerHeight), "under a notice too, the inbox fits").toBe(0);
   await page.goto(`http://${SERVER}/#/configuration/channel/new`);
   await page.getByRole("textbox", { name: "Name", exact: true }).fill("Shop");
   for (const [list, choice] of [["Type", "Web chat"], ["Queue", "Support"]] as const) {
@@ -354,8 +354,8 @@ test("an administrator adds a chat, and is given the line for the site", async (
     await page.locator(".ant-select-dropdown:visible").getByTitle(choice, { exact: true }).click();
   }
   await page.getByText(`<script src="http://${SERVER}/chat.js" data-channel="shop" async></script>`).waitFor();
-  expect(await page.getByLabel("IMAP server").count()).toBe(0);
-  await until("it is checked", () => page.getByRole("button", { name: "Publish" }).isEnabled());
+  await expect(page.getByLabel("IMAP server")).toHaveCount(0);
+  await expect(page.getByRole("button", { name: "Publish" })).toBeEnabled();
   expect(await serious(page)).toEqual([]);
 
   // The node is slow to check the last words, and Publish is pressed twice meanwhile.

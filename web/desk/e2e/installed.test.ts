@@ -5,10 +5,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import type { Browser } from "playwright-core";
-import { afterAll, expect, test } from "vitest";
+import type { Browser } from "@playwright/test";
 
-import { until } from "../../client/dist/test/cluster.js";
+import { logOf, until } from "../../client/dist/test/cluster.js";
+import { expect, test } from "./harness";
 import { browser, Caller, cleanUp } from "./world";
 
 /** Addresses of the test's own network namespace. */
@@ -19,7 +19,7 @@ const folder = mkdtempSync(join(tmpdir(), "tandem-installed-"));
 let node: ChildProcess | undefined;
 let chromium: Browser | undefined;
 
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   cleanUp();
@@ -31,7 +31,7 @@ test("a queue is published after `tandem init`, and a caller with a hidden numbe
   const init = ["init", "--no-start", "--address", NODE, "--folder", folder, "--data", join(folder, "data")];
   const printed = execFileSync(program, init, { encoding: "utf8" });
   const [, url, password] = /the desk +(\S+) as admin, password (\S+)/.exec(printed)!;
-  node = spawn(program, ["run", "--config", join(folder, "node.toml")], { stdio: ["ignore", "ignore", "inherit"] });
+  node = spawn(program, ["run", "--config", join(folder, "node.toml")], { stdio: ["ignore", "ignore", logOf("node")] });
   await until("the node is ready", async () => (await fetch(`${url}/readyz`).catch(() => undefined))?.ok === true);
 
   chromium = await browser(600);
@@ -67,7 +67,7 @@ test("a queue is published after `tandem init`, and a caller with a hidden numbe
   const login = await page.request.post(`${url}/api/v1/login`, { data: { user: "admin", password } });
   const headers = { Authorization: `Bearer ${(await login.json()).token}` };
   const calls = async () => (await (await fetch(`${url}/api/v1/calls`, { headers })).json()).items;
-  await expect.poll(calls, { timeout: 30_000 }).toMatchObject([{ called: "3000", queue: "returns", phase: "queued" }]);
+  await expect.poll(calls).toMatchObject([{ called: "3000", queue: "returns", phase: "queued" }]);
   await link("Live floor").click();
   await page.getByTestId("waiting").filter({ hasText: "Returns" }).waitFor();
   expect(errors).toEqual([]);

@@ -2,9 +2,9 @@
 
 import type { ChildProcess } from "node:child_process";
 
-import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Page } from "@playwright/test";
 
+import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
 
 const SERVER = "127.0.36.31:8080";
@@ -26,11 +26,12 @@ role = "administrator"
 let node: ChildProcess;
 let chromium: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   node = await singleNode(SERVER, CENTRE);
   chromium = await browser(600);
 });
-afterAll(async () => {
+test.afterEach(() => Promise.all(chromium.contexts().map((context) => context.close())));
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   cleanUp();
@@ -57,7 +58,7 @@ test("an import is cancelled at its progress bar, and both imports are in the li
 
   await imports(page, 2);
   await page.getByRole("link", { name: "Customer 1", exact: true }).waitFor();
-  expect(await page.getByRole("link", { name: /^Customer \d+$/ }).count()).toBe(2);
+  await expect(page.getByRole("link", { name: /^Customer \d+$/ })).toHaveCount(2);
 
   await page.getByRole("link", { name: "Jobs" }).click();
   await page.getByRole("row", { name: /Import of customers.*Admin.*Done.*added 2 · changed 0/ }).waitFor();
@@ -92,7 +93,7 @@ test("the preview of an import names a repeated row whose details would be lost"
   await page.getByRole("button", { name: "Import" }).first().click();
   const buffer = Buffer.from("name,phone,note\nBob,+4930111111,gold\nBob,+4930111111,moved\n");
   await page.locator("input[type=file]").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer });
-  expect(await page.getByRole("dialog").getByRole("alert").textContent()).toMatch(/^1 skipped: .* First lines: 3$/);
+  await expect(page.getByRole("dialog").getByRole("alert")).toHaveText(/^1 skipped: .* First lines: 3$/);
 });
 
 test("columns with unknown headings are mapped in the preview", async () => {
@@ -119,5 +120,5 @@ test("a page whose script cannot be fetched says so, and the phone bar stays", a
   await page.route("**/assets/*.js", (route) => route.abort());
   await page.getByRole("link", { name: "Flows" }).click();
   await page.locator("main").getByRole("button", { name: "Reload" }).waitFor();
-  expect(await page.getByTestId("state").isVisible()).toBe(true);
+  await expect(page.getByTestId("state")).toBeVisible();
 });

@@ -2,29 +2,32 @@
 //
 // TANDEM_SHOTS names a folder for pictures of the pages.
 
-import type { Browser, Locator, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Locator, Page } from "@playwright/test";
 
-import { Cluster, SERVERS } from "../../client/dist/test/cluster.js";
+import { Cluster } from "../../client/dist/test/cluster.js";
+import { expect, LONG, test } from "./harness";
 import { browser, Caller, cleanUp, goesReady, serious, signsIn } from "./world";
 import { WORD_HTML, wordRtf } from "./word-clipboard";
 
-const [ONE, TWO, THREE] = SERVERS as [string, string, string];
+const cluster = new Cluster(LONG ? 3 : 1);
+const [ONE, TWO, THREE] = cluster.servers;
 const [NUMBER, PHONE, VOICE] = ["13800138000", "127.0.50.1", 600];
 const PICTURE = Buffer.from("iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==", "base64");
 const BODY = "**注意：**夜间加收三成。\n\n| 时段 | 起步价 |\n|---|---|\n| 白天 | 13 元 |\n| 夜间 | 16 元 |\n\n<img src=x onerror=alert(1)> [详情](javascript:alert(1)) A &amp; B\n\n";
 
-const cluster = new Cluster();
 let chromium: Browser;
 let [ana, sue, admin] = [] as unknown as [Page, Page, Page];
 
-beforeAll(async () => {
+// Each test builds on the one before.
+test.describe.configure({ mode: "serial" });
+
+test.beforeAll(async () => {
   await cluster.start("hotline");
   chromium = await browser(VOICE);
   const at = async (server: string, user: string, language = "en") => signsIn(await chromium.newContext({ viewport: { width: 1_440, height: 900 } }), server, user, language);
   [ana, sue, admin] = [await at(ONE, "ana"), await at(TWO, "sue", "zh"), await at(THREE, "admin")];
-}, 180_000);
-afterAll(async () => {
+});
+test.afterAll(async () => {
   await chromium?.close();
   cluster.end();
   cleanUp();
@@ -43,12 +46,13 @@ async function source(page: Page): Promise<Locator> {
 
 async function looksWell(page: Page, name: string): Promise<void> {
   expect(await serious(page), name).toEqual([]);
-  expect(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} fits`).toBe(true);
+  await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} fits`).toBe(true);
   const folder = process.env["TANDEM_SHOTS"];
   if (folder) await page.screenshot({ path: `${folder}/${name}.png` });
 }
 
 test("an article is written, returned, approved, published, and found during a call", async () => {
+  test.setTimeout(400_000);
   await follows(ana, "Knowledge");
   await follows(ana, "New article");
   await ana.getByLabel("Title or question").fill("出租车夜间运价");
@@ -78,15 +82,17 @@ test("an article is written, returned, approved, published, and found during a c
   await reads(sue, "已提交");
   await sue.getByText("对比", { exact: true }).click();
   await sue.getByTestId("difference").locator("ins").waitFor();
-  expect(await sue.getByTestId("difference").locator("del, ins").allInnerTexts()).toEqual(["三", "两"]);
+  await expect(sue.getByTestId("difference").locator("del, ins")).toHaveText(["三", "两"], { useInnerText: true });
   await looksWell(sue, "changes");
   await presses(sue, "批准");
   await presses(sue, "发布");
   await reads(ana, "approved by Sue");
   const text = ana.getByTestId("article").locator(".know-text");
   await text.getByRole("img", { name: "计价器.png" }).waitFor();
-  expect([await text.locator("strong").innerText(), await text.locator("img").count(), await text.locator("a").count()]).toEqual(["注意：", 1, 0]);
-  expect(await text.innerText()).toContain("<img src=x onerror=alert(1)> 详情 A & B");
+  await expect(text.locator("strong")).toHaveText("注意：", { useInnerText: true });
+  await expect(text.locator("img")).toHaveCount(1);
+  await expect(text.locator("a")).toHaveCount(0);
+  await expect(text).toContainText("<img src=x onerror=alert(1)> 详情 A & B", { useInnerText: true });
   await looksWell(ana, "article");
 
   const caller = new Caller(NUMBER, PHONE, 1_000);
@@ -125,7 +131,7 @@ test("an article is written, returned, approved, published, and found during a c
   await ana.getByTestId("knowledge").getByRole("option", { name: /出租车夜间运价/ }).waitFor();
   caller.hangsUp();
   await presses(ana, "Done");
-}, 400_000);
+});
 
 test("a suggestion is answered, and the figures say what did not help and what was not found", async () => {
   await goes(ana, "knowledge");
@@ -180,8 +186,8 @@ test("a library is set up, a document becomes its announcement, and who has read
     { name: "Broken.pdf", mimeType: "application/pdf", buffer: Buffer.from("%PDF-1.7 and no more") },
   ]);
   await admin.getByRole("alert").getByText("Broken.pdf").waitFor();
-  expect(await admin.getByTestId("imported").textContent()).toBe("Imported as drafts (1): Snow.md");
-  expect(await admin.getByTestId("document-warnings").textContent()).toMatch(/Snow\.md.*Hidden text was left out/);
+  await expect(admin.getByTestId("imported")).toHaveText("Imported as drafts (1): Snow.md");
+  await expect(admin.getByTestId("document-warnings")).toHaveText(/Snow\.md.*Hidden text was left out/);
   await admin.getByTestId("imported").getByRole("link", { name: "Snow.md" }).click();
   for (const verb of ["Submit for review", "Approve", "Publish"]) await presses(admin, verb);
   await reads(admin, "Published");
@@ -219,7 +225,7 @@ test("a paste from Word keeps tables, bold text, lists and pictures, and says wh
     box.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
   }, { "text/plain": "Fares", "text/html": WORD_HTML, "text/rtf": wordRtf(PICTURE) });
   await text.getByRole("img", { name: "Meter" }).waitFor();
-  expect((await admin.getByTestId("paste-losses").innerText()).trim().split("\n")).toEqual([
+  await expect.poll(async () => (await admin.getByTestId("paste-losses").innerText()).trim().split("\n")).toEqual([
     "Images that could not be pasted: 1. Copy them one at a time, or add them as files.",
     "Merged cells that were split: 2. Their text is in the first cell.",
     "Underlining, colours, superscript and subscript were removed.",
@@ -234,9 +240,9 @@ test("a paste from Word keeps tables, bold text, lists and pictures, and says wh
   await text.locator("blockquote h2").waitFor();
   await admin.keyboard.press("Control+z");
   await presses(admin, "Undo");
-  expect(await text.locator("> p").last().innerText()).toBe("注意：夜间加收 Thanks");
+  await expect(text.locator("> p").last()).toHaveText("注意：夜间加收 Thanks", { useInnerText: true });
   await presses(admin, "Redo");
-  expect(await text.locator("> h2").innerText()).toBe("注意：夜间加收 Thanks");
+  await expect(text.locator("> h2")).toHaveText("注意：夜间加收 Thanks", { useInnerText: true });
   await presses(admin, "Undo");
   await presses(admin, "Link");
   await admin.getByLabel("Link URL").fill("example.org/fares");
@@ -245,7 +251,8 @@ test("a paste from Word keeps tables, bold text, lists and pictures, and says wh
   await presses(admin, "Table");
   await admin.getByRole("menuitem", { name: "Add row below" }).click();
 
-  expect((await (await source(admin)).inputValue()).replace(/file:[0-9a-f]{64}/, "file:HASH").split("\n\n")).toEqual([
+  const markdown = await source(admin);
+  await expect.poll(async () => (await markdown.inputValue()).replace(/file:[0-9a-f]{64}/, "file:HASH").split("\n\n")).toEqual([
     "# Taxi fares",
     "The **night fare** applies from *23:00*.",
     "| **Zone** | **Fare** |  |\n|---|---|---|\n| City | Day<br>• Sundays too | 13 |\n|  | Night | **16** |\n|  |  |  |",
@@ -256,7 +263,7 @@ test("a paste from Word keeps tables, bold text, lists and pictures, and says wh
   await presses(admin, "Save draft");
   const saved = admin.getByTestId("article").locator(".know-text");
   await saved.getByRole("img", { name: "Meter" }).waitFor();
-  expect(await saved.locator("strong").allInnerTexts()).toEqual(["night fare", "Zone", "Fare", "16", "注意："]);
+  await expect(saved.locator("strong")).toHaveText(["night fare", "Zone", "Fare", "16", "注意："], { useInnerText: true });
   expect(violations).toEqual([]);
 });
 
@@ -268,13 +275,14 @@ test("search and filters are in the address, and survive opening an article, a r
   await search.pressSequentially("Fares");
   await admin.getByRole("option", { name: /^Fares/ }).click();
   await admin.getByTestId("article").getByText("History", { exact: true }).click();
-  expect(new URL(admin.url()).hash).toMatch(/^#\/knowledge\/\d+\/work\?list=mine&library=1&q=Fares&view=history$/);
+  await expect.poll(() => new URL(admin.url()).hash).toMatch(/^#\/knowledge\/\d+\/work\?list=mine&library=1&q=Fares&view=history$/);
   await admin.reload();
-  expect(await admin.getByRole("radio", { name: "History" }).isChecked()).toBe(true);
+  await expect(admin.getByRole("radio", { name: "History" })).toBeChecked();
   await admin.goBack();
   await admin.goBack();
   await admin.getByTestId("article").waitFor({ state: "detached" });
-  expect([await search.inputValue(), await library.getAttribute("aria-current")]).toEqual(["Fares", "true"]);
+  await expect(search).toHaveValue("Fares");
+  await expect(library).toHaveAttribute("aria-current", "true");
 });
 
 test("the hotline's flow opens at its first step, with text of at least 12 px at 1366 px", async () => {
@@ -283,7 +291,7 @@ test("the hotline's flow opens at its first step, with text of at least 12 px at
   const first = admin.locator(".flow-first");
   await first.waitFor();
   const board = (await admin.locator(".flow-board").boundingBox())!;
-  await expect.poll(async () => Math.round((await first.boundingBox())!.x - board.x), { timeout: 20_000 }).toBe(26);
+  await expect.poll(async () => Math.round((await first.boundingBox())!.x - board.x)).toBe(26);
   const sizes = await admin.locator(".flow-step > div").evaluateAll((lines) =>
     lines.map((line) => (Number.parseFloat(getComputedStyle(line).fontSize) * line.getBoundingClientRect().width) / (line as HTMLElement).offsetWidth));
   expect(sizes.length).toBeGreaterThan(40);

@@ -5,10 +5,10 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Page } from "@playwright/test";
 
-import { until } from "../../client/dist/test/cluster.js";
+import { logOf, until } from "../../client/dist/test/cluster.js";
+import { expect, test } from "./harness";
 import { browser, Caller, cleanUp, goesReady, pageHears, serious, signsIn, takesHeadset } from "./world";
 
 const NODE = "127.0.46.20";
@@ -21,17 +21,17 @@ const folder = mkdtempSync(join(tmpdir(), "tandem-lead-"));
 let node: ChildProcess;
 let one: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   const program = process.env["TANDEM"];
   if (!program) throw new Error("TANDEM is to name the program of a node");
   const text = readFileSync(join(CONFIG, "node.toml"), "utf8").replaceAll("127.0.0.1", NODE);
   writeFileSync(join(folder, "node.toml"), text);
   cpSync(join(CONFIG, "flows"), join(folder, "flows"), { recursive: true });
-  node = spawn(program, ["run", "--config", join(folder, "node.toml"), "--data", join(folder, "data")], { stdio: "ignore" });
+  node = spawn(program, ["run", "--config", join(folder, "node.toml"), "--data", join(folder, "data")], { stdio: ["ignore", "ignore", logOf("node")] });
   await until("the node is ready", () => fetch(`http://${SERVER}/readyz`).then(({ ok }) => ok, () => false));
   one = await browser(ANA);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await one?.close();
   node?.kill("SIGKILL");
   rmSync(folder, { recursive: true, force: true });
@@ -99,7 +99,7 @@ test("a supervisor helps those who wait, listens, and reads what came of it", as
   // On a wall there is nothing around the figures.
   await sue.goto(`http://${SERVER}/#/floor/wall`);
   await sue.getByTestId("on-the-wall").getByText("Returns").waitFor();
-  expect(await sue.getByRole("navigation").count()).toBe(0);
+  await expect(sue.getByRole("navigation")).toHaveCount(0);
   await sue.keyboard.press("Escape");
 
   // Upper and lower case, and marks between digits, find what they should.
@@ -124,11 +124,11 @@ test("a supervisor helps those who wait, listens, and reads what came of it", as
   await sue.locator(".head").getByTitle("Numbers").click();
   await sue.getByTitle("Callers", { exact: true }).click();
   await sue.reload();
-  expect(await sue.getByRole("link", { name: "4722" }).getAttribute("href")).toBe("#/customers/number/4722");
-  expect(await sue.getByLabel("Start date").inputValue()).toBe(firstDay);
+  await expect(sue.getByRole("link", { name: "4722" })).toHaveAttribute("href", "#/customers/number/4722");
+  await expect(sue.getByLabel("Start date")).toHaveValue(firstDay);
   await sue.goBack();
   await sue.goBack();
-  expect(await sue.getByRole("rowheader").getByRole("link", { name: "Sales" }).getAttribute("href")).toContain(`#/calls?queue=sales&period=days&from=${firstDay}&to=`);
+  await expect.poll(() => sue.getByRole("rowheader").getByRole("link", { name: "Sales" }).getAttribute("href")).toContain(`#/calls?queue=sales&period=days&from=${firstDay}&to=`);
 
   // Where would a call go? Nobody is called for the answer.
   await sue.getByRole("link", { name: "Lines" }).click();

@@ -1,10 +1,10 @@
 // A trainer writes questions, an exam and a plan; an agent sits it through a reload, a lost connection and a lost
 // node; the trainer marks the text, and the agent has the certificate until it is revoked.
 
-import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Page } from "@playwright/test";
 
 import { Cluster, SERVERS } from "../../client/dist/test/cluster.js";
+import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn } from "./world";
 
 const [ONE, TWO] = SERVERS as [string, string];
@@ -13,11 +13,12 @@ const TYPED = "题型,题目,A,B,C,答案,分值\n多选,哪些车辆免费通�
 const cluster = new Cluster();
 let chromium: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   await cluster.start("hotline");
   chromium = await browser(600);
 });
-afterAll(async () => {
+test.afterEach(() => Promise.all(chromium.contexts().map((context) => context.close())));
+test.afterAll(async () => {
   await chromium?.close();
   cluster.end();
   cleanUp();
@@ -51,6 +52,7 @@ async function saves(page: Page): Promise<void> {
 }
 
 test("an exam is written, sat through a reload and a lost node, and marked, and gives a certificate", async () => {
+  test.setTimeout(300_000);
   const sue = await at(ONE, "sue", "en");
   await turnsTo(sue, "Question banks");
   await presses(sue, "New question bank");
@@ -99,7 +101,9 @@ test("an exam is written, sat through a reload and a lost node, and marked, and 
   await ana.getByRole("textbox").pressSequentially("先听完");
   await reads(ana, "答案均已保存");
   await ana.reload();
-  expect([await option(/On National Day/).isChecked(), await option(/救护车/).isChecked(), await ana.getByRole("textbox").inputValue()]).toEqual([true, true, "先听完"]);
+  await expect(option(/On National Day/)).toBeChecked();
+  await expect(option(/救护车/)).toBeChecked();
+  await expect(ana.getByRole("textbox")).toHaveValue("先听完");
   await reads(ana, "When is the toll <b>free</b>?");
 
   // What no node has taken is still there after a reload, and is sent then.
@@ -115,7 +119,7 @@ test("an exam is written, sat through a reload and a lost node, and marked, and 
   // Another browser goes on, and its node dies.
   ana = await at(TWO, "ana", "zh");
   await ana.getByRole("link", { name: "继续答题" }).click();
-  expect(await option(/消防车/).isChecked()).toBe(true);
+  await expect(option(/消防车/)).toBeChecked();
   cluster.kill(TWO);
   await option(/^错$/).check();
   await presses(ana, "交卷");
@@ -146,7 +150,8 @@ test("an exam is written, sat through a reload and a lost node, and marked, and 
   await sue.locator(".learning-search input").fill("ana");
   await sue.getByLabel("Overdue").check();
   await sue.reload();
-  expect([await sue.locator(".learning-search input").inputValue(), await sue.getByLabel("Overdue").isChecked()]).toEqual(["ana", true]);
+  await expect(sue.locator(".learning-search input")).toHaveValue("ana");
+  await expect(sue.getByLabel("Overdue")).toBeChecked();
   await sue.goBack();
   await sue.getByRole("link", { name: /^Ana/ }).click();
   await presses(sue, "Revoke");
@@ -154,7 +159,7 @@ test("an exam is written, sat through a reload and a lost node, and marked, and 
   await sue.keyboard.press("Enter");
   await reads(ana, "已撤销");
   await ana.getByRole("button", { name: "开始考试" }).waitFor();
-}, 300_000);
+});
 
 test("a solution's samples are a plan whose articles are read, and a trainer makes a course of one", async () => {
   const posts = async (path: string, json: unknown, token = "") => {
@@ -180,7 +185,7 @@ test("a solution's samples are a plan whose articles are read, and a trainer mak
   await ana.getByRole("button", { name: "Submit" }).press("Enter");
   await confirms(ana);
   await reads(ana, "Not passed");
-  expect(await ana.getByTestId("sitting").getByRole("link", { name: "Fares at night" }).getAttribute("href")).toBe(`#/knowledge/${numbers.fares.en}`);
+  await expect(ana.getByTestId("sitting").getByRole("link", { name: "Fares at night" })).toHaveAttribute("href", `#/knowledge/${numbers.fares.en}`);
 
   const admin = await at(ONE, "admin", "en");
   await turnsTo(admin, "Courses");

@@ -2,9 +2,9 @@
 
 import type { ChildProcess } from "node:child_process";
 
-import type { Browser, Locator, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Locator, Page } from "@playwright/test";
 
+import { expect, test } from "./harness";
 import { MailServer, type SentMail } from "./mail/server";
 import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
 
@@ -52,13 +52,16 @@ async function desk(user: string, language = "en"): Promise<Page> {
   return signsIn(await chromium.newContext({ viewport: { width: 1440, height: 900 } }), SERVER, user, language);
 }
 
-beforeAll(async () => {
+// Each test builds on the one before.
+test.describe.configure({ mode: "serial" });
+
+test.beforeAll(async () => {
   await mail.start();
   node = await singleNode(SERVER, CENTRE);
   chromium = await browser(600);
   [ana, sue] = [await desk("ana"), await desk("sue")];
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   await mail.stop();
@@ -122,11 +125,13 @@ test("a mail to an alias is routed by the rule, and answered to all from that al
   const body = "See below.\n\nOn Monday, Tom wrote:\n> The amount is wrong.";
   mail.deliver({ From: `Nora <${NORA}>`, To: "billing@example.org", Cc: TOM, Subject: "Invoice 88" }, body);
   await ana.goto(`http://${SERVER}/#/inbox?list=waiting&label=money`);
-  expect(await row(ana, "Invoice 88").innerText()).toMatch(/billing.*Reply by.*money/s);
+  await expect(row(ana, "Invoice 88")).toHaveText(/billing.*Reply by.*money/s, { useInnerText: true });
 
   await ana.keyboard.press("Alt+ArrowDown");
   await log(ana).getByText("The amount is wrong.").waitFor();
-  expect(await log(ana).getByTestId("envelope").innerText()).toBe(`To: billing@example.org · Cc: ${TOM}`);
+  await expect(log(ana).getByTestId("envelope")).toHaveText(`To: billing@example.org · Cc: ${TOM}`, {
+    useInnerText: true,
+  });
   await ana.keyboard.type("It is corrected.");
   expect(await serious(ana)).toEqual([]);
   await ana.keyboard.press("Control+Shift+Enter");
@@ -206,7 +211,7 @@ test("a reply to a merged conversation reaches the one that goes on, and can be 
 
   replyTo(sent, "lea@home.example", "And I need a new cable.");
   await log(ana).getByText("And I need a new cable.").waitFor();
-  expect(await row(sue, "Still waiting").count()).toBe(0);
+  await expect(row(sue, "Still waiting")).toHaveCount(0);
   await press(ana, "Actions for this e-mail");
   await pick(ana, "Split into a new conversation");
   await ana.getByRole("dialog").getByLabel("Subject").fill("Cable");
@@ -240,7 +245,7 @@ test("several mails go to a colleague who is signed out, who answers with a cann
   await row(bo, "Invoice 88").click();
   await box(bo).pressSequentially("/tha");
   await bo.keyboard.press("Enter");
-  expect(await box(bo).inputValue()).toBe("You are welcome, Nora.");
+  await expect(box(bo)).toHaveValue("You are welcome, Nora.");
   expect(await serious(bo)).toEqual([]);
   await bo.close();
 });
@@ -264,4 +269,4 @@ test("a visitor leaves an address and the page, and gets the answer by mail", as
   await box(sue).fill("Yes, within a week.");
   await sue.keyboard.press("Enter");
   expect((await mail.next("ida@home.example")).raw).toMatch(/Yes, within a week.*> Do you ship to Oslo/s);
-}, 180_000);
+});

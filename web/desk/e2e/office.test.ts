@@ -1,29 +1,30 @@
 // An administrator's day: a flow and a number for it, then a whole call centre set up by clicking what is on the
 // screen. A moment later callers of every node hear it.
 
-import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Browser, Locator, Page } from "playwright-core";
+import type { Browser, Locator, Page } from "@playwright/test";
 
-import { Cluster, SERVERS } from "../../client/dist/test/cluster.js";
+import { Cluster } from "../../client/dist/test/cluster.js";
 import { wav } from "../src/admin/wav";
+import { expect, LONG, test } from "./harness";
 import { browser, Caller, cleanUp, serious, signsIn } from "./world";
 
-const [ONE, TWO] = SERVERS as [string, string, string];
+const cluster = new Cluster(LONG ? 3 : 1);
+const [ONE, TWO] = cluster.servers;
 
 const CUSTOMER = 1_000;
 
 /** More than that nobody should need who has read nothing. */
 const CLICKS_MAX = 25;
 
-const cluster = new Cluster();
 let admins: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   // Nothing listens at this address: the tests of the nodes have the real databases.
   await cluster.start(undefined, '\n[[database]]\nid = "crm"\naddress = "mysql://ivr@127.0.0.11:1/crm"\n');
   admins = await browser(600);
 });
-afterAll(async () => {
+test.afterEach(() => Promise.all(admins.contexts().map((context) => context.close())));
+test.afterAll(async () => {
   await admins?.close();
   cluster.end();
   cleanUp();
@@ -64,7 +65,7 @@ test("a flow is drawn, tried, published and called", async () => {
   await prompt.fill("You will hear yourself.");
   await graph.getByText("hello").click();
   await graph.getByText("You will hear yourself.").click();
-  expect(await prompt.inputValue()).toBe("You will hear yourself.");
+  await expect(prompt).toHaveValue("You will hear yourself.");
   await prompt.fill("You will hear yourself now.");
   // A recording is brought to where it is heard, and is not replaced unasked.
   await step.getByRole("button", { name: "Add: Prompts" }).click();
@@ -99,7 +100,7 @@ test("a flow is drawn, tried, published and called", async () => {
   await step.getByTitle("play", { exact: true }).waitFor();
   await redo.click();
   await end.waitFor({ state: "detached" });
-  expect(await redo.isDisabled()).toBe(true);
+  await expect(redo).toBeDisabled();
   const trial = page.getByTestId("trial");
   await trial.getByRole("button", { name: "Continue" }).click();
   await trial.getByText("Transfer: echo").waitFor();
@@ -262,7 +263,7 @@ test("queue, agent, number, hours and trunk are set up by clicking what is on th
   await writes(page, "Zoë Müller");
   await click(button("Returns"));
   await page.keyboard.press("Tab");
-  expect(await button("Returns").getAttribute("aria-pressed")).toBe("true");
+  await expect(button("Returns")).toHaveAttribute("aria-pressed", "true");
   const password = await page.getByRole("textbox", { name: "Initial password" }).inputValue();
   await click(button("Done"));
 
@@ -280,14 +281,14 @@ test("queue, agent, number, hours and trunk are set up by clicking what is on th
   await page.mouse.down();
   await page.mouse.move(...at(16.5), { steps: 4 });
   await page.mouse.up();
-  expect(await page.getByRole("combobox", { name: "Fri to" }).inputValue()).toBe("720");
+  await expect(page.getByRole("combobox", { name: "Fri to" })).toHaveValue("720");
   await click(page.getByRole("button", { name: /^25 December/ }));
   await click(button("Returns"));
   await click(button("Done"));
 
   await click(link("Add trunk"));
   await page.getByTitle("Other provider (username and password)").waitFor();
-  expect(await page.getByRole("spinbutton", { name: "Registration interval" }).inputValue()).toBe("600");
+  await expect(page.getByRole("spinbutton", { name: "Registration interval" })).toHaveValue("600");
   for (const [field, text] of [["Domain or address", "127.0.46.9"], ["Username", "4930123456"], ["Password", "their secret"]] as const) {
     await click(page.getByRole("textbox", { name: field, exact: true }));
     await writes(page, text);
@@ -309,7 +310,7 @@ test("queue, agent, number, hours and trunk are set up by clicking what is on th
   // An empty field is no error until Done. The form has the entry's address by now, so a reload keeps it.
   await page.getByText("填写完整后即可发布").waitFor();
   expect(await page.locator("main").getByRole("alert").allTextContents()).toEqual([]);
-  expect(page.url()).toMatch(/#\/configuration\/number\/\d+$/);
+  await expect(page).toHaveURL(/#\/configuration\/number\/\d+$/);
   await page.getByRole("button", { name: /^完 ?成$/ }).click();
   await page.getByRole("alert").getByText("请选择由谁接听").first().waitFor();
 

@@ -2,14 +2,13 @@
 
 import type { ChildProcess } from "node:child_process";
 
-import type { Browser, Locator, Page } from "playwright-core";
+import type { Browser, Locator, Page } from "@playwright/test";
 import type { Http } from "tandem-client";
-import { afterAll, beforeAll, expect, test } from "vitest";
 
+import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
 
 const SERVER = "127.0.51.1:8080";
-const POLL = { timeout: 30_000 };
 const CENTRE = `
 [[queue]]
 id = "service"
@@ -55,7 +54,10 @@ async function ask<T>(path: string, json?: unknown, method = "POST"): Promise<T>
   return (await answer.json()) as T;
 }
 
-beforeAll(async () => {
+// Each test builds on the one before.
+test.describe.configure({ mode: "serial" });
+
+test.beforeAll(async () => {
   [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE), browser(600)]);
   ({ token } = await ask<{ token: string }>("login", { user: "admin", password: "admin" }));
   // Orders 1001 to 1060. Each tenth is a refund.
@@ -67,7 +69,7 @@ beforeAll(async () => {
   ana = await signsIn(await chromium.newContext({ viewport }), SERVER, "ana");
   admin = await signsIn(await chromium.newContext({ viewport }), SERVER, "admin");
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   cleanUp();
@@ -78,16 +80,15 @@ const button = (within: Page | Locator, name: string): Locator => within.getByRo
 const links = (page: Page): Locator => page.getByRole("table").getByRole("link");
 
 async function lists(page: Page, numbers: number[]): Promise<void> {
-  await expect.poll(async () => (await links(page).allInnerTexts()).map(Number), POLL).toEqual(numbers);
+  await expect.poll(async () => (await links(page).allInnerTexts()).map(Number)).toEqual(numbers);
 }
 
 test("an agent sees 15 rows, and the filters, the sorting and the page survive an order, Back and a reload", async () => {
   await goes(ana, "orders?tray=open");
   await ana.getByText("1–50 of 60").waitFor();
-  const bottoms = await ana
-    .locator("tbody tr")
-    .evaluateAll((rows) => rows.map((row) => row.getBoundingClientRect().bottom));
-  expect(bottoms.filter((bottom) => bottom <= 768).length).toBeGreaterThanOrEqual(15);
+  const bottoms = (): Promise<number[]> =>
+    ana.locator("tbody tr").evaluateAll((rows) => rows.map((row) => row.getBoundingClientRect().bottom));
+  await expect.poll(async () => (await bottoms()).filter((bottom) => bottom <= 768).length).toBeGreaterThanOrEqual(15);
   expect(await serious(ana)).toEqual([]);
 
   await button(ana, "No.").click();
@@ -106,7 +107,7 @@ test("an agent sees 15 rows, and the filters, the sorting and the page survive a
   await ana.reload();
   await ana.getByRole("link", { name: "Back to list" }).click();
   await lists(ana, refunds);
-  expect(new URL(ana.url()).hash).toBe("#/orders?tray=open&sort=number&type=refund&descending=true");
+  await expect.poll(() => new URL(ana.url()).hash).toBe("#/orders?tray=open&sort=number&type=refund&descending=true");
 
   await button(ana, "Clear filters").click();
   await ana.getByLabel("Search orders").fill("12260001");
@@ -114,7 +115,7 @@ test("an agent sees 15 rows, and the filters, the sorting and the page survive a
   await lists(ana, [1007]);
   await ana.goBack();
   await ana.getByText("1–50 of 60").waitFor();
-  expect(await ana.getByLabel("Search orders").inputValue()).toBe("");
+  await expect(ana.getByLabel("Search orders")).toHaveValue("");
 });
 
 test("a shared view reaches an agent, who cannot delete it", async () => {
@@ -130,7 +131,7 @@ test("a shared view reaches an agent, who cannot delete it", async () => {
   await ana.getByRole("menuitem", { name: "Refunds" }).click();
   await lists(ana, [1010, 1020, 1030, 1040, 1050, 1060]);
   await button(ana, "View: Refunds").click();
-  await expect.poll(() => ana.getByRole("menuitem").allInnerTexts(), POLL).toEqual(["Refunds", "Save this view…"]);
+  await expect(ana.getByRole("menuitem")).toHaveText(["Refunds", "Save this view…"], { useInnerText: true });
   await ana.keyboard.press("Escape");
 
   await button(admin, "View: Refunds").click();
@@ -152,14 +153,14 @@ test("a bulk action says which orders failed and why, and a rejected order is re
   await admin.locator(".ant-select-dropdown").getByTitle("Taxi office").click();
   await button(dialog, "Assign").click();
   await dialog.getByText("2 updated, 1 failed").waitFor();
-  expect(await dialog.getByRole("listitem").allTextContents()).toEqual([
+  await expect(dialog.getByRole("listitem")).toHaveText([
     "1020 Not possible in the status “Rejected”.",
     "Updated 1010, 1030",
   ]);
   expect(await serious(admin)).toEqual([]);
   await button(dialog, "Done").click();
   await admin.getByRole("row", { name: /1030.*Assigned Taxi office/ }).waitFor();
-  expect(await admin.getByTestId("bulk").getByRole("status").innerText()).toBe("1 selected");
+  await expect(admin.getByTestId("bulk").getByRole("status")).toHaveText("1 selected", { useInnerText: true });
 
   await admin.getByRole("link", { name: "1020" }).click();
   await button(admin, "Reopen").click();
@@ -181,21 +182,20 @@ test("paper has the order or the list and nothing of the frame, and a phone does
     await goes(ana, path);
     await ana.emulateMedia({ media: "print" });
     await ana.getByText(text).filter({ visible: true }).waitFor();
-    expect(await ana.locator("nav, button:not(th button), input").filter({ visible: true }).count()).toBe(0);
+    await expect(ana.locator("nav, button:not(th button), input").filter({ visible: true })).toHaveCount(0);
     await ana.emulateMedia({ media: "screen" });
   }
   await ana.setViewportSize({ width: 390, height: 844 });
   await ana.getByLabel("Select all on this page").check();
-  expect(await ana.getByTestId("bulk").getByRole("button").allInnerTexts()).toEqual([
-    "Send reminder",
-    "Add note",
-    "Clear selection",
-  ]);
-  expect(
-    await ana
-      .locator("html, .wide:has(table)")
-      .evaluateAll((all) => all.map((one) => one.scrollWidth - one.clientWidth)),
-  ).toEqual([0, 0]);
+  await expect(ana.getByTestId("bulk").getByRole("button")).toHaveText(
+    ["Send reminder", "Add note", "Clear selection"],
+    { useInnerText: true },
+  );
+  await expect
+    .poll(() =>
+      ana.locator("html, .wide:has(table)").evaluateAll((all) => all.map((one) => one.scrollWidth - one.clientWidth)),
+    )
+    .toEqual([0, 0]);
   expect(await serious(ana)).toEqual([]);
 });
 
@@ -204,20 +204,20 @@ test("an order is created for a customer without a phone, with a number field, a
   const contacts = [{ channel: "email", address: "zoe@example.com" }];
   await ask(`customers/${id}`, { name: "Zoë Lin", contacts, version: 0 }, "PUT");
   await goes(admin, `orders/new?customer=${id}`);
-  expect(await admin.getByLabel("E-mail").inputValue()).toBe("zoe@example.com");
+  await expect(admin.getByLabel("E-mail")).toHaveValue("zoe@example.com");
   await admin.getByRole("radio", { name: "Refund" }).check();
   await admin.getByLabel("Amount").fill("twelve");
   expect(await admin.locator("main").getByRole("alert").count()).toBe(0);
   await button(admin, "Create order").click();
-  expect(await admin.locator("main").getByRole("alert").innerText()).toBe(
-    "Description is required.\nAmount must be a number, such as 1234.5.",
-  );
+  await expect
+    .poll(() => admin.locator("main").getByRole("alert").innerText())
+    .toBe("Description is required.\nAmount must be a number, such as 1234.5.");
   await admin.getByLabel("Description").fill("A fare was paid twice");
   await admin.getByLabel("Amount").fill("1.234,50");
   await button(admin, "Create order").click();
   const order = admin.getByTestId("order");
   await order.getByText("1234.50", { exact: true }).waitFor();
-  expect(await order.getByRole("link", { name: "Zoë Lin" }).getAttribute("href")).toBe(`#/customers/${id}`);
+  await expect(order.getByRole("link", { name: "Zoë Lin" })).toHaveAttribute("href", `#/customers/${id}`);
 
   await button(order, "More").click();
   await admin.getByRole("menuitem", { name: "Delete", exact: true }).click();

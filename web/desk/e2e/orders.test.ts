@@ -1,13 +1,13 @@
-// A hotline's day on three nodes, with a real caller, people in Chinese and English, and a node that dies; the
-// administrator who sets up more; and the solutions as a newcomer sees them.
+// A hotline's day on three nodes, with a real caller, people in Chinese and English, and a node that dies; and the
+// administrator who sets up more.
 
 import { readFileSync } from "node:fs";
 
-import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Page } from "@playwright/test";
 
 import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
-import { browser, Caller, cleanUp, demonstration, goesReady, serious, signsIn } from "./world";
+import { expect, test } from "./harness";
+import { browser, Caller, cleanUp, goesReady, serious, signsIn } from "./world";
 
 const [ONE, TWO, THREE] = SERVERS as [string, string, string];
 const [NUMBER, PHONE, VOICE] = ["13800138000", "127.0.50.1", 600];
@@ -15,11 +15,11 @@ const [NUMBER, PHONE, VOICE] = ["13800138000", "127.0.50.1", 600];
 const cluster = new Cluster();
 let chromium: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   await cluster.start("hotline", `[[number]]\nnumber = "+86${NUMBER}"\ntarget = "sip:${NUMBER}@${PHONE}"\n`);
   chromium = await browser(VOICE);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   cluster.end();
   cleanUp();
@@ -67,7 +67,7 @@ test("a complaint is accepted, assigned, returned, redone, answered and rated, a
   await opens(tao);
   await reads(tao, "对承办单位保密");
   expect(await tao.locator("main").innerText()).not.toContain(NUMBER);
-  expect(await tao.getByRole("navigation").getByRole("link").allInnerTexts()).toEqual(["工单", "知识库", "学习", "质检", "排班"]);
+  await expect(tao.getByRole("navigation").getByRole("link")).toHaveText(["工单", "知识库", "学习", "质检", "排班"], { useInnerText: true });
   await says(tao, "退单", "缺少车牌号");
   await reads(rui, "缺少车牌号");
 
@@ -77,8 +77,8 @@ test("a complaint is accepted, assigned, returned, redone, answered and rated, a
   await presses(tao, "签收");
   await reads(tao, "已签收");
   await reads(rui, "Accepted");
-  expect(await rui.getByRole("listitem").filter({ hasText: "Accepted" }).innerText()).toContain("Tao 涛");
-  expect(await rui.getByRole("listitem").filter({ hasText: "缺少车牌号" }).innerText()).toMatch(/^Returned Taxi office Tao 涛/);
+  await expect(rui.getByRole("listitem").filter({ hasText: "Accepted" })).toContainText("Tao 涛", { useInnerText: true });
+  await expect(rui.getByRole("listitem").filter({ hasText: "缺少车牌号" })).toHaveText(/^Returned Taxi office Tao 涛/, { useInnerText: true });
 
   // Both reply at once: the second is stopped, sees the first, and keeps the words.
   await presses(rui, "Reply");
@@ -106,10 +106,11 @@ test("a complaint is accepted, assigned, returned, redone, answered and rated, a
   await ana.locator("[data-testid=state][data-state=ready]").waitFor();
   await ana.getByRole("link", { name: "Work orders" }).click();
   await opens(ana);
-  expect(await ana.getByRole("link", { name: "View call" }).getAttribute("href")).toMatch(/^#\/calls\/.+/);
+  await expect(ana.getByRole("link", { name: "View call" })).toHaveAttribute("href", /^#\/calls\/.+/);
   await ana.getByRole("button", { name: new RegExp(NUMBER) }).click();
-  const answering = setInterval(() => caller.answers(), 500);
-  await caller.hears(VOICE).finally(() => clearInterval(answering));
+  await caller.rings();
+  caller.answers();
+  await caller.hears(VOICE);
   await presses(ana, "Record rating");
   await ana.getByRole("radio", { name: "5" }).check();
   await presses(ana, "Submit");
@@ -153,40 +154,4 @@ test("an administrator adds a type and next year's holidays, and reads the figur
   const [saved] = await Promise.all([admin.waitForEvent("download"), admin.getByTestId("order-figures").getByRole("button", { name: "Excel" }).click()]);
   expect(saved.suggestedFilename()).toBe("orders.xlsx");
   await admin.close();
-  cluster.end();
-});
-
-test("the drivers' flow is tried with a customer that the designer makes up", async () => {
-  const [demo, desk] = await demonstration("--solution", "car", "--at", "127.0.50.3");
-  try {
-    const admin = await at(new URL(desk).host, "admin");
-    await admin.goto(`${desk}/#/flows/main`);
-    await admin.getByLabel("customer_name").fill("Maria");
-    await presses(admin, "Simulate success");
-    await admin.getByTestId("trial").getByText("Welcome, Maria.").waitFor();
-    await admin.close();
-  } finally {
-    demo.kill("SIGINT");
-  }
-});
-
-test.each([["hotline", "zh", "全部", "已办结"], ["utility", "en", "All", "Solved"]])("in the demonstration of %s, orders come to their end by themselves", async (name, language, all, finished) => {
-  const [demo, desk] = await demonstration("--solution", name, "--at", "127.0.50.2");
-  try {
-    const [begun, sue] = [Date.now(), await at(new URL(desk).host, "sue", language)];
-    await sue.goto(`${desk}/#/orders`);
-    await sue.getByTestId("orders").getByText(new RegExp(`^${all} \\d`)).click();
-    await sue.getByTestId("orders").getByText(finished).first().waitFor({ timeout: 120_000 });
-    console.log(`${name}: the first order is finished after ${Date.now() - begun} ms`);
-    // The first thirty are there from the beginning; this one is of a call.
-    await sue.getByTestId("orders").getByRole("link", { name: "1031" }).waitFor();
-    if (name === "hotline") {
-      await sue.goto(`${desk}/#/reports/orders`);
-      await sue.getByRole("link", { name: /^司机 \d/ }).waitFor();
-      expect(await sue.locator("main").innerText()).not.toContain("车司");
-    }
-    await sue.close();
-  } finally {
-    demo.kill("SIGINT");
-  }
 });

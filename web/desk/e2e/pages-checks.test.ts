@@ -1,8 +1,8 @@
 // Each check of pages/checks.ts finds its fault on a small page, and accepts what looks alike but is meant.
 
-import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Page } from "@playwright/test";
 
+import { expect, test } from "./harness";
 import { Checks, PHONE } from "./pages/checks";
 import { browser, cleanUp, serious } from "./world";
 
@@ -13,12 +13,12 @@ let chromium: Browser;
 let page: Page;
 let checks: Checks;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   chromium = await browser(0);
   page = await chromium.newPage({ viewport: PHONE });
   checks = new Checks(page);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   cleanUp();
 });
@@ -28,7 +28,7 @@ function show(body: string, head = ""): Promise<void> {
   return page.setContent(`${start}<body style="font: 14px/1.5 sans-serif"><main>${body}</main></body></html>`);
 }
 
-test.each([
+const FAULTS = [
   ["narrow field", "a field of 24 px", `<input aria-label="Number" style="width: 24px">`],
   ["narrow field", "half a phone number", `<input aria-label="Mobile" type="tel" style="width: 60px">`],
   ["narrow field", "a cut placeholder", `<input placeholder="${LONG}" style="width: 150px">`],
@@ -53,12 +53,16 @@ test.each([
   ["raw error", "a label", `<button aria-label="Call undefined">Call</button>`],
   ["early error", "an invalid field", `<input aria-label="Name" aria-invalid="true">`],
   ["early error", "an alert", `<div role="alert">A name is required</div>`],
-])("%s: %s", async (kind, _, body) => {
-  await show(body);
-  expect((await checks.layout()).map((finding) => finding.split(":")[0])).toEqual([kind]);
-});
+] as const;
 
-test.each([
+for (const [kind, name, body] of FAULTS) {
+  test(`${kind}: ${name}`, async () => {
+    await show(body);
+    expect((await checks.layout()).map((finding) => finding.split(":")[0])).toEqual([kind]);
+  });
+}
+
+const MEANT = [
   ["an ellipsis", `<div style="${ONE_LINE}; text-overflow: ellipsis"><b>${LONG}</b></div><span>Next</span>`],
   [
     "clamped lines",
@@ -76,10 +80,14 @@ test.each([
   ["tight lines", `<div style="font-size: 34px; line-height: 1">42</div><div>等待中</div>`],
   ["a short number field", `<input aria-label="Days" type="number" value="30" style="width: 50px">`],
   ["code", `<code>{"name": null}</code>`],
-])("accepted: %s", async (_, body) => {
-  await show(body);
-  expect(await checks.layout()).toEqual([]);
-});
+] as const;
+
+for (const [name, body] of MEANT) {
+  test(`accepted: ${name}`, async () => {
+    await show(body);
+    expect(await checks.layout()).toEqual([]);
+  });
+}
 
 test("a template's placeholder is accepted only where it is allowed", async () => {
   await show("<p>Hello {name}</p><p>{count} left</p>");

@@ -1,31 +1,30 @@
 // Every page and form, in English and Chinese, on a laptop and a phone: see pages/checks.ts for what is checked.
-// With SCREENSHOTS=folder, a picture of each view is saved there.
+// With SCREENSHOTS=folder, a picture of each view is saved there. TANDEM_PAGES=inbox,orders visits only these pages.
 
 import { readFileSync } from "node:fs";
 
-import type { Browser, Locator } from "playwright-core";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import type { Browser, Locator } from "@playwright/test";
 
 import { type Language, say } from "../src/text";
-import { LAPTOP, PHONE } from "./pages/checks";
+import { expect, test } from "./harness";
 import { type Demo, READERS, startDemo } from "./pages/demo";
 import { Reader, type View } from "./pages/reader";
 import { CALL_VIEWS, FRAME_VIEWS, VIEWS } from "./pages/views";
-import { browser, Caller, cleanUp, goesReady, takesHeadset } from "./world";
+import { browser, Caller, cleanUp, goesReady, stops, takesHeadset } from "./world";
 
 // The module itself cannot be imported without a browser.
 const SOURCE = readFileSync(new URL("../src/frame/pages.ts", import.meta.url), "utf8");
 const PAGES = [...SOURCE.matchAll(/\bpath: "([^"]+)"/g)].map(([, path]) => path!);
-
-// The longest test takes under a minute on an idle machine, and several on a loaded one.
-vi.setConfig({ testTimeout: 480_000, hookTimeout: 480_000 });
 
 let demo: Demo;
 let chromium: Browser;
 let readers: Reader[];
 let callers: Record<Language, Caller>;
 
-beforeAll(async () => {
+test.describe.configure({ timeout: 480_000 });
+
+test.beforeAll(async () => {
+  test.setTimeout(480_000);
   [demo, chromium] = await Promise.all([startDemo(), browser(0)]);
   // A customer calls one reader, and a stranger the other.
   callers = {
@@ -38,9 +37,9 @@ beforeAll(async () => {
     await reader.signIn(READERS[reader.language]);
   });
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
-  demo?.process.kill("SIGINT");
+  await stops(demo?.process);
   cleanUp();
 });
 
@@ -50,7 +49,7 @@ async function inBothLanguages(work: (reader: Reader) => Promise<void>): Promise
 
 function expectNoFindings(): void {
   const findings = readers.flatMap((reader) => reader.takeFindings());
-  expect(findings.length, `\n${findings.join("\n")}\n`).toBe(0);
+  expect.soft(findings.length, `\n${findings.join("\n")}\n`).toBe(0);
 }
 
 async function tour(views: View[]): Promise<void> {
@@ -68,23 +67,28 @@ async function rings({ page, language }: Reader): Promise<Locator> {
   return answer;
 }
 
-test("the sign-in page", expectNoFindings);
+test("the sign-in page", () => expectNoFindings());
 
 test("the tour knows every page", async () => {
   expect(Object.keys(VIEWS).sort()).toEqual(PAGES.toSorted());
-  const links = await readers[0]!.page
-    .locator(".rail nav a")
-    .evaluateAll((all) => all.map((one) => one.getAttribute("href")));
-  expect(links.toSorted()).toEqual(
-    PAGES.filter((path) => path !== "person")
-      .map((path) => `#/${path}`)
-      .sort(),
-  );
+  const links = readers[0]!.page.locator(".rail nav a");
+  await expect
+    .poll(() => links.evaluateAll((all) => all.map((one) => one.getAttribute("href")).sort()))
+    .toEqual(
+      PAGES.filter((path) => path !== "person")
+        .map((path) => `#/${path}`)
+        .sort(),
+    );
 });
 
 test("the bar above every page, and the search", () => tour(FRAME_VIEWS));
 
-test.each(PAGES)("page %s and its forms", (path) => tour([{ at: path }, ...(VIEWS[path] ?? [])]));
+// One test with soft assertions reports every page. Separate tests would start a new demo after each failure.
+test("every page and its forms", async () => {
+  test.setTimeout(1_800_000);
+  for (const path of process.env["TANDEM_PAGES"]?.split(",") ?? PAGES)
+    await test.step(path, () => tour([{ at: path }, ...(VIEWS[path] ?? [])]));
+});
 
 test("a ringing call can be answered on every page without scrolling", async () => {
   await inBothLanguages(async (reader) => {
@@ -94,7 +98,7 @@ test("a ringing call can be answered on every page without scrolling", async () 
     const answer = await rings(reader);
     for (const at of [...PAGES, "floor/wall"]) {
       await reader.goTo(at);
-      for (const size of [PHONE, LAPTOP]) {
+      for (const size of reader.sizes) {
         await page.setViewportSize(size);
         reader.note(`${at} > ringing`, size, await checks.reach(answer));
       }

@@ -7,8 +7,8 @@ import { once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 
+import type { Page } from "@playwright/test";
 import OpenId, { type Configuration } from "oidc-provider";
-import type { Page } from "playwright-core";
 
 /** Claims by subject. A test may change them at any time. */
 export type Accounts = Record<string, { preferred_username: string; name?: string; groups?: string[] }>;

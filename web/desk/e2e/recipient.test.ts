@@ -4,10 +4,10 @@ import type { ChildProcess } from "node:child_process";
 import { createServer, type Server } from "node:net";
 import { createInterface } from "node:readline";
 
-import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Page } from "@playwright/test";
 
 import { until } from "../../client/dist/test/cluster.js";
+import { expect, test } from "./harness";
 import { browser, cleanUp, goesReady, serious, signsIn, singleNode } from "./world";
 
 const HOST = "127.0.0.17";
@@ -68,13 +68,17 @@ const smtp = lineServer("220 ready", () => {
 let node: ChildProcess;
 let chromium: Browser;
 
-beforeAll(async () => {
+// Each test builds on the one before.
+test.describe.configure({ mode: "serial" });
+
+test.beforeAll(async () => {
   emptyMailbox.listen(IMAP_PORT, HOST);
   smtp.listen(SMTP_PORT, HOST);
   node = await singleNode(SERVER, CENTRE);
   chromium = await browser(600);
 });
-afterAll(async () => {
+test.afterEach(() => Promise.all(chromium.contexts().map((context) => context.close())));
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   emptyMailbox.close();

@@ -1,9 +1,9 @@
 // A call rings in a browser while the node that has both the call and the page dies.
 
-import type { Browser } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser } from "@playwright/test";
 
 import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
+import { expect, test } from "./harness";
 import { browser, Caller, cleanUp, goesReady, pageHears, signsIn } from "./world";
 
 const [ONE, TWO] = SERVERS as [string, string];
@@ -15,11 +15,11 @@ const CUSTOMER = 1_000;
 const cluster = new Cluster();
 let chromium: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   await cluster.start();
   chromium = await browser(ANA);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   cluster.end();
   cleanUp();

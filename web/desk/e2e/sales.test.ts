@@ -2,9 +2,9 @@
 
 import type { ChildProcess } from "node:child_process";
 
-import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Page } from "@playwright/test";
 
+import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
 
 const SERVER = "127.0.58.1:8080";
@@ -22,11 +22,14 @@ let node: ChildProcess;
 let chromium: Browser;
 let sue: Page;
 
-beforeAll(async () => {
+// Each test builds on the one before.
+test.describe.configure({ mode: "serial" });
+
+test.beforeAll(async () => {
   [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE), browser(600)]);
   sue = await signsIn(await chromium.newContext(), SERVER, "sue");
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   cleanUp();
@@ -58,11 +61,11 @@ test("a product is sold to a new number, paid, shipped, partly returned and refu
   await click("Place order");
   await shows("sale", "Unpaid 150.00");
 
-  expect(await sue.getByRole("button", { name: "Assign" }).count(), "there is no unit").toBe(0);
+  await expect(sue.getByRole("button", { name: "Assign" }), "there is no unit").toHaveCount(0);
   await click("Record payment");
   await fill({ Amount: "151" });
   await click("Confirm");
-  expect(await sue.getByRole("dialog").getByRole("alert").innerText()).toContain("at most the 150.00");
+  await expect(sue.getByRole("dialog").getByRole("alert")).toContainText("at most the 150.00", { useInnerText: true });
   await click("Back");
   await submit("Record payment", {});
   await submit("Ship", { Carrier: "Post", "Tracking number": "RX123" });
@@ -79,7 +82,7 @@ test("a product is sold to a new number, paid, shipped, partly returned and refu
 test("the buyer's value is on their page, and a custom segment finds them", async () => {
   await sue.getByRole("link", { name: "Alice Smith" }).click();
   await shows("value", "10 × Green tea");
-  expect(await sue.getByTestId("value").innerText()).toMatch(/New.*Spent\s+125\.00 Score 2/s);
+  await expect(sue.getByTestId("value")).toHaveText(/New.*Spent\s+125\.00 Score 2/s, { useInnerText: true });
   await sue.goto(`http://${SERVER}/#/sales/segments`);
   await submit("Thresholds", { "Amount spent, at least, Score 3": "120" }, "Save");
   await click("Add segment");
@@ -92,7 +95,7 @@ test("the buyer's value is on their page, and a custom segment finds them", asyn
   await sue.getByRole("link", { name: "Tea drinkers" }).click();
   await sue.getByTestId("members").getByRole("link", { name: "Alice Smith" }).click();
   await shows("value", "Tea drinkers");
-  expect(await sue.getByTestId("value").innerText()).toContain("125.00 Score 3");
+  await expect(sue.getByTestId("value")).toContainText("125.00 Score 3", { useInnerText: true });
 });
 
 test("the form asks which customer buys if several share the number", async () => {

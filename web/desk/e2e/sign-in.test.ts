@@ -8,17 +8,16 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { type APIRequestContext, type Browser, type Page, request } from "playwright-core";
+import { type APIRequestContext, type Browser, type Page, request } from "@playwright/test";
 import type { ErrorBody, Http } from "tandem-client";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
 
 import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
+import { expect, test } from "./harness";
 import { type Accounts, type Provider, startProvider } from "./provider";
 import { browser, cleanUp, serious } from "./world";
 
 const [ONE, TWO, THREE] = SERVERS as [string, string, string];
 const HOST = "127.0.0.14";
-const SOON = { timeout: 30_000 };
 const RULES = `
 api_key_days = 30
 group = [{ name = "qa", custom_role = "qa" }, { name = "staff", role = "agent", team = "day", queues = ["support"] }]
@@ -52,7 +51,10 @@ function certificate(): { key: string; cert: string } {
   return tls;
 }
 
-beforeAll(async () => {
+// Each test builds on the one before.
+test.describe.configure({ mode: "serial" });
+
+test.beforeAll(async () => {
   const tls = certificate();
   provider = await startProvider(`${HOST}:9000`, SERVERS, accounts, tls);
   const untrusted = provider.toml.replace("example", "other").replace("Example ID", "Without CA");
@@ -61,7 +63,7 @@ beforeAll(async () => {
   await until("the administrator is known", async () => outcome(await logIn("admin")) === "admin");
   admin = (await logIn("admin")).token;
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   provider?.stop();
   cluster.end();
@@ -88,7 +90,7 @@ async function isAudited(query: string, expected: string[]): Promise<void> {
     const { items } = await ask<{ items: Http.AuditEntry[] }>(`GET audit-log?${query}`, admin);
     return items.map(({ action, error }) => error?.reason?.code ?? action);
   };
-  await expect.poll(found, SOON).toEqual(expect.arrayContaining(expected));
+  await expect.poll(found).toEqual(expect.arrayContaining(expected));
 }
 
 /** A sign-in that has started at the first node. */
@@ -188,7 +190,7 @@ test("groups decide at every sign-in, and a name takes over nobody's account", a
   expect(await renews(eva.token)).toBe(eva.agent);
   accounts.eva.groups = ["alumni"];
   expect(outcome(await signOn("eva"))).toBe("sso-no-group");
-  await expect.poll(() => renews(eva.token), SOON).toBe("not-logged-in");
+  await expect.poll(() => renews(eva.token)).toBe("not-logged-in");
   await isAudited(`person=${eva.agent}`, ["single-sign-on", "apply-groups", "sso-no-group"]);
 });
 
@@ -205,17 +207,17 @@ test("API keys end with their owner's group, and need a recent sign-in", async (
   const { agent } = await signOn("namesake");
   const keys = [await key(agent), await key("admin")];
   const both = (): Promise<string[]> => Promise.all(keys.map((secret) => uses(secret, agent)));
-  await expect.poll(both, SOON).toEqual(["works", "works"]);
+  await expect.poll(both).toEqual(["works", "works"]);
   accounts.namesake.groups = [];
   expect(outcome(await signOn("namesake"))).toBe("sso-groups-missing");
-  await expect.poll(both, SOON).toEqual(["api-key-owner-removed", "sso-key-person-refused"]);
+  await expect.poll(both).toEqual(["api-key-owner-removed", "sso-key-person-refused"]);
   accounts.namesake.groups = ["staff"];
   await signOn("namesake");
-  await expect.poll(both, SOON).toEqual(["api-key-owner-removed", "works"]);
+  await expect.poll(both).toEqual(["api-key-owner-removed", "works"]);
 
   await ask("PUT configuration/people/absent", admin, { identity: `https://${HOST}:9000#absent` });
   const unused = await key("absent");
-  await expect.poll(() => uses(unused, "absent"), SOON).toBe("sso-key-owner-absent");
+  await expect.poll(() => uses(unused, "absent")).toBe("sso-key-owner-absent");
 });
 
 test("somebody who was refused can use another account", async () => {
@@ -245,8 +247,10 @@ test("replayed, expired and mismatched sign-ins are refused and audited", async 
 
   const otherNonce = (of: Started): Started => ({ ...of, authorize: of.authorize.replace("nonce=", "nonce=x") });
   expect((await signOn("wei", otherNonce)).message).toContain("nonce mismatch");
-  vi.setSystemTime(Date.now() - 2 * 3_600_000);
-  expect((await signOn("wei").finally(vi.useRealTimers)).message).toContain("ID token expired");
+  // The provider runs in this process.
+  const { now } = Date;
+  Date.now = () => now() - 2 * 3_600_000;
+  expect((await signOn("wei").finally(() => Object.assign(Date, { now }))).message).toContain("ID token expired");
   await isAudited("action=single-sign-on", [
     "sso-state-unknown",
     "sso-state-expired",
@@ -295,7 +299,7 @@ test("a code works once in the cluster, guesses add up, and a new person inherit
   expect(await renews(before.token)).toBe("not-logged-in");
   expect(outcome(await enrol("kim"))).toBe("second-factor-needed");
   for (const at of SERVERS)
-    await expect.poll(async () => outcome(await logIn("kim", undefined, at)), SOON).toBe("second-factor-needed");
+    await expect.poll(async () => outcome(await logIn("kim", undefined, at))).toBe("second-factor-needed");
   const everywhere = async (code?: string): Promise<string[]> =>
     (await Promise.all(SERVERS.map((at) => logIn("kim", code, at)))).map(outcome).sort();
   expect(await everywhere(totp(KEY, 1))).toEqual(["kim", "second-factor-replayed", "second-factor-replayed"]);
@@ -312,7 +316,7 @@ test("a code works once in the cluster, guesses add up, and a new person inherit
       return spawnSync(process.env["TANDEM"] ?? "tandem", [...words, "--server", `http://${ONE}`, "--user", "kim"], {
         env,
         input: "ready\n",
-        ...SOON,
+        timeout: 30_000,
       }).status;
     };
     expect([runs(), runs(code)], words[0]).toEqual([1, 0]);

@@ -1,8 +1,9 @@
 // A desk, its phone and its call lose their node together, and no address moves, as when a site is lost.
 
-import { expect, onTestFinished, test } from "vitest";
+import type { Browser } from "@playwright/test";
 
 import { Cluster, SERVERS } from "../../client/dist/test/cluster.js";
+import { expect, test } from "./harness";
 import { browser, Caller, cleanUp, goesReady, pageHears, signsIn } from "./world";
 
 const [LOST] = SERVERS as [string];
@@ -10,15 +11,20 @@ const [LOST] = SERVERS as [string];
 /** What the microphone and the caller play, in hertz. */
 const [ANA, CUSTOMER] = [600, 1_000] as const;
 
-test("a call in the browser goes on when its node falls silent", async () => {
-  const cluster = new Cluster();
-  const chromium = await browser(ANA);
-  onTestFinished(async () => {
-    await chromium.close();
-    cluster.end();
-    cleanUp();
-  });
+const cluster = new Cluster();
+let chromium: Browser;
+
+test.beforeAll(async () => {
+  chromium = await browser(ANA);
   await cluster.start(undefined, '\n[takeover]\nmode = "reinvite"\n');
+});
+test.afterAll(async () => {
+  await chromium?.close();
+  cluster.end();
+  cleanUp();
+});
+
+test("a call in the browser goes on when its node falls silent", async () => {
   const customer = new Caller("4711", "127.0.46.1", CUSTOMER);
   const ana = await signsIn(await chromium.newContext(), LOST, "ana");
   await goesReady(ana);

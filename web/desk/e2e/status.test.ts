@@ -4,9 +4,9 @@ import type { ChildProcess } from "node:child_process";
 import { createHmac } from "node:crypto";
 import { createServer } from "node:http";
 
-import type { Browser } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser } from "@playwright/test";
 
+import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn, singleNode, takesHeadset } from "./world";
 
 const NODE = "127.0.46.31";
@@ -58,12 +58,13 @@ const provider = createServer((_, answer) => answer.end());
 let node: ChildProcess;
 let one: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   await new Promise<void>((listens) => provider.listen(8090, NODE, listens));
   node = await singleNode(SERVER, CENTRE);
   one = await browser(600);
 });
-afterAll(async () => {
+test.afterEach(() => Promise.all(one.contexts().map((context) => context.close())));
+test.afterAll(async () => {
   await one?.close();
   node?.kill("SIGKILL");
   provider.close();
@@ -86,7 +87,7 @@ test("what fails is shown with its reason, tested, and repaired without showing 
   await seen("Web site").getByText("正常").waitFor();
   expect(await bridgePushes()).toBe(401);
   await seen("Our app").getByText(/最近错误.*接收推送.*401/).waitFor();
-  expect(await sue.getByTestId("status").getByRole("button").count()).toBe(0);
+  await expect(sue.getByTestId("status").getByRole("button")).toHaveCount(0);
   expect(await serious(sue)).toEqual([]);
 
   const admin = await signsIn(await one.newContext(), SERVER, "admin");
@@ -113,7 +114,7 @@ test("what fails is shown with its reason, tested, and repaired without showing 
   await dialog.getByRole("button", { name: "Publish" }).click();
   // New settings reset the status, so only a push after that counts.
   await seen("Our app").getByText("未验证").waitFor();
-  await expect.poll(bridgePushes, { timeout: 20_000 }).toBe(200);
+  await expect.poll(bridgePushes).toBe(200);
   await seen("Our app").getByText("正常").waitFor();
   await admin.getByTestId("status").getByText("Working").waitFor();
 });
@@ -138,10 +139,10 @@ test("a phone without audio warns, and a new mailbox has no errors before it is 
   const errors = admin.locator("main").getByRole("alert");
   expect(await errors.allTextContents()).toEqual([]);
   await admin.getByLabel("IMAP server", { exact: true }).fill("imap://mail");
-  await expect.poll(() => errors.allTextContents(), { timeout: 20_000 }).toEqual([expect.stringMatching(/^"imap:..mail" is no host/)]);
+  await expect.poll(() => errors.allTextContents()).toEqual([expect.stringMatching(/^"imap:..mail" is no host/)]);
   await admin.getByRole("button", { name: "Done", exact: true }).click();
-  await expect.poll(() => errors.filter({ hasText: "This field is required." }).count()).toBe(3);
+  await expect(errors.filter({ hasText: "This field is required." })).toHaveCount(3);
 
   await admin.getByRole("alert").getByText("you and the customer cannot hear each other").waitFor();
-  expect(await admin.getByTestId("phone").textContent()).toBe("No audio");
+  await expect(admin.getByTestId("phone")).toHaveText("No audio");
 });

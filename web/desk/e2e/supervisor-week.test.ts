@@ -4,9 +4,9 @@
 import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
 
-import type { Browser, Locator, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Locator, Page } from "@playwright/test";
 
+import { expect, test } from "./harness";
 import { MailServer } from "./mail/server";
 import { browser, Caller, cleanUp, goesReady, serious, signsIn, singleNode, takesHeadset } from "./world";
 
@@ -62,13 +62,16 @@ async function desk(user: string): Promise<Page> {
   return signsIn(await chromium.newContext({ viewport: { width: 1440, height: 900 } }), SERVER, user);
 }
 
-beforeAll(async () => {
+// Each test builds on the one before.
+test.describe.configure({ mode: "serial" });
+
+test.beforeAll(async () => {
   await mail.start();
   node = await singleNode(SERVER, CENTRE);
   chromium = await browser(600);
   sue = await desk("sue");
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   await mail.stop();
@@ -118,10 +121,9 @@ test("an administrator imports people, and a custom role sees only its pages", a
   await admin.context().close();
 
   quinn = await desk("quinn");
-  const links = await quinn
-    .locator(".rail nav a")
-    .evaluateAll((all) => all.map((one) => one.getAttribute("href")?.slice(2)));
-  expect(links).toEqual(["orders", "messages", "calls", "knowledge", "learning", "quality", "shifts"]);
+  const links = (): Promise<unknown> =>
+    quinn.locator(".rail nav a").evaluateAll((all) => all.map((one) => one.getAttribute("href")?.slice(2)));
+  await expect.poll(links).toEqual(["orders", "messages", "calls", "knowledge", "learning", "quality", "shifts"]);
 });
 
 test("the lead plans her team, and sees who is late", async () => {
@@ -136,7 +138,7 @@ test("the lead plans her team, and sees who is late", async () => {
   await upload(sue, `Name,${day}\nAna,${time(from)}-${time(to)}\n`);
   await sue.getByRole("button", { name: "Import now (1)" }).click();
   await sue.getByRole("button", { name: `${time(from)}–${time(to)}, Ana` }).waitFor();
-  expect(await sue.getByTestId("shift-plan").getByRole("rowheader").allTextContents()).toEqual(["Ana", "Sue"]);
+  await expect(sue.getByTestId("shift-plan").getByRole("rowheader")).toHaveText(["Ana", "Sue"]);
   await looksWell(sue, "shifts");
 
   ana = await desk("ana");
@@ -247,8 +249,8 @@ test("the appraisal, the overview and a mailed report show the score", async () 
   await open(sue, `reports/appraisal?${period}`);
   for (const name of [/^Ana/, /^Day team/]) {
     const row = sue.getByTestId("appraisal").getByRole("row", { name });
-    expect(await row.locator("[data-part=quality]").textContent()).toBe("87.587.5 ÷ 1");
-    expect(await row.locator("[data-part=attendance]").textContent()).toBe("0.00 ÷ 1");
+    await expect(row.locator("[data-part=quality]")).toHaveText("87.587.5 ÷ 1");
+    await expect(row.locator("[data-part=attendance]")).toHaveText("0.00 ÷ 1");
   }
   await looksWell(sue, "appraisal");
 

@@ -2,9 +2,9 @@
 
 import type { ChildProcess } from "node:child_process";
 
-import type { Browser, BrowserContext, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import type { Browser, BrowserContext, Page } from "@playwright/test";
 
+import { expect, test } from "./harness";
 import { browser, Caller, cleanUp, goesReady, pageHears, signsIn, singleNode } from "./world";
 
 const SERVER = "127.0.46.41:8080";
@@ -39,13 +39,13 @@ due = 5
 let node: ChildProcess;
 let chromium: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE), browser(ANA)]);
 });
-afterEach(async () => {
+test.afterEach(async () => {
   await Promise.all(chromium.contexts().map((context) => context.close()));
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
   cleanUp();
@@ -110,7 +110,7 @@ test("every tab controls the call, one rings, and another continues the call whe
   await (await openTab(context, "orders")).close({ runBeforeUnload: true });
   await press(second, "Call notes");
   await second.getByRole("textbox", { name: "Note", exact: true }).fill("Typed in the second tab");
-  await expect.poll(() => first.getByLabel("Note").inputValue(), { timeout: 20_000 }).toBe("Typed in the second tab");
+  await expect(first.getByLabel("Note")).toHaveValue("Typed in the second tab");
   await second.keyboard.press("Escape");
   await customer.hears(ANA);
   expect(await stream()).toBe(before);
@@ -125,7 +125,7 @@ test("every tab controls the call, one rings, and another continues the call whe
   await second.keyboard.press("Alt+E");
   await state(second, "wrap-up");
   const third = await openTab(context, "desk");
-  expect(await third.getByLabel("Note").inputValue()).toBe("Typed in the second tab");
+  await expect(third.getByLabel("Note")).toHaveValue("Typed in the second tab");
   await press(third, "Done");
   await state(second, "ready");
   await second.getByTestId("after-call").waitFor({ state: "detached" });
@@ -154,7 +154,7 @@ test("without Web Locks a tab takes over too, and a sign-in in another browser e
   await phone(second, "ready");
   const session = await first.evaluate(() => sessionStorage.getItem("tandem.session"));
   await first.close();
-  await expect.poll(() => second.evaluate("!!tandemSpeaker.srcObject"), { timeout: 30_000 }).toBe(true);
+  await expect.poll(() => second.evaluate("!!window.tandemSpeaker?.srcObject")).toBe(true);
   await second.getByRole("status", { name: "Connected" }).waitFor();
   await state(second, "ready");
   expect(await second.evaluate(() => sessionStorage.getItem("tandem.session"))).toBe(session);
@@ -189,23 +189,24 @@ test("an order and a customer form stay with their caller when the next call is 
   await page.getByTestId("notes").getByText("4733").waitFor();
   await name.waitFor({ state: "hidden" });
   const order = page.getByTestId("orders").locator("textarea").first();
-  expect([await page.getByLabel("Note").inputValue(), await order.count()]).toEqual(["", 0]);
+  await expect(page.getByLabel("Note")).toHaveValue("");
+  await expect(order).toHaveCount(0);
 
   await press(page, "Open draft: New order for 4732");
-  expect(await order.inputValue()).toBe("The meter is broken");
+  await expect(order).toHaveValue("The meter is broken");
   await press(page, "Open draft: Customer details of 4732");
-  expect(await name.inputValue()).toBe("Maria Lopez");
+  await expect(name).toHaveValue("Maria Lopez");
   await press(page, "Save");
   await name.waitFor({ state: "detached" });
-  expect(await page.getByTestId("call").getByRole("link").textContent()).toBe("4733");
+  await expect(page.getByTestId("call").getByRole("link")).toHaveText("4733");
   second.hangsUp();
   await press(page, "Done");
 
   // When she calls again, her draft is open, and her name leads to her page.
   first.calls("support", SERVER);
   const link = page.getByTestId("offer").getByRole("link", { name: "Maria Lopez" });
-  expect(await link.getAttribute("href")).toMatch(/^#\/customers\/\w+$/);
-  expect(await order.inputValue()).toBe("The meter is broken");
+  await expect(link).toHaveAttribute("href", /^#\/customers\/\w+$/);
+  await expect(order).toHaveValue("The meter is broken");
   await page.keyboard.press("Alt+X");
   await state(page, "not-ready");
 });

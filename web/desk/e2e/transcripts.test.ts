@@ -9,11 +9,11 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { json } from "node:stream/consumers";
 
-import type { Browser, Locator, Page } from "playwright-core";
+import type { Browser, Locator, Page } from "@playwright/test";
 import type { Http } from "tandem-client";
-import { afterAll, beforeAll, expect, test } from "vitest";
 
-import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
+import { Cluster, logOf, SERVERS, until } from "../../client/dist/test/cluster.js";
+import { expect, test } from "./harness";
 import { browser, Caller, cleanUp, goesReady, serious, signsIn, takesHeadset } from "./world";
 
 const [ONE, TWO, THREE] = SERVERS as [string, string, string];
@@ -52,10 +52,10 @@ async function startSpeech(): Promise<string> {
   const words = ["speech", "serve", "--models", models, "--listen", "127.0.0.1:0", "--with-parent"];
   const child = spawn(process.env["TANDEM"] ?? "tandem", words, {
     env: { ...process.env, TANDEM_SPEECH_TOKEN: TOKEN, TANDEM_SPEECH_DEADLINE_MS: "60000" },
-    stdio: ["pipe", "pipe", "inherit"],
+    stdio: ["pipe", "pipe", logOf("speech")],
   });
   speech = child;
-  for await (const line of createInterface({ input: child.stdout })) return line.replace("listening on ", "http://");
+  for await (const line of createInterface({ input: child.stdout! })) return line.replace("listening on ", "http://");
   throw new Error("the speech process has ended");
 }
 
@@ -86,7 +86,10 @@ const linesOf = (page: Page, speaker: string): Locator => page.locator(`.transcr
 const kettles = (page: Page): Locator => linesOf(page, "customer").filter({ hasText: /kettle/i });
 const click = (page: Page, name: string | RegExp): Promise<void> => page.getByRole("button", { name }).click();
 
-beforeAll(async () => {
+// Each test builds on the one before.
+test.describe.configure({ mode: "serial" });
+
+test.beforeAll(async () => {
   model.listen(MODEL_PORT, "127.0.0.1");
   const more = `[speech]\nurl = "${await startSpeech()}"\ntoken = "${TOKEN}"
 [model]\nurl = "http://127.0.0.1:${MODEL_PORT}/v1/chat/completions"\nname = "test"`;
@@ -99,7 +102,7 @@ beforeAll(async () => {
   sue = await signsIn(await chromium.newContext({ viewport }), THREE, "sue", "zh");
   for (const page of [ana, sue]) page.setDefaultTimeout(90_000);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   cluster.end();
   speech?.kill("SIGKILL");
@@ -155,7 +158,7 @@ test("the agent and a supervisor read along, through the loss of the call's node
   const pause = (await get<Http.RecordingView>(`recordings/${recording}/parts`)).gaps.find(
     ({ reason }) => reason === "pause",
   );
-  expect(pause).toMatchObject({ reason: "pause", length_ms: expect.toSatisfy((ms) => ms > 5_000) });
+  expect(pause?.length_ms).toBeGreaterThan(5_000);
   // A line's end includes a little of the silence after it.
   const [from, to] = [began + (pause?.at_ms ?? 0) + 1_500, began + (pause?.at_ms ?? 0) + (pause?.length_ms ?? 0) - 500];
   expect(lines.filter((line) => line.text && line.to > from && line.from < to)).toEqual([]);
@@ -166,17 +169,19 @@ test("the summary reaches the note and the order's draft once it is confirmed, a
   await click(ana, /^New order/);
   await click(ana, /^Hang up$/);
   const summary = ana.getByRole("textbox", { name: "Proposed summary" });
-  expect(await summary.inputValue()).toMatch(/^Inbound call, queue Support, .*Repairs, please.*Customer: “.*kettle/is);
-  expect(await ana.getByLabel("Note", { exact: true }).inputValue()).toBe("");
+  await expect(summary).toHaveValue(/^Inbound call, queue Support, .*Repairs, please.*Customer: “.*kettle/is, {
+    timeout: 90_000,
+  });
+  await expect(ana.getByLabel("Note", { exact: true })).toHaveValue("");
   await click(ana, "Rewrite with the language model");
   await ana.getByTestId("summary").getByText("nobody said “give me a full refund”").waitFor();
   await looksWell(ana, "summary");
   await click(ana, "Rewrite with the language model");
-  await until("the prose is there", async () => (await summary.inputValue()).includes("A repair is wanted"));
+  await expect(summary).toHaveValue(/A repair is wanted/, { timeout: 60_000 });
   const text = await summary.inputValue();
   await click(ana, "Confirm and add to note");
   await ana.getByTestId("summary").waitFor({ state: "detached" });
-  expect(await ana.getByLabel("Description").inputValue()).toBe(text);
+  await expect(ana.getByLabel("Description")).toHaveValue(text);
   await until("the note is saved", async () => (await get<{ items: Http.CdrView[] }>("cdrs")).items[0]?.note === text);
 });
 

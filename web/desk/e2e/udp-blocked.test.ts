@@ -2,25 +2,21 @@
 
 import { execFileSync } from "node:child_process";
 
-import type { Browser, Page } from "playwright-core";
-import { afterAll, expect, test } from "vitest";
+import type { Browser, Page } from "@playwright/test";
 
 import { Cluster, SERVERS } from "../../client/dist/test/cluster.js";
+import { expect, test } from "./harness";
 import { browser, Caller, cleanUp, goesReady, pageHears, signsIn, takesHeadset } from "./world";
 
 const [ONE, TWO, THREE] = SERVERS as [string, string, string];
 const [ANA, CUSTOMER] = [600, 1_000] as const;
-
-/** The firewall is changed only in the network namespace that `tests/lanes` makes, which has these links. */
-const links: { ifname: string }[] = JSON.parse(execFileSync("ip", ["-json", "link"], { encoding: "utf8" }));
-const isIsolated = ["out", "end"].every((name) => links.some(({ ifname }) => ifname === name));
 
 type Watched = Window & { connection?: RTCPeerConnection };
 
 const cluster = new Cluster();
 let chromium: Browser | undefined;
 
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   cluster.end();
   cleanUp();
@@ -35,7 +31,7 @@ function audioPath(page: Page): Promise<string> {
   });
 }
 
-test.runIf(isIsolated)("audio prefers UDP, and uses TCP where UDP is blocked", async () => {
+test("audio prefers UDP, and uses TCP where UDP is blocked", async () => {
   await cluster.start();
   chromium = await browser(ANA);
   const context = await chromium.newContext();
@@ -48,7 +44,7 @@ test.runIf(isIsolated)("audio prefers UDP, and uses TCP where UDP is blocked", a
     };
   });
   const ana = await signsIn(context, TWO, "ana");
-  const path = () => expect.poll(() => audioPath(ana), { timeout: 30_000 });
+  const path = () => expect.poll(() => audioPath(ana));
   await takesHeadset(ana);
   await path().toBe(`udp ${TWO}`);
 
@@ -62,6 +58,6 @@ test.runIf(isIsolated)("audio prefers UDP, and uses TCP where UDP is blocked", a
   await Promise.all([pageHears(ana, CUSTOMER), customer.hears(ANA)]);
 
   cluster.kill(TWO);
-  await path().toBeOneOf([`tcp ${ONE}`, `tcp ${THREE}`]);
+  await path().toMatch(new RegExp(`^tcp (${ONE}|${THREE})$`));
   await Promise.all([pageHears(ana, CUSTOMER), customer.hears(ANA)]);
 });

@@ -5,9 +5,9 @@ import { once } from "node:events";
 import { resolve } from "node:path";
 import { createInterface } from "node:readline";
 
-import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Page } from "@playwright/test";
 
+import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
 
 const HOST = "127.0.73.41";
@@ -25,11 +25,11 @@ let node: ChildProcess;
 let receiver: ChildProcess | undefined;
 let chromium: Browser;
 
-beforeAll(async () => {
+test.beforeAll(async () => {
   node = await singleNode(SERVER, CENTRE);
   chromium = await browser(600);
 });
-afterAll(async () => {
+test.afterAll(async () => {
   await chromium?.close();
   receiver?.kill();
   node?.kill("SIGKILL");

@@ -1,6 +1,7 @@
 // Real people around the desk: a browser with a voice of its own, and a caller's softphone (baresip).
 
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdirSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,7 +11,7 @@ import AxeBuilder from "@axe-core/playwright";
 import type { AxeResults } from "axe-core";
 import { type Browser, type BrowserContext, chromium, type Frame, type Page } from "playwright-core";
 
-import { until } from "../../client/dist/test/cluster.js";
+import { logOf, until } from "../../client/dist/test/cluster.js";
 import { loadAxe } from "./pages/checks";
 
 const folder = mkdtempSync(join(tmpdir(), "tandem-desk-"));
@@ -113,24 +114,32 @@ export async function serious(page: Page): Promise<string[]> {
   return heavy.map(({ id, nodes }) => `${id}: ${nodes.map((node) => node.html).slice(0, 3).join(" ")}`);
 }
 
+const demos: ChildProcess[] = [];
+
 /** A demonstration, and the address of its desk. */
 export async function demonstration(...words: string[]): Promise<[ChildProcess, string]> {
-  const demo = spawn(process.env["TANDEM"] ?? "tandem", ["run", "--demo", ...words], { stdio: ["ignore", "pipe", "inherit"] });
-  for await (const line of createInterface({ input: demo.stdout })) {
+  const demo = spawn(process.env["TANDEM"] ?? "tandem", ["run", "--demo", ...words], { stdio: ["ignore", "pipe", logOf("demo", "inherit")] });
+  demos.push(demo);
+  for await (const line of createInterface({ input: demo.stdout! })) {
     const found = /open +(http:\S+)/.exec(line);
     if (found) return [demo, found[1]!];
   }
   throw new Error("the demonstration has not begun");
 }
 
+/** Ends a demonstration, and waits until its addresses and its share of the CPU are free. */
+export async function stops(demo: ChildProcess | undefined): Promise<void> {
+  if (demo?.kill("SIGINT")) await once(demo, "exit");
+}
+
 /** A node on its own with this call centre, ready at this HTTP address. */
 export async function singleNode(server: string, centre: string, flows: Record<string, string> = {}): Promise<ChildProcess> {
   const home = mkdtempSync(join(folder, "node-"));
-  const [config, log, sip] = [join(home, "node.toml"), join(home, "node.log"), server.replace(/\d+$/, "5060")];
+  const [config, log, sip] = [join(home, "node.toml"), join(process.env["TANDEM_TEST_LOGS"] ?? home, `${server.replace(":", "-")}.log`), server.replace(/\d+$/, "5060")];
   mkdirSync(join(home, "flows"));
   for (const [name, text] of Object.entries(flows)) writeFileSync(join(home, "flows", `${name}.toml`), text);
   writeFileSync(config, `[node]\nid = 1\ndata = "data"\n[flows]\ndirectory = "${home}/flows"\n[sip]\nudp = ["${sip}"]\ntcp = ["${sip}"]\n[http]\nlisten = "${server}"\n${centre}`);
-  const node = spawn(process.env["TANDEM"] ?? "tandem", ["run", "--config", config, "--data", join(home, "data")], { stdio: ["ignore", "ignore", openSync(log, "w")] });
+  const node = spawn(process.env["TANDEM"] ?? "tandem", ["run", "--config", config, "--data", join(home, "data")], { stdio: ["ignore", "ignore", openSync(log, "a")] });
   await until("the node is ready", async () => {
     if (node.exitCode !== null) throw new Error(`the node has ended: ${readFileSync(log, "utf8")}`);
     return fetch(`http://${server}/readyz`).then(({ ok }) => ok, () => false);
@@ -169,6 +178,16 @@ export class Caller {
     this.phone.stdin!.write(`/dial sip:${number}@${server.replace(/:\d+$/, "")}\n`);
   }
 
+  /** Calls, and waits until the call has carried so much audio. */
+  async callsFor(number: string, server: string, ms: number): Promise<void> {
+    const before = this.recording("enc");
+    this.calls(number, server);
+    await until(`the call has lasted ${ms} ms`, () => {
+      const now = this.recording("enc");
+      return now !== undefined && now !== before && statSync(now).size >= ms * 16;
+    });
+  }
+
   /** Waits for a call that no earlier use of this has waited for. */
   async rings(): Promise<void> {
     await until("the caller's phone rings", () => readFileSync(join(this.home, "log"), "utf8").split("Incoming call").length > this.rung + 1);
@@ -199,9 +218,14 @@ export class Caller {
     this.phone.kill("SIGKILL");
   }
 
+  /** The file with what the latest call has sent or received. */
+  private recording(way: "enc" | "dec"): string | undefined {
+    const files = readdirSync(this.home).filter((file) => file.endsWith(`-${way}.wav`)).map((file) => join(this.home, file));
+    return files.sort((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs)[0];
+  }
+
   private heard(): Buffer | undefined {
-    const files = readdirSync(this.home).filter((file) => file.endsWith("-dec.wav")).map((file) => join(this.home, file));
-    const latest = files.sort((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs)[0];
+    const latest = this.recording("dec");
     return latest ? readFileSync(latest) : undefined;
   }
 }
@@ -225,5 +249,6 @@ function share(bytes: Buffer, hertz: number): number {
 /** Ends what a test that failed has left. */
 export function cleanUp(): void {
   callers.forEach((caller) => caller.end());
+  demos.filter(({ killed }) => !killed).forEach((demo) => demo.kill("SIGINT"));
   rmSync(folder, { recursive: true, force: true });
 }

@@ -3,8 +3,7 @@
 import type { ChildProcess } from "node:child_process";
 import { randomUUID } from "node:crypto";
 
-import { vi } from "vitest";
-
+import { expect } from "../harness";
 import { Caller, demonstration } from "../world";
 
 export const READERS = { en: "english", zh: "chinese" };
@@ -79,9 +78,7 @@ end = { do = "hang_up" }
 
 /** The demo adds its samples in the first seconds, and takes much longer on a loaded machine. */
 async function until(what: string, is: () => Promise<boolean>): Promise<void> {
-  await vi.waitUntil(is, { timeout: 200_000, interval: 200 }).catch((cause: unknown) => {
-    throw new Error(`waited in vain until ${what}`, { cause });
-  });
+  await expect.poll(is, { message: what, timeout: 200_000, intervals: [200] }).toBe(true);
 }
 
 type Ask = <T>(path: string, method?: string, json?: unknown) => Promise<T>;

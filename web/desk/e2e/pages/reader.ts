@@ -1,10 +1,11 @@
-// Somebody who opens views in one language, checks each at both sizes, and collects what is wrong.
+// Somebody who opens views in one language, checks each, and collects what is wrong.
 
 import { join } from "node:path";
 
 import type { Browser, Locator, Page } from "playwright-core";
 
 import { type Key, type Language, texts } from "../../src/text";
+import { LONG } from "../harness";
 import { Checks, LAPTOP, PHONE, type Size } from "./checks";
 import type { Demo } from "./demo";
 import type { Scope } from "./layout";
@@ -35,6 +36,10 @@ const STEP_TIMEOUT_MS = 30_000;
 export class Reader {
   private readonly findings: string[] = [];
   readonly checks: Checks;
+  /** English is read on the laptop and Chinese on the phone. */
+  private readonly ownSize: Size;
+  /** The long run and the screenshots have both sizes in both languages. */
+  readonly sizes: Size[];
 
   private constructor(
     readonly page: Page,
@@ -42,6 +47,8 @@ export class Reader {
     private readonly demo: Demo,
   ) {
     this.checks = new Checks(page);
+    this.ownSize = language === "en" ? LAPTOP : PHONE;
+    this.sizes = LONG || process.env["SCREENSHOTS"] ? [LAPTOP, PHONE] : [this.ownSize];
   }
 
   /** Opens the sign-in page. The English reader has the light theme and the Chinese one the dark. */
@@ -93,6 +100,8 @@ export class Reader {
     );
     const name = [at, ...(view.name ? [view.name] : labels)].join(" > ");
     try {
+      // Steps need the laptop's controls.
+      await this.page.setViewportSize(steps.length > 0 ? LAPTOP : this.sizes[0]!);
       await this.goTo(at);
       for (const step of steps) await (typeof step === "function" ? step(this) : this.control(step).click());
       await this.check(name, view);
@@ -105,17 +114,16 @@ export class Reader {
     }
   }
 
-  /** Checks what is on the screen. axe, the slow part, runs in English on the laptop and in Chinese on the phone. */
+  /** Checks what is on the screen. axe, the slow part, runs only at the reader's own size. */
   async check(name: string, { within, allowed }: Scope = {}): Promise<void> {
-    for (const size of [LAPTOP, PHONE]) {
+    for (const size of this.sizes) {
       await this.page.setViewportSize(size);
       this.note(name, size, await this.checks.layout({ within, allowed }));
-      if ((size === LAPTOP) === (this.language === "en")) {
+      if (size === this.ownSize) {
         this.note(name, size, await this.checks.accessibility({ within }));
       }
       await this.photograph(name, size);
     }
-    await this.page.setViewportSize(LAPTOP);
   }
 
   note(name: string, size: Size, findings: string[]): void {
@@ -128,6 +136,7 @@ export class Reader {
   }
 
   private async closePopups(): Promise<void> {
+    await this.page.setViewportSize(LAPTOP);
     const popups = this.page.locator(POPUPS).filter({ visible: true });
     for (let presses = 0; presses < 2 && (await popups.count()) > 0; presses++) {
       await this.page.keyboard.press("Escape");

@@ -1,7 +1,6 @@
 // Every page and form of the desk, and how to open it. A new page or form gets a line here.
 
 import { FIRST, REST } from "../../src/admin/layout";
-import { VERBS } from "../../src/orders/words";
 import type { Label, Step, View } from "./reader";
 
 /** One view for each ending of the address. */
@@ -93,7 +92,7 @@ export const VIEWS: Record<string, View[]> = {
       name: "bulk action",
       steps: [click("tbody input[type=checkbox]"), click("[data-testid=bulk] button")],
     },
-    ...[VERBS.edit, VERBS.refuse, VERBS.merge, "orderDelete" as const].map(orderAction),
+    ...([["Edit", "修改"], ["Reject", "不予受理"], ["Merge", "合并"], "orderDelete"] as const).map(orderAction),
   ],
   sales: each("sales/", ["products", "segments"]),
   messages: each("messages", ["?tab=callbacks"]),
