@@ -10,7 +10,7 @@ SHELL := /bin/bash
 NODE_PACKAGES  := $(shell command -v npm >/dev/null || echo nodejs npm)
 RUN_PACKAGES   := cmake pkg-config espeak-ng sox libsox-fmt-mp3 poppler-utils poppler-data libspandsp2 $(NODE_PACKAGES)
 TEST_PACKAGES  := $(RUN_PACKAGES) sip-tester baresip-core opus-tools prometheus prometheus-alertmanager \
-                  iproute2 iptables libfaketime chromium-headless-shell procps xz-utils mmdebstrap systemd openssl pebble \
+                  shellcheck uidmap iproute2 iptables libfaketime chromium-headless-shell procps xz-utils mmdebstrap systemd openssl pebble \
                   kamailio kamailio-tls-modules kamailio-websocket-modules rtpengine-daemon linphone-cli postgresql pgbouncer mariadb-server-core \
                   dovecot-imapd dovecot-submissiond python3-venv fonts-wqy-zenhei fontconfig img2pdf libtiff-tools \
                   libreoffice-writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui tesseract-ocr tesseract-ocr-chi-sim \
@@ -27,29 +27,31 @@ define install
 	if [ -n "$$missing" ]; then \
 	  echo "installing:$$missing"; \
 	  $(SUDO) apt-get update -qq; \
-	  DEBIAN_FRONTEND=noninteractive $(SUDO) apt-get install -y -qq --no-install-recommends $$missing >/dev/null; \
+	  $(SUDO) env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $$missing >/dev/null; \
 	fi
 endef
 
 # The pages of the desk, which the program contains.
 DESK         := web/desk/dist/pages/index.html.gz
 DESK_SOURCES := $(shell find web -type f -not -path '*/node_modules/*' -not -path '*/dist/*')
-# They are built by Node.js 20.19 or newer. Where it is older, npm brings another one for these commands.
-NEW_ENOUGH   := const [major, minor] = process.versions.node.split("."); process.exit(major * 100 + +minor < 2019 ? 1 : 0)
-WITH_NODE    = $$(node -e '$(NEW_ENOUGH)' || echo npm exec --yes --package=node@22 --)
-NPM          = $(WITH_NODE) npm
-OPENAPI      = tests/openapi/run $${CARGO_TARGET_DIR:-target}/debug/tandem $${CARGO_TARGET_DIR:-target}/openapi
+NPM          := web/with-node npm
 # npm writes this file at the end of an installation.
 INSTALLED    := node_modules/.package-lock.json
 
-# The speech models of the tests, about 400 MB. They are downloaded once.
-export TANDEM_SPEECH_MODELS ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/tandem-speech
+TARGET := $(or $(CARGO_TARGET_DIR),target)
+# The API's client generator, and the linters of Python.
+PYTHON := $(TARGET)/openapi
+# It is compiled only on a machine that has no cargo-nextest.
+NEXTEST_VERSION := 0.9.143
 
-.PHONY: help build run package test test-tools speech-models pipecat openapi generated lint lint-web lint-rust screenshots bench bench-build drill drill-day drill-long fuzz
+.PHONY: help build run package test test-long check test-build test-packages test-tools speech-models pipecat openapi generated \
+        lint lint-web lint-rust lint-scripts screenshots bench bench-build drill drill-day drill-long fuzz
 
 help:
 	@echo "make run    build and start a complete single node on loopback"
 	@echo "make test   every check: format, lints, unit tests, simulation, real peers"
+	@echo "make check  lint and test only what your changes touch; BASE=COMMIT says since when"
+	@echo "make test-long  make test, with the repetitions that it leaves out"
 	@echo "make lint   only formats, lints and types, of Rust and of the desk"
 	@echo "make package  a Debian package and an archive in target/package"
 	@echo "make generated  write schemas, clients, and the references of the configuration and of errors"
@@ -66,7 +68,7 @@ help:
 
 build:
 	$(call install,$(RUN_PACKAGES))
-	$(MAKE) --no-print-directory $(DESK) || echo "Going on without the desk's pages."
+	$(MAKE) --no-print-directory $(DESK)
 	cargo build --release --locked
 
 run: build
@@ -92,36 +94,53 @@ generated:
 	$(NPM) --prefix web/client run generate
 	$(NPM) --prefix web/desk run generate
 
-lint: lint-web lint-rust
+lint: lint-web lint-rust lint-scripts
 	tests/licences
 
 lint-web: web/$(INSTALLED) web/client/$(INSTALLED) web/desk/$(INSTALLED)
 	$(NPM) --prefix web run lint
 	$(NPM) --prefix web/desk run types
 
+# Clippy is the compiler here (tests/clippy-rustc), so this also builds the program, its tests and its benchmarks.
 lint-rust:
 	cargo fmt --all -- --check
-	cargo clippy --workspace --all-targets --locked -- -D warnings
+	. tests/env; cargo build --workspace --all-targets --locked
 
-# Downloads and tests mostly wait, so the compiler works beside them.
+lint-scripts: $(PYTHON)/installed
+	$(call install,shellcheck)
+	shellcheck --external-sources .ci/run tests/{check,clippy-rustc,env,isolate,run} web/with-node
+	$(PYTHON)/bin/ruff check --quiet --no-cache examples/python tests/openapi tests/summary.py
+	$(PYTHON)/bin/mypy --strict --cache-dir $(PYTHON)/types tests/summary.py
+
+test: test-build
+	tests/run
+
+# The same tests with the repetitions that `make test` leaves out.
+test-long: export TANDEM_LONG := 1
+test-long: test
+
+check: test-packages
+	tests/check $(BASE)
+
+# Downloads mostly wait, so the compiler works beside them.
 # The inner `make` is not $(MAKE), because `make -n` would then run the whole line.
-# Clippy is the compiler here, so whatever is built is linted. The last build adds the benchmarks and examples.
-test: export RUSTC_WORKSPACE_WRAPPER := $(CURDIR)/tests/clippy-rustc
-test:
-	$(call install,$(RUN_PACKAGES))
-	cargo fmt --all -- --check
-	tests/lanes --build & trap wait EXIT; make --no-print-directory test-tools; wait $$!
-	tests/licences
-	make --no-print-directory speech-models
-	$(NPM) --prefix web/desk test
-	TANDEM=$$(realpath $${CARGO_TARGET_DIR:-target}/debug/tandem) $(NPM) --prefix web/client test
-	$(OPENAPI)
-	MEANWHILE='cargo build --workspace --all-targets --locked && cargo test --workspace --locked --doc' \
-	  $(WITH_NODE) tests/lanes
+test-build: test-packages
+	make --no-print-directory lint-rust & trap wait EXIT; make --no-print-directory test-tools; wait $$!
+	$(MAKE) --no-print-directory speech-models
 
-test-tools: lint-web $(DESK) crates/channels/tests/sms/$(INSTALLED)
+# All that needs sudo comes first. With the higher limit, tests that measure audio may raise their priority.
+test-packages:
 	$(call install,$(TEST_PACKAGES))
-	$(MAKE) --no-print-directory target/s3/installed
+	$(if $(SUDO),$(SUDO) prlimit --pid $$PPID --nice=30 || echo "Tests that measure audio will run at normal priority.")
+	@cargo nextest --version >/dev/null 2>&1 || cargo install --locked cargo-nextest@$(NEXTEST_VERSION)
+
+test-tools: lint-web lint-scripts $(DESK) crates/channels/tests/sms/$(INSTALLED) target/s3/installed
+
+$(PYTHON)/installed: tests/openapi/requirements.txt
+	$(call install,python3-venv)
+	python3 -m venv $(PYTHON)
+	$(PYTHON)/bin/pip install --quiet --disable-pip-version-check --requirement $<
+	touch $@
 
 # The S3 server of the tests. Debian has none that is quick to set up.
 target/s3/installed: tests/support/s3-server.txt
@@ -129,33 +148,33 @@ target/s3/installed: tests/support/s3-server.txt
 	target/s3/bin/pip install --quiet --disable-pip-version-check --no-compile --requirement $<
 	touch $@
 
-# The smallest model that understands Chinese menus serves both passes. It needs a built program.
+# About 400 MB, downloaded once. The smallest model that understands Chinese menus serves both passes. It needs a built program.
 speech-models:
-	$${TANDEM:-$${CARGO_TARGET_DIR:-target}/debug/tandem} speech install --models $(TANDEM_SPEECH_MODELS) \
-	  --live base --accurate base --no-voices
+	program=$${TANDEM:-}; . tests/env; \
+	  "$${program:-$$TANDEM}" speech install --models "$$TANDEM_SPEECH_MODELS" --live base --accurate base --no-voices
 
 # Not part of `make test`, because Pipecat and its dependencies are large.
 pipecat:
 	python3 -m venv target/pipecat
 	target/pipecat/bin/pip install --quiet --disable-pip-version-check --requirement tests/pipecat/requirements.txt
-	cargo test --locked --test nodes speech::outside_bot -- --include-ignored
+	tests/run rust --run-ignored all speech::outside_bot
 
-openapi:
-	$(call install,$(RUN_PACKAGES) default-jre-headless python3-venv)
-	cargo build --locked
-	$(OPENAPI)
+openapi: $(PYTHON)/installed
+	$(call install,$(RUN_PACKAGES) default-jre-headless)
+	. tests/env; cargo build --workspace --locked --test tidy
+	tests/run openapi
 
 # Chinese needs a font that a server does not have.
 screenshots:
 	$(call install,$(TEST_PACKAGES))
 	cargo build --locked
 	$(MAKE) --no-print-directory $(DESK)
-	TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/debug/tandem $(NPM) --prefix web/desk run screens
+	. tests/env; $(NPM) --prefix web/desk run screens
 
 bench:
 	$(call install,$(BENCH_PACKAGES))
 	$(MAKE) --no-print-directory $(DESK)
-	$(WITH_NODE) benches/run
+	web/with-node benches/run
 
 bench-build:
 	benches/build
@@ -195,5 +214,5 @@ fuzz:
 	TANDEM_MUTATIONS=$${TANDEM_MUTATIONS:-1000000} TANDEM_SEEDS=$${TANDEM_SEEDS:-200} cargo test --release --locked -p tandem-work-orders --lib
 	TANDEM_MESSAGES=$${TANDEM_MESSAGES:-100000} cargo test --release --locked -p tandem-conversations --lib tests::stress
 	TANDEM_SEEDS=$${TANDEM_SEEDS:-5000} cargo test --release --locked -p tandem-media --lib port::tests::changes
-	EVENTS=$${EVENTS:-1000000} cargo test --release --locked -p tandem-center --test distribution
-	TANDEM_ATTEMPTS=$${TANDEM_ATTEMPTS:-10000000} cargo test --release --locked -p tandem-dialer --test guards
+	EVENTS=$${EVENTS:-1000000} cargo test --release --locked -p tandem-center --test it distribution::
+	TANDEM_ATTEMPTS=$${TANDEM_ATTEMPTS:-10000000} cargo test --release --locked -p tandem-dialer --test it guards::

@@ -1,7 +1,6 @@
 //! What an agent does with a call besides talking: mute, keys, a pause of the recording, deflection,
 //! parking; and transfers by the phone's own REFER. The phones are spoken for by hand.
 
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use tandem_center::{AgentId, CallId, Command, CommandId, Order, Reply};
@@ -20,9 +19,6 @@ const PATIENCE: Duration = Duration::from_secs(10);
 const CALLER: u8 = 0x11;
 const ANA: u8 = 0x22;
 const BOB: u8 = 0x33;
-
-/// The tests speak and listen in time.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
 
 /// A caller who talks with ana through a recorded queue, and the phone of bob.
 struct Talk {
@@ -108,7 +104,6 @@ impl Talk {
 
 #[test]
 fn who_is_muted_hears_the_caller_and_is_not_heard() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut talk = Talk::begins("127.0.0.71");
     talk.gives("ana", |agent, call, command| Order::Mute { call, muted: true }.by(agent, command));
     is_kept_from(&mut talk.ana, &mut talk.caller);
@@ -121,7 +116,6 @@ fn who_is_muted_hears_the_caller_and_is_not_heard() {
 /// RFC 4733 §2.5: each key is an event whose last packets have the end bit.
 #[test]
 fn keys_from_the_desk_reach_the_caller_as_telephone_events() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut talk = Talk::begins("127.0.0.72");
     let keys = "1#".into();
     talk.gives("ana", |agent, call, command| Order::SendKeys { call, keys }.by(agent, command));
@@ -139,7 +133,6 @@ fn keys_from_the_desk_reach_the_caller_as_telephone_events() {
 
 #[test]
 fn what_is_said_during_a_pause_is_not_in_the_recording() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut talk = Talk::begins("127.0.0.73");
     let pause = |paused| {
         move |agent, call, command| Order::PauseRecording { call, paused }.by(agent, command)
@@ -176,7 +169,6 @@ fn what_is_said_during_a_pause_is_not_in_the_recording() {
 
 #[test]
 fn keys_pressed_during_a_pause_do_not_reach_the_agent() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut talk = Talk::begins("127.0.54.2");
     let mut tone = [0; 800];
     dtmf::render(Digit::Five, Rate::Khz8, &mut tone);
@@ -206,7 +198,6 @@ fn keys_pressed_during_a_pause_do_not_reach_the_agent() {
 
 #[test]
 fn a_call_that_rings_is_deflected_to_a_colleague() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut talk = Talk::rings("127.0.0.74");
     talk.ana.line.is_invited();
     talk.ana.line.answers(180, "", "");
@@ -220,7 +211,6 @@ fn a_call_that_rings_is_deflected_to_a_colleague() {
 
 #[test]
 fn a_parked_caller_is_picked_up_by_a_colleague() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut talk = Talk::begins("127.0.0.75");
     let reply = talk.gives("ana", |agent, call, command| Order::Park { call }.by(agent, command));
     assert_eq!(reply, Reply::Parked { slot: 1 });
@@ -234,7 +224,6 @@ fn a_parked_caller_is_picked_up_by_a_colleague() {
 
 #[test]
 fn an_agents_phone_sends_the_caller_on_by_refer() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut talk = Talk::begins("127.0.0.76");
     talk.ana.line.refers("sip:nobody@127.0.0.76", "");
     assert_eq!(talk.ana.line.is_refused().status(), 404);
@@ -264,7 +253,6 @@ fn an_agents_phone_sends_the_caller_on_by_refer() {
 /// A caller who could send others on could call out at our cost.
 #[test]
 fn a_callers_refer_is_refused() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut talk = Talk::begins("127.0.0.77");
     for to in ["sip:9123@127.0.0.77", "sip:bob@127.0.0.77"] {
         talk.caller.line.refers(to, "");

@@ -2,7 +2,6 @@
 //! at the others, a repeated edit gets its first result there, and the lost node learns it when it is
 //! back.
 
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use serde_json::{Value, json};
@@ -18,9 +17,6 @@ use crate::support::{request, wait_until};
 const HALF_A_MINUTE: Duration = Duration::from_secs(30);
 
 const ALICE: &str = "/api/v1/customers/00000000000000a1";
-
-/// Both tests use the address of ana's phone.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
 
 /// The status and the body, once the node answers for the cluster.
 fn asks(cluster: &Cluster, node: usize, method: &str, path: &str, body: &str) -> (u16, Value) {
@@ -100,7 +96,6 @@ fn calls(cluster: &Cluster, node: usize, number: &str, ana: &mut Screen) -> Valu
 
 #[test]
 fn who_calls_is_on_the_screen_also_when_the_node_that_imported_them_is_dead() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let numbering = "\n[numbering]\ncountry_code = \"49\"\nnational_prefix = \"0\"\n";
     let mut cluster = Cluster::start_with("127.0.2.2", 15, |_, text| text + numbering);
     let importer = cluster.leader();
@@ -139,7 +134,6 @@ fn who_calls_is_on_the_screen_also_when_the_node_that_imported_them_is_dead() {
 
 #[test]
 fn a_customer_outlives_the_node_that_took_the_edit() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = Cluster::start("127.0.2.1", 15);
     let leader = cluster.leader();
     let [second, third] = others(leader);

@@ -5,7 +5,6 @@
 
 use std::net::SocketAddr;
 use std::process::{Child, Command, Output, Stdio};
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use crate::support::cluster::{Cluster, others};
@@ -20,12 +19,8 @@ const GAP_MAX: Duration = Duration::from_millis(2_500);
 
 const VOICE: u8 = 0x31;
 
-/// The audio of one test is not to be late by another one's cluster.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
-
 #[test]
 fn a_call_goes_on_elsewhere_when_its_node_is_drained_and_comes_back_with_it() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = Cluster::start("127.0.1.5", 15);
     let mut line = Line::new("127.0.0.1", cluster.sip(2));
     let audio = calls_echo(&mut line);
@@ -67,7 +62,6 @@ fn a_call_goes_on_elsewhere_when_its_node_is_drained_and_comes_back_with_it() {
 
 #[test]
 fn a_node_that_leads_is_drained_resumed_and_ended_without_losing_its_call() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = Cluster::start("127.0.1.6", 15);
     let leader = cluster.leader();
     let [other, third] = others(leader);
@@ -111,7 +105,6 @@ fn a_node_that_leads_is_drained_resumed_and_ended_without_losing_its_call() {
 
 #[test]
 fn who_has_just_hung_up_hears_no_word_more_when_the_call_moves() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let cluster = Cluster::start("127.0.1.7", 15);
     let token = logged_in(&cluster, 1);
     let mut line = Line::new("127.0.0.1", cluster.sip(2));
@@ -143,7 +136,6 @@ fn who_has_just_hung_up_hears_no_word_more_when_the_call_moves() {
 /// when the BYE is repeated knows of the call.
 #[test]
 fn who_hangs_up_in_the_moment_of_a_drain_is_answered_by_whoever_has_the_address_then() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = Cluster::start("127.0.1.8", 15);
     let token = logged_in(&cluster, 1);
     let mut lines: Vec<_> = (0..60).map(|_| Line::new("127.0.0.1", cluster.sip(2))).collect();
@@ -179,7 +171,6 @@ fn who_hangs_up_in_the_moment_of_a_drain_is_answered_by_whoever_has_the_address_
 /// As an upgrade of the package on all machines at once does it.
 #[test]
 fn nodes_that_are_all_restarted_at_the_same_moment_go_one_after_the_other() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = Cluster::start("127.0.1.9", 15);
     let mut line = Line::new("127.0.0.1", cluster.sip(2));
     let audio = calls_echo(&mut line);
@@ -202,7 +193,6 @@ fn nodes_that_are_all_restarted_at_the_same_moment_go_one_after_the_other() {
 /// `reinvite` is what `tandem init` writes on a real network.
 #[test]
 fn where_addresses_stay_calls_move_by_reinvite_once_they_are_answered() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = Cluster::by_init("127.0.1.4", 3, |text| {
         let bob = "[[number]]\nnumber = \"bob\"\ntarget = \"sip:bob@127.0.0.200:5073\"\n";
         text.replace("\"loopback\"", "\"reinvite\"") + bob

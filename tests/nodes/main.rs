@@ -1,6 +1,6 @@
 //! Real nodes with real peers, one file a subject. They are one program, since each would link the whole node.
 //!
-//! Files may use the same addresses. `tests/lanes` runs each in a network of its own, and `cargo test` one test at a time.
+//! Tests may use the same addresses: nextest runs each in its own network namespace, and `cargo test` one at a time.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on should end")]
 

@@ -2,7 +2,6 @@
 //! its calls tells each phone its own by a re-INVITE.
 
 use std::net::SocketAddr;
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use crate::support::cluster::{Cluster, others};
@@ -20,9 +19,6 @@ const CSEQ_ABOVE: u32 = 1_000;
 /// Where bob's and carol's phones are.
 const BOB: &str = "127.0.0.200:5071";
 const CAROL: &str = "127.0.0.200:5072";
-
-/// Bob's phone is the same in all tests.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
 
 fn cluster(prefix: &str) -> Cluster {
     let cluster = Cluster::start_with(prefix, 15, |_, text| {
@@ -102,7 +98,6 @@ fn hear_each_other(one: &mut Talking, other: &mut Talking) {
 
 #[test]
 fn a_conversation_goes_on_at_the_adopters_address_and_ends_there() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = cluster("127.0.0.8");
     let leader = cluster.leader();
     let [carrier, other] = others(leader);
@@ -125,7 +120,6 @@ fn a_conversation_goes_on_at_the_adopters_address_and_ends_there() {
 
 #[test]
 fn an_adopter_that_dies_before_it_is_answered_leaves_higher_numbers_to_the_next() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = cluster("127.0.0.9");
     let leader = cluster.leader();
     let [carrier, _] = others(leader);
@@ -150,7 +144,6 @@ fn an_adopter_that_dies_before_it_is_answered_leaves_higher_numbers_to_the_next(
 
 #[test]
 fn a_phone_that_is_busy_is_told_again_and_one_that_refuses_ends_the_call() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     for (status, follows) in [(500, true), (491, true), (488, false), (481, false)] {
         let mut cluster = cluster("127.0.0.10");
         let leader = cluster.leader();
@@ -175,7 +168,6 @@ fn a_phone_that_is_busy_is_told_again_and_one_that_refuses_ends_the_call() {
 
 #[test]
 fn a_phone_that_rings_is_cancelled_and_rings_again_and_the_caller_is_answered_by_the_adopter() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = cluster("127.0.0.11");
     let leader = cluster.leader();
     let [carrier, other] = others(leader);
@@ -213,7 +205,6 @@ fn a_phone_that_rings_is_cancelled_and_rings_again_and_the_caller_is_answered_by
 
 #[test]
 fn a_caller_whose_far_end_was_ringing_is_refused_by_the_adopter_and_not_left_waiting() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = cluster("127.0.0.17");
     let leader = cluster.leader();
     let [carrier, other] = others(leader);

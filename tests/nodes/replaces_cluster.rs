@@ -1,14 +1,9 @@
 //! An agent's phone has a call at one node and a call at another, and transfers the one to the other;
 //! the node of either dies in that moment.
 
-use std::sync::{Mutex, PoisonError};
-
 use crate::support::cluster::{Cluster, PHONE, others};
 use crate::support::line::Line;
 use crate::support::side::{Side, both_hear, follows, picks_up};
-
-/// All tests here use the address of ana's phone.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
 
 /// G.711 µ-law: what each of the three says.
 const CALLER: u8 = 0x11;
@@ -81,7 +76,6 @@ impl Talk {
 
 #[test]
 fn a_phone_leaves_a_caller_at_one_node_to_whom_it_reached_by_another() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut talk = Talk::begins("127.0.0.14");
     talk.transfers();
     talk.ana.line.is_hung_up();
@@ -92,7 +86,6 @@ fn a_phone_leaves_a_caller_at_one_node_to_whom_it_reached_by_another() {
 
 #[test]
 fn the_transfer_is_finished_by_the_adopter_when_the_node_of_the_caller_dies() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut talk = Talk::begins("127.0.0.15");
     talk.transfers();
     // Its answer would go to a node that is gone: it is told again, by another node.
@@ -106,7 +99,6 @@ fn the_transfer_is_finished_by_the_adopter_when_the_node_of_the_caller_dies() {
 
 #[test]
 fn the_transfer_is_finished_when_the_node_of_the_other_call_dies() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut talk = Talk::begins("127.0.0.16");
     talk.transfers();
     talk.cluster.nodes[talk.other - 1].kill();

@@ -7,7 +7,6 @@
 #[allow(dead_code, unreachable_pub, reason = "its own main is not used here")]
 mod booking;
 use std::process::{Child, Command, Stdio};
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
@@ -30,9 +29,6 @@ const TOLERANCE: Duration = Duration::from_millis(1_500);
 
 /// Where the program connects: set in its process only.
 const SERVERS: &str = "BOOKING_SERVERS";
-
-/// The callers of all tests here use the same address.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
 
 /// Not a test: what the process of the program runs.
 #[test]
@@ -122,7 +118,6 @@ fn presses(alice: &mut Line, keys: &str) {
 
 #[test]
 fn a_caller_is_served_by_a_program_though_node_and_program_die() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = cluster("127.0.41.");
     let leader = cluster.leader();
     let [carrier, other] = others(leader);
@@ -147,7 +142,6 @@ fn a_caller_is_served_by_a_program_though_node_and_program_die() {
 
 #[test]
 fn a_caller_goes_to_the_fallback_in_time_when_the_program_stalls_or_is_dead() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let cluster = cluster("127.0.42.");
     let [carrier, other] = others(cluster.leader());
     let program = Program::start(&cluster, other);

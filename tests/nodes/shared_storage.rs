@@ -12,7 +12,7 @@ use std::net::SocketAddr;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
@@ -29,12 +29,8 @@ const SOON: Duration = Duration::from_secs(15);
 const AGENTS: usize = 40;
 const VOICE: u8 = 0x66;
 
-/// All tests here have the same service address.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
-
 #[test]
 fn nothing_that_was_acknowledged_is_lost_when_the_active_machine_is_killed() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let pair = Pair::new("fence_command = \"FENCE\"", "kill -9 $3; true");
     let (mut alpha, mut beta) = (pair.start("alpha"), pair.start("beta"));
     let (mut caller, audio) = calls_the_echo();
@@ -69,7 +65,6 @@ fn nothing_that_was_acknowledged_is_lost_when_the_active_machine_is_killed() {
 
 #[test]
 fn a_frozen_machine_is_ended_by_its_kernel_before_the_other_takes_over() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let pair = Pair::new("fence_waived = true", "");
     let (alpha, beta) = (pair.start("alpha"), pair.start("beta"));
     let (mut caller, audio) = calls_the_echo();
@@ -93,7 +88,6 @@ fn a_frozen_machine_is_ended_by_its_kernel_before_the_other_takes_over() {
 /// The first process of a container is not killed by its own timer: so this one wakes up.
 #[test]
 fn a_machine_that_wakes_up_after_a_takeover_writes_not_one_byte() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let pair = Pair::new("fence_waived = true", "");
     let alpha = pair.start_under(&["unshare", "--pid", "--fork", "--kill-child"], "alpha");
     let beta = pair.start("beta");
@@ -131,7 +125,6 @@ fn a_machine_that_wakes_up_after_a_takeover_writes_not_one_byte() {
 
 #[test]
 fn without_a_fencing_that_succeeds_nothing_is_taken_over() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let pair = Pair::new("fence_command = \"FENCE\"", "echo no such outlet >&2; exit 1");
     let (mut alpha, mut beta) = (pair.start("alpha"), pair.start("beta"));
     alpha.kill();

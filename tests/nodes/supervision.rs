@@ -2,7 +2,6 @@
 //! and that all of it survives the node.
 
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use serde_json::{Value, json};
@@ -29,9 +28,6 @@ const SUE: usize = 2;
 
 /// G.711 µ-law: what each of the three says.
 const VOICES: [u8; 3] = [0x11, 0x22, 0x33];
-
-/// The tests speak and listen in time.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
 
 fn gives(
     node: &Inside,
@@ -89,7 +85,6 @@ fn sue_listens(ip: &str) -> (Inside, CallId, [Side; 3]) {
 
 #[test]
 fn a_supervisor_is_heard_by_nobody_by_the_agent_or_by_all() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let (node, call, mut sides) = sue_listens("127.0.0.61");
     only_is_heard_by(&mut sides, CALLER, &[ANA, SUE]);
     only_is_heard_by(&mut sides, ANA, &[CALLER, SUE]);
@@ -116,7 +111,6 @@ fn a_supervisor_is_heard_by_nobody_by_the_agent_or_by_all() {
 
 #[test]
 fn a_supervisor_takes_the_call_over() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let (node, call, sides) = sue_listens("127.0.0.62");
     let [mut caller, mut ana, mut sue] = sides;
     let (by, of) = (agent("sue"), agent("ana"));
@@ -130,7 +124,6 @@ fn a_supervisor_takes_the_call_over() {
 
 #[test]
 fn what_is_whispered_is_not_in_the_recording() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let (node, call, mut sides) = sue_listens("127.0.0.63");
     supervises(&node, "sue", SupervisionMode::Whisper).unwrap();
     only_is_heard_by(&mut sides, SUE, &[ANA]);
@@ -159,7 +152,6 @@ fn what_is_whispered_is_not_in_the_recording() {
 
 #[test]
 fn a_caller_who_waits_is_moved_to_a_queue_with_somebody_free() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let (node, _, _sides) = sue_listens("127.0.0.64");
     let (mut carol, mut bob) = (node.phone(), node.phone_at(5071));
     let offer = carol.sdp("sendrecv");
@@ -181,7 +173,6 @@ fn a_caller_who_waits_is_moved_to_a_queue_with_somebody_free() {
 /// A caller talks with ana at one node of three, and sue whispers: their node dies.
 #[test]
 fn a_supervised_call_goes_on_at_another_node_with_its_supervisor() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let cluster = Cluster::start_with("127.0.0.5", 15, |_, text| {
         let ready = "answers_on = \"phone\"\nalways_ready = true";
         text.replacen("answers_on = \"phone\"", ready, 1).replacen(

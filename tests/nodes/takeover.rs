@@ -1,7 +1,6 @@
 //! The node that carries a call dies, and the call goes on at another: its far end sees nothing
 //! but a gap.
 
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use crate::support::cluster::{Cluster, others};
@@ -16,12 +15,8 @@ const ADOPTED_WITHIN: Duration = Duration::from_secs(2);
 /// A 200 without an ACK is given up after 64·T1.
 const GIVEN_UP_AFTER: Duration = Duration::from_secs(34);
 
-/// The callers of all tests here use the same ports.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
-
 #[test]
 fn a_call_goes_on_when_the_node_that_carries_it_is_killed() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = Cluster::start("127.0.0.5", 15);
     let leader = cluster.leader();
     let [carrier, other] = others(leader);
@@ -47,7 +42,6 @@ fn a_call_goes_on_when_the_node_that_carries_it_is_killed() {
 /// RFC 3261 §13.2.2.4: who called acknowledges a repeated 200 for 32 s, and then has forgotten it.
 #[test]
 fn a_call_of_long_ago_goes_on_though_nobody_acknowledges_its_200_again() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = Cluster::start("127.0.0.16", 15);
     let leader = cluster.leader();
     let [carrier, other] = others(leader);
@@ -70,7 +64,6 @@ fn a_call_of_long_ago_goes_on_though_nobody_acknowledges_its_200_again() {
 
 #[test]
 fn a_call_goes_on_when_the_leader_that_carries_it_is_killed() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = Cluster::start("127.0.0.6", 15);
     let leader = cluster.leader();
     let talking = cluster.talks_at(leader);
@@ -81,7 +74,6 @@ fn a_call_goes_on_when_the_leader_that_carries_it_is_killed() {
 
 #[test]
 fn a_hold_while_nobody_leads_is_answered_when_somebody_does() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = Cluster::start("127.0.0.19", 15);
     let leader = cluster.leader();
     let [carrier, _] = others(leader);
@@ -103,7 +95,6 @@ fn a_hold_while_nobody_leads_is_answered_when_somebody_does() {
 
 #[test]
 fn a_call_goes_on_when_the_node_that_carries_it_is_frozen_and_wakes_again() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let cluster = Cluster::start("127.0.0.7", 15);
     let leader = cluster.leader();
     let [carrier, other] = others(leader);
@@ -121,7 +112,6 @@ fn a_call_goes_on_when_the_node_that_carries_it_is_frozen_and_wakes_again() {
 
 #[test]
 fn fast_failover_counts_a_frozen_leader_as_lost_and_its_call_goes_on() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let fast =
         |_, text: String| text.replace("\n[cluster]\n", "\n[cluster]\nfailover = \"fast\"\n");
     let cluster = Cluster::start_with("127.0.39.2", 15, fast);
@@ -143,7 +133,6 @@ fn fast_failover_counts_a_frozen_leader_as_lost_and_its_call_goes_on() {
 /// All that became of the call is learnt at once, and nothing is left of it to be told.
 #[test]
 fn a_call_that_ended_while_its_node_was_frozen_is_over_when_it_wakes() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let cluster = Cluster::start("127.0.0.23", 15);
     let leader = cluster.leader();
     let [carrier, other] = others(leader);
@@ -168,7 +157,6 @@ fn a_call_that_ended_while_its_node_was_frozen_is_over_when_it_wakes() {
 
 #[test]
 fn who_called_a_frozen_node_is_answered_by_the_adopter_and_not_refused_when_it_wakes() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let (cluster, carrier, mut alice) = calls_a_frozen_node("127.0.0.19");
     // It is said until the ACK comes.
     alice.is_told(200);
@@ -183,7 +171,6 @@ fn who_called_a_frozen_node_is_answered_by_the_adopter_and_not_refused_when_it_w
 /// that may a repetition be taken for a new call.
 #[test]
 fn an_invite_repeated_while_its_node_wakes_begins_no_second_call() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let (cluster, carrier, mut alice) = calls_a_frozen_node("127.0.0.22");
     cluster.nodes[carrier - 1].thaw();
     alice.repeats_for(Duration::from_secs(1));

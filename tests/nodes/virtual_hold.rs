@@ -3,7 +3,6 @@
 
 use std::net::SocketAddr;
 use std::path::Path;
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
@@ -45,8 +44,6 @@ on_failure = "place"
 /// Where ana's phone and the trunk are in the cluster's tests.
 const ANAS_PHONE: &str = "127.0.7.85:5085";
 const TRUNK: &str = "127.0.7.90:5090";
-
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
 
 /// A call to this number, which is answered.
 fn calls(line: &mut Line, from: &str, number: &str) -> SocketAddr {
@@ -176,7 +173,6 @@ fn talks_and_ends(mut trunk: Line, audio: SocketAddr, mut ana: Side) {
 
 #[test]
 fn a_call_back_is_made_by_another_node_when_its_own_dies() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = cluster("127.0.7.1");
     let (mut bob, mut ana, carrier) = alice_waits_at_home(&cluster);
     let [one, two] = others(carrier);
@@ -201,7 +197,6 @@ fn a_call_back_is_made_by_another_node_when_its_own_dies() {
 
 #[test]
 fn a_customer_whose_phone_rings_is_reached_though_the_node_dies() {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut cluster = cluster("127.0.7.2");
     let (mut bob, mut ana, carrier) = alice_waits_at_home(&cluster);
     let mut trunk = Line::at(TRUNK.parse().unwrap(), cluster.sip(carrier));
