@@ -90,6 +90,7 @@ fn a_survey_fills_its_table_and_goes_on_when_the_job_leader_is_killed() {
     runtime
         .block_on(client.batch_execute("INSERT INTO repairs VALUES (3, '+493055510003', 'Cy')"))
         .unwrap();
+    sue.sees("campaigns/1/sources", "/sources/0/counts/rows", 3);
     let invite = trunk.is_invited();
     assert!(invite.header("To").contains("+493055510003"), "{}", invite.header("To"));
     trunk.goes_on_at(&invite);
