@@ -243,6 +243,13 @@ mod tests {
         Some(vec![byte; bytes])
     }
 
+    /// sled's threads hold its file and its lock for a moment after the drop.
+    fn close(cache: Cache) {
+        let file = std::fs::File::open(cache.path.join("db")).unwrap();
+        drop(cache);
+        file.lock().unwrap();
+    }
+
     #[test]
     fn changes_and_mark_are_there_after_a_restart() {
         let folder = tempfile::tempdir().unwrap();
@@ -252,7 +259,7 @@ mod tests {
         let changes = [(b"a".to_vec(), value(3, 1)), (b"bb".to_vec(), value(0, 1))];
         cache.write(&changes, mark(7)).unwrap();
         cache.write(&[(b"c".to_vec(), value(1, 1)), (b"a".to_vec(), None)], mark(8)).unwrap();
-        drop(cache);
+        close(cache);
         let (cache, found) = Cache::open(&path).unwrap();
         assert_eq!(found, Some(mark(8)));
         assert_eq!(cache.pairs().unwrap(), [(b"c".to_vec(), vec![1]), (b"bb".to_vec(), vec![])]);
@@ -279,7 +286,7 @@ mod tests {
         let path = folder.path().join("cache");
         let (cache, _) = Cache::open(&path).unwrap();
         cache.write(&[(b"a".to_vec(), value(3, 1))], mark(7)).unwrap();
-        drop(cache);
+        close(cache);
         // What a power cut left in 6 of 23 trials: a snapshot of sled's own that is not whole.
         std::fs::write(path.join("snap.00000000DEADBEEF.generating"), b"half").unwrap();
         std::fs::write(path.join("db"), [0xaa; 4096]).unwrap();
