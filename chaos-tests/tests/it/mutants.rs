@@ -23,7 +23,6 @@ const CALLS_MAX: usize = 24;
 
 #[test]
 fn every_mutant_is_caught_by_a_schedule_that_becomes_small() {
-    std::panic::set_hook(Box::new(|_| ()));
     let left = Mutex::new(Mutant::ALL.to_vec());
     let wrong = Mutex::new(Vec::new());
     let threads = std::thread::available_parallelism().map_or(1, |n| n.get());
@@ -36,7 +35,6 @@ fn every_mutant_is_caught_by_a_schedule_that_becomes_small() {
             });
         }
     });
-    drop(std::panic::take_hook());
     let wrong = wrong.into_inner().unwrap();
     assert!(wrong.is_empty(), "{wrong:#?}");
 }

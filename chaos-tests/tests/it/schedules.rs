@@ -35,7 +35,6 @@ fn a_schedule_with_an_unknown_word_names_its_line() {
 fn every_schedule_that_was_kept_does_what_it_says() {
     let folder = std::fs::read_dir(replay::schedules()).unwrap();
     let mut played = 0;
-    std::panic::set_hook(Box::new(|_| ()));
     let mut wrong = Vec::new();
     for path in folder.map(|entry| entry.unwrap().path()) {
         played += 1;
@@ -46,7 +45,6 @@ fn every_schedule_that_was_kept_does_what_it_says() {
             wrong.push(format!("{}: {broke:?}", path.display()));
         }
     }
-    drop(std::panic::take_hook());
     assert!(wrong.is_empty(), "{wrong:#?}");
     assert!(played > 0, "no schedule was kept");
 }
