@@ -25,8 +25,10 @@ const FIRST: u64 = secs(9);
 /// those of a machine that comes back have gone back.
 const WINDOW: u64 = secs(5);
 
-/// Of the outputs, so many are left out between two that are tried, unless it is a long run.
-const STRIDE: u64 = 9;
+/// One output in so many is tried, without and with `TANDEM_LONG`. With 1,000 seeds or more, all are. The numbers are odd, so
+/// that the ways to end take turns.
+const STRIDE: u64 = 27;
+const STRIDE_LONG: u64 = 9;
 
 #[test]
 fn a_second_machine_may_end_after_every_output_of_a_takeover() {
@@ -39,8 +41,9 @@ fn a_second_machine_may_end_after_every_output_of_a_takeover() {
         "part node=leader ways=sends",
         "slow-disk node=leader write=400000 time=3000000",
     ];
-    let is_long = std::env::var("TANDEM_SEEDS").is_ok_and(|seeds| seeds.len() > 3);
-    let stride = if is_long { 1 } else { STRIDE };
+    let tries_all = std::env::var("TANDEM_SEEDS").is_ok_and(|seeds| seeds.len() > 3);
+    let stride = if std::env::var_os("TANDEM_LONG").is_some() { STRIDE_LONG } else { STRIDE };
+    let stride = if tries_all { 1 } else { stride };
     let mut ends = Vec::new();
     for (seed, first) in (1..).zip(firsts) {
         let calls = CALLS.replace("SEED", &seed.to_string()).replace("FIRST", first);

@@ -4,8 +4,9 @@
 
 use chaos_tests::legs::{LegMutant, LegPlan};
 
-/// Seeds of a run, unless `TANDEM_LEG_SEEDS` says another number.
-const SEEDS: u64 = 3_000;
+/// Seeds of a run, without and with `TANDEM_LONG`. `TANDEM_LEG_SEEDS` sets another number.
+const SEEDS: u64 = 1_000;
+const SEEDS_LONG: u64 = 3_000;
 
 fn number(name: &str) -> Option<u64> {
     std::env::var(name).ok().and_then(|text| text.parse().ok())
@@ -20,7 +21,8 @@ fn describe(plan: &LegPlan, claim: &str) -> String {
 
 #[test]
 fn no_takeover_sets_a_number_back_or_loses_a_call() {
-    let seeds = number("TANDEM_LEG_SEEDS").unwrap_or(SEEDS);
+    let is_long = std::env::var_os("TANDEM_LONG").is_some();
+    let seeds = number("TANDEM_LEG_SEEDS").unwrap_or(if is_long { SEEDS_LONG } else { SEEDS });
     let (mut answered, mut takeovers, mut failures) = (0, 0, 0);
     for seed in 0..seeds {
         let plan = LegPlan::seeded(seed);
@@ -48,7 +50,7 @@ fn every_mutant_of_a_takeover_is_caught_by_few_steps() {
     for (mutant, claim) in
         [(LegMutant::KeepsTheCseq, "cseq"), (LegMutant::KeepsTheVersion, "sdp-version")]
     {
-        let caught = (0..SEEDS).find_map(|seed| {
+        let caught = (0..SEEDS_LONG).find_map(|seed| {
             let plan = LegPlan { mutant: Some(mutant), ..LegPlan::seeded(seed) };
             plan.run().is_err_and(|broken| broken.claim == claim).then(|| plan.shrunk(claim))
         });
