@@ -1,32 +1,45 @@
-//! Short failover drills through the command line: about five minutes of those that `make drill`
-//! plays for longer.
+//! Short failover drills through the command line: one round of those that `make drill` repeats. Each
+//! is a separate test, so that the runner decides how many share the machine.
 //!
 //! Needs root for the namespaces in which a node is cut off, loses packets or has a small disk, and
 //! does not pass without it.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use rustix::process::{Pid, Signal, kill_process};
 
 use crate::support::{fresh_directory, wait_until};
 
-/// Not the addresses that a person's drill takes, nor those of another test.
-const FIRST_ADDRESS: &str = "61";
-
-/// Each drill measures gaps of audio, which another one beside it would make.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
-
 #[test]
-fn no_call_is_lost_with_its_node() {
-    passes(&["node-killed=2", "node-frozen", "node-cut-off"]);
+fn no_call_is_lost_when_its_node_is_killed() {
+    passes(&["node-killed"]);
 }
 
 #[test]
-fn no_call_is_lost_with_its_node_that_leads() {
-    passes(&["leading-node-killed", "leading-node-frozen", "leading-node-cut-off"]);
+fn no_call_is_lost_when_its_node_is_frozen() {
+    passes(&["node-frozen"]);
+}
+
+#[test]
+fn no_call_is_lost_when_its_node_is_cut_off() {
+    passes(&["node-cut-off"]);
+}
+
+#[test]
+fn no_call_is_lost_when_its_leading_node_is_killed() {
+    passes(&["leading-node-killed"]);
+}
+
+#[test]
+fn no_call_is_lost_when_its_leading_node_is_frozen() {
+    passes(&["leading-node-frozen"]);
+}
+
+#[test]
+fn no_call_is_lost_when_its_leading_node_is_cut_off() {
+    passes(&["leading-node-cut-off"]);
 }
 
 #[test]
@@ -34,14 +47,20 @@ fn no_encrypted_call_is_lost_with_its_node() {
     passes(&["encrypted-killed"]);
 }
 
+/// A round has 20 new calls a second, and nodes check their records at a low priority. So this needs a core to spare.
 #[test]
 fn a_changed_row_and_a_damaged_page_heal_under_calls() {
     passes(&["row-changed", "page-damaged"]);
 }
 
 #[test]
-fn nobody_hears_that_a_leader_is_lost() {
-    passes(&["leader-killed", "leader-frozen"]);
+fn nobody_hears_that_the_leader_is_killed() {
+    passes(&["leader-killed"]);
+}
+
+#[test]
+fn nobody_hears_that_the_leader_is_frozen() {
+    passes(&["leader-frozen"]);
 }
 
 #[test]
@@ -75,8 +94,13 @@ fn no_answered_call_is_lost_when_its_node_is_killed_and_its_address_stays_dead()
 }
 
 #[test]
-fn nobody_is_lost_on_a_lossy_network_or_beside_a_full_disk() {
-    passes(&["lossy-network", "full-disk"]);
+fn no_call_is_lost_on_a_lossy_network() {
+    passes(&["lossy-network"]);
+}
+
+#[test]
+fn no_call_is_lost_when_a_disk_is_full() {
+    passes(&["full-disk"]);
 }
 
 /// `make drill-day` plays two hours.
@@ -120,13 +144,12 @@ pub(crate) fn passes(drills: &[&str]) {
 }
 
 fn passes_with(drills: &[&str], options: &[&str]) {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("drill-{}", drills[0]));
     let output = Command::new(env!("CARGO_BIN_EXE_tandem"))
         .arg("drill")
         .args(drills)
         .args(options)
-        .args(["--first", FIRST_ADDRESS, "--output"])
+        .arg("--output")
         .arg(&folder)
         .stdin(Stdio::null())
         .output()

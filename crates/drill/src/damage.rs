@@ -31,8 +31,8 @@ const GAP_MAX: Duration = Duration::from_secs(1);
 /// How long finding and repairing may take together, and how long the drill waits for anything else.
 const HEALED_WITHIN: Duration = Duration::from_secs(60);
 
-/// Between two questions.
-const LOOK: Duration = Duration::from_millis(50);
+/// Between two questions. Each renders all metrics, which takes CPU time from the checks that the drill waits for.
+const LOOK: Duration = Duration::from_millis(250);
 
 const CUSTOMER: &str = "/api/v1/customers/00000000000000a1";
 const REPAIRS: &str = "tandem_records_repairs_total";
