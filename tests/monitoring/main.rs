@@ -16,7 +16,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use prometheus::{MINUTE, Prometheus, grafana};
 use serde_json::Value;
@@ -25,19 +24,12 @@ use support::{Node, Sipp, fresh_directory, request, wait_until};
 const SIP: &str = "127.0.0.1:15060";
 const HTTP: &str = "127.0.0.1:18080";
 
-/// A machine with too much to do raises alarms that are no fault.
-fn alone() -> MutexGuard<'static, ()> {
-    static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
-    ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
 /// Expressions that rightly have no data on a healthy node with a little traffic. None has a
 /// reason to be here: counters begin at 0.
 const EMPTY: [&str; 0] = [];
 
 #[test]
 fn every_panel_shows_the_calls_of_a_node() {
-    let _alone = alone();
     let node = Node::start(&configuration(), HTTP);
     let prometheus = Prometheus::start(&[HTTP.to_owned()]);
     prometheus.waits_for("tandem_start_time_seconds", "the first scrape");

@@ -7,7 +7,6 @@ use std::net::UdpSocket;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::alone;
 use crate::prometheus::{Alertmanager, MINUTE, Pager, Prometheus};
 use crate::runbook::Runbook;
 use crate::support::cluster::{Cluster, others};
@@ -32,9 +31,13 @@ impl Watched {
         Self { pager, _alertmanager: alertmanager, prometheus }
     }
 
+    fn waits_for_pages(&self, pages: &[&str]) {
+        wait_until(&format!("{pages:?}"), MINUTE, || self.pager.pages().len() >= pages.len());
+    }
+
     /// So many were woken, by these, and nobody else is within a while.
     fn pages_are(&self, pages: &[&str]) {
-        wait_until(&format!("{pages:?}"), MINUTE, || self.pager.pages().len() >= pages.len());
+        self.waits_for_pages(pages);
         std::thread::sleep(LONG_ENOUGH);
         assert_eq!(self.pager.pages(), pages, "{:?}", self.pager.tickets());
     }
@@ -42,7 +45,6 @@ impl Watched {
 
 #[test]
 fn an_upgrade_wakes_nobody_and_a_dead_node_one_person_once() {
-    let _alone = alone();
     let mut cluster = Cluster::start("127.10.1.", 15);
     let watched = Watched::nodes(&addresses(&cluster));
     let calls: Vec<Sipp> = (1..=3).map(|node| calls_come_to(&cluster, node)).collect();
@@ -72,14 +74,14 @@ fn an_upgrade_wakes_nobody_and_a_dead_node_one_person_once() {
 
 #[test]
 fn a_queue_that_nobody_serves_and_a_lost_majority_wake_somebody_once_each() {
-    let _alone = alone();
     let mut cluster = Cluster::start("127.10.2.", 15);
     let watched = Watched::nodes(&addresses(&cluster));
     let mut caller = Line::new("127.0.0.1", cluster.sip(1));
     let offer = caller.sdp("sendrecv");
     caller.calls("alice", "support", &offer);
     caller.repeats_until(&[180, 183, 200], MINUTE);
-    watched.pages_are(&["TandemNobodyServesQueue support"]);
+    // The caller keeps waiting, so the check below would find a second page about that, too.
+    watched.waits_for_pages(&["TandemNobodyServesQueue support"]);
 
     let leader = cluster.leader();
     others(leader).into_iter().for_each(|node| cluster.nodes[node - 1].kill());
@@ -88,7 +90,6 @@ fn a_queue_that_nobody_serves_and_a_lost_majority_wake_somebody_once_each() {
 
 #[test]
 fn a_full_disk_a_silent_trunk_and_a_process_that_ends_again_and_again_wake_somebody_once_each() {
-    let _alone = alone();
     let silent = UdpSocket::bind("127.10.3.9:0").unwrap();
     let trunk = format!(
         "[limits]\ndisk_free_mb_min = 100000000\n[[trunk]]\nname = \"silent\"\nprefix = \"0\"\n\
@@ -100,9 +101,10 @@ fn a_full_disk_a_silent_trunk_and_a_process_that_ends_again_and_again_wake_someb
     let mut node = Node::start(&ends.0, &ends.1);
     let data = node.data.clone();
     let watched = Watched::nodes(&[ill.1, ends.1.clone()]);
-    for _ in 0..3 {
-        // Somebody looks at it in between.
-        std::thread::sleep(Duration::from_secs(3));
+    for restarts in 0..3 {
+        let starts = format!(r#"tandem_start_time_seconds{{instance="{}"}}[15m]"#, ends.1);
+        let seen = format!("changes({starts}) == {restarts}");
+        watched.prometheus.waits_for(&seen, "the last start is scraped");
         node.kill();
         node = Node::start_in(&ends.0, &ends.1, &data);
         node.wait_ready();

@@ -12,7 +12,6 @@ use clap::Parser as _;
 use tandem::cli::Cli;
 use tandem_protocol::alarm::Kind;
 
-use crate::alone;
 use crate::prometheus::grafana;
 use crate::support::cluster::Cluster;
 use crate::support::damage::zero_a_page;
@@ -161,7 +160,6 @@ fn each_command_in_it_exists() {
 
 #[test]
 fn a_lost_node_comes_back_and_a_lost_machine_is_replaced_by_what_is_written_there() {
-    let _alone = alone();
     let mut cluster = Cluster::by_init("127.10.4.", 3, |text| text);
     let runbook = Runbook::read();
     cluster.nodes[1].kill();
@@ -197,7 +195,6 @@ fn a_lost_node_comes_back_and_a_lost_machine_is_replaced_by_what_is_written_ther
 
 #[test]
 fn damaged_records_raise_an_alarm_and_heal_and_can_be_replaced_by_what_is_written_there() {
-    let _alone = alone();
     let mut cluster = Cluster::by_init("127.10.5.", 3, |text| text);
     calls_echo(&cluster, 1);
     cluster.nodes[0].end();
