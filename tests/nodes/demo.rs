@@ -4,6 +4,7 @@
 use std::fs;
 use std::io::{BufRead as _, BufReader};
 use std::net::SocketAddr;
+use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
@@ -18,27 +19,24 @@ use crate::support::person::{A_MINUTE, Person};
 use crate::support::softphone::Softphone;
 use crate::support::{fresh_directory, get, program, request, request_within, wait_until};
 
+const ANSWERS: &str = "reports/campaigns/answers?campaign=1";
+const IP: &str = "127.0.213.1";
+
 /// From the last line that it prints until a customer calls, at most: what people wait for.
 const RINGS_WITHIN: Duration = Duration::from_secs(30);
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_customer_calls_and_speaks_on_when_a_node_dies() {
     let folder = fresh_directory("demo");
-    let mut demo = Command::new(program())
-        .args(["run", "--demo", "--cluster", "--at", "127.0.213.1"])
-        .env("TMPDIR", &folder)
-        .stdin(Stdio::null())
-        .stdout(Stdio::piped())
-        .spawn()
-        .unwrap();
-    let says = BufReader::new(demo.stdout.take().unwrap()).lines().map_while(Result::ok);
+    let mut demo = Demo::starts_in(&folder, &["--cluster"]);
+    let says = BufReader::new(demo.0.stdout.take().unwrap()).lines().map_while(Result::ok);
     let says: Vec<String> = says.take(5).collect();
     let desk = says.iter().find_map(|line| line.split_once("http://")).expect("where the desk is");
     let desk: SocketAddr = desk.1.trim().parse().unwrap();
     let begun = Instant::now();
     assert!(get(desk, "/api/v1/demo", None).unwrap().1.contains("\"simulated\":true"));
 
-    let sip = "127.0.213.1:5060".parse().unwrap();
+    let sip = address(5060);
     let phone = Softphone::of_agent("ana", "127.0.213.9", sip, 0.0);
     let servers = [desk.to_string()];
     let options = Options { sign_in: Some(true), ..Options::new(&[&servers[0]], "ana", "ana") };
@@ -84,9 +82,9 @@ async fn a_customer_calls_and_speaks_on_when_a_node_dies() {
         "the nodes' rows differ: {alarms:?}"
     );
 
-    kill_process(Pid::from_child(&demo), Signal::INT).unwrap();
+    kill_process(Pid::from_child(&demo.0), Signal::INT).unwrap();
     wait_until("the demonstration has ended", Duration::from_secs(10), || {
-        demo.try_wait().unwrap().is_some()
+        demo.0.try_wait().unwrap().is_some()
     });
     let left: Vec<_> = fs::read_dir(&folder).unwrap().collect();
     assert!(left.is_empty(), "{left:?}");
@@ -114,33 +112,40 @@ fn the_shop_sells_and_gets_more_leads(sue: &Person) {
     has(sue, "reports/campaigns?campaign=1&by=result", "/groups", ("key", "sale"));
 }
 
-/// A solution's demonstration, which ends when this is dropped.
-struct Demo {
-    process: Child,
-    ip: &'static str,
+fn address(port: u16) -> SocketAddr {
+    SocketAddr::new(IP.parse().unwrap(), port)
 }
 
+/// A demonstration, which ends when this is dropped.
+struct Demo(Child);
+
 impl Demo {
-    fn starts(solution: &str, ip: &'static str) -> Self {
+    fn starts_in(folder: &Path, options: &[&str]) -> Self {
         let mut run = Command::new(program());
-        run.args(["run", "--demo", "--solution", solution, "--at", ip]);
-        let run = run.env("TMPDIR", fresh_directory(solution)).stdin(Stdio::null());
-        Self { process: run.stdout(Stdio::piped()).spawn().unwrap(), ip }
+        run.args(["run", "--demo", "--at", IP]).args(options).env("TMPDIR", folder);
+        if std::env::var_os("TANDEM_LONG").is_none() {
+            // Four days always include a whole working day. The crate's own test writes all of them.
+            run.env("TANDEM_DEMO_DAYS", "4");
+        }
+        Self(run.stdin(Stdio::null()).stdout(Stdio::piped()).spawn().unwrap())
     }
 
-    /// Waits for the first line, which is printed when weeks of history have been written and the node is ready.
-    fn sue(&mut self) -> Person {
+    /// Also returns the supervisor. The first line is printed when the history has been written and the node is ready.
+    fn of_solution(solution: &str) -> (Self, Person) {
+        let mut demo = Self::starts_in(&fresh_directory(solution), &["--solution", solution]);
         let mut first = String::new();
-        BufReader::new(self.process.stdout.as_mut().unwrap()).read_line(&mut first).unwrap();
+        BufReader::new(demo.0.stdout.as_mut().unwrap()).read_line(&mut first).unwrap();
         assert!(!first.is_empty(), "the demonstration has ended");
-        Person::at(SocketAddr::new(self.ip.parse().unwrap(), 8080), "sue")
+        (demo, Person::at(address(8080), "sue"))
     }
 }
 
 impl Drop for Demo {
     fn drop(&mut self) {
-        let _ended = kill_process(Pid::from_child(&self.process), Signal::INT);
-        let _ended = self.process.wait();
+        if matches!(self.0.try_wait(), Ok(None)) {
+            let _ended = kill_process(Pid::from_child(&self.0), Signal::INT);
+            let _ended = self.0.wait();
+        }
     }
 }
 
@@ -157,15 +162,9 @@ fn has(sue: &Person, path: &str, list: &str, (key, text): (&str, &str)) -> Value
     found.unwrap()
 }
 
-/// One test, so that the four wait for their calls at the same time.
 #[test]
-fn the_campaigns_of_each_solution_reach_their_simulated_customers() {
-    let mut telesales = Demo::starts("telesales", "127.0.215.1");
-    let mut follow_up = Demo::starts("follow-up", "127.0.215.2");
-    let mut hotline = Demo::starts("hotline", "127.0.215.3");
-    let mut utility = Demo::starts("utility", "127.0.215.4");
-
-    let sue = telesales.sue();
+fn telesales_calls_champions_and_lost_callers_and_sells() {
+    let (_demo, sue) = Demo::of_solution("telesales");
     sue.sees("campaigns/2", "/state", "running");
     assert_eq!(gives_up(&sue, "+442079460101").0, 5, "a champion goes first");
     // An agent may pick up before the caller has hung up.
@@ -176,23 +175,27 @@ fn the_campaigns_of_each_solution_reach_their_simulated_customers() {
     let sold = has(&sue, "reports/campaigns?campaign=1&by=result", "/groups", ("key", "sale"));
     assert!(sold["amount"].as_i64() >= Some(3_990), "{sold}");
     assert!(sue.gets("sales/orders")["items"][0]["call"].is_string());
-    drop(telesales);
+}
 
-    let answers = "reports/campaigns/answers?campaign=1";
-    has(&utility.sue(), answers, "/questions/0/answers", ("answer", "Will pay"));
-    let admin = Person::at(SocketAddr::new(utility.ip.parse().unwrap(), 8080), "admin");
+#[test]
+fn the_utility_gets_promises_to_pay_and_passes_its_audit() {
+    let (_demo, sue) = Demo::of_solution("utility");
+    has(&sue, ANSWERS, "/questions/0/answers", ("answer", "Will pay"));
+    let admin = Person::at(sue.at, "admin");
     let path = ("GET", "/api/v1/audit");
     let (_, audit) = request_within(A_MINUTE * 2, admin.at, path, Some(&admin.token), "").unwrap();
     assert!(audit.contains(r#""good":true"#) && audit.contains("older than the log"), "{audit}");
-    drop(utility);
-    has(&hotline.sue(), answers, "/questions", ("question", "score"));
-    drop(hotline);
-    the_survey_meets_every_kind_of_customer(&follow_up.sue());
+}
+
+#[test]
+fn the_hotline_gets_scores() {
+    let (_demo, sue) = Demo::of_solution("hotline");
+    has(&sue, ANSWERS, "/questions", ("question", "score"));
 }
 
 /// Calls the order line, and hangs up in its queue. Returns the call's priority and outcome.
 fn gives_up(sue: &Person, from: &str) -> (Value, Value) {
-    let mut line = Line::new("127.0.0.1", SocketAddr::new(sue.at.ip(), 5060));
+    let mut line = Line::new("127.0.0.1", address(5060));
     let offer = line.sdp("sendrecv");
     line.calls(from, "1000", &offer);
     let answer = line.repeats_until(&[200], A_MINUTE);
@@ -214,14 +217,15 @@ fn gives_up(sue: &Person, from: &str) -> (Value, Value) {
     (call["priority"].clone(), record["outcome"].clone())
 }
 
-fn the_survey_meets_every_kind_of_customer(sue: &Person) {
+#[test]
+fn the_follow_up_survey_meets_every_kind_of_customer() {
+    let (_demo, sue) = &Demo::of_solution("follow-up");
     let results = "reports/campaigns?campaign=1&by";
     for outcome in ["reached", "message-left", "hung-up", "no-answer", "busy", "invalid-number"] {
         has(sue, &format!("{results}=outcome"), "/groups", ("key", outcome));
     }
     sue.sees("campaigns/do-not-call/+12125550124", "/phone", "+12125550124");
-    let answers = "reports/campaigns/answers?campaign=1";
-    let service = has(sue, answers, "/questions", ("question", "service"));
+    let service = has(sue, ANSWERS, "/questions", ("question", "service"));
     let given = service["answers"].as_array().unwrap();
     assert!(given.iter().any(|given| given["answer"] == "Good"), "{service}");
     // An agent has talked with a customer who found the service poor.

@@ -6,6 +6,7 @@
 use std::fs;
 use std::path::PathBuf;
 
+use anyhow::Context as _;
 use jiff::civil::Weekday;
 use jiff::{Timestamp, ToSpan as _, ZonedDateTime};
 use rand::rngs::StdRng;
@@ -78,8 +79,7 @@ pub(super) fn write(
     let (cast, only) = (Cast::of(solution), solution.map(|_| OF_SOLUTIONS));
     let mut past = Past { cast, only, to: &transaction, sink: sink(), lot };
     past.customers(now)?;
-    let is_outbound = solution.is_some_and(|solution| solution.outbound_agents > 0);
-    let days = if is_outbound { DAYS_OF_OUTBOUND } else { usize::MAX };
+    let days = days(solution)?;
     DAYS.into_iter().flatten().take(days).try_for_each(|ago| past.day(now, ago))?;
     drop(past);
     transaction.commit()?;
@@ -89,6 +89,15 @@ pub(super) fn write(
         fs::copy(first, other)?;
     }
     Ok(())
+}
+
+/// How many of [`DAYS`] are written.
+fn days(solution: Option<Solution>) -> anyhow::Result<usize> {
+    if let Ok(days) = std::env::var("TANDEM_DEMO_DAYS") {
+        return days.parse().with_context(|| format!("TANDEM_DEMO_DAYS is no number: {days:?}"));
+    }
+    let is_outbound = solution.is_some_and(|solution| solution.outbound_agents > 0);
+    Ok(if is_outbound { DAYS_OF_OUTBOUND } else { usize::MAX })
 }
 
 /// What goes on from day to day.
