@@ -19,9 +19,13 @@ const VOICE: u8 = 0x2a;
 
 #[test]
 fn a_machine_gets_the_package_a_call_an_upgrade_and_is_clean_afterwards() {
-    let packages = fresh_directory("packages");
-    let (old, new) = (package(&packages, "0.0.1"), package(&packages, "0.0.2"));
-    let machine = Machine::new();
+    // Making the machine mostly waits for downloads.
+    let (machine, old, new) = std::thread::scope(|scope| {
+        let machine = scope.spawn(Machine::new);
+        let old = package(&fresh_directory("packages"), "0.0.1");
+        let new = with_version(&old, "0.0.2");
+        (machine.join().unwrap(), old, new)
+    });
     let begun = Instant::now();
 
     // Three commands to a first call: this, `tandem init`, and the phone.
@@ -96,7 +100,7 @@ fn package(folder: &Path, version: &str) -> PathBuf {
         .arg(program())
         .arg(folder)
         .arg(version)
-        .env("COMPRESSION", "-Zgzip -z1")
+        .env("COMPRESSION", "-Znone")
         .env("XZ_LEVEL", "-0")
         .output()
         .unwrap();
@@ -104,6 +108,18 @@ fn package(folder: &Path, version: &str) -> PathBuf {
     let said = String::from_utf8(built.stdout).unwrap();
     let package = said.split_whitespace().find(|word| word.ends_with(".deb")).unwrap();
     package.into()
+}
+
+/// The same package under another version, which is much quicker than building it again.
+fn with_version(package: &Path, version: &str) -> PathBuf {
+    let repack = r#"dpkg-deb --raw-extract "$0" "$1.root" &&
+        sed -i "s/^Version: .*/Version: $2/" "$1.root/DEBIAN/control" &&
+        dpkg-deb -Znone --root-owner-group --build "$1.root" "$1" && rm -r "$1.root""#;
+    let new = package.with_file_name(format!("tandem_{version}.deb"));
+    let mut shell = Command::new("sh");
+    let built = shell.args(["-c", repack]).arg(package).arg(&new).arg(version).output().unwrap();
+    assert!(built.status.success(), "{}", String::from_utf8_lossy(&built.stderr));
+    new
 }
 
 /// A Debian of its own.
@@ -115,7 +131,7 @@ impl Machine {
     fn new() -> Self {
         let root = fresh_directory("machine");
         let made = Command::new("mmdebstrap")
-            .args(["--quiet", "--variant=minbase", "--skip=cleanup/apt", "bookworm"])
+            .args(["--quiet", "--variant=apt", "--skip=cleanup/apt", "bookworm"])
             .arg(&root)
             .output()
             .expect("mmdebstrap is installed (make test installs it)");
@@ -179,7 +195,7 @@ impl Machine {
 
     fn installs(&self, package: &Path) -> String {
         let name = package.file_name().unwrap().to_str().unwrap();
-        fs::copy(package, self.at("root").join(name)).unwrap();
+        fs::rename(package, self.at("root").join(name)).unwrap();
         let path = format!("/root/{name}");
         self.does(&["apt-get", "install", "-y", "-qq", "--no-install-recommends", &path])
     }
