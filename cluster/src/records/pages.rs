@@ -229,8 +229,10 @@ mod tests {
             let ends = &ends;
             scope.spawn(move || {
                 while !ends.load(Ordering::Relaxed) {
+                    // Old rows shrink, or a slow round would make every later one slower.
                     let row = "BEGIN; INSERT INTO rows (text, more)
                                 VALUES (hex(randomblob(8)), zeroblob(abs(random()) % 9000));
+                               UPDATE rows SET more = NULL WHERE id = last_insert_rowid() - 300;
                                UPDATE tandem_mark SET applied = applied + 1; COMMIT";
                     writer.execute_batch(row).unwrap();
                     std::thread::sleep(std::time::Duration::from_micros(300));
