@@ -2,7 +2,7 @@
 
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -211,6 +211,11 @@ export class Caller {
       from = Math.min(from ?? heard.length, heard.length);
       if (heard.length < from + 8_000) return false;
       return share(heard.subarray(heard.length - 8_000), hertz) > 0.15 === does;
+    }).catch((error: unknown) => {
+      const [logs, recording] = [process.env["TANDEM_TEST_LOGS"], this.recording("dec")];
+      if (logs) copyFileSync(join(this.home, "log"), join(logs, "caller.log"));
+      if (logs && recording) copyFileSync(recording, join(logs, "caller-heard.wav"));
+      throw error;
     });
   }
 
