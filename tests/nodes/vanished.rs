@@ -102,6 +102,25 @@ impl Site {
     }
 }
 
+#[test]
+fn a_request_that_meets_a_restart_reaches_its_call() {
+    let mut site = Site::asking("127.0.0.1", 60);
+    let mut caller = site.caller("early", "waiting");
+    site.node.kill();
+    caller.says_bye();
+    let (http, data) = (site.node.http.to_string(), site.node.data.clone());
+    site.node = Node::start_in(&site.config, &http, &data);
+    // The socket is open before the calls are restored, so these are the first messages that the node reads.
+    wait_until("the node is up", A_MINUTE, || {
+        caller.repeats_for(Duration::from_millis(5));
+        site.node.log_text().matches("the node is up").count() == 2
+    });
+    assert_eq!(caller.repeats_until(&[200, 481], A_MINUTE).status(), 200);
+    site.node.wait_ready();
+    site.logs_in();
+    wait_until("the call has ended", A_MINUTE, || !site.has_call_of("early"));
+}
+
 /// Says that it is still there.
 fn agrees_again(line: &mut Line) {
     let question = line.is_reinvited();

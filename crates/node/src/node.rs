@@ -160,6 +160,8 @@ pub struct Node {
     pub(crate) writes: AtomicU8,
     /// The cluster knows that this process is up, or is being told.
     pub(crate) announced: AtomicBool,
+    /// The calls that the node had before this process started have their actors again.
+    pub(crate) calls_restored: AtomicBool,
     /// Its rows.
     pub records: tandem_store::Reader,
     /// Their search index.

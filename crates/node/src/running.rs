@@ -143,6 +143,7 @@ impl Running {
             call_counter: Default::default(),
             writes: AtomicU8::new(OLDEST),
             announced: AtomicBool::new(false),
+            calls_restored: AtomicBool::new(false),
             search: Arc::new(Search::beside(records.file(), features.catalog.clone())),
             records,
             sealer: tandem_replica::Sealer::new(&config.cluster.node_secrets()),

@@ -257,7 +257,8 @@ impl Dispatcher {
 
     /// No actor has the dialog. If one may still come, here or at another node, the request is dropped and will be repeated.
     fn stray(&self, request: &Request, peer: &Peer) {
-        if self.node.knows_dialogs_at(peer.local)
+        if self.node.calls_restored.load(Ordering::Acquire)
+            && self.node.knows_dialogs_at(peer.local)
             && !(may_be_of_a_call(request) && self.is_coming(request))
         {
             self.node.answer_unknown_dialog(request, peer);

@@ -4,6 +4,7 @@
 //! lease, an address that came. Decides nothing: whose a call is, the state says.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use tandem_center::{Call, CallId, Center};
 
@@ -80,6 +81,8 @@ impl State {
     }
 
     pub(super) fn look_at_all(&self) {
+        // Before the first lease, `serve` starts no call.
+        let restores_calls = self.node.lease.has_held();
         self.look_at_unknown();
         self.node.follow_published();
         let node = self.node.id;
@@ -104,6 +107,7 @@ impl State {
         for call in unserved {
             self.serve(call);
         }
+        self.node.calls_restored.fetch_or(restores_calls, Ordering::Release);
         self.node.actors.follow_directory(&self.node, &queues, &agents);
         self.node.actors.tell_homes(homes::Message::Look);
     }
