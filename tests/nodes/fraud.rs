@@ -176,6 +176,38 @@ fn an_office_at_a_new_address_renews_its_lamps_and_a_guesser_learns_nothing() {
 }
 
 #[test]
+fn the_lamps_of_one_outdated_phone_do_not_lock_out_its_office() {
+    let entries = format!(
+        "[[agent]]\nid = 'ben'\npassword = 'ben'\nphone_password = 'ben'\n[[agent]]\nid = 'eva'\npassword = 'eva'\nphone_password = 'eva'{DISTRUST}"
+    );
+    let node = crate::support::inside::Inside::start("127.0.137.80", &entries, &[]);
+    let ignored = || node.node().metrics.sip_ignored_total.get();
+    // Dan has left, and Eva's password has changed.
+    for (office, user) in [("127.0.137.81", "dan"), ("127.0.137.82", "eva")] {
+        let (phone, before) = (Sender::at(office, node.sip()), ignored());
+        let challenges = [(); 30].map(|()| phone.asks("SUBSCRIBE", user, "Event: dialog\r\n"));
+        let credentials = Credentials { username: user.into(), password: "outdated".into() };
+        let uri = Uri::parse(format!("sip:{user}@tandem").as_bytes()).unwrap();
+        let answer = respond(&challenges[0], &credentials, &Method::Subscribe, &uri, "1").unwrap();
+        let signed = format!("Event: dialog\r\nAuthorization: {}\r\n", answer[0].1);
+        for round in 1..=6 {
+            (0..30).for_each(|_| phone.sends("SUBSCRIBE", user, &signed));
+            // Twenty guesses are answered, and one more every five seconds.
+            wait_until("further guesses get silence", A_MINUTE, || {
+                ignored() - before >= round * 30 - 25
+            });
+        }
+        assert!(ignored() - before <= 160);
+        assert_eq!(Sender::at(office, node.sip()).registers_ben("ben"), 200);
+    }
+
+    // Each further name counts.
+    let (scanner, before) = (Sender::at("127.0.137.83", node.sip()), ignored());
+    (0..40).for_each(|name| scanner.sends("SUBSCRIBE", &format!("name{name}"), ""));
+    wait_until("the scanner gets silence", A_MINUTE, || ignored() > before);
+}
+
+#[test]
 fn a_limit_holds_on_all_nodes_and_raises_an_alarm_until_it_is_raised() {
     let ip = "127.0.137.40";
     let more = "[[number]]\nnumber = 'night'\noutside = '90305551234'\n\

@@ -40,6 +40,10 @@ const LOGIN_FADES: Duration = Duration::from_secs(5);
 const ROUTINE_MAX: u32 = 1_024;
 const ROUTINE_FADES: Duration = Duration::from_millis(100);
 
+/// Suspicious subscriptions in one name that count as a single request. A console with an outdated name or password sends
+/// each of its 256 subscriptions once for the challenge, and then eleven times if it gets silence.
+const REPEATS_MAX: u32 = 4_096;
+
 /// Parts of the user agents of scanning tools, in lower case.
 const TOOLS: [&str; 7] = [
     "friendly-scanner",
@@ -78,6 +82,7 @@ struct State {
     strikes: Strikes<IpAddr>,
     logins: Strikes<(IpAddr, AgentId)>,
     routine: Strikes<(IpAddr, AgentId)>,
+    repeats: Strikes<(IpAddr, AgentId)>,
     /// To be banned in the next round. When it is full, others follow with their next request.
     offenders: HashMap<IpAddr, Offence>,
     offended: Arc<tokio::sync::Notify>,
@@ -124,8 +129,21 @@ impl Node {
         let offence =
             request.map_or(Some(Offence::Probing), |it| self.offence_in(it, peer, standing));
         let Some(offence) = offence else { return false };
-        let mut state = self.scanners.state();
-        let strikes = state.strikes.add(source_of(ip), Instant::now(), STRIKE_FADES, BANNED_AT);
+        let (mut state, now) = (self.scanners.state(), Instant::now());
+        let subscriber = request.and_then(subscriber).filter(|_| offence != Offence::ScanningTool);
+        if let Some(key) = subscriber.map(|name| (source_of(ip), name)) {
+            // A name that does not exist falls silent like one that does, so that guesses do not tell them apart.
+            let is_guessing = offence == Offence::PasswordGuessing
+                || offence == Offence::UnknownUsers
+                    && state.logins.add(key.clone(), now, LOGIN_FADES, ANSWERED_MAX) > ANSWERED_MAX;
+            // One phone's lamps must not use up what its whole office is allowed.
+            if (2..=REPEATS_MAX).contains(&state.repeats.add(key, now, STRIKE_FADES, REPEATS_MAX)) {
+                let is_ignored = is_guessing || state.is_silenced(source_of(ip), standing, now);
+                self.metrics.sip_ignored_total.inc_by(is_ignored.into());
+                return is_ignored;
+            }
+        }
+        let strikes = state.strikes.add(source_of(ip), now, STRIKE_FADES, BANNED_AT);
         if strikes >= BANNED_AT
             && standing == Standing::Stranger
             && state.offenders.len() < NEW_BANS_MAX
@@ -261,6 +279,12 @@ impl Node {
     }
 }
 
+/// The name in which a SUBSCRIBE comes, whether or not there is such a phone.
+fn subscriber(request: &Request) -> Option<AgentId> {
+    let from = (*request.method() == Method::Subscribe).then(|| request.from().uri())?;
+    AgentId::parse(from.user()?).ok()
+}
+
 /// Proposes bans, and keeps this node's copy of all bans.
 pub(crate) async fn watch(node: Weak<Node>) {
     let mut revision = 0;
@@ -278,6 +302,7 @@ pub(crate) async fn watch(node: Weak<Node>) {
             let mut state = node.scanners.state();
             state.strikes.forget(is_listed);
             state.logins.forget(|(ip, _)| is_listed(ip));
+            state.repeats.forget(|(ip, _)| is_listed(ip));
             state.offenders.retain(|ip, _| !is_listed(ip));
             state.banned = banned;
         }
