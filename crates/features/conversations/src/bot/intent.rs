@@ -131,11 +131,16 @@ const URGENT: &str = "an ambulance|is an emergency|its an emergency|have an emer
 /// Fillers that turn a goodbye into a question or a complaint: 怎么没有了, "can I see you".
 const DOUBTS: &str = "?|吗|呢|怎么|如何|能|我的|服务|how |can |could |may |to see";
 
+/// Traditional characters of the phrases that ask for a person or for help, and their simplified forms.
+const TRADITIONAL: &str = "轉務聯繫線員經機幫請給趕緊別說嗎護車禍傷報還麼個馬換們煩著";
+const SIMPLIFIED: &str = "转务联系线员经机帮请给赶紧别说吗护车祸伤报还么个马换们烦着";
+
 impl Intent {
     /// None for a question, and for a message without text. `has_safeguards` selects the rules of version 6.
     pub(crate) fn of(text: &str, has_safeguards: bool) -> Option<Self> {
         let is_kept = |of: &char| !"'’".contains(*of);
         let text: String = folded(text.trim()).filter(is_kept).take(CHARACTERS_MAX).collect();
+        let text = if has_safeguards { in_usual_chinese(&text) } else { text };
         let clauses: Vec<_> = text.split(|of| ",.;:!?\n。、…".contains(of)).map(phrases).collect();
         let all = clauses.concat();
         let has = |phrase| all.contains(&phrase);
@@ -164,6 +169,20 @@ impl Intent {
     pub(crate) fn wants_person(self) -> bool {
         matches!(self, Self::Person | Self::PersonAndMore)
     }
+}
+
+/// With simplified characters, and without the spaces in 转 人 工.
+fn in_usual_chinese(text: &str) -> String {
+    let pairs = TRADITIONAL.chars().zip(SIMPLIFIED.chars());
+    let simplified = |character: char| pairs.clone().find(|of| of.0 == character).map(|of| of.1);
+    let mut usual = String::new();
+    for word in text.split(' ') {
+        let is_spaced_out =
+            usual.ends_with(is_dense) && word.starts_with(is_dense) && word.chars().count() == 1;
+        usual.extend((!usual.is_empty() && !is_spaced_out).then_some(' '));
+        usual.extend(word.chars().map(|of| simplified(of).unwrap_or(of)));
+    }
+    usual
 }
 
 fn phrases(clause: &str) -> Vec<Phrase> {
@@ -235,6 +254,16 @@ mod tests {
             "I was charged twice and need to speak to somebody about it|This is silly. Human!|\
              I don't want articles I want a human|扣了两次钱，帮我转人工处理|发票开不了我要找客服",
         );
+    }
+
+    #[test]
+    fn a_person_is_asked_for_in_traditional_or_spaced_characters() {
+        for text in ["轉人工", "請幫我轉人工客服", "转 人 工", "聯繫客服"] {
+            assert_eq!(Intent::of(text, true), Some(Intent::Person), "{text}");
+        }
+        assert_eq!(Intent::of("快叫救護車", true), Some(Intent::PersonAndMore));
+        assert_eq!(Intent::of("人 工 智 能", true), None);
+        assert_eq!(Intent::of("轉人工", false), None, "version 5 keeps its rule");
     }
 
     #[test]
