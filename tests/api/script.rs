@@ -51,29 +51,29 @@ lunch = "Lunch"
 
 [[agent]]
 id = "ana"
-password = "ana"
+password_hash = "$argon2id$v=19$m=8,t=1,p=1$Po7Nlcl1G8U$W2vlsNKyRuNGgl9+PCuI2w"
 queues = ["sales"]
 answers_on = "desk"
 
 [[agent]]
 id = "ben"
-password = "ben"
+password_hash = "$argon2id$v=19$m=8,t=1,p=1$sbBz03fI884$qvqnMSUsEopXmAOZJrwNLw"
 queues = ["sales"]
 answers_on = "phone"
 
 [[agent]]
 id = "sue"
-password = "sue"
+password_hash = "$argon2id$v=19$m=8,t=1,p=1$7ZOBd68eRfA$co3Lcuc7p25B02EybZMoww"
 role = "supervisor"
 
 [[agent]]
 id = "hal"
-password = "hal"
+password_hash = "$argon2id$v=19$m=8,t=1,p=1$jOUwUSvW9Dk$4orUYz8f3GXVDL7bMDAIDQ"
 role = "handler"
 
 [[agent]]
 id = "root"
-password = "root"
+password_hash = "$argon2id$v=19$m=8,t=1,p=1$gq3ksi7dhVw$woAWMuBlxcy1jV6y7Majzw"
 role = "administrator"
 
 [[phone]]
