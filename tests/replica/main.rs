@@ -56,11 +56,15 @@ fn the_state_is_rebuilt_without_its_cache() {
     stop(node);
     let home = data.path().join("node1");
     let database = home.join("cache/db");
+    // sled's threads hold the file for a moment after the node has stopped.
+    let wait_for_lock = || std::fs::File::open(&database).unwrap().lock().unwrap();
+    wait_for_lock();
     let length = std::fs::metadata(&database).unwrap().len() as usize;
     std::fs::write(&database, vec![0x55; length]).unwrap();
     let node = start(1, data.path(), &BTreeMap::new(), |_| ()).unwrap();
     wait_for("replay", || counted(&node, "a") == 10);
     stop(node);
+    wait_for_lock();
     // The new cache is whole: the state comes from it alone.
     let node = start(1, data.path(), &BTreeMap::new(), |_| ()).unwrap();
     assert_eq!(counted(&node, "a"), 10);
