@@ -6,8 +6,11 @@ import type { ChildProcess } from "node:child_process";
 import type { Browser, Page } from "@playwright/test";
 
 import { until } from "../../client/dist/test/cluster.js";
-import { expect, test } from "./harness";
+import { expect, LONG, test } from "./harness";
 import { browser, cleanUp, demonstration, goesReady, serious, stops } from "./world";
+
+// Writing weeks of history takes long. The page tour starts the demo with all of it.
+if (!LONG) process.env["TANDEM_DEMO_DAYS"] = "4";
 
 let demo: ChildProcess;
 let desk: string;

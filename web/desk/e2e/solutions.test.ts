@@ -15,7 +15,9 @@ let chromium: Browser;
 let demo: ChildProcess | undefined;
 let node: Cluster | undefined;
 
-// A demo first writes weeks of history.
+// Writing weeks of history takes long. The page tour starts the demo with all of it.
+if (!LONG) process.env["TANDEM_DEMO_DAYS"] = "4";
+
 test.describe.configure({ timeout: 300_000 });
 
 test.beforeAll(async () => {
