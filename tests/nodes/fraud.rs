@@ -178,7 +178,8 @@ fn an_office_at_a_new_address_renews_its_lamps_and_a_guesser_learns_nothing() {
 #[test]
 fn the_lamps_of_one_outdated_phone_do_not_lock_out_its_office() {
     let entries = format!(
-        "[[agent]]\nid = 'ben'\npassword = 'ben'\nphone_password = 'ben'\n[[agent]]\nid = 'eva'\npassword = 'eva'\nphone_password = 'eva'{DISTRUST}"
+        "[[number]]\nnumber = 'echo'\necho = true\n[[agent]]\nid = 'ben'\npassword = 'ben'\nphone_password = 'ben'\n\
+         [[agent]]\nid = 'eva'\npassword = 'eva'\nphone_password = 'eva'{DISTRUST}"
     );
     let node = crate::support::inside::Inside::start("127.0.137.80", &entries, &[]);
     let ignored = || node.node().metrics.sip_ignored_total.get();
