@@ -88,8 +88,8 @@ package:
 
 # Each of these tests compares a file with the types that it is made of, or writes it.
 generated:
-	TANDEM_WRITE_DOCS=1 cargo test --workspace --locked --lib -- openapi:: config::tests
-	TANDEM_WRITE_DOCS=1 cargo test --workspace --locked --test protocol
+	. tests/env; TANDEM_WRITE_DOCS=1 cargo test --workspace --locked --lib -- openapi:: config::tests
+	. tests/env; TANDEM_WRITE_DOCS=1 cargo test --workspace --locked --test protocol
 	$(NPM) --prefix web/client ci --no-audit --no-fund
 	$(NPM) --prefix web/client run generate
 	$(NPM) --prefix web/desk run generate
