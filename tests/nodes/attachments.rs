@@ -201,7 +201,12 @@ fn publish_centre(at: SocketAddr) {
     // A node that has just started may still be publishing its own files.
     wait_until("the centre is published", A_MINUTE, || {
         let present = operator.gets("configuration");
-        let text = present["text"].as_str().unwrap().to_owned() + CENTRE;
+        let text = present["text"].as_str().unwrap();
+        // A slow publication is sent again, and the repeat is refused as stale.
+        if text.contains("\"written\"") {
+            return true;
+        }
+        let text = text.to_owned() + CENTRE;
         let draft = json!({ "text": text, "flows": present["flows"] });
         let body = json!({ "over": present["revision"], "note": "chat", "draft": draft });
         let (status, answer) = operator.tries("PUT", "configuration", &body.to_string());
