@@ -1,4 +1,4 @@
-//! A call that has ended takes no place from the next one, whatever its caller leaves unsaid.
+//! When a node has a place for a call: an ended call takes none, and an overloaded node has none.
 //!
 //! The node has room for one call. Callers who never acknowledge a refusal hold a transaction for
 //! 32 s (Timer H, RFC 3261 §17.2.1), but neither a place nor a port.

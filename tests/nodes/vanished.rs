@@ -1,5 +1,5 @@
 //! Phones that vanish without a word: a battery that is empty, a program that crashed, a cable that was
-//! pulled. Whoever does not answer any more is let go, and who is only mute stays.
+//! pulled. Whoever does not answer any more is let go, and who is only mute stays. A request that meets a restart reaches its call.
 //!
 //! A re-INVITE that nobody answers is given up after 32 s (RFC 3261 §17.1.1.2), so these tests take
 //! longer than others; they wait side by side.
