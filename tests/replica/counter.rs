@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
 use std::sync::atomic::{AtomicU16, Ordering};
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, UNIX_EPOCH};
 use tandem_cluster::records::RecordSink;
 use tandem_cluster::rusqlite::{self, Connection, Transaction};
 use tandem_cluster::{Committed, Millis, NodeId, Role};
@@ -15,7 +15,11 @@ use tandem_replica::{
 /// The entry after which links must be encrypted.
 pub(crate) const UPGRADED: &str = "upgraded";
 
+/// Separates an entry's name from its serial number, and is the key whose `at` holds the highest number so far.
+const SERIAL: &str = "#";
+
 /// `name` is counted up by each entry that says it; `at` is when it last was.
+/// An entry with a serial number counts only once, however often it is proposed.
 #[derive(Debug, Default)]
 pub(crate) struct Counters {
     pub(crate) counts: BTreeMap<String, (u64, Millis)>,
@@ -28,7 +32,17 @@ impl Machine for Counters {
     type Reply = u64;
 
     fn apply(&mut self, entry: &Committed) -> Applied<u64> {
-        let name = String::from_utf8_lossy(&entry.data).into_owned();
+        let mut name = String::from_utf8_lossy(&entry.data).into_owned();
+        if let Some(at) = name.find(SERIAL) {
+            let serial = name.split_off(at)[SERIAL.len()..].parse().unwrap();
+            let (_, highest) = self.counts.entry(SERIAL.to_owned()).or_default();
+            if serial <= *highest {
+                let reply = self.counts.get(&name).map_or(0, |count| count.0);
+                return Applied { reply, records: Vec::new() };
+            }
+            *highest = serial;
+            self.changed.insert(SERIAL.to_owned());
+        }
         if self.deadline.is_some_and(|at| at <= entry.at) {
             self.deadline = None;
         }
@@ -171,11 +185,14 @@ pub(crate) fn leader(nodes: &[&Node]) -> usize {
     found.unwrap()
 }
 
-/// Counts up at a node; tries again while there is no leader.
+/// Counts up by one at a node. After a change of leader a proposal's outcome is unknown, so it is repeated.
 pub(crate) fn count(node: &Node, name: &str) -> u64 {
+    // Several processes may use one directory in turn.
+    let serial = UNIX_EPOCH.elapsed().unwrap().as_nanos();
+    let entry = format!("{name}{SERIAL}{serial}");
     let until = Instant::now() + Duration::from_secs(20);
     loop {
-        match node.0.propose(name.as_bytes().to_vec()).wait() {
+        match node.0.propose(entry.clone().into_bytes()).wait() {
             Ok(answer) => return answer.reply,
             Err(error) => assert!(Instant::now() < until, "{error}"),
         }
