@@ -139,11 +139,11 @@ fn an_interrupted_drill_leaves_no_nodes_and_no_data() {
     assert_eq!(folder.read_dir().unwrap().count(), 0);
 }
 
-pub(crate) fn passes(drills: &[&str]) {
+fn passes(drills: &[&str]) {
     passes_with(drills, &["--calls", "24"]);
 }
 
-fn passes_with(drills: &[&str], options: &[&str]) {
+pub(crate) fn passes_with(drills: &[&str], options: &[&str]) {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("drill-{}", drills[0]));
     let output = Command::new(env!("CARGO_BIN_EXE_tandem"))
         .arg("drill")
