@@ -502,7 +502,8 @@ fn queues(page: &Page<QueueView>, now: u64) -> Vec<String> {
 
 /// Checks a configuration and the flows that it names.
 pub(super) fn check(file: Option<&PathBuf>) -> anyhow::Result<()> {
-    let config = super::load(file)?;
+    let mut config = super::load(file)?;
+    super::run::apply_environment(&mut config)?;
     renewal::at_start(&config)?;
     let machine = machine::addresses().context("the addresses of this machine are not known")?;
     let silent = advice::advice(&config, &machine);

@@ -60,8 +60,7 @@ impl Arguments {
         if let Some(data) = self.data {
             config.node.data = data;
         }
-        replace_delay("TANDEM_TASK_DELAY_MS_MAX", &mut config.limits.task_delay_ms_max)?;
-        replace_delay("TANDEM_SPEECH_TIMEOUT_MS", &mut config.speech.timeout_ms)?;
+        apply_environment(&mut config)?;
         if file.is_some() && config.speech.models.is_none() && !has_models(&config) {
             // `tandem speech install` knows nothing of solutions, and one copy serves them all.
             config.speech.models = Config::built_in().speech_models().canonicalize().ok();
@@ -111,7 +110,12 @@ impl Arguments {
     }
 }
 
-/// Replaces a setting with an environment variable, which also reaches the nodes of a demo or a drill.
+/// Replaces settings with environment variables, which also reach the nodes of a demo or a drill.
+pub(super) fn apply_environment(config: &mut Config) -> anyhow::Result<()> {
+    replace_delay("TANDEM_TASK_DELAY_MS_MAX", &mut config.limits.task_delay_ms_max)?;
+    replace_delay("TANDEM_SPEECH_TIMEOUT_MS", &mut config.speech.timeout_ms)
+}
+
 fn replace_delay(variable: &str, setting: &mut DelayMs) -> anyhow::Result<()> {
     let Some(text) = std::env::var_os(variable) else { return Ok(()) };
     let number: i64 =

@@ -109,9 +109,13 @@ fn calls_are_refused_while_tasks_are_later_than_the_setting() {
 
 #[test]
 fn a_bad_limit_in_the_environment_is_named() {
-    for (value, error) in [("soon", "is not a number"), ("10", "is out of range")] {
+    for (command, value, error) in [
+        ("run", "soon", "is not a number"),
+        ("run", "10", "is out of range"),
+        ("check", "10", "is out of range"),
+    ] {
         let mut run = Command::new(program());
-        run.arg("run").current_dir(fresh_directory("places"));
+        run.arg(command).current_dir(fresh_directory("places"));
         let said = run.env("TANDEM_TASK_DELAY_MS_MAX", value).output().unwrap().stderr;
         let said = String::from_utf8(said).unwrap();
         assert!(said.contains(&format!("TANDEM_TASK_DELAY_MS_MAX {error}")), "{said}");
