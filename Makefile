@@ -99,7 +99,7 @@ lint: lint-web lint-rust lint-scripts
 
 lint-web: web/$(INSTALLED) web/client/$(INSTALLED) web/desk/$(INSTALLED)
 	$(NPM) --prefix web run lint
-	$(NPM) --prefix web/desk run types
+	$(NPM) --prefix web/desk run types -- --incremental --tsBuildInfoFile $(abspath $(TARGET))/desk.tsbuildinfo
 
 # Clippy is the compiler here (tests/clippy-rustc), so this also builds the program, its tests and its benchmarks.
 lint-rust:
@@ -134,7 +134,7 @@ test-packages:
 	$(if $(SUDO),$(SUDO) prlimit --pid $$PPID --nice=30 || echo "Tests that measure audio will run at normal priority.")
 	@cargo nextest --version >/dev/null 2>&1 || cargo install --locked cargo-nextest@$(NEXTEST_VERSION)
 
-test-tools: lint-web lint-scripts $(DESK) crates/channels/tests/sms/$(INSTALLED) target/s3/installed
+test-tools: lint-web lint-scripts $(DESK) crates/channels/tests/sms/$(INSTALLED) $(TARGET)/s3/installed
 
 $(PYTHON)/installed: tests/openapi/requirements.txt
 	$(call install,python3-venv)
@@ -143,9 +143,9 @@ $(PYTHON)/installed: tests/openapi/requirements.txt
 	touch $@
 
 # The S3 server of the tests. Debian has none that is quick to set up.
-target/s3/installed: tests/support/s3-server.txt
-	python3 -m venv --clear target/s3
-	target/s3/bin/pip install --quiet --disable-pip-version-check --no-compile --requirement $<
+$(TARGET)/s3/installed: tests/support/s3-server.txt
+	python3 -m venv --clear $(@D)
+	$(@D)/bin/pip install --quiet --disable-pip-version-check --no-compile --requirement $<
 	touch $@
 
 # About 400 MB, downloaded once. The smallest model that understands Chinese menus serves both passes. It needs a built program.

@@ -27,7 +27,7 @@ pub struct S3 {
 impl S3 {
     /// At this address of the loopback.
     pub fn start(ip: &str) -> Self {
-        let installed = Path::new(env!("CARGO_MANIFEST_DIR")).join("target/s3/bin/moto_server");
+        let installed = Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("s3/bin/moto_server");
         let program = std::env::var_os("TANDEM_MOTO_SERVER").unwrap_or(installed.into());
         let server = Command::new(program)
             .args(["-H", ip, "-p", "9000"])
