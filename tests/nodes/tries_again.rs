@@ -1,8 +1,11 @@
 //! A caller who was refused tries again as the same attempt (RFC 3261 §8.1.3.5).
 
+use std::io::{BufRead as _, BufReader, Write as _};
+use std::net::TcpStream;
 use std::time::Duration;
 
 use crate::support::inside::Inside;
+use crate::support::line::PATIENCE;
 use crate::support::wait_until;
 
 const ENTRIES: &str = "[[number]]\nnumber = \"bob\"\ntarget = \"sip:bob@127.0.0.30:5070\"\n\
@@ -60,5 +63,35 @@ fn a_second_try_right_after_a_cancel_waits_for_the_end_of_the_first() {
         caller.acks("");
         caller.hangs_up();
         bob.is_cancelled();
+    }
+}
+
+#[test]
+fn a_retry_over_tcp_is_answered_when_it_arrives_with_the_ack_of_the_refusal() {
+    let node = Inside::start("127.0.0.25", ENTRIES, &[]);
+    let mut stream = TcpStream::connect(node.sip()).unwrap();
+    stream.set_read_timeout(Some(PATIENCE)).unwrap();
+    let (here, uri) = (stream.local_addr().unwrap(), format!("sip:echo@{}", node.sip()));
+    let request = |method: &str, cseq: u32, to: &str, sdp: &str| {
+        format!(
+            "{method} {uri} SIP/2.0\r\nVia: SIP/2.0/TCP {here};branch=z9hG4bK-{cseq}\r\n\
+             From: <sip:alice@{here}>;tag=a\r\n{to}\r\nCall-ID: retries\r\nCSeq: {cseq} {method}\r\n\
+             Max-Forwards: 70\r\nContact: <sip:alice@{here};transport=tcp>\r\n\
+             Content-Type: application/sdp\r\nContent-Length: {}\r\n\r\n{sdp}",
+            sdp.len()
+        )
+    };
+    let lines = BufReader::new(stream.try_clone().unwrap()).lines();
+    let mut lines = lines.map(|line| line.expect("the INVITE is answered"));
+    let offer = node.phone().sdp("sendrecv");
+    let unknown_codec = offer.replace("AVP 0", "AVP 3").replace("0 PCMU", "3 GSM");
+    let mut ack = String::new();
+    for cseq in 1..=20 {
+        let (sdp, status) = if cseq < 20 { (&unknown_codec, "488") } else { (&offer, "200") };
+        let invite = request("INVITE", cseq, &format!("To: <{uri}>"), sdp);
+        stream.write_all((ack + &invite).as_bytes()).unwrap();
+        let is_final = |line: &String| line.starts_with("SIP/") && !line.starts_with("SIP/2.0 1");
+        assert_eq!(lines.find(is_final).unwrap().split(' ').nth(1), Some(status));
+        ack = request("ACK", cseq, &lines.find(|line| line.starts_with("To:")).unwrap(), "");
     }
 }

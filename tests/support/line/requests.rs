@@ -20,7 +20,7 @@ impl Line {
         self.referring = format!("Authorization: {}\r\n", answer[0].1);
         self.tries_again(number, sdp);
         self.referring.clear();
-        // A busy node drops this INVITE while it still deals with the first, so it is repeated (RFC 3261 §17.1.1.2).
+        // Over UDP, an INVITE is repeated until it is answered (RFC 3261 §17.1.1.2).
         // One more copy makes the node repeat its response for the test.
         self.repeats_until(&Vec::from_iter(100..700), Duration::from_secs(30));
         self.socket.send_to(self.last.as_bytes(), self.node).unwrap();

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::time::Duration;
 
-use ractor::{Actor, ActorProcessingErr, ActorRef};
+use ractor::{Actor, ActorProcessingErr, ActorRef, MessagingErr};
 use tandem_sip::leg;
 use tandem_sip::wire::{
     Abilities, HeaderName, Malformed, Message as SipMessage, Method, Peer, Request, Response,
@@ -211,7 +211,13 @@ impl Dispatcher {
         if may_be_of_a_call(&request)
             && let Some(call) = self.node.router.by_sip_call_id(request.call_id().as_bytes())
         {
-            drop(call.send_message(call::Message::Request(Box::new(request), peer)));
+            // If the actor has just finished, its Call-ID no longer leads to it.
+            if let Err(MessagingErr::SendErr(call::Message::Request(request, _))) =
+                call.send_message(call::Message::Request(Box::new(request), peer))
+                && self.node.router.bound(request.call_id().as_bytes()).is_none()
+            {
+                self.request(*request, peer);
+            }
             return;
         }
         if request.to_tag().is_some()

@@ -14,7 +14,7 @@ use tandem_center::{Arrived, Command, LegNumber, Party, Rejected};
 use tandem_sip::b2bua::hops_left;
 use tandem_sip::leg::Leg;
 use tandem_sip::transaction::GIVE_UP_MS;
-use tandem_sip::wire::{Peer, Request, Response};
+use tandem_sip::wire::{Method, Peer, Request, Response};
 
 use super::super::sip_transport::{reply_to, tag_of};
 use super::invite::Onward;
@@ -127,6 +127,18 @@ impl State {
     fn turn_away(&mut self, invite: &Request) {
         self.node.router.leave(invite.call_id().as_bytes(), self.id, None);
         self.abandon();
+    }
+
+    /// Keeps a refused caller's retry that was already in the mailbox when this actor finished.
+    /// Over TCP and TLS, it would never be sent again.
+    pub(super) fn keep_retry(&mut self, message: Message) {
+        if let Message::Request(request, peer) = message
+            && *request.method() == Method::Invite
+            && request.to_tag().is_none()
+            && self.invite_cseq.is_some_and(|first| request.cseq().number > first)
+        {
+            self.anew = Some((request, peer));
+        }
     }
 
     /// Refuses a call that the cluster never knew.

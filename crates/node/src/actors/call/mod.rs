@@ -116,6 +116,8 @@ pub enum Message {
     NotKnown,
     /// Another version is written now: what is committed of the legs is to be in it.
     Recommit,
+    /// Wakes an actor that is finished, so that it stops.
+    Finished,
     /// A test of the supervision: die.
     Panic,
 }
@@ -179,9 +181,11 @@ pub struct State {
     ends: BTreeMap<LegNumber, Instant>,
     /// The caller tries again, which is another call once the end of this one is committed.
     anew: Option<(Box<Request>, Peer)>,
+    /// The CSeq of the INVITE that started this actor. A retry has a higher one, and a retransmission the same.
+    invite_cseq: Option<u32>,
     /// Legs that came from other calls and were taken up here; once each.
     came: BTreeSet<LegNumber>,
-    /// Nothing is left to do: stop after this message.
+    /// Nothing is left to do: stop when the mailbox is empty.
     over: bool,
 }
 
@@ -227,6 +231,7 @@ impl Actor for CallActor {
             Arguments::Arriving { node, call, invite, peer, station, epoch, place } => {
                 let mut state = State::new(node, me, call, station);
                 state.invited = Some(now);
+                state.invite_cseq = Some(invite.cseq().number);
                 state.place = place;
                 state.arrived_in = epoch;
                 state.arrive(now, &invite, peer);
@@ -255,6 +260,11 @@ impl Actor for CallActor {
         message: Message,
         state: &mut State,
     ) -> Result<(), ActorProcessingErr> {
+        if state.over {
+            state.keep_retry(message);
+            drop(me.drain());
+            return Ok(());
+        }
         let now = Instant::now();
         if state.is_another_nodes() {
             state.forsake();
@@ -262,9 +272,6 @@ impl Actor for CallActor {
             state.handle(now, message);
         }
         state.settle(now);
-        if state.over {
-            me.stop(None);
-        }
         Ok(())
     }
 
@@ -274,6 +281,7 @@ impl Actor for CallActor {
         state: &mut State,
     ) -> Result<(), ActorProcessingErr> {
         state.node.router.release(state.id, me.get_id());
+        state.begin_anew();
         Ok(())
     }
 }
@@ -306,6 +314,7 @@ impl State {
             is_asked: false,
             ends: BTreeMap::new(),
             anew: None,
+            invite_cseq: None,
             came: BTreeSet::new(),
             over: false,
         }
@@ -350,6 +359,7 @@ impl State {
                 self.forsake();
             }
             Message::HandOver => self.hand_over(),
+            Message::Finished => (),
             Message::NotKnown => {
                 let waits = self.call.is_none() && !self.uncommitted_refused;
                 if self.call.is_some() || waits && self.address_has_moved() {

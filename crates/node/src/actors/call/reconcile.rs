@@ -324,7 +324,7 @@ impl State {
 
     /// Hands on the caller's next try. Whoever tries again has heard the last response: nobody
     /// waits for more of that leg.
-    fn begin_anew(&mut self) {
+    pub(super) fn begin_anew(&mut self) {
         let Some((invite, peer)) = self.anew.take() else { return };
         if let Some(number) = self.leg_with(invite.call_id()) {
             self.let_go(number);
@@ -363,7 +363,8 @@ impl State {
             self.let_go(number);
         }
         self.over = true;
-        self.me.stop(None);
+        // An actor that is still starting cannot drain its mailbox.
+        drop(self.me.send_message(Message::Finished));
     }
 
     /// Lets go of a call that lives on elsewhere, or with another actor: its far ends hear nothing of
@@ -376,6 +377,8 @@ impl State {
     fn forsake_for(&mut self, back: bool) {
         let id = self.id;
         tracing::debug!(call = %id, epoch = self.epoch, back, "let go of");
+        // The call's next owner may have answered a retry already.
+        (self.anew, self.invite_cseq) = (None, None);
         for (number, leg) in std::mem::take(&mut self.legs) {
             self.node.engine.abandon(port_key(id, number));
             if !back {
