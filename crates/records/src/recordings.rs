@@ -30,6 +30,15 @@ const WITH_CALLS: &str = "recording JOIN cdr ON cdr.call = recording.call
     LEFT JOIN disposition AS said ON said.log_index =
       (SELECT max(log_index) FROM disposition WHERE disposition.call = cdr.call)";
 
+/// The same with a row for each disposition that its agent has not changed since. A note repeats the call's previous
+/// disposition, which is no change.
+const WITH_DISPOSITIONS: &str = "recording JOIN cdr ON cdr.call = recording.call
+    LEFT JOIN disposition AS said ON said.call = cdr.call AND NOT EXISTS
+      (SELECT 1 FROM disposition AS later
+       WHERE later.call = said.call AND later.agent = said.agent AND later.log_index > said.log_index
+         AND later.disposition != (SELECT disposition FROM disposition WHERE call = later.call
+                                   AND log_index < later.log_index ORDER BY log_index DESC LIMIT 1))";
+
 /// When a recording was deleted, if it was. Blocks on the disk.
 ///
 /// # Errors
@@ -125,7 +134,10 @@ pub fn overdue(
         let rule = rule.map(|number| number as usize);
         let days = rule.and_then(|number| rules.get(number)?.days);
         let due = days.map(|days| ended.plus_ms(u64::from(days) * DAY_MS));
-        if let (Some(due), Some(rule)) = (due.filter(|due| *due <= now), rule) {
+        if let (Some(due), Some(rule)) = (due.filter(|due| *due <= now), rule)
+            && days_by_disposition(connection, rules, &name)?
+                .is_none_or(|days| ended.plus_ms(u64::from(days) * DAY_MS) <= now)
+        {
             found.recordings.push((RecordingId(name.as_str().into()), due, rule));
         }
         found.next = Some((ended, name));
@@ -151,7 +163,25 @@ pub fn has_rule(
     let text =
         format!("SELECT 1 FROM {WITH_CALLS} WHERE recording.recording = ?1 AND {rule} IS NULL");
     let has_none = connection.prepare_cached(&text)?.exists(params_from_iter(values))?;
-    Ok(!has_none)
+    Ok(!has_none || days_by_disposition(connection, rules, recording)?.is_some())
+}
+
+/// The longest period of a rule that names any agent's disposition of this call, so that a transfer cannot shorten it.
+fn days_by_disposition(
+    connection: &Connection,
+    rules: &[Retention],
+    recording: &str,
+) -> rusqlite::Result<Option<u32>> {
+    let rules = Vec::from_iter(rules.iter().filter(|rule| rule.disposition.is_some()).cloned());
+    if rules.is_empty() {
+        return Ok(None);
+    }
+    let mut values = vec![Value::from(recording.to_owned())];
+    let rule = longest_rule(&rules, &mut values);
+    let text = format!("SELECT {rule} FROM {WITH_DISPOSITIONS} WHERE recording.recording = ?1");
+    let matching: Vec<Option<u32>> =
+        tandem_store::all(connection, &text, params_from_iter(values), |row| row.get(0))?;
+    Ok(matching.into_iter().flatten().map(|at| rules[at as usize].days.unwrap_or(u32::MAX)).max())
 }
 
 /// Whether a rule would still keep this recording if its call's queue, which is gone, has only been renamed. Records keep
@@ -166,7 +196,7 @@ pub fn is_kept_if_renamed(
     now: Millis,
 ) -> rusqlite::Result<bool> {
     let text = format!(
-        "SELECT segment.queue, recording.ended_ms, said.disposition FROM {WITH_CALLS}
+        "SELECT segment.queue, recording.ended_ms, said.disposition FROM {WITH_DISPOSITIONS}
          CROSS JOIN segment ON segment.call = cdr.call WHERE recording.recording = ?1 AND +segment.kind = 'queue'"
     );
     let queues: Vec<(String, i64, Option<String>)> =

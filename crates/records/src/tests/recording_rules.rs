@@ -77,3 +77,40 @@ fn a_rule_keeps_what_its_queue_recorded_under_an_earlier_id() {
     assert!(!is_kept("orders", "r2", 89), "its queue still exists");
     assert!(!is_kept("support", "r1", 89), "both queues took calls at the same time");
 }
+
+#[test]
+fn a_disposition_keeps_its_recording_after_a_transfer_but_not_after_a_correction() {
+    let rule = |said: Option<&str>, days| Retention {
+        queue: None,
+        disposition: said.map(Into::into),
+        days: Some(days),
+    };
+    let rules = [rule(Some("sold"), 90), rule(Some("private"), 7), rule(None, 30)];
+    for (given, days) in [
+        (&[("ana", "sold"), ("ben", "solved")][..], 90),
+        (&[("ana", "sold"), ("ben", "solved"), ("ana", "")], 90),
+        (&[("ana", "sold"), ("ana", "solved")], 30),
+        (&[("ana", "solved"), ("ben", "private")], 7),
+    ] {
+        let call = Cdr { recording: Some(RecordingId("r1".into())), ..waits(1, "sales", 60) };
+        let mut records = vec![Record::Cdr(Box::new(call))];
+        records.extend(given.iter().map(|(by, said)| {
+            Record::Disposition(Disposition {
+                call: CallId(1),
+                agent: agent(by),
+                queue: None,
+                disposition: (*said).into(),
+                note: None,
+                at: Millis(NOON),
+            })
+        }));
+        let (_folder, path) = kept(&records);
+        let from = Reader::new(&path).connect().unwrap();
+        let due = [days - 1, days + 1].map(|age: u64| {
+            let now = Millis(NOON + age * 86_400_000);
+            overdue(&from, &rules, now, &Stop::default()).unwrap().recordings.len()
+        });
+        assert_eq!(due, [0, 1], "{given:?}");
+        assert_eq!(recordings::has_rule(&from, &rules[..1], "r1").unwrap(), days == 90);
+    }
+}
