@@ -70,6 +70,17 @@ pub(crate) fn of(db: &Connection, lead: &CampaignLead) -> rusqlite::Result<Readi
         .map_or(reading, |is_consent| if is_consent { Reading::Yes } else { Reading::Objects }))
 }
 
+/// Whether an open lead with this number has consent, or a value that a planner may accept as consent.
+pub(crate) fn is_given(db: &Connection, campaign: i64, phone: &str) -> rusqlite::Result<bool> {
+    let select = "SELECT consent, fields FROM campaign_lead_phone AS known CROSS JOIN campaign_lead ON number = lead
+        WHERE known.phone = ?1 AND known.campaign = ?2 AND state NOT IN ('done', 'exhausted', 'blocked', 'talked')";
+    let readings = tandem_store::all(db, select, (phone, campaign), |row| {
+        let consent: Option<String> = row.get(0)?;
+        Ok(words::of_lead(consent.as_deref(), &of_json(row, 1)?).0)
+    })?;
+    Ok(readings.into_iter().any(|reading| reading < Reading::No))
+}
+
 pub(crate) fn decide(
     tx: &Transaction<'_>,
     campaign: i64,

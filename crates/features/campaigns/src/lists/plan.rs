@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use tandem_center::flow::VALUE_BYTES_MAX;
 use tandem_center::numbering::Numbering;
 use tandem_protocol::error::ErrorBody;
+use tandem_sheets::cells::is_placeholder;
 use tandem_sheets::{Import, Meaning, Outcome, Row, Table};
 use tandem_store::{Failure, json};
 
@@ -151,6 +152,8 @@ struct Planner<'a> {
     numbers: Numbers<'a>,
     /// The line of each number so far.
     seen: HashMap<String, usize>,
+    /// The lines that give consent, or may turn out to.
+    consenting: BTreeSet<usize>,
     /// Numbers whose status puts them on the do-not-call list.
     forbidden: BTreeSet<String>,
     /// The leads of the next part, with the count of their numbers and bytes.
@@ -171,6 +174,7 @@ impl<'a> Planner<'a> {
             repeats: Repeats::Never,
             numbers: Numbers::new(target.numbering),
             seen: HashMap::new(),
+            consenting: BTreeSet::new(),
             forbidden: BTreeSet::new(),
             batch: Default::default(),
             parts: Vec::new(),
@@ -231,7 +235,8 @@ impl<'a> Planner<'a> {
         if reading == Reading::DoNotCall {
             return Ok(Err(self.forbid(&lead)));
         }
-        if reading == Reading::Objects {
+        let says_no = reading == Reading::No && !is_placeholder(value);
+        if reading == Reading::Objects || says_no && self.had_consent(&lead)? {
             self.note_refusal(&lead, line)?;
             return Ok(Err((DoNotCall, errors::lead_has_refused(format!("{value:.64}")))));
         }
@@ -280,6 +285,7 @@ impl<'a> Planner<'a> {
         let has_consent = reading == Reading::Yes
             || reading == Reading::Unclear
                 && self.unclear.add(self.db, self.target.campaign, value)?;
+        self.consenting.extend((reading < Reading::No).then_some(line));
         let LeadBody { name, consent, reference, fields, .. } = lead;
         let consent = consent.filter(|_| reading != Reading::No);
         let counts = &mut self.report.counts;
@@ -294,6 +300,16 @@ impl<'a> Planner<'a> {
         }
         let name = one_line(&name);
         Ok(Ok(NewLead { phones, name, zones: Vec::from_iter(zones), consent, fields, reference }))
+    }
+
+    /// Whether an earlier row or an open lead gives consent for this lead's first number.
+    fn had_consent(&self, lead: &LeadBody) -> rusqlite::Result<bool> {
+        let first = lead.phones.iter().find_map(|phone| self.numbers.e164(phone).ok());
+        let Some(phone) = first else { return Ok(false) };
+        let Some(line) = self.seen.get(&phone) else {
+            return crate::consent::is_given(self.db, self.target.campaign, &phone);
+        };
+        Ok(self.consenting.contains(line))
     }
 
     /// Keeps the campaign from calling the numbers of a row with an opt-out.

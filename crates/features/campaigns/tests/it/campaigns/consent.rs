@@ -170,3 +170,20 @@ fn an_opt_out_stops_the_lead_of_an_earlier_row_or_list() {
     assert_eq!(listed(&format!("{},Unsubscribed", lead(1).phones[0])), 1);
     assert_eq!(listed("2125550177,yes\n2125550178,Unsubscribed"), 0);
 }
+
+#[test]
+fn a_no_after_a_yes_is_a_withdrawal_and_an_empty_cell_is_not() {
+    let consenting = NewLead { consent: Some("yes".into()), ..lead(1) };
+    let office =
+        Office::running(&agentless(), vec![consenting, NewLead { consent: None, ..lead(2) }]);
+    let listed = |rows: &str| {
+        preview(&office, &format!("phone,consent\n{rows}\n")).counts.added_to_do_not_call
+    };
+    for (number, value, count) in
+        [(1, "no", 1), (1, "未同意", 1), (1, "", 0), (1, "N/A", 0), (2, "no", 0)]
+    {
+        assert_eq!(listed(&format!("{},{value}", lead(number).phones[0])), count, "{value}");
+    }
+    assert_eq!(listed("2125550177,yes\n2125550177,no"), 1);
+    assert_eq!(listed("2125550177,no\n2125550177,no"), 0);
+}
