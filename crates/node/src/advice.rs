@@ -108,6 +108,7 @@ fn advice_in(config: &Config, own: &[Own], is_contained: bool) -> Vec<Advice> {
     found.extend(crate::account_advice::api_keys(config));
     found.extend(crate::account_advice::passwords(config));
     found.extend(config.trunk.iter().filter_map(caller_id));
+    found.extend(config.trunk.iter().filter_map(outside_line));
     found.extend(crate::call_encryption::advice(config));
     found
 }
@@ -127,6 +128,18 @@ fn caller_id(trunk: &Trunk) -> Option<Advice> {
         trunk.name
     );
     Some(Advice { key: "[[trunk]] shows", message })
+}
+
+/// A 9 is nearly always the digit for an outside line, while a 0 may begin a national number.
+fn outside_line(trunk: &Trunk) -> Option<Advice> {
+    (trunk.prefix == "9" && !trunk.strip_prefix).then(|| Advice {
+        key: "[[trunk]] strip_prefix",
+        message: format!(
+            "trunk {} keeps the dial prefix 9 in the number, so calls may be refused or reach a wrong \
+             number. Turn on strip_prefix. If the other side needs the 9, also set add_prefix = \"9\"",
+            trunk.name
+        ),
+    })
 }
 
 /// In a centre with teams or limited supervisors, seeing everybody should be a decision.
@@ -266,6 +279,16 @@ mod tests {
             said(&text, &[], false).concat().contains("dialled with 00")
         });
         assert_eq!(warns, [true, false]);
+    }
+
+    #[test]
+    fn a_trunk_that_keeps_the_digit_for_an_outside_line_gets_a_warning() {
+        let warns = ["'9'", "'9'\nstrip_prefix = true", "'0'"].map(|prefix| {
+            said(&format!("{TRUNK}prefix = {prefix}"), &[], false)
+                .concat()
+                .contains("dial prefix 9")
+        });
+        assert_eq!(warns, [true, false, false]);
     }
 
     fn sip(lines: &str) -> String {

@@ -53,9 +53,9 @@ export const LAYOUTS: Record<string, Layout> = {
   when: { usual: ["open", "closed", "callers", "+answer"], more: { rest: ["share", "site"] } },
   calendar: { usual: ["name", "hours", "+days", "+keepers", "zone"], more: {} },
   trunk: {
-    usual: ["+provider", "name", "address", "user", "password", "register_seconds", "shows", "prefix", "emergency_numbers"],
+    usual: ["+provider", "name", "address", "user", "password", "register_seconds", "shows", "prefix", "strip_prefix", "emergency_numbers"],
     more: {
-      dialled: ["strip_prefix", "add_prefix", "emergency_prefix"],
+      dialled: ["add_prefix", "emergency_prefix"],
       account: ["proxy", "from_user", "from_domain", "identity", "forwarded", "dtmf"],
       encryption: ["srtp", "tls_authority", "tls_name", "tls_certificate", "tls_key"],
       sip: ["codecs", "user_phone", "headers"],
