@@ -24,9 +24,9 @@ const ALLOWANCE: f32 = 2.0;
 const LEAD: f32 = 1.0;
 /// The allowance where something other than a phrase is likely: a sentence, a number, or a filler.
 const STRICT_ALLOWANCE: f32 = 0.5;
-/// How similar a text must sound to be scored as a wish for a person, or as a goodbye. There are several such phrases, and the
-/// model finds them probable after any noise.
-const PERSON_SIMILARITY_MIN: f32 = 0.5;
+/// How similar a text must sound to be taken for a request for a person, a goodbye, a yes or a no. There are several such phrases,
+/// and the model finds them probable after any noise.
+const COMMON_SIMILARITY_MIN: f32 = 0.5;
 
 const NEGATIONS: &str =
     "not dont doesnt didnt isnt wont never without except neither nor instead 不 没 别 甭";
@@ -188,7 +188,7 @@ impl Menu {
         let mut candidates = Vec::new();
         for phrase in self.phrases.iter().filter(could_be) {
             let similarity = strsim::normalized_levenshtein(&heard, &sounds(&phrase.words)) as f32;
-            let is_similar = similarity >= PERSON_SIMILARITY_MIN;
+            let is_similar = similarity >= COMMON_SIMILARITY_MIN;
             let is_possible = if is_farewell(&phrase.text) {
                 is_similar && is_clear_goodbye(text)
             } else {
@@ -212,14 +212,16 @@ impl<'a> Candidate<'a> {
     /// The phrase that was said, given the candidates' log-probabilities. `is_likely` says that a phrase was expected.
     pub fn choose(candidates: &[Self], scores: &[f32], is_likely: bool) -> Option<&'a str> {
         let weighed = candidates.iter().zip(scores).map(|(candidate, score)| {
-            (candidate.phrase, score + SIMILARITY_WEIGHT * candidate.similarity)
+            (candidate, score + SIMILARITY_WEIGHT * candidate.similarity)
         });
-        let (best, evidence) = weighed.clone().max_by(|a, b| a.1.total_cmp(&b.1))?;
+        let (&Self { phrase: best, similarity }, evidence) =
+            weighed.clone().max_by(|a, b| a.1.total_cmp(&b.1))?;
         let allowance = if is_likely { ALLOWANCE } else { STRICT_ALLOWANCE };
         let has_rival = weighed
             .into_iter()
-            .any(|(other, its)| its > evidence - LEAD && !best.is_related(other));
-        (evidence > EVIDENCE_MIN - allowance * best.words.len() as f32 && !has_rival)
+            .any(|(other, its)| its > evidence - LEAD && !best.is_related(other.phrase));
+        let is_guess = best.yes_or_no().is_some() && similarity < COMMON_SIMILARITY_MIN;
+        (evidence > EVIDENCE_MIN - allowance * best.words.len() as f32 && !has_rival && !is_guess)
             .then_some(&best.text)
     }
 }

@@ -115,6 +115,17 @@ fn a_scored_phrase_must_be_probable_or_sound_like_the_text_and_have_no_rival() {
 }
 
 #[test]
+fn a_word_that_sounds_different_confirms_nothing_however_probable_a_yes_is() {
+    let choose = |phrase, text| {
+        let menu = menu(phrase);
+        let candidates = menu.candidates(text, Language::of(text));
+        Candidate::choose(&candidates, &[-1.0], true).is_some()
+    };
+    assert!(!choose("正确", "伤害") && !choose("不对", "北京") && !choose("yes", "Six."));
+    assert!(choose("正确", "正学") && choose("yes", "Yas."));
+}
+
+#[test]
 fn a_card_number_is_masked_although_a_digit_is_heard_as_a_letter() {
     assert_eq!(
         Masker::default().mask("It is 453-I-148, 0343-6467."),
