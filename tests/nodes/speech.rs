@@ -121,19 +121,22 @@ impl<'a> Caller<'a> {
     /// Interrupts the next prompt with these words. Like a person, it repeats them until the flow has understood the phrase.
     fn says(&self, words: &str, phrase: &str) {
         let before = self.variable("dialogue").len();
+        let is_understood = || {
+            let dialogue = self.variable("dialogue");
+            dialogue.get(before..).is_some_and(|new| new.to_lowercase().contains(phrase))
+        };
         for _ in 0..10 {
-            let attempt = self.variable("dialogue");
-            self.voice.hears_speech_after(Instant::now());
-            self.voice.says(words);
+            let (attempt, since) = (self.variable("dialogue"), Instant::now());
+            wait_until("the caller hears a prompt", A_MINUTE, || {
+                self.voice.speech_after(since).is_some() || is_understood()
+            });
+            // An earlier attempt may be recognised late. Its repetition would then answer the next question.
+            self.voice.says_until(words, is_understood);
             let said = Instant::now();
             while said.elapsed() < REPEATS_AFTER && self.variable("dialogue") == attempt {
                 sleep(Duration::from_millis(100));
             }
-            if self
-                .variable("dialogue")
-                .get(before..)
-                .is_some_and(|new| new.to_lowercase().contains(phrase))
-            {
+            if is_understood() {
                 return;
             }
         }

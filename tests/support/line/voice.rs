@@ -50,22 +50,32 @@ impl Voice {
 
     /// Says `tests/nodes/speech/words/NAME.wav`, and returns when it is sent.
     pub fn says(&self, name: &str) {
+        self.says_until(name, || false);
+    }
+
+    /// The same, but it breaks off as soon as `is_needless`.
+    pub fn says_until(&self, name: &str, is_needless: impl Fn() -> bool) {
+        if is_needless() {
+            return;
+        }
         let file = format!("{}/tests/nodes/speech/words/{name}.wav", env!("CARGO_MANIFEST_DIR"));
         let words = wav::read(&std::fs::read(file).unwrap()).unwrap().to_mono(Rate::Khz8).unwrap();
         self.audio().first_sound = None;
         self.audio().to_say.extend(words);
-        wait_until("the words are sent", A_MINUTE, || self.audio().to_say.is_empty());
+        wait_until("the words are sent", A_MINUTE, || {
+            is_needless() || self.audio().to_say.is_empty()
+        });
+        self.audio().to_say.clear();
     }
 
     /// Waits for a packet with speech that came after this time, and returns when it came.
     pub fn hears_speech_after(&self, since: Instant) -> Instant {
-        let mut found = None;
-        wait_until("the caller hears speech", A_MINUTE, || {
-            found =
-                self.audio().heard.iter().find(|(at, peak)| *at > since && *peak > LOUD).copied();
-            found.is_some()
-        });
-        found.unwrap().0
+        wait_until("the caller hears speech", A_MINUTE, || self.speech_after(since).is_some());
+        self.speech_after(since).unwrap()
+    }
+
+    pub fn speech_after(&self, since: Instant) -> Option<Instant> {
+        self.audio().heard.iter().find(|(at, peak)| *at > since && *peak > LOUD).map(|(at, _)| *at)
     }
 }
 
