@@ -4,6 +4,7 @@ import { Typography } from "antd";
 import type { ReactNode } from "react";
 import type { Agent, Caller } from "tandem-client";
 
+import { formatDate } from "./dates";
 import { useDesk, useNow, useText, type Text } from "./context";
 import { colour, type Colour } from "./frame/theme";
 import { apart, clock, keyOf, type Key } from "./text";
@@ -98,5 +99,5 @@ export function When({ at }: { at: number }) {
   const date = new Date(at);
   const isToday = date.toDateString() === new Date().toDateString();
   const options = isToday ? { timeStyle: "short" as const } : { dateStyle: "medium" as const, timeStyle: "short" as const };
-  return <time dateTime={date.toISOString()}>{date.toLocaleString(language === "zh" ? "zh-CN" : "en-GB", options)}</time>;
+  return <time dateTime={date.toISOString()}>{formatDate(date, language === "zh" ? "zh-CN" : "en-GB", options)}</time>;
 }

@@ -2,6 +2,7 @@
 
 import type { Http } from "tandem-client";
 
+import { formatDate } from "../dates";
 import { useText } from "../context";
 
 type Pair = [english: string, chinese: string];
@@ -101,8 +102,8 @@ export function useWords() {
     shortTime: (at: number) => {
       const date = new Date(at);
       const rest = date.getFullYear() === new Date().getFullYear() ? ({ hour: "2-digit", minute: "2-digit" } as const) : ({ year: "numeric" } as const);
-      return date.toLocaleString(isChinese ? "zh-CN" : "en-GB", { day: "numeric", month: "short", ...rest });
+      return formatDate(date, isChinese ? "zh-CN" : "en-GB", { day: "numeric", month: "short", ...rest });
     },
-    time: (at: number) => new Date(at).toLocaleString(isChinese ? "zh-CN" : "en-GB", { dateStyle: "medium", timeStyle: "short" }),
+    time: (at: number) => formatDate(new Date(at), isChinese ? "zh-CN" : "en-GB", { dateStyle: "medium", timeStyle: "short" }),
   };
 }
