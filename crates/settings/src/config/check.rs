@@ -16,7 +16,7 @@ use tandem_center::names::NAME_LETTERS_MAX;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use super::document::schema;
+use super::document::SCHEMA;
 use super::entries::AgentRange;
 use super::published::SECTIONS;
 use super::sections::MemberRole;
@@ -92,7 +92,7 @@ pub(super) fn read_held(text: &str, node: &Config) -> Result<Config, Vec<Problem
     let mut whole = Whole::of(text, &table);
     for (key, _) in table.get_ref() {
         let name = key.get_ref().as_ref();
-        if !SECTIONS.contains(&name) && schema()["properties"].get(name).is_some() {
+        if !SECTIONS.contains(&name) && SCHEMA["properties"].get(name).is_some() {
             let message = messages::config_section_of_node(name);
             let at = Some(whole.places.at(key.span().start));
             whole.problems.push(Problem::new(at, message));
@@ -113,7 +113,7 @@ fn parsed(text: &str) -> Result<Spanned<DeTable<'_>>, Vec<Problem>> {
 /// The first two passes.
 fn values(text: &str, table: &Spanned<DeTable<'_>>) -> Result<Config, Vec<Problem>> {
     let mut keys = Keys { places: Places::of(text), problems: Vec::new() };
-    keys.table(table.get_ref(), &schema(), "");
+    keys.table(table.get_ref(), &SCHEMA, "");
     if !keys.problems.is_empty() {
         keys.problems.sort_by_key(|problem| problem.at);
         return Err(keys.problems);

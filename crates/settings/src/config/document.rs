@@ -4,18 +4,19 @@
 //! the new text when `TANDEM_WRITE_DOCS` is set.
 
 use std::fmt::Write as _;
+use std::sync::LazyLock;
 
 use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value};
 
 use super::Config;
 
-/// The JSON Schema of a configuration, everything inlined.
-pub(super) fn schema() -> Value {
+/// The JSON Schema of a configuration, everything inlined. Every check of a configuration reads it.
+pub(super) static SCHEMA: LazyLock<Value> = LazyLock::new(|| {
     let mut settings = SchemaSettings::draft2020_12();
     settings.inline_subschemas = true;
     settings.into_generator().into_root_schema_for::<Config>().to_value()
-}
+});
 
 const HEAD: &str = "# Configuration
 
@@ -36,9 +37,8 @@ folder of the configuration file; outputs (data, recordings) from the working di
 /// The reference as Markdown.
 #[must_use]
 pub fn markdown() -> String {
-    let schema = schema();
     let mut text = HEAD.to_owned();
-    for (name, section) in properties(&schema) {
+    for (name, section) in properties(&SCHEMA) {
         match section.get("items") {
             Some(items) => {
                 table(&mut text, &format!("[[{name}]]"), items);

@@ -279,7 +279,7 @@ pub fn entries(text: &str) -> serde_json::Value {
 /// The JSON Schema of the sections.
 #[must_use]
 pub fn schema() -> serde_json::Value {
-    let mut schema = super::document::schema();
+    let mut schema = super::document::SCHEMA.clone();
     if let Some(sections) = schema["properties"].as_object_mut() {
         sections.retain(|name, _| SECTIONS.contains(&name.as_str()));
     }
