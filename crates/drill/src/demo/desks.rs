@@ -1,6 +1,7 @@
 //! The sessions of simulated people who work by HTTP, at one node until that fails.
 
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 
 use tandem_http::client::{ClientError, Server};
 use tandem_protocol::error::ErrorCode;
@@ -12,11 +13,13 @@ use crate::solutions::logged_in;
 pub(super) struct Desks {
     servers: Vec<String>,
     sessions: BTreeMap<String, Server>,
+    /// Visitors share a client, because making one reads all certificate authorities.
+    visitors: OnceLock<Server>,
 }
 
 impl Desks {
     pub(super) fn new(servers: Vec<String>) -> Self {
-        Self { servers, sessions: BTreeMap::new() }
+        Self { servers, sessions: BTreeMap::new(), visitors: OnceLock::new() }
     }
 
     pub(super) async fn of(&mut self, person: &str) -> anyhow::Result<&Server> {
@@ -28,7 +31,9 @@ impl Desks {
 
     /// The browser of a visitor of the web chat.
     pub(super) fn of_visitor(&self, secret: String) -> anyhow::Result<Server> {
-        Ok(Server::new(&self.servers[0])?.with_visitor(secret))
+        let known = self.visitors.get().cloned();
+        let server = known.map_or_else(|| Server::new(&self.servers[0]), Ok)?;
+        Ok(self.visitors.get_or_init(|| server).clone().with_visitor(secret))
     }
 
     /// Goes to another node, unless this one says that the request was wrong.
@@ -41,5 +46,6 @@ impl Desks {
         tracing::debug!(%error, "simulated people go to another node");
         self.servers.rotate_left(1);
         self.sessions.clear();
+        self.visitors.take();
     }
 }
