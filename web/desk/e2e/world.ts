@@ -7,7 +7,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 
-import AxeBuilder from "@axe-core/playwright";
 import type { AxeResults } from "axe-core";
 import { type Browser, type BrowserContext, chromium, type Frame, type Page } from "playwright-core";
 
@@ -20,7 +19,7 @@ const folder = mkdtempSync(join(tmpdir(), "tandem-desk-"));
 function voice(hertz: number | string): string {
   if (typeof hertz === "string") return hertz;
   const file = join(folder, `${hertz}.wav`);
-  const tone = ["synth", "180", "sine", String(hertz), "vol", "0.4"];
+  const tone = ["synth", "1", "sine", String(hertz), "vol", "0.4", "repeat", "179"];
   execFileSync("sox", ["-r", "8000", "-n", "-c", "1", "-b", "16", file, ...tone]);
   return file;
 }
@@ -101,7 +100,10 @@ async function stands(page: Page): Promise<void> {
 
 /** The builder reaches into frames, but it loads axe twice and opens another page for each check. */
 async function analyze(page: Page): Promise<Pick<AxeResults, "violations">> {
-  if (page.frames().length > 1) return new AxeBuilder({ page }).options({ resultTypes: ["violations"] }).analyze();
+  if (page.frames().length > 1) {
+    const { AxeBuilder } = await import("@axe-core/playwright");
+    return new AxeBuilder({ page }).options({ resultTypes: ["violations"] }).analyze();
+  }
   await loadAxe(page);
   return page.evaluate(`axe.run({ resultTypes: ["violations"], selectors: false }).then(({ violations }) => ({ violations }))`);
 }

@@ -4,7 +4,10 @@
 //     …open a page or a form…
 //     expect(await checks.all()).toEqual([]);
 
-import axe from "axe-core";
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+
+import type axe from "axe-core";
 import type { Locator, Page, Request } from "playwright-core";
 
 import { type Finding, type Layout, SCRIPT, type Scope } from "./layout";
@@ -27,8 +30,17 @@ function line({ kind, element, detail }: Finding): string {
   return `${kind}: ${element} ${detail}`;
 }
 
+/** Importing axe would take each worker a second, and only the page needs it. */
+const AXE_SOURCE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
+
 export async function loadAxe(page: Page): Promise<void> {
-  if (await page.evaluate(() => !window.axe)) await page.evaluate(`${axe.source};undefined`);
+  if (await page.evaluate(() => Boolean(window.axe))) return;
+  await page.evaluate(`${AXE_SOURCE};undefined`);
+  await page.evaluate(() => {
+    // These rules are slow, and none of their findings is serious.
+    const mild = window.axe.getRules().filter(({ ruleId }) => /^(region|landmark-|heading-order)/.test(ruleId));
+    window.axe.configure({ rules: mild.map(({ ruleId }) => ({ id: ruleId, enabled: false })) });
+  });
 }
 
 /** Checks one page. It sees the requests and exceptions from its creation on. */
@@ -145,12 +157,9 @@ async function runAxe(scope: Scope): Promise<Finding[]> {
   const root = window.layout.rootOf(scope);
   const exclude = knownParts(root, String(innerWidth));
   if (exclude[0] === root) return [];
-  // These rules are slow, and none of their findings is serious.
-  const mild = window.axe.getRules().filter(({ ruleId }) => /^(region|landmark-|heading-order)/.test(ruleId));
-  const rules = Object.fromEntries(mild.map(({ ruleId }) => [ruleId, { enabled: false }]));
   const { violations } = await window.axe.run(
     { include: [root === document.body ? document.documentElement : root], exclude },
-    { rules, resultTypes: ["violations"], iframes: false, preload: false, selectors: false },
+    { resultTypes: ["violations"], iframes: false, preload: false, selectors: false },
   );
   const serious = violations.filter(({ impact }) => impact === "serious" || impact === "critical");
   if (serious.length === 0) window.passed = seen;
