@@ -1,7 +1,6 @@
 //! Three nodes of the shipped cluster configuration, a desk and callers.
 
 mod joined;
-mod passwords;
 
 use std::fs;
 use std::net::SocketAddr;
@@ -45,7 +44,7 @@ impl Cluster {
         let config = |node| {
             let text = change(node, config(node, prefix, grace_seconds));
             let file = folder.join(format!("node{node}.toml"));
-            fs::write(&file, passwords::hashed_cheaply(&text)).unwrap();
+            fs::write(&file, text).unwrap();
             file
         };
         let configs: Vec<_> = (1..=3).map(config).collect();

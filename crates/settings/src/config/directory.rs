@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use argon2::password_hash::PasswordHasher as _;
-use argon2::{Argon2, PasswordHash};
+use argon2::{Argon2, Params, PasswordHash};
 use sha2::{Digest as _, Sha256};
 use tandem_center::calendar::Zone;
 use tandem_center::directory::{
@@ -347,6 +347,7 @@ fn password(agent: &Agent) -> CenterHash {
 /// Argon2 with a salt that only depends on the id, for the reason that the module gives.
 ///
 /// The directory is built again for each check and publication, and a hash takes 20 ms, so hashes are remembered.
+/// The tests start hundreds of nodes, and ask for the cheapest hash. That never applies to a password that a person sets.
 fn hash_for_trying(password: &str, id: &str) -> String {
     const REMEMBERED_MAX: usize = 10_000;
     static HASHES: Mutex<BTreeMap<Vec<u8>, String>> = Mutex::new(BTreeMap::new());
@@ -358,9 +359,11 @@ fn hash_for_trying(password: &str, id: &str) -> String {
         hashes.clear();
     }
     let hash = hashes.entry(key).or_insert_with(|| {
-        let hash: Result<PasswordHash, _> =
-            Argon2::default().hash_password_with_salt(password.as_bytes(), &salt[..16]);
-        hash.expect("a salt of 16 bytes and the default parameters are valid").to_string()
+        let is_cheap = std::env::var_os("TANDEM_TEST_CHEAP_HASHES").is_some_and(|set| set == "1");
+        let cheap = Params::new(Params::MIN_M_COST, 1, 1, None).ok().filter(|_| is_cheap);
+        let hash: Result<PasswordHash, _> = Argon2::from(cheap.unwrap_or_default())
+            .hash_password_with_salt(password.as_bytes(), &salt[..16]);
+        hash.expect("a salt of 16 bytes and these parameters are valid").to_string()
     });
     hash.clone()
 }
