@@ -1,6 +1,7 @@
 //! A provider made of Kamailio and rtpengine, which asks for a client certificate and for SRTP.
 
 use std::fs;
+use std::io::{ErrorKind, Read as _, Write as _};
 use std::net::TcpStream;
 use std::path::Path;
 use std::process::{Child, Command};
@@ -84,6 +85,12 @@ impl Kamailio {
             .spawn();
         let kamailio = Self(process.unwrap());
         wait_until("Kamailio listens", A_MINUTE, || TcpStream::connect((PROVIDER, 5069)).is_ok());
+        // It listens seconds before it has loaded its certificates. Only then does it refuse what is not TLS.
+        let mut probe = TcpStream::connect((PROVIDER, 5069)).unwrap();
+        probe.set_read_timeout(Some(A_MINUTE)).unwrap();
+        probe.write_all(b"This is no handshake.").unwrap();
+        let refusal = probe.read(&mut [0]).map_err(|error| error.kind());
+        assert_ne!(refusal, Err(ErrorKind::WouldBlock), "Kamailio does not answer");
         kamailio
     }
 }
