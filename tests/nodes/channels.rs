@@ -115,7 +115,7 @@ async fn a_chat_at_night_a_mail_in_the_morning_and_a_call_at_noon_are_one_histor
     answers(&Person::at(cluster.http(leader), "ana"), chat, "Send us a picture");
     assert_eq!(li.is_told("Send us a picture")["agent"], "Ana");
     wait_until("it waits no more", A_MINUTE, || cluster.metric(leader, waiting) == Some(0.0));
-    assert_eq!(li.asks("GET", "", "")["messages"].as_array().unwrap().len(), 6);
+    assert_eq!(li.messages_until("Send us a picture").len(), 6);
 
     // The first node that does not lead reads the mailbox.
     mailbox.gets("picture");

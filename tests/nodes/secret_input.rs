@@ -46,7 +46,12 @@ fn a_pin_reaches_its_web_service_across_a_failover_and_nothing_else() {
     visitor.is_told("PIN?");
     visitor.writes(PIN);
     respond(request_for(&bank, &both), 500);
-    assert_eq!(visitor.asks("GET", "", "")["messages"][4]["text"], "••••");
+    let mut shown = Value::Null;
+    wait_until("a node has the PIN's message", A_MINUTE, || {
+        shown = visitor.asks("GET", "", "")["messages"][4].clone();
+        !shown.is_null()
+    });
+    assert_eq!(shown["text"], "••••");
 
     let mut caller = Line::new("127.0.0.201", cluster.sip(carrier));
     let offer = caller.sdp("sendrecv");

@@ -64,6 +64,11 @@ impl Visitor {
 
     /// Waits for news until the last message is one of ours with these words, and answers it.
     pub fn is_told(&mut self, words: &str) -> Value {
+        self.messages_until(words).pop().unwrap()
+    }
+
+    /// The same, with all messages. Another request would go to another node, which may not have them yet.
+    pub fn messages_until(&mut self, words: &str) -> Vec<Value> {
         let mut view = self.asks("GET", "", "");
         let last =
             |view: &Value| view["messages"].as_array().unwrap().last().cloned().unwrap_or_default();
@@ -79,6 +84,6 @@ impl Visitor {
             }
             is_told
         });
-        last(&view)
+        view["messages"].as_array().unwrap().clone()
     }
 }
