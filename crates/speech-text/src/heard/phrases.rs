@@ -65,6 +65,8 @@ pub struct Candidate<'a> {
     phrase: &'a Phrase,
     /// How much the two sound alike, from 0 to 1.
     similarity: f32,
+    /// Whether the text sounds like the phrase, or has it among other words.
+    is_audible: bool,
 }
 
 struct Match<'a> {
@@ -195,7 +197,9 @@ impl Menu {
                 is_similar || !names_a_person(&phrase.text)
             };
             if is_possible {
-                candidates.push(Candidate { phrase, similarity });
+                let is_audible = is_similar
+                    || said.windows(phrase.words.len()).any(|part| phrase.likeness(part).is_some());
+                candidates.push(Candidate { phrase, similarity, is_audible });
             }
         }
         candidates.sort_by(|a, b| b.similarity.total_cmp(&a.similarity));
@@ -212,15 +216,15 @@ impl<'a> Candidate<'a> {
     /// The phrase that was said, given the candidates' log-probabilities. `is_likely` says that a phrase was expected.
     pub fn choose(candidates: &[Self], scores: &[f32], is_likely: bool) -> Option<&'a str> {
         let weighed = candidates.iter().zip(scores).map(|(candidate, score)| {
-            (candidate, score + SIMILARITY_WEIGHT * candidate.similarity)
+            (candidate.phrase, score + SIMILARITY_WEIGHT * candidate.similarity)
         });
-        let (&Self { phrase: best, similarity }, evidence) =
-            weighed.clone().max_by(|a, b| a.1.total_cmp(&b.1))?;
+        let (best, evidence) = weighed.clone().max_by(|a, b| a.1.total_cmp(&b.1))?;
         let allowance = if is_likely { ALLOWANCE } else { STRICT_ALLOWANCE };
         let has_rival = weighed
             .into_iter()
-            .any(|(other, its)| its > evidence - LEAD && !best.is_related(other.phrase));
-        let is_guess = best.yes_or_no().is_some() && similarity < COMMON_SIMILARITY_MIN;
+            .any(|(other, its)| its > evidence - LEAD && !best.is_related(other));
+        let is_guess = best.yes_or_no().is_some()
+            && !candidates.iter().any(|other| other.is_audible && best.is_related(other.phrase));
         (evidence > EVIDENCE_MIN - allowance * best.words.len() as f32 && !has_rival && !is_guess)
             .then_some(&best.text)
     }
@@ -258,7 +262,11 @@ impl Phrase {
             }
             (Language::Chinese, [_, _]) => stands_alone || (same_tones && first == last),
             (Language::English, [word]) => {
-                stands_alone || (word.sound.len() > 3 && !word.is_in(SYNONYMS[0]))
+                // "Yes correct" says one thing twice.
+                let is_emphatic = self
+                    .yes_or_no()
+                    .is_some_and(|group| said.iter().all(|word| word.is_in(SYNONYMS[group])));
+                stands_alone || is_emphatic || (word.sound.len() > 3 && !word.is_in(SYNONYMS[0]))
             }
             _ => true,
         };

@@ -123,6 +123,14 @@ fn a_word_that_sounds_different_confirms_nothing_however_probable_a_yes_is() {
     };
     assert!(!choose("正确", "伤害") && !choose("不对", "北京") && !choose("yes", "Six."));
     assert!(choose("正确", "正学") && choose("yes", "Yas."));
+    assert!(choose("yes", "Yes absolutely.") && choose("对", "对头"));
+}
+
+#[test]
+fn two_words_for_yes_need_no_comma() {
+    let menu = menu("yes|correct|no|wrong");
+    assert_eq!(menu.find("Yes correct.", false), Found::Phrase("yes"));
+    assert_eq!(menu.find("Yes no", false), Found::Nothing);
 }
 
 #[test]
