@@ -120,6 +120,11 @@ impl<'a> Caller<'a> {
 
     /// Interrupts the next prompt with these words. Like a person, it repeats them until the flow has understood the phrase.
     fn says(&self, words: &str, phrase: &str) {
+        self.says_after(Duration::ZERO, words, phrase);
+    }
+
+    /// The same, after hearing so much of the prompt.
+    fn says_after(&self, listens: Duration, words: &str, phrase: &str) {
         let before = self.variable("dialogue").len();
         let is_understood = || {
             let dialogue = self.variable("dialogue");
@@ -128,7 +133,8 @@ impl<'a> Caller<'a> {
         for _ in 0..10 {
             let (attempt, since) = (self.variable("dialogue"), Instant::now());
             wait_until("the caller hears a prompt", A_MINUTE, || {
-                self.voice.speech_after(since).is_some() || is_understood()
+                self.voice.speech_after(since).is_some_and(|began| began.elapsed() >= listens)
+                    || is_understood()
             });
             // An earlier attempt may be recognised late. Its repetition would then answer the next question.
             self.voice.says_until(words, is_understood);

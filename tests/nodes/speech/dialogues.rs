@@ -28,6 +28,9 @@ const DRIVER: [[(&str, &str, &str); 2]; 11] = [
 /// The node dies while both callers are being asked for a city.
 const TURNS_BEFORE_THE_KILL: usize = 2;
 
+/// A node learns from its first prompt that a line has no echo. Until then it mutes quiet sounds, such as the "sh" of Shanghai.
+const FIRST_PROMPT: Duration = Duration::from_millis(1_200);
+
 #[test]
 fn drivers_get_everything_by_voice_in_both_languages_though_their_node_is_killed() {
     let runtime = tokio::runtime::Runtime::new().unwrap();
@@ -50,9 +53,14 @@ fn drivers_get_everything_by_voice_in_both_languages_though_their_node_is_killed
         std::thread::scope(|threads| {
             for (language, caller) in callers.iter_mut().enumerate() {
                 threads.spawn(move || {
+                    let mut listens = FIRST_PROMPT;
                     for (words, phrase, told) in turns.iter().map(|turn| turn[language]) {
-                        caller.says(words, phrase);
+                        caller.says_after(std::mem::take(&mut listens), words, phrase);
                         caller.has("said", told);
+                        // The question does not wait for the other caller.
+                        if phrase == "hang up" {
+                            caller.says("yes", "yes");
+                        }
                     }
                 });
             }
@@ -72,7 +80,6 @@ fn drivers_get_everything_by_voice_in_both_languages_though_their_node_is_killed
     for [_, (_, phrase, _)] in DRIVER {
         assert!(turns.any(|turn| turn.contains(phrase)), "the agent lacks {phrase}: {dialogue}");
     }
-    english.says("yes", "yes");
     english.line.is_hung_up();
 }
 
