@@ -4,7 +4,7 @@
 use std::fs;
 use std::io::{BufRead as _, BufReader};
 use std::net::SocketAddr;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
@@ -116,8 +116,8 @@ fn address(port: u16) -> SocketAddr {
     SocketAddr::new(IP.parse().unwrap(), port)
 }
 
-/// A demonstration, which ends when this is dropped.
-struct Demo(Child);
+/// A demonstration and its temporary directory. It ends when this is dropped.
+struct Demo(Child, PathBuf);
 
 impl Demo {
     fn starts_in(folder: &Path, options: &[&str]) -> Self {
@@ -127,7 +127,7 @@ impl Demo {
             // Four days always include a whole working day. The crate's own test writes all of them.
             run.env("TANDEM_DEMO_DAYS", "4");
         }
-        Self(run.stdin(Stdio::null()).stdout(Stdio::piped()).spawn().unwrap())
+        Self(run.stdin(Stdio::null()).stdout(Stdio::piped()).spawn().unwrap(), folder.into())
     }
 
     /// Also returns the supervisor. The first line is printed when the history has been written and the node is ready.
@@ -142,6 +142,11 @@ impl Demo {
 
 impl Drop for Demo {
     fn drop(&mut self) {
+        // It deletes its logs when it ends.
+        if std::thread::panicking() {
+            let mut tail = Command::new("sh");
+            let _shown = tail.args(["-c", "tail -n 40 */*.log >&2"]).current_dir(&self.1).status();
+        }
         if matches!(self.0.try_wait(), Ok(None)) {
             let _ended = kill_process(Pid::from_child(&self.0), Signal::INT);
             let _ended = self.0.wait();
@@ -190,6 +195,11 @@ fn the_utility_gets_promises_to_pay_and_passes_its_audit() {
 #[test]
 fn the_hotline_gets_scores() {
     let (_demo, sue) = Demo::of_solution("hotline");
+    // The first enquiries, which are answered at once.
+    for customer in ["06", "07", "15", "01"] {
+        let phone = format!("+86140000001{customer}");
+        has(&sue, "campaigns/1/lists/1/leads", "/items", ("phone", &phone));
+    }
     has(&sue, ANSWERS, "/questions", ("question", "score"));
 }
 

@@ -87,8 +87,10 @@ pub(super) async fn work(
 impl Units {
     async fn open(&mut self, colleague: &str, reporter: Reporter) -> anyhow::Result<()> {
         let sample = &self.samples[self.opened % self.samples.len()];
-        let answer = (sample.order.kind == "enquiry" && rand::random_ratio(2, 3))
-            .then(|| sample.reply.clone());
+        // Enquiries that are answered at once are the first leads of a satisfaction survey, so they are not left to chance.
+        let is_answered =
+            sample.order.kind == "enquiry" && self.opened / self.samples.len() % 3 != 2;
+        let answer = is_answered.then(|| sample.reply.clone());
         let order = NewOrder { reporter, answer, ..sample.order.clone() };
         let desk = self.desks.of(colleague).await?;
         // A request that times out may still open the order, so the same sample is not sent again.
