@@ -27,17 +27,33 @@ const MARGIN: f32 = 2.0;
 /// A prompt's peak below which its echo cannot be told from noise.
 const AUDIBLE: u16 = 2_000;
 
+/// The first half second of measurements may take the caller's own voice for echo.
+const MEASUREMENTS_MIN: u64 = 25;
+
+/// The longest quiet start of a word, such as the "sh" of Shanghai: 200 ms.
+const PRE_ROLL_SAMPLES: usize = 1_600;
+
 #[derive(Debug)]
 pub(crate) struct EchoGate {
     /// For each recent packet: when it came, its peak, and the peak of what we played then.
     recent: VecDeque<(Instant, u16, u16)>,
     coupling: f32,
     spoke: Option<Instant>,
+    /// The packets from which `coupling` was learnt.
+    measurements: u64,
+    /// The latest audio that was muted, while `coupling` is uncertain.
+    pre_roll: Vec<i16>,
 }
 
 impl Default for EchoGate {
     fn default() -> Self {
-        Self { recent: VecDeque::new(), coupling: COUPLING[1], spoke: None }
+        Self {
+            recent: VecDeque::new(),
+            coupling: COUPLING[1],
+            spoke: None,
+            measurements: 0,
+            pre_roll: Vec::new(),
+        }
     }
 }
 
@@ -46,8 +62,30 @@ pub(crate) fn peak(pcm: &[i16]) -> u16 {
 }
 
 impl EchoGate {
-    /// Whether a packet with the peak `heard` may be the caller. The prompts began at `began`, and have the peak `played` now.
-    pub(crate) fn passes(&mut self, heard: u16, played: u16, began: Instant, now: Instant) -> bool {
+    /// What the recogniser gets for a packet. The prompts began at `began`, and have the peak `played` now.
+    ///
+    /// Until the echo is measured, only loud sounds open the gate, so the first of them brings the start of its word along.
+    pub(crate) fn filter(
+        &mut self,
+        pcm: &[i16],
+        played: u16,
+        began: Instant,
+        now: Instant,
+    ) -> Vec<i16> {
+        let mut audio = std::mem::take(&mut self.pre_roll);
+        audio.extend(pcm);
+        if self.passes(peak(pcm), played, began, now) {
+            // The gate also opens when a prompt is over.
+            return if self.spoke == Some(now) { audio } else { pcm.to_vec() };
+        }
+        if self.measurements < MEASUREMENTS_MIN {
+            self.pre_roll = audio.split_off(audio.len().saturating_sub(PRE_ROLL_SAMPLES));
+        }
+        vec![0; pcm.len()]
+    }
+
+    /// Whether a packet with the peak `heard` may be the caller.
+    fn passes(&mut self, heard: u16, played: u16, began: Instant, now: Instant) -> bool {
         while self.recent.pop_front_if(|(at, ..)| now - *at > MEMORY).is_some() {}
         // A phone that sends nothing while we speak has no echo.
         if self.recent.is_empty() && now - began > MEMORY {
@@ -64,6 +102,7 @@ impl EchoGate {
         if echoed > AUDIBLE {
             let ratio = f32::from(loudest_heard) / f32::from(echoed);
             self.coupling = ratio.min(self.coupling * RISE).clamp(COUPLING[0], COUPLING[2]);
+            self.measurements += 1;
         }
         let threshold = MARGIN * self.coupling * f32::from(loudest_played);
         if loudest_played > 0 && f32::from(heard) > threshold {
@@ -97,6 +136,30 @@ mod tests {
                 assert_eq!(passed(echo, delay, caller), Vec::from_iter(150..200), "{echo} {delay}");
             }
         }
+    }
+
+    /// The levels of the audible packets that the recogniser gets, for runs of (packets, heard, played).
+    fn audible(runs: &[(usize, i16, u16)]) -> Vec<i16> {
+        let (mut gate, began) = (EchoGate::default(), Instant::now());
+        let packets = runs.iter().flat_map(|&(count, heard, played)| vec![(heard, played); count]);
+        let audio = packets.zip(0..).flat_map(|((heard, played), at)| {
+            gate.filter(&[heard; 160], played, began, began + Duration::from_millis(20) * at)
+        });
+        audio.step_by(160).filter(|level| *level != 0).collect()
+    }
+
+    #[test]
+    fn a_word_keeps_its_quiet_start_whenever_it_interrupts() {
+        for before in 0..80 {
+            let heard = audible(&[(before, 0, 20_000), (3, 900, 20_000), (2, 15_000, 20_000)]);
+            assert_eq!(heard, [900, 900, 900, 15_000, 15_000], "after {before} packets");
+        }
+    }
+
+    #[test]
+    fn muted_echo_is_not_released_after_a_prompt_or_once_it_is_measured() {
+        assert_eq!(audible(&[(5, 900, 20_000), (30, 900, 0), (20, 0, 0)]), [0; 0]);
+        assert_eq!(audible(&[(60, 900, 20_000), (1, 15_000, 20_000)]), [15_000]);
     }
 
     #[test]

@@ -47,11 +47,7 @@ impl Performer {
         let Some(listener) = &self.listener else { return };
         let now = Instant::now();
         let (played, began) = (self.played_peak(now).unwrap_or(0), self.played.unwrap_or(now));
-        if self.echo.passes(peak(pcm), played, began, now) {
-            listener.stream.send(pcm);
-        } else {
-            listener.stream.send(&vec![0; pcm.len()]);
-        }
+        listener.stream.send(&self.echo.filter(pcm, played, began, now));
     }
 
     /// How loud the prompts are at this moment.
