@@ -182,7 +182,8 @@ pub async fn watch(
     mut tell: impl FnMut(&FlowFolder, &Look) + Send,
 ) {
     let around = Arc::new(around);
-    let mut unreadable = false;
+    // The node has reported a missing folder at its start, unless it needs none.
+    let mut unreadable = !folder.folder.is_dir();
     loop {
         tokio::time::sleep(every).await;
         let around = around.clone();
