@@ -347,7 +347,8 @@ fn password(agent: &Agent) -> CenterHash {
 /// Argon2 with a salt that only depends on the id, for the reason that the module gives.
 ///
 /// The directory is built again for each check and publication, and a hash takes 20 ms, so hashes are remembered.
-/// The tests start hundreds of nodes, and ask for the cheapest hash. That never applies to a password that a person sets.
+/// The tests start hundreds of nodes, and ask for the cheapest hash. That never applies to a password that a person sets, or in a
+/// release build.
 fn hash_for_trying(password: &str, id: &str) -> String {
     const REMEMBERED_MAX: usize = 10_000;
     static HASHES: Mutex<BTreeMap<Vec<u8>, String>> = Mutex::new(BTreeMap::new());
@@ -359,7 +360,8 @@ fn hash_for_trying(password: &str, id: &str) -> String {
         hashes.clear();
     }
     let hash = hashes.entry(key).or_insert_with(|| {
-        let is_cheap = std::env::var_os("TANDEM_TEST_CHEAP_HASHES").is_some_and(|set| set == "1");
+        let is_cheap = cfg!(debug_assertions)
+            && std::env::var_os("TANDEM_TEST_CHEAP_HASHES").is_some_and(|set| set == "1");
         let cheap = Params::new(Params::MIN_M_COST, 1, 1, None).ok().filter(|_| is_cheap);
         let hash: Result<PasswordHash, _> = Argon2::from(cheap.unwrap_or_default())
             .hash_password_with_salt(password.as_bytes(), &salt[..16]);
