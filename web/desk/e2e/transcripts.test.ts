@@ -217,7 +217,7 @@ test("a voicemail is transcribed, and a transcript is deleted with its recording
   await looksWell(sue, "voicemail");
 
   const hits = async (): Promise<string> => (await ask("admin", "search?q=kettle")).text();
-  expect(await hits()).toContain(recording);
+  await expect.poll(hits).toContain(recording);
   // It is refused until the last SIP transaction of the call has ended.
   await until("it is deleted", async () => (await ask("admin", `recordings/${recording}?reason=test`, "DELETE")).ok);
   await until("it is not found any more", async () => !(await hits()).includes(recording));
