@@ -2,7 +2,10 @@
 
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpStream;
+use std::sync::Barrier;
 use std::time::Duration;
+
+use tandem_sip::wire::{Message, Peer, Transport};
 
 use crate::support::inside::Inside;
 use crate::support::line::PATIENCE;
@@ -93,5 +96,38 @@ fn a_retry_over_tcp_is_answered_when_it_arrives_with_the_ack_of_the_refusal() {
         let is_final = |line: &String| line.starts_with("SIP/") && !line.starts_with("SIP/2.0 1");
         assert_eq!(lines.find(is_final).unwrap().split(' ').nth(1), Some(status));
         ack = request("ACK", cseq, &lines.find(|line| line.starts_with("To:")).unwrap(), "");
+    }
+}
+
+#[test]
+fn copies_of_an_invite_that_are_dispatched_at_once_start_one_call() {
+    const COPIES: usize = 4;
+    let runtime = tokio::runtime::Runtime::new().unwrap();
+    let inside = Inside::start("127.0.0.25", ENTRIES, &[]);
+    let (node, mut phone) = (inside.node(), inside.phone());
+    let (remote, local, sdp) = (phone.address(), inside.sip(), phone.sdp("sendrecv"));
+    let peer = Peer { transport: Transport::Udp, remote, local, connection: None };
+    for call in 1..=30 {
+        let invite = format!(
+            "INVITE sip:echo@{local} SIP/2.0\r\nVia: SIP/2.0/UDP {remote};branch=z9hG4bK-{call}\r\n\
+             From: <sip:alice@{remote}>;tag=a\r\nTo: <sip:echo@{local}>\r\nCall-ID: copy-{call}\r\nCSeq: 1 INVITE\r\n\
+             Max-Forwards: 70\r\nContact: <sip:alice@{remote}>\r\n\
+             Content-Type: application/sdp\r\nContent-Length: {}\r\n\r\n{sdp}",
+            sdp.len()
+        );
+        let together = Barrier::new(COPIES);
+        let dispatch = || {
+            let _entered = runtime.enter();
+            let invite = Message::parse(invite.as_bytes()).unwrap().into_request().unwrap();
+            together.wait();
+            node.dispatcher().request(invite, peer);
+        };
+        let started = node.metrics.calls_total.with_label_values(&["inbound"]);
+        // A busy node may refuse all copies.
+        wait_until("the call is started", PATIENCE, || {
+            std::thread::scope(|threads| (0..COPIES).for_each(|_| drop(threads.spawn(dispatch))));
+            started.get() >= call
+        });
+        assert_eq!(started.get(), call);
     }
 }

@@ -10,8 +10,8 @@ mod relay;
 
 use std::io;
 use std::net::SocketAddr;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use ractor::{Actor, ActorProcessingErr, ActorRef, MessagingErr};
@@ -198,12 +198,14 @@ impl Lag {
 #[derive(Debug)]
 pub struct Dispatcher {
     node: Arc<Node>,
+    /// Held while a call is started. A finished actor may hand on an INVITE just as a socket reads its retransmission.
+    starting: Mutex<()>,
 }
 
 impl Dispatcher {
     /// For this node.
     pub fn new(node: Arc<Node>) -> Self {
-        Self { node }
+        Self { node, starting: Mutex::default() }
     }
 
     /// Hands a request to its call, or answers it.
@@ -275,6 +277,11 @@ impl Dispatcher {
         // With a lease or without: a node that wakes up has sockets full of what another one has
         // answered meanwhile.
         let Some((station, epoch)) = self.node.served_at(peer.local) else { return };
+        let starting = self.starting.lock().unwrap_or_else(PoisonError::into_inner);
+        if self.node.router.by_sip_call_id(invite.call_id().as_bytes()).is_some() {
+            drop(starting);
+            return self.request(invite, peer);
+        }
         if self.is_coming(&invite) {
             return;
         }
