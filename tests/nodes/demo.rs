@@ -122,7 +122,10 @@ struct Demo(Child, PathBuf);
 impl Demo {
     fn starts_in(folder: &Path, options: &[&str]) -> Self {
         let mut run = Command::new(program());
-        run.args(["run", "--demo", "--at", IP]).args(options).env("TMPDIR", folder);
+        run.args(["run", "--demo", "--at", IP])
+            .args(options)
+            .env("TMPDIR", folder)
+            .env("HOME", folder);
         if std::env::var_os("TANDEM_LONG").is_none() {
             // Four days always include a whole working day. The crate's own test writes all of them.
             run.env("TANDEM_DEMO_DAYS", "4");

@@ -77,6 +77,7 @@ impl EspeakNg {
         let engine = config.command.display().to_string();
         let run = Command::new(&config.command)
             .arg("--version")
+            .env("PULSE_SERVER", "")
             .stdin(Stdio::null())
             .stderr(Stdio::null())
             .kill_on_drop(true)
@@ -124,6 +125,8 @@ impl EspeakNg {
         let mut child = Command::new(&self.config.command)
             // UTF-8 in, a WAV file out.
             .args(["-b", "1", "--stdin", "--stdout", "-v", voice])
+            // It looks for a sound server even when it plays nothing, which leaves folders behind.
+            .env("PULSE_SERVER", "")
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())

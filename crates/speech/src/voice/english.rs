@@ -65,6 +65,8 @@ fn prepared(words: &str, sentence: Language) -> String {
 async fn espeak(text: &str) -> anyhow::Result<String> {
     let mut child = Command::new("espeak-ng")
         .args(["-q", "--ipa", "--tie=^", "-b", "1", "-v", "en-us", "--stdin"])
+        // It looks for a sound server even when it plays nothing, which leaves folders behind.
+        .env("PULSE_SERVER", "")
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
