@@ -9,7 +9,7 @@ use std::sync::mpsc::{Sender, TryRecvError, channel};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-use rustix::net::sockopt::{Timeout, set_socket_recv_buffer_size_force, set_socket_timeout};
+use rustix::net::sockopt::{Timeout, set_socket_timeout};
 use rustix::net::{AddressFamily, Protocol, SocketFlags, SocketType, socket_with};
 use serde_json::json;
 use tandem_sip::auth::{self, Credentials};
@@ -209,7 +209,7 @@ fn capture() -> (Sender<()>, JoinHandle<Flows>) {
     let socket =
         socket_with(AddressFamily::PACKET, SocketType::DGRAM, SocketFlags::CLOEXEC, Some(ipv4))
             .unwrap();
-    set_socket_recv_buffer_size_force(&socket, 256 << 20).unwrap();
+    crate::support::capture::enlarge_buffer(&socket);
     set_socket_timeout(&socket, Timeout::Recv, Some(Duration::from_millis(1))).unwrap();
     let (stop, stopped) = channel();
     let record = move || {

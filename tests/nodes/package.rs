@@ -168,7 +168,8 @@ impl Machine {
         // What it starts goes on, so that no pipe would end.
         let status = Command::new("unshare")
             .args(["--mount", "sh", "-c"])
-            .arg(r#"mount -t proc proc "$0/proc"; exec chroot "$0" "$@""#)
+            // In a user namespace, neither a new /proc nor a device can be made.
+            .arg(r#"mount --rbind /proc "$0/proc" && mount --rbind /dev "$0/dev" && exec chroot "$0" "$@""#)
             .arg(&self.root)
             .args(words)
             .env("DEBIAN_FRONTEND", "noninteractive")

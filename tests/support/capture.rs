@@ -1,11 +1,14 @@
 //! Everything that passes the interfaces of the test's own network namespace.
 
 use std::num::NonZero;
+use std::os::fd::OwnedFd;
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
-use rustix::net::sockopt::{Timeout, set_socket_recv_buffer_size_force, set_socket_timeout};
+use rustix::net::sockopt::{
+    Timeout, set_socket_recv_buffer_size, set_socket_recv_buffer_size_force, set_socket_timeout,
+};
 use rustix::net::{AddressFamily, Protocol, SocketFlags, SocketType, socket_with};
 
 use super::network::Network;
@@ -27,7 +30,7 @@ impl Capture {
         )
         .unwrap();
         set_socket_timeout(&socket, Timeout::Recv, Some(Duration::from_millis(5))).unwrap();
-        set_socket_recv_buffer_size_force(&socket, 64 << 20).unwrap();
+        enlarge_buffer(&socket);
         let running = Arc::new(());
         let wanted = Arc::downgrade(&running);
         let thread = thread::spawn(move || {
@@ -48,4 +51,12 @@ impl Capture {
         drop(self.running);
         String::from_utf8_lossy(&self.thread.join().unwrap()).into_owned()
     }
+}
+
+/// Makes room for bursts of packets. An ordinary user gets no more than `net.core.rmem_max`.
+pub fn enlarge_buffer(socket: &OwnedFd) {
+    const BYTES: usize = 256 << 20;
+    set_socket_recv_buffer_size_force(socket, BYTES)
+        .or_else(|_| set_socket_recv_buffer_size(socket, BYTES))
+        .unwrap();
 }
