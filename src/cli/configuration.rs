@@ -131,7 +131,7 @@ async fn check_base(server: &Server, folder: &Path) -> anyhow::Result<()> {
 }
 
 async fn install(server: &Server, solution: Solution) -> anyhow::Result<Value> {
-    let Edition { revision, judged: Judged { mut draft, .. } } = server.get(PATH).await?;
+    let Edition { revision, judged: Judged { mut draft, .. }, .. } = server.get(PATH).await?;
     let mut notes = solution.add_to(&mut draft.text, &mut draft.flows)?;
     let judged: Judged =
         server.post(&format!("{PATH}/draft"), &Changes { draft, edits: Vec::new() }).await?;

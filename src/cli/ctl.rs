@@ -112,6 +112,9 @@ enum What {
     Alarms,
     #[command(flatten)]
     Fraud(super::fraud::Fraud),
+    /// Let the format version rise after a held upgrade. The old build cannot start afterwards.
+    #[command(alias = "finalize-upgrade")]
+    FinaliseUpgrade,
     /// Show the cluster's time and the nodes' clocks; confirm or correct that time.
     Clock {
         #[command(subcommand)]
@@ -213,6 +216,7 @@ impl Arguments {
             What::Registrations => server.get("/api/v1/registrations").await?,
             What::Alarms => server.get("/api/v1/alarms").await?,
             What::Fraud(fraud) => fraud.ask(&server).await?,
+            What::FinaliseUpgrade => server.post("/api/v1/upgrade/finalise", &()).await?,
             What::Clock { action } => clock::ask(&server, *action).await?,
             What::Campaigns => server.get(campaigns::PATH).await?,
             What::Jobs { action } => jobs::ask(&server, *action).await?,
@@ -257,6 +261,7 @@ impl Arguments {
             What::Registrations => phones::table(&serde_json::from_value(answer)?, now),
             What::Alarms => health::alarms(&serde_json::from_value(answer)?, now),
             What::Fraud(fraud) => fraud.show(answer, now)?,
+            What::FinaliseUpgrade => vec![format!("version {} is final", answer["version"])],
             What::Clock { action } => clock::show(*action, answer)?,
             What::Campaigns => campaigns::show(answer, now)?,
             What::Jobs { action } => jobs::show(*action, answer, now)?,

@@ -60,6 +60,7 @@ mod media_engine;
 mod members;
 mod names;
 mod networks;
+mod objects;
 mod orders;
 mod origins;
 mod outcomes;

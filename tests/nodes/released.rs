@@ -176,6 +176,53 @@ fn a_cluster_of_each_version_starts_and_has_all_its_records() {
     cluster_starts(5);
 }
 
+#[test]
+fn one_node_holds_the_version_until_the_upgrade_is_finalised() {
+    let folder = unpacked(5, "cluster.tar.xz");
+    let data = |node: u8| folder.join(format!("data{node}"));
+    let start = |node: u8| {
+        Node::start_in(
+            &folder.join(format!("node{node}.toml")),
+            &format!("127.0.0.3{node}:8080"),
+            &data(node),
+        )
+    };
+    let hold = data(2).join("hold-version");
+    std::fs::write(&hold, "").unwrap();
+    let mut nodes = [1, 2, 3].map(start);
+    nodes.iter_mut().for_each(Node::wait_ready);
+    let admin = Person::at(nodes[0].http, "admin");
+    let offers = |node: usize, version: u8| {
+        admin.sees("nodes", &format!("/items/{}/reads/1", node - 1), version);
+    };
+    let puts = |keys: &str| admin.tries("PUT", "configuration/people/eva", keys).0;
+    let agreed = || admin.gets("status?linear=true")["agreed"].clone();
+    offers(1, NEWEST);
+    offers(2, 5);
+    offers(3, NEWEST);
+    assert_eq!([r#"{"password": "eva"}"#, r#"{"email": "eva@example.com"}"#].map(puts), [200, 422]);
+    assert!(get(nodes[1].http, "/readyz", None).unwrap().1.contains("finalise-upgrade"));
+
+    nodes[2].kill();
+    admin.sees("nodes", "/items/2/up", false);
+    let finalise = || {
+        let route = ("POST", "/api/v1/upgrade/finalise");
+        support::request_within(HALF_A_MINUTE, admin.at, route, Some(&admin.token), "").unwrap().1
+    };
+    assert!(finalise().contains("down or not upgraded: 3"));
+    offers(2, 5);
+    nodes[2] = start(3);
+    nodes[2].wait_ready();
+    offers(3, NEWEST);
+    assert_eq!(agreed(), 5);
+
+    assert_eq!(finalise(), format!("{{\"version\":{NEWEST}}}"));
+    wait_until("the hold is gone", HALF_A_MINUTE, || !hold.exists());
+    // The text that version 5 published becomes objects.
+    assert_eq!(puts(r#"{"email": "eva@example.com"}"#), 200);
+    assert_eq!(Person::at(nodes[2].http, "eva").tries("GET", "sign-in/me", "").0, 200);
+}
+
 fn cluster_starts(version: u8) {
     let folder = unpacked(version, "cluster.tar.xz");
     let data = |node: u8| folder.join(format!("data{node}"));

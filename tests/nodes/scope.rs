@@ -50,7 +50,7 @@ steps.message = { do = "record", queue = "billing", next = "end", on_failure = "
 steps.end = { do = "hang_up" }
 "#;
 
-fn start<const N: usize>(
+pub(crate) fn start<const N: usize>(
     ip: &str,
     more: &str,
     names: [&str; N],
@@ -59,6 +59,7 @@ fn start<const N: usize>(
         PEOPLE.map(|(id, keys)| format!("[[agent]]\nid = '{id}'\npassword = '{id}'\n{keys}\n"));
     let entries = format!("[http]\nlisten = '{ip}:8080'\n{CENTRE}{}{more}", people.concat());
     let node = Inside::start(ip, &entries, &[("voicemail", VOICEMAIL)]);
+    node.wait_for_newest_version();
     let api = node.serves_http();
     let people = names.map(|name| Person::at(node.node().config.http.listen, name));
     (node, api, people)
@@ -83,10 +84,10 @@ fn calls(node: &Inside, from: &str, number: &str) -> Line {
     line
 }
 
-struct Socket(Cti, Runtime);
+pub(crate) struct Socket(Cti, Runtime);
 
 impl Socket {
-    fn open(who: &Person, subscribe: &Value) -> Self {
+    pub(crate) fn open(who: &Person, subscribe: &Value) -> Self {
         let (runtime, server) =
             (Runtime::new().unwrap(), Server::new(&who.at.to_string()).unwrap());
         let mut cti = runtime.block_on(server.connect()).unwrap();
@@ -97,7 +98,7 @@ impl Socket {
     }
 
     /// The next frame with these words. None until then may have the secret.
-    fn next(&mut self, words: &str, secret: &str) -> Value {
+    pub(crate) fn next(&mut self, words: &str, secret: &str) -> Value {
         let found = async {
             loop {
                 let text = self.0.receive_text().await.unwrap();
@@ -115,14 +116,17 @@ impl Socket {
 fn rights_follow_a_publication_that_the_node_has_not_put_into_force() {
     let (node, _api, [ben, root]) = start("127.0.54.101", "", ["ben", "root"]);
     let publisher = Publisher::new(node.node().clone());
-    let mut draft = publisher.present().1.draft;
+    let mut draft = publisher.export(&publisher.current()).draft;
     draft.text = draft.text.replace("id = 'ben'", "id = 'ben'\ncustom_role = 'privacy'");
     let ready = publisher.prepare(&draft).unwrap();
     let publication = Publication {
         agent: AgentId::parse("root").unwrap(),
         command: CommandId::parse("unreadable").unwrap(),
         over: 0,
-        text: Written(format!("{}\n[unknown]\n", ready.text.0).into()),
+        text: Written(
+            format!("{}\n[unknown]\n", tandem_settings::config::objects::text(&ready.objects))
+                .into(),
+        ),
         note: "".into(),
         directory: ready.directory,
     };

@@ -71,20 +71,6 @@ fn address(path: &str, operation: &Value, person: &str) -> String {
     format!("{path}?{}", query.join("&"))
 }
 
-/// Some routes read the body before the role. Only those who must be refused send one that could change something.
-fn body(path: &str, may: bool) -> &'static str {
-    match path {
-        _ if may => "{}",
-        "customers/{id}/erase" => r#"{"version":1}"#,
-        "customers/{id}/merge" => r#"{"version":1,"duplicate":"98","duplicate_version":1}"#,
-        "leader" => r#"{"node":99}"#,
-        "members" => r#"{"node":1,"address":"127.0.22.7:8080"}"#,
-        "records/replace" => r#"{"node":99,"from":98}"#,
-        "route" => r#"{"from":"1","to":"2"}"#,
-        _ => "{}",
-    }
-}
-
 fn every_route_refuses_exactly_those_below_its_role(node: &Node) {
     let people = [
         ("hal", "handler"),
@@ -110,7 +96,7 @@ fn every_route_refuses_exactly_those_below_its_role(node: &Node) {
                 if may && (&*method, rest) == ("POST", "demo") {
                     continue;
                 }
-                let body = if method == "GET" { "" } else { body(rest, may) };
+                let body = if method == "GET" { "" } else { "{}" };
                 let (status, answer) = request(
                     node.http,
                     &method,

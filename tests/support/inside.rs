@@ -58,13 +58,20 @@ impl Inside {
         let running = runtime.block_on(start(config)).unwrap();
         let inside = Self { running, flows: place, ip: ip.into(), runtime };
         wait_until("the directory holds", Duration::from_secs(10), || {
-            inside.looks_at(|center| !center.directory().numbers.is_empty())
+            inside.looks_at(|center| !center.directory().is_unset())
         });
         inside
     }
 
     pub fn node(&self) -> &Arc<Node> {
         &self.running.node
+    }
+
+    /// A new node begins with the oldest format version.
+    pub fn wait_for_newest_version(&self) {
+        wait_until("the version rises", Duration::from_secs(60), || {
+            self.node().version() == tandem_center::version::NEWEST
+        });
     }
 
     /// Serves the interface for desks where the configuration says.

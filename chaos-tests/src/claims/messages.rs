@@ -34,6 +34,7 @@ impl Messages {
                 | Record::Score(_)
                 | Record::Access(_)
                 | Record::Published(_)
+                | Record::ObjectsChanged(_)
                 | Record::Forced(_)
                 | Record::Agreed { .. }
                 | Record::ClockSet(_)

@@ -1,7 +1,7 @@
 //! What signing in keeps of a person besides the password, such as their second factor.
 //!
-//! It is here and not in the records, so that people can sign in at a node whose records need repair, and so that it ends with
-//! the command that removes the person. The centre orders the changes and does not read them.
+//! It is here and not in the records, so that people can sign in at a node whose records need repair, and so that sessions end
+//! with the command that removes the person. The centre orders the changes and does not read them.
 
 use std::fmt;
 
@@ -78,16 +78,24 @@ impl Center {
         if self.version() < 5 || is_first {
             return;
         }
-        for agent in self.directory.agents.keys().filter(|id| !old.agents.contains_key(*id)) {
-            self.accounts
-                .insert(agent.clone(), Account { epoch: turn.index, ..Account::default() });
-            turn.outcome.touched.accounts.insert(agent.clone());
+        let people = self.directory.agents.keys();
+        for agent in Vec::from_iter(people.filter(|id| !old.agents.contains_key(*id)).cloned()) {
+            self.end_tokens(turn, agent);
         }
+    }
+
+    /// Begins a new epoch. The second factor stays, and a change that read the old epoch is refused.
+    pub(crate) fn end_tokens(&mut self, turn: &mut Turn, agent: AgentId) {
+        let revision = if self.version() >= 6 { turn.index } else { 0 };
+        let account = self.accounts.entry(agent.clone()).or_default();
+        (account.epoch, account.revision) = (turn.index, revision);
+        turn.outcome.touched.accounts.insert(agent);
     }
 
     pub(crate) fn forget_removed_accounts(&mut self, turn: &mut Turn) {
         self.accounts.retain(|agent, _| {
-            let exists = self.directory.agents.contains_key(agent);
+            let exists =
+                self.directory.agents.contains_key(agent) || self.published.remembers(agent);
             if !exists {
                 turn.outcome.touched.accounts.insert(agent.clone());
             }

@@ -47,6 +47,7 @@ mod ivr;
 mod legs;
 mod metering;
 mod nodes;
+mod objects;
 mod offer;
 mod park;
 mod passwords;

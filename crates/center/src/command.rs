@@ -147,6 +147,10 @@ pub enum Command {
     Revoke(crate::revocation::Revocation),
     /// Emergency numbers take these routes from now on.
     SetEmergencyRoutes(crate::emergency::Routes),
+    /// Somebody changes people or settings.
+    ChangeObjects(Box<crate::objects::ChangeSet>),
+    /// A session has begun, or has renewed its token.
+    NoteSignIn(AgentId, Box<crate::sign_ins::SignIn>),
 }
 
 /// Why bytes are not a command.
@@ -209,6 +213,7 @@ impl Command {
             Self::Desk { agent, id, .. } => Some((agent, id)),
             Self::Entry(of) if of.care != Care::Repeatable => Some((of.by.as_ref()?, &of.id)),
             Self::Publish(of) => Some((&of.agent, &of.command)),
+            Self::ChangeObjects(of) => Some((&of.by, &of.command)),
             _ => None,
         }
     }

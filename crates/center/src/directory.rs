@@ -11,6 +11,7 @@ mod distribution;
 mod hours;
 mod mend;
 mod numbers;
+mod patch;
 mod plan;
 mod route;
 
@@ -26,6 +27,7 @@ pub use distribution::{
     CallerClass, Detours, Distribution, LEVEL_MAX, Member, RINGS_MAX, Ring, SKILLS_MAX, Skills,
     Staffing, WEIGHT_MAX, meets,
 };
+pub use patch::{DirectoryPatch, differences};
 pub use plan::{Asked, Choice, Finding, Misfit, Plan, Rule};
 pub use route::{NumberPattern, Route};
 
@@ -434,6 +436,12 @@ impl Directory {
     #[must_use]
     pub fn hash(&self) -> u64 {
         crate::hash::of_value(self)
+    }
+
+    /// Whether no configuration has been applied yet. Even an empty one sets the grace of sessions.
+    #[must_use]
+    pub fn is_unset(&self) -> bool {
+        self.session_grace_seconds == 0 && self.numbers.is_empty() && self.agents.is_empty()
     }
 
     /// Whether a phone may register under this name: an agent's own, or that of a desk.

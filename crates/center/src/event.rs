@@ -390,6 +390,11 @@ pub enum Happened {
         /// Its priority now.
         priority: u8,
     },
+    /// A person was added, changed or removed, and no other settings have changed.
+    PersonChanged {
+        /// Who.
+        agent: AgentId,
+    },
 }
 
 /// Everything that a screen shows of a call.

@@ -47,8 +47,16 @@ pub struct Touched {
     pub served: BTreeSet<Arc<str>>,
     /// What trunks carried lately, and which rest.
     pub trunks: BTreeSet<Arc<str>>,
-    /// The directory.
+    /// The directory. From version 6 on, its people and numbers are listed apart.
     pub directory: bool,
+    /// People in the directory.
+    pub people: BTreeSet<AgentId>,
+    /// Numbers in the directory.
+    pub numbers: BTreeSet<Arc<str>>,
+    /// Objects, and with them the revision.
+    pub objects: BTreeSet<crate::objects::ObjectKey>,
+    /// People whose list of sessions has changed.
+    pub sign_ins: BTreeSet<AgentId>,
     /// The emergency routes and calls.
     pub emergency: bool,
     /// The version that is written: everything is stored anew.
@@ -89,6 +97,10 @@ impl Touched {
         self.served.extend(more.served.iter().cloned());
         self.trunks.extend(more.trunks.iter().cloned());
         self.directory |= more.directory;
+        self.people.extend(more.people.iter().cloned());
+        self.numbers.extend(more.numbers.iter().cloned());
+        self.objects.extend(more.objects.iter().cloned());
+        self.sign_ins.extend(more.sign_ins.iter().cloned());
         self.emergency |= more.emergency;
         self.version |= more.version;
         self.results.extend(more.results.iter().cloned());

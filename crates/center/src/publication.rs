@@ -1,11 +1,7 @@
-//! Configurations that people publish at the desk, in place of the files of the nodes.
+//! Which configuration is in force: the nodes' files, or what administrators have published.
 //!
-//! The centre does not read what they wrote. The node at which somebody publishes makes a
-//! [`Directory`] of it; here it is decided whether it was made of what still holds. What was published
-//! when and by whom stands in the records.
-//!
-//! One text and its directory are one command. Commands for single queues and agents would be a second
-//! definition of each section, and a change of several things could come into force in part.
+//! Up to version 5, a publication is one whole text. From version 6 on it is [`crate::objects`], and [`Publication`] only
+//! returns to the files.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -15,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Directory;
 use crate::ids::{AgentId, CommandId, Index, Millis};
+use crate::objects::{ObjectKey, Objects, PERSON};
 
 /// Bytes of a published text, which has the queues, agents, numbers and what else is no flow: 20,000 agents with
 /// a number each. It stands in the log beside the directory that is made of it.
@@ -46,11 +43,25 @@ impl fmt::Debug for Written {
 pub struct Published {
     /// The index of its publication; 0: nothing is published, and the files of the nodes hold.
     pub revision: Index,
-    /// What people wrote.
+    /// The whole text, until the first change set replaces it.
     pub text: Written,
+    /// They are kept while the files are in force, so that their ids stay taken. Each is stored under its own key.
+    #[serde(skip)]
+    pub objects: Arc<Objects>,
 }
 
 impl Published {
+    /// Whether the objects are in force.
+    #[must_use]
+    pub fn has_objects_in_force(&self) -> bool {
+        !self.is_none() && self.text.0.is_empty()
+    }
+
+    /// Whether this person has an object, so that they can be restored after a removal.
+    pub(crate) fn remembers(&self, person: &AgentId) -> bool {
+        self.objects.contains_key(&ObjectKey::new(PERSON, person.as_str()))
+    }
+
     /// Whether the files of the nodes hold.
     #[must_use]
     pub fn is_none(&self) -> bool {

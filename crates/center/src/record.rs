@@ -55,6 +55,8 @@ pub enum Record {
     Moved(Box<crate::task::Moved>),
     /// The log's time was set.
     ClockSet(crate::clock::Jump),
+    /// Somebody changed people or settings.
+    ObjectsChanged(Box<crate::objects::ObjectsChanged>),
 }
 
 /// A stretch of time.

@@ -1,6 +1,6 @@
 //! Sessions that were signed out. Nodes refuse their tokens, which are otherwise valid until they expire. Since version 6.
 //!
-//! Signing in writes nothing, so that it works without a majority. Only signing out does.
+//! A session needs no entry to be valid, so that signing in works without a majority.
 
 use serde::{Deserialize, Serialize};
 

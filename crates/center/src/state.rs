@@ -66,6 +66,7 @@ pub struct Center {
     pub(crate) own_passwords: BTreeMap<AgentId, OwnPassword>,
     pub(crate) accounts: BTreeMap<AgentId, crate::account::Account>,
     pub(crate) revoked: BTreeMap<AgentId, crate::revocation::Revoked>,
+    pub(crate) sign_ins: BTreeMap<AgentId, Vec<crate::sign_ins::SignIn>>,
     pub(crate) tasks: Tasks,
     pub(crate) dialer: crate::dialer::Dialer,
     pub(crate) fraud: crate::fraud::Fraud,

@@ -107,6 +107,10 @@ mod tag {
     /// Of version 6.
     pub(super) const REVOKED: u8 = b'X';
     pub(super) const EMERGENCY: u8 = b'E';
+    pub(super) const PERSON: u8 = b'e';
+    pub(super) const NUMBER: u8 = b'u';
+    pub(super) const OBJECT: u8 = b'O';
+    pub(super) const SIGN_INS: u8 = b'I';
     /// Of version 7.
     #[cfg(feature = "next-version")]
     pub(super) const REHEARSED: u8 = b'v';
@@ -169,8 +173,11 @@ impl Center {
         for (agent, slot) in &touched.results {
             pairs.push((result_key(agent, *slot), self.stored_result(agent, *slot)));
         }
+        self.push_objects(&mut pairs, touched);
         if touched.directory {
             self.push_directory(&mut pairs);
+        } else if !touched.objects.is_empty() && self.published.has_objects_in_force() {
+            push_chunks(&mut pairs, &[tag::PUBLISHED], &encode(&self.published));
         }
         pairs.push((vec![tag::COUNTS], Some(encode(&self.counts))));
         if self.version() >= 5 {
@@ -192,17 +199,37 @@ impl Center {
         for id in &touched.revoked {
             pairs.push((key(tag::REVOKED, id.as_str()), self.revoked.get(id).map(encode)));
         }
+        for id in &touched.sign_ins {
+            pairs.push((key(tag::SIGN_INS, id.as_str()), self.sign_ins.get(id).map(encode)));
+        }
         for id in &touched.accounts {
             pairs.push((key(tag::ACCOUNT, id.as_str()), self.accounts.get(id).map(encode)));
+        }
+    }
+
+    fn push_objects(&self, pairs: &mut Vec<Change>, touched: &Touched) {
+        if self.version() < 6 {
+            return;
+        }
+        for id in &touched.people {
+            pairs.push((key(tag::PERSON, id.as_str()), self.directory.agents.get(id).map(encode)));
+        }
+        for number in &touched.numbers {
+            pairs.push((key(tag::NUMBER, number), self.directory.numbers.get(number).map(encode)));
+        }
+        let objects =
+            touched.objects.iter().filter_map(|key| self.published.objects.get_key_value(key));
+        for (key, object) in objects {
+            push_chunks(pairs, &[vec![tag::OBJECT], encode(key)].concat(), &encode(object));
         }
     }
 
     fn push_directory(&self, pairs: &mut Vec<Change>) {
         for (tag, bytes, chunks_max) in self.in_chunks() {
             let first = pairs.len();
-            push_chunks(pairs, tag, &bytes);
+            push_chunks(pairs, &[tag], &bytes);
             let leftovers = pairs.len() - first..chunks_max;
-            pairs.extend(leftovers.map(|number| (chunk_key(tag, number), None)));
+            pairs.extend(leftovers.map(|number| (chunk_key(&[tag], number), None)));
         }
         pairs.extend(self.stored_sites());
         pairs.extend(self.numbering());
@@ -256,8 +283,13 @@ impl Center {
         let roster = &*self.tasks.roster;
         let roster = if *roster == Roster::default() { vec![] } else { encode(roster) };
         let published = if self.published.is_none() { vec![] } else { encode(&self.published) };
+        let directory = if self.version() >= 6 {
+            encode(&self.directory.rest())
+        } else {
+            encode(&*self.directory)
+        };
         [
-            (tag::DIRECTORY, encode(&*self.directory), CHUNKS_MAX),
+            (tag::DIRECTORY, directory, CHUNKS_MAX),
             (tag::PUBLISHED, published, PUBLISHED_CHUNKS_MAX),
             (tag::ROSTER, roster, ROSTER_BYTES_MAX.div_ceil(CHUNK_BYTES)),
         ]
@@ -292,6 +324,10 @@ impl Center {
             dialer: self.dialer.keys().collect(),
             fraud: self.fraud.keys().collect(),
             directory: true,
+            people: self.directory.agents.keys().cloned().collect(),
+            numbers: self.directory.numbers.keys().cloned().collect(),
+            objects: self.published.objects.keys().cloned().collect(),
+            sign_ins: self.sign_ins.keys().cloned().collect(),
             emergency: true,
             version: false,
             results: self
@@ -306,7 +342,7 @@ impl Center {
     fn pairs(&self) -> Vec<Change> {
         let mut pairs = self.changed(&Touched { directory: false, ..self.everything() });
         for (tag, bytes, _) in self.in_chunks() {
-            push_chunks(&mut pairs, tag, &bytes);
+            push_chunks(&mut pairs, &[tag], &bytes);
         }
         pairs.extend(self.stored_sites().filter(|(_, value)| value.is_some()));
         pairs.extend(self.numbering());
@@ -440,15 +476,15 @@ fn result_key(agent: &AgentId, slot: u8) -> Vec<u8> {
     [&[tag::RESULT], agent.as_str().as_bytes(), &[0, slot]].concat()
 }
 
-fn push_chunks(pairs: &mut Vec<Change>, tag: u8, bytes: &[u8]) {
+fn push_chunks(pairs: &mut Vec<Change>, prefix: &[u8], bytes: &[u8]) {
     let count = count(bytes.chunks(CHUNK_BYTES).len());
     for (number, bytes) in bytes.chunks(CHUNK_BYTES).enumerate() {
-        pairs.push((chunk_key(tag, number), Some(encode(&Chunk { count, bytes }))));
+        pairs.push((chunk_key(prefix, number), Some(encode(&Chunk { count, bytes }))));
     }
 }
 
-fn chunk_key(tag: u8, number: usize) -> Vec<u8> {
-    [&[tag][..], &count(number).to_be_bytes()].concat()
+fn chunk_key(prefix: &[u8], number: usize) -> Vec<u8> {
+    [prefix, &count(number).to_be_bytes()].concat()
 }
 
 fn count(of: usize) -> u32 {

@@ -22,7 +22,6 @@ use tandem_records::recordings::{AccessQuery, accesses, deleted_at};
 use tandem_store::audit::KEY_MARK;
 
 use super::backend::{Freshness, read};
-use super::commands::require;
 use super::messages::may_hear;
 use super::page::{Page, rows};
 use super::records::reader;
@@ -149,7 +148,7 @@ impl<'a> Viewer<'a> {
         Ok(scope.holds(&self.record(id).await?, Annotations::default()))
     }
 
-    async fn refused(&self, action: Action, id: &RecordingId) -> ErrorBody {
+    pub(crate) async fn refused(&self, action: Action, id: &RecordingId) -> ErrorBody {
         let what = Doing::Refused { action, recording: id.clone() };
         if let Err(error) = self.note(action, format!("refused {id}"), what).await {
             tracing::warn!(
@@ -203,10 +202,8 @@ pub(super) struct AccessesQuery {
 
 pub(super) async fn list(
     api: web::Data<Api>,
-    who: Who,
     query: web::Query<AccessesQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let AccessesQuery { from, to, agent, recording, limit, after } = query.into_inner();
     let place = |text: String| {
         let (index, recording) = text.split_once('-')?;

@@ -18,7 +18,7 @@ use tokio::task::spawn_blocking;
 use crate::backend::{Freshness, read};
 use crate::body::whole;
 use crate::errors;
-use crate::routes::Person;
+use crate::routes::Who;
 use crate::shared::Api;
 use crate::submit::{reader, stage, submit};
 
@@ -29,7 +29,7 @@ const ITEMS_TRIED_MAX: usize = 100;
 /// `POST /api/v1/files`.
 pub(crate) async fn upload(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     request: HttpRequest,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {

@@ -43,7 +43,8 @@ pub(super) async fn renew(
         Err(refusal) => by_cookie(&api, &request).await.ok_or(refusal)?,
     };
     require_renewable(&api, &claims, standing.role).await?;
-    let answer = standing.granted(&api, claims.agent, (claims.session, claims.session_ends)).await;
+    let answer =
+        standing.granted(&api, &request, claims.agent, (claims.session, claims.session_ends)).await;
     Ok(HttpResponse::Ok().cookie(session_cookie(&api, &request, &answer.token)).json(answer))
 }
 

@@ -11,7 +11,6 @@ use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::words::Role;
 use tandem_store::clock::{FutureRows, future_rows};
 
-use super::commands::require;
 use super::endpoint::{Content, Endpoint, get, post};
 use super::of_node::unavailable;
 use super::routes::Who;
@@ -62,13 +61,12 @@ pub struct ClockSet {
     pub future: Option<FutureRows>,
 }
 
-fn node(api: &Api, who: &Who) -> Result<Arc<Node>, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
+fn node(api: &Api) -> Result<Arc<Node>, ErrorBody> {
     Ok(api.backend.running().ok_or(Unavailable::Stopping)?)
 }
 
-async fn show(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
-    let node = node(&api, &who)?;
+async fn show(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
+    let node = node(&api)?;
     let clocks = node.replica.clocks().known.into_iter();
     Ok(HttpResponse::Ok().json(ClockView {
         cluster: node.replica.log_time(),
@@ -78,7 +76,7 @@ async fn show(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> 
 }
 
 async fn set(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
-    let node = node(&api, &who)?;
+    let node = node(&api)?;
     let jump = node.set_clock().await.map_err(|error| match error {
         SetClockError::NoAgreement => ErrorBody::new(ErrorCode::Conflict, error.to_string()),
         SetClockError::Proposal(error) => unavailable(error).into(),

@@ -74,6 +74,7 @@ async fn try_run(
     who: &Claims,
     frame: &CommandFrame,
 ) -> Result<(Index, Reply), ErrorBody> {
+    crate::authorize::require_writable(who)?;
     let command = match who.role {
         Role::Service => {
             let id = command_id(api, &frame.id, frame.after).await?;

@@ -4,24 +4,24 @@
 //! A draft is the client's: nothing is kept here until it is published, and then it is only if it was made
 //! of what still holds.
 
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::publication::{NOTE_BYTES_MAX, Publication};
-use tandem_center::{Center, Command, Rejected, Reply};
-use tandem_node::publishing::{Draft, Fault, Judged, Publishable, Publisher};
+use tandem_center::objects::{Objects, PERSON};
+use tandem_center::publication::NOTE_BYTES_MAX;
+use tandem_center::{Center, Rejected, Reply};
+use tandem_node::publishing::{Draft, Fault, Judged, Publisher};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::words::Role;
 use tandem_records::revisions;
 use tandem_records::revisions::RevisionView;
 use tandem_settings::config::edits::{Edit, EditError, edited};
-use tandem_settings::config::published;
+use tandem_settings::config::{objects, published};
 
 use super::backend::{Backend, Freshness, read};
 use super::body::json;
-use super::commands::require;
 use super::errors::{draft_has_faults, draft_not_toml};
 use super::page::{Page, rows};
 use super::routes::{Who, described, text_of};
@@ -39,6 +39,9 @@ pub struct Edition {
     /// Its revision, to be sent when another one is published; 0: the files of the nodes are in
     /// force.
     pub revision: u64,
+    /// The ids of archived objects, by kind. Give new objects other ids.
+    #[serde(default)]
+    pub archived: BTreeMap<String, Vec<String>>,
     /// Its texts and entries.
     #[serde(flatten)]
     pub judged: Judged,
@@ -96,9 +99,17 @@ pub struct PublishedAs {
 #[serde(deny_unknown_fields, default)]
 pub(super) struct RevisionsQuery {
     /// The number of rows, 1,000 at most; 100 by default.
-    limit: Option<usize>,
+    pub(crate) limit: Option<usize>,
     /// The `next` of the previous page.
-    after: Option<u64>,
+    pub(crate) after: Option<u64>,
+}
+
+/// How a revision is read.
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub(super) struct RevisionQuery {
+    /// Takes the people, teams and roles from the configuration in force, so that restoring it changes nobody's account.
+    keep_people: bool,
 }
 
 /// Does something at this node's publisher that takes the processor for a while.
@@ -112,10 +123,19 @@ pub(crate) async fn at_publisher<T: Send + 'static>(
     work.map_err(|_| ErrorBody::new(ErrorCode::Internal, "the configuration was not looked at"))
 }
 
-pub(super) async fn present(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
-    let (revision, judged) = at_publisher(&*api.backend, Publisher::present).await?;
-    Ok(HttpResponse::Ok().json(Edition { revision, judged }))
+pub(super) async fn present(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
+    let edition = at_publisher(&*api.backend, |publisher| {
+        let (current, mut archived) = (publisher.current(), BTreeMap::<_, Vec<_>>::new());
+        let removed = current
+            .objects
+            .iter()
+            .filter(|(key, of)| of.is_archived && objects::Kind::named(&key.kind).is_some());
+        for (key, _) in removed {
+            archived.entry(key.kind.to_string()).or_default().push(key.id.to_string());
+        }
+        Edition { revision: current.revision, archived, judged: publisher.export(&current) }
+    });
+    Ok(HttpResponse::Ok().json(edition.await?))
 }
 
 /// Edits a draft and says what is wrong with it. An edit that cannot be made leaves the draft as it was.
@@ -124,7 +144,6 @@ pub(super) async fn judge(
     who: Who,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let Changes { mut draft, edits } = json(&who.0, payload, (DRAFT_BYTES_MAX, "a draft")).await?;
     for Change { flow, edit } in edits {
         let text = match &flow {
@@ -137,7 +156,9 @@ pub(super) async fn judge(
         };
         *text = edited(text, &[edit]).map_err(wrong)?;
     }
-    let judged = at_publisher(&*api.backend, move |publisher| publisher.judge(draft)).await?;
+    let judged =
+        at_publisher(&*api.backend, move |publisher| publisher.judge(&publisher.current(), draft))
+            .await?;
     Ok(HttpResponse::Ok().json(judged))
 }
 
@@ -147,7 +168,6 @@ pub(super) async fn publish(
     who: Who,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let ToPublish { over, draft, note, command } =
         json(&who.0, payload, (DRAFT_BYTES_MAX, "a draft")).await?;
     if note.len() > NOTE_BYTES_MAX {
@@ -157,32 +177,34 @@ pub(super) async fn publish(
     let id = id.unwrap_or_else(|| format!("{:032x}", rand::random::<u128>()));
     let command =
         request_ids::for_center(&api, &who.0, (&id, None), &(over, &draft, &note)).await?;
+    // The draft is compared with what this node has, which may be behind the one that the client has read.
+    if read(&*api.backend, Freshness::Local, |center| center.published().revision).await? != over {
+        read(&*api.backend, Freshness::Linear, |_| ()).await?;
+    }
     let prepared = at_publisher(&*api.backend, move |publisher| match draft {
         Some(draft) => publisher.prepare(&draft),
         None => Ok(publisher.of_files()),
     });
-    let Publishable { text, directory } = match prepared.await? {
-        Ok(prepared) => prepared,
+    let command = match prepared.await? {
+        Ok(prepared) => prepared.command(who.0.agent_id(), command, over, &note),
         Err(faults) => return Err(why_not(&api, over, &faults).await?),
     };
-    let agent = who.0.agent_id();
-    let publication =
-        Publication { agent, command, over, text, note: note.as_str().into(), directory };
-    let command = Command::Publish(Box::new(publication));
     let Reply::Recorded { index } = submit_patiently(&api, command).await?.reply else {
         return Err(request_ids::request_id_reused());
     };
     crate::audit::describe(&request, Some(format!("revision={index} {note}")));
     tracing::info!(by = %who.0.agent, revision = index, over, "a configuration was published");
+    wait_for_features(&api, index).await;
+    Ok(HttpResponse::Ok().json(PublishedAs { revision: index }))
+}
+
+/// Lets a script use new channels and order types in its next request.
+pub(crate) async fn wait_for_features(api: &Api, revision: u64) {
     if let Some(node) = api.backend.running()
         && !node.wait_for_publication().await
     {
-        tracing::warn!(
-            revision = index,
-            "the published channels and order types are not in force yet"
-        );
+        tracing::warn!(revision, "the published channels and order types are not in force yet");
     }
-    Ok(HttpResponse::Ok().json(PublishedAs { revision: index }))
 }
 
 /// What was made of something else may be wrong only beside what holds now: then that is the reason.
@@ -198,10 +220,8 @@ async fn why_not(api: &Api, over: u64, faults: &[Fault]) -> Result<ErrorBody, Er
 
 pub(super) async fn history(
     api: web::Data<Api>,
-    who: Who,
     query: web::Query<RevisionsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let (after, limit) = (query.after, rows(query.limit));
     let reader = reader(&api, true).await?;
     let found = reader.ask(move |from| revisions::list(from, (after, limit + 1))).await?;
@@ -211,14 +231,25 @@ pub(super) async fn history(
 
 pub(super) async fn revision(
     api: web::Data<Api>,
-    who: Who,
     number: web::Path<u64>,
+    query: web::Query<RevisionQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let number = number.into_inner();
     let found = reader(&api, true).await?.ask(move |from| revisions::text(from, number)).await?;
     let missing = || errors::configuration_version_not_found(number);
-    Ok(HttpResponse::Ok().json(found.ok_or_else(missing)?))
+    let mut found = found.ok_or_else(missing)?;
+    if query.keep_people {
+        let merge = move |publisher: &Publisher| {
+            let is_staff = |kind: &str| [PERSON, "team", "custom_role"].contains(&kind);
+            let mut all = Objects::clone(&publisher.current().objects);
+            all.retain(|key, _| is_staff(&key.kind));
+            let old = objects::imported(&Objects::new(), &found.text, &BTreeMap::new());
+            all.extend(old.into_iter().filter(|(key, _)| !is_staff(&key.kind)));
+            published::shown(&objects::text(&all))
+        };
+        found.text = at_publisher(&*api.backend, merge).await?;
+    }
+    Ok(HttpResponse::Ok().json(found))
 }
 
 pub(super) async fn schema() -> HttpResponse {

@@ -44,6 +44,7 @@ pub struct ApiKey {
     pub scopes: Vec<Permission>,
     pub acts_for: Vec<String>,
     pub expires: Millis,
+    pub read_only: bool,
 }
 
 /// What a request or a WebSocket presents, and where.
@@ -141,6 +142,7 @@ impl Credentials {
         let orphaned = || api_key_owner_removed(&key.name);
         let owner = key.owner.as_ref().ok_or_else(orphaned)?;
         let mut standing = person_named(api, owner).await?.ok_or_else(orphaned)?;
+        crate::grants::require_active(api, owner).await?;
         if !self.scopes.iter().any(|scope| key.scopes.contains(scope)) {
             return Err(match Vec::from_iter(self.scopes.iter().map(word)).join(", ") {
                 scopes if scopes.is_empty() => api_key_not_accepted(),
@@ -161,6 +163,7 @@ impl Credentials {
         let presets: BTreeMap<_, _> =
             Permission::presets(&key.scopes).into_iter().map(lower).collect();
         (who.grant.presets, who.grant.key) = (Some(presets), Some(key.name));
+        who.grant.is_read_only = key.read_only;
         Ok((who, standing))
     }
 }

@@ -12,7 +12,7 @@ use std::time::Duration;
 use actix_web::{HttpRequest, HttpResponse, web};
 use actix_ws::{AggregatedMessageStream, CloseCode};
 use tandem_center::{Happened, Index};
-use tandem_node::events::{CannotResume, Follower, Logged, Scope};
+use tandem_node::events::{CannotResume, ConfigurationChanges, Follower, Logged, Scope};
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::frame::{
@@ -169,9 +169,9 @@ struct Conversation {
     /// What the log-in rested on.
     standing: Standing,
     credentials: Credentials,
-    directories: watch::Receiver<u64>,
+    directories: watch::Receiver<ConfigurationChanges>,
     /// Which of them the client's rights were looked at under.
-    directory: u64,
+    directory: ConfigurationChanges,
     /// The client is to be shown what it sees now.
     sees_anew: bool,
     scope: Scope,
@@ -406,6 +406,8 @@ impl Conversation {
             }
             for at_index in events.chunk_by(|left, right| left.index == right.index) {
                 let mut told = frame_of(at_index, self.wanted.as_ref());
+                self.sees_anew |=
+                    told.events.iter().any(|of| matches!(of, EventView::Reconfigured));
                 if !told.events.is_empty() && self.who.role != Role::Handler {
                     for feature in self.api.config.features.0 {
                         feature.introduce(&self.api, &self.who.agent, &mut told.events).await;
@@ -436,6 +438,9 @@ impl Conversation {
         if directory == self.directory {
             return Ok(());
         }
+        // A service would be asked its open questions again.
+        self.sees_anew |=
+            directory.general != self.directory.general && self.who.role != Role::Service;
         self.directory = directory;
         self.check_rights(socket).await?;
         self.resolve_again().await
@@ -443,12 +448,12 @@ impl Conversation {
 
     async fn resolve_again(&mut self) -> Result<(), End> {
         let who = self.who.clone();
-        let said = self.wanted.take().map(|wanted| wanted.said).unwrap_or_default();
+        let before = self.wanted.take();
+        let said = before.as_ref().map(|wanted| wanted.said.clone()).unwrap_or_default();
         let wanted =
             read(&*self.api.backend, Freshness::Local, move |c| Wanted::left_of(&said, &who, c));
         self.wanted = wanted.await.map_err(|_| End::Close(CloseReason::GoingAway))?;
-        // Of programs it would be asked again what they are asked already.
-        self.sees_anew = self.who.role != Role::Service;
+        self.sees_anew |= self.wanted != before;
         Ok(())
     }
 

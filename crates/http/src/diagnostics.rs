@@ -14,7 +14,6 @@ use tandem_records::query::CdrQuery;
 use tandem_store::sql::sql_time;
 
 use crate::backend::{Freshness, read};
-use crate::commands::require;
 use crate::endpoint::{Content, Endpoint, get};
 use crate::page::Page;
 use crate::records::reader;
@@ -82,7 +81,6 @@ async fn sip_trace(
     who: Who,
     id: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let id = CallId::parse(&id)?;
     let live = read(&*api.backend, Freshness::Local, move |center| {
         center.call(id).map(|call| call.arrived)
@@ -120,7 +118,6 @@ async fn of_call(
     who: Who,
     id: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Agent)?;
     let id = CallId::parse(&id)?;
     record(&api, &who.0, id).await?.ok_or_else(|| errors::call_unknown(id))?;
     let legs = reader(&api).await?.ask(move |db| audio_quality::of_call(db, id)).await?;
@@ -133,7 +130,6 @@ async fn report(
     who: Who,
     query: web::Query<AudioQualityQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let (from, to) = (query.from.map_or(0, sql_time), query.to.map_or(i64::MAX, sql_time));
     let mut items = reader(&api).await?.ask(move |db| audio_quality::report(db, from, to)).await?;
     if let Some(reach) = reach(&api, &who.0).await? {

@@ -14,7 +14,6 @@ use tandem_settings::config::web::CallPage;
 
 use super::endpoint::{Content, Endpoint, get};
 use super::page::Page;
-use super::routes::Who;
 use super::sessions::servers;
 use super::shared::Api;
 use super::{origins, pages};
@@ -78,6 +77,6 @@ pub(super) fn call_pages(api: &Api) -> Vec<CallPage> {
     api.backend.running().map(|node| node.in_force().config.call_page.clone()).unwrap_or_default()
 }
 
-async fn list_call_pages(api: web::Data<Api>, _: Who) -> HttpResponse {
+async fn list_call_pages(api: web::Data<Api>) -> HttpResponse {
     HttpResponse::Ok().json(Page { items: call_pages(&api), next: None })
 }

@@ -2,6 +2,7 @@
 
 use actix_web::Route;
 use schemars::{Schema, SchemaGenerator};
+use tandem_center::recordings::Action;
 use tandem_protocol::words::Role;
 
 type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
@@ -16,8 +17,12 @@ pub struct Endpoint {
     pub name: Option<&'static str>,
     /// Its tag, if that is not the first word of its path.
     pub tag: Option<&'static str>,
-    /// Who is let in. The handler checks it.
+    /// Who is let in. The router enforces a token's role; the handler checks any other proof.
     pub authorization: Authorization,
+    /// Whether it can change something, so that a read-only key is refused.
+    pub writes: bool,
+    /// What it does to the recording in its path, whose own access log then also has the refusals.
+    pub recording_action: Option<Action>,
     /// The parameters of its path that are integers. The others are strings.
     pub integers: &'static [&'static str],
     pub query: Option<SchemaOf>,
@@ -49,6 +54,8 @@ impl Method {
 /// What a request proves its sender with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Authorization {
+    /// The default: every request is refused.
+    Nobody,
     /// Nothing, or something that OpenAPI cannot describe.
     Public,
     /// A token of at least this role.
@@ -96,7 +103,9 @@ pub const fn get(path: &'static str, summary: &'static str, handler: fn() -> Rou
         summary,
         name: None,
         tag: None,
-        authorization: Authorization::Public,
+        authorization: Authorization::Nobody,
+        writes: false,
+        recording_action: None,
         integers: &[],
         query: None,
         body: None,
@@ -106,20 +115,33 @@ pub const fn get(path: &'static str, summary: &'static str, handler: fn() -> Rou
 }
 
 pub const fn post(path: &'static str, summary: &'static str, handler: fn() -> Route) -> Endpoint {
-    Endpoint { method: Method::Post, ..get(path, summary, handler) }
+    Endpoint { method: Method::Post, writes: true, ..get(path, summary, handler) }
 }
 
 pub const fn delete(path: &'static str, summary: &'static str, handler: fn() -> Route) -> Endpoint {
-    Endpoint { method: Method::Delete, ..get(path, summary, handler) }
+    Endpoint { method: Method::Delete, writes: true, ..get(path, summary, handler) }
 }
 
 pub const fn put(path: &'static str, summary: &'static str, handler: fn() -> Route) -> Endpoint {
-    Endpoint { method: Method::Put, ..get(path, summary, handler) }
+    Endpoint { method: Method::Put, writes: true, ..get(path, summary, handler) }
 }
 
 impl Endpoint {
     pub const fn of_role(self, role: Role) -> Self {
         self.authorized_by(Authorization::Token(role))
+    }
+
+    pub const fn public(self) -> Self {
+        self.authorized_by(Authorization::Public)
+    }
+
+    /// For a query that needs a body.
+    pub const fn only_reads(self) -> Self {
+        Self { writes: false, ..self }
+    }
+
+    pub(crate) const fn acts_on_recording(self, action: Action) -> Self {
+        Self { recording_action: Some(action), ..self }
     }
 
     pub const fn authorized_by(self, authorization: Authorization) -> Self {

@@ -95,6 +95,15 @@ pub trait Feature: Service {
         Ok(())
     }
 
+    /// Mails a secret to a colleague without storing it, if it has a mailbox. The error says why the mail may not arrive.
+    fn mail_secret<'a>(
+        &self,
+        _api: &'a Api,
+        _mail: &'a SecretMail,
+    ) -> Option<LocalBoxFuture<'a, Result<(), String>>> {
+        None
+    }
+
     /// Lets a visitor of a web site open a phone, if it has visitors. Answers their name and the number that they may call.
     fn admit_caller<'a>(
         &self,
@@ -103,6 +112,20 @@ pub trait Feature: Service {
     ) -> Option<LocalBoxFuture<'a, Result<(AgentId, String), ErrorBody>>> {
         None
     }
+}
+
+/// The secret of a password link begins with this, so that it can be removed from replies to a shared mailbox.
+pub const LINK_SECRET_PREFIX: &str = "tdmlink";
+
+/// A mail with a password link.
+#[derive(Debug)]
+pub struct SecretMail {
+    /// Its recipient.
+    pub to: String,
+    /// Its subject.
+    pub subject: String,
+    /// Its plain text.
+    pub text: tandem_settings::config::types::Secret,
 }
 
 /// Somebody without a login who opens a phone.

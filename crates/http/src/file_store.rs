@@ -9,10 +9,8 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use tandem_files::{Asked, CheckError, Key, PAGE_MAX, Report};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
 use tandem_records::file_list::{self, FileList, FileListCommand};
 
-use super::commands::require;
 use super::routes::{Who, bad_request};
 use super::shared::Api;
 use super::submit;
@@ -65,14 +63,12 @@ pub(super) async fn answer(
     }
 }
 
-pub(super) async fn check(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
+pub(super) async fn check(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let report = api.backend.files().check(None, CHECK_WAIT).await.map_err(refusal)?;
     Ok(HttpResponse::Ok().json(report))
 }
 
 pub(super) async fn accept_loss(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let files = api.backend.files();
     let report = files.check(None, CHECK_WAIT).await.map_err(refusal)?;
     record_loss(&api, &who.0, &report.lost_files).await?;

@@ -14,10 +14,8 @@ use tandem_center::flow::{
     Operation, Position, Prompt, Variables,
 };
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::words::Role;
 
 use super::body::json;
-use super::commands::require;
 use super::configuration::DRAFT_BYTES_MAX;
 use super::flow_trial_speech::{TrialListening, typed};
 use super::routes::Who;
@@ -189,7 +187,6 @@ pub(super) async fn tried(
     who: Who,
     body: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let trial: FlowTrial = json(&who.0, body, (DRAFT_BYTES_MAX, "a trial")).await?;
     if trial.deeds.len() > DEEDS_MAX {
         return Err(errors::flow_test_too_long(DEEDS_MAX));

@@ -7,13 +7,11 @@ use tandem_center::flow;
 use tandem_media::clip::Clip;
 use tandem_node::speech::clip::{ClipError, recognize};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::words::Role;
 use tandem_speech_api::{Expect, Listen};
 use tandem_speech_text::heard::phrases::{Found, Menu};
 use tandem_speech_text::heard::{clean, digits};
 
 use super::body::whole;
-use super::commands::require;
 use super::routes::Who;
 use super::shared::Api;
 use crate::errors;
@@ -81,7 +79,6 @@ pub(super) async fn recognized(
     query: web::Query<TrialListening>,
     body: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let file = whole(&who.0, body, (BYTES_MAX, "a recording")).await?;
     let clip = tokio::task::spawn_blocking(move || Clip::from_wav(&file)).await;
     let clip = clip.map_err(|error| ErrorBody::new(ErrorCode::Internal, error.to_string()))?;

@@ -15,7 +15,6 @@ use tandem_settings::config::fraud::LimitScope;
 
 use super::backend::{Freshness, read};
 use super::body;
-use super::commands::require;
 use super::endpoint::{Content, Endpoint, delete, get, post};
 use super::page::Page;
 use super::routes::Who;
@@ -150,8 +149,7 @@ impl CallLimitsView {
     }
 }
 
-async fn usage(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
+async fn usage(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let now = api.backend.now();
     let view = read(&*api.backend, Freshness::Local, move |center| CallLimitsView::of(center, now));
     Ok(HttpResponse::Ok().json(view.await?))
@@ -162,7 +160,6 @@ async fn raise(
     who: Who,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let asked: RaiseCallLimit =
         body::json(&who.0, payload, (RAISE_BYTES_MAX, "the request")).await?;
     let account = Scope::from(asked.per).account(&asked.name);
@@ -173,7 +170,7 @@ async fn raise(
     let (raises, by) = (asked.raises.unwrap_or(so_far).saturating_add(1), who.0.agent_id());
     tracing::info!(%by, %account, raises, "an administrator raises a call limit");
     api.backend.submit(Command::Fraud(FraudCommand::Raise { account, raises, by })).await?;
-    usage(api, who).await
+    usage(api).await
 }
 
 fn raises_of(center: &Center, account: &Account, now: Millis) -> Option<u32> {
@@ -181,8 +178,7 @@ fn raises_of(center: &Center, account: &Account, now: Millis) -> Option<u32> {
     center.meters(now).find(|(of, _)| *of == account).map(|(_, meter)| meter.raises)
 }
 
-async fn bans(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
+async fn bans(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let mut bans: Vec<_> =
         read(&*api.backend, Freshness::Local, |center| center.bans().collect()).await?;
     bans.sort_by_key(|(_, ban)| Reverse(ban.until));
@@ -211,12 +207,11 @@ async fn lift(
     who: Who,
     address: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let address: IpAddr = address.parse().map_err(|_| ban_address_invalid())?;
     let command = Command::Fraud(FraudCommand::Lift(source_of(address)));
     if api.backend.submit(command).await?.reply == Reply::Already {
         return Err(ban_not_found(address));
     }
     tracing::info!(by = who.0.agent, %address, "an administrator has lifted a ban");
-    bans(api, who).await
+    bans(api).await
 }

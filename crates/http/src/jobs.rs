@@ -17,7 +17,7 @@ use super::backend::catch_up;
 use super::endpoint::{Content, Endpoint, get, post};
 use super::page::{Page, rows};
 use super::request_ids::request_id_reused;
-use super::routes::Person;
+use super::routes::Who;
 use super::shared::Api;
 use super::submit::{done, reader, submit};
 
@@ -68,7 +68,7 @@ pub struct StartJobQuery {
 
 async fn list(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<JobsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let owner = (who.role < Role::Administrator).then(|| who.agent.clone());
@@ -85,7 +85,7 @@ async fn list(
 
 async fn one(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     id: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
     let job = view(&api, *id).await?;
@@ -100,7 +100,7 @@ async fn one(
 
 async fn cancel(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     id: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
     // Where there is a job, all nodes can read the command.

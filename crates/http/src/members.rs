@@ -11,12 +11,10 @@ use serde::{Deserialize, Serialize};
 use tandem_center::NodeId;
 use tandem_cluster::driver::{ChangeError, MembershipChange};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 use tandem_replica::{ChangeFailed, Place};
 use tandem_settings::config::types::NodeNumber;
 
 use super::backend::{Cluster, Freshness};
-use super::commands::require;
 use super::file_store;
 use super::nodes::views;
 use super::page::Page;
@@ -66,7 +64,7 @@ pub(super) struct RemovalQuery {
     accept_loss: bool,
 }
 
-pub(super) async fn members(api: web::Data<Api>, _: Who) -> HttpResponse {
+pub(super) async fn members(api: web::Data<Api>) -> HttpResponse {
     let cluster = api.backend.cluster();
     let view = |member: &super::backend::Member| MemberView {
         node: member.node.0,
@@ -106,7 +104,6 @@ pub(super) async fn remove(
     node: web::Path<u64>,
     query: web::Query<RemovalQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let node = *node;
     let cluster = api.backend.cluster();
     if cluster.leader != Some(api.backend.node()) {
@@ -131,7 +128,6 @@ pub(super) async fn remove(
 }
 
 async fn change(api: &Api, who: &Who, change: MembershipChange) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let (what, node) = match &change {
         MembershipChange::AddLearner { node, .. } => ("added", *node),
         MembershipChange::Promote { node } => ("promoted", *node),

@@ -203,6 +203,7 @@ impl State {
             | Record::Handled(_)
             | Record::Access(_)
             | Record::Published(_)
+            | Record::ObjectsChanged(_)
             | Record::Forced(_)
             | Record::Agreed { .. }
             | Record::ClockSet(_)

@@ -9,10 +9,8 @@ use serde::{Deserialize, Serialize};
 use tandem_center::{Center, Command, NodeId, Reply};
 use tandem_node::drain::Left;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 
 use super::backend::{Freshness, read};
-use super::commands::require;
 use super::page::Page;
 use super::routes::Who;
 use super::shared::Api;
@@ -85,7 +83,7 @@ pub(super) async fn views(api: &Api, freshness: Freshness) -> Result<Vec<NodeVie
     Ok(all.into_iter().filter(is_here).collect())
 }
 
-pub(super) async fn nodes(api: web::Data<Api>, _: Who) -> Result<HttpResponse, ErrorBody> {
+pub(super) async fn nodes(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let items = views(&api, Freshness::Local).await?;
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
@@ -106,7 +104,6 @@ pub(super) async fn drain(
     node: web::Path<u64>,
     query: web::Query<DrainQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let node = NodeId(*node);
     let views = views(&api, Freshness::Linear).await?;
     if !query.leaves {
@@ -125,7 +122,6 @@ pub(super) async fn resume(
     who: Who,
     node: web::Path<u64>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let node = NodeId(*node);
     api.backend.submit(Command::Resume { node }).await?;
     tracing::info!(%node, by = who.0.agent, "a node is to take calls again");

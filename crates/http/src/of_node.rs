@@ -338,11 +338,7 @@ impl Backend for NodeBackend {
         if self.node.has_no_room() {
             reasons.push("the disk is full".to_owned());
         }
-        let configured = self.node.replica.read_local(|machine| {
-            let directory = machine.center().directory();
-            !directory.numbers.is_empty() || !directory.queues.is_empty()
-        });
-        if !configured {
+        if self.node.replica.read_local(|machine| machine.center().directory().is_unset()) {
             reasons.push("no directory yet".to_owned());
         }
         if reasons.is_empty() && self.node.features.preparation() == Preparation::Waiting {
@@ -353,6 +349,7 @@ impl Backend for NodeBackend {
 
     fn lacks(&self) -> Vec<String> {
         let mut lacks = lacks::of(&self.node.config);
+        lacks.extend(self.node.version_hold_warning());
         if self.node.features.preparation() == Preparation::Overdue {
             lacks.push(
                 "the channels and order types of this node's configuration are not in force: all nodes \

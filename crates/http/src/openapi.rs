@@ -106,6 +106,7 @@ fn operation(endpoint: &Endpoint, generator: &mut SchemaGenerator) -> Value {
         "tags": [names::tag(endpoint)],
         "summary": endpoint.summary,
         "security": match endpoint.authorization {
+            Authorization::Nobody => Value::Null,
             Authorization::Public => json!([]),
             Authorization::Token(_) => json!([{ "token": [] }]),
             Authorization::TokenOrCookie => json!([{ "token": [] }, { "cookie": [] }]),

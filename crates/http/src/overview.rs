@@ -15,10 +15,9 @@ use tandem_store::views::{EventKind, Requester, Totals, WaitingItems};
 use tokio::time::timeout;
 
 use crate::backend::{Freshness, read};
-use crate::commands::require;
 use crate::endpoint::{Content, Endpoint, get};
 use crate::messages::heard_by;
-use crate::routes::{Person, Who};
+use crate::routes::Who;
 use crate::shared::Api;
 use crate::subscription::reach;
 
@@ -83,7 +82,7 @@ pub async fn requesters(api: &Api, who: &Claims) -> Result<Vec<Requester>, Error
     Ok(all)
 }
 
-async fn events(api: web::Data<Api>, _: Person) -> HttpResponse {
+async fn events(api: web::Data<Api>) -> HttpResponse {
     let features = api.config.features.0.iter();
     let events = features.map(|of| FeatureEvents { feature: of.name(), events: of.events() });
     let of_jobs =
@@ -92,7 +91,6 @@ async fn events(api: web::Data<Api>, _: Person) -> HttpResponse {
 }
 
 async fn totals(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let reach = reach(&api, &who).await?;
     let answers = waiting(&api).await?.into_iter().zip(counted(&api).await?);
     let figures = answers.map(|((feature, mut waiting), (_, totals))| {

@@ -17,7 +17,7 @@ use tandem_settings::passwords::PASSWORD_BYTES_MAX;
 use super::commands::command_id;
 use super::errors;
 use super::rights::Standing;
-use super::routes::{Person, known_by};
+use super::routes::{Who, known_by};
 use super::sessions::submit_patiently;
 use super::shared::Api;
 use super::sign_in::require_renewable;
@@ -35,23 +35,23 @@ pub(super) struct NewPassword {
 /// `PUT /api/v1/password`.
 pub(super) async fn change(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     request: HttpRequest,
     body: web::Json<NewPassword>,
 ) -> Result<HttpResponse, ErrorBody> {
     let NewPassword { old, new } = body.into_inner();
-    check(&api, &new, &who.agent)?;
-    let known = known_by(&api, &request, &who.agent, old).await?;
+    let login = crate::grants::login_of(&api, &who.agent).await;
+    let hash = hash_new_password(&api, new, login.as_ref().unwrap_or(&who.agent))?;
+    let known = known_by(&api, &request, &who.agent_id(), old).await?;
     require_renewable(&api, &who, known.role).await?;
-    let hash = tokio::task::spawn_blocking(move || passwords::hash(&new)).await;
-    let hash = hash.map_err(|error| ErrorBody::new(ErrorCode::Internal, error.to_string()))?;
+    let hash = hash.await?;
     let from = PasswordHash(known.password.clone());
     let change = PasswordChange { from, to: PasswordHash(hash.as_str().into()) };
     replace_password(&api, who.agent_id(), change).await?;
     tracing::info!(agent = who.agent, "somebody has changed their password");
     let known = Standing { password: hash.into(), ..known };
     Ok(HttpResponse::Ok()
-        .json(known.granted(&api, who.agent, (who.session, who.session_ends)).await))
+        .json(known.granted(&api, &request, who.agent, (who.session, who.session_ends)).await))
 }
 
 /// Commits a new password, which ends the person's sessions.
@@ -65,6 +65,19 @@ pub async fn replace_password(
     submit_patiently(api, Order::ChangePassword { change: Box::new(change) }.by(agent, command))
         .await?;
     Ok(())
+}
+
+/// Refuses a weak password at once. The hash is only made when it is awaited.
+pub fn hash_new_password(
+    api: &Api,
+    new: Secret,
+    login: &str,
+) -> Result<impl Future<Output = Result<String, ErrorBody>> + use<>, ErrorBody> {
+    check(api, &new, login)?;
+    Ok(async move {
+        let hash = tokio::task::spawn_blocking(move || passwords::hash(&new)).await;
+        hash.map_err(|error| ErrorBody::new(ErrorCode::Internal, error.to_string()))
+    })
 }
 
 fn check(api: &Api, new: &Secret, name: &str) -> Result<(), ErrorBody> {

@@ -8,7 +8,6 @@ use tandem_protocol::error::ErrorBody;
 
 use super::backend::{Freshness, read};
 use super::page::Page;
-use super::routes::Who;
 use super::shared::Api;
 
 /// A shared phone.
@@ -35,7 +34,7 @@ impl PhoneView {
     }
 }
 
-pub(super) async fn phones(api: web::Data<Api>, _: Who) -> Result<HttpResponse, ErrorBody> {
+pub(super) async fn phones(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let now = api.backend.now();
     let all = read(&*api.backend, Freshness::Local, move |center| PhoneView::all(center, now));
     Ok(HttpResponse::Ok().json(Page { items: all.await?, next: None }))

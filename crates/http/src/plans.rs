@@ -13,11 +13,8 @@ use tandem_center::calendar::Zone;
 use tandem_center::directory::Asked;
 use tandem_center::{Center, Millis};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::words::Role;
 
 use super::backend::{Freshness, read};
-use super::commands::require;
-use super::routes::Who;
 use super::shared::Api;
 
 /// A possible call. It is sent in the body and not in the address, since proxies log addresses, and
@@ -54,10 +51,8 @@ pub struct WayView {
 
 pub(super) async fn try_route(
     api: web::Data<Api>,
-    who: Who,
     body: web::Json<Trial>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let Trial { from, to, at, site } = body.into_inner();
     let dialled = to.clone();
     let ways = move |center: &Center| {

@@ -10,12 +10,10 @@ use tandem_center::Wire;
 use tandem_media::clip::Clip;
 use tandem_node::attachments::read_prompt;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::words::Role;
 use tandem_records::prompts::{self, Change, PROMPT_BYTES_MAX, PROMPT_NAME_BYTES_MAX, Prompts};
 
 use super::attachments::{has_file_store, store};
 use super::body::whole;
-use super::commands::require;
 use super::page::Page;
 use super::routes::Who;
 use super::shared::Api;
@@ -37,18 +35,15 @@ impl Default for PromptQuery {
     }
 }
 
-pub(super) async fn list(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
+pub(super) async fn list(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let items = reader(&api, true).await?.ask(prompts::list).await?;
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
 
 pub(super) async fn file(
     api: web::Data<Api>,
-    who: Who,
     name: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let name = name.into_inner();
     let missing = errors::prompt_not_found(&name);
     let file = read_prompt(&reader(&api, true).await?, &api.backend.files(), &name).await?;
@@ -63,7 +58,6 @@ pub(super) async fn put(
     query: web::Query<PromptQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     check(&name)?;
     if !query.replace {
         let known = reader(&api, true).await?.ask(prompts::list).await?;
@@ -90,7 +84,6 @@ pub(super) async fn remove(
     who: Who,
     name: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     upload(&api, &who, name.into_inner(), Change::Remove).await
 }
 

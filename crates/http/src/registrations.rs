@@ -9,12 +9,9 @@ use tandem_center::{AgentId, Center, Millis};
 use tandem_node::refused_phones::Refusal;
 use tandem_node::registrations::decode;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 
 use super::backend::{Freshness, read};
-use super::commands::require;
 use super::page::Page;
-use super::routes::Who;
 use super::shared::Api;
 
 /// A phone that is registered or was refused. A person with several phones has several.
@@ -68,11 +65,7 @@ impl RegistrationView {
     }
 }
 
-pub(super) async fn registrations(
-    api: web::Data<Api>,
-    who: Who,
-) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
+pub(super) async fn registrations(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let now = api.backend.now();
     let refused = api.backend.refused_phones();
     let all = read(&*api.backend, Freshness::Local, move |center| {

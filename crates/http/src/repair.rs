@@ -4,9 +4,7 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_protocol::words::Role;
 
-use crate::commands::require;
 use crate::routes::Who;
 use crate::shared::Api;
 
@@ -30,7 +28,6 @@ pub(crate) async fn replace(
     who: Who,
     body: web::Json<ReplaceRecords>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let ReplaceRecords { node, from } = body.into_inner();
     let records = api.backend.running().ok_or(Unavailable::Store)?.replica.records().clone();
     let replaced = tokio::task::spawn_blocking(move || records.replace(node, from)).await;

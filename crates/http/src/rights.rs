@@ -16,7 +16,7 @@ use tandem_settings::config::staff::PHONE;
 use super::backend::{Freshness, read};
 use super::credentials::Credentials;
 use super::shared::Api;
-use crate::{errors, grants, sign_in, staff};
+use crate::{errors, grants, sign_in};
 
 /// What the directory says of somebody.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,19 +58,7 @@ impl Standing {
     }
 }
 
-/// Who sends a request, with the role that they now have in its area. It is their turn until the request is dropped.
-pub(super) async fn viewer(request: &HttpRequest) -> Result<Claims, ErrorBody> {
-    let (mut claims, _) = of_request(request).await?;
-    if let Some(api) = request.app_data::<web::Data<Api>>() {
-        claims = staff::at_route(api, request, claims);
-        let turn = api.guests().turn(&claims.agent).await?;
-        request.extensions_mut().insert(turn);
-        request.extensions_mut().insert(claims.role);
-    }
-    Ok(claims)
-}
-
-/// The same, and what that rests on.
+/// Who sends a request, and what that rests on.
 pub(super) async fn of_request(request: &HttpRequest) -> Result<(Claims, Standing), ErrorBody> {
     let api = request.app_data::<web::Data<Api>>();
     let api = api.ok_or_else(|| ErrorBody::new(ErrorCode::Internal, "no server"))?;
@@ -148,13 +136,14 @@ pub(super) async fn check(api: &Api, who: &Claims, before: &Standing) -> Result<
     }
 }
 
-/// Whether somebody who was removed, or given another role, is talking. Their phone stays open for the caller's sake.
+/// Whether somebody who was removed, suspended or given another role, is talking. Their phone stays open for the caller's sake.
 pub(super) async fn may_finish_call(api: &Api, who: &Claims, before: &Standing) -> bool {
     let (id, mark) = (who.agent_id(), before.mark());
+    let is_suspended = grants::require_active(api, &who.agent).await.is_err();
     let may = read(&*api.backend, Freshness::Local, move |center| {
         let state = center.agent(&id).map(|agent| &agent.state);
         matches!(state, Some(AgentState::Talking { .. } | AgentState::Held { .. }))
-            && Standing::of(center, &id).is_none_or(|now| now.mark() == mark)
+            && Standing::of(center, &id).is_none_or(|now| is_suspended || now.mark() == mark)
     });
     may.await.unwrap_or_default() && sign_in::require_running(api, who).await.is_ok()
 }

@@ -41,7 +41,8 @@ pub(super) fn configure(config: &mut web::ServiceConfig, features: FeatureList) 
         if entry.method != Method::Get && openapi::has_parameter(entry, request_ids::PARAMETER) {
             route = route.wrap(from_fn(request_ids::track));
         }
-        all = all.route(entry.path, route);
+        let enforce = move |request, next| super::authorize::enforce(entry, request, next);
+        all = all.route(entry.path, route.wrap(from_fn(enforce)));
     }
     for feature in features.0 {
         all = all.configure(|config| feature.pages(config));

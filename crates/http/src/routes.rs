@@ -5,11 +5,9 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 use std::time::Duration;
 
-use actix_web::dev::Payload;
 use actix_web::http::header::ContentType;
 use actix_web::web::Bytes;
-use actix_web::{FromRequest, HttpRequest, HttpResponse, web};
-use futures_util::future::{FutureExt as _, LocalBoxFuture};
+use actix_web::{HttpRequest, HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::{AgentId, CallId, Center, NodeId};
@@ -24,6 +22,7 @@ use tandem_settings::config::staff::PHONE;
 use tandem_settings::config::types::Secret;
 use tokio::time::timeout;
 
+pub use super::authorize::Who;
 use super::backend::{Freshness, Readiness, read};
 use super::cdr_view::CdrView;
 use super::client_address::neighbours;
@@ -31,7 +30,7 @@ use super::commands::{self, require};
 use super::errors;
 use super::login::LoginError;
 use super::page::{CallsQuery, CdrsQuery, Page, ReadQuery};
-use super::rights::{Standing, unsure, viewer};
+use super::rights::{Standing, unsure};
 use super::scrape;
 use super::shared::Api;
 use super::sign_in::{Identified, audited};
@@ -44,57 +43,11 @@ pub fn bad_request(error: &dyn std::error::Error) -> ErrorBody {
     ErrorBody::new(ErrorCode::BadRequest, error.to_string())
 }
 
-/// Which person of the call centre asks, by the token in `Authorization`.
-#[derive(Debug)]
-pub struct Who(pub Claims);
-
-/// Who asks, be it a person or a program of a service.
-pub(super) struct Anybody(pub(super) Claims);
-
-impl FromRequest for Who {
-    type Error = ErrorBody;
-    type Future = LocalBoxFuture<'static, Result<Self, ErrorBody>>;
-
-    fn from_request(request: &HttpRequest, _: &mut Payload) -> Self::Future {
-        let request = request.clone();
-        let who = async move {
-            let claims = viewer(&request).await?;
-            require(&claims, Role::Agent)?;
-            Ok(Self(claims))
-        };
-        who.boxed_local()
-    }
-}
-
-/// Which person asks, be it one who only works on orders.
-#[derive(Debug)]
-pub struct Person(pub Claims);
-
-impl FromRequest for Person {
-    type Error = ErrorBody;
-    type Future = LocalBoxFuture<'static, Result<Self, ErrorBody>>;
-
-    fn from_request(request: &HttpRequest, payload: &mut Payload) -> Self::Future {
-        let person = |Anybody(who)| require(&who, Role::Handler).map(|()| Self(who));
-        Anybody::from_request(request, payload).map(move |who| who.and_then(person)).boxed_local()
-    }
-}
-
-impl FromRequest for Anybody {
-    type Error = ErrorBody;
-    type Future = LocalBoxFuture<'static, Result<Self, ErrorBody>>;
-
-    fn from_request(request: &HttpRequest, _: &mut Payload) -> Self::Future {
-        let request = request.clone();
-        async move { viewer(&request).await.map(Self) }.boxed_local()
-    }
-}
-
 /// A log-in.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct LoginRequest {
-    /// The name.
+    /// The login, or the mail address.
     user: String,
     /// The password.
     password: Secret,
@@ -109,8 +62,11 @@ pub struct LoginAnswer {
     pub token: String,
     /// When the token expires, in Unix milliseconds.
     pub expires: u64,
-    /// The name.
+    /// The person's permanent id.
     pub agent: String,
+    /// Their login, if it differs from the id.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub login: Option<String>,
     /// The name for people.
     pub name: String,
     /// What the person may do. Of a custom role: what it may do at the phone and on the live floor.
@@ -137,16 +93,13 @@ pub(super) async fn login(
 pub(super) async fn known_by(
     api: &Api,
     request: &HttpRequest,
-    user: &str,
+    agent: &AgentId,
     password: Secret,
 ) -> Result<Standing, ErrorBody> {
     let wrong = errors::login_wrong;
-    let agent = AgentId::parse(user).map_err(|_| wrong())?;
     let asked = agent.clone();
     let known = read(&*api.backend, Freshness::Local, move |center| {
-        let directory = center.directory();
-        let is_new = directory.agents.is_empty() && directory.numbers.is_empty();
-        (Standing::of(center, &asked), is_new)
+        (Standing::of(center, &asked), center.directory().is_unset())
     });
     let (known, is_new) = known.await?;
     if is_new && known.is_none() {
@@ -156,7 +109,7 @@ pub(super) async fn known_by(
     let from = api.client_of(request).ok_or_else(wrong)?;
     let now = api.backend.now();
     let stored = known.as_ref().map(|known| known.password.clone());
-    let result = api.logins.check((&agent, neighbours(from)), password, stored, now).await;
+    let result = api.logins.check((agent, neighbours(from)), password, stored, now).await;
     let (label, error) = match result {
         Ok(()) => ("done", None),
         Err(LoginError::Wrong) => ("wrong", Some(wrong())),
@@ -177,6 +130,7 @@ impl Standing {
     pub(super) async fn granted(
         self,
         api: &Api,
+        request: &HttpRequest,
         agent: String,
         (session, session_ends): (u64, Option<u64>),
     ) -> LoginAnswer {
@@ -185,16 +139,26 @@ impl Standing {
         // The role in the answer only chooses the desk's pages. Each request looks the rights up again.
         let claims = crate::grants::complete(api, claims.clone()).await.unwrap_or(claims);
         let token = api.key.sign_for(&claims, &self.mark());
+        crate::session_list::report(api, request, &claims, &self);
+        let login = crate::grants::login_of(api, &claims.agent).await;
         let (name, role) = (self.name.to_string(), claims.in_area(PHONE).role);
         let named = |(area, role): (&str, Role)| (area.to_owned(), role);
         let areas = claims.grant.presets.map(|presets| presets.into_iter().map(named).collect());
-        LoginAnswer { token, expires: expires * 1000, agent: claims.agent, name, role, areas }
+        LoginAnswer {
+            token,
+            expires: expires * 1000,
+            agent: claims.agent,
+            login,
+            name,
+            role,
+            areas,
+        }
     }
 }
 
 pub(super) async fn command(
     api: web::Data<Api>,
-    who: Anybody,
+    who: Who,
     body: web::Json<CommandFrame>,
 ) -> Result<HttpResponse, ErrorBody> {
     Ok(HttpResponse::Ok().json(commands::run(&api, &who.0, body.into_inner()).await?))
@@ -233,7 +197,6 @@ pub struct Status {
 
 pub(super) async fn status(
     api: web::Data<Api>,
-    _: Who,
     query: web::Query<ReadQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let counts = |center: &Center| (scrape::Counts::of(center), center.version());
@@ -267,7 +230,6 @@ pub(super) async fn calls(
     who: Who,
     query: web::Query<CallsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let after = query.after.as_deref().map(CallId::parse).transpose()?;
     let (limit, to_call_back) = (query.limit(), query.to_call_back);
     let page = read(&*api.backend, query.freshness(), move |center: &Center| {
@@ -287,7 +249,6 @@ pub(super) async fn call(
     who: Who,
     id: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let id = CallId::parse(&id)?;
     let call = read(&*api.backend, Freshness::Local, move |center: &Center| {
         let reach = Wanted::reach(&who.0, center);
@@ -303,7 +264,6 @@ pub(super) async fn story(
     who: Who,
     id: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let id = CallId::parse(&id)?;
     let missing = || errors::call_unknown(id);
     if let Some(reach) = reach(&api, &who.0).await?
@@ -328,13 +288,11 @@ async fn is_within(api: &Api, reach: Wanted, id: CallId) -> Result<bool, ErrorBo
     Ok(!api.backend.cdrs(query).await?.is_empty())
 }
 
-pub(super) async fn audit(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
+pub(super) async fn audit(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     Ok(HttpResponse::Ok().json(api.backend.audit().await?))
 }
 
-pub(super) async fn alarms(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
+pub(super) async fn alarms(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let items = api.backend.alarms().standing().to_vec();
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
@@ -344,7 +302,6 @@ pub(super) async fn agents(
     who: Who,
     query: web::Query<ReadQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let agents = read(&*api.backend, query.freshness(), move |center: &Center| {
         let reach = Wanted::reach(&who.0, center);
         let seen = |id: &AgentId| reach.as_ref().is_none_or(|reach| reach.has_agent(id));
@@ -356,7 +313,6 @@ pub(super) async fn agents(
 
 pub(super) async fn queues(
     api: web::Data<Api>,
-    _: Who,
     query: web::Query<ReadQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let queues = read(&*api.backend, query.freshness(), |center: &Center| {
@@ -397,10 +353,8 @@ pub(super) struct LeaderRequest {
 
 pub(super) async fn transfer(
     api: web::Data<Api>,
-    who: Who,
     body: web::Json<LeaderRequest>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     api.backend.transfer_leader(NodeId(body.node)).await?;
     Ok(HttpResponse::NoContent().finish())
 }

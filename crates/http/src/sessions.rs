@@ -27,6 +27,7 @@ pub(super) async fn sign_in(
     who: &Claims,
     session: Option<&str>,
 ) -> Result<(SessionId, bool), ErrorBody> {
+    crate::authorize::require_writable(who)?;
     let (agent, node) = (who.agent_id(), api.backend.node());
     if let Some(session) = session {
         let session = SessionId::parse(session)?;

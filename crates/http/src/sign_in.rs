@@ -12,8 +12,9 @@ use tandem_settings::config::types::Secret;
 
 use crate::backend::{Freshness, read};
 pub use crate::browser_session::session_cookie;
+pub use crate::grants::{id_of_login, require_active};
 use crate::jobs::require_version_5;
-pub use crate::own_password::replace_password;
+pub use crate::own_password::{hash_new_password, replace_password};
 use crate::rights::Standing;
 use crate::routes::{LoginAnswer, known_by};
 use crate::sessions::submit_patiently;
@@ -33,7 +34,7 @@ tandem_protocol::errors! {
 /// Somebody who has passed the first step of signing in, and has no token yet.
 #[derive(Debug)]
 pub struct Identified {
-    /// Their login.
+    /// Their id.
     pub agent: AgentId,
     standing: Standing,
 }
@@ -46,12 +47,21 @@ impl Identified {
         user: &str,
         password: Secret,
     ) -> Result<Self, ErrorBody> {
-        let standing = known_by(api, request, user, password).await?;
-        Ok(Self { agent: AgentId::parse(user)?, standing })
+        // An unknown login takes as long as a known one, and is locked like one.
+        let unknown = || {
+            AgentId::parse(&format!("unknown:{:x}", tandem_center::hash::of_bytes(user.as_bytes())))
+        };
+        let agent = id_of_login(api, user).await?.map_or_else(unknown, Ok)?;
+        let standing = known_by(api, request, &agent, password).await?;
+        // Released clients stop at a wrong password, and retry after any other error.
+        let is_active = require_active(api, agent.as_str()).await;
+        is_active.map_err(|error| ErrorBody { code: ErrorCode::WrongPassword, ..error })?;
+        Ok(Self { agent, standing })
     }
 
     /// By an identity provider, whose answer the caller has verified.
     pub async fn by_provider(api: &Api, agent: AgentId) -> Result<Self, ErrorBody> {
+        require_active(api, agent.as_str()).await?;
         let id = agent.clone();
         let standing =
             read(&*api.backend, Freshness::Local, move |center| Standing::of(center, &id));
@@ -65,9 +75,15 @@ impl Identified {
     }
 
     /// Starts a session, which lasts while their account has this epoch, and at most until `ends`, in Unix seconds.
-    pub async fn admit(self, api: &Api, epoch: u64, ends: Option<u64>) -> LoginAnswer {
+    pub async fn admit(
+        self,
+        api: &Api,
+        request: &HttpRequest,
+        epoch: u64,
+        ends: Option<u64>,
+    ) -> LoginAnswer {
         Standing { epoch, ..self.standing }
-            .granted(api, self.agent.to_string(), (rand::random(), ends))
+            .granted(api, request, self.agent.to_string(), (rand::random(), ends))
             .await
     }
 
@@ -81,7 +97,10 @@ impl Identified {
         for feature in api.config.features.0 {
             feature.check_sign_in(api, request, &self, code).await?;
         }
-        Ok(self.standing.granted(api, self.agent.to_string(), (rand::random(), None)).await)
+        Ok(self
+            .standing
+            .granted(api, request, self.agent.to_string(), (rand::random(), None))
+            .await)
     }
 }
 
@@ -92,6 +111,8 @@ pub async fn audited<T>(
     (user, action): (&str, &str),
     result: Result<T, ErrorBody>,
 ) -> Result<T, ErrorBody> {
+    let id = id_of_login(api, user).await?;
+    let user = id.as_ref().map_or(user, AgentId::as_str);
     match result {
         Ok(done) => {
             audit::done(api, request, Some(user), action, "").await;

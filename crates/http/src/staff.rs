@@ -4,7 +4,6 @@
 
 use std::collections::BTreeMap;
 
-use actix_web::HttpRequest;
 use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_node::node::Node;
@@ -51,14 +50,6 @@ pub fn area_of(feature: &'static str) -> &'static str {
         "access" | "sign-in" | "webhooks" | "database" => SYSTEM,
         own => own,
     }
-}
-
-/// The sender of a request with their role in the area of its route.
-pub(crate) fn at_route(api: &Api, request: &HttpRequest, who: Claims) -> Claims {
-    if who.grant.presets.is_none() {
-        return who;
-    }
-    who.in_area(area_of_route(api.config.features, &request.match_pattern().unwrap_or_default()))
 }
 
 pub(crate) fn area_of_route(features: FeatureList, path: &str) -> &'static str {
@@ -123,7 +114,10 @@ impl Scope {
 #[must_use]
 pub fn supervisors(node: &Node, area: &str) -> BTreeMap<String, Scope> {
     let rights = Rights::of(&node.in_force().config);
-    let people = rights.0.iter().filter(|(_, rights)| rights.role >= entries::Role::Supervisor);
+    let people = rights
+        .people
+        .iter()
+        .filter(|(_, rights)| !rights.is_suspended && rights.role >= entries::Role::Supervisor);
     let scopes = people.filter_map(|(id, rights)| {
         node.replica.read_local(|machine| {
             let who = crate::grants::of_person(machine.center(), id, rights)?.in_area(area);
@@ -137,7 +131,7 @@ pub fn supervisors(node: &Node, area: &str) -> BTreeMap<String, Scope> {
 /// A person.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct StaffMember {
-    /// Their login name.
+    /// Their permanent id.
     pub id: String,
     /// Their name for people.
     pub name: String,
@@ -152,7 +146,7 @@ pub struct StaffMember {
 /// People and teams.
 #[derive(Clone, Debug, Default, Serialize, JsonSchema)]
 pub struct Staff {
-    /// The people, by login name.
+    /// The people, by id.
     pub people: Vec<StaffMember>,
     /// The names of the teams, by id.
     pub teams: BTreeMap<String, String>,
@@ -167,6 +161,22 @@ impl Staff {
             read(&*api.backend, Freshness::Local, |center| center.directory().clone()).await?;
         let in_force = api.backend.running().map(|node| node.in_force());
         Ok(Self::of(&directory, in_force.as_ref().map(|of| &of.config), scope))
+    }
+
+    /// The people within a scope who have left, with their last team and queues.
+    #[must_use]
+    pub fn former(api: &Api, scope: &Scope) -> Vec<StaffMember> {
+        let Some(node) = api.backend.running() else { return Vec::new() };
+        let config = &node.in_force().config;
+        let people = config.archive.agent.iter().filter(|of| scope.has_person(of.id.as_str()));
+        let people = people.map(|person| StaffMember {
+            id: person.id.to_string(),
+            name: person.display_name().to_owned(),
+            team: person.team.as_ref().map(ToString::to_string),
+            role: preset(config.role_of(person)),
+            queues: person.queues.iter().map(ToString::to_string).collect(),
+        });
+        people.collect()
     }
 
     /// The same from a directory and its configuration.

@@ -216,6 +216,7 @@ impl Wanted {
         let queue = |queue: &QueueId| self.queues.contains(queue);
         match what {
             Happened::AgentChanged { agent: of, .. }
+            | Happened::PersonChanged { agent: of }
             | Happened::SignedIn { agent: of, .. }
             | Happened::SessionEnded { agent: of, .. }
             | Happened::StateForced { agent: of, .. } => agent(of),

@@ -3,6 +3,7 @@
 //! [`openapi`] describes exactly what stands here.
 
 use actix_web::web;
+use tandem_center::recordings::Action;
 use tandem_node::publishing::Judged;
 use tandem_protocol::alarm::Alarm;
 use tandem_protocol::frame::{CommandFrame, ReplyFrame};
@@ -53,6 +54,9 @@ pub(super) fn all(features: FeatureList) -> impl Iterator<Item = &'static Endpoi
         super::clock::ROUTES,
         super::embedding::ROUTES,
         super::directory::ROUTES,
+        super::directory::objects::ROUTES,
+        super::session_list::ROUTES,
+        super::upgrade::ROUTES,
         super::fraud::ROUTES,
         super::jobs::ROUTES,
         super::warnings::ROUTES,
@@ -74,28 +78,33 @@ pub(super) fn find(
 const TABLE: &[Endpoint] = &[
     get("/healthz", "Whether the process answers", || web::get().to(routes::healthz))
         .named("getHealth")
-        .tagged("monitoring"),
+        .tagged("monitoring")
+    .public(),
     get(
         "/readyz",
         "Whether the node takes new calls and clients: 200, or 503 with the reasons",
         || web::get().to(routes::readyz),
     )
     .named("getReadiness")
-    .tagged("monitoring"),
+    .tagged("monitoring")
+    .public(),
     get("/metrics", "Figures in the text format of Prometheus", || web::get().to(routes::metrics))
-        .tagged("monitoring"),
+        .tagged("monitoring")
+    .public(),
     get("/cti", "The agents' WebSocket; its frames are described in cti-schema.json", || {
         web::get().to(cti::upgrade)
     })
     .named("openCtiSocket")
     .tagged("websockets")
-    .gives(Content::WebSocket),
+    .gives(Content::WebSocket)
+    .public(),
     get("/phone", "The WebSocket of a phone in a browser; see cti.md", || {
         web::get().to(phone_socket::upgrade)
     })
     .named("openPhoneSocket")
     .tagged("websockets")
-    .gives(Content::WebSocket),
+    .gives(Content::WebSocket)
+    .public(),
     get(
         "/api/v1/session",
         "A new token for a page: by its present token, or after a reload by its cookie",
@@ -108,14 +117,16 @@ const TABLE: &[Endpoint] = &[
         web::delete().to(browser_session::sign_out)
     })
     .asks(|schemas| schemas.subschema_for::<browser_session::SignOutQuery>())
-    .gives(Content::Nothing),
+    .gives(Content::Nothing)
+    .public(),
     post("/api/v1/login", "Logs in; the token is valid on every node", || {
         web::post().to(routes::login)
     })
     .named("login")
     .tagged("session")
     .takes(|schemas| schemas.subschema_for::<LoginRequest>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<LoginAnswer>())),
+    .gives(Content::Json(|schemas| schemas.subschema_for::<LoginAnswer>()))
+    .public(),
     put("/api/v1/password", "Changes your own password; all your other tokens end", || {
         web::put().to(own_password::change)
     })
@@ -129,7 +140,8 @@ const TABLE: &[Endpoint] = &[
         "Whether this is a demonstration, in which all callers are simulated",
         || web::get().to(demo::view),
     )
-    .gives(Content::Json(|schemas| schemas.subschema_for::<DemoView>())),
+    .gives(Content::Json(|schemas| schemas.subschema_for::<DemoView>()))
+    .public(),
     post(
         "/api/v1/demo",
         "Starts a demonstration beside this centre, if it has had no calls yet",
@@ -277,7 +289,8 @@ const TABLE: &[Endpoint] = &[
     )
     .of_role(Role::Administrator)
     .asks(|schemas| schemas.subschema_for::<Why>())
-    .gives(Content::Nothing),
+    .gives(Content::Nothing)
+    .acts_on_recording(Action::Delete),
     post(
         "/api/v1/recordings/{id}/hold",
         "Protects a recording from deletion until it is released",
@@ -286,14 +299,16 @@ const TABLE: &[Endpoint] = &[
     .named("holdRecording")
     .of_role(Role::Supervisor)
     .takes(|schemas| schemas.subschema_for::<Why>())
-    .gives(Content::Nothing),
+    .gives(Content::Nothing)
+    .acts_on_recording(Action::Hold),
     delete(
         "/api/v1/recordings/{id}/hold",
         "Ends the protection of a recording from deletion",
         || web::delete().to(recording_list::release),
     )
     .of_role(Role::Supervisor)
-    .gives(Content::Nothing),
+    .gives(Content::Nothing)
+    .acts_on_recording(Action::Release),
     get("/api/v1/access", "Every access to recordings, refused ones included", || {
         web::get().to(access::list)
     })
@@ -352,7 +367,8 @@ const TABLE: &[Endpoint] = &[
     .named("tryRoute")
     .of_role(Role::Supervisor)
     .takes(|schemas| schemas.subschema_for::<Trial>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<WayView>())),
+    .gives(Content::Json(|schemas| schemas.subschema_for::<WayView>()))
+    .only_reads(),
     post(
         "/api/v1/nodes/{node}/drain",
         "Moves a node's calls to other nodes, so that it can be stopped; /api/v1/nodes shows when",
@@ -390,7 +406,8 @@ const TABLE: &[Endpoint] = &[
     .named("editConfigurationDraft")
     .of_role(Role::Administrator)
     .takes(|schemas| schemas.subschema_for::<Changes>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Judged>())),
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Judged>()))
+    .only_reads(),
     get("/api/v1/configuration/revisions", "The published revisions, the newest first", || {
         web::get().to(configuration::history)
     })
@@ -402,11 +419,13 @@ const TABLE: &[Endpoint] = &[
     })
     .with_integers(&["id"])
     .of_role(Role::Administrator)
+    .asks(|schemas| schemas.subschema_for::<configuration::RevisionQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<RevisionText>())),
     get("/api/v1/configuration/schema", "The schema of the configuration, in JSON Schema", || {
         web::get().to(configuration::schema)
     })
-    .gives(Content::Document),
+    .gives(Content::Document)
+    .public(),
     get("/api/v1/prompts", "Recorded prompts that were uploaded for all nodes", || {
         web::get().to(prompts::list)
     })
@@ -454,10 +473,12 @@ const TABLE: &[Endpoint] = &[
     get("/api/v1/openapi.json", "This description", || web::get().to(openapi::served))
         .named("getOpenApi")
         .tagged("schemas")
-        .gives(Content::Document),
+        .gives(Content::Document)
+    .public(),
     get("/api/v1/cti-schema.json", "The frames of the WebSocket, in JSON Schema", || {
         web::get().to(routes::cti_schema_json)
     })
     .tagged("schemas")
-    .gives(Content::Document),
+    .gives(Content::Document)
+    .public(),
 ];

@@ -12,7 +12,6 @@ use tandem_protocol::words::State;
 
 use super::backend::{Freshness, read};
 use super::page::Page;
-use super::routes::Who;
 use super::shared::Api;
 use super::snapshot::takes_calls;
 
@@ -77,7 +76,7 @@ impl NumberView {
 }
 
 /// `GET /api/v1/team`.
-pub(super) async fn team(api: web::Data<Api>, _: Who) -> Result<HttpResponse, ErrorBody> {
+pub(super) async fn team(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let colleagues = read(&*api.backend, Freshness::Local, |center| {
         let colleague = |agent: &Arc<tandem_center::Agent>| {
             let Agent { id, name, state, .. } = Agent::of(agent, center);
@@ -90,7 +89,7 @@ pub(super) async fn team(api: web::Data<Api>, _: Who) -> Result<HttpResponse, Er
 }
 
 /// `GET /api/v1/numbers`.
-pub(super) async fn numbers(api: web::Data<Api>, _: Who) -> Result<HttpResponse, ErrorBody> {
+pub(super) async fn numbers(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let numbers = read(&*api.backend, Freshness::Local, |center| {
         let all = center.directory().numbers.iter().take(NUMBERS_MAX);
         all.filter_map(|(number, route)| NumberView::of(center, number, route)).collect()

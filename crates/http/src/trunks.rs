@@ -8,10 +8,8 @@ use tandem_center::directory::Limits;
 use tandem_center::trunk::{Pace, Registered};
 use tandem_center::{Center, Millis};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 
 use super::backend::{Freshness, read};
-use super::commands::require;
 use super::page::Page;
 use super::routes::Who;
 use super::shared::Api;
@@ -128,8 +126,7 @@ impl TrunkView {
     }
 }
 
-pub(super) async fn trunks(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
+pub(super) async fn trunks(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let now = api.backend.now();
     let all = read(&*api.backend, Freshness::Local, move |center| TrunkView::all(center, now));
     Ok(HttpResponse::Ok().json(Page { items: all.await?, next: None }))
@@ -140,7 +137,6 @@ pub(super) async fn test(
     who: Who,
     name: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let unknown = || errors::trunk_not_found(name.as_str());
     let tester = api.backend.trunk_tester().ok_or_else(unknown)?;
     let result = tester.test(&name).await.ok_or_else(unknown)?;

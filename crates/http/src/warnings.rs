@@ -6,9 +6,7 @@ use serde::Serialize;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
 
-use super::commands::require;
 use super::endpoint::{Content, Endpoint, get};
-use super::routes::Who;
 use super::shared::Api;
 
 pub(super) const ROUTES: &[Endpoint] = &[get(
@@ -27,8 +25,7 @@ struct ConfigurationWarnings {
     warnings: Vec<String>,
 }
 
-async fn list(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
+async fn list(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let node = api.backend.running();
     let found = web::block(move || node.map(|node| tandem_node::advice::in_force(&node))).await;
     let warnings = found.map_or_else(

@@ -68,6 +68,7 @@ pub fn in_force(node: &crate::node::Node) -> Vec<String> {
     let found = node.refused_callers.advice().into_iter().chain(advice(config, &own));
     let flows = node.replica.read_local(|machine| machine.center().directory().flows.clone());
     let found = found.chain(crate::secret_input::advice(&flows)).map(|advice| advice.to_string());
+    let found = found.chain(node.version_hold_warning());
     found.chain(config.fraud_advice()).chain(crate::lacks::of(config)).collect()
 }
 
@@ -145,7 +146,8 @@ fn outside_line(trunk: &Trunk) -> Option<Advice> {
 /// In a centre with teams or limited supervisors, seeing everybody should be a decision.
 fn unstated_scopes(config: &Config) -> Option<Advice> {
     let rights = Rights::of(config);
-    let has_scopes = !config.team.is_empty() || rights.0.keys().any(|id| rights.is_limited(id));
+    let has_scopes =
+        !config.team.is_empty() || rights.people.keys().any(|id| rights.is_limited(id));
     let people = Vec::from_iter(rights.without_scope(config)).join(", ");
     (has_scopes && !people.is_empty()).then(|| Advice {
         key: "[[agent]] scope",

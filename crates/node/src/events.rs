@@ -67,12 +67,21 @@ pub enum CannotResume {
     NotYet,
 }
 
+/// How often the configuration has changed. Each change may alter anybody's rights.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ConfigurationChanges {
+    /// Changes that any desk may show.
+    pub general: u64,
+    /// Changes of single people, which have their own events.
+    of_people: u64,
+}
+
 /// The latest events, bounded by [`EVENTS_KEPT`].
 #[derive(Debug, Default)]
 pub struct EventLog {
     inner: Mutex<Inner>,
     /// How often the directory was another one: who may see what is to be looked at again.
-    directories: watch::Sender<u64>,
+    directories: watch::Sender<ConfigurationChanges>,
     /// Changes with each entry for the records.
     entries: watch::Sender<()>,
 }
@@ -130,7 +139,9 @@ impl EventLog {
     pub fn push(&self, index: Index, at: Millis, events: Vec<Event>) {
         // Before anybody can read what happened under it.
         if events.iter().any(|event| matches!(event.what, Happened::Reconfigured { .. })) {
-            self.directories.send_modify(|count| *count += 1);
+            self.directories.send_modify(|count| count.general += 1);
+        } else if events.iter().any(|event| matches!(event.what, Happened::PersonChanged { .. })) {
+            self.directories.send_modify(|count| count.of_people += 1);
         }
         let mut inner = self.lock();
         inner.head = index;
@@ -146,13 +157,13 @@ impl EventLog {
     /// A configuration was published, with these events. Teams and scopes can change while the directory stays the same.
     pub(crate) fn published(&self, events: &[Event]) {
         if !events.iter().any(|event| matches!(event.what, Happened::Reconfigured { .. })) {
-            self.directories.send_modify(|count| *count += 1);
+            self.directories.send_modify(|count| count.general += 1);
         }
     }
 
     /// The state was replaced by one at `index`: what happened before cannot be told.
     pub fn restart_at(&self, index: Index) {
-        self.directories.send_modify(|count| *count += 1);
+        self.directories.send_modify(|count| count.general += 1);
         self.entered();
         let mut inner = self.lock();
         inner.forget_all(index);
@@ -178,7 +189,7 @@ impl EventLog {
 
     /// Counts the directories and publications that held one after the other.
     #[must_use]
-    pub fn directories(&self) -> watch::Receiver<u64> {
+    pub fn directories(&self) -> watch::Receiver<ConfigurationChanges> {
         self.directories.subscribe()
     }
 

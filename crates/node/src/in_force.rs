@@ -14,6 +14,7 @@ use anyhow::Context as _;
 use sha2::{Digest as _, Sha256};
 use tandem_audio::speech::PromptStore;
 use tandem_center::flow::{FlowName, Surroundings};
+use tandem_center::objects::Objects;
 use tandem_center::{Directory, Index};
 use tandem_protocol::metrics::Metrics;
 use tandem_settings::address::source::Source;
@@ -36,6 +37,8 @@ pub struct InForce {
     pub revision: Index,
     /// The node's own sections, and those of the call centre.
     pub config: Config,
+    /// The objects that those sections describe; none if they come from a text.
+    pub(crate) objects: Arc<Objects>,
     /// The directory that was made of it, when it came into force.
     pub directory: Directory,
     /// Ways to phones and trunks.
@@ -82,6 +85,7 @@ impl InForce {
         names.keep(hosts(&config, &trunks));
         Ok(Self {
             revision,
+            objects: Arc::default(),
             directory: config.directory(flows),
             routes: Routes::new(trunks, names, &config.sip),
             phones: phones(&config),
@@ -214,8 +218,8 @@ pub fn paces(config: &Config) -> impl Iterator<Item = (Arc<str>, Pace)> {
 }
 
 fn phones(config: &Config) -> BTreeMap<String, String> {
-    let people = config.people().into_iter();
-    let own = people.filter_map(|agent| Some((agent.id, agent.phone_password?)));
+    let people = config.agent.iter().filter(|agent| !agent.suspended);
+    let own = people.filter_map(|agent| Some((agent.id.clone(), agent.phone_password.clone()?)));
     let desks = config.phone.iter().filter_map(|phone| {
         let password = phone.password.clone()?;
         Some((phone.name.clone(), password))

@@ -56,6 +56,7 @@ pub mod strangers;
 pub mod subscriptions;
 pub mod trunks;
 pub mod uploaded_prompts;
+pub mod version_hold;
 mod voices;
 pub mod webhook;
 pub mod workers;

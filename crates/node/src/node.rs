@@ -172,6 +172,9 @@ pub struct Node {
     pub(crate) findings: Mutex<crate::integrity::Findings>,
     /// See [`Self::in_force`].
     pub(crate) in_force: RwLock<Arc<InForce>>,
+    /// Held while a publication is put into force.
+    pub(crate) loading: Mutex<()>,
+    pub(crate) version_hold: crate::version_hold::VersionHold,
     /// See [`Self::is_alone`].
     pub(crate) alone: AtomicBool,
     /// Phones whose registration was refused here.
@@ -456,20 +459,13 @@ impl Node {
             return; // It is being read, and this is done again when it is.
         }
         let mut directory = match of {
-            0 if held.numbers.is_empty() || self.agreed_files().is_some() => {
-                self.own_files().directory
-            }
+            0 if held.is_unset() || self.agreed_files().is_some() => self.own_files().directory,
             0 => Directory::clone(&held),
             _ => in_force.directory.clone(),
         };
-        directory.zones = zones(directory.calendars.values().map(|calendar| &*calendar.zone));
-        directory.keep_zones(&held, Millis(unix_ms()), HOLDS_MS_MIN);
-        directory.numbering.clone_from(&held.numbering);
-        if self.version() >= 5 && !held.numbers.is_empty() {
-            directory.sites.clone_from(&held.sites); // Each node reports its own.
-        }
+        self.keep_shared_parts(&mut directory, &held);
         if *held != directory {
-            if held.numbers.is_empty() {
+            if held.is_unset() {
                 for flow in directory.do_without_missing_flows() {
                     tracing::error!(
                         flow = &*flow,
@@ -492,6 +488,16 @@ impl Node {
                 Err(ProposalError::NotYet) => (),
                 Err(error) => tracing::warn!(%error, "the configuration is not committed"),
             });
+        }
+    }
+
+    /// Keeps what this node's configuration does not decide: known changes of clocks, the numbering, and the nodes' sites.
+    pub(crate) fn keep_shared_parts(&self, directory: &mut Directory, held: &Directory) {
+        directory.zones = zones(directory.calendars.values().map(|calendar| &*calendar.zone));
+        directory.keep_zones(held, Millis(unix_ms()), HOLDS_MS_MIN);
+        directory.numbering.clone_from(&held.numbering);
+        if self.version() >= 5 && !held.is_unset() {
+            directory.sites.clone_from(&held.sites); // Each node reports its own.
         }
     }
 

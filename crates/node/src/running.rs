@@ -111,6 +111,8 @@ impl Running {
             prompts,
             speech,
             web: Arc::new(IvrHttp::new().context("no HTTP client for flows")?),
+            loading: Default::default(),
+            version_hold: crate::version_hold::VersionHold::of(&config),
             in_force: RwLock::new(Arc::new(InForce::of_files(&config, &directory, &metrics)?)),
             metrics,
             events,

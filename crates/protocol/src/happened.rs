@@ -477,7 +477,7 @@ impl EventView {
                 ready: *ready,
             },
             Happened::NodeChanged { node, up } => Self::NodeChanged { node: node.0, up: *up },
-            Happened::Reconfigured { .. } => Self::Reconfigured,
+            Happened::Reconfigured { .. } | Happened::PersonChanged { .. } => Self::Reconfigured,
             Happened::Supervising { agent, of, call, mode } => Self::Supervising {
                 agent: agent.to_string(),
                 of: of.to_string(),

@@ -81,6 +81,8 @@ pub struct Grant {
     pub members: Option<BTreeSet<AgentId>>,
     /// The name of the API key that acts for the person. `presets` then has what its scopes leave.
     pub key: Option<String>,
+    /// Whether that key may only read.
+    pub is_read_only: bool,
 }
 
 /// What a token says.

@@ -6,8 +6,23 @@ use rusqlite::{Connection, OptionalExtension as _, Transaction, params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::Index;
-use tandem_center::publication::Revision;
-use tandem_settings::config::published;
+use tandem_center::objects::{Object, ObjectKey, Objects, ObjectsChanged};
+use tandem_center::publication::{Revision, Written};
+use tandem_settings::config::{objects, published};
+
+/// The first line of a revision whose row has only the changed objects. The others are in `object_version`.
+const ONLY_CHANGES: &str = "# Only the objects that this revision changed.\n";
+
+/// One version of an object, without its secrets.
+#[derive(Debug)]
+pub struct ObjectVersion {
+    /// When it was made, in Unix milliseconds.
+    pub at: u64,
+    /// By whom.
+    pub by: String,
+    /// The object.
+    pub object: Object,
+}
 
 /// A published revision.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -51,6 +66,78 @@ pub(super) fn write(
         .map(drop)
 }
 
+pub(super) fn write_objects(
+    to: &Transaction<'_>,
+    index: Index,
+    changed: ObjectsChanged,
+) -> rusqlite::Result<()> {
+    let ObjectsChanged { at, by, note, objects: changed } = changed;
+    let mut insert = to.prepare_cached(
+        "INSERT OR IGNORE INTO object_version VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)",
+    )?;
+    let mut text = ONLY_CHANGES.to_owned();
+    for (key, Object { position, is_archived, body, .. }) in &changed {
+        let has_secrets = !published::secret_keys(&key.kind).is_empty();
+        let body = if has_secrets { published::shown(&body.0) } else { body.0.to_string() };
+        insert.execute((
+            &*key.kind,
+            &*key.id,
+            index as i64,
+            at.0 as i64,
+            by.as_str(),
+            *position as i64,
+            is_archived,
+            body,
+        ))?;
+        if *is_archived {
+            text += &format!("# Archived: {} {:?}\n", key.kind, key.id);
+        }
+    }
+    let text = Written((text + &objects::text(&changed)).into());
+    let flows = objects::flows(&changed).into_iter().map(|(name, text)| (name.into(), text.into()));
+    write(to, index, &Revision { at, by, note, text, flows: flows.collect() })
+}
+
+/// The versions of an object before this one, the newest first. Blocks on the disk.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn versions(
+    connection: &Connection,
+    key: &ObjectKey,
+    (before, limit): (Option<Index>, usize),
+) -> rusqlite::Result<Vec<ObjectVersion>> {
+    let query = "SELECT version, position, is_archived, body, at_ms, agent FROM object_version
+                 WHERE kind = ?1 AND id = ?2 AND version < ?3 ORDER BY version DESC LIMIT ?4";
+    let before = before.map_or(i64::MAX, |before| before as i64);
+    tandem_store::all(connection, query, (&*key.kind, &*key.id, before, limit as i64), |row| {
+        Ok(ObjectVersion {
+            object: object(row)?,
+            at: row.get::<_, i64>(4)? as u64,
+            by: row.get(5)?,
+        })
+    })
+}
+
+fn objects_at(connection: &Connection, revision: Index) -> rusqlite::Result<Objects> {
+    // SQLite takes the other columns from the row with the maximum.
+    let query = "SELECT max(version), position, is_archived, body, kind, id FROM object_version
+                 WHERE version <= ?1 GROUP BY kind, id";
+    let found = tandem_store::all(connection, query, [revision as i64], |row| {
+        Ok((ObjectKey { kind: row.get(4)?, id: row.get(5)? }, object(row)?))
+    });
+    found.map(Objects::from_iter)
+}
+
+fn object(row: &rusqlite::Row<'_>) -> rusqlite::Result<Object> {
+    Ok(Object {
+        version: row.get::<_, i64>(0)? as u64,
+        position: row.get::<_, i64>(1)? as u64,
+        is_archived: row.get(2)?,
+        body: Written(row.get(3)?),
+    })
+}
+
 /// The publications before this one, the newest first. Blocks on the disk.
 ///
 /// # Errors
@@ -76,7 +163,7 @@ pub fn list(
     rows.collect()
 }
 
-/// What one of them had. Blocks on the disk.
+/// The whole configuration at a revision. Blocks on the disk.
 ///
 /// # Errors
 /// The file cannot be read.
@@ -90,5 +177,10 @@ pub fn text(connection: &Connection, revision: Index) -> rusqlite::Result<Option
             flows: serde_json::from_str(&flows).unwrap_or_default(),
         })
     };
-    statement.query_row([revision as i64], read).optional()
+    let stored = statement.query_row([revision as i64], read).optional()?;
+    if !stored.as_ref().is_some_and(|stored| stored.text.starts_with(ONLY_CHANGES)) {
+        return Ok(stored);
+    }
+    let all = objects_at(connection, revision)?;
+    Ok(Some(RevisionText { text: objects::text(&all), flows: objects::flows(&all) }))
 }

@@ -181,6 +181,7 @@ impl RecordSink for Sink {
             }
             Ok(Record::Moved(moved)) => tandem_store::tasks::moved(to, &self.0, index, &moved),
             Ok(Record::Published(revision)) => revisions::write(to, index, &revision),
+            Ok(Record::ObjectsChanged(changed)) => revisions::write_objects(to, index, *changed),
             Ok(Record::Forced(forced)) => write_forced(to, index, &forced),
             Ok(Record::Agreed { version }) => rise(to, &self.0, index, version),
             Ok(Record::ClockSet(jump)) => tandem_store::clock::follow(to, jump),

@@ -171,6 +171,18 @@ CREATE TABLE IF NOT EXISTS revision ( -- configurations that were published at t
     flows        TEXT NOT NULL              -- a JSON object: name and text
 );
 
+CREATE TABLE IF NOT EXISTS object_version ( -- each version of each person, queue, trunk, flow and so on
+    kind         TEXT NOT NULL,
+    id           TEXT NOT NULL,
+    version      INTEGER NOT NULL,          -- the revision that made it
+    at_ms        INTEGER NOT NULL,
+    agent        TEXT NOT NULL,
+    position     INTEGER NOT NULL,
+    is_archived  INTEGER NOT NULL,
+    body         TEXT NOT NULL,             -- TOML without secrets
+    PRIMARY KEY (kind, id, version)
+) WITHOUT ROWID;
+
 CREATE TABLE IF NOT EXISTS prompt ( -- recorded prompts that were uploaded
     name         TEXT PRIMARY KEY NOT NULL,
     log_index    INTEGER NOT NULL,

@@ -364,6 +364,7 @@ fn a_condition_means_the_same_in_memory_and_in_the_tables() {
             | Record::Handled(_)
             | Record::Access(_)
             | Record::Published(_)
+            | Record::ObjectsChanged(_)
             | Record::Forced(_)
             | Record::Agreed { .. }
             | Record::ClockSet(_)

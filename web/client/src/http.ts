@@ -69,6 +69,11 @@ export type AccessesQuery = {
 };
 
 /**
+ * The state of a person's account. People who have left are in the archive.
+ */
+export type AccountState = "invited" | "active" | "suspended";
+
+/**
  * How far an agent worked as planned.
  */
 export type Adherence = {
@@ -282,6 +287,10 @@ export type ApiKeyView = {
    */
   prefix: string;
   /**
+   * Whether it may only read within its scopes.
+   */
+  read_only?: boolean;
+  /**
    * What it may do, as far as the person may.
    */
   scopes: Array<Permission>;
@@ -417,6 +426,20 @@ export type AppraisalRow = {
    * Their weighted average.
    */
   score?: number | null;
+};
+
+/**
+ * How an object is archived.
+ */
+export type ArchiveQuery = {
+  /**
+   * Of a person: also removes their numbers, their `member` settings in queues, and their lead of teams.
+   */
+  detach?: boolean;
+  /**
+   * Refuses the change unless the object has this version.
+   */
+  version?: number | null;
 };
 
 /**
@@ -5226,6 +5249,10 @@ export type EditQuery = {
  */
 export type Edition = {
   /**
+   * The ids of archived objects, by kind. Give new objects other ids.
+   */
+  archived?: Record<string, Array<string>>;
+  /**
    * The entries of the text.
    */
   entries: unknown;
@@ -5270,6 +5297,10 @@ export type EntryChanged = {
    * False if the entry already was as requested.
    */
   changed: boolean;
+  /**
+   * The person's permanent id, if the path has their login instead.
+   */
+  id?: string | null;
   /**
    * Whether the nodes' files were in force until now. Their people, queues, numbers and flows have no effect any more.
    */
@@ -8179,7 +8210,7 @@ export type LoadListQuery = {
  */
 export type LoginAnswer = {
   /**
-   * The name.
+   * The person's permanent id.
    */
   agent: string;
   /**
@@ -8190,6 +8221,10 @@ export type LoginAnswer = {
    * When the token expires, in Unix milliseconds.
    */
   expires: number;
+  /**
+   * Their login, if it differs from the id.
+   */
+  login?: string | null;
   /**
    * The name for people.
    */
@@ -8217,7 +8252,7 @@ export type LoginRequest = {
    */
   password: string;
   /**
-   * The name.
+   * The login, or the mail address.
    */
   user: string;
 };
@@ -8394,6 +8429,10 @@ export type NewApiKey = {
    * The person that it acts as without `Tandem-Act-As`; by default, you. It ends when they are removed.
    */
   owner?: string | null;
+  /**
+   * Whether it may only read within its scopes.
+   */
+  read_only?: boolean;
   /**
    * What it may do.
    */
@@ -8624,6 +8663,16 @@ export type NewPassword = {
    * The present password.
    */
   old: string;
+};
+
+/**
+ * How a link is sent.
+ */
+export type NewPasswordLink = {
+  /**
+   * `zh` for a mail in Chinese; otherwise it is in English.
+   */
+  language?: string;
 };
 
 /**
@@ -8898,6 +8947,131 @@ export type NumbersQuery = {
    * Arrived before, in Unix milliseconds.
    */
   to?: number | null;
+};
+
+/**
+ * What is done with an object.
+ */
+export type ObjectAction = "set" | "archive" | "restore";
+
+/**
+ * A change of one object.
+ */
+export type ObjectChange = {
+  /**
+   * What to do.
+   */
+  action: ObjectAction;
+  /**
+   * Its permanent id.
+   */
+  id: string;
+  /**
+   * Its section in the configuration, or `flow`.
+   */
+  kind: string;
+  /**
+   * The keys to set; `null` removes one.
+   */
+  value?: Record<string, unknown>;
+  /**
+   * Refuses all changes unless the object has this version. A new one has 0.
+   */
+  version?: number | null;
+};
+
+/**
+ * Changes that take effect together.
+ */
+export type ObjectChanges = {
+  /**
+   * 1 to 1,000, made in this order. Only the result has to be valid.
+   */
+  changes: Array<ObjectChange>;
+};
+
+/**
+ * New values for some keys of an object.
+ */
+export type ObjectEdit = {
+  /**
+   * Keys that are left out keep their values, and `null` removes one.
+   */
+  value?: Record<string, unknown>;
+  /**
+   * Refuses the change unless the object has this version. A new one has 0.
+   */
+  version?: number | null;
+};
+
+/**
+ * One version of an object. The newest comes first.
+ */
+export type ObjectVersionView = {
+  /**
+   * Whether it was removed.
+   */
+  archived: boolean;
+  /**
+   * When it was made, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * By whom.
+   */
+  by: string;
+  /**
+   * Its permanent id.
+   */
+  id: string;
+  /**
+   * Its keys as they were written, without secrets. A flow has `text`, and a whole section has `entries`.
+   */
+  value: Record<string, unknown>;
+  /**
+   * The revision that last changed it; 0 until it is stored as an object.
+   */
+  version: number;
+};
+
+/**
+ * A person, queue, trunk, flow or other part of the configuration.
+ */
+export type ObjectView = {
+  /**
+   * Whether it was removed.
+   */
+  archived: boolean;
+  /**
+   * Its permanent id.
+   */
+  id: string;
+  /**
+   * Its keys as they were written, without secrets. A flow has `text`, and a whole section has `entries`.
+   */
+  value: Record<string, unknown>;
+  /**
+   * The revision that last changed it; 0 until it is stored as an object.
+   */
+  version: number;
+};
+
+/**
+ * Which objects.
+ */
+export type ObjectsQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: string | null;
+  /**
+   * Lists the archived ones instead.
+   */
+  archived?: boolean;
+  /**
+   * The number of rows, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
 };
 
 /**
@@ -10168,6 +10342,34 @@ export type PageOfNumberView = {
 /**
  * A page of a list.
  */
+export type PageOfObjectVersionView = {
+  /**
+   * The rows.
+   */
+  items: Array<ObjectVersionView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfObjectView = {
+  /**
+   * The rows.
+   */
+  items: Array<ObjectView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
 export type PageOfPersonEntry = {
   /**
    * The rows.
@@ -10350,6 +10552,20 @@ export type PageOfSegmentMember = {
 /**
  * A page of a list.
  */
+export type PageOfSignInSession = {
+  /**
+   * The rows.
+   */
+  items: Array<SignInSession>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
 export type PageOfSlot = {
   /**
    * The rows.
@@ -10492,6 +10708,52 @@ export type PartnerMessage = {
 export type Party = "caller" | "agent" | "called" | "system";
 
 /**
+ * A new link. It replaces the person's earlier one, and cannot be shown again.
+ */
+export type PasswordLink = {
+  /**
+   * When it expires, in Unix milliseconds.
+   */
+  expires: number;
+  /**
+   * Why mailing it failed.
+   */
+  mail_problem?: string | null;
+  /**
+   * Where it was mailed. Without it, pass it on yourself.
+   */
+  mailed_to?: string | null;
+  /**
+   * The link, on the address of this request.
+   */
+  url: string;
+};
+
+/**
+ * Whose link it is.
+ */
+export type PasswordLinkOwner = {
+  /**
+   * The name to sign in with.
+   */
+  login: string;
+};
+
+/**
+ * The use of a link.
+ */
+export type PasswordLinkUse = {
+  /**
+   * The new password. Without it, the link is only checked.
+   */
+  password?: string | null;
+  /**
+   * The last part of the link.
+   */
+  token: string;
+};
+
+/**
  * A call that has ended.
  */
 export type PastCall = {
@@ -10577,13 +10839,25 @@ export type PersonEntry = {
    */
   device?: string | null;
   /**
-   * The name to log in with; also the user under which the phone registers.
+   * Where invitations and password links are sent. The person can also sign in with it.
+   */
+  email?: string | null;
+  /**
+   * A number that rings this person's phone.
+   */
+  extension?: string | null;
+  /**
+   * The permanent id, by which records and other entries refer to this person. Their phone registers under it.
    */
   id: string;
   /**
    * Who this person is for single sign-on, as `ISSUER#SUBJECT`. Such a person has no password.
    */
   identity?: string | null;
+  /**
+   * The name to sign in with, in any script; without it, the id. It can change, and pass to somebody else.
+   */
+  login?: string | null;
   /**
    * The name for people, at most 200 characters; without it, the id.
    */
@@ -10618,6 +10892,10 @@ export type PersonEntry = {
    */
   supervises?: Array<string>;
   /**
+   * A suspended person keeps their settings, but cannot sign in, register a phone, get calls or use API keys.
+   */
+  suspended?: boolean;
+  /**
    * The person's team.
    */
   team?: string | null;
@@ -10644,6 +10922,14 @@ export type PersonEntryChange = {
    */
   device?: string | null;
   /**
+   * Where invitations and password links are sent. The person can also sign in with it.
+   */
+  email?: string | null;
+  /**
+   * A number that rings this person's phone.
+   */
+  extension?: string | null;
+  /**
    * If given, it must be the id in the path.
    */
   id?: string;
@@ -10651,6 +10937,10 @@ export type PersonEntryChange = {
    * Who this person is for single sign-on, as `ISSUER#SUBJECT`. Such a person has no password.
    */
   identity?: string | null;
+  /**
+   * The name to sign in with, in any script; without it, the id. It can change, and pass to somebody else.
+   */
+  login?: string | null;
   /**
    * The name for people, at most 200 characters; without it, the id.
    */
@@ -10698,6 +10988,10 @@ export type PersonEntryChange = {
    * The queues whose agents and callers a supervisor supervises. See also `scope`.
    */
   supervises?: Array<string>;
+  /**
+   * A suspended person keeps their settings, but cannot sign in, register a phone, get calls or use API keys.
+   */
+  suspended?: boolean;
   /**
    * The person's team.
    */
@@ -11305,7 +11599,7 @@ export type QueueEntry = {
    */
   during_calls?: Array<QueueMedium>;
   /**
-   * Its name in commands, flows and records.
+   * Its permanent id in commands, flows and records.
    */
   id: string;
   /**
@@ -12398,6 +12692,16 @@ export type ReviewsQuery = {
 };
 
 /**
+ * How a revision is read.
+ */
+export type RevisionQuery = {
+  /**
+   * Takes the people, teams and roles from the configuration in force, so that restoring it changes nobody's account.
+   */
+  keep_people?: boolean;
+};
+
+/**
  * The published texts, without passwords.
  */
 export type RevisionText = {
@@ -13453,17 +13757,25 @@ export type ShiftsQuery = {
  */
 export type SignInAccount = {
   /**
+   * Their mail address.
+   */
+  email?: string | null;
+  /**
    * Whether they have a password.
    */
   has_password: boolean;
   /**
-   * Their login.
+   * Their permanent id.
    */
   id: string;
   /**
    * `ISSUER#SUBJECT`, if they use single sign-on.
    */
   identity?: string | null;
+  /**
+   * Their login.
+   */
+  login: string;
   /**
    * Their name for people.
    */
@@ -13472,6 +13784,10 @@ export type SignInAccount = {
    * Their unused recovery codes, if they have a second factor.
    */
   recovery_codes_left?: number | null;
+  /**
+   * Whether they can work.
+   */
+  state: AccountState;
 };
 
 /**
@@ -13486,6 +13802,32 @@ export type SignInOptions = {
    * Why this browser's last single sign-on failed.
    */
   refusal?: ErrorBody | null;
+};
+
+/**
+ * A session that began with one sign-in.
+ */
+export type SignInSession = {
+  /**
+   * The client's latest address.
+   */
+  address: string;
+  /**
+   * When it began, in Unix milliseconds.
+   */
+  began: number;
+  /**
+   * The client's `User-Agent`.
+   */
+  client: string;
+  /**
+   * Its id.
+   */
+  id: string;
+  /**
+   * Whether this request belongs to it.
+   */
+  is_current: boolean;
 };
 
 /**
@@ -13941,7 +14283,7 @@ export type SourceState = "reading" | "watching" | "done" | "stopped";
  */
 export type Staff = {
   /**
-   * The people, by login name.
+   * The people, by id.
    */
   people: Array<StaffMember>;
   /**
@@ -13959,7 +14301,7 @@ export type Staff = {
  */
 export type StaffMember = {
   /**
-   * Their login name.
+   * Their permanent id.
    */
   id: string;
   /**
@@ -15067,6 +15409,16 @@ export type UnreachedNoticeStatus = {
    * None if nothing is sent.
    */
   notice?: UnreachedNotice | null;
+};
+
+/**
+ * The result of an upgrade.
+ */
+export type UpgradeFinalised = {
+  /**
+   * The format version that the cluster now writes.
+   */
+  version: number;
 };
 
 /**

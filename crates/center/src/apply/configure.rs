@@ -10,6 +10,7 @@ use std::sync::Arc;
 use super::end::End;
 use crate::agent::reasons;
 use crate::call::FlowKey;
+use crate::directory::differences;
 use crate::event::{Happened, SessionEnd};
 use crate::flow::{Flow, Surroundings};
 use crate::numbering::Numbering;
@@ -21,24 +22,47 @@ use crate::{
     QueueId, Rejected, Reply, Route, Side,
 };
 
+/// A directory that can replace the present one.
+pub(super) struct Checked {
+    directory: Directory,
+    hash: u64,
+    flows: BTreeMap<FlowKey, FlowEntry>,
+}
+
 impl Center {
     pub(super) fn configure(
         &mut self,
         turn: &mut Turn,
-        mut directory: Directory,
+        directory: Directory,
     ) -> Result<Reply, Rejected> {
+        let Some(checked) = self.check_directory(directory)? else { return Ok(Reply::Already) };
+        turn.outcome.touched.directory = true;
+        turn.announce(Happened::Reconfigured { hash: checked.hash });
+        self.replace_directory(turn, checked);
+        Ok(Reply::Done)
+    }
+
+    /// None if it equals the present one.
+    pub(super) fn check_directory(
+        &self,
+        mut directory: Directory,
+    ) -> Result<Option<Checked>, Rejected> {
         directory.numbering.clone_from(&self.directory.numbering);
         let hash = directory.hash();
         if hash == self.directory_hash {
-            return Ok(Reply::Already);
+            return Ok(None);
         }
         directory.check()?;
-        let flows = self.parse_flows(&directory)?;
+        Ok(Some(Checked { flows: self.parse_flows(&directory)?, directory, hash }))
+    }
 
+    pub(super) fn replace_directory(&mut self, turn: &mut Turn, checked: Checked) {
+        let Checked { directory, hash, flows } = checked;
         let old = std::mem::replace(&mut self.directory, Arc::new(directory));
         self.directory_hash = hash;
-        turn.outcome.touched.directory = true;
-        turn.announce(Happened::Reconfigured { hash });
+        let (new, touched) = (&self.directory, &mut turn.outcome.touched);
+        touched.people.extend(differences(&old.agents, &new.agents).map(|(id, _)| id));
+        touched.numbers.extend(differences(&old.numbers, &new.numbers).map(|(number, _)| number));
         for (key, entry) in flows {
             turn.outcome.touched.flows.insert(key.clone());
             self.flows.insert(key, entry);
@@ -51,6 +75,7 @@ impl Center {
         self.forget_unknown_registrations(turn);
         self.forget_reset_passwords(turn);
         self.forget_removed_accounts(turn);
+        self.forget_removed_sign_ins(turn);
         self.forget_unknown_trunks(turn);
         self.drain_queues(turn, &old);
         self.drain_supervisors(turn);
@@ -60,7 +85,6 @@ impl Center {
         self.settle_closings(turn);
         turn.restaffed.extend(self.queues.keys().cloned());
         turn.outcome.touched.queues.extend(self.queues.keys().cloned());
-        Ok(Reply::Done)
     }
 
     /// From here on numbers are compared by this rule.

@@ -50,6 +50,8 @@ impl Center {
             Command::Configure(directory) => self.configure_by_files(turn, *directory),
             Command::Reconfigure { of, directory } => self.reconfigure(turn, of, *directory),
             Command::Publish(publication) => self.publish(turn, *publication),
+            Command::ChangeObjects(change) => self.change_objects(turn, *change),
+            Command::NoteSignIn(person, sign_in) => self.note_sign_in(turn, person, *sign_in),
             Command::FilesSay { node, files } => self.files_say(turn, node, files),
             Command::Number(numbering) => Ok(self.compare_by(turn, *numbering)),
             Command::Recordings(used) => self.use_recordings(turn, *used),

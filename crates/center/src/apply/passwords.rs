@@ -50,7 +50,10 @@ impl Center {
         let people = &self.directory.agents;
         let touched = &mut turn.outcome.touched.own_passwords;
         self.own_passwords.retain(|agent, chosen| {
-            let holds = people.get(agent).is_some_and(|config| config.password == chosen.given);
+            let holds = match people.get(agent) {
+                Some(config) => config.password == chosen.given,
+                None => self.published.remembers(agent),
+            };
             if !holds {
                 touched.insert(agent.clone());
             }

@@ -2,7 +2,7 @@
 
 use super::at_most;
 use crate::directory::Role;
-use crate::publication::{NOTE_BYTES_MAX, Publication, Published, Revision, published_bytes_max};
+use crate::publication::{NOTE_BYTES_MAX, Publication, Revision, published_bytes_max};
 use crate::turn::Turn;
 use crate::{AgentId, Center, Directory, Index, Record, Rejected, Reply};
 
@@ -36,27 +36,26 @@ impl Center {
         publication: Publication,
     ) -> Result<Reply, Rejected> {
         let Publication { agent, over, text, note, directory, .. } = publication;
-        // No person has a colon in their name. The node has authorised such a publisher, as at a first sign-in.
-        if self.version() < 5 || !agent.as_str().contains(':') {
-            self.check_administrator(&agent)?;
-        }
-        let revision = self.published.revision;
-        if over != revision {
-            return Err(Rejected::PublishedMeanwhile { revision });
-        }
+        self.check_publisher(&agent, over)?;
         at_most("configuration", text.0.len(), published_bytes_max(self.version()))?;
         at_most("note", note.len(), NOTE_BYTES_MAX)?;
         let (flows, written) = (directory.flows.clone(), text.clone());
         self.configure(turn, directory)?;
-        self.published = if text.0.is_empty() {
-            Published::default()
-        } else {
-            Published { revision: turn.index, text }
-        };
+        self.published.revision = if text.0.is_empty() { 0 } else { turn.index };
+        self.published.text = text;
         turn.outcome.touched.directory = true;
         let revision = Revision { at: turn.at, by: agent, note, text: written, flows };
         turn.outcome.records.push(Record::Published(Box::new(revision)));
         Ok(Reply::Recorded { index: turn.index })
+    }
+
+    pub(super) fn check_publisher(&self, by: &AgentId, over: Index) -> Result<(), Rejected> {
+        // No person has a colon in their id. The node has authorised such a publisher, as at a first sign-in.
+        if self.version() < 5 || !by.as_str().contains(':') {
+            self.check_administrator(by)?;
+        }
+        let revision = self.published.revision;
+        if over == revision { Ok(()) } else { Err(Rejected::PublishedMeanwhile { revision }) }
     }
 
     pub(super) fn check_administrator(&self, agent: &AgentId) -> Result<(), Rejected> {

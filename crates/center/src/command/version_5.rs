@@ -9,7 +9,8 @@ use super::Command;
 const IS_NEW: &[fn(&Command) -> bool] = &[
     |command| matches!(command, Command::SetEmergencyRoutes(_)),
     has_secret_input,
-    |command| matches!(command, Command::Revoke(_)),
+    |command| matches!(command, Command::Revoke(_) | Command::NoteSignIn(..)),
+    |command| matches!(command, Command::ChangeObjects(_)),
 ];
 
 /// Whether a node of version 5 can read this command.

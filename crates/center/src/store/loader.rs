@@ -22,6 +22,9 @@ use crate::{
     SessionId, version,
 };
 
+/// The count and the bytes of each chunk, by its number.
+type Chunks = BTreeMap<u32, (u32, Vec<u8>)>;
+
 /// A state that is being put together.
 #[derive(Default)]
 pub(super) struct Loader {
@@ -29,8 +32,10 @@ pub(super) struct Loader {
     meta: Option<Meta>,
     counts: Option<Counts>,
     numbering: Option<Arc<Numbering>>,
-    /// By the kind of what they are a part of.
-    chunks: BTreeMap<(u8, u32), (u32, Vec<u8>)>,
+    /// By the key of the whole value.
+    chunks: BTreeMap<Vec<u8>, Chunks>,
+    /// The people and numbers that are stored one by one.
+    entries: Directory,
     results: BTreeMap<AgentId, BTreeMap<u64, Remembered>>,
 }
 
@@ -88,11 +93,6 @@ impl Loader {
             tag::TASK => drop(center.tasks.all.insert(decode("task", id)?, decode("task", value)?)),
             tag::GIVEN => drop(center.tasks.given.insert(agent(id)?, decode("time", value)?)),
             tag::WANTS => center.tasks.through = decode("serial", value)?,
-            tag::DIRECTORY | tag::PUBLISHED | tag::ROSTER => {
-                let id = id.try_into().map_err(|_| corrupt("a directory key"))?;
-                let Chunk { count, bytes } = decode("directory", value)?;
-                self.chunks.insert((tag, u32::from_be_bytes(id)), (count, bytes.to_vec()));
-            }
             tag::DIALER => center.dialer.load(id, value)?,
             tag::SITES => center.sites = Arc::new(decode("sites", value)?),
             tag::EMERGENCY => center.emergency = decode("emergency routes", value)?,
@@ -103,6 +103,24 @@ impl Loader {
             tag::NUMBERING => self.numbering = Some(Arc::new(decode("numbering", value)?)),
             #[cfg(feature = "next-version")]
             tag::REHEARSED => center.rehearsed = decode("rehearsal", value)?,
+            tag::SIGN_INS => drop(center.sign_ins.insert(agent(id)?, decode("sessions", value)?)),
+            _ => self.take_configuration(tag, key, value)?,
+        }
+        Ok(())
+    }
+
+    fn take_configuration(&mut self, tag: u8, key: &[u8], value: &[u8]) -> Result<(), LoadError> {
+        let (id, entries) = (&key[1..], &mut self.entries);
+        match tag {
+            tag::PERSON => drop(entries.agents.insert(agent(id)?, decode("person", value)?)),
+            tag::NUMBER => drop(entries.numbers.insert(text(id)?.into(), decode("number", value)?)),
+            tag::DIRECTORY | tag::PUBLISHED | tag::ROSTER | tag::OBJECT => {
+                let (whole, number) =
+                    key.split_last_chunk().ok_or_else(|| corrupt("a directory key"))?;
+                let Chunk { count, bytes } = decode("directory", value)?;
+                let chunks = self.chunks.entry(whole.to_vec()).or_default();
+                chunks.insert(u32::from_be_bytes(*number), (count, bytes.to_vec()));
+            }
             other => return Err(corrupt(&format!("a key of unknown kind {other:#04x}"))),
         }
         Ok(())
@@ -143,10 +161,19 @@ impl Loader {
             return if is_empty { Ok(Center::new()) } else { Err(corrupt("meta is missing")) };
         };
         (self.center.index, self.center.at) = (meta.index, meta.at);
-        let directory: Directory = self.of_chunks(tag::DIRECTORY)?;
-        let directory = Directory { numbering: self.numbering.take(), ..directory };
-        self.center.published = self.of_chunks(tag::PUBLISHED)?;
-        self.center.tasks.roster = self.of_chunks(tag::ROSTER)?;
+        let mut directory: Directory = self.of_chunks(&[tag::DIRECTORY])?;
+        // The next change would store the directory without them.
+        if meta.version >= 6 && !(directory.agents.is_empty() && directory.numbers.is_empty()) {
+            return Err(corrupt("its directory is from an unreleased build of version 6"));
+        }
+        directory.agents.append(&mut self.entries.agents);
+        directory.numbers.append(&mut self.entries.numbers);
+        directory.numbering = self.numbering.take();
+        self.center.published = self.of_chunks(&[tag::PUBLISHED])?;
+        let objects = self.chunks.keys().filter(|key| key.starts_with(&[tag::OBJECT]));
+        let objects = objects.map(|key| Ok((decode("object", &key[1..])?, self.of_chunks(key)?)));
+        self.center.published.objects = Arc::new(objects.collect::<Result<_, LoadError>>()?);
+        self.center.tasks.roster = self.of_chunks(&[tag::ROSTER])?;
         self.center.directory_hash = directory.hash();
         self.center.directory = Arc::new(directory);
         for (agent, results) in self.results {
@@ -162,11 +189,12 @@ impl Loader {
         Ok(self.center)
     }
 
-    fn of_chunks<T: Default + DeserializeOwned>(&self, tag: u8) -> Result<T, LoadError> {
-        let Some((count, _)) = self.chunks.get(&(tag, 0)) else { return Ok(T::default()) };
+    fn of_chunks<T: Default + DeserializeOwned>(&self, key: &[u8]) -> Result<T, LoadError> {
+        let chunk = |number| self.chunks.get(key)?.get(&number);
+        let Some((count, _)) = chunk(0) else { return Ok(T::default()) };
         let mut bytes = Vec::new();
         for number in 0..*count {
-            match self.chunks.get(&(tag, number)) {
+            match chunk(number) {
                 Some((of, chunk)) if of == count => bytes.extend_from_slice(chunk),
                 Some(_) | None => return Err(corrupt("a part of the directory is missing")),
             }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use tandem_settings::config::published::SECTIONS;
+use tandem_settings::config::objects::is_published;
 use toml_edit::{ArrayOfTables, DocumentMut, Item, Table, value};
 
 use super::{SERVICE, Solution};
@@ -28,7 +28,7 @@ impl Solution {
             flows.entry(renamed).or_insert_with(|| flow.to_owned());
         }
         let (own, present): (DocumentMut, DocumentMut) = (own.parse()?, text.parse()?);
-        for (section, entries) in own.iter().filter(|(section, _)| SECTIONS.contains(section)) {
+        for (section, entries) in own.iter().filter(|(section, _)| is_published(section)) {
             let mut added = ArrayOfTables::new();
             for entry in entries
                 .as_array_of_tables()

@@ -85,11 +85,7 @@ pub(super) async fn play(
     let plain_before = plain_links::accepted(addresses).await?;
     let leader = cluster.leader().await?;
     let mut took = Vec::new();
-    // Until the last node has the new build, one that has worked with it can go back.
-    for build in [new, old] {
-        upgrade(&mut cluster, (leader + 1) % NODES, build).await?;
-        settle(&traffic).await?;
-    }
+    fs::write(cluster.data(leader).join("hold-version"), "")?;
     // The leader last, so that the leadership moves once.
     for step in 1..=NODES {
         let node = (leader + step) % NODES;
@@ -98,6 +94,14 @@ pub(super) async fn play(
         took.push((node, begun.elapsed()));
         settle(&traffic).await?;
     }
+    // Until the upgrade is finalised, a node can go back, although all have worked with the new build.
+    for build in [old, new] {
+        upgrade(&mut cluster, (leader + 1) % NODES, build).await?;
+        settle(&traffic).await?;
+    }
+    anyhow::ensure!(agreed(&cluster, 0).await? == before, "the version rose during the hold");
+    let _: serde_json::Value =
+        operator(&cluster, 0).await?.post("/api/v1/upgrade/finalise", &()).await?;
     let after = agree(&cluster, before).await?;
     let nodes: Page<NodeView> = operator(&cluster, 0).await?.get("/api/v1/nodes").await?;
     let newest = nodes.items.iter().map(|node| node.reads[1]).max().unwrap_or_default();

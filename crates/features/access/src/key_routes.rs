@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 use tandem_center::{AgentId, Millis};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body;
-use tandem_http::commands::require;
 use tandem_http::credentials::{ANYBODY, ApiKey, KEY_PREFIX, SHOWN_CHARACTERS};
 use tandem_http::endpoint::{Content, Endpoint, delete, get, post};
 use tandem_http::jobs::require_version_5;
@@ -56,6 +55,9 @@ struct NewApiKey {
     name: String,
     /// What it may do.
     scopes: Vec<Permission>,
+    /// Whether it may only read within its scopes.
+    #[serde(default)]
+    read_only: bool,
     /// The person that it acts as without `Tandem-Act-As`; by default, you. It ends when they are removed.
     owner: Option<String>,
     /// The logins that it may name in `Tandem-Act-As`; `*` is everybody.
@@ -74,8 +76,7 @@ struct CreatedApiKey {
     key: ApiKeyView,
 }
 
-async fn list(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
+async fn list(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let items = tandem_http::records::reader(&api).await?.ask(keys::list).await?;
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
@@ -85,9 +86,11 @@ async fn create(
     Who(who): Who,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
     require_version_5(&api).await?;
     let new: NewApiKey = body::json(&who, payload, (BODY_BYTES_MAX, "an API key")).await?;
+    if new.read_only {
+        tandem_http::upgrade::require_version_6(&api).await?;
+    }
     let secret =
         KEY_PREFIX.to_owned() + &Alphanumeric.sample_string(&mut rand::rng(), SECRET_CHARACTERS);
     let created = api.backend.now().0 as i64;
@@ -96,6 +99,7 @@ async fn create(
         prefix: secret[..SHOWN_CHARACTERS].to_owned(),
         owner: new.owner.unwrap_or_else(|| who.agent.clone()),
         scopes: new.scopes,
+        read_only: new.read_only,
         acts_for: new.acts_for,
         created,
         expires: new.expires.unwrap_or(created + 365 * DAY_MS),
@@ -133,7 +137,6 @@ async fn revoke(
     Who(who): Who,
     number: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
     let (number, all) = (*number, reader(&api, true).await?.ask(keys::list).await?);
     let key = all.into_iter().find(|key| key.number == number);
     let name = key.ok_or_else(|| api_key_not_found(number))?.name;
@@ -161,7 +164,14 @@ pub(crate) async fn find(api: &Api, secret: &str) -> Result<Option<ApiKey>, Erro
         {
             let ApiKeyView { name, owner, owner_removed, scopes, acts_for, expires, .. } = key;
             let (owner, expires) = ((!owner_removed).then_some(owner), Millis(expires as u64));
-            return Ok(Some(ApiKey { name, owner, scopes, acts_for, expires }));
+            return Ok(Some(ApiKey {
+                name,
+                owner,
+                scopes,
+                acts_for,
+                expires,
+                read_only: key.read_only,
+            }));
         }
     }
     Ok(None)

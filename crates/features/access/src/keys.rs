@@ -35,6 +35,9 @@ pub struct ApiKeyView {
     pub owner_removed: bool,
     /// What it may do, as far as the person may.
     pub scopes: Vec<Permission>,
+    /// Whether it may only read within its scopes.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub read_only: bool,
     /// The logins that it may name in `Tandem-Act-As`; `*` is everybody.
     pub acts_for: Vec<String>,
     /// When it was created, in Unix milliseconds.

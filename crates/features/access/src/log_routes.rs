@@ -4,11 +4,9 @@ use std::time::{Duration, Instant};
 
 use actix_web::{HttpResponse, web};
 use jiff::Timestamp;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get};
 use tandem_http::page::{Page, rows};
 use tandem_http::records::{FileFormat, reader};
-use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::words::Role;
@@ -38,19 +36,17 @@ pub(crate) const ROUTES: &[Endpoint] = &[
 
 async fn list(
     api: web::Data<Api>,
-    who: Who,
     query: web::Query<AuditLogQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let limit = rows(query.limit);
-    Ok(HttpResponse::Ok().json(page(&api, &who, query.0, limit, PAGE_TIME).await?))
+    Ok(HttpResponse::Ok().json(page(&api, query.0, limit, PAGE_TIME).await?))
 }
 
 async fn export(
     api: web::Data<Api>,
-    who: Who,
     query: web::Query<AuditLogQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let Page { items, next } = page(&api, &who, query.0, EXPORT_ROWS_MAX, EXPORT_TIME).await?;
+    let Page { items, next } = page(&api, query.0, EXPORT_ROWS_MAX, EXPORT_TIME).await?;
     if next.is_some() {
         return Err(audit_export_too_large(EXPORT_ROWS_MAX));
     }
@@ -62,12 +58,10 @@ async fn export(
 
 async fn page(
     api: &Api,
-    Who(who): &Who,
     query: AuditLogQuery,
     limit: usize,
     time: Duration,
 ) -> Result<Page<AuditEntry>, ErrorBody> {
-    require(who, Role::Administrator)?;
     let after =
         query.after.as_deref().map(|text| log::cursor(text).ok_or_else(audit_cursor_invalid));
     let (after, records) = (after.transpose()?, reader(api).await?);

@@ -224,6 +224,14 @@ impl Feature for Conversations {
         Box::pin(http::can_read_file(api, who, number, hash.to_owned()))
     }
 
+    fn mail_secret<'a>(
+        &self,
+        api: &'a Api,
+        mail: &'a tandem_http::feature::SecretMail,
+    ) -> Option<LocalBoxFuture<'a, Result<(), String>>> {
+        Some(Box::pin(workers::secret_mail::send(api.backend.running()?, mail)?))
+    }
+
     fn admit_caller<'a>(
         &self,
         api: &'a Api,

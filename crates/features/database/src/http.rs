@@ -5,7 +5,6 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_center::flow::{QUERY_MS, query_problem};
 use tandem_http::body::json;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get, post};
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
@@ -46,8 +45,7 @@ struct DatabaseAnswer {
     row: Option<Row>,
 }
 
-async fn list(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
+async fn list(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let node = api.backend.running();
     let databases = node.iter().flat_map(|node| &node.config.database);
     Ok(HttpResponse::Ok().json(Vec::from_iter(databases.map(|database| database.id.as_str()))))
@@ -59,7 +57,6 @@ async fn tried(
     request: HttpRequest,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
     let query: DatabaseQuery = json(&who, payload, BODY).await?;
     if let Some(problem) = query_problem(&query.query, query.parameters.len()) {
         return Err(ErrorBody::of(ErrorCode::BadRequest, problem));

@@ -11,10 +11,9 @@ use tandem_conversations::conversation::{InboxChannel, InboxTemplate};
 use tandem_conversations::setup::of_inbox;
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, delete, get, post, put};
 use tandem_http::jobs::require_version_5;
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::ErrorBody;
@@ -248,7 +247,7 @@ async fn one(api: &Api, campaign: Campaign, list: i64) -> Result<HttpResponse, E
 
 async fn list(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     campaign: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
     let campaign = planned(&api, &who, *campaign).await?;
@@ -257,7 +256,7 @@ async fn list(
 
 async fn add(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     campaign: web::Path<i64>,
     query: web::Query<EditQuery>,
     payload: web::Payload,
@@ -276,7 +275,7 @@ async fn add(
 
 async fn preview(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     campaign: web::Path<i64>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
@@ -290,7 +289,7 @@ async fn preview(
 
 async fn change(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     path: web::Path<(i64, i64)>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
@@ -314,7 +313,7 @@ async fn notice_status(api: &Api, campaign: i64) -> Result<HttpResponse, ErrorBo
 
 async fn show_notice(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     campaign: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
     notice_status(&api, planned(&api, &who, *campaign).await?.number).await
@@ -322,7 +321,7 @@ async fn show_notice(
 
 async fn put_notice(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     campaign: web::Path<i64>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
@@ -334,7 +333,7 @@ async fn put_notice(
 
 async fn delete_notice(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     campaign: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
     let campaign = planned(&api, &who, *campaign).await?.number;
@@ -342,8 +341,7 @@ async fn delete_notice(
     notice_status(&api, campaign).await
 }
 
-async fn choices(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
+async fn choices(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
     let records = reader(&api, false).await?;
     let (types, mut inbox) =
         records.ask(|db| Ok((records::order_types(db)?, of_inbox(db)?))).await?;
@@ -362,10 +360,8 @@ async fn choices(api: web::Data<Api>, Person(who): Person) -> Result<HttpRespons
 
 async fn tables(
     api: web::Data<Api>,
-    Person(who): Person,
     database: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let mut client = postgres::connect(&context(&api), &database).await?;
     Ok(HttpResponse::Ok()
         .json(DatabaseTables { tables: postgres::tables(&mut client, None).await? }))

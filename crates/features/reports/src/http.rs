@@ -7,12 +7,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, delete, get, post, put};
 use tandem_http::jobs::require_version_5;
 use tandem_http::page::{Page, rows};
 use tandem_http::records::read_zone;
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::staff::{Scope, Staff};
 use tandem_http::submit::{EditQuery, done, reader};
@@ -44,7 +43,8 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         .named("runReport")
         .of_role(Role::Supervisor)
         .takes(|schemas| schemas.subschema_for::<ReportRequest>())
-        .gives(Content::Json(|schemas| schemas.subschema_for::<ReportResult>())),
+        .gives(Content::Json(|schemas| schemas.subschema_for::<ReportResult>()))
+        .only_reads(),
     post(
         "/api/v1/reports/contacts",
         "The contacts that count for the first measure of a report, the newest first",
@@ -54,7 +54,8 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .of_role(Role::Supervisor)
     .asks(|schemas| schemas.subschema_for::<ReportContactsQuery>())
     .takes(|schemas| schemas.subschema_for::<ReportRequest>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<ReportContact>>())),
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<ReportContact>>()))
+    .only_reads(),
     get("/api/v1/reports/choices", "The names of the values of dimensions", || {
         web::get().to(choices)
     })
@@ -219,10 +220,9 @@ fn mailboxes(api: &Api) -> Vec<String> {
 
 async fn run(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let ReportRequest { report, from, to, zone } = json(&who, payload, BODY).await?;
     let (asker, records) = (asker(&api, &who, zone.as_deref()).await?, reader(&api, true).await?);
     Ok(HttpResponse::Ok().json(
@@ -232,11 +232,10 @@ async fn run(
 
 async fn contacts(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<ReportContactsQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let ReportRequest { report, from, to, .. } = json(&who, payload, BODY).await?;
     report.check().and_then(|()| check_period((from, to)))?;
     let cursor = |text: &String| {
@@ -259,10 +258,8 @@ async fn contacts(
 
 async fn choices(
     api: web::Data<Api>,
-    Person(who): Person,
     query: web::Query<ReportChoicesQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let (staff, in_force) = (
         Staff::within(&api, &Scope::default()).await?,
         api.backend.running().map(|node| node.in_force()),
@@ -277,8 +274,7 @@ async fn choices(
     Ok(HttpResponse::Ok().json(ReportChoices { names, mailboxes: mailboxes(&api) }))
 }
 
-async fn list(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
+async fn list(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
     let records = reader(&api, true).await?;
     Ok(HttpResponse::Ok().json(
         records
@@ -294,7 +290,6 @@ async fn save(
     edit: EditQuery,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(who, Role::Supervisor)?;
     let report: Box<SavedReport> = json(who, payload, BODY).await?;
     report.check()?;
     if let Some(channel) = report.schedule.as_ref().map(|schedule| &schedule.channel) {
@@ -312,7 +307,7 @@ async fn save(
 
 async fn create(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     edit: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
@@ -321,7 +316,7 @@ async fn create(
 
 async fn change(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     id: web::Path<i64>,
     edit: web::Query<EditQuery>,
     payload: web::Payload,
@@ -331,21 +326,19 @@ async fn change(
 
 async fn remove(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     id: web::Path<i64>,
     edit: web::Query<EditQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     command(&api, &who, edit.0, ReportCommand::Delete(*id)).await
 }
 
 async fn mail(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     id: web::Path<i64>,
     edit: web::Query<EditQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let report = *id;
     let found =
         reader(&api, true).await?.ask(move |db| saved::those(db, "id = ?1", [report])).await?.pop();
@@ -359,7 +352,7 @@ async fn mail(
 
 async fn appraise(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<AppraisalQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let asker = asker(&api, &who, None).await?;
@@ -379,20 +372,18 @@ async fn appraise(
 
 async fn set_formula(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     edit: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     command(&api, &who, edit.0, ReportCommand::SetFormula(json(&who, payload, BODY).await?)).await
 }
 
 async fn rising(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<TrendsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let (hours, scope, now) = (
         query.hours.unwrap_or(24),
         Scope::of(&api, &who).await?,

@@ -62,8 +62,11 @@ impl Names {
         is_chinese: bool,
     ) -> rusqlite::Result<Self> {
         let [people, teams] = crate::teams::names(db, staff)?;
+        let archived = in_force.iter().flat_map(|of| &of.config.archive.queue);
+        let archived = archived.filter_map(|of| Some((of.id.to_string(), of.name.clone()?)));
+        let queues = archived.chain(staff.queues.clone()).collect();
         let mut by_dimension =
-            BTreeMap::from([("agent", people), ("team", teams), ("queue", staff.queues.clone())]);
+            BTreeMap::from([("agent", people), ("team", teams), ("queue", queues)]);
         let mut add = |dimension, key: String, name: String| {
             by_dimension.entry(dimension).or_default().insert(key, name);
         };

@@ -25,6 +25,9 @@ pub(crate) struct Credentials {
     /// The latest single sign-on was refused because of the person's groups.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_refused: bool,
+    /// The latest invitation or password link.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) link: Option<crate::links::Link>,
 }
 
 impl Credentials {

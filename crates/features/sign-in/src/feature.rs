@@ -91,12 +91,19 @@ impl Data for SignIn {
 
 impl Service for SignIn {
     fn fingerprint(&self, config: &Config) -> Vec<u8> {
-        // Version 4 has neither section, and its nodes must get the same bytes.
+        // Empty without these settings, as it is in releases that lack them.
         let providers = config
             .identity_provider
             .iter()
             .map(|of| tandem_store::json(&(&of.id, &of.issuer, &of.group)));
+        let people = config
+            .agent
+            .iter()
+            .filter(|of| of.login.is_some() || of.email.is_some() || of.suspended);
         providers
+            .chain(
+                people.map(|of| tandem_store::json(&(&of.id, &of.login, &of.email, of.suspended))),
+            )
             .chain(config.second_factor.iter().map(tandem_store::json))
             .collect::<String>()
             .into_bytes()
@@ -105,7 +112,7 @@ impl Service for SignIn {
 
 impl Feature for SignIn {
     fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES]
+        &[http::ROUTES, crate::links::ROUTES]
     }
 
     fn pages(&self, config: &mut web::ServiceConfig) {

@@ -8,9 +8,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_center::AgentId;
 use tandem_http::audit;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get, post, put};
-use tandem_http::routes::{Person, Who};
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
@@ -23,7 +22,8 @@ use crate::sso;
 
 pub(crate) const ROUTES: &[Endpoint] = &[
     get(sso::OPTIONS_PATH, "What the sign-in page offers", || web::get().to(options))
-        .gives(Content::Json(|schemas| schemas.subschema_for::<SignInOptions>())),
+        .gives(Content::Json(|schemas| schemas.subschema_for::<SignInOptions>()))
+        .public(),
     get("/api/v1/sign-in/providers", "Tries each identity provider from this node", || {
         web::get().to(providers)
     })
@@ -55,7 +55,8 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .named("changeSecondFactor")
     .tagged("sign-in")
     .takes(|schemas| schemas.subschema_for::<SecondFactorChange>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<SecondFactorChanged>())),
+    .gives(Content::Json(|schemas| schemas.subschema_for::<SecondFactorChanged>()))
+    .public(),
 ];
 
 /// What the sign-in page offers besides a password.
@@ -90,8 +91,14 @@ struct ProviderStatus {
 /// How a person signs in.
 #[derive(Serialize, JsonSchema)]
 struct SignInAccount {
-    /// Their login.
+    /// Their permanent id.
     id: String,
+    /// Their login.
+    login: String,
+    /// Their mail address.
+    email: Option<String>,
+    /// Whether they can work.
+    state: AccountState,
     /// Their name for people.
     name: String,
     /// `ISSUER#SUBJECT`, if they use single sign-on.
@@ -100,6 +107,18 @@ struct SignInAccount {
     has_password: bool,
     /// Their unused recovery codes, if they have a second factor.
     recovery_codes_left: Option<usize>,
+}
+
+/// The state of a person's account. People who have left are in the archive.
+#[derive(Serialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+enum AccountState {
+    /// They were sent an invitation, and have not chosen a password yet.
+    Invited,
+    /// Neither invited nor suspended.
+    Active,
+    /// An administrator has suspended them.
+    Suspended,
 }
 
 fn configured(api: &Api) -> Vec<IdentityProvider> {
@@ -123,10 +142,8 @@ async fn options(api: web::Data<Api>, request: HttpRequest) -> HttpResponse {
 
 async fn providers(
     api: web::Data<Api>,
-    Who(who): Who,
     request: HttpRequest,
 ) -> Result<Json<Vec<ProviderStatus>>, ErrorBody> {
-    require(&who, Role::Administrator)?;
     let status = async |provider: IdentityProvider| {
         let problem = Provider::discover(&provider).await.err();
         let redirect_uri = sso::redirect_uri(&request, provider.id.as_str());
@@ -141,12 +158,28 @@ fn list(api: &Api, only: Option<&str>) -> Vec<SignInAccount> {
     let people = in_force.iter().flat_map(|in_force| &in_force.config.agent);
     let people = people.filter(|person| only.is_none_or(|only| only == person.id.as_str()));
     let accounts = people.filter_map(|person| {
-        let factor = second_factor::of(api, &AgentId::parse(person.id.as_str()).ok()?);
+        let id = AgentId::parse(person.id.as_str()).ok()?;
+        let (account, has_password) = api.backend.running()?.replica.read_local(|machine| {
+            let password = machine.center().password_of(&id).filter(|_| person.identity.is_none());
+            (
+                Credentials::of(machine.center(), &id),
+                password.is_some_and(|hash| !hash.0.is_empty()),
+            )
+        });
+        let state = match &account {
+            _ if person.suspended => AccountState::Suspended,
+            Ok(account) if account.link.is_some() && !has_password => AccountState::Invited,
+            Ok(_) | Err(_) => AccountState::Active,
+        };
+        let factor = account.map(|account| account.factor);
         Some(SignInAccount {
             id: person.id.to_string(),
-            name: person.name.clone().unwrap_or_else(|| person.id.to_string()),
+            login: person.login().to_owned(),
+            email: person.email.clone(),
+            state,
+            name: person.display_name().to_owned(),
             identity: person.identity.clone(),
-            has_password: person.password.is_some() || person.password_hash.is_some(),
+            has_password,
             // An unreadable account needs the same reset as a lost second factor.
             recovery_codes_left: factor
                 .map_or(Some(0), |factor| Some(factor?.recovery_codes_left())),
@@ -155,15 +188,11 @@ fn list(api: &Api, only: Option<&str>) -> Vec<SignInAccount> {
     accounts.collect()
 }
 
-async fn accounts(
-    api: web::Data<Api>,
-    Who(who): Who,
-) -> Result<Json<Vec<SignInAccount>>, ErrorBody> {
-    require(&who, Role::Administrator)?;
+async fn accounts(api: web::Data<Api>) -> Result<Json<Vec<SignInAccount>>, ErrorBody> {
     Ok(Json(list(&api, None)))
 }
 
-async fn own(api: web::Data<Api>, Person(who): Person) -> Result<Json<SignInAccount>, ErrorBody> {
+async fn own(api: web::Data<Api>, Who(who): Who) -> Result<Json<SignInAccount>, ErrorBody> {
     let missing = || tandem_center::Rejected::NoSuchAgent { agent: who.agent_id() }.into();
     list(&api, Some(&who.agent)).pop().map(Json).ok_or_else(missing)
 }
@@ -174,7 +203,6 @@ async fn end_sessions(
     request: HttpRequest,
     id: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
     let end = |credentials: &mut Credentials| {
         credentials.epoch = rand::random();
         Ok(())
@@ -190,7 +218,6 @@ async fn reset(
     request: HttpRequest,
     id: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
     Credentials::reset(&api, &AgentId::parse(&id)?).await?;
     audit::done(&api, &request, Some(&who.agent), "reset-sign-in", &id).await;
     Ok(HttpResponse::NoContent().finish())

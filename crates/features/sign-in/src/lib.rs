@@ -8,6 +8,7 @@ mod errors;
 mod factor;
 mod feature;
 mod http;
+mod links;
 mod lost_access;
 mod mapping;
 mod provider;

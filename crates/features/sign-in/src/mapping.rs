@@ -62,6 +62,9 @@ impl Profile {
         if let Some(person) = self.person(config) {
             return Ok(person.id.to_string());
         }
+        if config.archive.agent.iter().any(|of| of.identity.as_ref() == Some(&self.identity)) {
+            return Err(errors::sso_person_left());
+        }
         let mut login = String::new();
         for letter in self.user_name().nfkd().take_while(|letter| *letter != '@') {
             if let Some(syllable) = letter.to_pinyin() {

@@ -2,11 +2,11 @@
 
 use anyhow::{Context as _, ensure};
 use serde::{Deserialize, Serialize};
+use tandem_center::PasswordChange;
 use tandem_center::directory::PasswordHash;
-use tandem_center::{AgentId, PasswordChange};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::shared::Api;
-use tandem_http::sign_in::replace_password;
+use tandem_http::sign_in::{id_of_login, replace_password};
 use tandem_http::submit::submit;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::audit::{AuditEvent, AuditLog, Origin};
@@ -32,7 +32,10 @@ impl PasswordReset {
     pub async fn run(self, api: &Api) -> anyhow::Result<bool> {
         let Self { login, hash, removes_second_factor, operator } = self;
         let unknown = || format!("nobody has the login {login}");
-        let agent = AgentId::parse(&login).ok().with_context(unknown)?;
+        let agent = id_of_login(api, &login).await.map_err(ErrorBody::from)?;
+        let agent = agent.with_context(|| {
+            format!("{login} does not sign in with a password, or has another login")
+        })?;
         let id = agent.clone();
         let from =
             read(&*api.backend, Freshness::Linear, move |center| center.password_of(&id).cloned());

@@ -63,7 +63,7 @@ pub(crate) fn is_required(api: &Api, role: Role) -> bool {
         return in_force.config.second_factor.iter().any(|rule| word(&rule.role) == role);
     }
     // A node that has just started has not put the publication in force yet.
-    let sections = published::entries(&newest.text.0);
+    let sections = published::entries(&published::text_of(&newest));
     sections["second_factor"].as_array().into_iter().flatten().any(|rule| rule["role"] == role)
 }
 
@@ -158,6 +158,6 @@ async fn change(
         Ok(Ok(()))
     };
     Credentials::change(api, &who.agent, replace).await??;
-    let session = who.admit(api, epoch, None).await;
+    let session = who.admit(api, request, epoch, None).await;
     Ok(SecondFactorChanged { session, recovery_codes: recovery_codes.unwrap_or_default() })
 }

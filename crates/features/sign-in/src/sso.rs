@@ -218,11 +218,11 @@ async fn admit(
     }
     let epoch = Credentials::change(api, &agent, |account| account.sign_on(started.at_ms)).await?;
     let ends = api.backend.now().plus_seconds(provider.session_minutes.get() * 60).0 / 1000;
-    Ok(Identified::by_provider(api, agent).await?.admit(api, epoch, Some(ends)).await)
+    Ok(Identified::by_provider(api, agent).await?.admit(api, request, epoch, Some(ends)).await)
 }
 
 /// The configuration with everything that is published by now, so that a person who was created elsewhere is found.
-async fn newest(api: &Api) -> Result<Arc<InForce>, ErrorBody> {
+pub(crate) async fn newest(api: &Api) -> Result<Arc<InForce>, ErrorBody> {
     let node = api.backend.running().ok_or_else(errors::sso_provider_unknown)?;
     let revision = |center: &Center| center.published().revision;
     let wanted = read(&*api.backend, Freshness::Linear, revision).await?;

@@ -6,10 +6,9 @@ use rusqlite::{Connection, params_from_iter};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::body::json;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, delete, get, post, put};
 use tandem_http::jobs::require_version_5;
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::ErrorBody;
@@ -192,30 +191,22 @@ struct WebhookDelivery {
     payload: serde_json::Value,
 }
 
-async fn types(api: Data<Api>, Person(who): Person) -> Answer {
-    require(&who, Role::Administrator)?;
+async fn types(api: Data<Api>) -> Answer {
     let items = reader(&api, false).await?.ask(catalogue::all).await?;
     Ok(HttpResponse::Ok().json(WebhookEventTypes { items }))
 }
 
-async fn list(api: Data<Api>, Person(who): Person) -> Answer {
-    require(&who, Role::Administrator)?;
+async fn list(api: Data<Api>) -> Answer {
     let items = reader(&api, true).await?.ask(endpoint::list).await?;
     Ok(HttpResponse::Ok().json(WebhookEndpoints { items }))
 }
 
 async fn settings(who: &Claims, payload: Payload) -> Result<WebhookSettings, ErrorBody> {
-    require(who, Role::Administrator)?;
     let settings: WebhookSettings = json(who, payload, BODY).await?;
     settings.check().map(|()| settings)
 }
 
-async fn create(
-    api: Data<Api>,
-    Person(who): Person,
-    edit: Query<EditQuery>,
-    payload: Payload,
-) -> Answer {
+async fn create(api: Data<Api>, Who(who): Who, edit: Query<EditQuery>, payload: Payload) -> Answer {
     let mut settings = settings(&who, payload).await?;
     settings.secret.get_or_insert_with(new_secret);
     run(&api, &who, edit.0, Command::Create(settings)).await
@@ -223,7 +214,7 @@ async fn create(
 
 async fn save(
     api: Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     id: Path<i64>,
     edit: Query<EditQuery>,
     payload: Payload,
@@ -234,7 +225,7 @@ async fn save(
 
 async fn replay(
     api: Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     path: Path<(i64, i64)>,
     edit: Query<EditQuery>,
 ) -> Answer {
@@ -243,13 +234,14 @@ async fn replay(
 }
 
 fn action(route: actix_web::Route, change: fn() -> Change) -> actix_web::Route {
-    route.to(move |api: Data<Api>, Person(who): Person, id: Path<i64>, edit: Query<EditQuery>| async move {
-        run(&api, &who, edit.0, Command::Change(*id, change())).await
-    })
+    route.to(
+        move |api: Data<Api>, Who(who): Who, id: Path<i64>, edit: Query<EditQuery>| async move {
+            run(&api, &who, edit.0, Command::Change(*id, change())).await
+        },
+    )
 }
 
 async fn run(api: &Api, who: &Claims, edit: EditQuery, command: Command) -> Answer {
-    require(who, Role::Administrator)?;
     require_version_5(api).await?;
     let (id, mut secret) = (done::<Webhooks>(api, Some(who), edit.command, &command).await?, None);
     // The secret comes from the rows: a repeated request has drawn another one, and a command's output is in the audit log.
@@ -260,13 +252,7 @@ async fn run(api: &Api, who: &Claims, edit: EditQuery, command: Command) -> Answ
     Ok(HttpResponse::Ok().json(WebhookResult { id, secret }))
 }
 
-async fn deliveries(
-    api: Data<Api>,
-    Person(who): Person,
-    id: Path<i64>,
-    query: Query<WebhookLogQuery>,
-) -> Answer {
-    require(&who, Role::Administrator)?;
+async fn deliveries(api: Data<Api>, id: Path<i64>, query: Query<WebhookLogQuery>) -> Answer {
     query.kind.as_deref().map_or(Ok(()), endpoint::check_filter)?;
     let read = move |db: &Connection| {
         endpoint::get(db, *id)?.map(|to| log(db, to.id, query.0)).transpose()

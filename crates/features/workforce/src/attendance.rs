@@ -6,6 +6,7 @@ use jiff::tz::TimeZone;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::Serialize;
+use tandem_center::objects::{ObjectKey, PERSON};
 use tandem_center::{AgentState, Center};
 use tandem_records::grain::Grain;
 use tandem_records::retention;
@@ -168,6 +169,26 @@ impl Attendance {
     fn begins(&self) -> Option<i64> {
         self.shift.as_ref().map(|shift| shift.from).or(self.signed_in)
     }
+}
+
+/// Of people who have left: they were not absent from shifts that began after that.
+pub(crate) fn until_leaving(
+    db: &Connection,
+    rows: Vec<Attendance>,
+) -> rusqlite::Result<Vec<Attendance>> {
+    let mut kept = Vec::new();
+    for own in rows.chunk_by(|one, other| one.person == other.person) {
+        let last = tandem_records::revisions::versions(
+            db,
+            &ObjectKey::new(PERSON, &own[0].person),
+            (None, 1),
+        )?;
+        let left = last.first().map(|version| version.at.cast_signed());
+        kept.extend(
+            own.iter().filter(|row| row.begins() < left || row.signed_in.is_some()).cloned(),
+        );
+    }
+    Ok(kept)
 }
 
 /// The shifts that begin in a period and the work outside of shifts, by person and time.

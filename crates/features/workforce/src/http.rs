@@ -9,12 +9,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get, post, put};
 use tandem_http::jobs::require_version_5;
 use tandem_http::messages::heard_by;
 use tandem_http::records::read_zone;
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::staff::{Scope, Staff};
 use tandem_http::submit::{EditQuery, done, reader};
@@ -135,7 +134,7 @@ impl ShiftsQuery {
 
 async fn plan(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<ShiftsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let ((period, _), staff) = (query.period(&api)?, query.staff(&api, &who).await?);
@@ -148,11 +147,10 @@ async fn plan(
 
 async fn change(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     edit: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let (changes, staff): (ShiftChanges, _) =
         (json(&who, payload, BODY).await?, ShiftsQuery::default().staff(&api, &who).await?);
     for Shift { person, .. } in changes.add.iter().chain(&changes.remove) {
@@ -170,10 +168,9 @@ async fn change(
 
 async fn covered(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<ShiftsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let ((period, zone), now) = (query.period(&api)?, api.backend.now().0.cast_signed());
     let everybody = Staff::within(&api, &Scope::default()).await?;
     let mut queues = BTreeSet::from_iter(
@@ -188,10 +185,9 @@ async fn covered(
 
 async fn set_grace(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let ShiftGrace { minutes } = json(&who, payload, BODY).await?;
     require_version_5(&api).await?;
     Ok(HttpResponse::Ok().json(
@@ -201,10 +197,12 @@ async fn set_grace(
 
 async fn attended(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<ShiftsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let ((period, zone), staff) = (query.period(&api)?, query.staff(&api, &who).await?);
+    let ((period, zone), mut staff) = (query.period(&api)?, query.staff(&api, &who).await?);
+    let mut former = Staff::former(&api, &Scope::of(&api, &who).await?);
+    former.retain(|person| query.queue.as_ref().is_none_or(|queue| person.queues.contains(queue)));
     let now = api.backend.now().0.cast_signed();
     let (present, reasons) = read(&*api.backend, Freshness::Local, move |center| {
         let reasons = center
@@ -216,14 +214,21 @@ async fn attended(
     })
     .await?;
     let people: Vec<String> = staff.people.iter().map(|person| person.id.clone()).collect();
+    let left = Vec::from_iter(former.iter().map(|person| person.id.clone()));
     let records = reader(&api, true).await?;
     let (rows, grace_minutes) = records
         .ask_within(ATTENDANCE_TIMEOUT, move |db| {
-            Ok((
-                attendance::report(db, &people, (period, &zone), &present)?,
-                shift::grace_minutes(db)?,
-            ))
+            let mut rows = attendance::report(db, &people, (period, &zone), &present)?;
+            rows.extend(attendance::until_leaving(
+                db,
+                attendance::report(db, &left, (period, &zone), &present)?,
+            )?);
+            rows.sort_by(|one, other| one.person.cmp(&other.person));
+            Ok((rows, shift::grace_minutes(db)?))
         })
         .await?;
+    former.retain(|person| rows.binary_search_by(|row| row.person.cmp(&person.id)).is_ok());
+    staff.people.extend(former);
+    staff.people.sort_by(|one, other| one.id.cmp(&other.id));
     Ok(HttpResponse::Ok().json(AttendanceReport { staff, rows, grace_minutes, reasons }))
 }

@@ -1,27 +1,34 @@
-//! One change as edits of the configuration's text, and the words for what is wrong with the result. No I/O.
+//! One change as an edit of the objects, and the words for what is wrong with the result. No I/O.
 
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
-use tandem_node::publishing::Fault;
+use tandem_center::Index;
+use tandem_center::objects::{Object, ObjectKey, Objects, PERSON};
+use tandem_center::publication::Written;
+use tandem_node::publishing::{Current, Fault};
 use tandem_protocol::error::ErrorBody;
-use tandem_settings::config::edits::{Edit, Entry};
+use tandem_settings::config::Config;
+use tandem_settings::config::edits::{Edit, Entry, edited};
 use tandem_settings::config::entries::{Agent, Queue};
-use tandem_settings::config::published::entries;
+use tandem_settings::config::objects::{
+    self, FLOW, Kind, WHOLE, next_position, of_kind, tidy_body,
+};
+use tandem_settings::config::published::{UNCHANGED, entries, secret_keys};
 use tandem_settings::config::staff::Team;
-use tandem_settings::config::types::Name;
+use tandem_settings::config::types::{Dialled, Name};
 use tandem_settings::passwords::PASSWORD_BYTES_MAX;
 
-use super::{entry_invalid, entry_needed};
-
-/// Keys that are written and never read.
-pub(super) const SECRETS: [&str; 3] = ["password", "password_hash", "phone_password"];
+use super::{
+    entry_invalid, entry_needed, entry_not_found, login_differs_in_case, object_archived,
+    object_kind_unknown, object_version_stale,
+};
 
 /// Faults that an error names. It counts the others.
 const FAULTS_MAX: usize = 10;
 
-/// A section whose entries are changed one at a time.
+/// A section with typed routes.
 pub(super) trait Section: DeserializeOwned + Serialize + JsonSchema + 'static {
     /// Its key in the configuration.
     const KEY: &str;
@@ -44,129 +51,265 @@ impl Section for Queue {
     const NAME: &str = "Queue";
 }
 
-pub(super) fn listed<'a>(entries: &'a Value, section: &str) -> &'a [Value] {
-    entries[section].as_array().map_or(&[], Vec::as_slice)
-}
-
-/// An entry with its defaults and without its secrets; none if it is invalid.
-pub(super) fn view<T: Section>(entry: &Value) -> Option<Value> {
-    let mut view = json!(T::deserialize(entry).ok()?);
-    view.as_object_mut()?.retain(|_, value| !value.is_null());
-    Some(view)
-}
-
 #[derive(Clone)]
 pub(super) enum Action {
     /// `null` removes a key.
     Set(Map<String, Value>),
     /// `detach`: with a person's numbers, their settings in queues, and their lead of teams.
-    Remove { detach: bool },
+    Archive { detach: bool },
+    /// With keys to set, because its login may be taken or its team gone.
+    Restore(Map<String, Value>),
 }
 
 #[derive(Clone)]
 pub(super) struct Change {
-    pub(super) section: &'static str,
-    pub(super) id: String,
-    action: Action,
-    view: fn(&Value) -> Option<Value>,
+    pub(super) key: ObjectKey,
+    pub(super) action: Action,
+    /// The version that the sender has read.
+    pub(super) version: Option<Index>,
+    /// The typed routes take a person's login for their id, and can create again what was removed.
+    pub(super) is_by_name: bool,
 }
 
 impl Change {
-    pub(super) fn new<T: Section>(id: &str, action: Action) -> Result<Self, ErrorBody> {
-        let rule =
-            "an id has 1 to 64 Latin letters, digits, '.', '_' or '-'; `name` takes any text";
-        id.parse::<Name>().map_err(|_| entry_invalid(rule))?;
-        if let Action::Set(keys) = &action {
-            if keys.get("id").is_some_and(|given| given != id) {
-                return Err(entry_invalid("the id in the body differs from that in the path"));
-            }
-            // Such a key would vanish before the configuration's check sees it.
-            let is_unknown = |key: &str| {
-                let read = T::deserialize(json!({ key: null }));
-                read.is_err_and(|error| error.to_string().starts_with("unknown field"))
-            };
-            if let Some((key, _)) = keys.iter().find(|(key, to)| to.is_null() && is_unknown(key)) {
-                return Err(entry_invalid(format!("unknown key `{key}`")));
-            }
-            let password = keys.get("password").and_then(Value::as_str);
-            if password.is_some_and(|password| !(1..=PASSWORD_BYTES_MAX).contains(&password.len()))
-            {
-                return Err(entry_invalid(format!(
-                    "a password has 1 to {PASSWORD_BYTES_MAX} bytes"
-                )));
-            }
+    pub(super) fn new(kind: &str, id: &str, action: Action) -> Result<Self, ErrorBody> {
+        let kind = kind_named(kind)?;
+        if let Action::Set(keys) | Action::Restore(keys) = &action {
+            check_keys(kind, keys)?;
         }
-        Ok(Self { section: T::KEY, id: id.to_owned(), action, view: view::<T> })
+        Ok(Self { key: ObjectKey::new(kind.name, id), action, version: None, is_by_name: false })
     }
 
     pub(super) fn is_removal(&self) -> bool {
-        matches!(self.action, Action::Remove { .. })
+        matches!(self.action, Action::Archive { .. })
     }
 
-    pub(super) fn find<'a>(&self, entries: &'a Value) -> Option<&'a Value> {
-        listed(entries, self.section).iter().find(|entry| entry["id"] == *self.id)
-    }
-
-    /// Whether its entry means something else in `after`. Writing a default down changes nothing.
-    pub(super) fn differs(&self, before: &Value, after: &Value) -> bool {
-        let meaning = |entry: &Value| ((self.view)(entry), SECRETS.map(|key| entry[key].clone()));
-        self.find(before).map(meaning) != self.find(after).map(meaning)
-    }
-
-    /// Makes the change in `entries`, and returns the edits that make it in their text.
-    pub(super) fn make(&self, entries: &mut Value) -> Vec<Edit> {
-        let (id, mut edits) = (&*self.id, Vec::new());
-        if !self.is_removal() && self.find(entries).is_none() {
-            let (section, value) = (&mut entries[self.section], json!({ "id": id }));
-            let mut all = section.as_array_mut().map(std::mem::take).unwrap_or_default();
-            edits.push(edit(self.section, all.len(), &value));
-            all.push(value);
-            *section = all.into();
+    /// Makes the change, and returns the key of its object. `may_be_done`: an earlier attempt may have been committed.
+    pub(super) fn make(
+        &self,
+        current: &Current,
+        objects: &mut Objects,
+        may_be_done: bool,
+    ) -> Result<ObjectKey, ErrorBody> {
+        let key = if self.is_by_name { resolve(current, &self.key) } else { self.key.clone() };
+        let present = objects.get(&key).map_or(0, |object| object.version);
+        if let Some(given) = self.version.filter(|given| *given != present) {
+            return Err(object_version_stale(&key, given, present));
         }
-        let mut rewrite =
-            |section, is_meant: &dyn Fn(&Value) -> bool, change: &dyn Fn(&mut Value)| {
-                let Some(all) = entries[section].as_array_mut() else { return };
-                // From the end, so that a removal moves none of the entries that are still to be edited.
-                for (index, entry) in
-                    all.iter_mut().enumerate().rev().filter(|(_, entry)| is_meant(entry))
-                {
-                    change(entry);
-                    edits.push(edit(section, index, entry));
+        match (&self.action, objects.get(&key).map(|object| object.is_archived)) {
+            (Action::Set(keys), Some(false)) | (Action::Restore(keys), Some(_)) => {
+                self.set(objects, &key, keys)?;
+            }
+            (Action::Set(keys), _) => return self.create(current, objects, keys.clone()),
+            (Action::Archive { detach }, Some(false)) => {
+                archive(objects, &key);
+                if *detach && &*key.kind == PERSON {
+                    detach_person(objects, &key.id)?;
                 }
-                all.retain(|entry| !entry.is_null());
-            };
-        rewrite(self.section, &|entry| entry["id"] == id, &|entry| match &self.action {
-            Action::Set(keys) => set(entry, keys),
-            Action::Remove { .. } => *entry = Value::Null,
-        });
-        if matches!(self.action, Action::Remove { detach: true }) {
-            let is_theirs = |entry: &Value| entry["agent"] == id;
-            rewrite("number", &is_theirs, &|number| *number = Value::Null);
-            rewrite("team", &|team| team["lead"] == id, &|team| team["lead"] = Value::Null);
-            rewrite("queue", &|queue| listed(queue, "member").iter().any(is_theirs), &|queue| {
-                queue["member"] =
-                    listed(queue, "member").iter().filter(|of| !is_theirs(of)).cloned().collect();
-            });
+            }
+            (Action::Archive { .. }, _) if may_be_done => (),
+            (Action::Archive { .. } | Action::Restore(_), _) => {
+                return Err(entry_not_found(&key.kind, &key.id));
+            }
         }
-        edits
+        Ok(key)
     }
 
-    /// The error for the faults of the edited text. The sender has not seen that, so it names entries and not lines.
-    pub(super) fn refusal(&self, text: &str, faults: &[Fault]) -> ErrorBody {
-        let entries = entries(text);
-        let named = faults.iter().take(FAULTS_MAX).map(|fault| {
-            let flow = fault.flow.as_ref().map(|flow| format!("flow {flow}: "));
-            flow.or_else(|| place(text, &entries, fault.line?)).unwrap_or_default() + &fault.message
+    fn create(
+        &self,
+        current: &Current,
+        objects: &mut Objects,
+        mut keys: Map<String, Value>,
+    ) -> Result<ObjectKey, ErrorBody> {
+        let mut key = self.key.clone();
+        check_id(kind_named(&key.kind)?, &key.id)?;
+        let was_removed =
+            current.was_removed(&key) || objects.get(&key) != current.objects.get(&key);
+        if was_removed && !self.is_by_name {
+            return Err(object_archived(&key));
+        }
+        if &*key.kind == PERSON {
+            // Other systems often ignore case, and would otherwise create the same person twice.
+            let mut people = of_kind(objects, PERSON).filter(|(_, of)| !of.is_archived);
+            if let Some((other, _)) = people.find(|(of, _)| of.id.eq_ignore_ascii_case(&key.id)) {
+                return Err(login_differs_in_case(&other.id));
+            }
+            if was_removed {
+                keys.entry("login").or_insert_with(|| json!(key.id));
+                let mut ids = (2_u64..)
+                    .map(|number| ObjectKey::new(PERSON, &format!("{:.56}-{number}", self.key.id)));
+                key = ids
+                    .find(|key| !objects.contains_key(key))
+                    .expect("there are fewer objects than numbers");
+            }
+        }
+        let position = next_position(objects, &key.kind);
+        objects.insert(key.clone(), Object { position, ..Object::default() });
+        self.set(objects, &key, &keys)?;
+        Ok(key)
+    }
+
+    fn set(
+        &self,
+        objects: &mut Objects,
+        key: &ObjectKey,
+        keys: &Map<String, Value>,
+    ) -> Result<(), ErrorBody> {
+        let mut keys = keys.clone();
+        if let Some(id_key) = kind_named(&key.kind)?.id_key
+            && let Some(given) = keys.insert(id_key.to_owned(), json!(key.id))
+            && given != *key.id
+            && given != *self.key.id
+        {
+            return Err(entry_invalid("the id in the body differs from that in the path"));
+        }
+        keys.retain(|name, value| {
+            !(value == UNCHANGED && secret_keys(&key.kind).contains(&name.as_str()))
         });
-        let more =
-            (faults.len() > FAULTS_MAX).then(|| format!("and {} more", faults.len() - FAULTS_MAX));
-        let problems = Vec::from_iter(named.chain(more)).join("; ");
-        if self.is_removal() { entry_needed(&self.id, problems) } else { entry_invalid(problems) }
+        rewrite(objects, key, |entry| set(entry, &keys))
     }
 }
 
-fn edit(section: &str, index: usize, value: &Value) -> Edit {
-    Edit { key: section.to_owned(), entry: Some(Entry::Number(index)), value: value.clone() }
+pub(super) fn kind_named(name: &str) -> Result<&'static Kind, ErrorBody> {
+    let known = || Vec::from_iter(Kind::all().map(|kind| kind.name)).join(", ");
+    Kind::named(name).ok_or_else(|| object_kind_unknown(name, known()))
+}
+
+/// The object in force with this id, or else the person with this login.
+pub(super) fn resolve(current: &Current, key: &ObjectKey) -> ObjectKey {
+    let is_missing =
+        &*key.kind == PERSON && current.objects.get(key).is_none_or(|of| of.is_archived);
+    let found =
+        current.in_force.config.agent.iter().find(|of| is_missing && of.login() == &*key.id);
+    found.map_or_else(|| key.clone(), |person| ObjectKey::new(PERSON, person.id.as_str()))
+}
+
+/// Whether an object means something else in `after`. Writing a default down changes nothing.
+pub(super) fn differs(key: &ObjectKey, before: &Objects, after: &Objects) -> bool {
+    let meaning = |object: &Object| {
+        let written = entries(&object.body.0);
+        let secrets = Vec::from_iter(
+            secret_keys(&key.kind).iter().map(|name| written[&*key.kind][0][name].clone()),
+        );
+        let read = serde_json::from_value::<Config>(written).ok().filter(|_| &*key.kind != FLOW);
+        (
+            object.is_archived,
+            secrets,
+            read.map(|config| json!(config)).ok_or_else(|| object.body.clone()),
+        )
+    };
+    before.get(key).map(meaning) != after.get(key).map(meaning)
+}
+
+/// The error for the faults of the edited objects. The sender has not seen their text, so it names entries and not lines.
+pub(super) fn refusal(changes: &[Change], objects: &Objects, faults: &[Fault]) -> ErrorBody {
+    let text = objects::text(objects);
+    let entries = entries(&text);
+    let named = faults.iter().take(FAULTS_MAX).map(|fault| {
+        let flow = fault.flow.as_ref().map(|flow| format!("flow {flow}: "));
+        flow.or_else(|| place(&text, &entries, fault.line?)).unwrap_or_default() + &fault.message
+    });
+    let more =
+        (faults.len() > FAULTS_MAX).then(|| format!("and {} more", faults.len() - FAULTS_MAX));
+    let problems = Vec::from_iter(named.chain(more)).join("; ");
+    match changes {
+        [only] if only.is_removal() => entry_needed(&only.key.id, problems),
+        _ => entry_invalid(problems),
+    }
+}
+
+fn check_id(kind: &Kind, id: &str) -> Result<(), ErrorBody> {
+    let problem = match (kind.name, kind.id_key) {
+        ("number", _) => id.parse::<Dialled>().err().map(|error| error.to_string()),
+        (FLOW, _) | (_, Some(_)) => id.parse::<Name>().is_err().then(|| {
+            "an id has 1 to 64 Latin letters, digits, '.', '_' or '-'; `name` takes any text"
+                .to_owned()
+        }),
+        (name, None) => {
+            (id != WHOLE).then(|| format!("{name} is one object, with the id `{WHOLE}`"))
+        }
+    };
+    problem.map_or(Ok(()), |problem| Err(entry_invalid(problem)))
+}
+
+fn check_keys(kind: &Kind, keys: &Map<String, Value>) -> Result<(), ErrorBody> {
+    // These would vanish before the configuration's check sees them.
+    let is_unknown = |key: &str, value: &Value| match kind.id_key {
+        Some(_) => {
+            value.is_null()
+                && serde_json::from_value::<Config>(json!({ kind.name: [{ key: null }] }))
+                    .is_err_and(|error| error.to_string().starts_with("unknown field"))
+        }
+        None => kind.value_of("").get(key).is_none(),
+    };
+    if let Some((key, _)) = keys.iter().find(|(key, value)| is_unknown(key, value)) {
+        return Err(entry_invalid(format!("unknown key `{key}`")));
+    }
+    let password = keys.get("password").and_then(Value::as_str);
+    if password.is_some_and(|password| !(1..=PASSWORD_BYTES_MAX).contains(&password.len())) {
+        return Err(entry_invalid(format!("a password has 1 to {PASSWORD_BYTES_MAX} bytes")));
+    }
+    Ok(())
+}
+
+fn archive(objects: &mut Objects, key: &ObjectKey) {
+    objects.entry(key.clone()).and_modify(|object| object.is_archived = true);
+}
+
+/// Edits an object as JSON, and puts it in force. An entry keeps its comments.
+fn rewrite(
+    objects: &mut Objects,
+    key: &ObjectKey,
+    change: impl FnOnce(&mut Value),
+) -> Result<(), ErrorBody> {
+    let (kind, object) = (kind_named(&key.kind)?, objects.entry(key.clone()).or_default());
+    let before = kind.value_of(&object.body.0);
+    let mut value = if before.is_null() { json!({}) } else { before.clone() };
+    change(&mut value);
+    object.is_archived = false;
+    let edit = |entry: Option<usize>, value: &Value| Edit {
+        key: kind.name.to_owned(),
+        entry: entry.map(Entry::Number),
+        value: value.clone(),
+    };
+    let body = match (kind.id_key, &value["entries"]) {
+        _ if value == before => return Ok(()),
+        _ if kind.name == FLOW => {
+            object.body = Written(value["text"].as_str().unwrap_or_default().into());
+            return Ok(());
+        }
+        (Some(_), _) => edited(&object.body.0, &[edit(Some(0), &value)]),
+        (None, Value::Array(all)) => {
+            edited("", &Vec::from_iter(all.iter().enumerate().map(|(at, of)| edit(Some(at), of))))
+        }
+        (None, table @ Value::Object(_)) => edited("", &[edit(None, table)]),
+        (None, _) => return Err(entry_invalid("`entries` must be a list or a table")),
+    };
+    object.body = tidy_body(&body.map_err(entry_invalid)?);
+    Ok(())
+}
+
+fn detach_person(objects: &mut Objects, id: &str) -> Result<(), ErrorBody> {
+    let naming = |kind| {
+        let found =
+            of_kind(objects, kind).filter(|(_, of)| !of.is_archived && of.body.0.contains(id));
+        Vec::from_iter(found.map(|(key, of)| (key.clone(), entries(&of.body.0)[kind][0].clone())))
+    };
+    let [numbers, teams, queues] = ["number", "team", "queue"].map(naming);
+    for (key, _) in numbers.iter().filter(|(_, number)| number["agent"] == id) {
+        archive(objects, key);
+    }
+    for (key, _) in teams.iter().filter(|(_, team)| team["lead"] == id) {
+        rewrite(objects, key, |team| team["lead"] = Value::Null)?;
+    }
+    for (key, _) in &queues {
+        rewrite(objects, key, |queue| {
+            if let Some(Value::Array(members)) = queue.get_mut("member") {
+                members.retain(|member| member["agent"] != id);
+            }
+        })?;
+    }
+    Ok(())
 }
 
 fn set(entry: &mut Value, keys: &Map<String, Value>) {

@@ -1,10 +1,10 @@
-//! People, teams and queues, one at a time.
+//! Changes of single objects.
 //!
-//! They have no store of their own. A change is an edit of the configuration in force, which is checked and published
-//! like an administrator's draft. `change` makes the edits, `publishing` batches and commits them, and `routes` and
-//! `schemas` are the HTTP side.
+//! `change` edits the objects, and `publishing` batches and commits changes. `objects` has the routes for every kind. `routes`
+//! and `schemas` have the typed ones for people, teams and queues.
 
 mod change;
+pub(crate) mod objects;
 mod publishing;
 mod routes;
 mod schemas;
@@ -15,7 +15,7 @@ use serde_json::Value;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::entries::Agent;
 
-use self::change::{Action, Change};
+use self::change::{Action, Change, Section as _};
 pub(crate) use self::publishing::Changes;
 pub(crate) use self::routes::ROUTES;
 use crate::shared::Api;
@@ -29,13 +29,17 @@ tandem_protocol::errors! {
     entry_invalid(problems): BadConfiguration, "nothing was changed: {problems}", "未作任何修改：{problems}";
     /// `problems` is in English.
     entry_needed(id, problems): Conflict, "{id} cannot be removed, because that would cause these errors: {problems}", "无法删除 {id}，否则会导致以下错误：{problems}";
+    object_kind_unknown(kind, known): NotFound, "there is no kind {kind}; the kinds are {known}", "没有类型 {kind}，可用的类型：{known}";
+    object_version_stale(object, given, present): Conflict, "{object} has version {present}, not {given}: read it again", "{object} 的当前版本是 {present}，不是 {given}：请重新读取";
+    object_archived(object): Conflict, "{object} is archived: restore it, or choose another id", "{object} 已归档：请恢复，或另选标识";
+    object_changes_too_many(max): TooLarge, "a request has 1 to {max} changes", "一次请求须包含 1 到 {max} 项修改";
     login_differs_in_case(login): Conflict, "{login} exists already, and differs only in case", "已存在仅大小写不同的登录名 {login}";
     entry_files_differ(): Unavailable, "nothing is published, and this node's files are not in force: ask another node, or publish at the desk first", "尚未发布配置，且本节点的配置文件未生效：请换一个节点，或先在工作台发布配置";
     entry_unconfirmed(): Unknown, "the change was not confirmed in time: repeat the request", "修改未能及时确认，请重试";
 }
 
 /// The result of a change.
-#[derive(Clone, Copy, Debug, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct EntryChanged {
     /// A revision of the configuration that has the change; 0: the nodes' files have it.
     pub revision: u64,
@@ -43,6 +47,9 @@ pub struct EntryChanged {
     pub changed: bool,
     /// Whether the nodes' files were in force until now. Their people, queues, numbers and flows have no effect any more.
     pub replaced_files: bool,
+    /// The person's permanent id, if the path has their login instead.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub id: Option<String>,
 }
 
 /// Sets these keys of `[[agent]]` for a person, who is created if need be. The caller has authorised the change.
@@ -51,9 +58,9 @@ pub struct EntryChanged {
 pub async fn put_person(
     api: &Api,
     by: &str,
-    login: &str,
+    id: &str,
     keys: Value,
 ) -> Result<EntryChanged, ErrorBody> {
     let keys = serde_json::from_value(keys).map_err(entry_invalid)?;
-    publishing::submit(api, by, Change::new::<Agent>(login, Action::Set(keys))?).await
+    publishing::submit(api, by, vec![Change::new(Agent::KEY, id, Action::Set(keys))?]).await
 }

@@ -1,26 +1,21 @@
-//! Publishes changes of single entries, many in one revision.
+//! Commits changes of single objects, many in one revision.
 //!
-//! One task on each node takes what has queued up, edits the text in force, and proposes the result over that revision.
-//! If somebody else has published meanwhile, it starts again from their text, so no change undoes another.
+//! One task on each node takes what has queued up, edits the objects in force, and proposes the result over that revision.
+//! If somebody else was faster, it starts again from their objects, so no change undoes another.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use tandem_center::publication::Publication;
-use tandem_center::{AgentId, Center, Command, CommandId, Index, Rejected};
-use tandem_node::publishing::{Draft, Publishable, Publisher};
-use tandem_protocol::error::{ErrorBody, SubmitError, Unavailable};
-use tandem_settings::config::edits::edited;
-use tandem_settings::config::published::entries;
+use tandem_center::objects::{ObjectKey, Objects};
+use tandem_center::{AgentId, Center, CommandId, Index, Rejected};
+use tandem_node::publishing::{Publishable, Publisher};
+use tandem_protocol::error::{ErrorBody, ErrorCode, SubmitError, Unavailable};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep, timeout};
 
-use super::change::Change;
-use super::{
-    EntryChanged, NOTE_PREFIX, entry_files_differ, entry_invalid, entry_not_found,
-    entry_unconfirmed,
-};
+use super::change::{Action, Change, differs, refusal};
+use super::{EntryChanged, NOTE_PREFIX, entry_files_differ, entry_unconfirmed};
 use crate::backend::{Backend, Freshness, read};
 use crate::configuration::at_publisher;
 use crate::shared::Api;
@@ -38,7 +33,7 @@ const RETRY_EVERY: Duration = Duration::from_millis(200);
 const POLL_EVERY: Duration = Duration::from_millis(5);
 
 /// Entries that a revision's note names: with the longest ids, they fit into it.
-const NAMED_MAX: usize = 5;
+const NAMED_MAX: usize = 4;
 
 /// The queue of this node's task, which starts with the first change.
 #[derive(Debug, Default)]
@@ -46,11 +41,16 @@ pub(crate) struct Changes(OnceLock<mpsc::Sender<Waiting>>);
 
 struct Waiting {
     by: AgentId,
-    change: Change,
+    /// All or none.
+    changes: Vec<Change>,
     answer: oneshot::Sender<Result<EntryChanged, ErrorBody>>,
 }
 
-pub(super) async fn submit(api: &Api, by: &str, change: Change) -> Result<EntryChanged, ErrorBody> {
+pub(super) async fn submit(
+    api: &Api,
+    by: &str,
+    changes: Vec<Change>,
+) -> Result<EntryChanged, ErrorBody> {
     let queue = api.entry_changes.0.get_or_init(|| {
         let (queue, waiting) = mpsc::channel(WAITING_MAX);
         tokio::spawn(run(Arc::clone(&api.backend), waiting));
@@ -58,7 +58,7 @@ pub(super) async fn submit(api: &Api, by: &str, change: Change) -> Result<EntryC
     });
     let (answer, answered) = oneshot::channel();
     queue
-        .try_send(Waiting { by: AgentId::parse(by)?, change, answer })
+        .try_send(Waiting { by: AgentId::parse(by)?, changes, answer })
         .map_err(|_| Unavailable::Busy)?;
     let in_force = async {
         let done = answered.await.map_err(|_| Unavailable::Stopping)??;
@@ -77,7 +77,10 @@ async fn run(backend: Arc<dyn Backend>, mut queue: mpsc::Receiver<Waiting>) {
             // A revision has one author, and one change of each entry.
             let mut seen = BTreeSet::new();
             let fits = |of: &mut Waiting| {
-                seen.insert((of.change.section, of.change.id.clone())) && of.by == by
+                let keys = BTreeSet::from_iter(of.changes.iter().map(|change| change.key.clone()));
+                let is_apart = seen.is_disjoint(&keys);
+                seen.extend(keys);
+                is_apart && of.by == by
             };
             let mut batches = vec![taken.extract_if(.., fits).collect()];
             while let Some(batch) = batches.pop() {
@@ -104,34 +107,35 @@ async fn publish(
             continue;
         };
         let began = Instant::now();
-        let changes: Vec<_> = batch.iter().map(|waiting| waiting.change.clone()).collect();
+        let changes: Vec<_> = batch.iter().map(|waiting| waiting.changes.clone()).collect();
         let planned =
             at_publisher(backend, move |publisher| plan(publisher, &changes, may_be_done));
-        let Plan { over, changed, publishable } = match planned.await.and_then(|plan| plan) {
+        let Plan { over, results, publishable } = match planned.await.and_then(|plan| plan) {
             Ok(plan) => plan,
             Err(_) if batch.len() > 1 => return vec![batch.split_off(batch.len() / 2), batch],
+            // The stale version may be the earlier attempt's doing.
+            Err(error) if may_be_done && error.code == ErrorCode::Conflict => {
+                return answer(batch, |_| Err(entry_unconfirmed()));
+            }
             Err(error) => return answer(batch, |_| Err(error.clone())),
         };
         let done = |revision, index: usize| {
-            Ok(EntryChanged {
-                revision,
-                changed: changed[index],
-                replaced_files: over == 0 && revision > 0,
-            })
+            let Planned { is_changed, id, .. } = &results[index];
+            let replaced_files = over == 0 && revision > 0;
+            Ok(EntryChanged { revision, changed: *is_changed, replaced_files, id: id.clone() })
         };
-        let Some(Publishable { text, directory }) = publishable else {
+        let Some(publishable) = publishable else {
             return answer(batch, |index| done(over, index));
         };
-        // This spares the log a whole configuration that it would reject.
+        // This spares the log a command that it would reject.
         if read(backend, Freshness::Local, |center| center.published().revision).await != Ok(over) {
             is_contended = true;
             continue;
         }
         let id = format!("{:032x}", rand::random::<u128>());
         let command = CommandId::new(&id, seen).expect("32 hexadecimal digits are an id");
-        let note = note(&batch, &changed, over).into();
-        let publication = Publication { agent: by.clone(), command, over, text, note, directory };
-        match backend.submit(Command::Publish(Box::new(publication))).await {
+        let command = publishable.command(by.clone(), command, over, &note(&batch, &results, over));
+        match backend.submit(command).await {
             Ok(applied) => {
                 answer(batch, |index| done(applied.index, index));
                 sleep(pause(began.elapsed(), is_contended)).await;
@@ -170,47 +174,63 @@ fn answer(
 
 struct Plan {
     over: Index,
-    /// Whether each change makes a difference.
-    changed: Vec<bool>,
-    /// None if none does.
+    /// For each request.
+    results: Vec<Planned>,
+    /// None if nothing changes.
     publishable: Option<Publishable>,
 }
 
+struct Planned {
+    /// The object of each change.
+    keys: Vec<ObjectKey>,
+    is_changed: bool,
+    /// See [`EntryChanged::id`].
+    id: Option<String>,
+}
+
 /// `may_be_done`: an earlier attempt may have been committed. The error is meant for a batch of one.
-fn plan(publisher: &Publisher, changes: &[Change], may_be_done: bool) -> Result<Plan, ErrorBody> {
-    let (over, text, flows) = publisher.held();
+fn plan(
+    publisher: &Publisher,
+    requests: &[Vec<Change>],
+    may_be_done: bool,
+) -> Result<Plan, ErrorBody> {
+    let current = publisher.current();
+    let (over, before) = (current.revision, Arc::clone(&current.objects));
     if over == 0 && !publisher.has_files_in_force() {
         return Err(entry_files_differ());
     }
-    let before = entries(&text);
-    let missing =
-        changes.iter().find(|change| change.is_removal() && change.find(&before).is_none());
-    if let Some(change) = missing.filter(|_| !may_be_done) {
-        return Err(entry_not_found(change.section, &change.id));
+    let (mut after, mut results) = (Objects::clone(&before), Vec::new());
+    for changes in requests {
+        let keys = changes.iter().map(|change| change.make(&current, &mut after, may_be_done));
+        let keys: Vec<ObjectKey> = keys.collect::<Result<_, _>>()?;
+        let id = keys
+            .iter()
+            .zip(changes)
+            .find(|(key, of)| **key != of.key)
+            .map(|(key, _)| key.id.to_string());
+        results.push(Planned { keys, is_changed: true, id });
     }
-    let mut after = before.clone();
-    let edits: Vec<_> = changes.iter().flat_map(|change| change.make(&mut after)).collect();
-    let mut changed: Vec<_> =
-        changes.iter().map(|change| change.differs(&before, &after)).collect();
-    if !changed.contains(&true) {
-        return Ok(Plan { over, changed, publishable: None });
-    }
-    let draft = Draft { text: edited(&text, &edits).map_err(entry_invalid)?, flows };
-    let publishable =
-        publisher.prepare(&draft).map_err(|faults| changes[0].refusal(&draft.text, &faults))?;
+    let mut changes_something = |after: &Objects| {
+        for result in &mut results {
+            result.is_changed &= result.keys.iter().any(|key| differs(key, &before, after));
+        }
+        results.iter().any(|result| result.is_changed)
+    };
+    let prepared =
+        changes_something(&after).then(|| publisher.prepare_objects(current, after.clone()));
+    let prepared = prepared.transpose().map_err(|faults| refusal(&requests[0], &after, &faults))?;
     // A password that is sent again keeps its hash.
-    let after = entries(&publishable.text.0);
-    for (changed, change) in changed.iter_mut().zip(changes) {
-        *changed &= change.differs(&before, &after);
-    }
-    Ok(Plan { over, publishable: changed.contains(&true).then_some(publishable), changed })
+    let publishable = prepared.filter(|prepared| changes_something(&prepared.objects));
+    Ok(Plan { over, results, publishable })
 }
 
-fn note(batch: &[Waiting], changed: &[bool], over: Index) -> String {
-    let changes = batch.iter().zip(changed).filter(|(_, changed)| **changed);
-    let mut named = Vec::from_iter(changes.map(|(Waiting { change, .. }, _)| {
-        let verb = if change.is_removal() { "removed" } else { "set" };
-        format!("{verb} {} {}", change.section, change.id)
+fn note(batch: &[Waiting], results: &[Planned], over: Index) -> String {
+    let requests = batch.iter().zip(results).filter(|(_, result)| result.is_changed);
+    let changes = requests.flat_map(|(waiting, result)| waiting.changes.iter().zip(&result.keys));
+    let mut named = Vec::from_iter(changes.map(|(change, key)| match change.action {
+        Action::Set(_) => format!("set {key}"),
+        Action::Archive { .. } => format!("removed {key}"),
+        Action::Restore(_) => format!("restored {key}"),
     }));
     if named.len() > NAMED_MAX {
         let more = named.split_off(NAMED_MAX).len();

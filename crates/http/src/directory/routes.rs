@@ -3,31 +3,24 @@
 use actix_web::{HttpRequest, HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use serde_json::{Map, Value};
+use serde_json::{Value, json};
+use tandem_center::objects::{Object, ObjectKey};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
 use tandem_settings::config::entries::{Agent, Queue};
+use tandem_settings::config::objects::of_kind;
 use tandem_settings::config::published::entries;
 use tandem_settings::config::staff::Team;
 
-use super::change::{Action, Change, SECRETS, Section, listed, view};
-use super::publishing::submit;
+use super::change::{Action, Change, Section, resolve};
+use super::entry_not_found;
+use super::objects::{BODY, CHANGED, commit, current};
 use super::schemas::{Keys, Shown};
-use super::{EntryChanged, entry_not_found, login_differs_in_case};
-use crate::audit;
-use crate::backend::{Freshness, read};
 use crate::body::json;
-use crate::commands::require;
-use crate::configuration::at_publisher;
 use crate::endpoint::{Content, Endpoint, delete, get, put};
 use crate::page::{Page, rows};
 use crate::routes::Who;
 use crate::shared::Api;
-
-/// Enough for a queue with settings for some thousand members.
-const BODY: (usize, &str) = (256 << 10, "an entry");
-
-const CHANGED: Content = Content::Json(|schemas| schemas.subschema_for::<EntryChanged>());
 
 pub(crate) const ROUTES: &[Endpoint] = &[
     lists::<Agent>("/api/v1/configuration/people", "The configured people, by id")
@@ -98,62 +91,34 @@ struct PersonRemoval {
     detach: bool,
 }
 
-/// The configuration with every change that any node has confirmed.
-async fn in_force(api: &Api, who: &Who) -> Result<Value, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
-    read(&*api.backend, Freshness::Linear, |_| ()).await?;
-    at_publisher(&*api.backend, |publisher| entries(&publisher.held().1)).await
-}
-
-fn id_of(entry: &Value) -> &str {
-    entry["id"].as_str().unwrap_or_default()
+/// An entry in force, with its defaults and without its secrets.
+fn view<T: Section>(object: &Object) -> Option<Value> {
+    let body = Some(&object.body.0).filter(|_| !object.is_archived)?;
+    let mut view = json!(T::deserialize(&entries(body)[T::KEY][0]).ok()?);
+    view.as_object_mut()?.retain(|_, value| !value.is_null());
+    Some(view)
 }
 
 async fn list<T: Section>(
     api: web::Data<Api>,
-    who: Who,
     query: web::Query<ConfiguredQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (entries, after) = (in_force(&api, &who).await?, query.after.as_deref());
-    let mut found =
-        Vec::from_iter(listed(&entries, T::KEY).iter().filter(|of| Some(id_of(of)) > after));
-    found.sort_by_key(|entry| id_of(entry));
-    let found = found.into_iter().filter_map(view::<T>);
-    Ok(HttpResponse::Ok().json(Page::of(found, rows(query.limit), |entry| id_of(entry).to_owned())))
+    let objects = current(&api).await?.objects;
+    let found =
+        of_kind(&objects, T::KEY).filter(|(key, _)| Some(&*key.id) > query.after.as_deref());
+    let found = found.filter_map(|(_, object)| view::<T>(object));
+    let id = |entry: &Value| entry["id"].as_str().unwrap_or_default().to_owned();
+    Ok(HttpResponse::Ok().json(Page::of(found, rows(query.limit), id)))
 }
 
 async fn one<T: Section>(
     api: web::Data<Api>,
-    who: Who,
     id: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let entries = in_force(&api, &who).await?;
-    let found =
-        listed(&entries, T::KEY).iter().find(|entry| id_of(entry) == *id).and_then(view::<T>);
-    Ok(HttpResponse::Ok().json(found.ok_or_else(|| entry_not_found(T::KEY, &id))?))
-}
-
-/// The keys for the audit log, which cuts a long entry. So rights and passwords come first.
-fn described(keys: &Map<String, Value>) -> String {
-    let mut keys = Vec::from_iter(keys);
-    keys.sort_by_key(|(key, _)| {
-        !["role", "password", "identity"].iter().any(|word| key.contains(word))
-    });
-    let shown = keys.into_iter().map(|(key, value)| match SECRETS.contains(&key.as_str()) {
-        true => format!("{key}=…"),
-        false => format!("{key}={value}"),
-    });
-    Vec::from_iter(shown).join(" ")
-}
-
-/// Other systems often ignore case, and would otherwise create the same person twice.
-async fn require_no_namesake(api: &Api, login: String) -> Result<(), ErrorBody> {
-    let found = read(&*api.backend, Freshness::Local, move |center| {
-        let logins = center.directory().agents.keys().map(|id| id.as_str());
-        let alike = Vec::from_iter(logins.filter(|id| id.eq_ignore_ascii_case(&login)));
-        alike.first().filter(|_| !alike.contains(&&*login)).map(login_differs_in_case)
-    });
-    found.await?.map_or(Ok(()), Err)
+    let current = current(&api).await?;
+    let found = current.objects.get(&resolve(&current, &ObjectKey::new(T::KEY, &id)));
+    Ok(HttpResponse::Ok()
+        .json(found.and_then(view::<T>).ok_or_else(|| entry_not_found(T::KEY, &id))?))
 }
 
 async fn set<T: Section>(
@@ -163,25 +128,17 @@ async fn set<T: Section>(
     id: web::Path<String>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
-    let keys: Map<String, Value> = json(&who.0, payload, BODY).await?;
-    let (detail, change) = (described(&keys), Change::new::<T>(&id, Action::Set(keys))?);
-    if T::KEY == Agent::KEY {
-        require_no_namesake(&api, id.into_inner()).await?;
-    }
-    let done = submit(&api, &who.0.agent, change).await?;
-    audit::describe(&request, done.changed.then(|| format!("revision={} {detail}", done.revision)));
-    Ok(HttpResponse::Ok().json(done))
+    let change = Change::new(T::KEY, &id, Action::Set(json(&who.0, payload, BODY).await?))?;
+    commit(&api, &request, &who, vec![Change { is_by_name: true, ..change }]).await
 }
 
 async fn remove<T: Section>(
+    request: HttpRequest,
     api: web::Data<Api>,
     who: Who,
     id: web::Path<String>,
     query: web::Query<PersonRemoval>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
-    let change =
-        Change::new::<T>(&id, Action::Remove { detach: query.detach && T::KEY == Agent::KEY })?;
-    Ok(HttpResponse::Ok().json(submit(&api, &who.0.agent, change).await?))
+    let change = Change::new(T::KEY, &id, Action::Archive { detach: query.detach })?;
+    commit(&api, &request, &who, vec![Change { is_by_name: true, ..change }]).await
 }

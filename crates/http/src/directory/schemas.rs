@@ -5,8 +5,9 @@ use std::marker::PhantomData;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::{Map, Value, json};
+use tandem_settings::config::published::secret_keys;
 
-use super::change::{SECRETS, Section};
+use super::change::Section;
 
 /// An entry as it is read.
 pub(super) struct Shown<T>(PhantomData<T>);
@@ -29,7 +30,7 @@ impl<T: Section> JsonSchema for Shown<T> {
 
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
         let mut properties = properties::<T>(generator);
-        properties.retain(|key, _| !SECRETS.contains(&key.as_str()));
+        properties.retain(|key, _| !secret_keys(T::KEY).contains(&key.as_str()));
         let description =
             format!("An entry of `[[{}]]` in the configuration, with its defaults.", T::KEY);
         json_schema!({ "description": description, "type": "object", "properties": properties, "required": ["id"] })

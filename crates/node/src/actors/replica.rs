@@ -104,7 +104,7 @@ impl CenterMachine {
         if !touched.homes.is_empty() || !touched.nodes.is_empty() {
             node.actors.tell_homes(homes::Message::Look);
         }
-        if touched.directory {
+        if touched.directory || !touched.objects.is_empty() {
             node.actors.tell_replica(Message::LookAtAll);
         }
         for id in &touched.queues {
@@ -141,6 +141,9 @@ impl Machine for CenterMachine {
             && let Some(own) = self.actors()
         {
             own.replica.is_back(node.0);
+        }
+        if command == crate::version_hold::FINALISE {
+            self.actors().inspect(|node| node.version_hold.lift(Millis(entry.at)));
         }
         match self.center.apply(entry.index, Millis(entry.at), command) {
             Ok(outcome) => {

@@ -7,7 +7,6 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tandem_center::version::Reads;
 use tandem_center::{Center, Command, NodeId};
 
 use super::call;
@@ -45,14 +44,14 @@ impl Versions {
         if self.proposed.is_some_and(|at| at.elapsed() < PROPOSE_AGAIN) {
             return;
         }
-        let me = node.id;
+        let (me, reads) = (node.id, node.offered_versions());
         let said = node.replica.read_local(|machine| {
-            machine.center().node(me).is_some_and(|node| node.reads == Reads::HERE)
+            machine.center().node(me).is_some_and(|node| node.reads == reads)
         });
         let due = if said {
             rise(node).or_else(|| node.files_to_tell().filter(|_| !node.is_witness()))
         } else {
-            Some(Command::Reads { node: me, reads: Reads::HERE, witness: node.is_witness() })
+            Some(Command::Reads { node: me, reads, witness: node.is_witness() })
         };
         if let Some(command) = due {
             self.proposed = Some(Instant::now());
@@ -65,6 +64,7 @@ impl Versions {
         let version = node.version();
         if std::mem::replace(&mut self.written, version) != version {
             self.rose = Some(Instant::now());
+            node.version_hold.end();
             recommit(node);
         }
         // What only this node knew of its calls, others are to know now.

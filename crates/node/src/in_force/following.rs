@@ -1,6 +1,6 @@
-//! A node follows what is published: it reads the text, and lets it hold here.
+//! Puts what is published into force on this node.
 //!
-//! A text that cannot be read changes nothing: what held goes on holding.
+//! If the node cannot use it, the previous configuration stays in force.
 
 use std::sync::{Arc, PoisonError};
 
@@ -45,19 +45,26 @@ impl Node {
         let revision = self.replica.read_local(|machine| machine.center().published().revision);
         if revision != self.in_force().revision && !self.is_witness() {
             let node = Arc::clone(self);
-            tokio::task::spawn_blocking(move || node.take_published());
+            tokio::task::spawn_blocking(move || node.newest_in_force());
         }
     }
 
-    fn take_published(self: &Arc<Self>) {
-        self.load_published();
-        if self.replica.status().role.leading {
+    /// The configuration with all that this node has applied, unless it cannot use that. May block while it is read.
+    pub fn newest_in_force(&self) -> Arc<InForce> {
+        let before = self.in_force().revision;
+        if !self.is_witness() {
+            self.load_published();
+        }
+        let now = self.in_force();
+        if now.revision != before && self.replica.status().role.leading {
             self.configure();
         }
+        now
     }
 
     /// Puts the latest published configuration into force on this node. Blocks while it is read.
     pub(crate) fn load_published(&self) {
+        let _turn = self.loading.lock().unwrap_or_else(PoisonError::into_inner);
         loop {
             let held = self.replica.read_local(|machine| {
                 let center = machine.center();
@@ -89,16 +96,25 @@ impl Node {
 
     fn made_of(&self, published: &Published, held: &Directory) -> anyhow::Result<InForce> {
         let revision = published.revision;
-        let names = Arc::clone(self.in_force().routes.names());
+        let before = self.in_force();
+        let names = Arc::clone(before.routes.names());
         if revision == 0 {
             let flows = own_flows(&self.own_files().directory);
             return InForce::new((revision, names), self.config.clone(), flows, &self.metrics);
         }
-        let read = self.config.with_held(&published.text.0);
+        let (read, objects) = if published.has_objects_in_force() {
+            let objects = Arc::clone(&published.objects);
+            (before.config.with_objects(&before.objects, &objects, false), objects)
+        } else {
+            (self.config.with_held(&published.text.0), Arc::default())
+        };
         let config = read.map_err(|problems| {
             let first = problems.first().map(ToString::to_string).unwrap_or_default();
             anyhow::anyhow!("{} problems, the first: {first}", problems.len())
         })?;
-        InForce::new((revision, names), config, own_flows(held), &self.metrics)
+        Ok(InForce {
+            objects,
+            ..InForce::new((revision, names), config, own_flows(held), &self.metrics)?
+        })
     }
 }

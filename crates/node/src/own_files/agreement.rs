@@ -92,7 +92,7 @@ impl Node {
             let leader = leader.and_then(|leader| center.node(NodeId(leader)).copied());
             (center.published().is_none().then(|| Arc::clone(center.directory())), leader)
         });
-        let Some(held) = held.filter(|held| !held.numbers.is_empty() && !self.is_witness()) else {
+        let Some(held) = held.filter(|held| !held.is_unset() && !self.is_witness()) else {
             return Vec::new();
         };
         let mut own = self.files.lock().unwrap_or_else(PoisonError::into_inner);

@@ -21,8 +21,11 @@ use crate::zones::Zones;
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Calendar {
-    /// Its name.
+    /// Its permanent id.
     pub name: Name,
+    /// What the configuration pages call it, in any script; without it, `name`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub label: Option<String>,
     /// Its time zone: a name of the IANA database, such as `Europe/Berlin`.
     pub zone: ZoneName,
     /// The hours of each weekday, as in `{ mon-thu = ["08:00-12:00", "13:00-18:00"],

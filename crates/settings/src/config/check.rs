@@ -18,7 +18,7 @@ use toml::de::{DeTable, DeValue};
 
 use super::document::SCHEMA;
 use super::entries::AgentRange;
-use super::published::SECTIONS;
+use super::objects::is_published;
 use super::sections::MemberRole;
 use super::types::{Name, SipUri};
 use super::{Config, messages, spoken};
@@ -74,25 +74,18 @@ pub(super) fn read(text: &str, file: &Path) -> Result<Config, Vec<Problem>> {
     whole.verdict(config)
 }
 
-/// Reads a text that is to be published, which has the sections of the call centre; all others are
-/// the node's.
-pub(super) fn read_published(text: &str, node: &Config) -> Result<Config, Vec<Problem>> {
-    let config = read_held(text, node)?;
-    let table = parsed(text)?;
-    let mut whole = Whole::of(text, &table);
-    whole.check_uris(&config);
-    whole.check_names(&config);
-    if whole.problems.is_empty() { Ok(config) } else { Err(whole.problems) }
-}
-
-/// Reads what was published. An older build may have let pass what cannot be done: that is refused
-/// when a call needs it, and the rest holds.
-pub(super) fn read_held(text: &str, node: &Config) -> Result<Config, Vec<Problem>> {
+/// Reads sections of the call centre, which `complete` makes into a whole configuration. If they are not new, an older build
+/// may have accepted an address that cannot be called. That fails when a call needs it, and the rest is in force.
+pub(super) fn read_sections(
+    text: &str,
+    is_new: bool,
+    complete: impl FnOnce(Config) -> Config,
+) -> Result<Config, Vec<Problem>> {
     let table = parsed(text)?;
     let mut whole = Whole::of(text, &table);
     for (key, _) in table.get_ref() {
         let name = key.get_ref().as_ref();
-        if !SECTIONS.contains(&name) && SCHEMA["properties"].get(name).is_some() {
+        if !is_published(name) && SCHEMA["properties"].get(name).is_some() {
             let message = messages::config_section_of_node(name);
             let at = Some(whole.places.at(key.span().start));
             whole.problems.push(Problem::new(at, message));
@@ -103,7 +96,12 @@ pub(super) fn read_held(text: &str, node: &Config) -> Result<Config, Vec<Problem
     }
     let mut config = values(text, &table)?;
     whole.read_secrets(&mut config, None);
-    whole.verdict(node.with_sections_of(config))
+    let config = complete(config);
+    if is_new {
+        whole.check_uris(&config);
+        whole.check_names(&config);
+    }
+    whole.verdict(config)
 }
 
 fn parsed(text: &str) -> Result<Spanned<DeTable<'_>>, Vec<Problem>> {
@@ -305,6 +303,7 @@ impl<'a> Whole<'a> {
         self.check_retention(config);
         self.check_people(config);
         self.check_staff(config);
+        self.check_logins(config);
         self.check_sign_in(config);
         self.check_call_limits(config);
         self.check_web(config);
@@ -476,7 +475,7 @@ impl<'a> Whole<'a> {
         self.unique("trunk", "name", config.trunk.iter().map(|trunk| trunk.name.to_string()));
         self.unique("agent", "id", config.agent.iter().map(|agent| agent.id.to_string()));
         self.unique("phone", "name", config.phone.iter().map(|phone| phone.name.to_string()));
-        let people: BTreeSet<Name> = config.people().into_iter().map(|agent| agent.id).collect();
+        let people = config.known_people();
         for (index, phone) in config.phone.iter().enumerate() {
             if people.contains(&phone.name) {
                 let message = messages::phone_named_like_agent(&phone.name);

@@ -40,6 +40,9 @@ impl Config {
         flows.extend(self.flows_of_services());
         let mut numbers: BTreeMap<Arc<str>, Route> =
             self.number.iter().map(|entry| (text_of(&entry.number), entry.route())).collect();
+        numbers.extend(self.agent.iter().filter_map(|person| {
+            Some((text_of(person.extension.as_ref()?), Route::Agent(agent_id(&person.id))))
+        }));
         for channel in &self.channel {
             let (id, Some(line)) = (channel.id.as_str(), &channel.fax) else { continue };
             flows.insert(fax::flow_name(id), fax::flow_text(id));
@@ -128,7 +131,7 @@ impl Config {
 
     fn agent_config(&self, agent: &Agent) -> AgentConfig {
         AgentConfig {
-            name: tidied(agent.name.as_deref().unwrap_or(agent.id.as_str())).into(),
+            name: tidied(agent.display_name()).into(),
             role: match self.role_of(agent) {
                 entries::Role::Handler => Role::Handler,
                 entries::Role::Agent => Role::Agent,
@@ -136,13 +139,13 @@ impl Config {
                 entries::Role::Administrator => Role::Administrator,
             },
             password: password(agent),
-            device: self.device(&agent.id, &agent.device),
+            device: self.device(&agent.id, if agent.suspended { &None } else { &agent.device }),
             answers_on: match agent.answers_on {
                 entries::AnswersOn::Phone => AnswersOn::Phone,
                 entries::AnswersOn::Desk => AnswersOn::Desk,
                 entries::AnswersOn::Auto => AnswersOn::Auto,
             },
-            always_ready: agent.always_ready,
+            always_ready: agent.always_ready && !agent.suspended,
             queues: agent.queues.iter().map(queue_id).collect(),
             shows: agent.shows.as_ref().map(|number| number.as_str().into()),
             skills: skills(&agent.skills),

@@ -52,7 +52,7 @@ impl Config {
     #[must_use]
     pub fn emergency_routes(&self) -> Routes {
         let (numbers, mut routes) = (self.emergency_numbers(), Routes::new());
-        let people = self.person_ids();
+        let people = self.numbers_of_people();
         for &number in &numbers {
             let trunks = self.emergency_trunks(number);
             let sent =
@@ -89,7 +89,7 @@ impl Config {
                 "there is no trunk, so nobody can call an emergency number from here".to_owned(),
             ];
         }
-        let (routes, people) = (self.emergency_routes(), self.person_ids());
+        let (routes, people) = (self.emergency_routes(), self.numbers_of_people());
         let is_guessed = !self.lists_emergency_numbers();
         let mut advice = Vec::new();
         if is_guessed {
@@ -205,8 +205,10 @@ format!("phones without a password cannot dial emergency numbers: set one for {f
         format!("{code}{line}{number}")
     }
 
-    fn person_ids(&self) -> BTreeSet<String> {
-        self.people().iter().map(|person| person.id.to_string()).collect()
+    fn numbers_of_people(&self) -> BTreeSet<String> {
+        let extensions =
+            self.agent.iter().filter_map(|person| Some(person.extension.as_ref()?.to_string()));
+        self.known_people().iter().map(ToString::to_string).chain(extensions).collect()
     }
 
     fn is_extension(&self, dialled: &str, people: &BTreeSet<String>) -> bool {

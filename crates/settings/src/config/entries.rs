@@ -156,7 +156,7 @@ const fn priority() -> Priority {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Queue {
-    /// Its name in commands, flows and records.
+    /// Its permanent id in commands, flows and records.
     pub id: Name,
     /// Its name for people, at most 200 characters; without it, the id.
     pub name: Option<String>,
@@ -315,8 +315,20 @@ pub struct Retention {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Agent {
-    /// The name to log in with; also the user under which the phone registers.
+    /// The permanent id, by which records and other entries refer to this person. Their phone registers under it.
     pub id: Name,
+    /// The name to sign in with, in any script; without it, the id. It can change, and pass to somebody else.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub login: Option<String>,
+    /// Where invitations and password links are sent. The person can also sign in with it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub email: Option<String>,
+    /// A number that rings this person's phone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub extension: Option<Dialled>,
+    /// A suspended person keeps their settings, but cannot sign in, register a phone, get calls or use API keys.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub suspended: bool,
     /// The name for people, at most 200 characters; without it, the id.
     pub name: Option<String>,
     /// The Argon2 hash of the password, as `tandem hash-password` prints it. Without a
@@ -431,6 +443,10 @@ impl AgentRange {
             let device = self.device.as_ref().map(|device| device.replace("{id}", &id).parse());
             Some(Agent {
                 id: id.parse().ok()?,
+                login: None,
+                email: None,
+                extension: None,
+                suspended: false,
                 name: None,
                 password_hash: None,
                 password: None,

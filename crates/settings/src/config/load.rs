@@ -78,6 +78,7 @@ impl Config {
     /// # Errors
     /// What is not understood.
     pub fn with_held(&self, text: &str) -> Result<Self, Vec<Problem>> {
-        check::read_held(text, self).map_err(|problems| redaction::problems(text, problems))
+        check::read_sections(text, false, |read| self.with_sections_of(read))
+            .map_err(|problems| redaction::problems(text, problems))
     }
 }

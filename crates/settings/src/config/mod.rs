@@ -25,12 +25,14 @@ pub mod history;
 pub mod http;
 pub mod https;
 mod load;
+mod logins;
 pub mod media;
 pub mod messages;
 pub mod mysql;
 pub mod new_keys;
 pub mod numbering;
 pub mod object_store;
+pub mod objects;
 mod order_problems;
 pub mod orders;
 pub mod plan;
@@ -197,6 +199,9 @@ pub struct Config {
     pub capacity: Vec<Capacity>,
     /// Why an agent can be not ready: codes with their names for people. Empty: any reason.
     pub reasons: BTreeMap<Name, String>,
+    /// The archived people and queues; not a part of the file.
+    #[serde(skip)]
+    pub archive: std::sync::Arc<objects::Archive>,
     /// Where it was read from; not a part of the file.
     #[serde(skip)]
     pub origin: Origin,
@@ -246,6 +251,12 @@ impl Config {
             .cloned()
             .chain(self.agent_range.iter().flat_map(AgentRange::agents))
             .collect()
+    }
+
+    /// The id of every person.
+    fn known_people(&self) -> std::collections::BTreeSet<Name> {
+        let numbered = self.agent_range.iter().flat_map(AgentRange::agents).map(|agent| agent.id);
+        self.agent.iter().map(|agent| agent.id.clone()).chain(numbered).collect()
     }
 
     /// Whether the service address goes to another machine when this one dies. A node that is alone and can be joined has

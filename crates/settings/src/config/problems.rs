@@ -20,7 +20,7 @@ impl Config {
     /// What is wrong with numbers and their rules: the number of the entry, the key in it, and what
     /// is wrong there.
     pub(super) fn number_problems(&self) -> Vec<(usize, String, Diagnostic)> {
-        let people: BTreeSet<Name> = self.people().into_iter().map(|agent| agent.id).collect();
+        let people = self.known_people();
         let mut problems = Vec::new();
         for (index, entry) in self.number.iter().enumerate() {
             let mut note = |key: String, message| problems.push((index, key, message));
@@ -117,7 +117,7 @@ impl Config {
     /// What is wrong with the distribution of each queue, by its number in the file: the key, and
     /// what is wrong with it.
     pub(super) fn distribution_problems(&self) -> Vec<(usize, &'static str, Diagnostic)> {
-        let people: Vec<_> = self.people().into_iter().map(|agent| agent.id).collect();
+        let people = self.known_people();
         let mut problems = Vec::new();
         for (number, queue) in self.queue.iter().enumerate() {
             for member in queue.member.iter().filter(|member| !people.contains(&member.agent)) {
@@ -164,14 +164,14 @@ impl Config {
     /// What is wrong with services, each with its place in the list and its key.
     pub(super) fn service_problems(&self) -> Vec<(usize, &'static str, Diagnostic)> {
         let mut problems = Vec::new();
-        let people = self.people();
+        let people = self.known_people();
         for (index, service) in self.service.iter().enumerate() {
             let Service { id, secret, fallback, .. } = service;
             if secret.as_ref().is_none_or(|secret| secret.reveal().len() < SECRET_BYTES_MIN) {
                 let message = messages::config_secret_too_short(SECRET_BYTES_MIN);
                 problems.push((index, "secret", message));
             }
-            if people.iter().any(|person| person.id == *id) {
+            if people.contains(id) {
                 problems.push((index, "id", messages::service_named_like_agent(id)));
             }
             let number = self.number.iter().find(|entry| entry.number == *fallback);

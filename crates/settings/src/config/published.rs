@@ -1,7 +1,6 @@
-//! The part of a configuration that people edit at the desk, as one text for all nodes.
+//! The published sections as TOML, and their secrets.
 //!
-//! Owns which sections it has, and its passwords: who looks at it or edits it sees [`UNCHANGED`] in
-//! their place. Nothing in it names a file, since other nodes do not have that.
+//! Editors see [`UNCHANGED`] in place of a secret. Nothing here may name a file, because other nodes do not have it.
 
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
@@ -9,39 +8,11 @@ use std::collections::BTreeMap;
 use tandem_center::diagnostic::Diagnostic;
 use toml_edit::{DocumentMut, Item, TableLike};
 
+use super::objects::is_published;
 use super::types::Secret;
 use super::{Config, Problem, check, messages, redaction};
 use crate::password_rule;
 use crate::passwords::HASH_BYTES;
-
-/// The sections of the call centre. All others are each node's own.
-pub const SECTIONS: [&str; 25] = [
-    "number",
-    "screen",
-    "queue",
-    "agent",
-    "agent_range",
-    "team",
-    "custom_role",
-    "identity_provider",
-    "second_factor",
-    "trunk",
-    "call_limit",
-    "service",
-    "class",
-    "calendar",
-    "phone",
-    "retention",
-    "reasons",
-    "order_type",
-    "unit",
-    "partner",
-    "channel",
-    "template",
-    "capacity",
-    "web_origin",
-    "call_page",
-];
 
 /// Stands for a password that is kept as it is.
 pub const UNCHANGED: &str = "(unchanged)";
@@ -65,7 +36,7 @@ impl Config {
     #[must_use]
     pub fn to_publish(&self) -> String {
         let mut document: DocumentMut = self.text.0.parse().unwrap_or_default();
-        document.as_table_mut().retain(|key, _| SECTIONS.contains(&key));
+        document.as_table_mut().retain(|key, _| is_published(key));
         let secrets = |secret: &Option<Secret>| secret.as_ref().map(|it| it.reveal().to_owned());
         let agents: Vec<_> = self.agent.iter().map(|of| secrets(&of.phone_password)).collect();
         let phones: Vec<_> = self.phone.iter().map(|of| secrets(&of.password)).collect();
@@ -111,44 +82,25 @@ impl Config {
     /// # Errors
     /// Everything that is wrong with it.
     pub fn with_published(&self, text: &str) -> Result<Self, Vec<Problem>> {
-        check::read_published(text, self).map_err(|problems| redaction::problems(text, problems))
+        check::read_sections(text, true, |read| self.with_sections_of(read))
+            .map_err(|problems| redaction::problems(text, problems))
     }
+}
 
-    /// The same with the sections of `call_centre`.
-    pub(super) fn with_sections_of(&self, call_centre: Self) -> Self {
-        let Self { number, screen, queue, agent, agent_range, trunk, service, .. } = call_centre;
-        let Self { class, calendar, phone, retention, reasons, order_type, unit, partner, .. } =
-            call_centre;
-        let Self { channel, template, capacity, team, custom_role, call_limit, .. } = call_centre;
-        Self {
-            number,
-            screen,
-            queue,
-            agent,
-            agent_range,
-            team,
-            custom_role,
-            identity_provider: call_centre.identity_provider,
-            second_factor: call_centre.second_factor,
-            trunk,
-            call_limit,
-            service,
-            class,
-            calendar,
-            phone,
-            retention,
-            reasons,
-            order_type,
-            unit,
-            partner,
-            channel,
-            template,
-            capacity,
-            web_origin: call_centre.web_origin,
-            call_page: call_centre.call_page,
-            ..self.clone()
-        }
+/// The whole text of a publication, with its secrets.
+#[must_use]
+pub fn text_of(published: &tandem_center::publication::Published) -> String {
+    if published.has_objects_in_force() {
+        super::objects::text(&published.objects)
+    } else {
+        published.text.0.to_string()
     }
+}
+
+/// The keys of a section's entries that hold secrets.
+#[must_use]
+pub fn secret_keys(section: &str) -> &'static [&'static str] {
+    SECRETS.iter().find(|(of, ..)| *of == section).map_or(&[], |(.., keys)| keys)
 }
 
 /// The text without its secrets, to be looked at and edited.
@@ -281,7 +233,7 @@ pub fn entries(text: &str) -> serde_json::Value {
 pub fn schema() -> serde_json::Value {
     let mut schema = super::document::SCHEMA.clone();
     if let Some(sections) = schema["properties"].as_object_mut() {
-        sections.retain(|name, _| SECTIONS.contains(&name.as_str()));
+        sections.retain(|name, _| is_published(name));
     }
     schema
 }

@@ -31,6 +31,10 @@ pub struct PersonRights {
     pub presets: Option<BTreeMap<&'static str, Role>>,
     /// If their scope is limited: the members of the teams that they lead, who may be none.
     pub members: Option<BTreeSet<String>>,
+    /// Their login, if it is not their id.
+    pub login: Option<String>,
+    /// Whether they may do nothing for now.
+    pub is_suspended: bool,
 }
 
 impl PersonRights {
@@ -40,9 +44,14 @@ impl PersonRights {
     }
 }
 
-/// Everybody's rights, by login name.
+/// Everybody's rights and logins.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Rights(pub BTreeMap<String, PersonRights>);
+pub struct Rights {
+    /// By id.
+    pub people: BTreeMap<String, PersonRights>,
+    /// The ids of those who may use a password, by login. Logins and mail addresses are in lower case, but ids are not.
+    logins: BTreeMap<String, String>,
+}
 
 /// The sections that decide rights.
 #[derive(Default, Deserialize)]
@@ -58,17 +67,29 @@ impl Rights {
     /// Under a configuration.
     #[must_use]
     pub fn of(config: &Config) -> Self {
-        Self::new(&config.agent, &config.agent_range, &config.team, &config.custom_role)
+        Self::new(
+            &config.agent,
+            &config.agent_range,
+            &config.team,
+            &config.custom_role,
+            &config.archive.agent,
+        )
     }
 
     /// Under a published text, even one whose other sections this node cannot use. If it is unreadable, nobody has any.
     #[must_use]
     pub fn of_text(text: &str) -> Self {
         let read: Sections = toml::from_str(text).unwrap_or_default();
-        Self::new(&read.agent, &read.agent_range, &read.team, &read.custom_role)
+        Self::new(&read.agent, &read.agent_range, &read.team, &read.custom_role, &[])
     }
 
-    fn new(people: &[Agent], ranges: &[AgentRange], teams: &[Team], roles: &[CustomRole]) -> Self {
+    fn new(
+        people: &[Agent],
+        ranges: &[AgentRange],
+        teams: &[Team],
+        roles: &[CustomRole],
+        former: &[Agent],
+    ) -> Self {
         let named = people.iter().map(|person| {
             let presets = person.custom_role.as_ref().map(|id| {
                 roles
@@ -85,26 +106,52 @@ impl Rights {
                 Some(scope) => scope == SupervisorScope::Limited,
                 None => !led.is_empty() || !person.supervises.is_empty(),
             };
-            let members = people.iter().filter(|other| led.contains(&other.team.as_ref()));
+            let is_led = |other: &&Agent| led.contains(&other.team.as_ref());
+            // The work of somebody who has left stays with their last team and queues.
+            let former = former.iter().filter(|other| {
+                is_led(other) || other.queues.iter().any(|of| person.supervises.contains(of))
+            });
+            let members = people.iter().filter(is_led).chain(former);
             let members = is_limited.then(|| members.map(|other| other.id.to_string()).collect());
-            (person.id.to_string(), PersonRights { role, presets, members })
+            let (login, is_suspended) = (person.login.clone(), person.suspended);
+            (person.id.to_string(), PersonRights { role, presets, members, login, is_suspended })
         });
-        let agent = PersonRights { role: Role::Agent, presets: None, members: None };
+        let agent = PersonRights {
+            role: Role::Agent,
+            presets: None,
+            members: None,
+            login: None,
+            is_suspended: false,
+        };
         let numbered = ranges.iter().flat_map(AgentRange::ids).map(|id| (id, agent.clone()));
-        Self(numbered.chain(named).collect())
+        let logins = people.iter().filter(|of| of.identity.is_none()).flat_map(|person| {
+            let given = person.login.iter().chain(&person.email).map(|login| login.to_lowercase());
+            let id = person.login.is_none().then(|| person.id.to_string());
+            given.chain(id).map(|login| (login, person.id.to_string()))
+        });
+        Self { people: numbered.chain(named).collect(), logins: logins.collect() }
+    }
+
+    /// The id of the person who signs in with this login or mail address, and a password.
+    #[must_use]
+    pub fn signing_in(&self, login: &str) -> Option<&str> {
+        self.logins
+            .get(login)
+            .or_else(|| self.logins.get(&login.trim().to_lowercase()))
+            .map(String::as_str)
     }
 
     /// Whether this person is a supervisor who does not see everybody.
     #[must_use]
     pub fn is_limited(&self, person: &str) -> bool {
-        self.0.get(person).is_some_and(|of| of.is_supervisor() && of.members.is_some())
+        self.people.get(person).is_some_and(|of| of.is_supervisor() && of.members.is_some())
     }
 
     /// The supervisors whose entries in this configuration have no `scope`.
     pub fn without_scope<'a>(&'a self, config: &'a Config) -> impl Iterator<Item = &'a str> {
         let people = config.agent.iter().filter(|person| person.scope.is_none());
         let people = people.map(|person| person.id.as_str());
-        people.filter(|id| self.0.get(*id).is_some_and(PersonRights::is_supervisor))
+        people.filter(|id| self.people.get(*id).is_some_and(PersonRights::is_supervisor))
     }
 }
 

@@ -93,8 +93,11 @@ const fn trunk_ring_seconds() -> RingSeconds {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Trunk {
-    /// Its name in records and metrics.
+    /// Its permanent id in records and metrics.
     pub name: Name,
+    /// What the configuration pages call it, in any script; without it, `name`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub label: Option<String>,
     /// The provider's domain, or where its requests are sent: `sip:host` or `sip:host:port`, with `;transport=tcp` or
     /// `;transport=tls` if it is not UDP. The servers of a name without a port are looked up (RFC 3263), and
     /// tried in turn.

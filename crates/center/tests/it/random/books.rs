@@ -65,6 +65,7 @@ impl Books {
             | Record::Score(_)
             | Record::Access(_)
             | Record::Published(_)
+            | Record::ObjectsChanged(_)
             | Record::Forced(_)
             | Record::Agreed { .. }
             | Record::ClockSet(_)

@@ -43,6 +43,7 @@ impl World {
                 | Record::Stint(_)
                 | Record::Access(_)
                 | Record::Published(_)
+                | Record::ObjectsChanged(_)
                 | Record::Forced(_)
                 | Record::Agreed { .. }
                 | Record::ClockSet(_)

@@ -8,7 +8,6 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::words::Role;
 use tandem_records as records;
 use tandem_records::export;
 use tandem_records::export::{ExportError, Form};
@@ -17,7 +16,6 @@ use tandem_records::query::CdrQuery;
 use tokio::sync::Semaphore;
 use tokio_util::io::ReaderStream;
 
-use tandem_http::commands::require;
 use tandem_http::messages::heard_by;
 use tandem_http::page::{Page, read_condition};
 use tandem_http::records::{FileFormat, beside, dial_plan, not_written, read_zone, reader};
@@ -63,7 +61,6 @@ pub(super) async fn exported(
     who: Who,
     query: web::Query<ExportQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let plan = dial_plan(&api).await?;
     let condition = query.condition.as_deref().map(|text| read_condition(text, &plan));
     let condition = condition.transpose()?;

@@ -12,7 +12,6 @@ use serde::Deserialize;
 use tandem_center::record::SegmentKind;
 use tandem_center::{AgentState, Center, Millis};
 use tandem_http::backend::{Freshness, read};
-use tandem_http::commands::require;
 use tandem_http::page::Page;
 use tandem_http::records::{read_zone, reader};
 use tandem_http::routes::Who;
@@ -20,7 +19,6 @@ use tandem_http::shared::Api;
 use tandem_http::subscription::reach;
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::words::Role;
 use tandem_records::adherence;
 use tandem_records::adherence::Schedule;
 use tandem_records::grain::PARTS_MAX;
@@ -56,7 +54,6 @@ pub(super) async fn queues(
     who: Who,
     query: web::Query<Interval>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let parts = parts(&api, query.into_inner())?;
     let asked = parts.clone();
     let records = reader(&api).await?;
@@ -99,7 +96,6 @@ pub(super) async fn agents(
     who: Who,
     query: web::Query<Interval>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let (parts, now) = (parts(&api, query.into_inner())?, api.backend.now().0);
     let asked = parts.clone();
     let records = reader(&api).await?;
@@ -135,7 +131,6 @@ pub(super) async fn numbers(
     who: Who,
     query: web::Query<NumbersQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let NumbersQuery { of, from, to } = query.into_inner();
     let (from, to) = (from.map(Millis), to.map(Millis));
     let mut wanted = CdrQuery { from, to, ..CdrQuery::default() };
@@ -151,7 +146,6 @@ pub(super) async fn staffing(
     who: Who,
     query: web::Query<Plan>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let (plan, now) = (query.into_inner(), api.backend.now().0);
     let zone = read_zone(plan.zone.as_deref())?;
     let records = reader(&api).await?;
@@ -173,7 +167,6 @@ pub(super) async fn adherence(
     who: Who,
     query: web::Query<Schedule>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let wrong = |what: String| ErrorBody::new(ErrorCode::BadRequest, what);
     let (schedule, now) = (query.into_inner(), api.backend.now().0);
     let name = schedule.calendar.clone();

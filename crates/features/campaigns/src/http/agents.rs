@@ -8,10 +8,9 @@ use tandem_center::dialer::{DialerCommand, Progress, Refusal};
 use tandem_center::{AgentId, Center, Command, Index, Reply};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, delete, get, post};
 use tandem_http::page::{Page, rows};
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, reader};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
@@ -131,8 +130,7 @@ async fn live_call(api: &Api, agent: AgentId) -> Result<Option<(String, i64, boo
     Ok(found.await?)
 }
 
-async fn current(api: web::Data<Api>, Person(who): Person) -> Answer {
-    require(&who, Role::Agent)?;
+async fn current(api: web::Data<Api>, Who(who): Who) -> Answer {
     if let Some((call, lead, _)) = live_call(&api, who.agent_id()).await? {
         return answer(&api, &who, Some((Some(call), lead))).await;
     }
@@ -148,7 +146,6 @@ async fn current(api: web::Data<Api>, Person(who): Person) -> Answer {
 
 /// The campaign, if it runs and the agent serves its queue.
 async fn workable(api: &Api, who: &Claims, number: i64) -> Result<Campaign, ErrorBody> {
-    require(who, Role::Agent)?;
     let campaign = find(api, number).await?;
     ensure(Scope::of(api, who).await?.works_in(&campaign.settings), errors::campaign_not_yours)?;
     ensure(campaign.dials_at(now(api)), errors::campaign_not_running)?;
@@ -165,7 +162,7 @@ async fn set_aside(api: &Api, picked: Picked, fingerprint: i64) -> Result<(), Er
 
 async fn choices(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
     query: web::Query<LeadChoicesQuery>,
 ) -> Answer {
@@ -178,19 +175,14 @@ async fn choices(
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
 
-async fn give_back(
-    api: web::Data<Api>,
-    Person(who): Person,
-    path: web::Path<(i64, i64)>,
-) -> Answer {
-    require(&who, Role::Agent)?;
+async fn give_back(api: web::Data<Api>, Who(who): Who, path: web::Path<(i64, i64)>) -> Answer {
     execute(&api, Some(&who), None, &CampaignCommand::Unclaim { lead: path.1 }).await?;
-    current(api, Person(who)).await
+    current(api, Who(who)).await
 }
 
 async fn next(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
     query: web::Query<NextLeadQuery>,
 ) -> Answer {
@@ -240,8 +232,7 @@ async fn next(
     Err(errors::campaign_lead_not_found_yet())
 }
 
-async fn dial(api: web::Data<Api>, Person(who): Person, path: web::Path<(i64, i64)>) -> Answer {
-    require(&who, Role::Agent)?;
+async fn dial(api: web::Data<Api>, Who(who): Who, path: web::Path<(i64, i64)>) -> Answer {
     let (number, lead) = *path;
     let mut refusal = Refusal::Stale;
     for _ in 0..TRIES_MAX {
@@ -304,12 +295,11 @@ async fn try_dial(
 
 async fn save_result(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     call: web::Path<String>,
     query: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Answer {
-    require(&who, Role::Agent)?;
     let (call, mut result) =
         (call.into_inner(), json::<Box<CampaignCallResult>>(&who, payload, BODY).await?);
     let live = live_call(&api, who.agent_id()).await?;

@@ -11,7 +11,7 @@ use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
 use tandem_http::endpoint::{Content, Endpoint, get, put};
 use tandem_http::page::Page;
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::reader;
 use tandem_protocol::error::ErrorBody;
@@ -61,7 +61,7 @@ struct ConsentDecision {
 
 async fn list(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
     let campaign = planned(&api, &who, *number).await?.number;
@@ -72,7 +72,7 @@ async fn list(
 
 async fn decide(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {

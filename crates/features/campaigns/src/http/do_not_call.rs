@@ -6,10 +6,9 @@ use serde::Deserialize;
 use tandem_center::numbering;
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, delete, get, post};
 use tandem_http::records::dial_plan;
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::reader;
 use tandem_protocol::error::ErrorBody;
@@ -77,10 +76,9 @@ async fn entry(api: &Api, phone: String) -> Result<DoNotCallEntry, ErrorBody> {
 
 async fn add(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Agent)?;
     let DoNotCallRequest { phone, source } = json(&who, payload, BODY).await?;
     checks::fits("source", &source, 200)?;
     let phone = normal(&api, &phone).await?;
@@ -94,12 +92,7 @@ async fn add(
     Ok(HttpResponse::Ok().json(entry(&api, phone).await?))
 }
 
-async fn look_up(
-    api: web::Data<Api>,
-    Person(who): Person,
-    phone: web::Path<String>,
-) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Agent)?;
+async fn look_up(api: web::Data<Api>, phone: web::Path<String>) -> Result<HttpResponse, ErrorBody> {
     // An agent dials a number with a trunk's prefix.
     for meaning in dial_plan(&api).await?.meanings(&phone).into_iter().skip(1) {
         if let Ok(entry) = entry(&api, meaning).await {
@@ -111,10 +104,9 @@ async fn look_up(
 
 async fn remove(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     phone: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
     let removed = entry(&api, normal(&api, &phone).await?).await?;
     execute(
         &api,

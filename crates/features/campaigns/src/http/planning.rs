@@ -7,10 +7,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, delete, get, post, put};
 use tandem_http::page::{Page, rows};
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, reader};
 use tandem_protocol::error::ErrorBody;
@@ -179,12 +178,7 @@ struct CampaignListChange {
 
 type Answer = Result<HttpResponse, ErrorBody>;
 
-async fn list(
-    api: web::Data<Api>,
-    Person(who): Person,
-    query: web::Query<CampaignPageQuery>,
-) -> Answer {
-    require(&who, Role::Agent)?;
+async fn list(api: web::Data<Api>, Who(who): Who, query: web::Query<CampaignPageQuery>) -> Answer {
     let (scope, caller_ids, now) =
         (Scope::of(&api, &who).await?, caller_ids(&api).await?, now(&api));
     let (below, limit) = (query.after.unwrap_or(i64::MAX), rows(query.limit));
@@ -254,11 +248,10 @@ async fn checked(
 
 async fn create(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Answer {
-    require(&who, Role::Supervisor)?;
     let settings = checked(&api, &who, json(&who, payload, BODY).await?).await?;
     details(
         &api,
@@ -267,18 +260,17 @@ async fn create(
     .await
 }
 
-async fn rule_sets(Person(who): Person) -> Answer {
-    require(&who, Role::Supervisor)?;
+async fn rule_sets() -> Answer {
     Ok(HttpResponse::Ok().json(CallingRuleSets { items: calling_rules::examples() }))
 }
 
-async fn show(api: web::Data<Api>, Person(who): Person, number: web::Path<i64>) -> Answer {
+async fn show(api: web::Data<Api>, Who(who): Who, number: web::Path<i64>) -> Answer {
     details(&api, planned(&api, &who, *number).await?.number).await
 }
 
 async fn change(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
     payload: web::Payload,
 ) -> Answer {
@@ -292,7 +284,7 @@ async fn change(
 
 async fn set_state(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
     payload: web::Payload,
 ) -> Answer {
@@ -305,7 +297,7 @@ async fn set_state(
 
 async fn change_list(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     path: web::Path<(i64, i64)>,
     payload: web::Payload,
 ) -> Answer {
@@ -324,7 +316,7 @@ async fn change_list(
 
 async fn withdraw_consent(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     path: web::Path<(i64, i64)>,
 ) -> Answer {
     let (campaign, lead) = *path;
@@ -335,11 +327,10 @@ async fn withdraw_consent(
 
 async fn list_leads(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     path: web::Path<(i64, i64)>,
     query: web::Query<LeadPageQuery>,
 ) -> Answer {
-    require(&who, Role::Agent)?;
     let (number, list) = *path;
     let (campaign, scope) = (find(&api, number).await?, Scope::of(&api, &who).await?);
     let settings = &campaign.settings;

@@ -8,10 +8,9 @@ use serde::{Deserialize, Serialize};
 use tandem_center::AgentId;
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get, put};
 use tandem_http::page::{Page, rows};
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::reader;
 use tandem_protocol::error::ErrorBody;
@@ -108,8 +107,7 @@ struct CallbackAgent {
 
 type Answer = Result<HttpResponse, ErrorBody>;
 
-async fn live(api: web::Data<Api>, Person(who): Person) -> Answer {
-    require(&who, Role::Supervisor)?;
+async fn live(api: web::Data<Api>, Who(who): Who) -> Answer {
     let (scope, caller_ids, now) =
         (Scope::of(&api, &who).await?, caller_ids(&api).await?, now(&api));
     let records = reader(&api, false).await?;
@@ -138,8 +136,7 @@ async fn live(api: web::Data<Api>, Person(who): Person) -> Answer {
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
 
-async fn choices(api: web::Data<Api>, Person(who): Person) -> Answer {
-    require(&who, Role::Supervisor)?;
+async fn choices(api: web::Data<Api>, Who(who): Who) -> Answer {
     let directory =
         read(&*api.backend, Freshness::Local, |center| center.directory().clone()).await?;
     let (scope, mut seen) = (Scope::of(&api, &who).await?, BTreeSet::new());
@@ -156,7 +153,7 @@ async fn choices(api: web::Data<Api>, Person(who): Person) -> Answer {
 
 async fn open_leads(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
     query: web::Query<OpenLeadsQuery>,
 ) -> Answer {
@@ -172,7 +169,7 @@ async fn open_leads(
 
 async fn reassign(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     path: web::Path<(i64, i64)>,
     payload: web::Payload,
 ) -> Answer {

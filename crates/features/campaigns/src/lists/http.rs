@@ -7,10 +7,9 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::body;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, post};
 use tandem_http::jobs::{self, Upload};
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::reader;
 use tandem_protocol::error::{ErrorBody, Unavailable};
@@ -124,7 +123,7 @@ struct LeadsBody {
 
 async fn from_file(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     campaign: web::Path<i64>,
     mut query: web::Query<LoadListQuery>,
     payload: web::Payload,
@@ -144,7 +143,7 @@ async fn from_file(
 
 async fn from_json(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     campaign: web::Path<i64>,
     mut query: web::Query<LoadListQuery>,
     payload: web::Payload,
@@ -163,7 +162,6 @@ async fn admit(
     campaign: i64,
     query: &LoadListQuery,
 ) -> Result<CampaignSettings, ErrorBody> {
-    require(who, Role::Supervisor)?;
     jobs::require_version_5(api).await?;
     let settings = planned(api, who, campaign).await?.settings;
     check_name_and_weight(&query.name, query.weight, query.dry_run)?;
@@ -224,11 +222,10 @@ async fn load(
 
 async fn import_do_not_call(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<DoNotCallImportQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     jobs::require_version_5(&api).await?;
     let DoNotCallImportQuery { dry_run, country_code: code, options, background, command } =
         query.into_inner();

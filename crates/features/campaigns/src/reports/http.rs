@@ -7,7 +7,6 @@ use actix_web::{HttpResponse, web};
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get};
 use tandem_http::records::{FileFormat, beside, not_written, reader};
 use tandem_http::routes::Who;
@@ -165,7 +164,6 @@ async fn report<T: Send + 'static>(
     (numbers, from, to): Choice,
     compute: impl FnOnce(&Connection, &[Reported], Period) -> rusqlite::Result<T> + Send + 'static,
 ) -> Result<T, ErrorBody> {
-    require(who, Role::Supervisor)?;
     let period = (sql_time(from), to.map_or(i64::MAX, sql_time));
     if period.0 >= period.1 {
         return Err(campaign_report_period_empty());
@@ -219,7 +217,6 @@ async fn export(
     who: Who,
     query: web::Query<CampaignExportQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let CampaignExportQuery { campaign, from, to, sheet, by, format, .. } = *query;
     let alone = ONE_FILE.lock().await;
     let compute = move |db: &Connection, campaigns: &[Reported], period| {

@@ -10,7 +10,6 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_center::Center;
 use tandem_http::backend::{Freshness, read};
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get, post};
 use tandem_http::page::Page;
 use tandem_http::routes::Who;
@@ -69,8 +68,7 @@ fn account_of(channel: &Channel) -> Option<&str> {
     (channel.chat.is_none() && channel.fax.is_none()).then_some(id.as_str())
 }
 
-async fn list(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
+async fn list(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let (channels, health) = match api.backend.running().map(Channels) {
         Some(channels) => (channels.all(), channels.health().await?),
         None => Default::default(),
@@ -95,7 +93,6 @@ async fn test(
     who: Who,
     id: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let channel = api.backend.running().map(Channels).and_then(|channels| channels.configured(&id));
     let channel = channel.ok_or_else(|| errors::channel_not_found(id))?;
     if let Some(fax) = &channel.fax {

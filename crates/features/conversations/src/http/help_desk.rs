@@ -4,7 +4,6 @@ use actix_web::{HttpResponse, web};
 use tandem_center::{AgentId, Center, QueueId};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get, post, put};
 use tandem_http::jobs::require_version_5;
 use tandem_http::routes::Who;
@@ -70,8 +69,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .gives(PREFERENCES),
 ];
 
-async fn settings(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
+async fn settings(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     Ok(HttpResponse::Ok().json(reader(&api, true).await?.ask(HelpDesk::read).await?))
 }
 
@@ -80,7 +78,6 @@ async fn configure(
     Who(who): Who,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     // A rule can give anybody any conversation.
     if reach(&api, &who).await?.is_some() {
         return Err(errors::inbox_settings_restricted());
@@ -90,7 +87,7 @@ async fn configure(
     let checked = move |center: &Center| check_references(center, &new).map(|()| new);
     let new = read(&*api.backend, Freshness::Local, checked).await??;
     done::<Conversations>(&api, Some(&who), None, &ConversationCommand::Configure(new)).await?;
-    settings(api, Who(who)).await
+    settings(api).await
 }
 
 /// The queues, people and calendars that the settings name have to exist.
@@ -119,7 +116,6 @@ async fn try_rule(
     Who(who): Who,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let rule: Rule = json(&who, payload, BODY).await?;
     rule.check_conditions()?;
     let (records, now) =
@@ -129,7 +125,6 @@ async fn try_rule(
 }
 
 async fn preferences(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Agent)?;
     let records = reader(&api, false).await?;
     Ok(HttpResponse::Ok().json(records.ask(move |db| Preferences::read(db, &who.agent)).await?))
 }
@@ -139,7 +134,6 @@ async fn prefer(
     Who(who): Who,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Agent)?;
     let new: Box<Preferences> = json(&who, payload, BODY).await?;
     require_version_5(&api).await?;
     done::<Conversations>(&api, Some(&who), None, &ConversationCommand::Prefer(new.clone()))

@@ -2,7 +2,6 @@
 
 use actix_web::{HttpResponse, web};
 use tandem_center::CustomerId;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, delete, get, put};
 use tandem_http::jobs::require_version_5;
 use tandem_http::routes::Who;
@@ -59,7 +58,6 @@ async fn opt_out(
     id: web::Path<String>,
     body: web::Json<OptOut>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Agent)?;
     require_version_5(&api).await?;
     let (customer, OptOut { channel, address, opted_out }) =
         (CustomerId::parse(&id)?.to_string(), body.into_inner());
@@ -77,7 +75,6 @@ async fn delete_conversation(
     Who(who): Who,
     number: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
     require_version_5(&api).await?;
     let number = number.into_inner();
     for number in reader(&api, true).await?.ask(move |db| with_merged(db, number)).await? {

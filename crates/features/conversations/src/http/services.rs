@@ -24,21 +24,24 @@ use crate::{Conversations, check, is_mail_address};
 const PUSH_BYTES_MAX: usize = 36 << 20;
 
 pub(crate) const ROUTES: &[Endpoint] = &[
-    get("/api/v1/channels/{id}/hook", "A request of a channel's service", || web::get().to(pushed)),
+    get("/api/v1/channels/{id}/hook", "A request of a channel's service", || web::get().to(pushed))
+        .public(),
     post(
         "/api/v1/channels/{id}/hook",
         "A request of a channel's service, with a body in the service's own format",
         || web::post().to(pushed),
     )
     .named("postChannelHook")
-    .takes_file(),
+    .takes_file()
+    .public(),
     post(
         "/api/v1/channels/{id}/form",
         "A web form with `email` and `text`, as browsers send it or in JSON",
         || web::post().to(form),
     )
     .named("submitForm")
-    .takes_form(form_schema),
+    .takes_form(form_schema)
+    .public(),
 ];
 
 /// A form that a visitor has filled in. What they left out is empty.

@@ -244,6 +244,7 @@ fn others(node: &Node, envelope: &Envelope, sender: &str) -> Vec<String> {
 
 /// Stores the files of a message, with whatever of it is too long for an entry among them.
 async fn received(node: &Node, mut message: Incoming) -> anyhow::Result<Received> {
+    super::secret_mail::remove_secrets(&mut message);
     let text: String = message.text.chars().take(TEXT_CHARACTERS_MAX).collect();
     let long_text = (text.len() < message.text.len()).then_some(("message.txt", message.text));
     let quoted: String = message.quoted.chars().take(TEXT_CHARACTERS_MAX).collect();

@@ -4,6 +4,7 @@ pub(crate) mod channels;
 pub(crate) mod deliveries;
 pub(crate) mod fax;
 pub(crate) mod model;
+pub(crate) mod secret_mail;
 pub(crate) mod voice_bot;
 
 use std::sync::Mutex;

@@ -5,7 +5,6 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::{Center, CustomerId, Direction};
 use tandem_http::backend::{Freshness, read};
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, post};
 use tandem_http::jobs::{answer, are_available};
 use tandem_http::records::dial_plan;
@@ -84,7 +83,6 @@ async fn merge(
     id: web::Path<String>,
     body: web::Json<CustomerMerge>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let (id, other) = (CustomerId::parse(&id)?, CustomerId::parse(&body.duplicate)?);
     if id == other {
         return Err(merge_with_itself());
@@ -120,7 +118,6 @@ async fn erase(
     query: web::Query<CustomerErasureQuery>,
     body: web::Json<CustomerErasureRequest>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
     let (id, records) = (CustomerId::parse(&id)?, reader(&api, true).await?);
     if !are_available(&api).await? {
         return Err(jobs_need_upgrade());

@@ -8,7 +8,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::{CustomerId, Index};
 use tandem_http::body::whole;
-use tandem_http::commands::require;
 use tandem_http::jobs::{self, Upload};
 use tandem_http::records::{FileFormat, beside, not_written};
 use tandem_http::routes::Who;
@@ -18,7 +17,6 @@ use tandem_protocol::customer::CustomerBody;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
 use tandem_sheets::{FileOptions, FileReport, Import};
 use tandem_store::jobs::NewJob;
 use tokio::time::timeout;
@@ -125,7 +123,6 @@ pub(super) async fn imported(
     query: web::Query<ImportQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let bytes = whole(&who.0, payload, (FILE_BYTES_MAX, "a file")).await?;
     // Not before: how long that takes is up to whoever sends it.
     let alone = timeout(TIMEOUT, ONE_FILE.lock()).await.map_err(|_| Unavailable::Busy)?;
@@ -259,7 +256,6 @@ pub(super) async fn exported(
     who: Who,
     query: web::Query<CustomersExportQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let _alone = ONE_FILE.try_lock().map_err(|_| Unavailable::Busy)?;
     note(&api, &who.0, Reading::Export, "").await?;
     let format = query.format;

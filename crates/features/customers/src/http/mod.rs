@@ -271,7 +271,6 @@ pub(super) async fn remove(
     id: web::Path<String>,
     query: web::Query<RemoveQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Administrator)?;
     let RemoveQuery { version, command } = query.into_inner();
     let edit = Edit::Remove { customer: CustomerId::parse(&id)?, over: version };
     done::<Customers>(&api, Some(&who.0), command, &edit).await?;

@@ -7,12 +7,11 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::CustomerId;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get};
 use tandem_http::overview::{requester, requesters};
 use tandem_http::page::{Page, rows};
 use tandem_http::records::{dial_plan, reader};
-use tandem_http::routes::{Person, Who};
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
@@ -149,7 +148,6 @@ async fn export(
     Who(who): Who,
     id: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
     let id = CustomerId::parse(&id)?;
     note(&api, &who, Reading::Export, &id.to_string()).await?;
     let (requester, plan) = (requester(&api, &who).await?, dial_plan(&api).await?);
@@ -184,7 +182,7 @@ async fn export(
 
 async fn search(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<GlobalSearchQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (text, limit) = (query.q.trim().to_owned(), query.limit.unwrap_or(HITS).clamp(1, HITS_MAX));

@@ -5,10 +5,9 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_http::attachments::require_attachable;
 use tandem_http::body::json;
-use tandem_http::commands::require;
 use tandem_http::page::{Page, rows};
 use tandem_http::records::normalise;
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, reader};
 use tandem_protocol::error::ErrorBody;
@@ -33,7 +32,7 @@ pub(super) struct ArticleQuery {
 
 pub(super) async fn list(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<ArticlesQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let mut query = query.into_inner();
@@ -56,7 +55,7 @@ pub(super) async fn list(
 
 pub(super) async fn detail(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
     query: web::Query<ArticleQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
@@ -67,7 +66,7 @@ pub(super) async fn detail(
 
 pub(super) async fn write(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
@@ -78,7 +77,7 @@ pub(super) async fn write(
 
 pub(super) async fn act(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
     query: web::Query<EditQuery>,
     payload: web::Payload,
@@ -92,35 +91,33 @@ pub(super) async fn act(
 
 pub(super) async fn libraries(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
 ) -> Result<HttpResponse, ErrorBody> {
     Ok(HttpResponse::Ok().json(ask(&api, who, |viewer| viewer.libraries()).await?))
 }
 
 pub(super) async fn set_library(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
     let library = json(&who, payload, (BODY.0, "a library")).await?;
     enter(&api, &who, query, KnowledgeCommand::Library(library)).await
 }
 
 pub(super) async fn close_library(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
     query: web::Query<EditQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
     enter(&api, &who, query, KnowledgeCommand::CloseLibrary(number.into_inner())).await
 }
 
 pub(super) async fn move_folder(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<EditQuery>,
     folder: web::Json<LibraryMove>,
 ) -> Result<HttpResponse, ErrorBody> {

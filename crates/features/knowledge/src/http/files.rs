@@ -14,17 +14,15 @@ use serde::{Deserialize, Serialize};
 use tandem_documents::Warning;
 use tandem_http::attachments::{download, require_attachable, store};
 use tandem_http::body::json;
-use tandem_http::commands::require;
 use tandem_http::conversion::{Converted, convert};
 use tandem_http::jobs::{self, StartJobQuery, Upload};
 use tandem_http::records::beside;
-use tandem_http::routes::{Person, bad_request};
+use tandem_http::routes::{Who, bad_request};
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader, recorded, stage, submit};
 use tandem_node::attachments;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
 use tandem_store::jobs::NewJob;
 use tokio::sync::{Mutex, mpsc};
 use tokio::task::spawn_blocking;
@@ -81,7 +79,7 @@ fn of_disk(error: impl std::fmt::Display) -> ErrorBody {
 
 pub(super) async fn file(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     path: web::Path<(i64, String)>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (number, hash) = path.into_inner();
@@ -93,7 +91,7 @@ pub(super) async fn file(
 
 pub(super) async fn document(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<KnowledgeDocumentQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
@@ -120,11 +118,7 @@ pub(super) async fn document(
         .json(ConvertedDocument { content, warnings: query.warnings.then_some(warnings) }))
 }
 
-pub(super) async fn export(
-    api: web::Data<Api>,
-    Person(who): Person,
-) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
+pub(super) async fn export(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
     let _alone = ONE_ARCHIVE.lock().await;
     let index = submit::<Knowledge>(&api, Some(&who), None, &KnowledgeCommand::Export).await?;
     let records = recorded(&api, index).await?;
@@ -159,11 +153,10 @@ pub(super) async fn export(
 
 pub(super) async fn import(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     web::Query(query): web::Query<StartJobQuery>,
     mut payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
     let folder = beside(&reader(&api, false).await?);
     let (mut file, mut bytes) =
         (blocking(move || archive::scratch(&folder)).await?.map_err(of_disk)?, 0);
@@ -204,10 +197,9 @@ pub(super) async fn import(
 
 pub(super) async fn samples(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
     let samples: Vec<KnowledgeSample> = json(&who, payload, SAMPLES).await?;
     let contents = samples.iter().flat_map(|sample| sample.zh.iter().chain(&sample.en));
     let hashes = contents.flat_map(|content| &content.files).map(|file| &file.hash);

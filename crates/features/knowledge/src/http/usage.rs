@@ -8,7 +8,7 @@ use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
 use tandem_http::page::{Page, rows};
 use tandem_http::records::normalise;
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, reader};
 use tandem_protocol::error::{ErrorBody, Unavailable};
@@ -63,7 +63,7 @@ pub(super) struct KnowledgeFiguresQuery {
 
 pub(super) async fn note(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<EditQuery>,
     note: web::Json<Box<KnowledgeNote>>,
 ) -> Result<HttpResponse, ErrorBody> {
@@ -72,16 +72,13 @@ pub(super) async fn note(
     enter(&api, &who, query, KnowledgeCommand::Note(note)).await
 }
 
-pub(super) async fn duties(
-    api: web::Data<Api>,
-    Person(who): Person,
-) -> Result<HttpResponse, ErrorBody> {
+pub(super) async fn duties(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
     Ok(HttpResponse::Ok().json(ask(&api, who, |viewer| viewer.duties()).await?))
 }
 
 pub(super) async fn readers(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
     let people = |center: &Center| -> Vec<_> {
@@ -95,7 +92,7 @@ pub(super) async fn readers(
 
 pub(super) async fn feedback(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<KnowledgeFeedbackQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (open, after, limit) = (query.open, query.after, rows(query.limit));
@@ -105,7 +102,7 @@ pub(super) async fn feedback(
 
 pub(super) async fn suggest(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
@@ -114,7 +111,7 @@ pub(super) async fn suggest(
 
 pub(super) async fn answer(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
     query: web::Query<EditQuery>,
     payload: web::Payload,
@@ -125,14 +122,14 @@ pub(super) async fn answer(
 
 pub(super) async fn proposals(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
 ) -> Result<HttpResponse, ErrorBody> {
     Ok(HttpResponse::Ok().json(ask(&api, who, |viewer| viewer.proposals()).await?))
 }
 
 pub(super) async fn judge(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<EditQuery>,
     verdict: web::Json<BotVerdict>,
 ) -> Result<HttpResponse, ErrorBody> {
@@ -141,7 +138,6 @@ pub(super) async fn judge(
 
 pub(super) async fn candidates(
     api: web::Data<Api>,
-    _: Person,
     query: web::Query<BotQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (records, now) = (reader(&api, false).await?, api.backend.now().0 as i64);
@@ -156,7 +152,6 @@ pub(super) async fn candidates(
 
 pub(super) async fn said(
     api: web::Data<Api>,
-    _: Person,
     number: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (number, now) = (number.into_inner(), api.backend.now().0 as i64);
@@ -167,7 +162,7 @@ pub(super) async fn said(
 
 pub(super) async fn figures(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<KnowledgeFiguresQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let days = query.days.unwrap_or(30);

@@ -7,10 +7,9 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::body::json;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get, post};
 use tandem_http::page::{Page, rows};
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, reader};
 use tandem_protocol::error::ErrorBody;
@@ -184,7 +183,7 @@ impl Viewer {
 
 async fn findings(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<FindingsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (scope, limit) = (viewer(&api, &who).await?.scope, rows(query.limit));
@@ -198,7 +197,7 @@ async fn findings(
 
 async fn one_finding(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
     let viewer = viewer(&api, &who).await?;
@@ -208,12 +207,11 @@ async fn one_finding(
 
 async fn decide(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
     edit: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let (finding, decision, viewer) =
         (*number, json(&who, payload, BODY).await?, viewer(&api, &who).await?);
     reader(&api, true).await?.ask(move |db| viewer.finding(db, finding)).await??;
@@ -222,7 +220,7 @@ async fn decide(
 
 async fn reviews(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<ReviewsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (viewer, limit) = (viewer(&api, &who).await?, rows(query.limit));
@@ -234,11 +232,10 @@ async fn reviews(
 
 async fn begin(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     edit: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let NewReview { kind, contact, card, agent, reviewers: mut chosen } =
         json(&who, payload, BODY).await?;
     let found = reader(&api, true).await?.ask(move |db| Contact::load(db, kind, &contact)).await?;
@@ -278,7 +275,7 @@ async fn begin(
 
 async fn review(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (number, viewer) = (*number, viewer(&api, &who).await?);
@@ -300,7 +297,7 @@ async fn review(
 
 async fn step(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
     edit: web::Query<EditQuery>,
     payload: web::Payload,
@@ -314,7 +311,7 @@ async fn step(
 
 async fn contact(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     path: web::Path<(String, String)>,
 ) -> Result<HttpResponse, ErrorBody> {
     let ((kind, id), viewer) = (path.into_inner(), viewer(&api, &who).await?);

@@ -7,9 +7,8 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_http::body::json;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get, post, put};
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::staff::{Scope, Staff};
 use tandem_http::submit::{EditQuery, reader};
@@ -72,18 +71,16 @@ fn has_model(api: &Api) -> bool {
     api.backend.running().is_some_and(|node| node.config.model.url.is_some())
 }
 
-async fn read(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
+async fn read(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     Ok(HttpResponse::Ok().json(reader(&api, true).await?.ask(QualitySetup::read).await?))
 }
 
 async fn save(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     edit: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let setup: QualitySetup = json(&who, payload, BODY).await?;
     let (known, reviewers) =
         (Staff::within(&api, &Scope::default()).await?.queues, reviewers(&api));
@@ -110,10 +107,9 @@ async fn save(
 
 async fn try_rule(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let rule: InspectionRule = json(&who, payload, BODY).await?;
     rule.validate()?;
     let (scope, now, records) = (
@@ -144,7 +140,7 @@ async fn try_rule(
     Ok(HttpResponse::Ok().json(trial))
 }
 
-async fn choices(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
+async fn choices(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
     let (mut scope, reviewers) =
         (Scope::of(&api, &who).await?, Vec::from_iter(reviewers(&api).into_keys()));
     if let Some(only) = &mut scope.0 {

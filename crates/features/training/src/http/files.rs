@@ -4,14 +4,12 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::body::whole;
-use tandem_http::commands::require;
 use tandem_http::jobs::{self, Upload};
 use tandem_http::records::{FileFormat, beside, not_written};
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader, stage};
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_protocol::words::Role;
 use tandem_sheets::{FileOptions, FileReport, Import};
 use tandem_store::jobs::NewJob;
 use tandem_store::sheets::{csv, workbook};
@@ -55,12 +53,11 @@ pub(super) struct QuestionsImported {
 
 pub(super) async fn import(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     bank: web::Path<i64>,
     web::Query(query): web::Query<QuestionImportQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let bytes = whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
     let alone = ONE_FILE.lock().await;
     let is_preview = query.options.preview;
@@ -102,10 +99,8 @@ pub(super) async fn import(
 
 pub(super) async fn export(
     api: web::Data<Api>,
-    Person(who): Person,
     path: web::Path<(i64, String)>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let format = match path.1.as_str() {
         "csv" => FileFormat::Csv,
         "xlsx" => FileFormat::Xlsx,

@@ -14,7 +14,7 @@ use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
 use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get, post};
-use tandem_http::routes::Person;
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::staff::Scope;
 use tandem_http::submit::{EditQuery, done, reader};
@@ -146,7 +146,7 @@ async fn people(api: &Api, only: Option<String>) -> Result<Vec<Trainee>, ErrorBo
 
 async fn act(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
@@ -174,16 +174,14 @@ async fn act(
 
 async fn samples(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
     let entry = TrainingCommand::Samples(json(&who, payload, SAMPLES).await?);
     Ok(HttpResponse::Ok().json(done::<Learning>(&api, Some(&who), None, &entry).await?))
 }
 
-async fn set_up(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
+async fn set_up(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
     let scope = Scope::of(&api, &who).await?;
     Ok(HttpResponse::Ok().json(ask!(&api, |from| setup::read(from, &scope)).await?))
 }
@@ -193,21 +191,15 @@ async fn questions(api: &Api, bank: i64) -> Result<Vec<Stored<ExamQuestion>>, Er
     found.ok_or_else(|| errors::bank_not_found(bank))
 }
 
-async fn bank(
-    api: web::Data<Api>,
-    Person(who): Person,
-    bank: web::Path<i64>,
-) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
+async fn bank(api: web::Data<Api>, bank: web::Path<i64>) -> Result<HttpResponse, ErrorBody> {
     Ok(HttpResponse::Ok().json(ExamQuestions { items: questions(&api, *bank).await? }))
 }
 
 async fn results(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     exam: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let scope = Scope::of(&api, &who).await?;
     let mut found = ask!(&api, |from| analysis::read(from, *exam)).await?;
     found.sittings.retain(|sitting| scope.has_person(&sitting.person));
@@ -216,7 +208,7 @@ async fn results(
 
 async fn sitting(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
     Ok(HttpResponse::Ok().json(paper_in_scope(&api, who, *number).await?))
@@ -229,8 +221,7 @@ async fn paper_in_scope(api: &Api, who: Claims, number: i64) -> Result<SittingPa
     found.ok_or_else(|| errors::attempt_not_found(number))
 }
 
-async fn trainees(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
+async fn trainees(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
     let (mut people, now) = (people(&api, None).await?, api.backend.now().0 as i64);
     let scope = Scope::of(&api, &who).await?;
     people.retain(|of| scope.has_person(&of.person));
@@ -244,7 +235,7 @@ async fn trainees(api: web::Data<Api>, Person(who): Person) -> Result<HttpRespon
 
 async fn file(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     id: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (id, now) = (id.into_inner(), api.backend.now().0 as i64);

@@ -8,12 +8,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::attachments::download;
 use tandem_http::body::whole;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get, post};
 use tandem_http::jobs::{self, Upload};
 use tandem_http::records::normalise;
 use tandem_http::records::{FileFormat, beside, not_written, read_zone};
-use tandem_http::routes::{Person, Who};
+use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader, recorded, stage};
 use tandem_protocol::error::ErrorBody;
@@ -99,7 +98,6 @@ async fn import(
     query: web::Query<OrdersImportQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let OrdersImportQuery {
         options,
         partner,
@@ -151,7 +149,6 @@ async fn export(
     format: web::Path<String>,
     query: web::Query<OrdersQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let format = match format.as_str() {
         "csv" => Some(FileFormat::Csv),
         "xlsx" => Some(FileFormat::Xlsx),
@@ -201,7 +198,7 @@ async fn export(
 
 async fn file(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     path: web::Path<(i64, String)>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (number, hash) = path.into_inner();

@@ -14,12 +14,11 @@ use tandem_center::numbering::is_number;
 use tandem_http::attachments::require_attachable;
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::commands::require;
 use tandem_http::endpoint::{Authorization, Content, Endpoint, get, post};
 use tandem_http::jobs::{are_available, require_version_5};
 use tandem_http::page::{Page, rows};
 use tandem_http::records::{normalise, read_zone};
-use tandem_http::routes::{Person, Who, bad_request};
+use tandem_http::routes::{Who, bad_request};
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader, recorded, submit};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
@@ -152,7 +151,7 @@ async fn prepare(api: &Api, reporter: &mut Reporter) -> Result<(), ErrorBody> {
 
 async fn list(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<OrdersQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (limit, mut query) = (rows(query.limit), query.into_inner());
@@ -188,7 +187,7 @@ async fn list(
     Ok(HttpResponse::Ok().json(Page::of(found.into_iter().map(listed), limit, place)))
 }
 
-async fn setup(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
+async fn setup(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
     let records = reader(&api, false).await?;
     let setup = ask((&api, &who), records, |viewer, _| {
         let mut setup = viewer.setup();
@@ -200,7 +199,7 @@ async fn setup(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse,
 
 async fn detail(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
     let number = number.into_inner();
@@ -225,7 +224,7 @@ async fn detail(
 
 async fn open(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     query: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
@@ -238,7 +237,7 @@ async fn open(
 
 async fn act(
     api: web::Data<Api>,
-    Person(who): Person,
+    Who(who): Who,
     number: web::Path<i64>,
     query: web::Query<EditQuery>,
     payload: web::Payload,
@@ -262,7 +261,6 @@ async fn report(
     Who(who): Who,
     query: web::Query<FiguresQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
     let (zone, now) = (read_zone(query.zone.as_deref())?, api.backend.now().0 as i64);
     let scope = tandem_http::staff::Scope::of(&api, &who).await?;
     let found = ask_between_imports(&reader(&api, false).await?, OrderImport::KIND, move |from| {

@@ -1,0 +1,71 @@
+//! Mail with a password link. It bypasses the outbox and makes no conversation, because agents could read the link there.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tandem_channels::{Incoming, Outgoing, Sent};
+use tandem_http::feature::{LINK_SECRET_PREFIX, SecretMail};
+use tandem_node::node::Node;
+
+use super::channels::adapter;
+
+/// An administrator waits for the result.
+const TIMEOUT: Duration = Duration::from_secs(8);
+
+/// Sends it once, from the first mailbox. None if there is no mailbox.
+pub(crate) fn send(
+    node: Arc<Node>,
+    mail: &SecretMail,
+) -> Option<impl Future<Output = Result<(), String>>> {
+    let channel = node.in_force().config.channel.iter().find(|of| of.mail.is_some())?.id.clone();
+    let message = Outgoing {
+        delivery: format!("0-{}", rand::random::<u64>()),
+        to: mail.to.clone(),
+        subject: mail.subject.clone(),
+        text: mail.text.reveal().to_owned(),
+        is_automatic: true,
+        ..Outgoing::default()
+    };
+    Some(async move {
+        let adapter = adapter(&node, channel.as_str())
+            .await
+            .map_err(|error| format!("{channel}: {error:#}"))?;
+        match adapter.send_within(message, TIMEOUT, Box::pin(async { Ok(()) })).await {
+            Sent::Accepted(_) | Sent::Altered(..) => Ok(()),
+            Sent::Refused(why) | Sent::Later(why) | Sent::Unknown(why) => {
+                Err(format!("{channel}: {why}"))
+            }
+        }
+    })
+}
+
+/// A reply quotes the link, and lands in the shared inbox.
+pub(super) fn remove_secrets(message: &mut Incoming) {
+    for text in [&mut message.text, &mut message.quoted].into_iter().chain(&mut message.html) {
+        if let Some((start, rest)) = text.split_once(LINK_SECRET_PREFIX) {
+            let rest = rest
+                .split(LINK_SECRET_PREFIX)
+                .map(|part| part.trim_start_matches(|of: char| of.is_ascii_hexdigit()));
+            *text = Vec::from_iter([start].into_iter().chain(rest)).join("…");
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_reply_loses_the_secret_of_its_link() {
+        let mut reply = Incoming {
+            quoted: "> /ana.tdmlink09af\n> Bye".into(),
+            html: Some("<a href='/ana.tdmlink09af'>ana.tdmlink09af</a>".into()),
+            ..Incoming::default()
+        };
+        remove_secrets(&mut reply);
+        assert_eq!(
+            [reply.quoted, reply.html.unwrap()],
+            ["> /ana.…\n> Bye", "<a href='/ana.…'>ana.…</a>"]
+        );
+    }
+}

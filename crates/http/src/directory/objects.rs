@@ -1,0 +1,338 @@
+//! The routes that read, change, archive and restore objects of every kind, and show their history.
+
+use actix_web::{HttpRequest, HttpResponse, web};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+use tandem_center::objects::{Object, ObjectKey};
+use tandem_node::publishing::{Current, Publisher};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::words::Role;
+use tandem_records::revisions;
+use tandem_settings::config::objects::{Kind, of_kind};
+use tandem_settings::config::published::secret_keys;
+
+use super::change::{Action, Change, kind_named};
+use super::publishing::submit;
+use super::{EntryChanged, entry_not_found, object_changes_too_many};
+use crate::audit;
+use crate::backend::{Freshness, read};
+use crate::body::json;
+use crate::configuration::{RevisionsQuery, at_publisher};
+use crate::endpoint::{Content, Endpoint, delete, get, post, put};
+use crate::page::{Page, rows};
+use crate::routes::Who;
+use crate::shared::Api;
+use crate::submit::reader;
+use crate::upgrade::require_version_6;
+
+/// Enough for a queue with settings for some thousand members.
+pub(super) const BODY: (usize, &str) = (256 << 10, "an entry");
+
+/// Changes in one request, and their bytes.
+const CHANGES_MAX: usize = 1_000;
+const CHANGES_BODY: (usize, &str) = (4 << 20, "a list of changes");
+
+pub(super) const CHANGED: Content =
+    Content::Json(|schemas| schemas.subschema_for::<EntryChanged>());
+
+const ONE: &str = "/api/v1/configuration/objects/{kind}/{id}";
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get("/api/v1/configuration/objects/{kind}", "The objects of one kind, by id", || {
+        web::get().to(list)
+    })
+    .named("listObjects")
+    .of_role(Role::Administrator)
+    .asks(|schemas| schemas.subschema_for::<ObjectsQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<ObjectView>>())),
+    get(ONE, "An object, even an archived one", || web::get().to(one))
+        .named("getObject")
+        .of_role(Role::Administrator)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<ObjectView>())),
+    put(ONE, "Creates or changes an object", || web::put().to(set))
+        .named("putObject")
+        .of_role(Role::Administrator)
+        .takes(|schemas| schemas.subschema_for::<ObjectEdit>())
+        .gives(CHANGED),
+    delete(ONE, "Archives an object that nothing uses", || web::delete().to(archive))
+        .named("archiveObject")
+        .of_role(Role::Administrator)
+        .asks(|schemas| schemas.subschema_for::<ArchiveQuery>())
+        .gives(CHANGED),
+    post(
+        "/api/v1/configuration/objects/{kind}/{id}/restore",
+        "Restores an archived object",
+        || web::post().to(restore),
+    )
+    .named("restoreObject")
+    .of_role(Role::Administrator)
+    .takes(|schemas| schemas.subschema_for::<ObjectEdit>())
+    .gives(CHANGED),
+    get("/api/v1/configuration/objects/{kind}/{id}/versions", "An object's history", || {
+        web::get().to(versions)
+    })
+    .named("listObjectVersions")
+    .of_role(Role::Administrator)
+    .asks(|schemas| schemas.subschema_for::<RevisionsQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<ObjectVersionView>>())),
+    post("/api/v1/configuration/changes", "Changes several objects, all or none", || {
+        web::post().to(change_all)
+    })
+    .named("changeObjects")
+    .of_role(Role::Administrator)
+    .takes(|schemas| schemas.subschema_for::<ObjectChanges>())
+    .gives(CHANGED),
+];
+
+/// A person, queue, trunk, flow or other part of the configuration.
+#[derive(Serialize, JsonSchema)]
+struct ObjectView {
+    /// Its permanent id.
+    id: String,
+    /// The revision that last changed it; 0 until it is stored as an object.
+    version: u64,
+    /// Whether it was removed.
+    archived: bool,
+    /// Its keys as they were written, without secrets. A flow has `text`, and a whole section has `entries`.
+    value: Map<String, Value>,
+}
+
+/// One version of an object. The newest comes first.
+#[derive(Serialize, JsonSchema)]
+struct ObjectVersionView {
+    /// When it was made, in Unix milliseconds.
+    at: u64,
+    /// By whom.
+    by: String,
+    #[serde(flatten)]
+    object: ObjectView,
+}
+
+/// Which objects.
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+struct ObjectsQuery {
+    /// Lists the archived ones instead.
+    archived: bool,
+    /// The number of rows, 1,000 at most; 100 by default.
+    limit: Option<usize>,
+    /// The `next` of the previous page.
+    after: Option<String>,
+}
+
+/// New values for some keys of an object.
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+struct ObjectEdit {
+    /// Refuses the change unless the object has this version. A new one has 0.
+    version: Option<u64>,
+    /// Keys that are left out keep their values, and `null` removes one.
+    value: Map<String, Value>,
+}
+
+/// How an object is archived.
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+struct ArchiveQuery {
+    /// Refuses the change unless the object has this version.
+    version: Option<u64>,
+    /// Of a person: also removes their numbers, their `member` settings in queues, and their lead of teams.
+    detach: bool,
+}
+
+/// Changes that take effect together.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ObjectChanges {
+    /// 1 to 1,000, made in this order. Only the result has to be valid.
+    changes: Vec<ObjectChange>,
+}
+
+/// A change of one object.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ObjectChange {
+    /// What to do.
+    action: ObjectAction,
+    /// Its section in the configuration, or `flow`.
+    kind: String,
+    /// Its permanent id.
+    id: String,
+    /// Refuses all changes unless the object has this version. A new one has 0.
+    version: Option<u64>,
+    /// The keys to set; `null` removes one.
+    #[serde(default)]
+    value: Map<String, Value>,
+}
+
+/// What is done with an object.
+#[derive(Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+enum ObjectAction {
+    /// Creates or changes it.
+    Set,
+    /// Removes it.
+    Archive,
+    /// Undoes its removal.
+    Restore,
+}
+
+type ObjectPath = web::Path<(String, String)>;
+
+impl ObjectView {
+    fn of(kind: &Kind, id: &str, object: &Object) -> Self {
+        let mut value = kind.value_of(&object.body.0).as_object().cloned().unwrap_or_default();
+        value.retain(|key, _| !secret_keys(kind.name).contains(&key.as_str()));
+        Self { id: id.to_owned(), version: object.version, archived: object.is_archived, value }
+    }
+}
+
+/// The configuration with every change that any node has confirmed.
+pub(crate) async fn current(api: &Api) -> Result<Current, ErrorBody> {
+    read(&*api.backend, Freshness::Linear, |_| ()).await?;
+    at_publisher(&*api.backend, Publisher::current).await
+}
+
+async fn list(
+    api: web::Data<Api>,
+    kind: web::Path<String>,
+    query: web::Query<ObjectsQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    let (kind, objects) = (kind_named(&kind)?, current(&api).await?.objects);
+    let found = of_kind(&objects, kind.name).filter(|(key, of)| {
+        of.is_archived == query.archived && Some(&*key.id) > query.after.as_deref()
+    });
+    let found = found.map(|(key, object)| ObjectView::of(kind, &key.id, object));
+    Ok(HttpResponse::Ok().json(Page::of(found, rows(query.limit), |view| view.id.clone())))
+}
+
+async fn one(api: web::Data<Api>, path: ObjectPath) -> Result<HttpResponse, ErrorBody> {
+    let (kind, id, objects) = (kind_named(&path.0)?, &path.1, current(&api).await?.objects);
+    let object = objects
+        .get(&ObjectKey::new(kind.name, id))
+        .ok_or_else(|| entry_not_found(kind.name, id))?;
+    Ok(HttpResponse::Ok().json(ObjectView::of(kind, id, object)))
+}
+
+async fn versions(
+    api: web::Data<Api>,
+    path: ObjectPath,
+    query: web::Query<RevisionsQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    let (kind, key) = (kind_named(&path.0)?, ObjectKey::new(&path.0, &path.1));
+    let (after, limit) = (query.after, rows(query.limit));
+    let found = reader(&api, true)
+        .await?
+        .ask(move |db| revisions::versions(db, &key, (after, limit + 1)))
+        .await?;
+    let found = found.into_iter().map(|of| ObjectVersionView {
+        at: of.at,
+        by: of.by,
+        object: ObjectView::of(kind, &path.1, &of.object),
+    });
+    Ok(HttpResponse::Ok().json(Page::of(found, limit, |view| view.object.version.to_string())))
+}
+
+async fn set(
+    request: HttpRequest,
+    api: web::Data<Api>,
+    who: Who,
+    path: ObjectPath,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let ObjectEdit { version, value } = json(&who.0, payload, BODY).await?;
+    let change = Change { version, ..Change::new(&path.0, &path.1, Action::Set(value))? };
+    commit(&api, &request, &who, vec![change]).await
+}
+
+async fn restore(
+    request: HttpRequest,
+    api: web::Data<Api>,
+    who: Who,
+    path: ObjectPath,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let ObjectEdit { version, value } = json(&who.0, payload, BODY).await?;
+    let change = Change { version, ..Change::new(&path.0, &path.1, Action::Restore(value))? };
+    commit(&api, &request, &who, vec![change]).await
+}
+
+async fn archive(
+    request: HttpRequest,
+    api: web::Data<Api>,
+    who: Who,
+    path: ObjectPath,
+    query: web::Query<ArchiveQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    let ArchiveQuery { version, detach } = query.into_inner();
+    let change = Change { version, ..Change::new(&path.0, &path.1, Action::Archive { detach })? };
+    commit(&api, &request, &who, vec![change]).await
+}
+
+async fn change_all(
+    request: HttpRequest,
+    api: web::Data<Api>,
+    who: Who,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let ObjectChanges { changes } = json(&who.0, payload, CHANGES_BODY).await?;
+    if !(1..=CHANGES_MAX).contains(&changes.len()) {
+        return Err(object_changes_too_many(CHANGES_MAX));
+    }
+    let changes = changes.into_iter().map(|ObjectChange { action, kind, id, version, value }| {
+        let action = match action {
+            ObjectAction::Set => Action::Set(value),
+            ObjectAction::Archive => Action::Archive { detach: false },
+            ObjectAction::Restore => Action::Restore(value),
+        };
+        Ok(Change { version, ..Change::new(&kind, &id, action)? })
+    });
+    commit(&api, &request, &who, changes.collect::<Result<_, ErrorBody>>()?).await
+}
+
+pub(super) async fn commit(
+    api: &Api,
+    request: &HttpRequest,
+    who: &Who,
+    changes: Vec<Change>,
+) -> Result<HttpResponse, ErrorBody> {
+    // Version 5 keeps neither versions nor an archive.
+    let is_typed = changes.iter().all(|change| change.is_by_name);
+    if !is_typed {
+        require_version_6(api).await?;
+    }
+    let detail = described(&changes);
+    let done = submit(api, &who.0.agent, changes).await?;
+    if let Some(detail) = detail {
+        audit::describe(
+            request,
+            done.changed.then(|| format!("revision={} {detail}", done.revision)),
+        );
+    }
+    if done.changed && !is_typed {
+        crate::configuration::wait_for_features(api, done.revision).await;
+    }
+    Ok(HttpResponse::Ok().json(done))
+}
+
+/// For the audit log, which cuts a long entry. So rights and passwords come first. A removal's path says all.
+fn described(changes: &[Change]) -> Option<String> {
+    let [Change { key, action, .. }] = changes else {
+        return Some(
+            Vec::from_iter(changes.iter().map(|change| change.key.to_string())).join(", "),
+        );
+    };
+    let (Action::Set(keys) | Action::Restore(keys)) = action else { return None };
+    let mut keys = Vec::from_iter(keys);
+    keys.sort_by_key(|(name, _)| {
+        !["role", "password", "identity"].iter().any(|word| name.contains(word))
+    });
+    let shown = keys.into_iter().map(|(name, value)| {
+        match secret_keys(&key.kind).contains(&name.as_str()) {
+            true => format!("{name}=…"),
+            false => format!("{name}={value}"),
+        }
+    });
+    Some(Vec::from_iter(shown).join(" "))
+}

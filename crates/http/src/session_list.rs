@@ -1,0 +1,137 @@
+//! Listing a person's sessions, and ending one of them.
+
+use actix_web::http::header::USER_AGENT;
+use actix_web::{HttpRequest, HttpResponse, web};
+use schemars::JsonSchema;
+use serde::Serialize;
+use tandem_center::revocation::Revocation;
+use tandem_center::sign_ins::SignIn;
+use tandem_center::{AgentId, Command, Millis, Rejected, hash};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
+
+use crate::audit;
+use crate::backend::{Freshness, read};
+use crate::endpoint::{Content, Endpoint, delete, get};
+use crate::page::Page;
+use crate::rights::Standing;
+use crate::routes::Who;
+use crate::sessions::submit_patiently;
+use crate::shared::Api;
+use crate::upgrade::require_version_6;
+
+/// Of a `User-Agent`; the rest is cut.
+const CLIENT_CHARACTERS_MAX: usize = 256;
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get("/api/v1/sign-in/me/sessions", "Your sessions", || web::get().to(list))
+        .named("listOwnSessions")
+        .of_role(Role::Handler)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<Page<SignInSession>>())),
+    delete("/api/v1/sign-in/me/sessions/{session}", "Ends one of your sessions", || {
+        web::delete().to(end)
+    })
+    .named("endOwnSession")
+    .of_role(Role::Handler)
+    .gives(Content::Nothing),
+    get("/api/v1/sign-in/accounts/{id}/sessions", "A person's sessions", || web::get().to(list))
+        .named("listSessions")
+        .of_role(Role::Administrator)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<Page<SignInSession>>())),
+    delete("/api/v1/sign-in/accounts/{id}/sessions/{session}", "Ends a person's session", || {
+        web::delete().to(end)
+    })
+    .named("endOneSession")
+    .of_role(Role::Administrator)
+    .gives(Content::Nothing),
+];
+
+tandem_protocol::errors! {
+    sign_in_session_unknown(): NotFound, "this session has already ended", "该会话已结束";
+}
+
+/// A session that began with one sign-in.
+#[derive(Serialize, JsonSchema)]
+struct SignInSession {
+    /// Its id.
+    id: String,
+    /// When it began, in Unix milliseconds.
+    began: u64,
+    /// The client's latest address.
+    address: String,
+    /// The client's `User-Agent`.
+    client: String,
+    /// Whether this request belongs to it.
+    is_current: bool,
+}
+
+/// Lists the session of a new token. If that fails, its next token does it.
+pub(crate) fn report(api: &Api, request: &HttpRequest, who: &Claims, standing: &Standing) {
+    let Some(node) = api.backend.running().filter(|_| who.role != Role::Service) else { return };
+    let client = request.headers().get(USER_AGENT).and_then(|value| value.to_str().ok());
+    let sign_in = SignIn {
+        session: who.session,
+        began: api.backend.now(),
+        expires: Millis(who.expires * 1000),
+        credentials: hash::of_value(&standing.mark()),
+        address: api.client_of(request).map(|address| address.to_string()).unwrap_or_default(),
+        client: client.unwrap_or_default().chars().take(CLIENT_CHARACTERS_MAX).collect(),
+    };
+    node.propose_then(&Command::NoteSignIn(who.agent_id(), Box::new(sign_in)), drop);
+}
+
+/// The person in the path, or else the sender, with their valid sessions.
+async fn sessions(
+    api: &Api,
+    request: &HttpRequest,
+    who: &Claims,
+) -> Result<(AgentId, Vec<SignIn>), ErrorBody> {
+    require_version_6(api).await?;
+    let agent = AgentId::parse(request.match_info().get("id").unwrap_or(&who.agent))?;
+    let now = api.backend.now();
+    let found = read(&*api.backend, Freshness::Linear, move |center| {
+        let Some(standing) = Standing::of(center, &agent) else {
+            return Err(Rejected::NoSuchAgent { agent });
+        };
+        let credentials = hash::of_value(&standing.mark());
+        let valid =
+            center.sign_ins(&agent).filter(|of| of.credentials == credentials && of.expires > now);
+        Ok((agent.clone(), valid.cloned().collect()))
+    });
+    Ok(found.await??)
+}
+
+async fn list(
+    api: web::Data<Api>,
+    request: HttpRequest,
+    Who(who): Who,
+) -> Result<HttpResponse, ErrorBody> {
+    let (_, found) = sessions(&api, &request, &who).await?;
+    let items = found.into_iter().rev().map(|of| SignInSession {
+        id: of.session.to_string(),
+        began: of.began.0,
+        address: of.address,
+        client: of.client,
+        is_current: of.session == who.session,
+    });
+    Ok(HttpResponse::Ok().json(Page { items: items.collect(), next: None }))
+}
+
+async fn end(
+    api: web::Data<Api>,
+    request: HttpRequest,
+    Who(who): Who,
+) -> Result<HttpResponse, ErrorBody> {
+    let (login, found) = sessions(&api, &request, &who).await?;
+    let found =
+        found.iter().find(|of| of.session.to_string() == request.match_info().query("session"));
+    let SignIn { session, address, .. } = found.ok_or_else(sign_in_session_unknown)?;
+    let (about, expires) =
+        (format!("{login} {address}"), api.backend.now().plus_seconds(api.config.token_seconds));
+    submit_patiently(&api, Command::Revoke(Revocation { login, session: *session, expires }))
+        .await?;
+    audit::describe(&request, None);
+    audit::done(&api, &request, Some(&who.agent), "sign-out", &about).await;
+    Ok(HttpResponse::NoContent().finish())
+}

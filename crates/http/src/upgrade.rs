@@ -1,0 +1,69 @@
+//! Finalising an upgrade that an operator has held, and refusing what must wait for it.
+
+use std::time::Duration;
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::Serialize;
+use tandem_center::Center;
+use tandem_center::version::NEWEST;
+use tandem_node::version_hold::{FINALISE, LIFTED_FOR};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::words::Role;
+use tokio::time::{Instant, sleep};
+
+use crate::backend::{Freshness, read};
+use crate::endpoint::{Content, Endpoint, post};
+use crate::sessions::submit_patiently;
+use crate::shared::Api;
+
+const POLL_EVERY: Duration = Duration::from_millis(50);
+
+pub(crate) const ROUTES: &[Endpoint] =
+    &[post("/api/v1/upgrade/finalise", "Ends the hold on the format version, for good", || {
+        web::post().to(finalise)
+    })
+    .named("finaliseUpgrade")
+    .tagged("members")
+    .of_role(Role::Administrator)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<UpgradeFinalised>()))];
+
+tandem_protocol::errors! {
+    upgrade_not_finalised(): WrongVersion, "this works once all nodes are upgraded and the upgrade is finalised", "所有节点升级完成并确认升级后才能执行此操作";
+    upgrade_nodes_missing(nodes): WrongState, "the version has not risen; these nodes are down or not upgraded: {nodes}", "版本未提升，以下节点未运行或未升级：{nodes}";
+    upgrade_unconfirmed(): Unknown, "all nodes are upgraded, but the new version was not confirmed in time: repeat the request", "所有节点均已升级，但新版本未能及时确认，请重试";
+}
+
+/// The result of an upgrade.
+#[derive(Serialize, JsonSchema)]
+struct UpgradeFinalised {
+    /// The format version that the cluster now writes.
+    version: u8,
+}
+
+/// Refuses a request while the cluster writes an older version.
+pub async fn require_version_6(api: &Api) -> Result<(), ErrorBody> {
+    let version = read(&*api.backend, Freshness::Local, Center::version).await?;
+    if version >= 6 { Ok(()) } else { Err(upgrade_not_finalised()) }
+}
+
+async fn finalise(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
+    let voters = api.backend.cluster().members.into_iter().filter(|member| member.voter);
+    let mut missing = Vec::from_iter(voters.map(|member| member.node.0));
+    submit_patiently(&api, FINALISE).await?;
+    let until = Instant::now() + LIFTED_FOR;
+    while read(&*api.backend, Freshness::Local, Center::version).await? < NEWEST {
+        if Instant::now() > until {
+            let nodes = Vec::from_iter(missing.iter().map(u64::to_string)).join(", ");
+            return Err(if nodes.is_empty() {
+                upgrade_unconfirmed()
+            } else {
+                upgrade_nodes_missing(nodes)
+            });
+        }
+        let nodes = crate::nodes::views(&api, Freshness::Local).await?;
+        missing.retain(|id| !nodes.iter().any(|of| of.node == *id && of.reads[1] >= NEWEST));
+        sleep(POLL_EVERY).await;
+    }
+    Ok(HttpResponse::Ok().json(UpgradeFinalised { version: NEWEST }))
+}

@@ -1,0 +1,194 @@
+//! What a valid configuration must also pass before it replaces the one in force.
+
+use std::cell::LazyCell;
+use std::collections::BTreeMap;
+
+use tandem_center::AgentId;
+use tandem_center::diagnostic::Diagnostic;
+use tandem_center::flow::{Flow, FlowError};
+use tandem_center::objects::{ObjectKey, Objects, PERSON};
+use tandem_center::publication::PUBLISHED_BYTES_MAX;
+use tandem_settings::config::entries::{Agent, Role};
+use tandem_settings::config::objects::{self, FLOW, tidy_body};
+use tandem_settings::config::published::weak_passwords;
+use tandem_settings::config::rights::{Rights, widened_unit, with_limited_scope};
+use tandem_settings::config::staff::SYSTEM;
+use tandem_settings::config::types::Name;
+use tandem_settings::config::{Config, messages, new_keys};
+
+use super::{Current, Fault, Passwords, Publisher, changed, fault, flow_texts};
+use crate::in_force::around;
+
+tandem_center::diagnostics! {
+    config_needs_upgrade(keys): "upgrade all nodes before you use {keys}", "请先升级所有节点，再使用 {keys}";
+    config_locks_out():
+        "this would lock you out: at least one administrator needs a password",
+        "至少需要一位有密码的管理员，否则以后无法修改配置";
+    call_limit_flow_unknown(name): "a call limit is for flow {name}, which does not exist", "呼出限额指定的流程 {name} 不存在";
+    scope_would_widen(name):
+        "{name} would see everybody's work: leave them a team or a queue, or change their role, until all nodes are upgraded",
+        "{name} 将能看到所有人的工作：所有节点升级完成前，请为其保留一个班组或队列，或更改其角色";
+    unit_would_widen(unit):
+        "without its last order type, unit {unit} would see all orders: give it another type, or remove its roles",
+        "删除最后一个工单类型后，单位 {unit} 将能看到所有工单：请为其指定其他类型，或取消其岗位";
+    config_too_large(bytes, max): "the text has {bytes} bytes, at most {max} are published", "文本有 {bytes} 字节，最多 {max} 字节";
+    config_person_left(id):
+        "{id} is the id of somebody who has left: restore them from the archive, or give a newcomer another id with this login",
+        "{id} 是已离职人员的标识：请从归档中恢复此人，或为新人员另选标识并沿用该登录名";
+    config_queue_has_work(queue, count):
+        "queue {queue} still has {count} open conversations or work orders: move or close them first",
+        "队列 {queue} 仍有 {count} 个未处理的会话或工单：请先转移或关闭";
+    config_channel_flow_unknown(channel, flow): "channel {channel} begins with flow {flow}, which does not exist", "渠道 {channel} 使用的流程 {flow} 不存在";
+}
+
+impl Publisher {
+    /// Adds the flows' faults. If the configuration has its own, the flows are checked against the one in force.
+    pub(super) fn check_flows(
+        &self,
+        current: &Current,
+        config: Result<Config, Vec<Fault>>,
+        flows: &BTreeMap<String, String>,
+    ) -> Result<Config, Vec<Fault>> {
+        let around =
+            around(config.as_ref().unwrap_or(&current.in_force.config), &self.node.prompts);
+        let faults = Vec::from_iter(flows.iter().flat_map(|(name, text)| {
+            let errors = match name.parse::<Name>() {
+                Ok(_) => Flow::parse_in(name, text, &around).err().unwrap_or_default(),
+                Err(error) => vec![FlowError::of_file(error.to_string())],
+            };
+            errors.into_iter().map(|error| Fault {
+                flow: Some(name.clone()),
+                line: Some(error.line),
+                column: Some(error.column),
+                message: error.message,
+                reason: error.reason.map(Into::into),
+                step: error.step,
+            })
+        }));
+        if faults.is_empty() {
+            config
+        } else {
+            Err([config.err().unwrap_or_default(), faults].concat())
+        }
+    }
+
+    /// `config` describes `objects`, into which this may write scopes.
+    pub(super) fn check(
+        &self,
+        current: &Current,
+        objects: &mut Objects,
+        config: &Config,
+    ) -> Result<(), Vec<Fault>> {
+        keeps_an_administrator(current, config)?;
+        flows_fit(objects, config)?;
+        self.strands_no_work(current, config)?;
+        // Older nodes would ignore the whole publication.
+        if current.format_version < tandem_center::version::NEWEST
+            && !self.node.is_alone_and_final()
+        {
+            let keys = new_keys::unknown_to(current.format_version, &objects::text(objects));
+            refuse((!keys.is_empty()).then(|| config_needs_upgrade(keys.join(", "))))?;
+        }
+        self.keep_scopes(current, objects, config)?;
+        if self.node.config.http.strong_passwords {
+            let changed = changed(&current.objects, objects);
+            let before = objects::text_of(&current.objects, |key, _| changed.contains_key(key));
+            refuse(weak_passwords(&objects::text(&changed), &before))?;
+        }
+        let in_text = objects.iter().filter(|(key, of)| !of.is_archived && &*key.kind != FLOW);
+        Passwords::new(&self.node, current)
+            .check(config, in_text.map(|(_, of)| of.body.0.len() + 1).sum())
+    }
+
+    /// Callers in a removed queue overflow, but conversations and orders would wait unseen.
+    fn strands_no_work(&self, current: &Current, config: &Config) -> Result<(), Vec<Fault>> {
+        let removed = current
+            .directory
+            .queues
+            .keys()
+            .filter(|id| config.queue.iter().all(|of| of.id.as_str() != id.as_str()));
+        refuse(removed.filter_map(|queue| {
+            let count = self.node.replica.read_local(|machine| {
+                machine.center().tasks().filter(|(_, task)| task.ask.queue == *queue).count()
+            });
+            (count > 0).then(|| config_queue_has_work(queue, count))
+        }))
+    }
+
+    /// Writes limited scopes down, so that nobody sees everybody after losing their last team or queue.
+    fn keep_scopes(
+        &self,
+        current: &Current,
+        objects: &mut Objects,
+        config: &Config,
+    ) -> Result<(), Vec<Fault>> {
+        refuse(widened_unit(&current.in_force.config, config).map(unit_would_widen))?;
+        let changed = changed(&current.objects, objects);
+        let (before, after) = (LazyCell::new(|| current.rights()), Rights::of(config));
+        let mut limited =
+            after.without_scope(config).filter(|id| after.is_limited(id) || before.is_limited(id));
+        if current.format_version < 6 && !self.node.is_alone_and_final() {
+            return refuse(limited.find(|id| !after.is_limited(id)).map(scope_would_widen));
+        }
+        // Somebody who is archived now may be restored without their team.
+        let leaving = changed.iter().filter(|(key, of)| of.is_archived && &*key.kind == PERSON);
+        for id in limited.chain(leaving.map(|(key, _)| &*key.id).filter(|id| before.is_limited(id)))
+        {
+            if let Some(person) = objects.get_mut(&ObjectKey::new(PERSON, id)) {
+                person.body = tidy_body(&with_limited_scope(person.body.0.to_string(), &[id]));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// A text cannot say whether it means a former colleague or a newcomer, who must not get their calls.
+pub(super) fn revives_nobody(current: &Current, config: &Config) -> Result<(), Vec<Fault>> {
+    let ids = config.people().into_iter().map(|person| person.id);
+    let has_left = |id: &Name| {
+        current.was_removed(&ObjectKey::new(PERSON, id.as_str()))
+            && AgentId::parse(id.as_str())
+                .is_ok_and(|id| !current.directory.agents.contains_key(&id))
+    };
+    refuse(ids.filter(has_left).map(config_person_left))
+}
+
+pub(super) fn fits(bytes: usize) -> Result<(), Vec<Fault>> {
+    refuse((bytes > PUBLISHED_BYTES_MAX).then(|| config_too_large(bytes, PUBLISHED_BYTES_MAX)))
+}
+
+fn keeps_an_administrator(current: &Current, config: &Config) -> Result<(), Vec<Fault>> {
+    // Removing a given password also ends the one that the person has chosen.
+    let has_accepted_invitation = |id: AgentId| {
+        current.own_passwords.contains(&id)
+            && current.directory.agents.get(&id).is_some_and(|of| of.password.0.is_empty())
+    };
+    let has_password = |person: &Agent| {
+        person.password.is_some()
+            || person.password_hash.is_some()
+            || person.identity.is_none()
+                && AgentId::parse(person.id.as_str()).is_ok_and(has_accepted_invitation)
+    };
+    let mut administrators = config
+        .agent
+        .iter()
+        .filter(|of| !of.suspended && config.allows(of, SYSTEM, Role::Administrator));
+    refuse((!administrators.any(has_password)).then(config_locks_out))
+}
+
+fn flows_fit(objects: &Objects, config: &Config) -> Result<(), Vec<Fault>> {
+    let flows = flow_texts(objects);
+    let mut limited = crate::call_limits::limited_flows(config);
+    refuse(limited.find(|name| !flows.contains_key(*name)).map(call_limit_flow_unknown))?;
+    refuse(config.channel.iter().filter_map(|channel| {
+        let flow = channel.flow.as_ref().filter(|flow| !flows.contains_key(flow.as_str()))?;
+        Some(config_channel_flow_unknown(&channel.id, flow))
+    }))?;
+    let checked = config.with_hashes_to_come().directory(flows).check();
+    refuse(checked.err().map(|error| messages::of_directory(&error)))
+}
+
+fn refuse(problems: impl IntoIterator<Item = Diagnostic>) -> Result<(), Vec<Fault>> {
+    let faults = Vec::from_iter(problems.into_iter().map(fault));
+    if faults.is_empty() { Ok(()) } else { Err(faults) }
+}

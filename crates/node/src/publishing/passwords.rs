@@ -1,0 +1,137 @@
+//! Hashes the passwords that an administrator gives, on a thread that yields to calls.
+
+use std::cell::{LazyCell, RefCell};
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+use std::thread;
+
+use rustix::process::setpriority_process;
+use tandem_center::AgentId;
+use tandem_center::directory::PasswordHash;
+use tandem_center::objects::{Objects, PERSON};
+use tandem_settings::config::Config;
+use tandem_settings::config::objects::tidy_body;
+use tandem_settings::config::published::hashed;
+use tandem_settings::config::types::Secret;
+use tandem_settings::passwords::{HASH_BYTES, hash, is_password};
+
+use super::checks::fits;
+use super::{Current, Fault, changed, fault};
+use crate::node::Node;
+
+/// New passwords of one publication. A processor hashes them within half a minute if it has nothing else to do.
+const NEW_PASSWORDS_MAX: usize = 1_000;
+
+/// What a password takes more as a hash, with its key.
+const HASHED_BYTES: usize = HASH_BYTES + "_hash".len();
+
+/// How much the thread that hashes gives way to others (setpriority(2)): it gets a third of what one of them
+/// gets. At 19 that is a seventieth, and on a busy machine an administrator waits for minutes.
+const NICENESS: i32 = 5;
+
+/// Held by whoever hashes, so that two administrators take no second processor.
+static HASHING: Mutex<()> = Mutex::new(());
+
+/// Does what takes the processor for long.
+fn behind_calls<T: Send>(work: impl FnOnce() -> T + Send) -> std::io::Result<T> {
+    let _turn = HASHING.lock().unwrap_or_else(PoisonError::into_inner);
+    thread::scope(|scope| {
+        // A thread of its own, since its low priority cannot be taken back.
+        let thread = thread::Builder::new().name("passwords".to_owned());
+        let thread = thread.spawn_scoped(scope, || {
+            // On Linux this is the priority of the thread alone.
+            let _refused = setpriority_process(None, NICENESS);
+            work()
+        })?;
+        Ok(thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+    })
+}
+
+/// What is known of passwords when some are given.
+pub(super) struct Passwords<'a> {
+    current: &'a Current,
+    /// Those in this node's file, with the hashes that were made of them when it started.
+    in_file: BTreeMap<AgentId, (Secret, PasswordHash)>,
+}
+
+impl<'a> Passwords<'a> {
+    pub(super) fn new(node: &Node, current: &'a Current) -> Self {
+        let own = LazyCell::new(|| node.own_files().directory);
+        let in_file = node.config.agent.iter().filter_map(|agent| {
+            let (password, id) = (agent.password.clone()?, AgentId::parse(agent.id.as_str()).ok()?);
+            let hash = own.agents.get(&id)?.password.clone();
+            Some((id, (password, hash)))
+        });
+        Self { current, in_file: in_file.collect() }
+    }
+
+    /// Replaces each password by its hash, in the objects and in the configuration that describes them.
+    pub(super) fn hash_all(
+        &self,
+        objects: &mut Objects,
+        config: &mut Config,
+    ) -> Result<(), Vec<Fault>> {
+        let work = || {
+            let hashes = RefCell::new(BTreeMap::new());
+            let people = changed(&self.current.stored, objects).into_iter();
+            for (key, mut person) in people.filter(|(key, _)| &*key.kind == PERSON) {
+                person.body = tidy_body(&hashed(&person.body.0, |id, password| {
+                    let hash = self.hash(id, password);
+                    hashes.borrow_mut().insert(id.to_owned(), Secret::new(hash.clone()));
+                    hash
+                }));
+                objects.insert(key, person);
+            }
+            hashes.into_inner()
+        };
+        let mut hashes = behind_calls(work).map_err(|error| vec![fault(error.to_string())])?;
+        for person in config.agent.iter_mut().filter(|person| person.password.is_some()) {
+            (person.password, person.password_hash) = (None, hashes.remove(person.id.as_str()));
+        }
+        Ok(())
+    }
+
+    /// Published passwords are hashes. So one in clear was typed now, and ends the person's own even if it is the old one.
+    fn is_reset(&self, id: &AgentId) -> bool {
+        self.current.revision > 0 && self.current.own_passwords.contains(id)
+    }
+
+    /// Whether so many are hashed, and the text with the hashes is published.
+    pub(super) fn check(&self, config: &Config, bytes: usize) -> Result<(), Vec<Fault>> {
+        let given = config.agent.iter().filter_map(|agent| {
+            Some((AgentId::parse(agent.id.as_str()).ok()?, agent.password.as_ref()?))
+        });
+        let (known, new): (Vec<_>, Vec<_>) =
+            given.partition(|(id, password)| self.known(id, password).is_some());
+        if new.len() > NEW_PASSWORDS_MAX {
+            let message = format!(
+                "{} new passwords, at most {NEW_PASSWORDS_MAX} are hashed at a time: publish some people after the \
+                 others, or give password_hash, which `tandem hash-password` makes",
+                new.len()
+            );
+            return Err(vec![fault(message)]);
+        }
+        fits(bytes + (known.len() + new.len()) * HASHED_BYTES)
+    }
+
+    /// The hash that holds, if it is known without work that it is of this password.
+    fn known(&self, id: &AgentId, password: &Secret) -> Option<&PasswordHash> {
+        let (in_file, hash) = self.in_file.get(id)?;
+        let holds = self.current.directory.agents.get(id)?.password == *hash && !self.is_reset(id);
+        (holds && in_file == password).then_some(hash)
+    }
+
+    /// The hash that holds, if it is of the same password: whoever has logged in with it goes on. Else a new one.
+    fn hash(&self, id: &str, password: &str) -> String {
+        let password = Secret::new(password);
+        let held = AgentId::parse(id).ok().and_then(|id| {
+            let by_work = || {
+                let held = &self.current.directory.agents.get(&id)?.password;
+                let can_hold = !held.0.is_empty() && !self.is_reset(&id);
+                (can_hold && is_password(&password, &held.0)).then_some(held)
+            };
+            self.known(&id, &password).or_else(by_work).map(|hash| hash.0.to_string())
+        });
+        held.unwrap_or_else(|| hash(&password))
+    }
+}

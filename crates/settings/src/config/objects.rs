@@ -1,0 +1,179 @@
+//! The kinds of object, and the configuration that a set of objects describes.
+//!
+//! Only the bodies that have changed are parsed. `transfer` imports and exports whole texts.
+
+mod transfer;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use serde::Deserialize;
+use serde_json::{Value, json};
+use tandem_center::objects::{Object, ObjectKey, Objects, PERSON};
+
+pub use self::transfer::{flows, imported, next_position, text, text_of, tidy_body};
+use super::entries::{Agent, Queue};
+use super::{Config, Problem, check, published, redaction};
+
+/// The kind of flows. Their bodies are flow files.
+pub const FLOW: &str = "flow";
+
+/// The id of a section that is one object, because its entries have no ids or their order decides.
+pub const WHOLE: &str = "all";
+
+/// A kind of object.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Kind {
+    /// Its section in a configuration file, or [`FLOW`].
+    pub name: &'static str,
+    /// The key that holds an entry's id, if each entry is an object.
+    pub id_key: Option<&'static str>,
+}
+
+/// Declares the published sections, in the order of an export.
+macro_rules! sections {
+    (entries { $($section:ident by $id:ident),* } whole { $($whole:ident),* }) => {
+        const SECTIONS: &[Kind] = &[
+            $(Kind { name: stringify!($section), id_key: Some(stringify!($id)) },)*
+            $(Kind { name: stringify!($whole), id_key: None },)*
+        ];
+
+        impl Config {
+            pub(super) fn with_sections_of(&self, read: Self) -> Self {
+                Self { $($section: read.$section,)* $($whole: read.$whole,)* ..self.clone() }
+            }
+
+            /// `read` has the entries of `after` that are not in `before`.
+            fn merged(&self, before: &Objects, after: &Objects, read: Self) -> Self {
+                let mut config = self.clone();
+                $(config.$section = splice(stringify!($section), (before, config.$section), (after, read.$section));)*
+                $(let key = ObjectKey::new(stringify!($whole), WHOLE);
+                if !after.get(&key).is_some_and(|object| is_unchanged(before, &key, object)) {
+                    config.$whole = read.$whole;
+                })*
+                config
+            }
+        }
+    };
+}
+
+sections! {
+    entries {
+        number by number, queue by id, agent by id, team by id, custom_role by id, identity_provider by id,
+        trunk by name, service by id, calendar by name, phone by name, order_type by id, unit by id, partner by id,
+        channel by id, template by id, capacity by id
+    }
+    whole { screen, agent_range, second_factor, call_limit, class, retention, reasons, web_origin, call_page }
+}
+
+/// Archived objects that old records still name.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+pub struct Archive {
+    /// The people who have left.
+    pub agent: Vec<Agent>,
+    /// The removed queues.
+    pub queue: Vec<Queue>,
+}
+
+impl Kind {
+    /// Every kind.
+    pub fn all() -> impl Iterator<Item = &'static Self> {
+        SECTIONS.iter().chain([&Self { name: FLOW, id_key: None }])
+    }
+
+    /// The kind with this name.
+    #[must_use]
+    pub fn named(name: &str) -> Option<&'static Self> {
+        Self::all().find(|kind| kind.name == name)
+    }
+
+    /// A body as JSON: an entry's keys, the `text` of a flow, or the `entries` of a whole section.
+    #[must_use]
+    pub fn value_of(&self, body: &str) -> Value {
+        match self.id_key {
+            Some(_) => published::entries(body)[self.name][0].clone(),
+            None if self.name == FLOW => json!({ "text": body }),
+            None => json!({ "entries": published::entries(body)[self.name] }),
+        }
+    }
+}
+
+impl Config {
+    /// This configuration, which describes `before`, changed to describe `after`. New objects are checked more strictly
+    /// than stored ones.
+    ///
+    /// # Errors
+    /// The result is invalid. The problems have no lines.
+    pub fn with_objects(
+        &self,
+        before: &Objects,
+        after: &Objects,
+        is_new: bool,
+    ) -> Result<Self, Vec<Problem>> {
+        let changed =
+            text_of(after, |key, object| !object.is_archived && !is_unchanged(before, key, object));
+        let read = check::read_sections(&changed, is_new, |read| self.merged(before, after, read));
+        let mut config = read.map_err(|problems| {
+            let problems = redaction::problems(&changed, problems).into_iter();
+            Vec::from_iter(problems.map(|problem| Problem { at: None, ..problem }))
+        })?;
+        let [old, new] = [before, after].map(|all| all.iter().filter(|(_, of)| of.is_archived));
+        if old.ne(new) {
+            let archived =
+                text_of(after, |key, of| of.is_archived && [PERSON, "queue"].contains(&&*key.kind));
+            let archive = toml::from_str(&archived)
+                .map_err(|_| vec![Problem::of_file("the archive cannot be read".to_owned())])?;
+            config.archive = Arc::new(archive);
+        }
+        Ok(config)
+    }
+}
+
+/// Whether this section belongs to the centre, and not to each node.
+#[must_use]
+pub fn is_published(section: &str) -> bool {
+    SECTIONS.iter().any(|kind| kind.name == section)
+}
+
+/// The objects of one kind, by id.
+pub fn of_kind<'a>(
+    objects: &'a Objects,
+    kind: &'a str,
+) -> impl Iterator<Item = (&'a ObjectKey, &'a Object)> {
+    objects.range(ObjectKey::new(kind, "")..).take_while(move |(key, _)| &*key.kind == kind)
+}
+
+fn in_order<'a>(
+    objects: &'a Objects,
+    kind: &'a str,
+) -> impl Iterator<Item = (&'a ObjectKey, &'a Object)> {
+    let mut all = Vec::from_iter(of_kind(objects, kind));
+    all.sort_by_key(|(_, object)| object.position);
+    all.into_iter()
+}
+
+fn is_unchanged(before: &Objects, key: &ObjectKey, object: &Object) -> bool {
+    !object.is_archived
+        && before.get(key).is_some_and(|old| !old.is_archived && old.body == object.body)
+}
+
+fn splice<T>(
+    kind: &str,
+    (before, old): (&Objects, Vec<T>),
+    (after, read): (&Objects, Vec<T>),
+) -> Vec<T> {
+    let [was, is] =
+        [before, after].map(|all| in_order(all, kind).filter(|(_, of)| !of.is_archived));
+    let mut old =
+        BTreeMap::from_iter(was.zip(old).map(|((key, of), entry)| (&key.id, (&of.body, entry))));
+    let mut read = read.into_iter();
+    let entries = is.filter_map(|(key, object)| match old.remove(&key.id) {
+        Some((body, entry)) if *body == object.body => Some(entry),
+        Some(_) | None => read.next(),
+    });
+    entries.collect()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,203 @@
+//! People and settings as objects: versions, atomic changes, the archive, and what one change costs.
+
+mod accounts;
+mod turnover;
+
+use serde_json::{Value, json};
+use tandem_center::objects::{Object, ObjectKey, Objects};
+use tandem_center::{AgentId, Center, CommandId};
+use tandem_node::publishing::Publisher;
+use tandem_settings::config::objects::{imported, next_position, text, tidy_body};
+
+use crate::scope::{Socket, start};
+use crate::support::inside::Inside;
+use crate::support::person::{A_MINUTE, Person};
+use crate::support::{get, wait_until};
+
+/// The code of a refusal, or `done`.
+fn outcome((status, answer): (u16, Value)) -> String {
+    if status < 300 {
+        "done".into()
+    } else {
+        answer["reason"]["code"].as_str().map_or_else(|| answer.to_string(), Into::into)
+    }
+}
+
+fn asks(who: &Person, method: &str, object: &str, body: &Value) -> String {
+    outcome(who.tries(method, &format!("configuration/objects/{object}"), &body.to_string()))
+}
+
+#[track_caller]
+fn sets(who: &Person, object: &str, value: &Value) {
+    assert_eq!(asks(who, "PUT", object, &json!({ "value": value })), "done", "{object} {value}");
+}
+
+fn signs_in(beside: &Person, user: &str, password: &str) -> Result<Person, String> {
+    let answer =
+        beside.tries("POST", "login", &json!({ "user": user, "password": password }).to_string());
+    let token = answer.1["token"].as_str().map(str::to_owned);
+    token.map(|token| Person { at: beside.at, token }).ok_or_else(|| outcome(answer))
+}
+
+#[test]
+fn editors_conflict_only_on_the_same_object_and_changes_are_all_or_nothing() {
+    let (node, _api, [root]) = start("127.0.56.1", "", ["root"]);
+    sets(&root, "trunk/main", &json!({ "address": "sip:127.0.56.9", "label": "主线路" }));
+    let [trunk, queue] =
+        ["trunk/main", "queue/billing"].map(|of| root.gets(&format!("configuration/objects/{of}")));
+    let edit = |read: &Value, seconds: u32| json!({ "version": read["version"], "value": { "ring_seconds": seconds } });
+    assert_eq!(asks(&root, "PUT", "trunk/main", &edit(&trunk, 20)), "done");
+    assert_eq!(asks(&root, "PUT", "queue/billing", &edit(&queue, 20)), "done");
+
+    let before = root.gets("configuration");
+    assert_eq!(asks(&root, "PUT", "trunk/main", &edit(&trunk, 30)), "object-version-stale");
+    assert_eq!(asks(&root, "PUT", "sip/all", &json!({})), "object-kind-unknown");
+    assert_eq!(asks(&root, "PUT", "screen/mine", &json!({})), "entry-invalid");
+    assert_eq!(asks(&root, "DELETE", "flow/voicemail", &json!({})), "entry-needed");
+    let set = |kind: &str, id: &str, value: Value| json!({ "action": "set", "kind": kind, "id": id, "value": value });
+    let together = |queue: &str| {
+        let changes = [
+            set("number", "300", json!({ "queue": queue })),
+            set("queue", "returns", json!({})),
+            set("reasons", "all", json!({ "entries": { "lunch": "午餐" } })),
+            set("screen", "all", json!({ "entries": [{ "pattern": "666", "action": "deny" }] })),
+        ];
+        outcome(root.tries(
+            "POST",
+            "configuration/changes",
+            &json!({ "changes": changes }).to_string(),
+        ))
+    };
+    assert_eq!(together("nowhere"), "entry-invalid");
+    assert_eq!(root.gets("configuration"), before);
+    assert_eq!(together("returns"), "done");
+    let directory = node.looks_at(|center| center.directory().clone());
+    assert_eq!((directory.refuses("666"), &*directory.reasons["lunch"]), (Some(603), "午餐"));
+    assert_eq!(directory.numbers["300"].queue().unwrap().as_str(), "returns");
+}
+
+#[test]
+fn an_old_revision_gets_its_secrets_back_and_revives_nobody() {
+    let (node, _api, [root]) = start("127.0.56.2", "", ["root"]);
+    sets(
+        &root,
+        "trunk/main",
+        &json!({ "address": "sip:127.0.56.9", "user": "u", "password": "hush" }),
+    );
+    let old = root.gets("configuration")["revision"].clone();
+    assert_eq!(
+        ["trunk/main", "agent/ben"].map(|of| asks(&root, "DELETE", of, &json!({}))),
+        ["done"; 2]
+    );
+    assert_eq!(asks(&root, "PUT", "agent/ben", &json!({})), "object-archived");
+    let now = root.gets("configuration");
+    assert_eq!(now["archived"], json!({ "agent": ["ben"], "trunk": ["main"] }));
+    let restores = |query: &str| {
+        let draft = root.gets(&format!("configuration/revisions/{old}{query}"));
+        root.tries(
+            "PUT",
+            "configuration",
+            &json!({ "over": now["revision"], "draft": draft }).to_string(),
+        )
+    };
+    assert!(restores("").1.to_string().contains("ben is the id of somebody who has left"));
+    assert_eq!(restores("?keep_people=true").0, 200);
+    assert_eq!(node.node().in_force().config.trunk[0].password.as_ref().unwrap().reveal(), "hush");
+    assert_eq!(signs_in(&root, "ben", "ben").err().unwrap(), "login-wrong");
+    let history = root.gets("configuration/objects/trunk/main/versions");
+    let archived = history["items"].as_array().unwrap().iter().map(|of| of["archived"].clone());
+    assert_eq!(Vec::from_iter(archived), [false, true, false]);
+    assert_eq!(
+        history["items"][2]["value"],
+        json!({ "name": "main", "address": "sip:127.0.56.9", "user": "u" })
+    );
+}
+
+#[test]
+fn a_changed_person_is_sent_only_to_the_desks_that_show_them() {
+    let (_node, _api, [root, ana, lea]) = start("127.0.56.3", "", ["root", "ana", "lea"]);
+    sets(&root, "team/day", &json!({ "name": "Day" }));
+    let mut desks = [&ana, &lea, &root].map(|who| Socket::open(who, &json!({})));
+    for desk in &mut desks {
+        desk.next("\"snapshot\"", "zoe");
+    }
+    sets(&root, "agent/zoe", &json!({ "queues": ["billing"] }));
+    assert!(desks[2].next("\"snapshot\"", "Anna").to_string().contains("zoe"));
+    sets(&root, "agent/ana", &json!({ "name": "Anna" }));
+    for desk in &mut desks[..2] {
+        assert!(desk.next("\"snapshot\"", "zoe").to_string().contains("Anna"));
+    }
+}
+
+#[test]
+fn adding_one_person_among_five_thousand_stores_less_than_ten_kilobytes() {
+    let (node, _api, []) = start("127.0.56.4", "", []);
+    let publisher = Publisher::new(node.node().clone());
+    let command = |id: &str, edit: &dyn Fn(&Objects) -> Objects| {
+        let current = publisher.current();
+        let (over, objects) = (current.revision, edit(&current.objects));
+        let ready = publisher.prepare_objects(current, objects).unwrap();
+        ready.command(AgentId::parse("root").unwrap(), CommandId::parse(id).unwrap(), over, "")
+    };
+    let person = |number: u32| {
+        format!("[[agent]]\nid = 'p{number}'\nqueues = ['support']\nextension = '7{number:04}'\n")
+    };
+    let many = command("many", &|all| {
+        let text = text(all) + &String::from_iter((1..5_000).map(person));
+        imported(all, &text, &tandem_settings::config::objects::flows(all))
+    });
+    node.node().propose_then(&many, drop);
+    wait_until("they are stored", A_MINUTE, || {
+        node.looks_at(|center| !center.published().is_none())
+    });
+    let one = command("one", &|all| {
+        let new = Object {
+            position: next_position(all, "agent"),
+            body: tidy_body(&person(0)),
+            ..Object::default()
+        };
+        all.clone().into_iter().chain([(ObjectKey::new("agent", "p0"), new)]).collect()
+    });
+
+    let mut center = node.looks_at(Center::clone);
+    let mut cache = std::collections::BTreeMap::from_iter(center.changed(&center.everything()));
+    let log = one.encode(center.version()).unwrap().len();
+    let outcome = center.apply(center.index() + 1, center.at(), one).unwrap();
+    let pairs = center.changed(&outcome.touched);
+    let cached: usize =
+        pairs.iter().map(|(key, value)| key.len() + value.as_ref().map_or(0, Vec::len)).sum();
+    let rows = tandem_records::Row::all(&center, &outcome).concat().len();
+    assert!(log + cached + rows < 10_000, "log {log}, cache {cached}, rows {rows}");
+    cache.extend(pairs);
+    let cached =
+        Center::from_pairs(cache.into_iter().filter_map(|(key, value)| Some((key, value?))));
+    for loaded in [cached.unwrap(), Center::load(&center.save()).unwrap()] {
+        assert!(
+            loaded.published() == center.published() && loaded.directory() == center.directory()
+        );
+    }
+}
+
+#[test]
+fn a_centre_without_numbers_and_queues_becomes_ready_and_is_set_up() {
+    let entries = "[http]\nlisten = '127.0.56.5:8080'\n[[agent]]\nid = 'root'\npassword = 'root'\nrole = 'administrator'";
+    let node = Inside::start("127.0.56.5", entries, &[]);
+    let (_api, at) = (node.serves_http(), node.node().config.http.listen);
+    wait_until("it is ready", A_MINUTE, || matches!(get(at, "/readyz", None), Ok((200, _))));
+    node.wait_for_newest_version();
+    let root = Person::at(at, "root");
+    sets(&root, "queue/first", &json!({}));
+    assert_eq!(root.gets("queues")["items"][0]["id"], "first");
+}
+
+#[test]
+fn a_lead_who_is_restored_without_their_team_sees_nobody_else() {
+    let (_node, _api, [root]) = start("127.0.56.10", "", ["root"]);
+    assert_eq!(asks(&root, "DELETE", "agent/lea?detach=true", &json!({})), "done");
+    assert_eq!(asks(&root, "POST", "agent/lea/restore", &json!({})), "done");
+    let seen = signs_in(&root, "lea", "lea").unwrap().gets("agents");
+    assert_eq!(
+        Vec::from_iter(seen["items"].as_array().unwrap().iter().map(|of| &of["id"])),
+        ["lea"]
+    );
+}
