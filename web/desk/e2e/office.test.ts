@@ -209,8 +209,6 @@ test("an open draft keeps the people that a program adds and removes meanwhile",
   await page.getByRole("button", { name: "Publish" }).click();
   const publish = page.getByRole("dialog").getByRole("button", { name: "Publish" });
   await publish.click();
-  await page.locator(".ant-message-notice").waitFor();
-  await publish.click();
   await isChanged(page, 0);
   expect(await Promise.all(["drafted", "joiner", "leaver"].map((id) => asks("GET", id)))).toEqual([200, 200, 404]);
   await page.context().close();

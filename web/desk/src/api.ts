@@ -11,6 +11,8 @@ export interface Person {
   token: string;
   expires: number;
   agent: string;
+  /** If it differs from the id in `agent`. */
+  login?: string | null;
   name: string;
   role: Role;
   areas?: Record<string, Role> | null;

@@ -19,10 +19,26 @@ test("people who were added, changed and removed meanwhile stay so", () => {
   });
 });
 
-test("the draft says when it overwrites a key, a removal or another section", () => {
+test("the draft says when it overwrites a key or a removal", () => {
   const mine = { agent: [{ id: "ana", name: "Ana" }, { id: "ben" }] };
   const renamed = { agent: [{ id: "ana", name: "Anna" }, { id: "ben" }] };
-  for (const now of [renamed, { agent: [{ id: "ben" }] }, { ...before, trunk: [{ name: "new" }] }]) {
+  for (const now of [renamed, { agent: [{ id: "ben" }] }]) {
     expect(rebase(mine, { before, mine, now })).toEqual({ edits: [], overwrites: true });
   }
+});
+
+test("a new queue keeps somebody else's new trunk and screening rule", () => {
+  const [trunk, rule] = [{ name: "new" }, { pattern: "666", action: "deny" }];
+  const mine = { ...before, queue: [{ id: "sales" }] };
+  const now = { ...before, trunk: [trunk], screen: [rule] };
+  expect(rebase(mine, { before, mine, now })).toEqual({
+    edits: [
+      { key: "trunk", entry: 0, value: trunk },
+      { key: "screen", value: null },
+      { key: "screen", entry: 0, value: rule },
+    ],
+    overwrites: false,
+  });
+  const clashing = { ...mine, screen: [{ pattern: "777", action: "deny" }] };
+  expect(rebase(clashing, { before, mine: clashing, now }).overwrites).toBe(true);
 });

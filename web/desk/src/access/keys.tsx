@@ -78,7 +78,11 @@ export default function KeysPage(): ReactElement {
                 },
                 {
                   title: t("apiKeyScopes"),
-                  render: (_, key) => listed(key.scopes.map((scope) => word(language, `=${scope}`))),
+                  render: (_, key) =>
+                    listed([
+                      ...(key.read_only ? [t("apiKeyReadOnly")] : []),
+                      ...key.scopes.map((scope) => word(language, `=${scope}`)),
+                    ]),
                 },
                 { title: t("apiKeyOwner"), render: (_, key) => personOf(key.owner) },
                 { title: t("apiKeyActsFor"), render: (_, key) => listed(key.acts_for.map(personOf)) },

@@ -32,6 +32,8 @@ export const ACTIONS: Names = [
   ["apply-groups", "Rights set from groups", "按用户组设置权限"],
   ["sign-in", "Sign in", "登录"],
   ["reset-password", "Password reset on a node", "在节点上重置密码"],
+  ["create-password-link", "Create an invitation or password link", "创建邀请或密码链接"],
+  ["use-password-link", "Set a password by link", "通过链接设置密码"],
   ["single-sign-on", "Single sign-on", "单点登录"],
   ["database-query", "Try a database query", "试运行数据库查询"],
   ["restore-backup", "Restore a backup", "从备份恢复"],

@@ -1,6 +1,6 @@
 // The dialog that creates an API key and shows its secret.
 
-import { Button, Form, Input, Modal, Select, Typography } from "antd";
+import { Button, Checkbox, Form, Input, Modal, Select, Typography } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
@@ -80,6 +80,9 @@ export function NewKey({ people, close }: { people: People; close: () => void })
         </Form.Item>
         <Form.Item name="scopes" label={t("apiKeyScopes")} extra={t("apiKeyScopesHint")}>
           <Select mode="multiple" showSearch={{ optionFilterProp: ["label", "value"] }} options={scopes} />
+        </Form.Item>
+        <Form.Item name="read_only" valuePropName="checked">
+          <Checkbox>{t("apiKeyReadOnly")}</Checkbox>
         </Form.Item>
         <Form.Item name="owner" label={t("apiKeyOwner")} extra={t("apiKeyOwnerHint")}>
           <Select showSearch={BY_LABEL} options={people.options} />

@@ -10,6 +10,7 @@ export const access = {
   apiKeyName: ["Name", "名称"],
   apiKeyScopes: ["Scopes", "权限范围"],
   apiKeyScopesHint: ["Click-to-call needs Take calls.", "点击拨号需要“接打电话”权限。"],
+  apiKeyReadOnly: ["Read only", "只读"],
   apiKeyOwner: ["Owner", "所有者"],
   apiKeyOwnerHint: [
     "The key acts as this person, and ends when they are removed.",

@@ -82,6 +82,7 @@ export function Publish({ draft, unfilled }: { draft: Draft; unfilled: Fault[] }
       <Button type="primary" disabled={count === 0 || draft.faults.length > 0} onClick={() => setOpen(true)}>{t("publish")}</Button>
       <Modal open={isOpen} width={900} title={t("publish")} okText={t("publish")} cancelText={t("cancel")} confirmLoading={isPublishing} onOk={() => void publish()} onCancel={() => setOpen(false)}>
         <div className="stack">
+          {!!draft.clashes?.length && <Alert type="warning" showIcon title={t("clash", { what: draft.clashes.map((name) => name || t("theText")).join(", ") })} />}
           <Input aria-label={t("why")} placeholder={t("why")} maxLength={NOTE_MAX} value={note} onChange={(event) => setNote(event.target.value)} onPressEnter={() => void publish()} />
           <div>{said}</div>
           <Difference before={draft.held} after={draft} />

@@ -11,6 +11,7 @@ import { Shown, wrong, type Desk } from "../desk";
 import type { Explained } from "../errors";
 import { newId } from "../plain-http";
 import { renaming, type Change } from "./entries";
+import type { Archived } from "./identity";
 import { rebase } from "./rebase";
 
 export interface Texts {
@@ -62,6 +63,7 @@ export interface Draft extends Judged {
   /** What holds, and what its text says. */
   held: Texts;
   heldEntries: Judged["entries"];
+  archived: Archived;
   isBusy: boolean;
   /** Another one when it was loaded anew: what a form had read before is out of date. */
   era: number;
@@ -115,10 +117,10 @@ export class Drafts {
 
   /** Goes on with what was being edited, over what holds now. */
   async load(): Promise<void> {
-    const { revision, ...present } = await this.desk.api.ask<Judged & { revision: number }>(PATH);
+    const { revision, archived = {}, ...present } = await this.desk.api.ask<Judged & { revision: number; archived?: Archived }>(PATH);
     const held = textsOf(present);
     const era = (this.draft.get()?.era ?? 0) + 1;
-    const next: Draft = { ...present, over: revision, held, heldEntries: present.entries, isBusy: false, era };
+    const next: Draft = { ...present, archived, over: revision, held, heldEntries: present.entries, isBusy: false, era };
     const kept = this.kept();
     // Forms read an entry once: they see it only with what was typed.
     this.draft.set(kept ? { ...next, ...(await this.resumed(kept, revision, present)) } : next);
@@ -217,8 +219,8 @@ export class Drafts {
     return this.judge(() => textsOf(texts));
   }
 
-  /** Publishes it. If somebody else did meanwhile, it stands over theirs from then on, to be looked at again. */
-  async publish(note: string): Promise<void> {
+  /** Publishes it. Others' changes since it began are merged in. If both changed the same value, it needs another look. */
+  async publish(note: string, attempts = 3): Promise<void> {
     await this.judge();
     const draft = this.draft.get();
     if (!draft) return;
@@ -226,8 +228,11 @@ export class Drafts {
     try {
       await this.desk.api.ask(PATH, { method: "PUT", json: { over: draft.over, draft: textsOf(draft), note, command } });
     } catch (error) {
-      if (error instanceof Refused && error.body.code === "conflict") await this.load();
-      throw error;
+      if (!(error instanceof Refused && error.body.code === "conflict")) throw error;
+      await this.load();
+      const { clashes = [], faults, held, ...merged } = this.draft.get()!;
+      if (attempts <= 1 || clashes.length > 0 || faults.length > 0 || changed(merged, held).length === 0) throw error;
+      return this.publish(note, attempts - 1);
     }
     await this.discard();
   }
@@ -245,6 +250,12 @@ export class Drafts {
 
   revision(revision: number): Promise<Texts> {
     return this.desk.api.ask<Texts>(`${PATH}/revisions/${revision}`);
+  }
+
+  /** Goes on with an earlier revision, but with today's people, teams and roles. */
+  async restore(revision: number): Promise<void> {
+    await this.discard();
+    await this.take(await this.desk.api.ask<Texts>(`${PATH}/revisions/${revision}?keep_people=true`));
   }
 
   private tellIn(ms: number): void {

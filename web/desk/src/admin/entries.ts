@@ -30,7 +30,7 @@ export const listOf = (entries: Entries, section: string): Entry[] => {
 
 /** What people call it. */
 export function called(section: string, entry: Entry): string {
-  return String(entry["name"] ?? entry[nameKey(section)] ?? "");
+  return String(entry["label"] ?? entry["name"] ?? entry["login"] ?? entry[nameKey(section)] ?? "");
 }
 
 /** What can be chosen for a key, if it names other entries. */

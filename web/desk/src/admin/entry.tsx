@@ -12,8 +12,9 @@ import { fieldFault } from "./channel-faults";
 import type { Draft, Entry, Fault } from "./drafts";
 import { called, listOf, nameKey, placeOf } from "./entries";
 import { Fields, type Schema } from "./field";
-import { fresh, idOf } from "./fresh";
+import { fresh, idOf, taken } from "./fresh";
 import { help } from "./help";
+import { idForLogin, idsOf, loginOf, PERMANENT, withLogin } from "./identity";
 import { NEEDED, TOGETHER } from "./layout";
 import { Own } from "./special";
 import { EntryStatus, Statuses } from "./status";
@@ -46,6 +47,7 @@ export function EntryPage({ section, schema, draft, at, isNew, home, onUnfilled 
   const [isTried, setTried] = useState(() => faultsOf(draft, section, at).length > 0);
   const [undone, setUndone] = useState(0);
   const name = nameKey(section);
+  const isPermanent = before !== undefined && PERMANENT.includes(section) && idsOf(draft.heldEntries, section).includes(String(before[name]));
 
   // Whoever names it names it by its new name, once that is written.
   useEffect(() => () => {
@@ -66,6 +68,11 @@ export function EntryPage({ section, schema, draft, at, isNew, home, onUnfilled 
     if (follows.current && isName) return put({ ...next, ...idOf(draft, section, next) });
     if (next["id"] !== undefined) follows.current = false;
     put(next);
+  }
+  function changePerson(next: Entry): void {
+    const login = String(next["login"] ?? "");
+    const keepsId = isPermanent || login === loginOf(latest.current);
+    change(withLogin(keepsId ? next : { ...next, id: idForLogin(login, taken(draft, section, listOf(draft.entries, section)[at]?.["id"])) }, login));
   }
   /** Its name in the configuration, for others who are to name it now. */
   function named(): string {
@@ -135,7 +142,7 @@ export function EntryPage({ section, schema, draft, at, isNew, home, onUnfilled 
     </>}>
       <p className="soft">{help(language, `section:${section}`)}</p>
       <Statuses section={section}><div className="set-status"><EntryStatus section={section} entry={entry} draft={draft} /></div></Statuses>
-      <div ref={form}><Own value={named}><Fields key={undone} of={section} schema={schema} value={entry} change={change} faults={faults} missing={missing.map(pathOf)} /></Own></div>
+      <div ref={form}><Own value={named}><Fields key={undone} of={section} schema={schema} value={section === "agent" ? { ...entry, login: loginOf(entry) } : entry} change={section === "agent" ? changePerson : change} fixed={isPermanent || section === "agent" ? name : ""} faults={faults} missing={missing.map(pathOf)} /></Own></div>
     </Sheet>
   );
 }

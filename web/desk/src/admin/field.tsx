@@ -74,10 +74,12 @@ interface Form {
   faults?: Record<string, string[]>;
   /** Empty fields that the node asks for, by the same keys. */
   missing?: string[];
+  /** A key that is only shown. */
+  fixed?: string;
 }
 
 /** A form of all keys of an object. */
-export function Fields({ of = "", schema, value, change, faults = {}, missing = [] }: Form) {
+export function Fields({ of = "", schema, value, change, faults = {}, missing = [], fixed }: Form) {
   const { language } = useText();
   const all = Object.keys(schema.properties ?? {}).filter((key) => !isHidden(key));
   const { usual, more } = LAYOUTS[of] ?? { usual: all, more: {} };
@@ -106,7 +108,7 @@ export function Fields({ of = "", schema, value, change, faults = {}, missing = 
     const wrong = [key, ...(TOGETHER[key] ?? [])].flatMap((key) => faults[key] ?? []);
     return (
       <Row key={key} label={label} isNeeded={needed.includes(key) || missing.includes(key)} help={help(language, `${of}.${key}`, inner?.description)} faults={wrong}>
-        {Special ? <Special of={of} label={label} entry={value} set={set} table={table} /> : inner && <Field of={of} name={key} schema={inner} value={value[key]} change={(to) => set({ [key]: to })} />}
+        {key === fixed ? <Input readOnly variant="borderless" aria-label={label} value={String(value[key] ?? "")} /> : Special ? <Special of={of} label={label} entry={value} set={set} table={table} /> : inner && <Field of={of} name={key} schema={inner} value={value[key]} change={(to) => set({ [key]: to })} />}
       </Row>
     );
   };

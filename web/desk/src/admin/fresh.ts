@@ -2,13 +2,15 @@
 
 import { readable } from "./controls";
 import type { Draft, Entry } from "./drafts";
-import { idFrom, listOf, nameKey } from "./entries";
+import { idFrom } from "./entries";
+import { idsOf } from "./identity";
 import { ACCOUNT } from "./providers";
 
-const taken = (draft: Draft, section: string) => listOf(draft.entries, section).map((entry) => String(entry[nameKey(section)]));
+/** With the ids of what was removed, even in this draft. `own` is the id of the entry that asks. */
+export const taken = (draft: Draft, section: string, own?: unknown): string[] => [...idsOf(draft.entries, section).filter((id) => id !== own), ...idsOf(draft.heldEntries, section), ...(draft.archived[section] ?? [])];
 
 export function fresh(draft: Draft, section: string): Entry {
-  const queues = taken(draft, "queue");
+  const queues = idsOf(draft.entries, "queue");
   if (section === "agent") return { password: readable(), ...(queues.length === 1 ? { queues } : {}) };
   if (section === "calendar") {
     return { name: idFrom("office", taken(draft, section), "office"), zone: Intl.DateTimeFormat().resolvedOptions().timeZone, hours: { "mon-fri": ["09:00-17:00"] } };
@@ -23,6 +25,6 @@ export function fresh(draft: Draft, section: string): Entry {
 
 /** Its name for the configuration, from what people call it; nothing where both are one, or it has one of its own. */
 export function idOf(draft: Draft, section: string, entry: Entry): Entry {
-  if (!["queue", "agent", "order_type", "unit", "channel"].includes(section)) return {};
+  if (!["queue", "agent", "team", "custom_role", "order_type", "unit", "channel"].includes(section)) return {};
   return { id: idFrom(String(entry["name"] ?? ""), taken(draft, section), section) };
 }

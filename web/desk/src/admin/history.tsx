@@ -62,8 +62,9 @@ export function History({ draft }: { draft: Draft }) {
       />
       <Drawer
         open={shown !== undefined} size={900} title={`${t("compareVersions")} ${shown?.revision ?? ""}`} onClose={() => setShown(undefined)}
-        extra={<Button onClick={() => void tries(drafts.take(shown!.texts)).then(() => setShown(undefined))}>{t("takeAgain")}</Button>}
+        extra={<Button onClick={() => void tries(drafts.restore(shown!.revision)).then(() => setShown(undefined))}>{t("takeAgain")}</Button>}
       >
+        <p className="soft">{t("restoreKeepsPeople")}</p>
         {shown && <Difference before={shown.texts} after={draft.held} />}
       </Drawer>
     </Sheet>

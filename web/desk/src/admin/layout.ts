@@ -36,12 +36,13 @@ export const LAYOUTS: Record<string, Layout> = {
     },
   },
   agent: {
-    usual: ["name", "id", "password", "queues", "role", "team"],
+    usual: ["name", "login", "email", "password", "extension", "queues", "role", "team", "suspended"],
     more: {
       phone: ["phone_password", "answers_on", "device", "shows", "always_ready", "site"],
       skills: ["skills"],
       leads: ["custom_role", "scope", "supervises"],
       sso: ["identity"],
+      names: ["id"],
     },
   },
   team: { usual: ["name", "lead"], more: { names: ["id"] } },
@@ -51,9 +52,9 @@ export const LAYOUTS: Record<string, Layout> = {
   second_factor: { usual: ["role"], more: {} },
   number: { usual: ["number", "+answer"], more: { sometimes: ["when"], rest: ["prefix"] } },
   when: { usual: ["open", "closed", "callers", "+answer"], more: { rest: ["share", "site"] } },
-  calendar: { usual: ["name", "hours", "+days", "+keepers", "zone"], more: {} },
+  calendar: { usual: ["name", "label", "hours", "+days", "+keepers", "zone"], more: {} },
   trunk: {
-    usual: ["+provider", "name", "address", "user", "password", "register_seconds", "shows", "prefix", "strip_prefix", "emergency_numbers"],
+    usual: ["+provider", "name", "label", "address", "user", "password", "register_seconds", "shows", "prefix", "strip_prefix", "emergency_numbers"],
     more: {
       dialled: ["add_prefix", "emergency_prefix"],
       account: ["proxy", "from_user", "from_domain", "identity", "forwarded", "dtmf"],
@@ -116,7 +117,7 @@ export const LAYOUTS: Record<string, Layout> = {
 
 /** What a list shows beside the name of each entry. */
 export const COLUMNS: Record<string, string[]> = {
-  queue: ["+crew", "calendar", "record"], agent: ["id", "queues", "role", "team"], team: ["lead"], custom_role: ["permissions"], number: ["+answer"], calendar: ["hours", "zone"],
+  queue: ["+crew", "calendar", "record"], agent: ["login", "queues", "role", "team", "suspended"], team: ["lead"], custom_role: ["permissions"], number: ["+answer"], calendar: ["hours", "zone"],
   trunk: ["address", "prefix", "shows"], screen: ["action"], class: ["callers", "priority"], phone: ["device"],
   agent_range: ["first", "count", "queues"], retention: ["disposition", "keep_days"], service: ["fallback", "webhook"],
   order_type: ["due", "counted_in", "checks"], unit: ["people", "duties", "offices"], partner: ["webhook", "hands_in"],

@@ -12,6 +12,7 @@ import { usePathParts } from "../address";
 import { useText } from "../context";
 import { Head } from "../parts";
 import { useGet } from "../query";
+import { Archive } from "./archive";
 import { Faults, Publish, useDraft } from "./bar";
 import { choicesFor, flowChoices } from "./entries";
 import type { Draft, Fault } from "./drafts";
@@ -44,7 +45,7 @@ export default function AdminPage() {
   }, [shown, which]);
   if (!draft || !schema) return error ? <Alert type="error" showIcon title={error} /> : <Spin />;
 
-  const others: Record<string, string> = { sounds: t("sounds"), text: t("text") };
+  const others: Record<string, string> = { sounds: t("sounds"), text: t("text"), archive: t("objectArchive") };
   const titleOf = (key: string) => (key === "history" ? t("revisions") : others[key]) ?? word(language, `section:${key}`);
   const tabs = [...new Set([...FIRST, ...(shown ? [shown] : []), "history"])];
   const section = schema.properties?.[shown];
@@ -68,6 +69,8 @@ export default function AdminPage() {
         <Sounds />
       ) : shown === "text" ? (
         <TextPage draft={draft} />
+      ) : shown === "archive" ? (
+        <Archive draft={draft} />
       ) : shown === "history" ? (
         <History draft={draft} />
       ) : (

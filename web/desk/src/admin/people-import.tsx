@@ -7,6 +7,7 @@ import { useText } from "../context";
 import { ImportButton } from "../imports/button";
 import { useDraft } from "./bar";
 import type { Draft } from "./drafts";
+import { taken } from "./fresh";
 import { merge } from "./people";
 
 export function PeopleImport({ draft }: { draft: Draft }): ReactElement {
@@ -16,7 +17,7 @@ export function PeopleImport({ draft }: { draft: Draft }): ReactElement {
 
   async function take({ people }: Http.PeopleFile): Promise<void> {
     setResult("");
-    const merged = merge(draft.entries, people);
+    const merged = merge(draft.entries, people, { agent: taken(draft, "agent"), team: taken(draft, "team") });
     if ("line" in merged) throw new Error(t("peopleUnknown", merged));
     const { edits, withoutPassword, ...counts } = merged;
     await drafts.edit(edits);

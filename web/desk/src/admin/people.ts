@@ -4,6 +4,7 @@ import type { Http } from "tandem-client";
 
 import type { Edit, Entry } from "./drafts";
 import { type Entries, idFrom, listOf } from "./entries";
+import { type Archived, idForLogin, idsOf, loginOf, withLogin } from "./identity";
 
 const PRESETS: Record<string, string[]> = {
   handler: ["承办人"],
@@ -29,18 +30,25 @@ function find(entries: Entry[], text: string): string | undefined {
 }
 
 /** Teams that do not exist are made. An unknown role or queue gives its line instead. */
-export function merge(entries: Entries, rows: Http.PersonRow[]): Merged | { line: number; name: string } {
+export function merge(
+  entries: Entries,
+  rows: Http.PersonRow[],
+  removed: Archived = {},
+): Merged | { line: number; name: string } {
   const [people, teams] = [listOf(entries, "agent"), [...listOf(entries, "team")]];
-  const places = new Map(people.map((person, place) => [person["id"], place]));
+  const places = new Map(people.map((person, place) => [loginOf(person), place]));
+  const taken = [...idsOf(entries, "agent"), ...(removed["agent"] ?? [])];
   const merged: Merged = { edits: [], added: 0, changed: 0, teams: 0, withoutPassword: 0 };
   // Spreadsheets capitalise the first letter of a cell, and turn 007 into 7.
   const spelling = (id: string): string => id.toLowerCase().replace(/^0+(?=\d+$)/, "");
   const spellings = new Map([...places.keys()].map((id) => [spelling(String(id)), String(id)]));
   for (const { id } of rows) if (/^0\d+$/.test(id)) spellings.delete(spelling(id));
   for (const { line, id: login, name, password, role, team, queues } of rows) {
-    const id = places.has(login) ? login : (spellings.get(login.toLowerCase()) ?? login);
-    const place = places.get(id);
-    const person: Entry = { ...people[place ?? -1], id, ...(name && { name }), ...(password && { password }) };
+    const place = places.get(login) ?? places.get(spellings.get(login.toLowerCase()) ?? login);
+    const base = people[place ?? -1] ?? withLogin({ id: idForLogin(login, taken) }, login);
+    const id = String(base["id"]);
+    taken.push(id);
+    const person: Entry = { ...base, ...(name && { name }), ...(password && { password }) };
     if (password) delete person["password_hash"];
     if (role) {
       const custom = find(listOf(entries, "custom_role"), role);
@@ -57,11 +65,7 @@ export function merge(entries: Entries, rows: Http.PersonRow[]): Merged | { line
     if (known.length > 0) person["queues"] = [...new Set(known)];
     if (team && !find(teams, team)) {
       const value = {
-        id: idFrom(
-          team,
-          teams.map((other) => String(other["id"])),
-          "team",
-        ),
+        id: idFrom(team, [...teams.map((other) => String(other["id"])), ...(removed["team"] ?? [])], "team"),
         name: team,
       };
       merged.edits.push({ key: "team", entry: teams.length, value });

@@ -1,12 +1,13 @@
-// Keeps the people, teams, queues and numbers that others have changed while a draft was open.
+// Keeps what others have changed while a draft was open.
 //
-// A line-based merge fails as soon as both sides add a person, and programs do that all day. So these sections are merged
-// by entry and key.
+// A line-based merge fails as soon as both sides add an entry. So entries with an id are merged key by key, and each other
+// section as a whole.
 
 import type { Edit, Entry } from "./drafts";
 import { type Entries, listOf, nameKey } from "./entries";
+import { PERMANENT } from "./identity";
 
-const MERGED = ["agent", "team", "queue", "number"];
+const MERGED = [...PERMANENT, "number", "phone", "template", "capacity"];
 
 interface Sides<T> {
   /** What the draft began with. */
@@ -56,9 +57,11 @@ export function rebase(draft: Entries, { before, mine, now }: Sides<Entries>): R
     // From the end, so that a removal moves none of the entries that are still to be edited.
     return [...added.map((value, at) => ({ key, entry: list.length + at, value })), ...changed.reverse()];
   });
-  const others = Object.keys({ ...before, ...now }).filter((key) => !MERGED.includes(key));
-  overwrites ||= others.some(
-    (key) => !same(now[key], before[key]) && !same(now[key], draft[key]) && same(draft[key], mine[key]),
-  );
+  for (const key of Object.keys({ ...before, ...mine, ...now }).filter((key) => !MERGED.includes(key))) {
+    const value = choose({ before: before[key], mine: mine[key], now: now[key] });
+    if (same(value, draft[key])) continue;
+    if (Array.isArray(value)) edits.push({ key, value: null }, ...value.map((value, entry) => ({ key, entry, value })));
+    else edits.push({ key, value: value ?? null });
+  }
   return { edits, overwrites };
 }

@@ -10,6 +10,7 @@ import { Labels } from "./controls";
 import type { Draft, Entry } from "./drafts";
 import { called, choicesFor, listOf } from "./entries";
 import { help } from "./help";
+import { loginOf } from "./identity";
 import { ConfigurationWarnings } from "./warnings";
 import { COLUMNS, TOGETHER } from "./layout";
 import { PeopleImport } from "./people-import";
@@ -30,6 +31,7 @@ export function Section({ name, draft }: { name: string; draft: Draft }) {
 
   function shown(key: string, entry: Entry): string {
     const value = entry[key];
+    if (key === "login") return loginOf(entry);
     if (key === "+kind") return word(language, TOGETHER[key]!.find((kind) => entry[kind]) ?? "");
     if (key.startsWith("+")) return summary(draft, name, key, entry);
     if (key === "role" && entry["custom_role"]) return shown("custom_role", entry);

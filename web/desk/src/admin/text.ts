@@ -55,4 +55,11 @@ export const admin = {
   why: ["Describe this change", "修改说明"],
   withdraw: ["Revert to the configuration files", "恢复使用配置文件"],
   withdrawAsk: ["Each node will use its configuration files instead of the published version. Continue?", "各节点将改用自己的配置文件，不再使用已发布的版本。确定吗？"],
+  objectArchive: ["Archive", "归档"],
+  objectArchiveHint: ["People who have left, and settings that were removed. Their records stay theirs.", "已离职的人员和已移除的设置。相关记录仍归其所有。"],
+  objectRestore: ["Restore", "恢复"],
+  objectsMore: ["Show more", "显示更多"],
+  objectRestoreHint: ["It takes effect at once, with its last settings and passwords.", "将立即按最后的设置和密码生效。"],
+  personRestoreHint: ["They can sign in at once, with their last role, password and second factor.", "此人可立即以原来的角色、密码和两步验证登录。"],
+  restoreKeepsPeople: ["Restoring keeps today's people, teams and roles.", "恢复时保留现在的人员、班组和角色。"],
 } as const;

@@ -37,7 +37,8 @@ const WORDS: Record<string, [string, string]> = {
   "provider:account": ["Other provider (username and password)", "其他运营商（用户名和密码）"], "provider:addresses": ["Your own gateway or PBX", "自有网关或交换机"],
 
   // Where a key means something of its own.
-  "queue.name": ["Name", "名称"], "queue.calendar": ["Business hours", "营业时间"], "partner.id": ["Name", "名称"], "agent.name": ["Name", "姓名"], "agent.id": ["Username", "登录名"],
+  "queue.name": ["Name", "名称"], "queue.calendar": ["Business hours", "营业时间"], "partner.id": ["Name", "名称"], "agent.name": ["Name", "姓名"], "agent.id": ["Permanent ID", "永久标识"], "agent.login": ["Username", "登录名"], "agent.email": ["E-mail", "电子邮件"], "agent.extension": ["Extension", "分机号"], "agent.suspended": ["Suspended", "停用"],
+  "calendar.label": ["Shown as", "显示为"], "trunk.label": ["Shown as", "显示为"],
   "agent.password": ["Initial password", "初始密码"], "agent.queues": ["Queues", "所属队列"], "calendar.name": ["Name", "名称"], "trunk.name": ["Name", "名称"],
   "trunk.prefix": ["Dial prefix", "外线前缀"], "trunk.address": ["Domain or address", "域名或地址"], "class.name": ["Name", "名称"], "phone.name": ["Name", "名称"],
   "when.open": ["During business hours", "营业时间内"], "when.closed": ["Outside business hours", "营业时间外"], "screen.pattern": ["Caller", "主叫"], "service.id": ["Name", "名称"],

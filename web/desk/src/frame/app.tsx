@@ -4,7 +4,7 @@ import { QueryClientProvider } from "@tanstack/react-query";
 import { App as Notices, ConfigProvider, Segmented, Spin } from "antd";
 import en from "antd/locale/en_US";
 import zh from "antd/locale/zh_CN";
-import { lazy, useEffect, useState, type ReactNode } from "react";
+import { lazy, useEffect, useState, useSyncExternalStore, type ReactNode } from "react";
 import { HashRouter } from "react-router";
 
 import { Api, type Person } from "../api";
@@ -19,11 +19,20 @@ import { Login } from "./login";
 import { paint, themeOf } from "./theme";
 
 const Written = lazy(() => import("../inbox/told"));
+const SetPassword = lazy(() => import("../sign-in/set-password"));
+
+const linkToken = (): string | undefined => /^#\/set-password\/(.+)/.exec(location.hash)?.[1];
+
+function onHashChange(changed: () => void): () => void {
+  addEventListener("hashchange", changed);
+  return () => removeEventListener("hashchange", changed);
+}
 
 const api = new Api();
 
 export function App() {
-  return <Appearance><Session /></Appearance>;
+  const token = useSyncExternalStore(onHashChange, linkToken);
+  return <Appearance>{token ? <Guarded><SetPassword key={token} api={api} token={token} /></Guarded> : <Session />}</Appearance>;
 }
 
 function Session() {

@@ -20,7 +20,7 @@ export default function MePage() {
   const { person } = useDesk();
   return (
     <>
-      <Head title={t("settings")}><span className="soft">{person.name} ({person.agent})</span></Head>
+      <Head title={t("settings")}><span className="soft">{person.name} ({person.login ?? person.agent})</span></Head>
       <div className="columns">
         <OwnSignIn password={<Password />} />
         <div className="stack">

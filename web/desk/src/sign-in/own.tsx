@@ -9,6 +9,7 @@ import { Wrong } from "../orders/parts";
 import { Sheet } from "../parts";
 import { useGet } from "../query";
 import ChangeFactor, { type Action } from "./change";
+import { Sessions } from "./sessions";
 
 /** `password` is the form that changes it. People with single sign-on have none. */
 export function OwnSignIn({ password }: { password: ReactNode }): ReactElement {
@@ -16,7 +17,18 @@ export function OwnSignIn({ password }: { password: ReactNode }): ReactElement {
   const { api, person } = useDesk();
   const { answer, error, again } = useGet<Http.SignInAccount>("/api/v1/sign-in/me");
   const [action, setAction] = useState<Action>();
-  if (answer?.identity) return <Sheet title={t("ssoTitle")}>{t("ssoOwn")}</Sheet>;
+  const sessions = (
+    <Sheet title={t("sessionsTitle")}>
+      <Sessions account="/api/v1/sign-in/me" />
+    </Sheet>
+  );
+  if (answer?.identity)
+    return (
+      <div className="stack">
+        <Sheet title={t("ssoTitle")}>{t("ssoOwn")}</Sheet>
+        {sessions}
+      </div>
+    );
   const count = answer?.recovery_codes_left ?? undefined;
   const close = (): void => {
     setAction(undefined);
@@ -27,7 +39,9 @@ export function OwnSignIn({ password }: { password: ReactNode }): ReactElement {
       {password}
       <Sheet title={t("factorTitle")} data-testid="second-factor">
         <Wrong error={error} />
-        {action && <ChangeFactor api={api} action={action} user={person.agent} done={close} cancel={close} />}
+        {action && (
+          <ChangeFactor api={api} action={action} user={answer?.login ?? person.agent} done={close} cancel={close} />
+        )}
         {!action && answer && (
           <div className="stack">
             <span>{count === undefined ? t("factorIsOff") : t("factorIsOn", { count })}</span>
@@ -44,6 +58,7 @@ export function OwnSignIn({ password }: { password: ReactNode }): ReactElement {
           </div>
         )}
       </Sheet>
+      {sessions}
     </div>
   );
 }

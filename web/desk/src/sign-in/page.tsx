@@ -1,6 +1,6 @@
 // For administrators: whether the identity providers answer, how each person signs in, and resetting that.
 
-import { Alert, App, Button, Input, Popconfirm, Table } from "antd";
+import { Alert, App, Button, Input, Modal, Popconfirm, Table } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
@@ -10,8 +10,10 @@ import { errorText, sentence } from "../errors";
 import { Wrong } from "../orders/parts";
 import { Head, Hint, Mark, Sheet, Vacant } from "../parts";
 import { refresh, useGet } from "../query";
+import { ACCOUNTS, NewLink } from "./link";
+import { Sessions } from "./sessions";
 
-const ACCOUNTS = "/api/v1/sign-in/accounts";
+const STATES = { invited: "accountInvited", active: "accountActive", suspended: "accountSuspended" } as const;
 
 const hasFactor = (account: Http.SignInAccount): boolean => typeof account.recovery_codes_left === "number";
 
@@ -60,6 +62,7 @@ function Accounts(): ReactElement {
   const { t } = useText();
   const { answer = [], error } = useGet<Http.SignInAccount[]>(ACCOUNTS);
   const [wanted, setWanted] = useState("");
+  const [listed, setListed] = useState<Http.SignInAccount>();
   const method = (account: Http.SignInAccount): string => {
     if (account.identity) return t("ssoTitle");
     if (!account.has_password) return t("signInNever");
@@ -76,21 +79,31 @@ function Accounts(): ReactElement {
   return (
     <Sheet title={t("signInPeople")} extra={search}>
       <Wrong error={error} />
+      {listed && (
+        <Modal open title={listed.name} footer={null} onCancel={() => setListed(undefined)}>
+          <Sessions account={`${ACCOUNTS}/${listed.id}`} />
+        </Modal>
+      )}
       <div className="wide">
         <Table<Http.SignInAccount>
           size="small"
           rowKey="id"
-          style={{ minWidth: 560 }}
+          style={{ minWidth: 760 }}
           pagination={{ pageSize: 25, hideOnSinglePage: true, showSizeChanger: false }}
-          dataSource={answer.filter(({ id, name }) => `${id} ${name}`.toLowerCase().includes(wanted))}
+          dataSource={answer.filter(({ login, name }) => `${login} ${name}`.toLowerCase().includes(wanted))}
           columns={[
             { title: t("name"), dataIndex: "name" },
-            { title: t("user"), dataIndex: "id" },
+            { title: t("user"), dataIndex: "login" },
+            { title: t("state"), render: (_, { state }) => t(STATES[state]) },
             { title: t("signInMethod"), render: (_, account) => method(account) },
             {
               title: t("signInAction"),
               render: (_, account) => (
                 <div className="row">
+                  {!account.identity && account.state !== "suspended" && <NewLink account={account} />}
+                  <Button size="small" onClick={() => setListed(account)}>
+                    {t("sessionsTitle")}
+                  </Button>
                   <Reset account={account} />
                   {hasFactor(account) && <Reset account={account} withFactor />}
                 </div>
