@@ -23,6 +23,9 @@ const TEXT: &str = "call-centre.toml";
 /// The file with the revision that the folder is based on.
 const BASE: &str = ".revision";
 
+/// Follows the revision in that file. Pipelines keep older files without it in version control, and publish over their own revisions.
+const STRICT: &str = " and no later one\n";
+
 const PATH: &str = "/api/v1/configuration";
 
 #[derive(Debug, Subcommand)]
@@ -42,7 +45,7 @@ pub(super) enum Publishing {
         /// Why, for the history.
         #[arg(long, default_value = "")]
         note: String,
-        /// Publish even if people, teams or queues were changed by API since the export.
+        /// Publish even if the configuration was changed since the export.
         #[arg(long)]
         overwrite: bool,
     },
@@ -67,7 +70,7 @@ impl Publishing {
             Self::Export { folder } => {
                 let edition: Edition = server.get(PATH).await?;
                 write(folder, &edition.judged.draft)?;
-                fs::write(folder.join(BASE), edition.revision.to_string())?;
+                fs::write(folder.join(BASE), edition.revision.to_string() + STRICT)?;
                 Ok(json!({ "revision": edition.revision }))
             }
             Self::Publish { folder, note, overwrite } => {
@@ -83,7 +86,8 @@ impl Publishing {
                 }
                 let published = publish(server, over, Some(judged.draft), note).await?;
                 // If the folder is read-only, the next publication may only be refused needlessly.
-                let _may_fail = fs::write(folder.join(BASE), published["revision"].to_string());
+                let _may_fail =
+                    fs::write(folder.join(BASE), published["revision"].to_string() + STRICT);
                 Ok(published)
             }
             Self::Install { solution } => install(server, *solution).await,
@@ -114,14 +118,14 @@ impl Publishing {
     }
 }
 
-/// Refuses a folder that would undo changes of single entries.
+/// Refuses a folder that would undo later changes.
 async fn check_base(server: &Server, folder: &Path) -> anyhow::Result<()> {
-    let base =
-        fs::read_to_string(folder.join(BASE)).unwrap_or_default().trim().parse().unwrap_or(0);
+    let written = fs::read_to_string(folder.join(BASE)).unwrap_or_default();
+    let base = written.split_whitespace().next().and_then(|base| base.parse().ok()).unwrap_or(0);
     let history: Page<RevisionView> = server.get(&format!("{PATH}/revisions?limit=1000")).await?;
     let mut later = history.items.iter().take_while(|of| of.revision > base && !of.is_of_files);
     if let Some(RevisionView { revision, note, .. }) =
-        later.find(|of| of.note.starts_with(NOTE_PREFIX))
+        later.find(|of| written.contains(STRICT.trim()) || of.note.starts_with(NOTE_PREFIX))
     {
         bail!(
             "this folder may undo revision {revision} ({note}): export it again, or give --overwrite"

@@ -152,6 +152,12 @@ fn older_drafts_and_exports_are_refused(admin: &Person) {
     assert!(ctl(&["publish"]).contains("set team night"));
     assert_eq!([ctl(&["publish", "--overwrite"]), ctl(&["publish"])], [""; 2]);
     assert_eq!(removes(admin, "teams/night"), 404);
+
+    let at_desk = json!({ "over": admin.gets("configuration")["revision"], "draft": draft["draft"], "note": "by Sue" });
+    assert_eq!(admin.tries("PUT", "configuration", &at_desk.to_string()).0, 200);
+    assert!(ctl(&["publish"]).contains("by Sue"));
+    std::fs::write(folder.join(".revision"), at_desk["over"].to_string()).unwrap();
+    assert_eq!(ctl(&["publish"]), "", "as version 5 exported it");
 }
 
 /// Adds `each` people from each of 16 threads a node. Two requests are wrong.

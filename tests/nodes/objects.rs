@@ -85,6 +85,9 @@ fn an_old_revision_gets_its_secrets_back_and_revives_nobody() {
         &json!({ "address": "sip:127.0.56.9", "user": "u", "password": "hush" }),
     );
     let old = root.gets("configuration")["revision"].clone();
+    sets(&root, "queue/newer", &json!({}));
+    sets(&root, "agent/ana", &json!({ "queues": ["newer"] }));
+    sets(&root, "agent/ben", &json!({ "name": "Ben" }));
     assert_eq!(
         ["trunk/main", "agent/ben"].map(|of| asks(&root, "DELETE", of, &json!({}))),
         ["done"; 2]
@@ -92,6 +95,7 @@ fn an_old_revision_gets_its_secrets_back_and_revives_nobody() {
     assert_eq!(asks(&root, "PUT", "agent/ben", &json!({})), "object-archived");
     let now = root.gets("configuration");
     assert_eq!(now["archived"], json!({ "agent": ["ben"], "trunk": ["main"] }));
+    assert_eq!(root.gets("team/former"), json!({ "people": { "ben": "Ben" }, "queues": {} }));
     let restores = |query: &str| {
         let draft = root.gets(&format!("configuration/revisions/{old}{query}"));
         root.tries(
@@ -200,4 +204,30 @@ fn a_lead_who_is_restored_without_their_team_sees_nobody_else() {
         Vec::from_iter(seen["items"].as_array().unwrap().iter().map(|of| &of["id"])),
         ["lea"]
     );
+}
+
+#[test]
+fn a_name_that_could_mean_two_people_removes_neither() {
+    let (_node, _api, [root]) = start("127.0.56.11", "", ["root"]);
+    sets(&root, "agent/ana", &json!({ "login": "anna" }));
+    sets(&root, "agent/ben", &json!({ "login": "ana" }));
+    assert_eq!(outcome(root.tries("DELETE", "configuration/people/ana", "")), "person-ambiguous");
+}
+
+#[test]
+fn a_queue_with_a_waiting_conversation_can_be_renamed_but_not_removed() {
+    let more = "[[queue]]\nid = 'web'\n[[channel]]\nid = 'site'\nqueue = 'web'\nform = {}";
+    let (node, _api, [root]) = start("127.0.56.12", more, ["root"]);
+    sets(&root, "queue/web", &json!({ "name": "Web" }));
+    let sent = root.tries(
+        "POST",
+        "channels/site/form",
+        r#"{"email": "nora@example.com", "text": "Help"}"#,
+    );
+    assert_eq!(outcome(sent), "done");
+    wait_until("it waits", A_MINUTE, || node.looks_at(|center| center.tasks().len() == 1));
+    sets(&root, "queue/web", &json!({ "name": "网站" }));
+    sets(&root, "channel/site", &json!({ "queue": "support" }));
+    let refusal = root.tries("DELETE", "configuration/objects/queue/web", "").1.to_string();
+    assert!(refusal.contains("still has 1 open conversations"), "{refusal}");
 }

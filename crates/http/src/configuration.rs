@@ -4,7 +4,7 @@
 //! A draft is the client's: nothing is kept here until it is published, and then it is only if it was made
 //! of what still holds.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use actix_web::{HttpResponse, web};
@@ -109,6 +109,7 @@ pub(super) struct RevisionsQuery {
 #[serde(deny_unknown_fields, default)]
 pub(super) struct RevisionQuery {
     /// Takes the people, teams and roles from the configuration in force, so that restoring it changes nobody's account.
+    /// Newer queues stay if somebody serves them.
     keep_people: bool,
 }
 
@@ -241,8 +242,15 @@ pub(super) async fn revision(
     if query.keep_people {
         let merge = move |publisher: &Publisher| {
             let is_staff = |kind: &str| [PERSON, "team", "custom_role"].contains(&kind);
-            let mut all = Objects::clone(&publisher.current().objects);
-            all.retain(|key, _| is_staff(&key.kind));
+            let current = publisher.current();
+            let people = current.in_force.config.agent.iter();
+            let queues = BTreeSet::from_iter(
+                people.flat_map(|of| of.queues.iter().chain(&of.supervises)).map(|id| id.as_str()),
+            );
+            let mut all = Objects::clone(&current.objects);
+            all.retain(|key, _| {
+                is_staff(&key.kind) || &*key.kind == "queue" && queues.contains(&*key.id)
+            });
             let old = objects::imported(&Objects::new(), &found.text, &BTreeMap::new());
             all.extend(old.into_iter().filter(|(key, _)| !is_staff(&key.kind)));
             published::shown(&objects::text(&all))

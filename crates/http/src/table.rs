@@ -353,6 +353,10 @@ const TABLE: &[Endpoint] = &[
         .named("listColleagues")
         .of_role(Role::Agent)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Colleague>>())),
+    get("/api/v1/team/former", "The names of former colleagues and queues", || web::get().to(team::former))
+        .named("getFormerNames")
+        .of_role(Role::Agent)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<team::FormerNames>())),
     get("/api/v1/numbers", "Internal numbers, and whether somebody is free there", || {
         web::get().to(team::numbers)
     })

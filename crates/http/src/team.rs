@@ -1,5 +1,6 @@
 //! Whom an agent can call inside over HTTP: colleagues and the numbers of the house, and whether anybody is free there.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use actix_web::{HttpResponse, web};
@@ -95,4 +96,22 @@ pub(super) async fn numbers(api: web::Data<Api>) -> Result<HttpResponse, ErrorBo
         all.filter_map(|(number, route)| NumberView::of(center, number, route)).collect()
     });
     Ok(HttpResponse::Ok().json(Page::<NumberView> { items: numbers.await?, next: None }))
+}
+
+/// The names behind ids that only old records have.
+#[derive(Default, Serialize, JsonSchema)]
+pub(super) struct FormerNames {
+    /// Of the people who have left.
+    people: BTreeMap<String, String>,
+    /// Of removed queues.
+    queues: BTreeMap<String, String>,
+}
+
+/// `GET /api/v1/team/former`.
+pub(super) async fn former(api: web::Data<Api>) -> web::Json<FormerNames> {
+    let Some(node) = api.backend.running() else { return web::Json(FormerNames::default()) };
+    let archive = &node.in_force().config.archive;
+    let people = archive.agent.iter().map(|of| (of.id.to_string(), of.display_name().to_owned()));
+    let queues = archive.queue.iter().filter_map(|of| Some((of.id.to_string(), of.name.clone()?)));
+    web::Json(FormerNames { people: people.collect(), queues: queues.collect() })
 }

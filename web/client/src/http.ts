@@ -6040,6 +6040,20 @@ export type FollowUpChoices = {
 export type Format = "wav" | "alaw" | "opus" | "mp3" | "gsm" | "adpcm";
 
 /**
+ * The names behind ids that only old records have.
+ */
+export type FormerNames = {
+  /**
+   * Of the people who have left.
+   */
+  people: Record<string, string>;
+  /**
+   * Of removed queues.
+   */
+  queues: Record<string, string>;
+};
+
+/**
  * How many rows are dated in the future.
  */
 export type FutureRows = {
@@ -12697,6 +12711,7 @@ export type ReviewsQuery = {
 export type RevisionQuery = {
   /**
    * Takes the people, teams and roles from the configuration in force, so that restoring it changes nobody's account.
+   * Newer queues stay if somebody serves them.
    */
   keep_people?: boolean;
 };

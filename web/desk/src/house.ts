@@ -3,7 +3,7 @@
 // Asked when somebody may need it, and now and then: a change of every agent told to every desk would cost more than
 // it is worth. Refuses to know people outside, whom the customers' page finds.
 
-import type { Agent } from "tandem-client";
+import type { Agent, Http } from "tandem-client";
 
 import type { Api } from "./api";
 import type { Page } from "./records";
@@ -28,6 +28,7 @@ export interface HouseNumber {
 export interface House {
   team: Colleague[];
   numbers: HouseNumber[];
+  former?: Http.FormerNames | undefined;
 }
 
 const EVERY_MS = 30_000;
@@ -43,6 +44,14 @@ export class Directory {
     setInterval(() => document.hidden || void this.look(), EVERY_MS);
   }
 
+  /** The former names are long and seldom change, so they are fetched again only when somebody comes or goes. */
+  private take(team: Colleague[], numbers: HouseNumber[]): void {
+    const before = this.house.get();
+    this.house.set({ ...before, team, numbers });
+    if (before.former && before.team.map(({ agent }) => agent).join() === team.map(({ agent }) => agent).join()) return;
+    this.api.ask<Http.FormerNames>("/api/v1/team/former").then((former) => this.house.set({ ...this.house.get(), former }), () => undefined);
+  }
+
   isWithoutPhone(agent: string): boolean {
     return this.house.get().team.find((one) => one.agent === agent)?.no_phone === true;
   }
@@ -50,7 +59,7 @@ export class Directory {
   /** As it is now. Nobody is told of an error: what was known stays. */
   look(): Promise<void> {
     this.asked ??= Promise.all([this.api.ask<Page<Colleague>>("/api/v1/team"), this.api.ask<Page<HouseNumber>>("/api/v1/numbers")])
-      .then(([team, numbers]) => this.house.set({ team: team.items, numbers: numbers.items }), () => undefined)
+      .then(([team, numbers]) => this.take(team.items, numbers.items), () => undefined)
       .finally(() => (this.asked = undefined));
     return this.asked;
   }
@@ -59,7 +68,7 @@ export class Directory {
 /** What people call somebody whom the protocol calls by an id or a number. */
 export function nameIn(house: House, id: string): string {
   const number = house.numbers.find((one) => one.number === id && one.name);
-  return house.team.find((one) => one.agent === id)?.name ?? number?.name ?? id;
+  return house.team.find((one) => one.agent === id)?.name ?? number?.name ?? (house.former && Object.hasOwn(house.former.people, id) ? house.former.people[id]! : id);
 }
 
 /** What is to be dialled for what somebody has typed: the number behind a name that only one has, else the text. */

@@ -1,8 +1,9 @@
-// The floor, with the names of people, queues and results that a custom role reads about but does not see live.
+// The floor, with the names of people, queues and results that were removed, or that a custom role does not see live.
 
 import type { Http } from "tandem-client";
 
 import { useDesk, useFloor } from "./context";
+import { useShown } from "./desk";
 import { useGet } from "./query";
 import { isAtLeast } from "./rights";
 
@@ -12,7 +13,8 @@ export interface NamedFloor {
 }
 
 export function useNamedFloor(): NamedFloor {
-  const { person } = useDesk();
+  const { person, directory } = useDesk();
+  const { former } = useShown(directory.house);
   const floor = useFloor();
   const isCustom = Boolean(person.areas);
   const reads = isCustom && isAtLeast(person, "supervisor", "reports");
@@ -20,10 +22,11 @@ export function useNamedFloor(): NamedFloor {
   const names = useGet<Http.ReportChoices>(reads ? "/api/v1/reports/choices" : undefined).answer?.names;
   const staff = useGet<Http.QualityChoices>(reviews ? "/api/v1/quality/choices" : undefined).answer?.staff;
   const people = staff?.people ?? Object.entries(names?.["agent"] ?? {}).map(([id, name]) => ({ id, name }));
-  const queues = Object.entries(staff?.queues ?? names?.["queue"] ?? {});
+  const queues = Object.entries({ ...former?.queues, ...(staff?.queues ?? names?.["queue"]) });
+  const left = Object.entries(former?.people ?? {}).map(([id, name]) => ({ id, name }));
   const dispositions = names?.["result"] ?? {};
   return {
-    agents: { ...Object.fromEntries(people.map((one) => [one.id, one])), ...floor.agents },
+    agents: { ...Object.fromEntries([...left, ...people].map((one) => [one.id, one])), ...floor.agents },
     queues: { ...Object.fromEntries(queues.map(([id, name]) => [id, { id, name, dispositions }])), ...floor.queues },
   };
 }

@@ -42,3 +42,14 @@ test("a new queue keeps somebody else's new trunk and screening rule", () => {
   const clashing = { ...mine, screen: [{ pattern: "777", action: "deny" }] };
   expect(rebase(clashing, { before, mine: clashing, now }).overwrites).toBe(true);
 });
+
+test("two new people with the same id do not become one", () => {
+  const [own, theirs] = [
+    { id: "li", name: "Li Na" },
+    { id: "li", name: "Li Wei", extension: "801" },
+  ];
+  const mine = { agent: [own] };
+  expect(rebase(mine, { before: {}, mine, now: { agent: [theirs] } }).edits).toEqual([
+    { key: "agent", entry: 1, value: theirs },
+  ]);
+});

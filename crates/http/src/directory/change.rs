@@ -91,7 +91,7 @@ impl Change {
         objects: &mut Objects,
         may_be_done: bool,
     ) -> Result<ObjectKey, ErrorBody> {
-        let key = if self.is_by_name { resolve(current, &self.key) } else { self.key.clone() };
+        let key = if self.is_by_name { resolve(current, &self.key)? } else { self.key.clone() };
         let present = objects.get(&key).map_or(0, |object| object.version);
         if let Some(given) = self.version.filter(|given| *given != present) {
             return Err(object_version_stale(&key, given, present));
@@ -176,12 +176,15 @@ pub(super) fn kind_named(name: &str) -> Result<&'static Kind, ErrorBody> {
 }
 
 /// The object in force with this id, or else the person with this login.
-pub(super) fn resolve(current: &Current, key: &ObjectKey) -> ObjectKey {
-    let is_missing =
-        &*key.kind == PERSON && current.objects.get(key).is_none_or(|of| of.is_archived);
-    let found =
-        current.in_force.config.agent.iter().find(|of| is_missing && of.login() == &*key.id);
-    found.map_or_else(|| key.clone(), |person| ObjectKey::new(PERSON, person.id.as_str()))
+pub(super) fn resolve(current: &Current, key: &ObjectKey) -> Result<ObjectKey, ErrorBody> {
+    let mut people = current.in_force.config.agent.iter().filter(|_| &*key.kind == PERSON);
+    match people.find(|of| of.login() == &*key.id && of.id.as_str() != &*key.id) {
+        None => Ok(key.clone()),
+        Some(other) if current.objects.get(key).is_some_and(|of| !of.is_archived) => {
+            Err(super::person_ambiguous(&key.id, &other.id))
+        }
+        Some(other) => Ok(ObjectKey::new(PERSON, other.id.as_str())),
+    }
 }
 
 /// Whether an object means something else in `after`. Writing a default down changes nothing.
@@ -222,7 +225,7 @@ fn check_id(kind: &Kind, id: &str) -> Result<(), ErrorBody> {
     let problem = match (kind.name, kind.id_key) {
         ("number", _) => id.parse::<Dialled>().err().map(|error| error.to_string()),
         (FLOW, _) | (_, Some(_)) => id.parse::<Name>().is_err().then(|| {
-            "an id has 1 to 64 Latin letters, digits, '.', '_' or '-'; `name` takes any text"
+            "an id has 1 to 64 Latin letters, digits, '.', '_' or '-'; names and logins take any text"
                 .to_owned()
         }),
         (name, None) => {

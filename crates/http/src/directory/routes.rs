@@ -116,7 +116,7 @@ async fn one<T: Section>(
     id: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
     let current = current(&api).await?;
-    let found = current.objects.get(&resolve(&current, &ObjectKey::new(T::KEY, &id)));
+    let found = current.objects.get(&resolve(&current, &ObjectKey::new(T::KEY, &id))?);
     Ok(HttpResponse::Ok()
         .json(found.and_then(view::<T>).ok_or_else(|| entry_not_found(T::KEY, &id))?))
 }

@@ -1,6 +1,6 @@
 // The people who have left and the settings that were removed. Restoring one takes effect at once.
 
-import { Button, Input, Modal, Table } from "antd";
+import { Alert, Button, Input, Modal, Table } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
@@ -12,8 +12,8 @@ import { Sheet, Vacant } from "../parts";
 import { useDraft } from "./bar";
 import type { Draft } from "./drafts";
 import { called } from "./entries";
-import { loginOf } from "./identity";
-import { word } from "./words";
+import { loginOf, lostSettings } from "./identity";
+import { word, wordOf } from "./words";
 
 const OBJECTS = "/api/v1/configuration/objects";
 
@@ -71,14 +71,15 @@ function OfKind({ kind }: { kind: string }): ReactElement {
 }
 
 function Restore({ kind, object, close }: { kind: string; object: Http.ObjectView; close: () => void }): ReactElement {
-  const { t } = useText();
+  const { t, language } = useText();
   const { api } = useDesk();
-  const { drafts } = useDraft();
+  const { drafts, draft } = useDraft();
+  const dropped = kind === "agent" && draft ? lostSettings(object.value, draft.heldEntries) : {};
   const [login, setLogin] = useState(loginOf(object.value));
   const [{ error, isBusy = false }, setState] = useState<{ error?: string; isBusy?: boolean }>({});
   async function restore(): Promise<void> {
     setState({ isBusy: true });
-    const json = { version: object.version, value: login === loginOf(object.value) ? {} : { login } };
+    const json = { version: object.version, value: login === loginOf(object.value) ? dropped : { ...dropped, login } };
     try {
       await api.ask(`${OBJECTS}/${kind}/${encodeURIComponent(object.id)}/restore`, { method: "POST", json });
       await drafts.load();
@@ -98,6 +99,17 @@ function Restore({ kind, object, close }: { kind: string; object: Http.ObjectVie
     >
       <div className="stack">
         <span>{t(kind === "agent" ? "personRestoreHint" : "objectRestoreHint")}</span>
+        {Object.keys(dropped).length > 0 && (
+          <Alert
+            type="warning"
+            showIcon
+            title={t("personRestoreDrops", {
+              keys: Object.keys(dropped)
+                .map((key) => wordOf(language, kind, key))
+                .join(", "),
+            })}
+          />
+        )}
         {kind === "agent" && (
           <div>
             <label htmlFor="restored-login">{t("user")}</label>

@@ -3,7 +3,7 @@
 import { readable } from "./controls";
 import type { Draft, Entry } from "./drafts";
 import { idFrom } from "./entries";
-import { idsOf } from "./identity";
+import { idsOf, randomId } from "./identity";
 import { ACCOUNT } from "./providers";
 
 /** With the ids of what was removed, even in this draft. `own` is the id of the entry that asks. */
@@ -26,5 +26,7 @@ export function fresh(draft: Draft, section: string): Entry {
 /** Its name for the configuration, from what people call it; nothing where both are one, or it has one of its own. */
 export function idOf(draft: Draft, section: string, entry: Entry): Entry {
   if (!["queue", "agent", "team", "custom_role", "order_type", "unit", "channel"].includes(section)) return {};
-  return { id: idFrom(String(entry["name"] ?? ""), taken(draft, section), section) };
+  const [name, otherwise] = [String(entry["name"] ?? "").trim(), randomId(section)];
+  const id = idFrom(name, taken(draft, section), otherwise);
+  return section === "agent" ? { id, login: id === otherwise && name ? name : undefined } : { id };
 }

@@ -27,14 +27,32 @@ export const loginOf = (person: Entry): string => String(person["login"] ?? pers
 export const idsOf = (entries: Entries, section: string): string[] =>
   listOf(entries, section).map((entry) => String(entry[nameKey(section)]));
 
+/** For a name without Latin letters. A counter would give two administrators the same id. */
+export const randomId = (prefix: string): string => `${prefix}-${Math.random().toString(36).slice(2, 8)}`;
+
 /** A newcomer's id is their login, unless that cannot be an id or was somebody else's. */
 export function idForLogin(login: string, taken: string[]): string {
   return /^[\w.-]{1,64}$/.test(login) && !taken.includes(login)
     ? login
-    : idFrom(login.split("@")[0] ?? "", taken, "person");
+    : idFrom(login.split("@")[0] ?? "", taken, randomId("person"));
 }
 
 /** The login is written down only where it differs from the id. */
 export function withLogin({ login: _old, ...person }: Entry, login: string): Entry {
   return login === (person["id"] ?? "") ? person : { ...person, login };
+}
+
+/** The changes that a returning person needs, because their team or queues are gone, or their extension is taken. */
+export function lostSettings(person: Entry, entries: Entries): Entry {
+  const changes: Entry = {};
+  const { team, extension } = person;
+  const numbers = [...idsOf(entries, "number"), ...listOf(entries, "agent").map((other) => other["extension"])];
+  if (extension && numbers.includes(extension)) changes["extension"] = null;
+  if (team && !idsOf(entries, "team").includes(String(team))) changes["team"] = null;
+  for (const key of ["queues", "supervises"]) {
+    const had = (person[key] ?? []) as string[];
+    const kept = had.filter((queue) => idsOf(entries, "queue").includes(queue));
+    if (kept.length < had.length) changes[key] = kept;
+  }
+  return changes;
 }

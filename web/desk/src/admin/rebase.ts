@@ -50,7 +50,15 @@ export function rebase(draft: Entries, { before, mine, now }: Sides<Entries>): R
     const list = listOf(draft, key);
     const missing = [...new Set([...theirs.keys(), ...own.keys()])].filter((id) => !held.has(id));
     const added = missing.flatMap((id) => merged(id) ?? []);
+    // Two new entries with one id are two things. The draft keeps both, and cannot be published until one has gone.
+    const twins = [...own.keys()].filter((id) => !old.has(id) && theirs.has(id) && !same(own.get(id), theirs.get(id)));
+    added.push(
+      ...twins
+        .flatMap((id) => [theirs.get(id) ?? [], own.get(id) ?? []].flat())
+        .filter((one) => !list.some((other) => same(one, other))),
+    );
     const changed = list.flatMap((present, entry) => {
+      if (twins.includes(idOf(present))) return [];
       const value = merged(idOf(present)) ?? null;
       return same(value, present) ? [] : [{ key, entry, value }];
     });

@@ -54,6 +54,7 @@ export default function SetPassword({ api, token }: { api: Api; token: string })
               value={password}
               onChange={({ target }) => setPassword(target.value)}
             />
+            <span className="soft small">{t("passwordRule")}</span>
           </div>
         )}
         {error !== undefined && <Alert type="error" showIcon title={wrong(error)} />}

@@ -66,7 +66,7 @@ export const signIn = {
     "It works once, and replaces any earlier link. Valid until:",
     "链接只能使用一次，并取代之前的链接。有效期至：",
   ],
-  linkChoose: ["Choose your password", "设置您的密码"],
+  linkChoose: ["Choose your Tandem password", "设置您的 Tandem 密码"],
   linkSave: ["Save password", "保存密码"],
   linkSaved: ["Your password is saved.", "密码已保存。"],
   linkToSignIn: ["Go to sign-in", "前往登录"],
