@@ -257,7 +257,7 @@ mod tests {
     fn every_table_has_a_rule_or_a_reason() {
         let (_folder, path) = kept(&[AGREED]);
         let with_calls = ["segment", "call_by", "helped"];
-        let maintained = ["prompt"];
+        let maintained = ["prompt", "object_version"];
         let evidence = ["recording", "doubles", "unread", "summed", "agreed", "expired"];
         // These go with their things, by the rules of their subjects.
         let jobs = <tandem_store::jobs::Jobs as tandem_store::Rules>::SCHEMA;
