@@ -6,8 +6,8 @@
 //! supervisor in [`supervisor`].
 
 use tandem_center::{
-    Agent, AgentId, CallId, Center, Command, CommandId, Link, NodeId, Order, Rejected, Reply,
-    SessionId,
+    Agent, AgentCommand, AgentId, CallId, Center, Command, CommandId, Link, NodeId, Rejected,
+    Reply, SessionId,
 };
 
 use crate::ends::{Asks, EndId};
@@ -111,7 +111,7 @@ impl Desk {
         self.greeted = false;
         // A sign-in names the node that it was made at; elsewhere it is another one.
         let waits = self.outstanding.as_ref().map(|outstanding| &outstanding.command);
-        if matches!(waits, Some(Command::Desk { order: Order::SignIn { .. }, .. })) {
+        if matches!(waits, Some(Command::Desk { order: AgentCommand::SignIn { .. }, .. })) {
             self.outstanding = None;
         }
     }
@@ -166,7 +166,7 @@ impl Desk {
     fn leave(&mut self, view: &View<'_>, agent: &Agent) -> Option<Wish> {
         let session = agent.session?;
         let (agent, command) = (self.agent.clone(), self.next_id());
-        let out = Order::SignOut { session }.by(agent, command.clone());
+        let out = AgentCommand::SignOut { session }.by(agent, command.clone());
         Some(self.command(view.now, command, out))
     }
 
@@ -188,7 +188,7 @@ impl Desk {
             None => {
                 let (agent, node) = (self.agent.clone(), view.node);
                 let (session, command) = (SessionId(random.next()), self.next_id());
-                let sign_in = Order::SignIn { session, node }.by(agent, command.clone());
+                let sign_in = AgentCommand::SignIn { session, node }.by(agent, command.clone());
                 Some(self.command(view.now, command, sign_in))
             }
         }

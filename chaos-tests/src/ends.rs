@@ -75,7 +75,7 @@ pub(crate) enum Says {
 
 /// What a node sends on a leg.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Order {
+pub(crate) enum SipAction {
     /// 100: the INVITE arrived.
     Proceed,
     /// 180.
@@ -176,7 +176,7 @@ impl End {
 
     /// What came from the node, for this call. The answer is always the present state.
     /// No call: the node knows of none, and answers without a state.
-    pub(crate) fn obey(&mut self, now: Micros, call: Option<CallId>, order: &Order) -> Far {
+    pub(crate) fn obey(&mut self, now: Micros, call: Option<CallId>, order: &SipAction) -> Far {
         if let Some(call) = call
             && *self.call.get_or_insert(call) != call
             && !self.follows(call)
@@ -187,14 +187,14 @@ impl End {
         }
         let is_caller = matches!(self.id, EndId::Caller(_));
         let next = match (order, self.far) {
-            (Order::Proceed | Order::Ring, Far::Invites) => Far::Waits,
-            (Order::Answer, Far::Invites | Far::Waits) => Far::Talks,
-            (Order::Confirm, Far::Answers) => Far::Talks,
+            (SipAction::Proceed | SipAction::Ring, Far::Invites) => Far::Waits,
+            (SipAction::Answer, Far::Invites | Far::Waits) => Far::Talks,
+            (SipAction::Confirm, Far::Answers) => Far::Talks,
             // The 200 crossed the CANCEL: there is a dialog, and it is ended.
-            (Order::Answer, Far::Cancels) => Far::HangsUp,
-            (Order::Refuse, Far::Invites | Far::Waits | Far::Cancels) => Far::Gone,
-            (Order::Release, Far::Cancels | Far::HangsUp | Far::Refuses(_)) => Far::Gone,
-            (Order::End, far) if !is_caller || far != Far::Invites => Far::Gone,
+            (SipAction::Answer, Far::Cancels) => Far::HangsUp,
+            (SipAction::Refuse, Far::Invites | Far::Waits | Far::Cancels) => Far::Gone,
+            (SipAction::Release, Far::Cancels | Far::HangsUp | Far::Refuses(_)) => Far::Gone,
+            (SipAction::End, far) if !is_caller || far != Far::Invites => Far::Gone,
             (_, far) => far,
         };
         if next != self.far {

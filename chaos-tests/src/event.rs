@@ -8,7 +8,7 @@ use tandem_cluster::Message;
 use tandem_cluster::presence::Beat;
 
 use crate::Micros;
-use crate::ends::{EndId, Order, Says, Where};
+use crate::ends::{EndId, Says, SipAction, Where};
 use crate::schedule::{Fault, Schedule, Step, What};
 
 /// What is left of a schedule.
@@ -44,7 +44,7 @@ pub(crate) enum Event {
     /// A frozen process goes on.
     Thaw { node: u64, start: u64 },
     /// A node's order arrives at a far end, from this address.
-    Order { node: u64, at: Where, call: Option<CallId>, end: EndId, order: Order },
+    SipAction { node: u64, at: Where, call: Option<CallId>, end: EndId, order: SipAction },
     /// A far end's report arrives at an address; then `node` is who listens there.
     Report { at: Where, node: Option<u64>, call: Option<CallId>, end: EndId, says: Says },
     /// A far end does something of its own accord.

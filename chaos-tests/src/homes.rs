@@ -134,7 +134,7 @@ impl Event {
             | Self::Again { node, .. } => Some(*node),
             Self::Start { .. }
             | Self::Thaw { .. }
-            | Self::Order { .. }
+            | Self::SipAction { .. }
             | Self::Wake { .. }
             | Self::Think { .. }
             | Self::Answer { .. }

@@ -14,7 +14,7 @@ use tandem_cluster::driver::Members;
 use crate::claims::{Broken, talks};
 use crate::desk::{Habit, View, Wish};
 use crate::directory::TRUNKS;
-use crate::ends::{Asks, End, EndId, Far, Order, Says, Temper, Where};
+use crate::ends::{Asks, End, EndId, Far, Says, SipAction, Temper, Where};
 use crate::event::Event;
 use crate::mutants::Mutant;
 use crate::node::{Running, Waiter, Waiting};
@@ -56,7 +56,7 @@ impl World {
     }
 
     /// Sends an order, if the node may. What is not sent is sent again when it may.
-    pub(crate) fn signal(&mut self, id: u64, call: Option<CallId>, end: EndId, order: Order) {
+    pub(crate) fn signal(&mut self, id: u64, call: Option<CallId>, end: EndId, order: SipAction) {
         if !self.may_act(id) || call.is_some_and(|call| self.has_yielded(id, call)) {
             return;
         }
@@ -68,7 +68,7 @@ impl World {
             (None, Some(end)) if value.is_none() => end.at,
             (None, _) => Where::Node(id),
         };
-        let hangs_up = center.filter(|_| order == Order::End);
+        let hangs_up = center.filter(|_| order == SipAction::End);
         let verdict = hangs_up.map(|center| talks::nobody_in_a_call_is_hung_up_on(center, end));
         if let Some((call, epoch)) = value.map(|call| (call.id, call.epoch)) {
             self.note_signal(id, call, epoch);
@@ -77,7 +77,7 @@ impl World {
             self.verdict.get_or_insert(broken);
         }
         if let Some(after) = self.way(end) {
-            self.plan_in(after, Event::Order { node: id, at, call, end, order });
+            self.plan_in(after, Event::SipAction { node: id, at, call, end, order });
         }
     }
 
@@ -86,10 +86,10 @@ impl World {
         (node, at): (u64, Where),
         call: Option<CallId>,
         id: EndId,
-        order: &Order,
+        order: &SipAction,
     ) {
         let now = self.now;
-        if let (EndId::Phone(of, leg), Order::Invite { auto_answer, target }) = (id, order)
+        if let (EndId::Phone(of, leg), SipAction::Invite { auto_answer, target }) = (id, order)
             && !self.ends.contains_key(&id)
         {
             let random = self.dice.of(Of::Temper(id));
@@ -201,9 +201,9 @@ impl World {
                 self.arrive(node, to, call, end);
                 return self.perform(node);
             }
-            Far::Answers | Far::Talks => self.signal(node, call, end, Order::End),
+            Far::Answers | Far::Talks => self.signal(node, call, end, SipAction::End),
             Far::Cancels | Far::HangsUp | Far::Refuses(_) => {
-                self.signal(node, call, end, Order::Release);
+                self.signal(node, call, end, SipAction::Release);
             }
             Far::Waits | Far::Rings | Far::Gone => (),
         }

@@ -10,13 +10,13 @@ use std::sync::Arc;
 use tandem_center::call::Act;
 use tandem_center::{Call, CallId, Cause, Command, LegNumber, LegState, LegWant, Role, Seen, Wire};
 
-use crate::ends::{Asks, EndId, Far, Order, Says};
+use crate::ends::{Asks, EndId, Far, Says, SipAction};
 
 /// What a server wants done.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Deed {
     /// Send this on the leg.
-    Send(EndId, Order),
+    Send(EndId, SipAction),
     /// Propose this, again and again until its fate is known.
     Propose(Command),
     /// Perform this action of the flow and report its end.
@@ -152,7 +152,7 @@ impl Server {
     /// Time has passed: whatever is not answered is sent again, and sessions are refreshed.
     pub(crate) fn repeat(&mut self) {
         if self.refused {
-            self.send(LegNumber::FIRST, Order::Refuse);
+            self.send(LegNumber::FIRST, SipAction::Refuse);
         }
         self.reconcile(true);
         self.finish();
@@ -188,18 +188,18 @@ impl Server {
                     let end = end_of(call, number);
                     self.legs.entry(number).or_insert_with(|| LiveLeg::new(end, None));
                     let (target, auto_answer) = (target.clone(), *auto_answer);
-                    self.send(number, Order::Invite { target, auto_answer });
+                    self.send(number, SipAction::Invite { target, auto_answer });
                 }
             }
             LegWant::Answered => self.answer(call, number, far.flatten(), again),
-            LegWant::Proceed => self.send(number, Order::Proceed),
-            LegWant::Ring => self.send(number, Order::Ring),
+            LegWant::Proceed => self.send(number, SipAction::Proceed),
+            LegWant::Ring => self.send(number, SipAction::Ring),
             LegWant::RingWithPeer(peer) => {
                 let rings = self.legs.get(peer).and_then(|leg| leg.far) == Some(Far::Rings);
-                self.send(number, if rings { Order::Ring } else { Order::Proceed });
+                self.send(number, if rings { SipAction::Ring } else { SipAction::Proceed });
             }
             LegWant::Refused { .. } if far.is_some_and(|far| far != Some(Far::Gone)) => {
-                self.send(number, Order::Refuse);
+                self.send(number, SipAction::Refuse);
             }
             LegWant::Refused { .. } => (),
             LegWant::Gone { .. } if far.is_some() => self.end(number),
@@ -221,8 +221,8 @@ impl Server {
         // Again: the session is refreshed, which finds out whether anybody is there.
         if far != Some(Far::Talks) || again {
             let order = match end_of(call, number) {
-                EndId::Caller(_) => Order::Answer,
-                EndId::Phone(..) => Order::Confirm,
+                EndId::Caller(_) => SipAction::Answer,
+                EndId::Phone(..) => SipAction::Confirm,
             };
             self.send(number, order);
         }
@@ -231,13 +231,13 @@ impl Server {
     fn end(&mut self, number: LegNumber) {
         let order = match self.legs.get(&number).and_then(|leg| leg.far) {
             Some(Far::Gone) => return self.forget_leg(number),
-            Some(Far::HangsUp | Far::Cancels | Far::Refuses(_)) => Order::Release,
-            _ => Order::End,
+            Some(Far::HangsUp | Far::Cancels | Far::Refuses(_)) => SipAction::Release,
+            _ => SipAction::End,
         };
         self.send(number, order);
     }
 
-    fn send(&mut self, number: LegNumber, order: Order) {
+    fn send(&mut self, number: LegNumber, order: SipAction) {
         if let Some(leg) = self.legs.get(&number).filter(|leg| !leg.is_gone()) {
             self.deeds.push(Deed::Send(leg.end, order));
         }
@@ -282,16 +282,16 @@ impl Server {
             }
             Far::Rings => (),
             Far::Answers if state.is_some_and(LegState::is_answered) => {
-                self.send(number, Order::Confirm);
+                self.send(number, SipAction::Confirm);
             }
-            Far::Answers if !is_alive => self.send(number, Order::End),
+            Far::Answers if !is_alive => self.send(number, SipAction::End),
             Far::Answers => self.far_answers(number),
             Far::Refuses(status) => {
                 self.farewell(number, self.failure(number, status));
-                self.send(number, Order::Release);
+                self.send(number, SipAction::Release);
             }
             Far::HangsUp | Far::Cancels if self.call.is_some() && !is_alive => {
-                self.send(number, Order::Release);
+                self.send(number, SipAction::Release);
             }
             Far::HangsUp => self.ended(number, Cause::HungUp),
             Far::Cancels => self.ended(number, Cause::Cancelled),
@@ -367,7 +367,7 @@ impl Server {
     pub(crate) fn not_committed(&mut self) {
         if self.call.is_none() {
             self.refused = true;
-            self.send(LegNumber::FIRST, Order::Refuse);
+            self.send(LegNumber::FIRST, SipAction::Refuse);
             self.finish();
         }
     }

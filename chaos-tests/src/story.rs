@@ -7,7 +7,8 @@
 use std::sync::Arc;
 
 use tandem_center::{
-    AgentId, AgentState, Call, CallId, Command, CommandId, NodeId, Order, Phase, SupervisionMode,
+    AgentCommand, AgentId, AgentState, Call, CallId, Command, CommandId, NodeId, Phase,
+    SupervisionMode,
 };
 
 use crate::desk::Habit;
@@ -388,47 +389,47 @@ impl Desk<'_> {
     /// Asks somebody, who answers.
     pub fn consults(&mut self, call: CallId, name: &str) {
         let (to, asked) = (name.into(), directory::agent(name));
-        let consult = |agent, command| Order::Consult { call, to }.by(agent, command);
+        let consult = |agent, command| AgentCommand::Consult { call, to }.by(agent, command);
         self.brings(call, consult, |call| call.talking_leg_of(&asked).is_some());
     }
 
     /// Lets the one who was asked join.
     pub fn confers(&mut self, call: CallId) {
-        let confer = |agent, command| Order::Conference { call }.by(agent, command);
+        let confer = |agent, command| AgentCommand::Conference { call }.by(agent, command);
         self.brings(call, confer, |call| call.phase_name() == "in a conference");
     }
 
     /// Leaves the other party in a slot.
     pub fn parks(&mut self, call: CallId) {
-        let park = |agent, command| Order::Park { call }.by(agent, command);
+        let park = |agent, command| AgentCommand::Park { call }.by(agent, command);
         self.brings(call, park, |call| call.slot().is_some());
     }
 
     /// Takes who is in the first slot.
     pub fn picks_up(&mut self, call: CallId) {
         let me = self.world.desks[self.desk].agent.clone();
-        let pick_up = |agent, command| Order::PickUp { slot: 1 }.by(agent, command);
+        let pick_up = |agent, command| AgentCommand::PickUp { slot: 1 }.by(agent, command);
         self.brings(call, pick_up, |call| call.talking_leg_of(&me).is_some());
     }
 
     /// Whispers to an agent.
     pub fn whispers_to(&mut self, call: CallId, name: &str) {
         let (of, mode) = (directory::agent(name), SupervisionMode::Whisper);
-        let whisper = |agent, command| Order::Supervise { of, mode }.by(agent, command);
+        let whisper = |agent, command| AgentCommand::Supervise { of, mode }.by(agent, command);
         self.brings(call, whisper, |call| call.supervised().is_some());
     }
 
     /// Hangs up at the desk, and others go on.
     pub fn hangs_up_alone(&mut self, call: CallId) {
         let me = self.world.desks[self.desk].agent.clone();
-        let hang_up = |agent, command| Order::HangUp { call }.by(agent, command);
+        let hang_up = |agent, command| AgentCommand::HangUp { call }.by(agent, command);
         self.brings(call, hang_up, |call| call.leg_of(&me).is_none());
     }
 
     /// Hangs up at the desk.
     pub fn hangs_up(&mut self, call: CallId) {
         let now = self.world.now;
-        let hang_up = |agent, command| Order::HangUp { call }.by(agent, command);
+        let hang_up = |agent, command| AgentCommand::HangUp { call }.by(agent, command);
         self.world.desks[self.desk].order(now, hang_up);
         self.world.runs_until("the call is over", |world| {
             world.value(call).is_none_or(|call| call.has_ended())

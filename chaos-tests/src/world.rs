@@ -410,7 +410,7 @@ impl World {
             | Event::Beats { .. }
             | Event::Refused { .. }
             | Event::Thaw { .. }
-            | Event::Order { .. }
+            | Event::SipAction { .. }
             | Event::Report { node: None, .. }
             | Event::Wake { .. }
             | Event::Answer { .. }
@@ -428,7 +428,7 @@ impl World {
             Event::Beats { node, start } => self.beats(node, start),
             Event::Refused { node, start, of, began } => self.refused(node, start, of, began),
             Event::Thaw { node, start } if self.runs(node, start) => self.thaw(node),
-            Event::Order { node, at, call, end, order } => {
+            Event::SipAction { node, at, call, end, order } => {
                 self.order_arrives((node, at), call, end, &order);
             }
             Event::Wake { end } => self.wake(end),

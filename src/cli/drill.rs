@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use clap::Args;
 use tandem_drill as drill;
-use tandem_drill::{Order, Wish};
+use tandem_drill::{DrillOptions, Wish};
 
 use super::screen;
 
@@ -70,7 +70,7 @@ impl Arguments {
         if let Some(mut elsewhere) = drill::elsewhere(&self.wishes)? {
             return Err(elsewhere.exec()).context("cannot run unshare");
         }
-        let order = Order {
+        let order = DrillOptions {
             wishes: self.wishes,
             calls: self.calls.into(),
             rounds: self.rounds.into(),

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use clap::Args;
 use tandem_drill::demo;
-use tandem_drill::demo::Order;
+use tandem_drill::demo::DemoOptions;
 use tandem_drill::solutions::{self, Solution};
 use tandem_settings::address::machine;
 use tandem_settings::config::entries::Role;
@@ -71,7 +71,7 @@ impl Arguments {
                 demo::check(&config.node.data)?;
             }
             let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
-            let order = Order {
+            let order = DemoOptions {
                 at: self.at,
                 cluster: self.cluster,
                 beside: self.beside,

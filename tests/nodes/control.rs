@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use tandem_center::{AgentId, CallId, Command, CommandId, Order, Reply};
+use tandem_center::{AgentCommand, AgentId, CallId, Command, CommandId, Reply};
 use tandem_media::codec::g711::{ulaw_decode, ulaw_encode};
 use tandem_media::dtmf::{self, Digit, DtmfDetector};
 use tandem_media::frame::Rate;
@@ -105,11 +105,15 @@ impl Talk {
 #[test]
 fn who_is_muted_hears_the_caller_and_is_not_heard() {
     let mut talk = Talk::begins("127.0.0.71");
-    talk.gives("ana", |agent, call, command| Order::Mute { call, muted: true }.by(agent, command));
+    talk.gives("ana", |agent, call, command| {
+        AgentCommand::Mute { call, muted: true }.by(agent, command)
+    });
     is_kept_from(&mut talk.ana, &mut talk.caller);
     let Side { line, audio, voice } = &mut talk.caller;
     line.speaks_until(*audio, *voice, || talk.ana.line.has_heard(CALLER));
-    talk.gives("ana", |agent, call, command| Order::Mute { call, muted: false }.by(agent, command));
+    talk.gives("ana", |agent, call, command| {
+        AgentCommand::Mute { call, muted: false }.by(agent, command)
+    });
     both_hear(&mut talk.caller, &mut talk.ana);
 }
 
@@ -118,7 +122,9 @@ fn who_is_muted_hears_the_caller_and_is_not_heard() {
 fn keys_from_the_desk_reach_the_caller_as_telephone_events() {
     let mut talk = Talk::begins("127.0.0.72");
     let keys = "1#".into();
-    talk.gives("ana", |agent, call, command| Order::SendKeys { call, keys }.by(agent, command));
+    talk.gives("ana", |agent, call, command| {
+        AgentCommand::SendKeys { call, keys }.by(agent, command)
+    });
     let mut pressed = Vec::new();
     wait_until("both keys have come", PATIENCE, || {
         while let Some(payload) = talk.caller.line.hears() {
@@ -135,7 +141,7 @@ fn keys_from_the_desk_reach_the_caller_as_telephone_events() {
 fn what_is_said_during_a_pause_is_not_in_the_recording() {
     let mut talk = Talk::begins("127.0.0.73");
     let pause = |paused| {
-        move |agent, call, command| Order::PauseRecording { call, paused }.by(agent, command)
+        move |agent, call, command| AgentCommand::PauseRecording { call, paused }.by(agent, command)
     };
     talk.gives("ana", pause(true));
     talk.recordings_are(0);
@@ -173,7 +179,9 @@ fn keys_pressed_during_a_pause_do_not_reach_the_agent() {
     let mut tone = [0; 800];
     dtmf::render(Digit::Five, Rate::Khz8, &mut tone);
     for (paused, expected) in [(true, ""), (false, "57")] {
-        talk.gives("ana", |agent, call, id| Order::PauseRecording { call, paused }.by(agent, id));
+        talk.gives("ana", |agent, call, id| {
+            AgentCommand::PauseRecording { call, paused }.by(agent, id)
+        });
         talk.recordings_are(u64::from(!paused));
         let (Side { line, audio, .. }, mut detector) = (&mut talk.caller, DtmfDetector::new());
         // The caller's voice follows each key, so the key has passed once that is heard.
@@ -202,7 +210,7 @@ fn a_call_that_rings_is_deflected_to_a_colleague() {
     talk.ana.line.is_invited();
     talk.ana.line.answers(180, "", "");
     let to = "bob".into();
-    talk.gives("ana", |agent, call, command| Order::Deflect { call, to }.by(agent, command));
+    talk.gives("ana", |agent, call, command| AgentCommand::Deflect { call, to }.by(agent, command));
     talk.ana.line.is_cancelled();
     let mut bob = talk.bob_picks_up();
     both_hear(&mut talk.caller, &mut bob);
@@ -212,11 +220,12 @@ fn a_call_that_rings_is_deflected_to_a_colleague() {
 #[test]
 fn a_parked_caller_is_picked_up_by_a_colleague() {
     let mut talk = Talk::begins("127.0.0.75");
-    let reply = talk.gives("ana", |agent, call, command| Order::Park { call }.by(agent, command));
+    let reply =
+        talk.gives("ana", |agent, call, command| AgentCommand::Park { call }.by(agent, command));
     assert_eq!(reply, Reply::Parked { slot: 1 });
     talk.ana.line.is_hung_up();
     wait_until("there is music", PATIENCE, || talk.caller.line.hears().is_some());
-    talk.gives("bob", |agent, _, command| Order::PickUp { slot: 1 }.by(agent, command));
+    talk.gives("bob", |agent, _, command| AgentCommand::PickUp { slot: 1 }.by(agent, command));
     let mut bob = talk.bob_picks_up();
     both_hear(&mut talk.caller, &mut bob);
     talk.ends(bob);

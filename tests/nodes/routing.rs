@@ -4,7 +4,7 @@
 use std::net::{SocketAddr, UdpSocket};
 use std::time::Duration;
 
-use tandem_center::{AgentId, CommandId, Order, SessionId, WantedState};
+use tandem_center::{AgentCommand, AgentId, CommandId, SessionId, WantedState};
 use tandem_sip::auth::{self, Credentials};
 use tandem_sip::wire::{Message, Method, Response, Uri};
 
@@ -131,9 +131,9 @@ fn an_agent_sits_down_at_a_phone_that_is_nobodys() {
     let id = |number| CommandId::parse(&format!("c{number}")).unwrap();
     let (agent, session, phone) = (cyd.clone(), SessionId(7), AgentId::parse("desk-1").ok());
     for command in [
-        Order::SignIn { session, node: node.node().id }.by(agent.clone(), id(1)),
-        Order::UsePhone { phone }.by(agent.clone(), id(2)),
-        Order::SetState { state: WantedState::Ready }.by(agent, id(3)),
+        AgentCommand::SignIn { session, node: node.node().id }.by(agent.clone(), id(1)),
+        AgentCommand::UsePhone { phone }.by(agent.clone(), id(2)),
+        AgentCommand::SetState { state: WantedState::Ready }.by(agent, id(3)),
     ] {
         let (sender, receiver) = std::sync::mpsc::channel();
         node.node().propose_then(&command, move |answer| drop(sender.send(answer)));

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 use tandem_center::{
-    AgentId, CallId, Command, CommandId, Order, QueueId, Rejected, SupervisionMode,
+    AgentCommand, AgentId, CallId, Command, CommandId, QueueId, Rejected, SupervisionMode,
 };
 
 use crate::support::cluster::{Cluster, others};
@@ -53,7 +53,7 @@ fn supervises(
     mode: SupervisionMode,
 ) -> Result<tandem_center::Reply, Rejected> {
     let (agent, of) = (agent(by), agent("ana"));
-    gives(node, |command| Order::Supervise { of, mode }.by(agent, command))
+    gives(node, |command| AgentCommand::Supervise { of, mode }.by(agent, command))
 }
 
 /// A caller talks with ana through a recorded queue, and sue listens.
@@ -114,7 +114,7 @@ fn a_supervisor_takes_the_call_over() {
     let (node, call, sides) = sue_listens("127.0.0.62");
     let [mut caller, mut ana, mut sue] = sides;
     let (by, of) = (agent("sue"), agent("ana"));
-    gives(&node, |command| Order::TakeOver { of }.by(by, command)).unwrap();
+    gives(&node, |command| AgentCommand::TakeOver { of }.by(by, command)).unwrap();
     ana.line.is_hung_up();
     both_hear(&mut caller, &mut sue);
     caller.line.hangs_up();
@@ -160,7 +160,7 @@ fn a_caller_who_waits_is_moved_to_a_queue_with_somebody_free() {
     carol.acks("");
     let call = node.looks_at(|center| center.calls().last().unwrap().id);
     let (by, queue) = (agent("sue"), QueueId::parse("support").unwrap());
-    gives(&node, |command| Order::MoveToQueue { call, queue }.by(by, command)).unwrap();
+    gives(&node, |command| AgentCommand::MoveToQueue { call, queue }.by(by, command)).unwrap();
     let (audio, _) = picks_up(&mut bob);
     let mut carol = Side { line: carol, audio: answered.audio(), voice: 0x44 };
     let mut bob = Side { line: bob, audio, voice: 0x55 };

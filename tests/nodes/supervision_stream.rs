@@ -7,7 +7,7 @@ use std::sync::mpsc::{Receiver, channel};
 use std::thread::sleep;
 use std::time::Duration;
 
-use tandem_center::{AgentId, Command, CommandId, Order, SessionId, WantedState};
+use tandem_center::{AgentCommand, AgentId, Command, CommandId, SessionId, WantedState};
 use tandem_client::protocol::{EventView, State};
 use tandem_client::{Client, News, NewsOf, Options};
 use tandem_http::ApiHandle;
@@ -89,14 +89,14 @@ impl Centre {
         let node = self.node.node().id;
         self.give(agents.iter().zip(1..).map(|(agent, session)| {
             let (agent, session) = (agent.clone(), SessionId(session));
-            Order::SignIn { session, node }.by(agent, CommandId::parse("in").unwrap())
+            AgentCommand::SignIn { session, node }.by(agent, CommandId::parse("in").unwrap())
         }));
     }
 
     fn is_ready(&self, agent: &AgentId, number: usize) {
         let (agent, state) = (agent.clone(), WantedState::Ready);
         let command = CommandId::parse(&format!("ready-{number}")).unwrap();
-        self.give([Order::SetState { state }.by(agent, command)].into_iter());
+        self.give([AgentCommand::SetState { state }.by(agent, command)].into_iter());
     }
 
     /// Her screen has all of them when this returns.

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use tandem_center::{AgentId, CallId, Command, CommandId, Order};
+use tandem_center::{AgentCommand, AgentId, CallId, Command, CommandId};
 
 use crate::support::inside::Inside;
 use crate::support::line::Line;
@@ -62,7 +62,7 @@ impl Talk {
 
     fn consults(&mut self, to: &str) {
         let to = to.into();
-        self.ana(|agent, call, command| Order::Consult { call, to }.by(agent, command));
+        self.ana(|agent, call, command| AgentCommand::Consult { call, to }.by(agent, command));
     }
 
     /// Ana asks bob, whose phone is picked up.
@@ -88,11 +88,11 @@ fn an_agent_asks_a_colleague_aside_goes_to_and_fro_and_leaves_the_call_to_them()
     is_kept_from(&mut talk.ana, &mut talk.caller);
     is_kept_from(&mut talk.caller, &mut bob);
 
-    talk.ana(|agent, call, command| Order::Alternate { call }.by(agent, command));
+    talk.ana(|agent, call, command| AgentCommand::Alternate { call }.by(agent, command));
     both_hear(&mut talk.ana, &mut talk.caller);
     is_kept_from(&mut talk.ana, &mut bob);
 
-    talk.ana(|agent, call, command| Order::Transfer { call, to: None }.by(agent, command));
+    talk.ana(|agent, call, command| AgentCommand::Transfer { call, to: None }.by(agent, command));
     talk.ana.line.is_hung_up();
     both_hear(&mut talk.caller, &mut bob);
     talk.caller.line.hangs_up();
@@ -104,7 +104,7 @@ fn an_agent_asks_a_colleague_aside_goes_to_and_fro_and_leaves_the_call_to_them()
 fn three_talk_and_two_go_on_when_the_agent_hangs_up() {
     let mut talk = Talk::begins("127.0.0.25");
     let bob = talk.asks_bob();
-    talk.ana(|agent, call, command| Order::Conference { call }.by(agent, command));
+    talk.ana(|agent, call, command| AgentCommand::Conference { call }.by(agent, command));
     let Talk { node, call, caller, ana, .. } = talk;
     let mut sides = [caller, ana, bob];
     all_hear_each_other(&mut sides);
@@ -151,7 +151,7 @@ fn a_transfer_to_a_number_goes_there_or_comes_back() {
     let mut talk = Talk::begins("127.0.0.27");
     let mut service = talk.node.phone_at(5072);
     talk.ana(|agent, call, command| {
-        Order::Transfer { call, to: Some("service".into()) }.by(agent, command)
+        AgentCommand::Transfer { call, to: Some("service".into()) }.by(agent, command)
     });
     talk.ana.line.is_hung_up();
     service.is_invited();

@@ -2,7 +2,7 @@
 //! wait. What they do in another's conversation is in [`super::talk`].
 
 use tandem_center::directory::Role;
-use tandem_center::{Agent, AgentId, CallId, Command, Order, SupervisionMode, WantedState};
+use tandem_center::{Agent, AgentCommand, AgentId, CallId, Command, SupervisionMode, WantedState};
 
 use super::{Desk, View};
 use crate::random::Random;
@@ -37,7 +37,7 @@ impl Desk {
                     let call = other.state.call().and_then(|call| view.center.call(call));
                     call.is_some_and(|call| call.talking_leg_of(&other.id).is_some())
                 })?;
-                Order::Supervise { of, mode: mode(random) }.by(agent, command)
+                AgentCommand::Supervise { of, mode: mode(random) }.by(agent, command)
             }
             Act::ForceState => {
                 let of = any_agent(view, random, Agent::is_signed_in)?;
@@ -45,22 +45,22 @@ impl Desk {
                     true => WantedState::Ready,
                     false => WantedState::NotReady { reason: "meeting".into() },
                 };
-                Order::ForceState { of, state }.by(agent, command)
+                AgentCommand::ForceState { of, state }.by(agent, command)
             }
             Act::ForceLogOut => {
                 let of = any_agent(view, random, |other| other.session.is_some())?;
-                Order::ForceLogOut { of }.by(agent, command)
+                AgentCommand::ForceLogOut { of }.by(agent, command)
             }
             Act::Prioritise => {
                 let call = any_caller(view, random)?;
                 let priority = random.percent(60).then(|| random.below(4) as u8);
-                Order::Prioritise { call, priority }.by(agent, command)
+                AgentCommand::Prioritise { call, priority }.by(agent, command)
             }
             Act::Move => {
                 let call = any_caller(view, random)?;
                 let queues: Vec<_> = view.center.directory().queues.keys().collect();
                 let queue = (*random.of(&queues)).clone();
-                Order::MoveToQueue { call, queue }.by(agent, command)
+                AgentCommand::MoveToQueue { call, queue }.by(agent, command)
             }
         })
     }

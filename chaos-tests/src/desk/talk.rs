@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use tandem_center::{Agent, AgentId, Call, CallId, Order, WantedState};
+use tandem_center::{Agent, AgentCommand, AgentId, Call, CallId, WantedState};
 
 use super::{Desk, View, Wish};
 use crate::ends::Asks;
@@ -146,32 +146,34 @@ impl Desk {
         let phone = value.leg_of(&self.agent).map(|leg| end_of(value, leg))?;
         let ((agent, command), call) = (self.signed(), id);
         let done = match act {
-            Act::HangUp => Order::HangUp { call }.by(agent, command),
-            Act::Hold => Order::Hold { call }.by(agent, command),
-            Act::Retrieve => Order::Retrieve { call }.by(agent, command),
-            Act::SayReady => Order::SetState { state: WantedState::Ready }.by(agent, command),
-            Act::Mute => Order::Mute { call, muted: random.percent(50) }.by(agent, command),
-            Act::SendKeys => Order::SendKeys { call, keys: "12#".into() }.by(agent, command),
-            Act::PauseRecording => {
-                Order::PauseRecording { call, paused: random.percent(50) }.by(agent, command)
+            Act::HangUp => AgentCommand::HangUp { call }.by(agent, command),
+            Act::Hold => AgentCommand::Hold { call }.by(agent, command),
+            Act::Retrieve => AgentCommand::Retrieve { call }.by(agent, command),
+            Act::SayReady => {
+                AgentCommand::SetState { state: WantedState::Ready }.by(agent, command)
             }
-            Act::Park => Order::Park { call }.by(agent, command),
+            Act::Mute => AgentCommand::Mute { call, muted: random.percent(50) }.by(agent, command),
+            Act::SendKeys => AgentCommand::SendKeys { call, keys: "12#".into() }.by(agent, command),
+            Act::PauseRecording => {
+                AgentCommand::PauseRecording { call, paused: random.percent(50) }.by(agent, command)
+            }
+            Act::Park => AgentCommand::Park { call }.by(agent, command),
             Act::Consult => {
                 let to = somebody(view, &agent, random);
-                Order::Consult { call, to }.by(agent, command)
+                AgentCommand::Consult { call, to }.by(agent, command)
             }
-            Act::Alternate => Order::Alternate { call }.by(agent, command),
-            Act::Reconnect => Order::Reconnect { call }.by(agent, command),
-            Act::Conference => Order::Conference { call }.by(agent, command),
+            Act::Alternate => AgentCommand::Alternate { call }.by(agent, command),
+            Act::Reconnect => AgentCommand::Reconnect { call }.by(agent, command),
+            Act::Conference => AgentCommand::Conference { call }.by(agent, command),
             Act::DropParty => {
                 let (parties, _) = value.conversation()?;
-                Order::DropParty { call, leg: *random.of(parties) }.by(agent, command)
+                AgentCommand::DropParty { call, leg: *random.of(parties) }.by(agent, command)
             }
             Act::Transfer => {
                 let to = Some((*random.of(&TRANSFERS)).into());
-                Order::Transfer { call, to }.by(agent, command)
+                AgentCommand::Transfer { call, to }.by(agent, command)
             }
-            Act::Leave => Order::Transfer { call, to: None }.by(agent, command),
+            Act::Leave => AgentCommand::Transfer { call, to: None }.by(agent, command),
             Act::HoldAtPhone => return Some(Wish::Ask(phone, Asks::Hold(true))),
             Act::RetrieveAtPhone => return Some(Wish::Ask(phone, Asks::Hold(false))),
             Act::Refer => {
@@ -185,11 +187,12 @@ impl Desk {
             Act::ReferWith => return Some(Wish::Ask(phone, Asks::ReferWith(beside?.id))),
             Act::ChangeMode => {
                 let of = value.supervision.as_ref()?.of.clone();
-                Order::Supervise { of, mode: super::supervisor::mode(random) }.by(agent, command)
+                AgentCommand::Supervise { of, mode: super::supervisor::mode(random) }
+                    .by(agent, command)
             }
             Act::TakeOver => {
                 let of = value.supervision.as_ref()?.of.clone();
-                Order::TakeOver { of }.by(agent, command)
+                AgentCommand::TakeOver { of }.by(agent, command)
             }
         };
         Some(self.give(view.now, done))

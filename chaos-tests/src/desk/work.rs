@@ -5,7 +5,7 @@ use tandem_center::call::Stage;
 use tandem_center::entry::{Care, Entry};
 use tandem_center::recordings::{Doing, Reading, Use};
 use tandem_center::{
-    Agent, AgentState, CallId, Command, Millis, Order, RecordingId, WantedState, Wire,
+    Agent, AgentCommand, AgentState, CallId, Command, Millis, RecordingId, WantedState, Wire,
 };
 
 use super::{Desk, Habit, View, Wish};
@@ -43,7 +43,7 @@ impl Desk {
         let done = match &agent.state {
             AgentState::NotReady { until: None, .. } if !is_busy || random.percent(15) => {
                 let (agent, command) = self.signed();
-                Some(Order::SetState { state: WantedState::Ready }.by(agent, command))
+                Some(AgentCommand::SetState { state: WantedState::Ready }.by(agent, command))
             }
             AgentState::Ready { .. } if is_busy => {
                 self.supervise(view, random).or_else(|| self.pass_time(view, random))
@@ -72,25 +72,25 @@ impl Desk {
         Some(match random.one_of(&ACTS)? {
             Act::TakeABreak => {
                 let state = WantedState::NotReady { reason: "lunch".into() };
-                Order::SetState { state }.by(agent, command)
+                AgentCommand::SetState { state }.by(agent, command)
             }
             Act::Dial => {
                 let to = (*random.of(&["0123", "service", "sales"])).into();
                 let (call, owner, salt) = (view.new_call, view.node, random.next());
-                Order::Dial { call, salt, to, owner }.by(agent, command)
+                AgentCommand::Dial { call, salt, to, owner }.by(agent, command)
             }
             Act::PickUp => {
                 let slot = view.center.calls().find_map(|call| call.slot())?;
-                Order::PickUp { slot }.by(agent, command)
+                AgentCommand::PickUp { slot }.by(agent, command)
             }
             Act::HandleMessage => {
                 let queues = &view.center.directory().agents.get(&agent)?.queues;
                 let message = queues.iter().find_map(|queue| view.center.messages(queue).next())?;
-                Order::HandleMessage { message: message.id.clone() }.by(agent, command)
+                AgentCommand::HandleMessage { message: message.id.clone() }.by(agent, command)
             }
             Act::ChangePhone => {
                 let phone = random.percent(60).then(|| crate::directory::agent("desk"));
-                Order::UsePhone { phone }.by(agent, command)
+                AgentCommand::UsePhone { phone }.by(agent, command)
             }
         })
     }
@@ -117,20 +117,20 @@ impl Desk {
             return None;
         }
         match random.below(20) {
-            0 if is_busy => Some(Order::DeclineOffer { call: id }.by(agent, command)),
+            0 if is_busy => Some(AgentCommand::DeclineOffer { call: id }.by(agent, command)),
             1 if is_busy => {
                 self.decided = Some((id, view.now + 60 * SECOND));
                 None
             }
             2 if is_busy => Some(self.deflects(id, random)),
-            _ => Some(Order::AcceptOffer { call: id }.by(agent, command)),
+            _ => Some(AgentCommand::AcceptOffer { call: id }.by(agent, command)),
         }
     }
 
     fn deflects(&self, call: CallId, random: &mut Random) -> Command {
         let (agent, command) = self.signed();
         let to = (*random.of(&["quiet", "service", "ana", "eve"])).into();
-        Order::Deflect { call, to }.by(agent, command)
+        AgentCommand::Deflect { call, to }.by(agent, command)
     }
 
     /// After a call: what it came to, its recording, and perhaps a customer.
@@ -140,11 +140,11 @@ impl Desk {
         }
         let (agent, command) = self.signed();
         let done = if random.percent(10) {
-            Order::ExtendWrapUp { seconds: 2 }.by(agent, command)
+            AgentCommand::ExtendWrapUp { seconds: 2 }.by(agent, command)
         } else if self.disposed != Some(call) {
             self.disposed = Some(call);
             let (disposition, note) = ("sold".into(), None);
-            Order::Dispose { call, disposition, note }.by(agent, command)
+            AgentCommand::Dispose { call, disposition, note }.by(agent, command)
         } else if random.percent(5) {
             // A customer is removed, as version 3 has it, too.
             let bytes = Wire::from(&[1, random.below(9) as u8, 0][..]);
@@ -158,7 +158,7 @@ impl Desk {
 
     fn ends_wrap_up(&self, random: &mut Random) -> Option<Command> {
         let (agent, command) = self.signed();
-        random.percent(10).then_some(Order::EndWrapUp.by(agent, command))
+        random.percent(10).then_some(AgentCommand::EndWrapUp.by(agent, command))
     }
 
     /// Hears, holds, releases or deletes the recording of the call before this wrap-up.

@@ -11,8 +11,8 @@ use std::time::Instant;
 use tandem_center::directory::{AgentConfig, AnswersOn, PasswordHash, QueueConfig, Role};
 use tandem_center::task::{Ask, Medium, TaskId, Want, Whom};
 use tandem_center::{
-    AgentId, Arrived, CallId, Cause, Center, Command, CommandId, Directory, LegNumber, Millis,
-    NodeId, Order, Party, QueueId, Route, Seen, SessionId, WantedState, Wire,
+    AgentCommand, AgentId, Arrived, CallId, Cause, Center, Command, CommandId, Directory,
+    LegNumber, Millis, NodeId, Party, QueueId, Route, Seen, SessionId, WantedState, Wire,
 };
 
 const AGENTS: u64 = 10_000;
@@ -60,8 +60,8 @@ fn staffed() -> Center {
     apply(&mut center, Command::Configure(Box::new(directory)));
     for number in 0..AGENTS {
         let orders = [
-            Order::SignIn { session: SessionId(number + 1), node },
-            Order::SetState { state: WantedState::Ready },
+            AgentCommand::SignIn { session: SessionId(number + 1), node },
+            AgentCommand::SetState { state: WantedState::Ready },
         ];
         for (id, order) in ["in", "ready"].into_iter().zip(orders) {
             apply(&mut center, order.by(agent(number), CommandId::parse(id).expect("a good name")));

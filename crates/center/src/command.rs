@@ -4,9 +4,9 @@
 //! begins with a version; a replica that meets one that it does not read stops instead of
 //! guessing. [`forms`] has what is behind it: the enum here is the newest form.
 
+mod agent;
 mod entries_3;
 mod forms;
-mod order;
 mod seen;
 mod version_3;
 mod version_4;
@@ -16,8 +16,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::agent::{AgentCommand, WantedState};
 pub use self::forms::NotYet;
-pub use self::order::{Order, WantedState};
 pub use self::seen::{Arrived, Seen};
 use crate::call::Wire;
 use crate::directory::Directory;
@@ -42,7 +42,7 @@ pub const CLEARED_MAX: usize = 4096;
 pub enum Command {
     /// Somebody at a desk wants something. Under the client's `id` it is done once, however often
     /// it comes.
-    Desk { agent: AgentId, id: CommandId, order: Order },
+    Desk { agent: AgentId, id: CommandId, order: AgentCommand },
     /// The node that has a call saw something. With an `epoch` it is refused when the call has
     /// moved since: what a node proposed before it was frozen or cut off may come late, and would
     /// end the call or lay an old dialog over the new one.
@@ -219,7 +219,7 @@ impl Command {
     }
 }
 
-impl Order {
+impl AgentCommand {
     /// The command by which this agent gives it, under the client's id.
     #[must_use]
     pub fn by(self, agent: AgentId, id: CommandId) -> Command {

@@ -77,7 +77,9 @@ mod wants;
 
 pub use agent::{Agent, AgentState, Link, Session};
 pub use call::{Call, Cause, Direction, Leg, LegState, Party, Phase, RecordingId, Role, Wire};
-pub use command::{Arrived, CLEARED_MAX, Command, DecodeError, NotYet, Order, Seen, WantedState};
+pub use command::{
+    AgentCommand, Arrived, CLEARED_MAX, Command, DecodeError, NotYet, Seen, WantedState,
+};
 pub use dial_failure::{DialFailure, FailureReason, InviteFailure};
 pub use directory::{Directory, DirectoryError, Route};
 pub use event::{Audience, Event, Happened, Screen};

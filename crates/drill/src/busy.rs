@@ -18,7 +18,7 @@ use tokio::time::sleep;
 use super::addresses::{Addresses, NODES};
 use super::cast::Cast;
 use super::cluster::Cluster;
-use super::exchange::{Order, Seen};
+use super::exchange::{Cue, Seen};
 use super::judge::{Claim, Figures, Judged, Verdict};
 use super::load;
 use super::round::Parties;
@@ -127,7 +127,7 @@ pub(crate) async fn play(
     let cluster = Cluster::begin(&cast, addresses, folder).await?;
     cluster.leader().await?;
     let parties = Parties::start(cast, &cluster)?;
-    parties.tell(Order::Begin);
+    parties.tell(Cue::Begin);
     settle(&parties).await?;
 
     let cores = available_parallelism()?.get();
@@ -143,7 +143,7 @@ pub(crate) async fn play(
     drop(load);
     let short = callers.map(load::Load::stop).transpose()?;
 
-    parties.tell(Order::Release);
+    parties.tell(Cue::Release);
     let deadline = Instant::now() + FAREWELL_WITHIN;
     sleep(LOOK * 5).await;
     while parties.progress().open > 0 && Instant::now() < deadline {

@@ -15,7 +15,7 @@ use anyhow::bail;
 use tandem_http::client::{ClientError, Cti, Server};
 use tandem_protocol::error::ErrorCode;
 use tandem_protocol::frame::{
-    ClientFrame, CommandFrame, Do, Hello, NotReady, ReplyFrame, ServerFrame, VERSION,
+    ClientCommand, ClientFrame, CommandFrame, Hello, NotReady, ReplyFrame, ServerFrame, VERSION,
 };
 use tandem_settings::config::types::Secret;
 use tokio::task::JoinSet;
@@ -217,7 +217,7 @@ impl Desk {
 
     fn frame(&self, of: Sent) -> CommandFrame {
         let Sent { number, after, .. } = of;
-        let command = Do::NotReady(NotReady { reason: reason(number), agent: None });
+        let command = ClientCommand::NotReady(NotReady { reason: reason(number), agent: None });
         CommandFrame { id: format!("{}-{number}", self.number), after, command }
     }
 

@@ -10,7 +10,9 @@ use std::time::Duration;
 
 use tandem_http::client::{ClientError, Cti, Server};
 use tandem_protocol::error::ErrorCode;
-use tandem_protocol::frame::{ClientFrame, CommandFrame, Do, Hello, Nothing, ServerFrame, VERSION};
+use tandem_protocol::frame::{
+    ClientCommand, ClientFrame, CommandFrame, Hello, Nothing, ServerFrame, VERSION,
+};
 use tandem_protocol::happened::EventView;
 use tandem_settings::config::types::Secret;
 use tokio::sync::mpsc;
@@ -58,7 +60,7 @@ pub(crate) struct Log {
 #[derive(Clone, Debug)]
 pub(crate) struct Asked {
     pub(crate) id: String,
-    pub(crate) command: Do,
+    pub(crate) command: ClientCommand,
     pub(crate) sent: std::time::Instant,
     pub(crate) answered: Option<std::time::Instant>,
     pub(crate) refused: Option<String>,
@@ -68,7 +70,7 @@ pub(crate) struct Asked {
 #[derive(Debug)]
 pub(crate) struct Desk {
     log: Arc<Mutex<Log>>,
-    orders: mpsc::Sender<Do>,
+    orders: mpsc::Sender<ClientCommand>,
     task: JoinHandle<()>,
 }
 
@@ -95,7 +97,7 @@ impl Desk {
     }
 
     /// Asks for something. Waits only while too much waits already.
-    pub(crate) async fn ask(&self, command: Do) {
+    pub(crate) async fn ask(&self, command: ClientCommand) {
         let _ended = self.orders.send(command).await;
     }
 
@@ -125,7 +127,7 @@ struct Client {
 }
 
 impl Client {
-    async fn run(mut self, mut orders: mpsc::Receiver<Do>) {
+    async fn run(mut self, mut orders: mpsc::Receiver<ClientCommand>) {
         loop {
             if let Ok(Some(mut cti)) = timeout(ANSWER_WITHIN, self.connect()).await {
                 self.converse(&mut cti, &mut orders).await;
@@ -160,7 +162,7 @@ impl Client {
     }
 
     /// Until the connection is over or an answer is late.
-    async fn converse(&mut self, cti: &mut Cti, orders: &mut mpsc::Receiver<Do>) {
+    async fn converse(&mut self, cti: &mut Cti, orders: &mut mpsc::Receiver<ClientCommand>) {
         let mut number = self.note(|log| log.asked.len());
         let mut ping = tokio::time::interval(PING_EVERY);
         let mut silent_until = Instant::now() + ANSWER_WITHIN;

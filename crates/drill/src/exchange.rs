@@ -48,7 +48,7 @@ const STRAYS_MAX: usize = 64;
 
 /// What the parties are told.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Order {
+pub(crate) enum Cue {
     /// Begin the calls that come before the fault.
     Begin,
     /// Begin those that are under way when it comes.
@@ -114,11 +114,7 @@ impl Exchange {
     }
 
     /// Plays until it is told to stop, or nobody is left to tell it.
-    pub(crate) fn play(
-        mut self,
-        orders: &Receiver<Order>,
-        progress: &Arc<Mutex<Progress>>,
-    ) -> Seen {
+    pub(crate) fn play(mut self, orders: &Receiver<Cue>, progress: &Arc<Mutex<Progress>>) -> Seen {
         let mut frame = Instant::now();
         let mut last = frame;
         loop {
@@ -129,7 +125,7 @@ impl Exchange {
             }
             last = now;
             match orders.try_recv() {
-                Ok(Order::Stop) | Err(TryRecvError::Disconnected) => break,
+                Ok(Cue::Stop) | Err(TryRecvError::Disconnected) => break,
                 Ok(order) => self.obey(order, now),
                 Err(TryRecvError::Empty) => (),
             }
@@ -150,14 +146,14 @@ impl Exchange {
         Seen { cast: self.cast, stalls: self.stalls }
     }
 
-    fn obey(&mut self, order: Order, now: Instant) {
+    fn obey(&mut self, order: Cue, now: Instant) {
         match order {
-            Order::Begin => self.marks.begin = Some(now),
-            Order::Invite => self.marks.invite = Some(now),
-            Order::Fault(at) => self.marks.fault = Some(at),
-            Order::Change => self.marks.change = Some(now),
-            Order::Release => self.marks.release = Some(now),
-            Order::Stop => (),
+            Cue::Begin => self.marks.begin = Some(now),
+            Cue::Invite => self.marks.invite = Some(now),
+            Cue::Fault(at) => self.marks.fault = Some(at),
+            Cue::Change => self.marks.change = Some(now),
+            Cue::Release => self.marks.release = Some(now),
+            Cue::Stop => (),
         }
     }
 

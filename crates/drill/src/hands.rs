@@ -1,7 +1,7 @@
 //! Desks that hand their calls to somebody else: what they do before the fault, so that it finds a
 //! call between two agents, and at the change that follows it.
 
-use tandem_protocol::frame::{Asked, Do, Left, NotReady, OfCall, Supervise};
+use tandem_protocol::frame::{Asked, ClientCommand, Left, NotReady, OfCall, Supervise};
 use tandem_protocol::happened::EventView;
 use tandem_protocol::words::SupervisionMode;
 
@@ -33,15 +33,16 @@ impl Hander {
             self.call = Some(call.clone());
             // Nobody else is to come afterwards.
             let reason = "drill".to_owned();
-            self.desk.ask(Do::NotReady(NotReady { reason, agent: None })).await;
+            self.desk.ask(ClientCommand::NotReady(NotReady { reason, agent: None })).await;
             let to = self.to.clone();
             self.desk
                 .ask(match self.does {
-                    Hands::Transfers => Do::Transfer(Left { call, to: Some(to) }),
-                    Hands::Consults | Hands::Confers => Do::Consult(Asked { call, to }),
-                    Hands::Supervises => {
-                        Do::Supervise(Supervise { agent: to, mode: SupervisionMode::Barge })
-                    }
+                    Hands::Transfers => ClientCommand::Transfer(Left { call, to: Some(to) }),
+                    Hands::Consults | Hands::Confers => ClientCommand::Consult(Asked { call, to }),
+                    Hands::Supervises => ClientCommand::Supervise(Supervise {
+                        agent: to,
+                        mode: SupervisionMode::Barge,
+                    }),
                 })
                 .await;
             return false;
@@ -52,7 +53,7 @@ impl Hander {
             Hands::Confers => {
                 if self.is_answered() && !self.joins {
                     self.joins = true;
-                    self.desk.ask(Do::Conference(OfCall { call })).await;
+                    self.desk.ask(ClientCommand::Conference(OfCall { call })).await;
                 }
                 self.has(|event| matches!(event, EventView::Conferenced { .. }))
             }
@@ -85,9 +86,11 @@ impl Hander {
         let Some(call) = self.call.clone() else { return };
         match self.does {
             Hands::Transfers => (),
-            Hands::Consults => self.desk.ask(Do::Transfer(Left { call, to: None })).await,
+            Hands::Consults => {
+                self.desk.ask(ClientCommand::Transfer(Left { call, to: None })).await
+            }
             Hands::Confers | Hands::Supervises => {
-                self.desk.ask(Do::HangUp(OfCall { call })).await;
+                self.desk.ask(ClientCommand::HangUp(OfCall { call })).await;
             }
         }
     }

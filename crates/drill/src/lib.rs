@@ -62,7 +62,7 @@ use self::fault::{Fault, Place};
 use self::judge::Judged;
 use self::means::Means;
 use self::no_quorum::Survivor;
-pub use self::suite::{Order, SIDE_BY_SIDE_MAX, Wish, run};
+pub use self::suite::{DrillOptions, SIDE_BY_SIDE_MAX, Wish, run};
 use self::summary::{Bounds, Gap};
 use self::under::Under;
 
@@ -206,7 +206,7 @@ impl Drill {
     }
 
     /// Why it cannot be done here, if it cannot.
-    fn impossible(self, order: &Order) -> Option<String> {
+    fn impossible(self, order: &DrillOptions) -> Option<String> {
         match self {
             Self::Calls(drill) => {
                 let under = || drill.under.impossible();
@@ -290,7 +290,7 @@ impl Drill {
     async fn play(
         self,
         round: usize,
-        (order, addresses): (&Order, Addresses),
+        (order, addresses): (&DrillOptions, Addresses),
         (folder, says): (&Path, &dyn Fn(&str)),
     ) -> anyhow::Result<Judged> {
         match self {

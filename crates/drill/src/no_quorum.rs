@@ -12,7 +12,7 @@ use super::addresses::{Addresses, NODES};
 use super::cast::Cast;
 use super::cluster::Cluster;
 use super::desks::Log;
-use super::exchange::Order;
+use super::exchange::Cue;
 use super::phases::Phase;
 use super::round::{self, Evidence, Moments, Parties};
 
@@ -82,7 +82,7 @@ pub(crate) async fn play(
     let accepted = calls;
     let parties = Parties::start(cast, &cluster)?;
     let begin = Instant::now();
-    parties.tell(Order::Begin);
+    parties.tell(Cue::Begin);
     settle(&parties, begin).await?;
     sleep(BASELINE).await;
 
@@ -90,14 +90,14 @@ pub(crate) async fn play(
     for node in &others {
         cluster.kill(*node)?;
     }
-    parties.tell(Order::Fault(fault));
+    parties.tell(Cue::Fault(fault));
     sleep(Duration::from_secs(1)).await;
     let soon = cluster.metric(left, "tandem_raft_committed_index").await;
     sleep(LOOK_AFTER.saturating_sub(fault.elapsed())).await;
     let readyz = cluster.says(left, "/readyz").await;
     sleep(RELEASE_AFTER.saturating_sub(fault.elapsed())).await;
     let release = Instant::now();
-    parties.tell(Order::Release);
+    parties.tell(Cue::Release);
     sleep(UNDO_AFTER).await;
     let later = cluster.metric(left, "tandem_raft_committed_index").await;
     for node in &others {

@@ -14,7 +14,7 @@ use super::cast::Cast;
 use super::cluster::Cluster;
 use super::config::SUPERVISOR;
 use super::desks::{Desk, Log};
-use super::exchange::Order;
+use super::exchange::Cue;
 use super::fault::{self, STEP};
 use super::judge::{self, Judged};
 use super::round::{Evidence, Moments, Parties, records};
@@ -62,7 +62,7 @@ pub(crate) async fn play(
     }
     let parties = Parties::start(cast, &cluster)?;
     let begin = Instant::now();
-    parties.tell(Order::Begin);
+    parties.tell(Cue::Begin);
     sleep(STEP).await;
     let begun = Instant::now();
     let last = fault::of_leaders(&mut cluster).await?.over;
@@ -76,7 +76,7 @@ pub(crate) async fn play(
         sleep(LOOK).await;
     }
     let release = Instant::now();
-    parties.tell(Order::Release);
+    parties.tell(Cue::Release);
     sleep(LOOK * 5).await;
     let records = records(&cluster, callers).await?;
     let evidence = Evidence {

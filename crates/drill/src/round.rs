@@ -11,7 +11,7 @@ use anyhow::{Context as _, bail};
 use tandem_http::cdr_view::CdrView;
 use tandem_http::client::Server;
 use tandem_http::page::Page;
-use tandem_protocol::frame::{Disposition, Do, OfCall, Whom};
+use tandem_protocol::frame::{ClientCommand, Disposition, OfCall, Whom};
 use tandem_protocol::happened::EventView;
 use tandem_settings::config::types::Secret;
 use tokio::time::sleep;
@@ -21,7 +21,7 @@ use super::cast::Cast;
 use super::cluster::Cluster;
 use super::config::{self, PASSWORD, SUPERVISOR};
 use super::desks::{Desk, Log};
-use super::exchange::{Exchange, Order, Progress, Seen};
+use super::exchange::{Cue, Exchange, Progress, Seen};
 use super::fault::{Fault, Place};
 use super::hands::Hander;
 use super::judge::{DECISION, RECOVERY};
@@ -155,7 +155,7 @@ pub(crate) struct Moments {
 
 /// The thread of the parties.
 pub(super) struct Parties {
-    orders: Sender<Order>,
+    orders: Sender<Cue>,
     progress: Arc<Mutex<Progress>>,
     thread: JoinHandle<Seen>,
 }
@@ -172,7 +172,7 @@ impl Parties {
         Ok(Self { orders, progress, thread })
     }
 
-    pub(super) fn tell(&self, order: Order) {
+    pub(super) fn tell(&self, order: Cue) {
         // A thread that is gone is noticed when it is joined.
         let _gone = self.orders.send(order);
     }
@@ -182,7 +182,7 @@ impl Parties {
     }
 
     pub(super) fn stop(self) -> anyhow::Result<Seen> {
-        self.tell(Order::Stop);
+        self.tell(Cue::Stop);
         self.thread.join().map_err(|_| anyhow::anyhow!("the parties' thread died"))
     }
 }
@@ -233,7 +233,7 @@ pub(crate) async fn play(
     let mut desks = Desks::open(&cast, &cluster, (fault_at, with_calls)).await?;
     let parties = Parties::start(cast, &cluster)?;
     let begin = Instant::now();
-    parties.tell(Order::Begin);
+    parties.tell(Cue::Begin);
     settle(&parties, &mut desks, &web, asking).await?;
     let trier = drill.tries(&cluster)?;
     set.before_fault()?;
@@ -249,7 +249,7 @@ pub(crate) async fn play(
     let back = Instant::now();
     sleep(WATCH).await;
     let release = Instant::now();
-    parties.tell(Order::Release);
+    parties.tell(Cue::Release);
     let deadline = release + FAREWELL_WITHIN;
     sleep(LOOK * 10).await;
     while parties.progress().open > 0 && Instant::now() < deadline {
@@ -312,12 +312,12 @@ async fn strike(
     parties: &Parties,
     (desks, web, set): (&Desks, &Web, &Set),
 ) -> anyhow::Result<(Instant, Instant)> {
-    parties.tell(Order::Invite);
+    parties.tell(Cue::Invite);
     sleep(INVITE_AHEAD).await;
     let fault = Instant::now();
     drill.fault.strike(cluster, node).await.context(drill.name)?;
     set.at_fault(false)?;
-    parties.tell(Order::Fault(fault));
+    parties.tell(Cue::Fault(fault));
     // Between sites each note takes a round trip or two, and the change would wait behind them all.
     let every = if drill.means == Means::Sites { 3 } else { 1 };
     for note in (0..NOTES).step_by(every) {
@@ -326,7 +326,7 @@ async fn strike(
     }
     sleep(CHANGE_AFTER.saturating_sub(fault.elapsed())).await;
     let change = Instant::now();
-    parties.tell(Order::Change);
+    parties.tell(Cue::Change);
     // A desk's BYE reaches a phone within milliseconds, and a phone that is busy hears the order later.
     while !parties.progress().changes && change.elapsed() < HEARD_WITHIN {
         sleep(HEARD_WITHIN / 100).await;
@@ -351,10 +351,10 @@ impl Desks {
             let desk = Desk::open(&agent.id, servers(fault_at + index)).await?;
             let hands = cast.hands_of(agent);
             if let Some((does, to)) = hands {
-                desk.ask(Do::Ready(Whom::default())).await;
+                desk.ask(ClientCommand::Ready(Whom::default())).await;
                 handing.push(Hander::new(desk, does, to));
             } else if agent.queues == ["desk"] {
-                desk.ask(Do::Ready(Whom::default())).await;
+                desk.ask(ClientCommand::Ready(Whom::default())).await;
                 holding.push(desk);
             } else {
                 serving.push(desk);
@@ -394,7 +394,7 @@ impl Desks {
             if let Some(call) = desk.read(|log| log.call.clone())
                 && !*held
             {
-                desk.ask(Do::Hold(OfCall { call })).await;
+                desk.ask(ClientCommand::Hold(OfCall { call })).await;
                 *held = true;
             }
         }
@@ -410,7 +410,8 @@ impl Desks {
         for desk in self.holding.iter().chain(self.handing.iter().map(|hander| &hander.desk)) {
             if let Some(call) = desk.read(|log| log.call.clone()) {
                 let disposition = format!("{}-note{note}", desk.read(|log| log.user.clone()));
-                desk.ask(Do::Dispose(Disposition { call, disposition, note: None })).await;
+                desk.ask(ClientCommand::Dispose(Disposition { call, disposition, note: None }))
+                    .await;
             }
         }
     }
@@ -419,11 +420,11 @@ impl Desks {
     async fn change(&self) {
         for desk in &self.holding {
             if let Some(call) = desk.read(|log| log.call.clone()) {
-                desk.ask(Do::Retrieve(OfCall { call })).await;
+                desk.ask(ClientCommand::Retrieve(OfCall { call })).await;
             }
         }
         for desk in &self.serving {
-            desk.ask(Do::Ready(Whom::default())).await;
+            desk.ask(ClientCommand::Ready(Whom::default())).await;
         }
         for hander in &self.handing {
             hander.change().await;

@@ -32,7 +32,7 @@ pub const SIDE_BY_SIDE_MAX: u8 = 8;
 
 /// What is to be done.
 #[derive(Clone, Debug)]
-pub struct Order {
+pub struct DrillOptions {
     pub wishes: Vec<Wish>,
     pub calls: usize,
     pub rounds: usize,
@@ -118,7 +118,7 @@ impl Screen<'_> {
 ///
 /// # Errors
 /// A claim did not hold, or the drills could not be run.
-pub fn run(order: &Order, says: impl Fn(&str) + Sync) -> anyhow::Result<()> {
+pub fn run(order: &DrillOptions, says: impl Fn(&str) + Sync) -> anyhow::Result<()> {
     let chosen = chosen(&order.wishes, order.rounds)?;
     let last = u16::from(order.first) + u16::from(ADDRESSES) * u16::from(order.side_by_side - 1);
     if last + u16::from(BLOCK) > u16::from(u8::MAX) {
@@ -175,7 +175,7 @@ pub fn run(order: &Order, says: impl Fn(&str) + Sync) -> anyhow::Result<()> {
 }
 
 /// A wrong path must not show only after hours.
-fn check_paths(order: &Order) -> anyhow::Result<()> {
+fn check_paths(order: &DrillOptions) -> anyhow::Result<()> {
     // A bare name is looked up in PATH, so only running it tells.
     for program in order.other.iter().chain(&order.earlier) {
         let ran = Command::new(program).arg("--version").output();
@@ -189,7 +189,7 @@ fn check_paths(order: &Order) -> anyhow::Result<()> {
 
 /// Plays these rounds, so many at a time.
 fn side_by_side(
-    order: &Order,
+    order: &DrillOptions,
     jobs: VecDeque<Job>,
     folder: &Path,
     (lanes, tells): (u8, &Screen<'_>),
@@ -234,7 +234,7 @@ fn side_by_side(
 /// One round; once more if the machine disturbed it before the fault.
 async fn one(
     job: Job,
-    (order, addresses): (&Order, Addresses),
+    (order, addresses): (&DrillOptions, Addresses),
     (folder, tells): (&Path, &Screen<'_>),
 ) -> Judged {
     let (drill, round) = (job.drill, job.round);

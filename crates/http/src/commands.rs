@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use tandem_center::{
-    AgentId, CallId, Center, CommandId, Index, LegNumber, Order, QueueId, RecordingId, Rejected,
-    Reply, SessionId, WantedState,
+    AgentCommand, AgentId, CallId, Center, CommandId, Index, LegNumber, QueueId, RecordingId,
+    Rejected, Reply, SessionId, WantedState,
 };
 use tandem_protocol::error::SubmitError;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::frame::{CommandFrame, Do, NotReady, ReplyFrame, Whom};
+use tandem_protocol::frame::{ClientCommand, CommandFrame, NotReady, ReplyFrame, Whom};
 use tandem_protocol::instructions;
 use tandem_protocol::token::Claims;
 use tandem_protocol::view::StateChange;
@@ -41,12 +41,20 @@ pub(super) async fn run(
 }
 
 /// Supervisors' commands and those of API keys are in the audit log, without the numbers and notes that they carry.
-async fn record(api: &Api, who: &Claims, command: &Do, result: &Result<(Index, Reply), ErrorBody>) {
+async fn record(
+    api: &Api,
+    who: &Claims,
+    command: &ClientCommand,
+    result: &Result<(Index, Reply), ErrorBody>,
+) {
     let (target, refusal) = (supervised(who, command), result.as_ref().err());
     let is_undecided = |error: &ErrorBody| error.code == ErrorCode::Unavailable;
     // The centre writes a row for a forced state, which the audit log reads.
-    let has_row =
-        result.is_ok() && matches!(command, Do::Ready(_) | Do::NotReady(_) | Do::SignOut(_));
+    let has_row = result.is_ok()
+        && matches!(
+            command,
+            ClientCommand::Ready(_) | ClientCommand::NotReady(_) | ClientCommand::SignOut(_)
+        );
     if (target.is_none() || has_row) && who.grant.key.is_none() || refusal.is_some_and(is_undecided)
     {
         return;
@@ -101,65 +109,89 @@ pub(super) async fn command_id(
 }
 
 /// The order that `wish` stands for.
-async fn order(api: &Api, who: &Claims, effect: &Do) -> Result<Order, ErrorBody> {
+async fn order(api: &Api, who: &Claims, effect: &ClientCommand) -> Result<AgentCommand, ErrorBody> {
     authorize(api, who, effect).await?;
     let id = CallId::parse;
     let text = |text: &str| Arc::<str>::from(text);
     Ok(match effect {
-        Do::Ready(_) => set_state(who, effect, WantedState::Ready)?,
-        Do::NotReady(why) => {
+        ClientCommand::Ready(_) => set_state(who, effect, WantedState::Ready)?,
+        ClientCommand::NotReady(why) => {
             set_state(who, effect, WantedState::NotReady { reason: text(&why.reason) })?
         }
-        Do::Accept(of) => Order::AcceptOffer { call: id(&of.call)? },
-        Do::Decline(of) => Order::DeclineOffer { call: id(&of.call)? },
-        Do::Hold(of) => Order::Hold { call: id(&of.call)? },
-        Do::Retrieve(of) => Order::Retrieve { call: id(&of.call)? },
-        Do::HangUp(of) => Order::HangUp { call: id(&of.call)? },
-        Do::Dial(number) => {
+        ClientCommand::Accept(of) => AgentCommand::AcceptOffer { call: id(&of.call)? },
+        ClientCommand::Decline(of) => AgentCommand::DeclineOffer { call: id(&of.call)? },
+        ClientCommand::Hold(of) => AgentCommand::Hold { call: id(&of.call)? },
+        ClientCommand::Retrieve(of) => AgentCommand::Retrieve { call: id(&of.call)? },
+        ClientCommand::HangUp(of) => AgentCommand::HangUp { call: id(&of.call)? },
+        ClientCommand::Dial(number) => {
             require_phone(api, who)?;
             let (call, salt) = api.backend.new_call();
-            Order::Dial { call, salt, to: text(&number.to), owner: api.backend.node() }
+            AgentCommand::Dial { call, salt, to: text(&number.to), owner: api.backend.node() }
         }
-        Do::Consult(of) => Order::Consult { call: id(&of.call)?, to: text(&of.to) },
-        Do::Alternate(of) => Order::Alternate { call: id(&of.call)? },
-        Do::Reconnect(of) => Order::Reconnect { call: id(&of.call)? },
-        Do::Conference(of) => Order::Conference { call: id(&of.call)? },
-        Do::DropParty(of) => Order::DropParty { call: id(&of.call)?, leg: LegNumber(of.leg) },
-        Do::Transfer(of) => Order::Transfer { call: id(&of.call)?, to: of.to.as_deref().map(text) },
-        Do::Dispose(said) => Order::Dispose {
+        ClientCommand::Consult(of) => {
+            AgentCommand::Consult { call: id(&of.call)?, to: text(&of.to) }
+        }
+        ClientCommand::Alternate(of) => AgentCommand::Alternate { call: id(&of.call)? },
+        ClientCommand::Reconnect(of) => AgentCommand::Reconnect { call: id(&of.call)? },
+        ClientCommand::Conference(of) => AgentCommand::Conference { call: id(&of.call)? },
+        ClientCommand::DropParty(of) => {
+            AgentCommand::DropParty { call: id(&of.call)?, leg: LegNumber(of.leg) }
+        }
+        ClientCommand::Transfer(of) => {
+            AgentCommand::Transfer { call: id(&of.call)?, to: of.to.as_deref().map(text) }
+        }
+        ClientCommand::Dispose(said) => AgentCommand::Dispose {
             call: id(&said.call)?,
             disposition: text(&said.disposition),
             note: said.note.as_deref().map(text),
         },
-        Do::EndWrapUp(_) => Order::EndWrapUp,
-        Do::ExtendWrapUp(by) => Order::ExtendWrapUp { seconds: by.seconds },
-        Do::UsePhone(of) => {
-            Order::UsePhone { phone: of.phone.as_deref().map(AgentId::parse).transpose()? }
+        ClientCommand::EndWrapUp(_) => AgentCommand::EndWrapUp,
+        ClientCommand::ExtendWrapUp(by) => AgentCommand::ExtendWrapUp { seconds: by.seconds },
+        ClientCommand::UsePhone(of) => {
+            AgentCommand::UsePhone { phone: of.phone.as_deref().map(AgentId::parse).transpose()? }
         }
-        Do::SignOut(_) => match supervised(who, effect) {
-            Some(of) => Order::ForceLogOut { of: AgentId::parse(of)? },
-            None => Order::SignOut { session: session_of(api, who.agent_id()).await? },
+        ClientCommand::SignOut(_) => match supervised(who, effect) {
+            Some(of) => AgentCommand::ForceLogOut { of: AgentId::parse(of)? },
+            None => AgentCommand::SignOut { session: session_of(api, who.agent_id()).await? },
         },
-        Do::Mute(of) => Order::Mute { call: id(&of.call)?, muted: true },
-        Do::Unmute(of) => Order::Mute { call: id(&of.call)?, muted: false },
-        Do::SendKeys(of) => Order::SendKeys { call: id(&of.call)?, keys: text(&of.keys) },
-        Do::PauseRecording(of) => Order::PauseRecording { call: id(&of.call)?, paused: true },
-        Do::ResumeRecording(of) => Order::PauseRecording { call: id(&of.call)?, paused: false },
-        Do::Deflect(of) => Order::Deflect { call: id(&of.call)?, to: text(&of.to) },
-        Do::LeaveNote(of) => Order::LeaveNote { call: id(&of.call)?, note: text(&of.note) },
-        Do::Park(of) => Order::Park { call: id(&of.call)? },
-        Do::PickUp(of) => Order::PickUp { slot: of.slot },
-        Do::HandleMessage(of) => Order::HandleMessage { message: RecordingId(text(&of.message)) },
-        Do::Supervise(of) => {
-            Order::Supervise { of: AgentId::parse(&of.agent)?, mode: of.mode.into() }
+        ClientCommand::Mute(of) => AgentCommand::Mute { call: id(&of.call)?, muted: true },
+        ClientCommand::Unmute(of) => AgentCommand::Mute { call: id(&of.call)?, muted: false },
+        ClientCommand::SendKeys(of) => {
+            AgentCommand::SendKeys { call: id(&of.call)?, keys: text(&of.keys) }
         }
-        Do::TakeOver(of) => Order::TakeOver { of: AgentId::parse(&of.agent)? },
-        Do::EndCall(of) => Order::EndCall { call: id(&of.call)? },
-        Do::Prioritise(of) => Order::Prioritise { call: id(&of.call)?, priority: of.priority },
-        Do::MoveToQueue(of) => {
-            Order::MoveToQueue { call: id(&of.call)?, queue: QueueId::parse(&of.queue)? }
+        ClientCommand::PauseRecording(of) => {
+            AgentCommand::PauseRecording { call: id(&of.call)?, paused: true }
         }
-        Do::Play(_) | Do::Collect(_) | Do::Enqueue(_) | Do::Set(_) | Do::Continue(_) => {
+        ClientCommand::ResumeRecording(of) => {
+            AgentCommand::PauseRecording { call: id(&of.call)?, paused: false }
+        }
+        ClientCommand::Deflect(of) => {
+            AgentCommand::Deflect { call: id(&of.call)?, to: text(&of.to) }
+        }
+        ClientCommand::LeaveNote(of) => {
+            AgentCommand::LeaveNote { call: id(&of.call)?, note: text(&of.note) }
+        }
+        ClientCommand::Park(of) => AgentCommand::Park { call: id(&of.call)? },
+        ClientCommand::PickUp(of) => AgentCommand::PickUp { slot: of.slot },
+        ClientCommand::HandleMessage(of) => {
+            AgentCommand::HandleMessage { message: RecordingId(text(&of.message)) }
+        }
+        ClientCommand::Supervise(of) => {
+            AgentCommand::Supervise { of: AgentId::parse(&of.agent)?, mode: of.mode.into() }
+        }
+        ClientCommand::TakeOver(of) => AgentCommand::TakeOver { of: AgentId::parse(&of.agent)? },
+        ClientCommand::EndCall(of) => AgentCommand::EndCall { call: id(&of.call)? },
+        ClientCommand::Prioritise(of) => {
+            AgentCommand::Prioritise { call: id(&of.call)?, priority: of.priority }
+        }
+        ClientCommand::MoveToQueue(of) => {
+            AgentCommand::MoveToQueue { call: id(&of.call)?, queue: QueueId::parse(&of.queue)? }
+        }
+        ClientCommand::Play(_)
+        | ClientCommand::Collect(_)
+        | ClientCommand::Enqueue(_)
+        | ClientCommand::Set(_)
+        | ClientCommand::Continue(_) => {
             let message = "only a program of a service gives this instruction";
             let error = ErrorBody::new(ErrorCode::WrongRole, message);
             return Err(error.between(word(&who.role), word(&Role::Service)));
@@ -202,15 +234,15 @@ fn is_checked_by_center(who: &Claims, center: &Center) -> bool {
 }
 
 /// Checks every command that can touch somebody else's work.
-async fn authorize(api: &Api, who: &Claims, effect: &Do) -> Result<(), ErrorBody> {
+async fn authorize(api: &Api, who: &Claims, effect: &ClientCommand) -> Result<(), ErrorBody> {
     if let Some(target) = supervised(who, effect) {
         require(who, Role::Supervisor)?;
         return require_in_scope(api, who, target).await;
     }
-    if let Do::LeaveNote(of) = effect {
+    if let ClientCommand::LeaveNote(of) = effect {
         return require_in_scope(api, who, &of.call).await;
     }
-    let Do::HandleMessage(of) = effect else { return Ok(()) };
+    let ClientCommand::HandleMessage(of) = effect else { return Ok(()) };
     // Voicemail is listed in the area of calls, and handled in that of the phone.
     let who = Claims { role: who.role.max(who.in_area("calls").role), ..who.clone() };
     let Some(queues) = heard_by(api, &who).await? else { return Ok(()) };
@@ -230,28 +262,32 @@ tandem_protocol::errors! {
 }
 
 /// One's own state, or for supervisors another's.
-fn set_state(who: &Claims, effect: &Do, state: WantedState) -> Result<Order, ErrorBody> {
+fn set_state(
+    who: &Claims,
+    effect: &ClientCommand,
+    state: WantedState,
+) -> Result<AgentCommand, ErrorBody> {
     Ok(match supervised(who, effect) {
-        Some(of) => Order::ForceState { of: AgentId::parse(of)?, state },
-        None => Order::SetState { state },
+        Some(of) => AgentCommand::ForceState { of: AgentId::parse(of)?, state },
+        None => AgentCommand::SetState { state },
     })
 }
 
 /// The agent or call that a wish is about, if it is for supervisors only. The centre checks whom
 /// they supervise.
 #[expect(clippy::wildcard_enum_match_arm, reason = "the others are about one's own calls")]
-fn supervised<'a>(who: &Claims, effect: &'a Do) -> Option<&'a str> {
+fn supervised<'a>(who: &Claims, effect: &'a ClientCommand) -> Option<&'a str> {
     match effect {
-        Do::Ready(Whom { agent })
-        | Do::SignOut(Whom { agent })
-        | Do::NotReady(NotReady { agent, .. }) => {
+        ClientCommand::Ready(Whom { agent })
+        | ClientCommand::SignOut(Whom { agent })
+        | ClientCommand::NotReady(NotReady { agent, .. }) => {
             agent.as_deref().filter(|agent| *agent != who.agent)
         }
-        Do::Supervise(of) => Some(&of.agent),
-        Do::TakeOver(of) => Some(&of.agent),
-        Do::Prioritise(of) => Some(&of.call),
-        Do::MoveToQueue(of) => Some(&of.call),
-        Do::EndCall(of) => Some(&of.call),
+        ClientCommand::Supervise(of) => Some(&of.agent),
+        ClientCommand::TakeOver(of) => Some(&of.agent),
+        ClientCommand::Prioritise(of) => Some(&of.call),
+        ClientCommand::MoveToQueue(of) => Some(&of.call),
+        ClientCommand::EndCall(of) => Some(&of.call),
         _ => None,
     }
 }
@@ -259,7 +295,7 @@ fn supervised<'a>(who: &Claims, effect: &'a Do) -> Option<&'a str> {
 /// What supervisors do to others, and what is tried by those who may not, stands in the log.
 fn log_supervision(
     who: &Claims,
-    effect: &Do,
+    effect: &ClientCommand,
     id: &str,
     result: Result<(Index, Reply), &ErrorBody>,
 ) {

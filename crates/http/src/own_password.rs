@@ -7,7 +7,7 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::directory::PasswordHash;
-use tandem_center::{AgentId, Order, PasswordChange};
+use tandem_center::{AgentCommand, AgentId, PasswordChange};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::config::types::Secret;
 use tandem_settings::password_rule::{PASSWORD_CHARS_MIN, Weakness, weakness};
@@ -62,8 +62,11 @@ pub async fn replace_password(
 ) -> Result<(), ErrorBody> {
     let id = format!("password-{}", api.backend.new_session());
     let command = command_id(api, &id, None).await?;
-    submit_patiently(api, Order::ChangePassword { change: Box::new(change) }.by(agent, command))
-        .await?;
+    submit_patiently(
+        api,
+        AgentCommand::ChangePassword { change: Box::new(change) }.by(agent, command),
+    )
+    .await?;
     Ok(())
 }
 

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_center::{AgentId, Command, Order, SessionId};
+use tandem_center::{AgentCommand, AgentId, Command, SessionId};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::error::{SubmitError, Unavailable};
 use tandem_protocol::token::Claims;
@@ -41,7 +41,7 @@ pub(super) async fn sign_in(
     }
     let session = api.backend.new_session();
     let command = command_id(api, &format!("sign-in-{session}"), None).await?;
-    submit_patiently(api, Order::SignIn { session, node }.by(agent, command)).await?;
+    submit_patiently(api, AgentCommand::SignIn { session, node }.by(agent, command)).await?;
     Ok((session, false))
 }
 

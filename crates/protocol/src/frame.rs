@@ -12,12 +12,12 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use tandem_center::Reply;
 
+pub use super::client_command::*;
 use super::error::{ErrorBody, ErrorCode};
 use super::happened::EventView;
 use super::instructions::WhatNext;
 use super::subscription::Subscription;
 use super::view::{Agent, CallView, QueueView};
-pub use super::wishes::*;
 use super::words::SessionEnded;
 use crate::alarm::Alarm;
 
@@ -85,7 +85,7 @@ pub struct CommandFrame {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<u64>,
     /// What to do.
-    pub command: Do,
+    pub command: ClientCommand,
 }
 
 /// A frame to a client.
@@ -308,7 +308,7 @@ impl From<SessionEnded> for CloseReason {
 static CLIENT_FRAMES: LazyLock<Vec<String>> = LazyLock::new(|| names::<ClientFrame>("type"));
 
 /// What commands can say in `do`.
-static COMMANDS: LazyLock<Vec<String>> = LazyLock::new(|| names::<Do>("do"));
+static COMMANDS: LazyLock<Vec<String>> = LazyLock::new(|| names::<ClientCommand>("do"));
 
 /// What the variants of an enum have under their tag.
 fn names<T: JsonSchema>(tag: &str) -> Vec<String> {
@@ -384,12 +384,12 @@ mod tests {
     #[test]
     fn a_command_is_read() {
         let text = r#"{"type":"command","id":"7","command":{"do":"dial","to":"9123"}}"#;
-        let command = Do::Dial(To { to: "9123".into() });
+        let command = ClientCommand::Dial(To { to: "9123".into() });
         let frame = ClientFrame::Command(CommandFrame { id: "7".into(), after: None, command });
         assert_eq!(read_client_frame(text), Ok(frame.clone()));
         assert_eq!(serde_json::to_string(&frame).unwrap(), text);
         let ready = r#"{"type":"command","id":"8","command":{"do":"ready"}}"#;
-        let command = Do::Ready(Whom::default());
+        let command = ClientCommand::Ready(Whom::default());
         let frame = ClientFrame::Command(CommandFrame { id: "8".into(), after: None, command });
         assert_eq!(read_client_frame(ready), Ok(frame));
     }

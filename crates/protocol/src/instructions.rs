@@ -11,10 +11,10 @@ use tandem_center::flow::{self, IvrResult};
 use tandem_center::service::{Ended, Instruct, Instruction, Question};
 use tandem_center::{CallId, Center, Command, CommandId, Happened, Millis, QueueId, ServiceId};
 
+use super::client_command::{ClientCommand, Left, OfCall};
 use super::error::{ErrorBody, ErrorCode};
 use super::token::Claims;
 use super::view::ScreenPop;
-use super::wishes::{Do, Left, OfCall};
 
 /// What a caller hears: exactly one of `text`, `spell` and `file`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -187,35 +187,39 @@ impl InstructionResult {
 }
 
 /// The command that a wish of a program stands for.
-pub fn command(who: &Claims, wish: &Do, command: CommandId) -> Result<Command, ErrorBody> {
+pub fn command(
+    who: &Claims,
+    wish: &ClientCommand,
+    command: CommandId,
+) -> Result<Command, ErrorBody> {
     let (call, instruction) = instruction(wish)?;
     let (service, call) = (who.service_id(), CallId::parse(call)?);
     Ok(Command::Instruct(Box::new(Instruct { service, call, instruction, command })))
 }
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "what is not named is refused")]
-fn instruction(wish: &Do) -> Result<(&str, Instruction), ErrorBody> {
+fn instruction(wish: &ClientCommand) -> Result<(&str, Instruction), ErrorBody> {
     Ok(match wish {
-        Do::Play(Play { call, prompts, barge_in }) => {
+        ClientCommand::Play(Play { call, prompts, barge_in }) => {
             let (prompts, barge_in) = (said(prompts)?, barge_in.unwrap_or(true));
             (call.as_str(), Instruction::Play { prompts, barge_in })
         }
-        Do::Collect(collect) => {
+        ClientCommand::Collect(collect) => {
             (collect.call.as_str(), Instruction::Collect(Box::new(question(collect)?)))
         }
-        Do::Enqueue(Enqueue { call, queue, priority, data }) => {
+        ClientCommand::Enqueue(Enqueue { call, queue, priority, data }) => {
             let (queue, priority) = (QueueId::parse(queue)?, priority.unwrap_or(0));
             (call.as_str(), Instruction::Enqueue { queue, priority, data: data.clone() })
         }
-        Do::Set(SetVariables { call, variables }) => {
+        ClientCommand::Set(SetVariables { call, variables }) => {
             (call.as_str(), Instruction::Set { variables: variables.clone() })
         }
-        Do::Transfer(Left { call, to: Some(to) }) => {
+        ClientCommand::Transfer(Left { call, to: Some(to) }) => {
             (call.as_str(), Instruction::Transfer { number: to.as_str().into() })
         }
-        Do::Continue(OfCall { call }) => (call.as_str(), Instruction::Continue),
-        Do::HangUp(OfCall { call }) => (call.as_str(), Instruction::HangUp),
-        Do::Transfer(Left { to: None, .. }) => {
+        ClientCommand::Continue(OfCall { call }) => (call.as_str(), Instruction::Continue),
+        ClientCommand::HangUp(OfCall { call }) => (call.as_str(), Instruction::HangUp),
+        ClientCommand::Transfer(Left { to: None, .. }) => {
             return Err(ErrorBody::new(ErrorCode::BadRequest, "a service transfers `to` a number"));
         }
         _ => {
@@ -261,7 +265,7 @@ mod tests {
 
     #[test]
     fn a_question_is_read_with_its_defaults() {
-        let read = |text: &str| serde_json::from_str::<Do>(text).unwrap();
+        let read = |text: &str| serde_json::from_str::<ClientCommand>(text).unwrap();
         let wish = read(r#"{"do":"collect","call":"1","digits_max":4,"prompts":[{"text":"?"}]}"#);
         let (call, Instruction::Collect(question)) = instruction(&wish).unwrap() else { panic!() };
         assert_eq!((call, question.terminator, question.first_ms), ("1", Some('#'), 5_000));

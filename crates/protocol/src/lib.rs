@@ -6,6 +6,7 @@
 //! to, and never changed. Asks no node and answers nobody.
 
 pub mod alarm;
+mod client_command;
 pub mod customer;
 pub mod dial_failure;
 pub mod error;
@@ -17,5 +18,4 @@ mod rejections;
 pub mod subscription;
 pub mod token;
 pub mod view;
-mod wishes;
 pub mod words;

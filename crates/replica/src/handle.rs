@@ -11,7 +11,7 @@ use tandem_protocol::metrics::Metrics;
 use super::inputs::{Haste, InputSender, Queued};
 use super::machine::Machine;
 use super::presence::{Lease, Present};
-use super::records::{Fault, Order, RecordsHandle};
+use super::records::{Fault, RecordsHandle, RecordsRequest};
 use std::future::Future;
 use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicUsize, Ordering};
@@ -91,7 +91,7 @@ pub(super) enum Input<M: Machine> {
     /// Somebody waits for the records to have this.
     Awaited(Index),
     /// A comparison or a repair of the records needs this.
-    Records(Order),
+    Records(RecordsRequest),
     /// End the thread.
     Stop,
 }

@@ -50,7 +50,7 @@ use links::Links;
 use links::common::{Common, Inbox};
 use pending::Pending;
 use presence::Present;
-use records::{Checks, Order, Writer};
+use records::{Checks, RecordsRequest, Writer};
 use start::{Recovered, recover};
 use state::State;
 use std::net::{SocketAddr, TcpListener};
@@ -95,7 +95,8 @@ impl Replica {
         let (recorded, written) = watch::channel(records.as_ref().map_or(0, Records::applied));
         let source = records.as_ref().map(|_| Arc::new(Source::new(&store.records())));
         let orders = Arc::clone(&sender);
-        let orders = Box::new(move |order: Order| drop(orders.try_send(Input::Records(order))));
+        let orders =
+            Box::new(move |order: RecordsRequest| drop(orders.try_send(Input::Records(order))));
         let checks = Checks::new(&config, &store, records.as_ref().zip(source.as_ref()), orders);
         let shared = Arc::new(Shared {
             inputs: sender,

@@ -62,7 +62,7 @@ pub struct RecordsHandle {
 }
 
 /// What a comparison or a repair needs from the Raft thread.
-pub(crate) enum Order {
+pub(crate) enum RecordsRequest {
     /// Append an entry that changes nothing. The nodes compare their rows at its index.
     Marker(ProposalId),
     /// Pass this to the background writer.
@@ -70,7 +70,7 @@ pub(crate) enum Order {
 }
 
 /// Hands an order to the Raft thread, or drops it if that is overloaded.
-type Orders = Box<dyn Fn(Order) + Send + Sync>;
+type Orders = Box<dyn Fn(RecordsRequest) + Send + Sync>;
 
 /// What the threads share about the records.
 pub(crate) struct Checks {
@@ -238,18 +238,18 @@ pub(crate) fn is_marker(proposal: ProposalId) -> bool {
 }
 
 impl<M: Machine> RaftThread<M> {
-    pub(crate) fn handle_order(&mut self, order: Order) {
+    pub(crate) fn handle_order(&mut self, order: RecordsRequest) {
         match order {
             // The round is skipped then.
-            Order::Marker(_) if self.waits_for_clocks() || self.state.disk_full => (),
-            Order::Marker(id) => {
+            RecordsRequest::Marker(_) if self.waits_for_clocks() || self.state.disk_full => (),
+            RecordsRequest::Marker(id) => {
                 let machine = self.shared.machine.read().unwrap_or_else(PoisonError::into_inner);
                 let command = machine.tick_command();
                 drop(machine);
                 let now = self.now();
                 let _skipped = self.driver.propose(now, id, command);
             }
-            Order::Repair(step) => self.background.give(Job::Repair(step)),
+            RecordsRequest::Repair(step) => self.background.give(Job::Repair(step)),
         }
     }
 

@@ -96,7 +96,7 @@ impl Batch {
     }
 }
 
-enum Order {
+enum RecorderCommand {
     Join { tap: Tap, at: Instant },
     Write { tap: Tap, batch: Batch },
     Leave { tap: Tap },
@@ -106,7 +106,7 @@ enum Order {
 /// finished the files.
 #[derive(Clone, Debug)]
 pub(super) struct Recorder {
-    orders: Sender<Order>,
+    orders: Sender<RecorderCommand>,
     /// Batches in the queue. The other orders are as few as the ports.
     waiting: Arc<AtomicUsize>,
 }
@@ -137,7 +137,7 @@ impl Recorder {
     }
 
     pub(super) fn join(&self, tap: &Tap, at: Instant) {
-        self.order(Order::Join { tap: tap.clone(), at });
+        self.order(RecorderCommand::Join { tap: tap.clone(), at });
     }
 
     pub(super) fn write(&self, tap: &Tap, batch: Batch) {
@@ -146,14 +146,14 @@ impl Recorder {
             tracing::warn!(batches = BATCHES_MAX, "the disk is too slow: recordings have gaps");
             return;
         }
-        self.order(Order::Write { tap: tap.clone(), batch });
+        self.order(RecorderCommand::Write { tap: tap.clone(), batch });
     }
 
     pub(super) fn leave(&self, tap: &Tap) {
-        self.order(Order::Leave { tap: tap.clone() });
+        self.order(RecorderCommand::Leave { tap: tap.clone() });
     }
 
-    fn order(&self, order: Order) {
+    fn order(&self, order: RecorderCommand) {
         // The thread ends after the last handle; until then somebody receives.
         let _ = self.orders.send(order);
     }
@@ -203,7 +203,7 @@ struct Part {
 }
 
 impl Writer {
-    fn run(&mut self, queue: &Receiver<Order>) {
+    fn run(&mut self, queue: &Receiver<RecorderCommand>) {
         let mut round = Instant::now() + PERIOD;
         loop {
             if !self.directory.holds() {
@@ -216,12 +216,12 @@ impl Writer {
                 continue;
             }
             match queue.recv_timeout(round - now) {
-                Ok(Order::Join { tap, at }) => self.join(tap, at),
-                Ok(Order::Write { tap, batch }) => {
+                Ok(RecorderCommand::Join { tap, at }) => self.join(tap, at),
+                Ok(RecorderCommand::Write { tap, batch }) => {
                     self.waiting.fetch_sub(1, Ordering::Relaxed);
                     self.write(&tap, &batch);
                 }
-                Ok(Order::Leave { tap }) => self.leave(&tap),
+                Ok(RecorderCommand::Leave { tap }) => self.leave(&tap),
                 Err(RecvTimeoutError::Timeout) => (),
                 Err(RecvTimeoutError::Disconnected) => break,
             }

@@ -10,7 +10,7 @@ use crate::{AgentId, CallId, Cause, Center, LegNumber, Rejected, Reply};
 
 impl Center {
     /// One of the others has to leave a conference. Two who talk end their call instead, and who is
-    /// only asked is let go by [`crate::Order::Reconnect`].
+    /// only asked is let go by [`crate::AgentCommand::Reconnect`].
     pub(super) fn drop_party(
         &mut self,
         turn: &mut Turn,

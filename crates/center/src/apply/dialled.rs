@@ -9,7 +9,7 @@ use crate::numbering::dial_string;
 use crate::service::Instruction;
 use crate::timeline::What;
 use crate::turn::Turn;
-use crate::{CallId, Center, Command, LegNumber, Order, Seen};
+use crate::{AgentCommand, CallId, Center, Command, LegNumber, Seen};
 
 impl Center {
     /// Where a number leads that a desk, a flow or a service dials, or that is called back.
@@ -115,10 +115,10 @@ impl Center {
             }
             Command::Desk {
                 order:
-                    Order::Dial { to, .. }
-                    | Order::Consult { to, .. }
-                    | Order::Deflect { to, .. }
-                    | Order::Transfer { to: Some(to), .. },
+                    AgentCommand::Dial { to, .. }
+                    | AgentCommand::Consult { to, .. }
+                    | AgentCommand::Deflect { to, .. }
+                    | AgentCommand::Transfer { to: Some(to), .. },
                 ..
             }
             | Command::Report { seen: Seen::Referred { to, .. }, .. } => dialled(to),

@@ -3,8 +3,8 @@
 use super::{desk, nodes};
 use crate::turn::Turn;
 use crate::{
-    AgentId, CallId, Center, Command, InviteFailure, Millis, Order, Registration, Rejected, Reply,
-    Seen,
+    AgentCommand, AgentId, CallId, Center, Command, InviteFailure, Millis, Registration, Rejected,
+    Reply, Seen,
 };
 
 impl Center {
@@ -75,50 +75,54 @@ impl Center {
         &mut self,
         turn: &mut Turn,
         agent: AgentId,
-        order: Order,
+        order: AgentCommand,
     ) -> Result<Reply, Rejected> {
         match order {
-            Order::SignIn { session, node } => self.sign_in(turn, &agent, session, node),
-            Order::SignOut { session } => self.sign_out(turn, &agent, session),
-            Order::SetState { state } => self.set_state(turn, &agent, state),
-            Order::UsePhone { phone } => self.use_phone(turn, &agent, phone),
-            Order::ChangePassword { change } => self.change_password(turn, agent, *change),
-            Order::AcceptOffer { call } => self.accept_offer(turn, &agent, call),
-            Order::DeclineOffer { call } => self.decline_offer(turn, &agent, call),
-            Order::Deflect { call, to } => self.deflect(turn, &agent, call, to),
-            Order::Dial { call, salt, to, owner } => {
+            AgentCommand::SignIn { session, node } => self.sign_in(turn, &agent, session, node),
+            AgentCommand::SignOut { session } => self.sign_out(turn, &agent, session),
+            AgentCommand::SetState { state } => self.set_state(turn, &agent, state),
+            AgentCommand::UsePhone { phone } => self.use_phone(turn, &agent, phone),
+            AgentCommand::ChangePassword { change } => self.change_password(turn, agent, *change),
+            AgentCommand::AcceptOffer { call } => self.accept_offer(turn, &agent, call),
+            AgentCommand::DeclineOffer { call } => self.decline_offer(turn, &agent, call),
+            AgentCommand::Deflect { call, to } => self.deflect(turn, &agent, call, to),
+            AgentCommand::Dial { call, salt, to, owner } => {
                 self.dial(turn, agent, (call, salt, owner), to)
             }
-            Order::PickUp { slot } => self.pick_up(turn, &agent, slot),
-            Order::Hold { call } => self.hold(turn, &agent, call),
-            Order::Retrieve { call } => self.retrieve(turn, &agent, call),
-            Order::HangUp { call } => self.hang_up(turn, &agent, call),
-            Order::Mute { call, muted } => self.mute(turn, &agent, call, muted),
-            Order::SendKeys { call, keys } => self.send_keys(turn, &agent, call, keys),
-            Order::PauseRecording { call, paused } => {
+            AgentCommand::PickUp { slot } => self.pick_up(turn, &agent, slot),
+            AgentCommand::Hold { call } => self.hold(turn, &agent, call),
+            AgentCommand::Retrieve { call } => self.retrieve(turn, &agent, call),
+            AgentCommand::HangUp { call } => self.hang_up(turn, &agent, call),
+            AgentCommand::Mute { call, muted } => self.mute(turn, &agent, call, muted),
+            AgentCommand::SendKeys { call, keys } => self.send_keys(turn, &agent, call, keys),
+            AgentCommand::PauseRecording { call, paused } => {
                 self.pause_recording(turn, &agent, call, paused)
             }
-            Order::Consult { call, to } => self.consult(turn, &agent, call, to),
-            Order::Alternate { call } => self.alternate(turn, &agent, call),
-            Order::Reconnect { call } => self.reconnect(turn, &agent, call),
-            Order::Conference { call } => self.conference(turn, &agent, call),
-            Order::DropParty { call, leg } => self.drop_party(turn, (&agent, call), leg),
-            Order::Transfer { call, to } => self.transfer(turn, &agent, call, to),
-            Order::LeaveNote { call, note } => self.leave_note(turn, &agent, call, &note),
-            Order::Park { call } => self.park(turn, &agent, call),
-            Order::Dispose { call, disposition, note } => {
+            AgentCommand::Consult { call, to } => self.consult(turn, &agent, call, to),
+            AgentCommand::Alternate { call } => self.alternate(turn, &agent, call),
+            AgentCommand::Reconnect { call } => self.reconnect(turn, &agent, call),
+            AgentCommand::Conference { call } => self.conference(turn, &agent, call),
+            AgentCommand::DropParty { call, leg } => self.drop_party(turn, (&agent, call), leg),
+            AgentCommand::Transfer { call, to } => self.transfer(turn, &agent, call, to),
+            AgentCommand::LeaveNote { call, note } => self.leave_note(turn, &agent, call, &note),
+            AgentCommand::Park { call } => self.park(turn, &agent, call),
+            AgentCommand::Dispose { call, disposition, note } => {
                 self.dispose(turn, desk::Words { agent, call, disposition, note })
             }
-            Order::EndWrapUp => self.end_wrap_up(turn, &agent),
-            Order::ExtendWrapUp { seconds } => self.extend_wrap_up(turn, &agent, seconds),
-            Order::HandleMessage { message } => self.handle_message(turn, agent, message),
-            Order::Supervise { of, mode } => self.supervise(turn, &agent, &of, mode),
-            Order::TakeOver { of } => self.take_over(turn, &agent, &of),
-            Order::ForceState { of, state } => self.force_state(turn, &agent, &of, state),
-            Order::ForceLogOut { of } => self.force_log_out(turn, &agent, &of),
-            Order::Prioritise { call, priority } => self.prioritise(turn, &agent, call, priority),
-            Order::MoveToQueue { call, queue } => self.move_to_queue(turn, &agent, call, &queue),
-            Order::EndCall { call } => self.end_by_hand(turn, &agent, call),
+            AgentCommand::EndWrapUp => self.end_wrap_up(turn, &agent),
+            AgentCommand::ExtendWrapUp { seconds } => self.extend_wrap_up(turn, &agent, seconds),
+            AgentCommand::HandleMessage { message } => self.handle_message(turn, agent, message),
+            AgentCommand::Supervise { of, mode } => self.supervise(turn, &agent, &of, mode),
+            AgentCommand::TakeOver { of } => self.take_over(turn, &agent, &of),
+            AgentCommand::ForceState { of, state } => self.force_state(turn, &agent, &of, state),
+            AgentCommand::ForceLogOut { of } => self.force_log_out(turn, &agent, &of),
+            AgentCommand::Prioritise { call, priority } => {
+                self.prioritise(turn, &agent, call, priority)
+            }
+            AgentCommand::MoveToQueue { call, queue } => {
+                self.move_to_queue(turn, &agent, call, &queue)
+            }
+            AgentCommand::EndCall { call } => self.end_by_hand(turn, &agent, call),
         }
     }
 

@@ -67,7 +67,7 @@ mod tests {
     use super::*;
     use crate::apply::registrations::tests::agent_config;
     use crate::ids::CommandId;
-    use crate::{Command, Directory, Millis, Order};
+    use crate::{AgentCommand, Command, Directory, Millis};
 
     fn configured(center: &mut Center, password: &str) {
         let config = crate::directory::AgentConfig { password: hash(password), ..agent_config() };
@@ -81,7 +81,7 @@ mod tests {
         let index = center.index() + 1;
         let command = CommandId::parse(&format!("change-{index}")).unwrap();
         let change = Box::new(PasswordChange { from: hash(from), to: hash(to) });
-        let command = Order::ChangePassword { change }.by(ana(), command);
+        let command = AgentCommand::ChangePassword { change }.by(ana(), command);
         center.apply(index, Millis(index), command).map(|outcome| outcome.reply)
     }
 

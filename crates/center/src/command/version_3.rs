@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use super::{Arrived, Command, Order, Seen, WantedState, entries_3};
+use super::{AgentCommand, Arrived, Command, Seen, WantedState, entries_3};
 use crate::directory::Role;
 use crate::flow::IvrResult;
 use crate::publication::Publication;
@@ -62,7 +62,7 @@ macro_rules! table {
     ) => {
         fn write_plain(command: &Command) -> Option<Vec<u8>> {
             match command {
-                $(Command::Desk { agent, id, order: Order::$order { $($of),* } } => {
+                $(Command::Desk { agent, id, order: AgentCommand::$order { $($of),* } } => {
                     numbered($o, (agent, $($of,)* id))
                 })*
                 $(Command::Report { call, seen: Seen::$seen { $($sf),* }, .. } => {
@@ -79,7 +79,7 @@ macro_rules! table {
             let (number, fields) = bytes.split_first().ok_or("no command")?;
             match number {
                 $($o => whole::<(AgentId, $($ot,)* CommandId)>(fields)
-                    .map(|(agent, $($of,)* id)| Order::$order { $($of),* }.by(agent, id)),)*
+                    .map(|(agent, $($of,)* id)| AgentCommand::$order { $($of),* }.by(agent, id)),)*
                 $($s => whole::<(CallId, $($st),*)>(fields)
                     .map(|(call, $($sf),*)| Seen::$seen { $($sf),* }.of(call)),)*
                 $($p => whole::<($($pt,)*)>(fields).map(|($($pf,)*)| Command::$plain { $($pf),* }),)*

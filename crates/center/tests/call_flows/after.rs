@@ -3,9 +3,9 @@
 use tandem_center::flow::{Action, BEEP_MS, IvrResult};
 use tandem_center::record::{Handled, Message, Score, SegmentKind};
 use tandem_center::{
-    Audience, CallId, CallResult, Cause, Command, Directory, Happened, Hears, LegWant,
-    MESSAGES_OF_QUEUE_MAX, NodeId, Order, Party, Record, RecordingId, Rejected, Reply, Route, Seen,
-    Side,
+    AgentCommand, Audience, CallId, CallResult, Cause, Command, Directory, Happened, Hears,
+    LegWant, MESSAGES_OF_QUEUE_MAX, NodeId, Party, Record, RecordingId, Rejected, Reply, Route,
+    Seen, Side,
 };
 
 use crate::script::{NODE, Script, agent, directory, leg, queue};
@@ -181,7 +181,7 @@ fn a_supervisor_in_the_conversation_is_let_go_with_the_agent() {
     let call = script.talks_with("ana");
     let (mode, command) = (tandem_center::SupervisionMode::Listen, script.next_command());
     let (by, of) = (agent("bob"), agent("ana"));
-    script.gives(Order::Supervise { of, mode }.by(by, command));
+    script.gives(AgentCommand::Supervise { of, mode }.by(by, command));
     script.answers(call, 2);
     script.hangs_up("ana", call).unwrap();
     assert!(script.call(call).act().is_some());
@@ -303,7 +303,8 @@ fn an_agent_of_the_queue_deals_with_a_message_and_every_desk_is_told() {
     assert_eq!(left.audience, Audience::Everybody);
 
     let of = |script: &mut Script, name: &str, message: &RecordingId| {
-        Order::HandleMessage { message: message.clone() }.by(agent(name), script.next_command())
+        AgentCommand::HandleMessage { message: message.clone() }
+            .by(agent(name), script.next_command())
     };
     let foreign = of(&mut script, "bot", &id);
     assert!(matches!(script.tries(foreign), Err(Rejected::NotYourMessage { .. })));

@@ -1,7 +1,9 @@
 //! Sessions are leases: agents sign in and out, desks vanish and come back.
 
 use tandem_center::event::SessionEnd;
-use tandem_center::{Command, Happened, NodeId, Order, Rejected, Reply, SessionId, WantedState};
+use tandem_center::{
+    AgentCommand, Command, Happened, NodeId, Rejected, Reply, SessionId, WantedState,
+};
 
 use crate::script::{NODE, Script, agent, directory, not_ready};
 
@@ -29,7 +31,7 @@ fn who_is_not_signed_in_cannot_become_ready() {
     let mut script = Script::new();
     let command = script.next_command();
     let state = WantedState::Ready;
-    let rejected = script.tries(Order::SetState { state }.by(agent("ana"), command));
+    let rejected = script.tries(AgentCommand::SetState { state }.by(agent("ana"), command));
     let needs = "a session";
     let wrong = Rejected::WrongState { agent: agent("ana"), is: "logged out", needs };
     assert_eq!(rejected, Err(wrong));
@@ -43,7 +45,7 @@ fn a_reason_must_be_one_of_the_directory() {
     script.signs_in("ana", 11);
     assert_eq!(script.becomes("ana", not_ready("lunch")), Reply::Done);
     let (state, command) = (not_ready("nap"), script.next_command());
-    let rejected = script.tries(Order::SetState { state }.by(agent("ana"), command));
+    let rejected = script.tries(AgentCommand::SetState { state }.by(agent("ana"), command));
     assert_eq!(rejected, Err(Rejected::NoSuchReason { reason: "nap".into() }));
 }
 
@@ -66,11 +68,11 @@ fn a_session_of_somebody_else_is_not_taken() {
     let mut script = Script::new();
     script.signs_in("ana", 11);
     let command = script.next_command();
-    let sign_in = Order::SignIn { session: DESK, node: NODE }.by(agent("bob"), command);
+    let sign_in = AgentCommand::SignIn { session: DESK, node: NODE }.by(agent("bob"), command);
     let rejected = Rejected::NotYourSession { session: DESK, agent: agent("bob") };
     assert_eq!(script.tries(sign_in), Err(rejected.clone()));
     let command = script.next_command();
-    let sign_out = Order::SignOut { session: DESK }.by(agent("bob"), command);
+    let sign_out = AgentCommand::SignOut { session: DESK }.by(agent("bob"), command);
     assert_eq!(script.tries(sign_out), Err(rejected));
 }
 
@@ -81,7 +83,7 @@ fn signing_out_logs_out_and_returns_an_open_offer() {
     script.becomes("ana", WantedState::Ready);
     let call = script.dials("sales");
     let command = script.next_command();
-    script.gives(Order::SignOut { session: DESK }.by(agent("ana"), command));
+    script.gives(AgentCommand::SignOut { session: DESK }.by(agent("ana"), command));
     assert_eq!((script.state("ana"), script.reason("ana").as_str()), ("logged out", "signed out"));
     assert_eq!(script.offered_to(call), None);
     script.is_ready("bob");
@@ -94,7 +96,7 @@ fn nobody_signs_out_of_a_conversation() {
     let _call = script.talks_with("ana");
     let session = script.agent("ana").session.unwrap();
     let command = script.next_command();
-    let rejected = script.tries(Order::SignOut { session }.by(agent("ana"), command));
+    let rejected = script.tries(AgentCommand::SignOut { session }.by(agent("ana"), command));
     assert!(matches!(rejected, Err(Rejected::WrongState { is: "talking", .. })));
 }
 
@@ -181,6 +183,6 @@ fn an_always_ready_agent_who_signs_out_stays_ready() {
     assert_eq!(script.state("bot"), "ready");
     script.becomes("bot", not_ready("repair"));
     let command = script.next_command();
-    script.gives(Order::SignOut { session: DESK }.by(agent("bot"), command));
+    script.gives(AgentCommand::SignOut { session: DESK }.by(agent("bot"), command));
     assert_eq!(script.state("bot"), "ready");
 }

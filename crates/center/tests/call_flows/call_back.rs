@@ -3,7 +3,7 @@
 use tandem_center::flow::IvrResult;
 use tandem_center::record::SegmentEnd;
 use tandem_center::{
-    CallId, CallResult, Cause, Command, Directory, Happened, Hears, LegWant, NodeId, Order,
+    AgentCommand, CallId, CallResult, Cause, Command, Directory, Happened, Hears, LegWant, NodeId,
     Rejected, Reply, Role, Seen,
 };
 
@@ -281,11 +281,12 @@ fn a_call_back_can_be_moved_and_not_sent_elsewhere() {
     let ticket = script.ticket(call);
     lets_go(&mut script, call);
     let (by, command) = (agent("sue"), script.next_command());
-    script.gives(Order::MoveToQueue { call, queue: queue("other") }.by(by, command));
+    script.gives(AgentCommand::MoveToQueue { call, queue: queue("other") }.by(by, command));
     assert_eq!((script.ticket(call), script.call(call).call_back().is_some()), (ticket, true));
     script.is_ready("sue");
     let (by, command) = (agent("sue"), script.next_command());
-    let deflected = script.tries(Order::Deflect { call, to: "service".into() }.by(by, command));
+    let deflected =
+        script.tries(AgentCommand::Deflect { call, to: "service".into() }.by(by, command));
     assert!(matches!(deflected, Err(Rejected::WrongPhase { .. })), "nobody is on the line");
     // Its queue goes, and there is nowhere else to wait.
     directory.queues.remove(&queue("other"));

@@ -2,7 +2,7 @@
 
 use tandem_center::record::SegmentKind;
 use tandem_center::{
-    CallId, CallResult, Cause, Command, Happened, Hears, LegWant, Order, Rejected, Reply,
+    AgentCommand, CallId, CallResult, Cause, Command, Happened, Hears, LegWant, Rejected, Reply,
 };
 
 use crate::script::{NODE, Script, agent, invited, leg, not_ready, queue};
@@ -10,32 +10,32 @@ use crate::script::{NODE, Script, agent, invited, leg, not_ready, queue};
 impl Script {
     fn mutes(&mut self, name: &str, call: CallId, muted: bool) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::Mute { call, muted }.by(agent(name), command))
+        self.tries(AgentCommand::Mute { call, muted }.by(agent(name), command))
     }
 
     fn presses(&mut self, name: &str, call: CallId, keys: &str) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::SendKeys { call, keys: keys.into() }.by(agent(name), command))
+        self.tries(AgentCommand::SendKeys { call, keys: keys.into() }.by(agent(name), command))
     }
 
     fn pauses(&mut self, name: &str, call: CallId, paused: bool) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::PauseRecording { call, paused }.by(agent(name), command))
+        self.tries(AgentCommand::PauseRecording { call, paused }.by(agent(name), command))
     }
 
     fn deflects(&mut self, name: &str, call: CallId, to: &str) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::Deflect { call, to: to.into() }.by(agent(name), command))
+        self.tries(AgentCommand::Deflect { call, to: to.into() }.by(agent(name), command))
     }
 
     fn parks(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::Park { call }.by(agent(name), command))
+        self.tries(AgentCommand::Park { call }.by(agent(name), command))
     }
 
     fn picks_up(&mut self, name: &str, slot: u16) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::PickUp { slot }.by(agent(name), command))
+        self.tries(AgentCommand::PickUp { slot }.by(agent(name), command))
     }
 }
 
@@ -220,7 +220,7 @@ fn a_note_waits_with_the_call_and_is_on_the_screen_of_the_next_colleague() {
     let call = script.talks_with("ana");
     let mut notes = |name: &str, note: &str| {
         let command = script.next_command();
-        script.tries(Order::LeaveNote { call, note: note.into() }.by(agent(name), command))
+        script.tries(AgentCommand::LeaveNote { call, note: note.into() }.by(agent(name), command))
     };
     assert!(notes("bob", "not his call").is_err());
     let too_long = Rejected::TooLarge { what: "note", size: 1_026, max: 1_024 };

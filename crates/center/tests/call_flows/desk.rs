@@ -1,7 +1,7 @@
 //! What agents do with a conversation: hold, retrieve, hang up, dispose, wrap up.
 
 use tandem_center::{
-    CallResult, Cause, Center, Command, CommandId, Happened, Hears, LegWant, Order, Record,
+    AgentCommand, CallResult, Cause, Center, Command, CommandId, Happened, Hears, LegWant, Record,
     Rejected, Reply, Side, WantedState,
 };
 
@@ -112,7 +112,7 @@ fn a_repeated_command_returns_its_first_result_and_does_nothing() {
     let mut script = Script::new();
     let call = script.talks_with("ana");
     let command = script.next_command();
-    let hold = Order::Hold { call }.by(agent("ana"), command.clone());
+    let hold = AgentCommand::Hold { call }.by(agent("ana"), command.clone());
     assert_eq!(script.gives(hold.clone()), Reply::Done);
     script.retrieves("ana", call).unwrap();
     let hash = script.center.state_hash();
@@ -122,7 +122,7 @@ fn a_repeated_command_returns_its_first_result_and_does_nothing() {
     // Even when the call is long gone.
     script.hangs_up("ana", call).unwrap();
     script.gives(Command::Cleared { calls: vec![call] });
-    let hold = Order::Hold { call }.by(agent("ana"), command);
+    let hold = AgentCommand::Hold { call }.by(agent("ana"), command);
     assert_eq!(script.gives(hold), Reply::Done);
 }
 
@@ -132,7 +132,7 @@ fn only_the_last_results_are_remembered() {
     script.is_ready("ana");
     let command = script.next_command();
     let state = WantedState::Ready;
-    let first = Order::SetState { state }.by(agent("ana"), command);
+    let first = AgentCommand::SetState { state }.by(agent("ana"), command);
     assert_eq!(script.gives(first.clone()), Reply::Already);
     for round in 0..tandem_center::agent::RESULTS_MAX {
         assert_eq!(script.gives(first.clone()), Reply::Already);
@@ -150,7 +150,7 @@ fn a_repetition_that_comes_when_its_first_result_is_forgotten_is_refused() {
     // Read by a node that is frozen then, and given again at another.
     let command = CommandId::new("frozen", script.center.index()).unwrap();
     let state = WantedState::NotReady { reason: "lunch".into() };
-    let frozen = Order::SetState { state }.by(agent("ana"), command);
+    let frozen = AgentCommand::SetState { state }.by(agent("ana"), command);
     assert_eq!(script.gives(frozen.clone()), Reply::Done);
     for _ in 0..tandem_center::agent::RESULTS_MAX {
         script.becomes("ana", WantedState::Ready);
@@ -163,7 +163,10 @@ fn a_repetition_that_comes_when_its_first_result_is_forgotten_is_refused() {
     assert_eq!(script.tries(frozen), late, "also where the state was loaded");
     let state = WantedState::NotReady { reason: "lunch".into() };
     let command = CommandId::new("new", script.center.index()).unwrap();
-    assert_eq!(script.gives(Order::SetState { state }.by(agent("ana"), command)), Reply::Done);
+    assert_eq!(
+        script.gives(AgentCommand::SetState { state }.by(agent("ana"), command)),
+        Reply::Done
+    );
 }
 
 #[test]
@@ -173,7 +176,7 @@ fn what_an_agent_says_of_a_call_becomes_a_record() {
     let dispose = |script: &mut Script, disposition: &str| {
         let (agent, disposition) = (agent("ana"), disposition.into());
         let (note, command) = (Some("two of them".into()), script.next_command());
-        script.tries(Order::Dispose { call, disposition, note }.by(agent, command))
+        script.tries(AgentCommand::Dispose { call, disposition, note }.by(agent, command))
     };
     assert_eq!(dispose(&mut script, "sold"), Ok(Reply::Done));
     let wrong = Rejected::NoSuchDisposition { disposition: "lost".into(), queue: queue("sales") };
@@ -195,10 +198,10 @@ fn wrap_up_ends_early_by_command_or_by_a_state() {
     let call = script.talks_with("ana");
     script.hangs_up("ana", call).unwrap();
     let command = script.next_command();
-    assert_eq!(script.gives(Order::EndWrapUp.by(agent("ana"), command)), Reply::Done);
+    assert_eq!(script.gives(AgentCommand::EndWrapUp.by(agent("ana"), command)), Reply::Done);
     assert_eq!(script.state("ana"), "ready");
     let command = script.next_command();
-    let rejected = script.tries(Order::EndWrapUp.by(agent("ana"), command));
+    let rejected = script.tries(AgentCommand::EndWrapUp.by(agent("ana"), command));
     assert!(matches!(rejected, Err(Rejected::WrongState { is: "ready", needs: "wrap-up", .. })));
 
     let call = script.dials("sales");

@@ -8,7 +8,7 @@ use tandem_center::directory::{
 };
 use tandem_center::event::OfferEnd;
 use tandem_center::{
-    CallId, Cause, Command, Directory, Happened, LegWant, Order, Route, WantedState,
+    AgentCommand, CallId, Cause, Command, Directory, Happened, LegWant, Route, WantedState,
 };
 
 use crate::script::{Script, agent, directory, not_ready, person, queue};
@@ -159,7 +159,7 @@ fn one_of_several_who_ring_deflects_the_call_and_the_others_are_let_go() {
     let call = script.dials("team");
     let command = script.next_command();
     let (by, to) = (agent("ben"), "echo".into());
-    script.gives(Order::Deflect { call, to }.by(by, command));
+    script.gives(AgentCommand::Deflect { call, to }.by(by, command));
     assert_eq!(script.call(call).phase_name(), "in the echo");
     for name in TEAM {
         assert_eq!(script.state(name), "ready", "{name}");

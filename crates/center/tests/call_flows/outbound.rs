@@ -2,8 +2,8 @@
 
 use tandem_center::numbering::Numbering;
 use tandem_center::{
-    Arrived, CallResult, Cause, Center, Command, Direction, Directory, Happened, Hears, LegWant,
-    Order, Rejected, Reply, Role, Route, Side, WantedState,
+    AgentCommand, Arrived, CallResult, Cause, Center, Command, Direction, Directory, Happened,
+    Hears, LegWant, Rejected, Reply, Role, Route, Side, WantedState,
 };
 
 use crate::script::{Script, agent, directory, invited, leg, not_ready};
@@ -68,7 +68,7 @@ fn a_number_that_does_not_answer_frees_the_agent() {
     assert_eq!(script.state("ana"), "in wrap-up", "there is something to note");
     let (disposition, command) = ("not there".into(), script.next_command());
     let agent = agent("ana");
-    let dispose = Order::Dispose { call, disposition, note: None }.by(agent, command);
+    let dispose = AgentCommand::Dispose { call, disposition, note: None }.by(agent, command);
     assert_eq!(script.gives(dispose), Reply::Done);
     script.after_seconds(5);
     assert_eq!(script.reason("ana"), "calling back");

@@ -1,7 +1,7 @@
 //! Agents sit down at phones that are not their own, and are reached there.
 
 use tandem_center::directory::DirectoryError;
-use tandem_center::{Command, Directory, Millis, Order, Rejected, Reply, Wire};
+use tandem_center::{AgentCommand, Command, Directory, Millis, Rejected, Reply, Wire};
 
 use crate::script::{Script, agent, directory, invited};
 
@@ -16,7 +16,7 @@ fn with_desks() -> Directory {
 
 fn sits(script: &mut Script, name: &str, phone: Option<&str>) -> Result<Reply, Rejected> {
     let (phone, command) = (phone.map(agent), script.next_command());
-    script.tries(Order::UsePhone { phone }.by(agent(name), command))
+    script.tries(AgentCommand::UsePhone { phone }.by(agent(name), command))
 }
 
 fn user(script: &Script, phone: &str) -> Option<String> {

@@ -1,6 +1,6 @@
 //! Transfers, deflections and parked calls that come to nothing: the customer stays on the line.
 
-use tandem_center::{CallResult, Happened, Hears, Order, Phase, Reply};
+use tandem_center::{AgentCommand, CallResult, Happened, Hears, Phase, Reply};
 
 use crate::script::{Script, agent, directory, leg, not_ready, queue};
 
@@ -132,7 +132,7 @@ fn a_deflected_caller_whom_nobody_has_answered_keeps_the_place_too() {
     script.is_ready("ana");
     let call = script.dials("sales");
     let (command, to) = (script.next_command(), "service".into());
-    script.gives(Order::Deflect { call, to }.by(agent("ana"), command));
+    script.gives(AgentCommand::Deflect { call, to }.by(agent("ana"), command));
     script.becomes("ana", not_ready("lunch"));
     script.signs_out("ana");
     script.fails(call, 1, 486);

@@ -8,9 +8,9 @@ use tandem_center::directory::{
     AgentConfig, AnswersOn, OutboundRule, PasswordHash, QueueConfig, Role as Duty, TrunkConfig,
 };
 use tandem_center::{
-    Agent, AgentId, AgentState, Arrived, Call, CallId, Cause, Cdr, Center, Command, CommandId,
-    Directory, Happened, Hears, Index, LegNumber, LegWant, Millis, NodeId, Order, Outcome, Party,
-    Phase, QueueId, Record, Rejected, Reply, Route, Seen, SessionId, WantedState, Wire,
+    Agent, AgentCommand, AgentId, AgentState, Arrived, Call, CallId, Cause, Cdr, Center, Command,
+    CommandId, Directory, Happened, Hears, Index, LegNumber, LegWant, Millis, NodeId, Outcome,
+    Party, Phase, QueueId, Record, Rejected, Reply, Route, Seen, SessionId, WantedState, Wire,
 };
 
 /// When every script begins.
@@ -250,12 +250,12 @@ impl Script {
 
     pub(crate) fn signs_in(&mut self, name: &str, session: u64) {
         let (session, command) = (SessionId(session), self.next_command());
-        self.gives(Order::SignIn { session, node: NODE }.by(agent(name), command));
+        self.gives(AgentCommand::SignIn { session, node: NODE }.by(agent(name), command));
     }
 
     pub(crate) fn becomes(&mut self, name: &str, state: WantedState) -> Reply {
         let command = self.next_command();
-        self.gives(Order::SetState { state }.by(agent(name), command))
+        self.gives(AgentCommand::SetState { state }.by(agent(name), command))
     }
 
     /// Signs in and becomes ready.
@@ -268,32 +268,32 @@ impl Script {
     pub(crate) fn signs_out(&mut self, name: &str) {
         let session = self.agent(name).session.expect("signed in");
         let command = self.next_command();
-        self.gives(Order::SignOut { session }.by(agent(name), command));
+        self.gives(AgentCommand::SignOut { session }.by(agent(name), command));
     }
 
     pub(crate) fn accepts(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::AcceptOffer { call }.by(agent(name), command))
+        self.tries(AgentCommand::AcceptOffer { call }.by(agent(name), command))
     }
 
     pub(crate) fn declines(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::DeclineOffer { call }.by(agent(name), command))
+        self.tries(AgentCommand::DeclineOffer { call }.by(agent(name), command))
     }
 
     pub(crate) fn holds(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::Hold { call }.by(agent(name), command))
+        self.tries(AgentCommand::Hold { call }.by(agent(name), command))
     }
 
     pub(crate) fn retrieves(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::Retrieve { call }.by(agent(name), command))
+        self.tries(AgentCommand::Retrieve { call }.by(agent(name), command))
     }
 
     pub(crate) fn hangs_up(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::HangUp { call }.by(agent(name), command))
+        self.tries(AgentCommand::HangUp { call }.by(agent(name), command))
     }
 
     pub(crate) fn consults(
@@ -303,27 +303,27 @@ impl Script {
         to: &str,
     ) -> Result<Reply, Rejected> {
         let (agent, to, command) = (agent(name), to.into(), self.next_command());
-        self.tries(Order::Consult { call, to }.by(agent, command))
+        self.tries(AgentCommand::Consult { call, to }.by(agent, command))
     }
 
     pub(crate) fn alternates(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::Alternate { call }.by(agent(name), command))
+        self.tries(AgentCommand::Alternate { call }.by(agent(name), command))
     }
 
     pub(crate) fn reconnects(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::Reconnect { call }.by(agent(name), command))
+        self.tries(AgentCommand::Reconnect { call }.by(agent(name), command))
     }
 
     pub(crate) fn conferences(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::Conference { call }.by(agent(name), command))
+        self.tries(AgentCommand::Conference { call }.by(agent(name), command))
     }
 
     pub(crate) fn drops(&mut self, name: &str, call: CallId, leg: u16) -> Result<Reply, Rejected> {
         let (agent, leg, command) = (agent(name), LegNumber(leg), self.next_command());
-        self.tries(Order::DropParty { call, leg }.by(agent, command))
+        self.tries(AgentCommand::DropParty { call, leg }.by(agent, command))
     }
 
     pub(crate) fn transfers(
@@ -333,13 +333,13 @@ impl Script {
         to: Option<&str>,
     ) -> Result<Reply, Rejected> {
         let (agent, to, command) = (agent(name), to.map(Into::into), self.next_command());
-        self.tries(Order::Transfer { call, to }.by(agent, command))
+        self.tries(AgentCommand::Transfer { call, to }.by(agent, command))
     }
 
     pub(crate) fn agent_dials(&mut self, name: &str, to: &str) -> Result<CallId, Rejected> {
         let (call, command) = (self.new_call(), self.next_command());
         let (agent, to) = (agent(name), to.into());
-        self.tries(Order::Dial { call, salt: 9, to, owner: NODE }.by(agent, command))?;
+        self.tries(AgentCommand::Dial { call, salt: 9, to, owner: NODE }.by(agent, command))?;
         Ok(call)
     }
 

@@ -7,8 +7,8 @@ use tandem_center::event::SessionEnd;
 use tandem_center::record::SegmentKind;
 use tandem_center::supervision::{SupervisionMode, SupervisionMode::*};
 use tandem_center::{
-    CallId, CallResult, Cause, Command, Directory, Happened, Hears, LegWant, Order, Rejected,
-    Reply, Route, Seen, Side, WantedState,
+    AgentCommand, CallId, CallResult, Cause, Command, Directory, Happened, Hears, LegWant,
+    Rejected, Reply, Route, Seen, Side, WantedState,
 };
 
 use crate::script::{Script, agent, directory, invited, leg, not_ready, person, queue};
@@ -35,22 +35,22 @@ fn script() -> Script {
 impl Script {
     fn supervises(&mut self, by: &str, of: &str, mode: SupervisionMode) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::Supervise { of: agent(of), mode }.by(agent(by), command))
+        self.tries(AgentCommand::Supervise { of: agent(of), mode }.by(agent(by), command))
     }
 
     fn takes_over(&mut self, by: &str, of: &str) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::TakeOver { of: agent(of) }.by(agent(by), command))
+        self.tries(AgentCommand::TakeOver { of: agent(of) }.by(agent(by), command))
     }
 
     fn forces(&mut self, by: &str, of: &str, state: WantedState) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::ForceState { of: agent(of), state }.by(agent(by), command))
+        self.tries(AgentCommand::ForceState { of: agent(of), state }.by(agent(by), command))
     }
 
     fn forces_out(&mut self, by: &str, of: &str) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::ForceLogOut { of: agent(of) }.by(agent(by), command))
+        self.tries(AgentCommand::ForceLogOut { of: agent(of) }.by(agent(by), command))
     }
 
     fn prioritises(
@@ -60,17 +60,17 @@ impl Script {
         priority: Option<u8>,
     ) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::Prioritise { call, priority }.by(agent(by), command))
+        self.tries(AgentCommand::Prioritise { call, priority }.by(agent(by), command))
     }
 
     fn moves(&mut self, by: &str, call: CallId, to: &str) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::MoveToQueue { call, queue: queue(to) }.by(agent(by), command))
+        self.tries(AgentCommand::MoveToQueue { call, queue: queue(to) }.by(agent(by), command))
     }
 
     fn ends_call(&mut self, by: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Order::EndCall { call }.by(agent(by), command))
+        self.tries(AgentCommand::EndCall { call }.by(agent(by), command))
     }
 
     fn waiting(&self, of: &str) -> Vec<CallId> {

@@ -7,8 +7,8 @@ use tandem_center::directory::{Limits, OutboundRule, TrunkConfig};
 use tandem_center::trunk::Registered;
 use tandem_center::version::Reads;
 use tandem_center::{
-    CallId, CallResult, Cause, Center, Command, Directory, Elsewhere, LegWant, NodeId, Order,
-    Rejected, Reply, Role, Route, Seen,
+    AgentCommand, CallId, CallResult, Cause, Center, Command, Directory, Elsewhere, LegWant,
+    NodeId, Rejected, Reply, Role, Route, Seen,
 };
 
 use crate::script::{NODE, Script, agent, directory, leg};
@@ -197,7 +197,7 @@ fn who_is_consulted_is_reached_by_the_next_trunk_too() {
     let mut script = Script::with(trunks());
     let call = script.talks_with("ana");
     let command = script.next_command();
-    let consult = Order::Consult { call, to: "0123".into() }.by(agent("ana"), command);
+    let consult = AgentCommand::Consult { call, to: "0123".into() }.by(agent("ana"), command);
     assert_eq!(script.gives(consult), Reply::Done);
     let asked = script.call(call).next_leg - 1;
     assert_eq!(goes_by(&script, call, asked).unwrap().0, "first".into());
@@ -270,7 +270,8 @@ fn a_full_trunk_is_said_to_who_wants_to_consult() {
     let other = script.agent_dials("bob", "0123").unwrap();
     script.answers(other, 0);
     let command = script.next_command();
-    let consult = Order::Consult { call: talks, to: "0123".into() }.by(agent("ana"), command);
+    let consult =
+        AgentCommand::Consult { call: talks, to: "0123".into() }.by(agent("ana"), command);
     assert_eq!(script.tries(consult), Err(Rejected::NoTrunkFree { number: "0123".into() }));
     assert_eq!(script.state("ana"), "talking");
 }
@@ -347,7 +348,7 @@ fn a_trunk_that_a_node_does_not_reach_is_passed_over_there_as_long_as_another_is
     // The other node has a network of its own, and its calls go on as they did.
     assert!(script.center.trunk_is_reached("first", other));
     let command = script.next_command();
-    let dial = Order::Dial { call: CallId(900), salt: 1, to: "0123".into(), owner: other }
+    let dial = AgentCommand::Dial { call: CallId(900), salt: 1, to: "0123".into(), owner: other }
         .by(agent("ana"), command);
     script.gives(dial);
     script.answers(CallId(900), 0);

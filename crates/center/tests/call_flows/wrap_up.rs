@@ -1,7 +1,7 @@
 //! Wrap-up: extended by those who need longer, and not over before a required disposition is there.
 
 use tandem_center::directory::QueueConfig;
-use tandem_center::{CallId, Order, Rejected, Reply, WantedState};
+use tandem_center::{AgentCommand, CallId, Rejected, Reply, WantedState};
 
 use crate::script::{Script, agent, directory, queue};
 
@@ -29,17 +29,17 @@ fn talked(script: &mut Script) -> CallId {
 
 fn disposes(script: &mut Script, call: CallId) {
     let (disposition, note, command) = ("sold".into(), None, script.next_command());
-    script.gives(Order::Dispose { call, disposition, note }.by(agent("ana"), command));
+    script.gives(AgentCommand::Dispose { call, disposition, note }.by(agent("ana"), command));
 }
 
 fn extends(script: &mut Script, seconds: u32) -> Result<Reply, Rejected> {
     let command = script.next_command();
-    script.tries(Order::ExtendWrapUp { seconds }.by(agent("ana"), command))
+    script.tries(AgentCommand::ExtendWrapUp { seconds }.by(agent("ana"), command))
 }
 
 fn ends_early(script: &mut Script) -> Result<Reply, Rejected> {
     let command = script.next_command();
-    script.tries(Order::EndWrapUp.by(agent("ana"), command))
+    script.tries(AgentCommand::EndWrapUp.by(agent("ana"), command))
 }
 
 #[test]

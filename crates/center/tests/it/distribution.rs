@@ -13,9 +13,9 @@ use tandem_center::directory::{
     Role, Skills, Strategy,
 };
 use tandem_center::{
-    AgentId, Arrived, Call, CallId, Cause, Center, Command, CommandId, Directory, Happened, Index,
-    LegNumber, Millis, NodeId, Order, Outcome, Party, Phase, QueueId, Route, Seen, SessionId,
-    WantedState, Wire,
+    AgentCommand, AgentId, Arrived, Call, CallId, Cause, Center, Command, CommandId, Directory,
+    Happened, Index, LegNumber, Millis, NodeId, Outcome, Party, Phase, QueueId, Route, Seen,
+    SessionId, WantedState, Wire,
 };
 
 /// Events of one strategy; what a test run has time for.
@@ -179,16 +179,16 @@ impl World {
             world.signs_in(number);
         }
         let (session, command) = (SessionId(1_000_000_000), world.command());
-        world.apply(Order::SignIn { session, node: NodeId(1) }.by(boss_id(), command));
+        world.apply(AgentCommand::SignIn { session, node: NodeId(1) }.by(boss_id(), command));
         world
     }
 
     fn signs_in(&mut self, number: u64) {
         let session = SessionId(self.index + 1);
         let command = self.command();
-        self.apply(Order::SignIn { session, node: NodeId(1) }.by(agent(number), command));
+        self.apply(AgentCommand::SignIn { session, node: NodeId(1) }.by(agent(number), command));
         let (agent, command) = (agent(number), self.command());
-        self.apply(Order::SetState { state: WantedState::Ready }.by(agent, command));
+        self.apply(AgentCommand::SetState { state: WantedState::Ready }.by(agent, command));
     }
 
     fn command(&self) -> CommandId {
@@ -272,19 +272,21 @@ impl World {
             16 => {
                 let state = WantedState::NotReady { reason: "break".into() };
                 let command = self.command();
-                self.apply(Order::SetState { state }.by(agent, command));
+                self.apply(AgentCommand::SetState { state }.by(agent, command));
             }
             17 if self.dice.below(4) == 0 => {
                 let session = self.center.agent(&agent).and_then(|agent| agent.session);
                 let command = self.command();
                 match session {
-                    Some(session) => self.apply(Order::SignOut { session }.by(agent, command)),
+                    Some(session) => {
+                        self.apply(AgentCommand::SignOut { session }.by(agent, command))
+                    }
                     None => self.signs_in(number),
                 }
             }
             _ => {
                 let command = self.command();
-                self.apply(Order::SetState { state: WantedState::Ready }.by(agent, command));
+                self.apply(AgentCommand::SetState { state: WantedState::Ready }.by(agent, command));
             }
         }
     }
@@ -324,8 +326,8 @@ impl World {
         let Some(offer) = offer else { return };
         let command = self.command();
         match (offer.stage.leg(), self.dice.below(8)) {
-            (None, 0) => self.apply(Order::DeclineOffer { call }.by(agent, command)),
-            (None, _) => self.apply(Order::AcceptOffer { call }.by(agent, command)),
+            (None, 0) => self.apply(AgentCommand::DeclineOffer { call }.by(agent, command)),
+            (None, _) => self.apply(AgentCommand::AcceptOffer { call }.by(agent, command)),
             (Some(leg), 0) => self.apply(Seen::LegFailed { leg, status: 486 }.of(call)),
             (Some(leg), 1) => self.apply(Seen::LegRinging { leg }.of(call)),
             (Some(leg), _) => self.apply(Seen::LegAnswered { leg, wires: Vec::new() }.of(call)),
@@ -344,14 +346,14 @@ impl World {
         let call = waiting[self.dice.below(waiting.len() as u64) as usize];
         let (agent, command) = (boss_id(), self.command());
         match self.dice.below(4) {
-            0 => self.apply(Order::Prioritise { call, priority: None }.by(agent, command)),
+            0 => self.apply(AgentCommand::Prioritise { call, priority: None }.by(agent, command)),
             1 => {
                 let priority = Some(self.dice.below(8) as u8);
-                self.apply(Order::Prioritise { call, priority }.by(agent, command));
+                self.apply(AgentCommand::Prioritise { call, priority }.by(agent, command));
             }
             _ => {
                 let queue = queue(QUEUES[self.dice.below(3) as usize]);
-                self.apply(Order::MoveToQueue { call, queue }.by(agent, command));
+                self.apply(AgentCommand::MoveToQueue { call, queue }.by(agent, command));
             }
         }
     }
@@ -362,12 +364,12 @@ impl World {
         let command = self.command();
         if let Some(call) = self.rings.get(&agent).copied() {
             let to = QUEUES[self.dice.below(3) as usize].into();
-            return self.apply(Order::Deflect { call, to }.by(agent, command));
+            return self.apply(AgentCommand::Deflect { call, to }.by(agent, command));
         }
         let call = self.center.agent(&agent).and_then(|agent| agent.state.call());
         match call {
-            Some(call) => self.apply(Order::Park { call }.by(agent, command)),
-            None => self.apply(Order::PickUp { slot: 1 }.by(agent, command)),
+            Some(call) => self.apply(AgentCommand::Park { call }.by(agent, command)),
+            None => self.apply(AgentCommand::PickUp { slot: 1 }.by(agent, command)),
         }
     }
 

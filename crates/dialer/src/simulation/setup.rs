@@ -7,7 +7,7 @@ use tandem_center::directory::{
     AgentConfig, AnswersOn, OutboundRule, PasswordHash, QueueConfig, Role, TrunkConfig,
 };
 use tandem_center::version::Reads;
-use tandem_center::{AgentId, Command, Directory, NodeId, Order, QueueId, Route, SessionId};
+use tandem_center::{AgentCommand, AgentId, Command, Directory, NodeId, QueueId, Route, SessionId};
 
 /// The nodes that are up.
 pub const NODES: [NodeId; 2] = [NodeId(1), NodeId(2)];
@@ -32,8 +32,8 @@ fn queue(name: &str) -> QueueId {
     QueueId::parse(name).expect("a valid name")
 }
 
-pub(super) fn sign_in(agent: u32) -> Order {
-    Order::SignIn { session: SessionId(u64::from(agent) + 1), node: NODES[0] }
+pub(super) fn sign_in(agent: u32) -> AgentCommand {
+    AgentCommand::SignIn { session: SessionId(u64::from(agent) + 1), node: NODES[0] }
 }
 
 /// The terms of a campaign that may abandon 3 % of its calls.

@@ -8,8 +8,8 @@ use fastrand::Rng;
 use tandem_center::dialer::{ATTEMPTS, Answerer, AttemptEvent, GUARDS};
 use tandem_center::entry::{Care, Entry};
 use tandem_center::{
-    AgentId, AgentState, Arrived, Call, CallId, Cause, Center, Command, CommandId, LegNumber,
-    LegWant, Millis, Order, Party, Phase, Record, Reply, Role, Seen, WantedState, Wire,
+    AgentCommand, AgentId, AgentState, Arrived, Call, CallId, Cause, Center, Command, CommandId,
+    LegNumber, LegWant, Millis, Party, Phase, Record, Reply, Role, Seen, WantedState, Wire,
 };
 
 use super::setup::{self, NODES};
@@ -159,17 +159,17 @@ impl World {
         let id = setup::agent(agent);
         self.order(
             id.clone(),
-            Order::SetState { state: WantedState::NotReady { reason: "away".into() } },
+            AgentCommand::SetState { state: WantedState::NotReady { reason: "away".into() } },
         );
         if let Some(call) = self.center.agent(&id).and_then(|agent| agent.state.call()) {
-            self.order(id.clone(), Order::HangUp { call });
+            self.order(id.clone(), AgentCommand::HangUp { call });
         }
-        self.order(id, Order::EndWrapUp);
+        self.order(id, AgentCommand::EndWrapUp);
     }
 
     /// The agent is ready again.
     pub fn returns(&mut self, agent: u32) {
-        self.order(setup::agent(agent), Order::SetState { state: WantedState::Ready });
+        self.order(setup::agent(agent), AgentCommand::SetState { state: WantedState::Ready });
     }
 
     /// Somebody asks not to be called again.
@@ -207,7 +207,7 @@ impl World {
             .expect("a number is a valid id")
     }
 
-    fn order(&mut self, agent: AgentId, order: Order) {
+    fn order(&mut self, agent: AgentId, order: AgentCommand) {
         let id = self.command_id();
         self.apply(order.by(agent, id));
     }
@@ -250,7 +250,7 @@ impl World {
             Event::EndsWrapUp(agent, of) => {
                 let state = self.center.agent(&agent).map(|agent| &agent.state);
                 if matches!(state, Some(AgentState::WrapUp { call, .. }) if *call == of) {
-                    self.order(agent, Order::EndWrapUp);
+                    self.order(agent, AgentCommand::EndWrapUp);
                 }
             }
         }

@@ -31,7 +31,7 @@ use crate::operator::{audits, state_claim};
 use crate::traffic::client::Client;
 use crate::traffic::mail_server::MailServer;
 use crate::traffic::{self, Traffic};
-use crate::{Order, rows};
+use crate::{DrillOptions, rows};
 
 pub(super) const NAME: &str = "day";
 
@@ -46,7 +46,7 @@ const QUEUES: [&str; 3] = ["claims", "billing", "support"];
 
 pub(super) async fn play(
     round: usize,
-    (order, addresses): (&Order, Addresses),
+    (order, addresses): (&DrillOptions, Addresses),
     folder: &Path,
     says: &dyn Fn(&str),
 ) -> anyhow::Result<Judged> {

@@ -28,4 +28,4 @@ mod trunk;
 mod units;
 mod voices;
 
-pub use self::play::{Order, check, play};
+pub use self::play::{DemoOptions, check, play};

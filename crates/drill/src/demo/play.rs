@@ -43,7 +43,7 @@ const UNWATCHED_MAX: Duration = Duration::from_secs(600);
 
 /// What is to be played.
 #[derive(Clone, Debug)]
-pub struct Order {
+pub struct DemoOptions {
     /// The address of the first node, on the loopback.
     pub at: Ipv4Addr,
     /// Three nodes instead of one.
@@ -76,7 +76,7 @@ pub fn check(data: &Path) -> anyhow::Result<()> {
 ///
 /// # Errors
 /// What stands in the way of starting.
-pub async fn play(order: Order, begun: impl FnOnce(&[String])) -> anyhow::Result<()> {
+pub async fn play(order: DemoOptions, begun: impl FnOnce(&[String])) -> anyhow::Result<()> {
     let folder = tempfile::Builder::new().prefix("tandem-demo-").tempdir();
     let folder = folder.context("a demonstration needs a folder for its data")?;
     let played = in_folder(order, folder.path(), begun).await;
@@ -86,7 +86,7 @@ pub async fn play(order: Order, begun: impl FnOnce(&[String])) -> anyhow::Result
 }
 
 async fn in_folder(
-    order: Order,
+    order: DemoOptions,
     folder: &Path,
     begun: impl FnOnce(&[String]),
 ) -> anyhow::Result<()> {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use tandem_http::cdr_view::CdrView;
-use tandem_protocol::frame::Do;
+use tandem_protocol::frame::ClientCommand;
 use tandem_protocol::happened::EventView;
 use tandem_protocol::words::word;
 
@@ -123,40 +123,40 @@ fn effects(asked: &Asked, desk: &Log, observer: &Log) -> Option<usize> {
         *agent == desk.user && word(by) == "agent"
     };
     let is_it = |event: &EventView| match (&asked.command, event) {
-        (Do::Dispose(said), EventView::Disposed { agent, disposition, .. }) => {
+        (ClientCommand::Dispose(said), EventView::Disposed { agent, disposition, .. }) => {
             *agent == desk.user && *disposition == said.disposition
         }
-        (Do::Hold(of), EventView::Held { agent, call, by }) => {
+        (ClientCommand::Hold(of), EventView::Held { agent, call, by }) => {
             *call == of.call && by_agent(agent, by)
         }
-        (Do::Retrieve(of), EventView::Retrieved { agent, call, by }) => {
+        (ClientCommand::Retrieve(of), EventView::Retrieved { agent, call, by }) => {
             *call == of.call && by_agent(agent, by)
         }
-        (Do::Consult(of), EventView::Consulting { agent, call, .. }) => {
+        (ClientCommand::Consult(of), EventView::Consulting { agent, call, .. }) => {
             *agent == desk.user && *call == of.call
         }
         // It is said again when one of them has left.
-        (Do::Conference(of), EventView::Conferenced { agent, call, parties, .. }) => {
+        (ClientCommand::Conference(of), EventView::Conferenced { agent, call, parties, .. }) => {
             *agent == desk.user && *call == of.call && *parties > 2
         }
-        (Do::Transfer(of), EventView::Transferred { agent, call, .. }) => {
+        (ClientCommand::Transfer(of), EventView::Transferred { agent, call, .. }) => {
             *agent == desk.user && *call == of.call
         }
         _ => false,
     };
     let is_told = matches!(
         asked.command,
-        Do::Dispose(_)
-            | Do::Hold(_)
-            | Do::Retrieve(_)
-            | Do::Consult(_)
-            | Do::Conference(_)
-            | Do::Transfer(_)
+        ClientCommand::Dispose(_)
+            | ClientCommand::Hold(_)
+            | ClientCommand::Retrieve(_)
+            | ClientCommand::Consult(_)
+            | ClientCommand::Conference(_)
+            | ClientCommand::Transfer(_)
     );
     is_told.then(|| observer.events.iter().filter(|(_, event)| is_it(event)).count())
 }
 
-fn word_of(command: &Do) -> String {
+fn word_of(command: &ClientCommand) -> String {
     let value = serde_json::to_value(command).unwrap_or_default();
     value["do"].as_str().unwrap_or("a command").to_owned()
 }

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use tandem_http::cdr_view::CdrView;
 use tandem_http::client::Server;
 use tandem_http::page::Page;
-use tandem_protocol::frame::{CommandFrame, Do, NotReady, ReplyFrame};
+use tandem_protocol::frame::{ClientCommand, CommandFrame, NotReady, ReplyFrame};
 use tandem_protocol::view::Agent;
 use tandem_settings::config::types::Secret;
 use tokio::time::sleep;
@@ -82,7 +82,7 @@ async fn write(server: Server, clerk: usize, notes: Arc<Mutex<Notes>>) {
         let reason = format!("n{number}");
         let not_ready = NotReady { reason, agent: Some(agent.clone()) };
         let id = format!("clerk{clerk}-{number}");
-        let frame = CommandFrame { id, after: None, command: Do::NotReady(not_ready) };
+        let frame = CommandFrame { id, after: None, command: ClientCommand::NotReady(not_ready) };
         if server.post::<ReplyFrame>("/api/v1/commands", &frame).await.is_err() {
             return; // The fault.
         }

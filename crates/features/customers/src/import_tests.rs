@@ -18,7 +18,7 @@ use crate::command::{Customer, Edit};
 use crate::customer_data::{CustomerData, CustomerDataCommand};
 use crate::import::plan;
 use crate::import_job::CustomerImport;
-use crate::rows::{self, Customers, EditCounts, Lookup, Order, Refusal, StoredCustomer};
+use crate::rows::{self, Customers, EditCounts, Lookup, Refusal, SortBy, StoredCustomer};
 
 /// Three steps prepare them, one publishes, and three move them.
 const COUNT: usize = 250;
@@ -231,14 +231,14 @@ impl Node {
         let (text, normal) = ("550249".to_owned(), String::new());
         vec![
             self.finds(Lookup::All),
-            list(Lookup::All, Order::Name, (0, 1_000)),
-            list(Lookup::All, Order::Newest, (0, 3)),
+            list(Lookup::All, SortBy::Name, (0, 1_000)),
+            list(Lookup::All, SortBy::Newest, (0, 3)),
             self.finds(Lookup::Account("K249".into())),
             self.finds(Lookup::Number("+4930123456".into())),
             self.finds(Lookup::Number("+4930550000".into())),
             self.finds(Lookup::Words("alice".into())),
             self.finds(Lookup::Words("person".into())),
-            list(Lookup::Words("person".into()), Order::Added, (99, 3)),
+            list(Lookup::Words("person".into()), SortBy::Added, (99, 3)),
             self.finds(Lookup::Digits { last: text.clone(), text, normal }),
         ]
     }

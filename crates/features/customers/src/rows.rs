@@ -88,7 +88,7 @@ pub enum Lookup {
 
 /// In which order customers are listed, and what the place behind the last one is counted by.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Order {
+pub enum SortBy {
     /// As they were added; by their numbers.
     #[default]
     Added,
@@ -348,7 +348,7 @@ pub fn find(
     lookup: &Lookup,
     page: (i64, usize),
 ) -> rusqlite::Result<Vec<StoredCustomer>> {
-    list(connection, lookup, Order::Added, page)
+    list(connection, lookup, SortBy::Added, page)
 }
 
 /// The same in another order.
@@ -358,7 +358,7 @@ pub fn find(
 pub fn list(
     connection: &Connection,
     lookup: &Lookup,
-    order: Order,
+    order: SortBy,
     (after, limit): (i64, usize),
 ) -> rusqlite::Result<Vec<StoredCustomer>> {
     // SQLite compiles a statement anew for every value of a bare `LIMIT ?3`, and an import asks twice for each row.
@@ -376,7 +376,7 @@ pub fn list(
         }
         Lookup::Words(text) => match words::question(text) {
             // As soon as there are enough, the index is read no further.
-            Some(question) if order == Order::Added => {
+            Some(question) if order == SortBy::Added => {
                 (with_words("AND rowid > ?2 ORDER BY rowid LIMIT ?3 + 0"), question)
             }
             Some(question) => (with_words(""), question),
@@ -396,9 +396,9 @@ pub fn list(
     let _snapshot = tandem_store::snapshot(connection)?;
     values[0] = Value::from(value);
     let order = match order {
-        Order::Added => "AND number > ?2 ORDER BY number LIMIT ?3 + 0",
-        Order::Newest => "AND (?2 = 0 OR number < ?2) ORDER BY number DESC LIMIT ?3 + 0",
-        Order::Name => "ORDER BY name COLLATE NOCASE, number LIMIT ?3 + 0 OFFSET ?2",
+        SortBy::Added => "AND number > ?2 ORDER BY number LIMIT ?3 + 0",
+        SortBy::Newest => "AND (?2 = 0 OR number < ?2) ORDER BY number DESC LIMIT ?3 + 0",
+        SortBy::Name => "ORDER BY name COLLATE NOCASE, number LIMIT ?3 + 0 OFFSET ?2",
     };
     let mut statement = connection.prepare_cached(&format!(
         "SELECT number, id, version, account, name, address, class, fields, note, changed_ms,

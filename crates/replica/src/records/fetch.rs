@@ -15,7 +15,7 @@ use tandem_cluster::wire::{CHUNK_BYTES, Frame};
 use tandem_cluster::{Index, NodeId};
 
 use super::link::{Link, Reply, Request, unexpected};
-use super::{Checks, Order, RecordsHandle, RepairStep};
+use super::{Checks, RecordsHandle, RecordsRequest, RepairStep};
 use crate::links::common::Common;
 
 /// How long a source waits until its records have what the receiver needs, and between two looks.
@@ -39,7 +39,7 @@ impl RecordsHandle {
                 Ok(()) => return Ok(source),
                 Err(error) => errors.push(format!("node {source}: {error}")),
             }
-            (self.checks.orders)(Order::Repair(RepairStep::Cancel));
+            (self.checks.orders)(RecordsRequest::Repair(RepairStep::Cancel));
         }
         Err(Error::other(errors.join("; ")))
     }
@@ -67,13 +67,13 @@ impl RecordsHandle {
     fn repair_from(&self, source: NodeId) -> Result<()> {
         let busy = |_| Error::other("this node is overloaded or stopping");
         let (sender, buffering) = sync_channel(1);
-        (self.checks.orders)(Order::Repair(RepairStep::Buffer(sender)));
+        (self.checks.orders)(RecordsRequest::Repair(RepairStep::Buffer(sender)));
         let at_least = buffering.recv().map_err(busy)?;
         self.receive(Link::dial(self, source)?, at_least)?;
         Records::check_copy(&self.checks.copy)
             .map_err(|_| Error::other("its copy has damaged pages"))?;
         let (sender, installed) = sync_channel(1);
-        (self.checks.orders)(Order::Repair(RepairStep::Install(sender)));
+        (self.checks.orders)(RecordsRequest::Repair(RepairStep::Install(sender)));
         installed.recv().map_err(busy)?.map_err(Error::other)
     }
 

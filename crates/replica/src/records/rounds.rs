@@ -12,7 +12,7 @@ use tandem_cluster::{Index, NodeId, ProposalId};
 
 use super::link::{Link, Reply, Request};
 use super::session::Session;
-use super::{MARKER_BIT, Order, RecordsHandle};
+use super::{MARKER_BIT, RecordsHandle, RecordsRequest};
 
 /// Rounds in a row without two answers, after which a comparison of everything gives up.
 const FAILED_ROUNDS_MAX: u32 = 3;
@@ -122,7 +122,7 @@ impl RecordsHandle {
             let at_marker = indexes.len() > 1;
             if at_marker {
                 let marker = ProposalId { node: self.common.node, sequence: marker };
-                (self.checks.orders)(Order::Marker(marker));
+                (self.checks.orders)(RecordsRequest::Marker(marker));
             }
             let answers = round.digests(at_marker, |node| {
                 let question = comparison.question(node);

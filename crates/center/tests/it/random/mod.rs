@@ -19,9 +19,9 @@ use tandem_center::audit::{Ledger, check_state};
 use tandem_center::recordings::Action;
 use tandem_center::version::{NEWEST, Reads};
 use tandem_center::{
-    AgentId, Arrived, CallId, Cause, Center, Command, CommandId, Elsewhere, HomeId, InviteFailure,
-    LegNumber, Millis, NodeId, Order, Party, Phase, Record, RecordingId, Reply, Seen, SessionId,
-    SupervisionMode, WantedState, Wire,
+    AgentCommand, AgentId, Arrived, CallId, Cause, Center, Command, CommandId, Elsewhere, HomeId,
+    InviteFailure, LegNumber, Millis, NodeId, Party, Phase, Record, RecordingId, Reply, Seen,
+    SessionId, SupervisionMode, WantedState, Wire,
 };
 
 use books::Books;
@@ -75,14 +75,14 @@ impl World {
         assert_eq!(read, command);
         let begun = if let Command::Arrived(arrived) = &command {
             Some(arrived.call)
-        } else if let Command::Desk { order: Order::Dial { call, .. }, .. } = &command {
+        } else if let Command::Desk { order: AgentCommand::Dial { call, .. }, .. } = &command {
             Some(*call)
         } else {
             None
         };
         let was_there = begun.is_some_and(|call| self.taken.contains(&call));
         let before = self.dice.one_in(10).then(|| self.center.state_hash());
-        let picks_up = matches!(command, Command::Desk { order: Order::PickUp { .. }, .. });
+        let picks_up = matches!(command, Command::Desk { order: AgentCommand::PickUp { .. }, .. });
         let joins = matches!(command.seen(), Some(Seen::ReferredWith { .. }));
         let entered = Books::entered(&self.center);
         let outcome = self.center.apply(self.index, self.now, command);
@@ -213,7 +213,7 @@ impl World {
             return Some(Seen::LegFailed { leg, status: 486 }.of(call.id));
         }
         let agent = call.offers().first()?.agent.clone();
-        Some(Order::DeclineOffer { call: call.id }.by(agent, self.any_command_id()))
+        Some(AgentCommand::DeclineOffer { call: call.id }.by(agent, self.any_command_id()))
     }
 
     fn report(&mut self) -> Command {
@@ -283,41 +283,43 @@ impl World {
             15 => {
                 let message = self.center.messages(&queue("sales")).next();
                 let message = message.map_or_else(|| RecordingId("x".into()), |it| it.id.clone());
-                Order::HandleMessage { message }.by(agent, command)
+                AgentCommand::HandleMessage { message }.by(agent, command)
             }
-            13 => {
-                Order::Deflect { call, to: (*self.dice.pick(&["rest", "0123", "bob", "x"])).into() }
-                    .by(agent, command)
+            13 => AgentCommand::Deflect {
+                call,
+                to: (*self.dice.pick(&["rest", "0123", "bob", "x"])).into(),
             }
+            .by(agent, command),
             14 => {
                 let agent = self.any_agent();
-                Order::PickUp { slot: 1 + self.dice.below(3) as u16 }.by(agent, command)
+                AgentCommand::PickUp { slot: 1 + self.dice.below(3) as u16 }.by(agent, command)
             }
-            0..=3 => Order::AcceptOffer { call }.by(agent, command),
-            4 => Order::DeclineOffer { call }.by(agent, command),
-            5 | 6 => Order::Hold { call }.by(agent, command),
-            7 | 8 => Order::Retrieve { call }.by(agent, command),
-            9 if self.dice.one_in(8) => Order::EndCall { call }.by(agent, command),
-            9 => Order::HangUp { call }.by(agent, command),
+            0..=3 => AgentCommand::AcceptOffer { call }.by(agent, command),
+            4 => AgentCommand::DeclineOffer { call }.by(agent, command),
+            5 | 6 => AgentCommand::Hold { call }.by(agent, command),
+            7 | 8 => AgentCommand::Retrieve { call }.by(agent, command),
+            9 if self.dice.one_in(8) => AgentCommand::EndCall { call }.by(agent, command),
+            9 => AgentCommand::HangUp { call }.by(agent, command),
             10 => {
                 let (disposition, note) = ("done".into(), None);
-                Order::Dispose { call, disposition, note }.by(agent, command)
+                AgentCommand::Dispose { call, disposition, note }.by(agent, command)
             }
             11 if self.dice.one_in(3) => {
                 let seconds = self.dice.below(5) as u32;
-                Order::ExtendWrapUp { seconds }.by(self.any_agent(), command)
+                AgentCommand::ExtendWrapUp { seconds }.by(self.any_agent(), command)
             }
             11 if self.dice.one_in(3) => {
                 let phone = *self.dice.pick(&[None, Some("desk"), Some("desk"), Some("door")]);
-                Order::UsePhone { phone: phone.map(directory::agent) }.by(self.any_agent(), command)
+                AgentCommand::UsePhone { phone: phone.map(directory::agent) }
+                    .by(self.any_agent(), command)
             }
-            11 => Order::EndWrapUp.by(self.any_agent(), command),
+            11 => AgentCommand::EndWrapUp.by(self.any_agent(), command),
             _ => {
                 let to =
                     (*self.dice.pick(&["0123", "service", "sales", "ana", "menu", "x"])).into();
                 let (call, owner) = (self.new_call(), self.any_node());
                 let agent = self.any_agent();
-                Order::Dial { call, salt: 3, to, owner }.by(agent, command)
+                AgentCommand::Dial { call, salt: 3, to, owner }.by(agent, command)
             }
         }
     }
@@ -347,28 +349,29 @@ impl World {
             0..=2 => {
                 let to =
                     *self.dice.pick(&["0123", "service", "ana", "bob", "cyd", "planned", "sales"]);
-                Order::Consult { call, to: to.into() }.by(agent, command)
+                AgentCommand::Consult { call, to: to.into() }.by(agent, command)
             }
-            3 => Order::Alternate { call }.by(agent, command),
+            3 => AgentCommand::Alternate { call }.by(agent, command),
             4 if self.dice.one_in(4) => {
-                Order::DropParty { call, leg: self.any_leg(call) }.by(agent, command)
+                AgentCommand::DropParty { call, leg: self.any_leg(call) }.by(agent, command)
             }
-            4 => Order::Conference { call }.by(agent, command),
-            5 if self.dice.one_in(2) => Order::Reconnect { call }.by(agent, command),
-            5 => Order::Transfer { call, to: None }.by(agent, command),
+            4 => AgentCommand::Conference { call }.by(agent, command),
+            5 if self.dice.one_in(2) => AgentCommand::Reconnect { call }.by(agent, command),
+            5 => AgentCommand::Transfer { call, to: None }.by(agent, command),
             6 => {
                 let to = *self.dice.pick(&["0123", "service", "rest", "ana", "echo", "closed"]);
-                Order::Transfer { call, to: Some(to.into()) }.by(agent, command)
+                AgentCommand::Transfer { call, to: Some(to.into()) }.by(agent, command)
             }
             10 => match self.dice.below(6) {
-                0 => Order::Mute { call, muted: self.dice.one_in(2) }.by(agent, command),
-                1 => Order::SendKeys { call, keys: "12#".into() }.by(agent, command),
-                2 => Order::PauseRecording { call, paused: self.dice.one_in(2) }.by(agent, command),
+                0 => AgentCommand::Mute { call, muted: self.dice.one_in(2) }.by(agent, command),
+                1 => AgentCommand::SendKeys { call, keys: "12#".into() }.by(agent, command),
+                2 => AgentCommand::PauseRecording { call, paused: self.dice.one_in(2) }
+                    .by(agent, command),
                 3 => {
                     let (leg, to) = (self.any_leg(call), "0123".into());
                     Seen::Referred { leg, to }.of(call)
                 }
-                _ => Order::Park { call }.by(agent, command),
+                _ => AgentCommand::Park { call }.by(agent, command),
             },
             _ => {
                 let leg = asked.unwrap_or(LegNumber::FIRST);
@@ -432,19 +435,19 @@ impl World {
                 let modes =
                     [SupervisionMode::Listen, SupervisionMode::Whisper, SupervisionMode::Barge];
                 let mode = *self.dice.pick(&modes);
-                Order::Supervise { of, mode }.by(agent, command)
+                AgentCommand::Supervise { of, mode }.by(agent, command)
             }
-            6 | 7 => Order::TakeOver { of }.by(agent, command),
-            8 => Order::ForceState { of, state: WantedState::Ready }.by(agent, command),
-            9 => Order::ForceLogOut { of }.by(agent, command),
+            6 | 7 => AgentCommand::TakeOver { of }.by(agent, command),
+            8 => AgentCommand::ForceState { of, state: WantedState::Ready }.by(agent, command),
+            9 => AgentCommand::ForceLogOut { of }.by(agent, command),
             10 => {
                 let priority = self.dice.one_in(2).then(|| self.dice.below(300) as u8);
-                Order::Prioritise { call, priority }.by(agent, command)
+                AgentCommand::Prioritise { call, priority }.by(agent, command)
             }
             _ => {
                 let name = *self.dice.pick(&["sales", "rest", "extra"]);
                 let queue = queue(name);
-                Order::MoveToQueue { call, queue }.by(agent, command)
+                AgentCommand::MoveToQueue { call, queue }.by(agent, command)
             }
         }
     }
@@ -455,15 +458,15 @@ impl World {
         let node = self.any_node();
         let command = self.any_command_id();
         match self.dice.below(10) {
-            0..=2 => Order::SignIn { session, node }.by(agent, command),
-            3 => Order::SignOut { session }.by(agent, command),
+            0..=2 => AgentCommand::SignIn { session, node }.by(agent, command),
+            3 => AgentCommand::SignOut { session }.by(agent, command),
             4 => Command::SessionLost { session, node },
             5 => Command::SessionBack { session, node },
             6 => {
                 let state = WantedState::NotReady { reason: "tea".into() };
-                Order::SetState { state }.by(agent, command)
+                AgentCommand::SetState { state }.by(agent, command)
             }
-            _ => Order::SetState { state: WantedState::Ready }.by(agent, command),
+            _ => AgentCommand::SetState { state: WantedState::Ready }.by(agent, command),
         }
     }
 

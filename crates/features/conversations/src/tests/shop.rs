@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use rusqlite::Connection;
 use serde_json::{Value, json};
 use tandem_center::{
-    AgentId, Center, Command, CommandId, Millis, NodeId, Order, SessionId, WantedState,
+    AgentCommand, AgentId, Center, Command, CommandId, Millis, NodeId, SessionId, WantedState,
 };
 use tandem_channels::Outgoing;
 use tandem_cluster::records::Records;
@@ -251,20 +251,23 @@ impl Shop {
         self.enters::<Conversations>(who, &serde_json::from_value(entry).unwrap())
     }
 
-    fn orders(&mut self, who: &str, order: Order) {
+    fn orders(&mut self, who: &str, order: AgentCommand) {
         let command = order.by(AgentId::parse(who).unwrap(), self.id());
         self.gives(command);
         self.brings_wants();
     }
 
     pub(super) fn comes(&mut self, who: &str) {
-        self.orders(who, Order::SignIn { session: SessionId(self.count + 1), node: NodeId(1) });
-        self.orders(who, Order::SetState { state: WantedState::Ready });
+        self.orders(
+            who,
+            AgentCommand::SignIn { session: SessionId(self.count + 1), node: NodeId(1) },
+        );
+        self.orders(who, AgentCommand::SetState { state: WantedState::Ready });
     }
 
     pub(super) fn goes(&mut self, who: &str) {
         if let Some(session) = self.center.agent(&AgentId::parse(who).unwrap()).unwrap().session {
-            self.orders(who, Order::SignOut { session });
+            self.orders(who, AgentCommand::SignOut { session });
         }
     }
 

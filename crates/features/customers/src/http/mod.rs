@@ -31,7 +31,7 @@ pub use self::files::{FirstView, Imported};
 use crate::command::{Edit, QUESTION_BYTES_MAX, Reading};
 use crate::json::written;
 use crate::rows;
-use crate::rows::{Customers, Lookup, Order, StoredCustomer};
+use crate::rows::{Customers, Lookup, SortBy, StoredCustomer};
 
 pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/callers/{number}", "The customer with this number, and the latest calls", || {
@@ -121,7 +121,7 @@ pub(super) enum CustomerOrder {
     Name,
 }
 
-impl From<CustomerOrder> for Order {
+impl From<CustomerOrder> for SortBy {
     fn from(order: CustomerOrder) -> Self {
         match order {
             CustomerOrder::Added => Self::Added,
@@ -197,7 +197,7 @@ pub(super) async fn found(
     // One more tells whether there is a next page.
     let page = (after, limit + 1);
     let reader = reader(&api, query.linear).await?;
-    let order = Order::from(query.order);
+    let order = SortBy::from(query.order);
     let plan = tandem_http::records::dial_plan(&api).await?;
     let list = move |from: &rusqlite::Connection| {
         let found = rows::list(from, &lookup, order, page)?;
@@ -219,8 +219,8 @@ pub(super) async fn found(
     let is_more = found.len() > limit;
     found.truncate(limit);
     let place = |last: &StoredCustomer| match order {
-        Order::Added | Order::Newest => last.number,
-        Order::Name => after.saturating_add_unsigned(limit as u64),
+        SortBy::Added | SortBy::Newest => last.number,
+        SortBy::Name => after.saturating_add_unsigned(limit as u64),
     };
     let next = found.last().filter(|_| is_more).map(|last| place(last).to_string());
     let items: Vec<CustomerView> = found.into_iter().map(Into::into).collect();

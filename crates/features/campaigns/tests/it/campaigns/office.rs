@@ -18,8 +18,8 @@ use tandem_center::directory::{
 };
 use tandem_center::version::Reads;
 use tandem_center::{
-    AgentId, CallId, Cause, Center, Command, CommandId, Directory, LegNumber, Millis, NodeId,
-    Order, QueueId, Reply, Seen, SessionId, WantedState, Wire,
+    AgentCommand, AgentId, CallId, Cause, Center, Command, CommandId, Directory, LegNumber, Millis,
+    NodeId, QueueId, Reply, Seen, SessionId, WantedState, Wire,
 };
 use tandem_cluster::records::Records;
 use tandem_protocol::error::ErrorBody;
@@ -252,11 +252,11 @@ impl Office {
 
     pub(crate) fn is_ready(&mut self, name: &str) {
         self.gives(
-            Order::SignIn { session: SessionId(self.index), node: NODE }
+            AgentCommand::SignIn { session: SessionId(self.index), node: NODE }
                 .by(agent(name), self.command_id()),
         );
         self.gives(
-            Order::SetState { state: WantedState::Ready }.by(agent(name), self.command_id()),
+            AgentCommand::SetState { state: WantedState::Ready }.by(agent(name), self.command_id()),
         );
     }
 

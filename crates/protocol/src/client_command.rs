@@ -9,7 +9,8 @@ use super::words::SupervisionMode;
 /// A command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "do", rename_all = "kebab-case")]
-pub enum Do {
+#[schemars(rename = "Do")] // Released clients have this name.
+pub enum ClientCommand {
     /// Get ready: be offered calls. During a call: afterwards.
     Ready(Whom),
     /// Be not ready: be offered no calls.

@@ -14,7 +14,7 @@ use crate::supervision::SupervisionMode;
 
 /// What somebody at a desk wants.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Order {
+pub enum AgentCommand {
     // Of people themselves.
     /// An agent signs in at a desk. The password was checked by the node. Another session of
     /// the same agent ends.
