@@ -63,11 +63,7 @@ pub async fn run(config: Config) -> anyhow::Result<()> {
     let mut front = Front::new(config, Arc::clone(&running.node.https), office);
     let key = token_key(config);
     front.host = Some(Arc::new(Host::new(Arc::clone(&running.node), key.clone())));
-    let api = ApiConfig {
-        numbering: config.numbering.clone(),
-        features: FEATURES,
-        ..ApiConfig::from(&config.http)
-    };
+    let api = ApiConfig { features: FEATURES, ..ApiConfig::from(&config.http) };
     let api = api.serve_behind(
         front,
         Arc::new(NodeBackend::new(&running.node).with_browser_phones(browser_phones)),

@@ -84,8 +84,11 @@ fn aws_lc_is_not_built() {
 fn dashboard_rules_and_documents_name_metrics_that_exist() {
     let mut unknown = Vec::new();
     for (file, text) in documents() {
-        // A path in Rust, and a column of spreadsheets.
-        let text = text.replace("tandem_client::", "").replace("`tandem_id`", "");
+        // Paths in Rust, and a column of spreadsheets.
+        let text = text
+            .replace("tandem_client::", "")
+            .replace("tandem_codec::", "")
+            .replace("`tandem_id`", "");
         for word in words_with_prefix(&text, "tandem_") {
             if !is_declared(&word) {
                 unknown.push(format!("{file}: {word}"));

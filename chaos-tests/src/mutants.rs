@@ -173,6 +173,6 @@ fn with_call(center: &Center, call: &Call) -> Option<Center> {
     let mut pairs = pairs_of(&center.save())?;
     let key = [&b"c"[..], &call.id.0.to_be_bytes()].concat();
     let pair = pairs.iter_mut().find(|(at, _)| *at == key)?;
-    pair.1 = postcard::to_allocvec(call).ok()?;
+    pair.1 = center.stored_call(call);
     Center::from_pairs(pairs).ok()
 }

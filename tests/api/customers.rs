@@ -19,10 +19,10 @@ struct Office {
 
 impl Office {
     fn new() -> Self {
-        let script = Script::with(|api| {
-            let (country_code, national_prefix) = ("49".parse().ok(), "0".parse().ok());
-            api.numbering = Numbering { country_code, national_prefix, ..Numbering::default() };
-        });
+        let script = Script::new();
+        let (country_code, national_prefix) = ("49".parse().ok(), "0".parse().ok());
+        let germany = Numbering { country_code, national_prefix, ..Numbering::default() };
+        script.gives(tandem_center::Command::Number(Box::new(germany.rule())));
         let folder = tempfile::tempdir().unwrap();
         script.backend.keep_records(folder.path(), tandem::features::FEATURES.catalog()).unwrap();
         Self { script, folder }

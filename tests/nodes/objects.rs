@@ -216,7 +216,9 @@ fn a_name_that_could_mean_two_people_removes_neither() {
 
 #[test]
 fn a_queue_with_a_waiting_conversation_can_be_renamed_but_not_removed() {
-    let more = "[[queue]]\nid = 'web'\n[[channel]]\nid = 'site'\nqueue = 'web'\nform = {}";
+    let more = "[[queue]]\nid = 'web'\n[[channel]]\nid = 'site'\nqueue = 'web'\nform = { answers_by = 'mail' }\n\
+        [[channel]]\nid = 'mail'\nqueue = 'support'\nsecret = 'password'\n\
+        mail = { address = 'help@example.org', imap_host = '127.0.56.12', smtp_host = '127.0.56.12' }";
     let (node, _api, [root]) = start("127.0.56.12", more, ["root"]);
     sets(&root, "queue/web", &json!({ "name": "Web" }));
     let sent = root.tries(
@@ -230,4 +232,83 @@ fn a_queue_with_a_waiting_conversation_can_be_renamed_but_not_removed() {
     sets(&root, "channel/site", &json!({ "queue": "support" }));
     let refusal = root.tries("DELETE", "configuration/objects/queue/web", "").1.to_string();
     assert!(refusal.contains("still has 1 open conversations"), "{refusal}");
+}
+
+#[test]
+fn the_country_and_the_time_zone_change_without_a_restart() {
+    let (node, _api, [root]) = start("127.0.56.13", "[numbering]\ncountry_code = '1'", ["root"]);
+    let country = || {
+        node.looks_at(|center| {
+            center.directory().numbering.as_ref().map(|rule| rule.country.clone())
+        })
+    };
+    wait_until("the file's country is in force", A_MINUTE, || country() == Some("1".into()));
+    for wrong in
+        [json!({ "time_zone": "Asia/Nowhere" }), json!({ "numbering": { "country_code": "0049" } })]
+    {
+        let body = json!({ "value": { "entries": wrong } }).to_string();
+        let (status, refusal) = root.tries("PUT", "configuration/objects/centre/all", &body);
+        assert!(status == 422 && refusal.to_string().contains("centre: "), "{refusal}");
+    }
+    let imports_otto = || {
+        root.tries("POST", "customers/import", "name,phone\nOtto,030 7654321\n").1["added"].clone()
+    };
+    assert_eq!(imports_otto(), 1);
+
+    let numbering = json!({ "country_code": "49", "national_prefix": "0" });
+    sets(
+        &root,
+        "centre/all",
+        &json!({ "entries": { "time_zone": "Europe/Berlin", "numbering": numbering } }),
+    );
+    assert_eq!(country(), Some("49".into()));
+    assert_eq!(
+        root.tries("POST", "customers/import", "name,phone\nNora,030 1234567\n").1["added"],
+        1
+    );
+    assert_eq!(root.gets("customers?number=%2B49301234567")["items"][0]["name"], "Nora");
+    assert_eq!(root.gets("customers?number=0307654321")["items"][0]["name"], "Otto");
+    assert_eq!(root.gets("callers/%2B49307654321")["customer"]["name"], "Otto");
+    assert_eq!(imports_otto(), 0);
+    let campaign =
+        root.tries("POST", "campaigns", r#"{"name": "Spring", "queue": "support"}"#).1.to_string();
+    assert!(campaign.contains("Europe/Berlin"), "{campaign}");
+
+    assert_eq!(asks(&root, "DELETE", "centre/all", &json!({})), "done");
+    wait_until("the file's country is back", A_MINUTE, || country() == Some("1".into()));
+    sets(&root, "centre/all", &json!({ "entries": { "time_zone": "UTC" } }));
+}
+
+#[test]
+fn a_new_or_promoted_supervisor_sees_everybody_only_by_a_grant() {
+    let (_node, _api, [root]) = start("127.0.56.14", "", ["root"]);
+    let sees_ana = |id: &str| {
+        let person = signs_in(&root, id, "a long password").unwrap();
+        person.gets("agents")["items"].as_array().unwrap().iter().any(|of| of["id"] == "ana")
+    };
+    let supervisor = json!({ "role": "supervisor", "password": "a long password" });
+    for id in ["new", "ben"] {
+        sets(&root, &format!("agent/{id}"), &supervisor);
+        assert!(!sees_ana(id), "{id}");
+    }
+    sets(&root, "agent/new", &json!({ "scope": "everybody" }));
+    assert!(sees_ana("new"));
+    // The released route keeps its default, and a later edit does not take that away.
+    assert_eq!(
+        outcome(root.tries("PUT", "configuration/people/old", &supervisor.to_string())),
+        "done"
+    );
+    sets(&root, "agent/old", &json!({ "name": "Olga" }));
+    assert!(sees_ana("old"));
+}
+
+#[test]
+fn a_shift_file_names_people_by_their_present_logins() {
+    let (_node, _api, [root]) = start("127.0.56.15", "", ["root"]);
+    sets(&root, "agent/ana", &json!({ "login": "安娜" }));
+    sets(&root, "agent/ben", &json!({ "login": "ana" }));
+    let file = "Login,2027-01-04\nana,09:00-17:00\n";
+    assert_eq!(outcome(root.tries("POST", "shifts/import", file)), "done");
+    let week = root.gets("shifts?from=1799020800000");
+    assert_eq!(week["shifts"][0]["person"], "ben", "{week}");
 }

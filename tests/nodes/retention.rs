@@ -8,6 +8,7 @@ use tandem_store::Reader;
 
 use crate::support;
 use crate::support::cluster::{Cluster, others};
+use crate::support::person::Person;
 use crate::support::{program, wait_until, with_clock};
 
 const A_MINUTE: Duration = Duration::from_secs(60);
@@ -62,4 +63,26 @@ fn old_calls_go_everywhere_when_all_files_say_so_and_new_ones_stay() {
         .unwrap();
     let said = String::from_utf8_lossy(&audit.stdout);
     assert!(audit.status.success() && said.contains("1 calls from before"), "{said}");
+}
+
+#[test]
+fn a_published_rule_replaces_those_of_the_files_without_a_restart() {
+    let mut cluster = Cluster::start_with("127.0.6.9", 15, |node, text| {
+        format!("{text}\n[records]\nkeep_days = {node}0\n")
+    });
+    cluster.talks_at(1).finishes(A_MINUTE);
+    (1..=3).for_each(|node| cluster.records_are(node, 1));
+    cluster.nodes.iter_mut().for_each(support::Node::kill);
+    (1..=3).for_each(|node| starts_later(&mut cluster, node));
+    cluster.nodes.iter_mut().for_each(support::Node::wait_ready);
+    assert_eq!(calls(&cluster, 1), 1);
+
+    let rule = r#"{"value": {"entries": {"records": {"keep_days": 2}}}}"#;
+    let answer = Person::at(cluster.nodes[1].http, "admin").tries(
+        "PUT",
+        "configuration/objects/centre/all",
+        rule,
+    );
+    assert_eq!(answer.0, 200, "{answer:?}");
+    wait_until("the old call goes", A_MINUTE, || (1..=3).all(|node| calls(&cluster, node) == 0));
 }

@@ -149,7 +149,7 @@ impl Desk {
             // A customer is removed, as version 3 has it, too.
             let bytes = Wire::from(&[1, random.below(9) as u8, 0][..]);
             let (by, care, subject) = (Some(agent), Care::Once, "customers".into());
-            Command::Entry(Box::new(Entry { by, id: command, care, subject, bytes }))
+            Command::Entry(Box::new(Entry::new(by, command, care, subject, bytes)))
         } else {
             self.ends_wrap_up(random)?
         };

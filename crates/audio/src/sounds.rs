@@ -81,11 +81,16 @@ pub fn ringback(config: &Config) -> anyhow::Result<Clip> {
     if let Some(file) = &config.media.ringback {
         return read("the ringback tone", &config.input(file));
     }
-    let Some(code) = &config.numbering.country_code else {
+    Ok(country_ringback(config))
+}
+
+/// The tone of the configured country, or else the most common one.
+pub fn country_ringback(config: &Config) -> Clip {
+    let Some(code) = &config.numbering().country_code else {
         tracing::info!("[numbering] country_code is not set: {DEFAULT_RINGBACK}");
-        return Ok(Clip::from_tone(Ringback::DEFAULT));
+        return Clip::from_tone(Ringback::DEFAULT);
     };
-    Ok(Clip::from_tone(Ringback::of_country(code.as_str()).unwrap_or(Ringback::DEFAULT)))
+    Clip::from_tone(Ringback::of_country(code.as_str()).unwrap_or(Ringback::DEFAULT))
 }
 
 /// [`Ringback::DEFAULT`] in words.
@@ -93,7 +98,7 @@ const DEFAULT_RINGBACK: &str = "callers hear the default ringback tone (425 Hz, 
 
 /// A warning for the operator if the configured country's ringback tone is not known.
 pub fn missing_ringback(config: &Config) -> Option<String> {
-    let code = config.numbering.country_code.as_ref()?.as_str();
+    let code = config.numbering().country_code.as_ref()?.as_str();
     (config.media.ringback.is_none() && Ringback::of_country(code).is_none()).then(|| {
         format!(
             "no ringback tone is known for country code {code}: {DEFAULT_RINGBACK}; \
@@ -140,11 +145,11 @@ mod tests {
         let mut config = Config::built_in();
         let of = |code| Ringback::of_country(code).unwrap();
         for (code, tone) in [(None, of("49")), (Some("44"), of("44")), (Some("86"), of("86"))] {
-            config.numbering.country_code = code.map(|code| code.parse().unwrap());
+            config.node_numbering.country_code = code.map(|code| code.parse().unwrap());
             assert!(ringback(&config).unwrap().pcm() == tone.period(), "{code:?}");
             assert_eq!(missing_ringback(&config), None);
         }
-        config.numbering.country_code = Some("999".parse().unwrap());
+        config.node_numbering.country_code = Some("999".parse().unwrap());
         assert!(ringback(&config).unwrap().pcm() == Ringback::DEFAULT.period());
         let warning = missing_ringback(&config).unwrap();
         assert!(warning.starts_with("no ringback tone is known for country code 999"), "{warning}");

@@ -9,6 +9,7 @@ use std::hint::black_box;
 use std::time::Duration;
 
 use tandem_center::directory::{AgentConfig, AnswersOn, PasswordHash, QueueConfig, Role};
+use tandem_center::version::{NEWEST, Reads};
 use tandem_center::{
     AgentId, Arrived, CallId, Cause, Center, Command, Directory, LegNumber, Millis, NodeId, Party,
     QueueId, Route, Seen, Wire,
@@ -24,16 +25,20 @@ struct Bench {
 }
 
 impl Bench {
-    fn new(directory: Directory) -> Self {
+    fn new(version: u8, directory: Directory) -> Self {
         let mut bench = Self { center: Center::new(), index: 0, now: START };
         bench.apply(Command::NodeUp { node: NODE, homes: Vec::new(), sockets_are_lost: true });
+        bench.apply(Command::Reads { node: NODE, reads: Reads::HERE, witness: false });
+        bench.apply(Command::Agree { version, nodes: vec![NODE] });
         bench.apply(Command::Configure(Box::new(directory)));
         bench
     }
 
-    /// As a replica does it: apply, then the pairs for the store.
+    /// As a replica does it: through the log, apply, then the pairs for the store.
     fn apply(&mut self, command: Command) {
         self.index += 1;
+        let bytes = command.encode(self.center.version()).expect("every version has it");
+        let command = Command::decode(&bytes).expect("it was just written");
         let outcome = self.center.apply(self.index, self.now, command);
         let outcome = outcome.expect("the bench gives good commands");
         black_box(self.center.changed(&outcome.touched));
@@ -88,10 +93,10 @@ fn report(name: &str, count: u64, took: Duration) {
     println!("{name}: {:.2} us each", took.as_secs_f64() * 1e6 / count as f64);
 }
 
-fn plain_calls() {
+fn plain_calls(version: u8) {
     let route = Route::Target("sip:x@127.0.0.1:5171".into());
     let numbers = BTreeMap::from([("b2b".into(), route)]);
-    let mut bench = Bench::new(Directory { numbers, ..Directory::default() });
+    let mut bench = Bench::new(version, Directory { numbers, ..Directory::default() });
     let count = 100_000;
     let took = timed(|| {
         for n in 0..count {
@@ -103,7 +108,11 @@ fn plain_calls() {
             }
         }
     });
-    report("plain call, arrival to cleared, with pairs for the store", count, took);
+    report(
+        &format!("plain call in version {version}, with its log entries and pairs"),
+        count,
+        took,
+    );
 }
 
 fn contact_center() {
@@ -133,9 +142,9 @@ fn contact_center() {
         };
         directory.agents.insert(AgentId::parse(&format!("a{a:05}")).expect("good"), config);
     }
-    let configured = timed(|| drop(Bench::new(directory.clone())));
+    let configured = timed(|| drop(Bench::new(NEWEST, directory.clone())));
     report("10,000 agents and 1,000 queues configured", 1, configured);
-    let mut bench = Bench::new(directory);
+    let mut bench = Bench::new(NEWEST, directory);
 
     let busy = 10_000;
     let took = timed(|| {
@@ -181,6 +190,7 @@ fn contact_center() {
 }
 
 fn main() {
-    plain_calls();
+    plain_calls(5);
+    plain_calls(NEWEST);
     contact_center();
 }

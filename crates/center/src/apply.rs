@@ -173,7 +173,11 @@ impl Center {
             let Record::Cdr(cdr) = record else { return None };
             self.calls.get(&cdr.call)
         });
-        let ended = ended.map(|call| Ended { call: call.id, timeline: call.timeline.clone() });
+        let ended = ended.map(|call| Ended {
+            call: call.id,
+            timeline: call.timeline.clone(),
+            failure: call.dial_failure(),
+        });
         let timelines: Vec<_> = ended.map(|ended| Record::Timeline(Box::new(ended))).collect();
         turn.outcome.records.extend(timelines);
     }
@@ -185,6 +189,21 @@ impl Center {
     pub(crate) fn note(&mut self, turn: &mut Turn, id: CallId, what: What) {
         let at = turn.at;
         self.edit_call(turn, id, |call| call.timeline.note(at, what));
+    }
+
+    /// An offer is a new attempt, so an earlier failure no longer explains the call's end.
+    fn note_offer(
+        &mut self,
+        turn: &mut Turn,
+        id: CallId,
+        agent: crate::ids::AgentId,
+        why: crate::timeline::Why,
+    ) {
+        let at = turn.at;
+        self.edit_call(turn, id, |call| {
+            call.last_dial_failure = None;
+            call.timeline.note(at, What::Offered { agent, why });
+        });
     }
 
     /// What a screen shows of a call.

@@ -10,7 +10,6 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::appended;
 use crate::directory::{Destination, Skills};
 use crate::flow::Variables;
 pub use crate::ids::RecordingId;
@@ -150,8 +149,18 @@ pub struct Call {
     pub called_back: Option<LegNumber>,
     /// What programs outside have said of it last, at most
     /// [`crate::service::INSTRUCTIONS_KEPT`].
-    #[serde(skip_serializing_if = "VecDeque::is_empty", deserialize_with = "appended::read")]
+    #[serde(
+        default,
+        skip_serializing_if = "VecDeque::is_empty",
+        deserialize_with = "crate::legacy::appended::read"
+    )]
     pub instructions: VecDeque<Given>,
+    /// The channel whose fax it was dialled to send.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub fax_channel: Option<Arc<str>>,
+    /// Why its latest attempt to reach somebody failed, if that was an outgoing call.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub last_dial_failure: Option<crate::DialFailure>,
 }
 
 /// What a call is doing.

@@ -5,12 +5,8 @@
 //! guessing. [`forms`] has what is behind it: the enum here is the newest form.
 
 mod agent;
-mod entries_3;
 mod forms;
 mod seen;
-mod version_3;
-mod version_4;
-mod version_5;
 
 use std::sync::Arc;
 
@@ -171,10 +167,7 @@ impl Command {
     /// # Errors
     /// That version has no such command, or none of that length.
     pub fn encode(&self, version: u8) -> Result<Vec<u8>, NotYet> {
-        let mut bytes = vec![version];
-        let is_read =
-            forms::write(self, version, &mut bytes) && bytes.len() <= forms::bytes_max(version);
-        if is_read { Ok(bytes) } else { Err(NotYet { version }) }
+        forms::write(self, version).ok_or(NotYet { version })
     }
 
     /// Reads what `encode` wrote. Never panics, whatever the bytes.

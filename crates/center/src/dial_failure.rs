@@ -7,6 +7,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use crate::call::{Call, Phase};
 use crate::leg::Elsewhere;
 use crate::record::CallResult;
 
@@ -61,6 +62,19 @@ pub struct InviteFailure {
     pub retry_after_seconds: Option<u32>,
     /// Where else to call, best first: the next server, or the contacts of a redirect.
     pub alternatives: Vec<Elsewhere>,
+}
+
+impl Call {
+    /// Why the last outgoing call failed, if the call has ended for that reason and nobody talked.
+    #[must_use]
+    pub fn dial_failure(&self) -> Option<DialFailure> {
+        use CallResult::{Busy, Failed, NoAnswer, NotReached, Rejected};
+        let is_unanswered = matches!(
+            self.phase,
+            Phase::Ended { result: Busy | NoAnswer | Rejected | Failed | NotReached, .. }
+        );
+        self.last_dial_failure.filter(|_| is_unanswered)
+    }
 }
 
 impl DialFailure {

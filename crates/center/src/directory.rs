@@ -31,7 +31,6 @@ pub use patch::{DirectoryPatch, differences};
 pub use plan::{Asked, Choice, Finding, Misfit, Plan, Rule};
 pub use route::{NumberPattern, Route};
 
-use crate::appended;
 use crate::calendar::{Calendar, Zone};
 use crate::flow::FlowName;
 use crate::ids::{AgentId, NodeId, QueueId, ServiceId};
@@ -87,7 +86,11 @@ pub struct Directory {
     pub retention: Vec<Retention>,
     /// Programs outside that control calls. Where they are told of calls is each node's own
     /// configuration.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "appended::read")]
+    #[serde(
+        default,
+        skip_serializing_if = "BTreeMap::is_empty",
+        deserialize_with = "crate::legacy::appended::read"
+    )]
     pub services: BTreeMap<ServiceId, ServiceConfig>,
     /// By what numbers are compared; none: as they are written. Set by [`crate::Command::Number`], and stored
     /// under a key of its own.

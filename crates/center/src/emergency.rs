@@ -61,7 +61,7 @@ pub struct Emergency {
 /// The size that [`ROUTES_BYTES_MAX`] applies to.
 #[must_use]
 pub fn encoded_bytes(routes: &Routes) -> usize {
-    crate::store::encode(routes).len()
+    tandem_codec::canonical(routes).len()
 }
 
 impl Outside {

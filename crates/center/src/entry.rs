@@ -32,6 +32,26 @@ pub struct Entry {
     pub subject: Arc<str>,
     /// What is to be done.
     pub bytes: Wire,
+    /// The highest role that the rules may see in the sender. The centre knows only the highest preset of a custom role.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub role_max: Option<Role>,
+    /// The name of the API key that sent it.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub api_key: Option<Arc<str>>,
+}
+
+impl Entry {
+    /// One whose sender acts with their full role, and without a key.
+    #[must_use]
+    pub fn new(
+        by: Option<AgentId>,
+        id: CommandId,
+        care: Care,
+        subject: Arc<str>,
+        bytes: Wire,
+    ) -> Self {
+        Self { by, id, care, subject, bytes, role_max: None, api_key: None }
+    }
 }
 
 /// What the centre sees to for an entry.

@@ -7,9 +7,6 @@ use serde::{Deserialize, Serialize};
 use crate::flow::FlowName;
 use crate::{Call, CallId, NodeId};
 
-/// The variable that marks a call which sends a fax. Its value is the channel.
-pub(crate) const SENDS: &str = "_sends_fax";
-
 /// Calls a number to send a fax.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DialFax {
@@ -43,6 +40,6 @@ impl Call {
     /// Whether it was dialled to send a fax.
     #[must_use]
     pub fn sends_fax(&self) -> bool {
-        self.variables.get(SENDS).is_some_and(|channel| self.flow == Some(flow_name(channel)))
+        self.fax_channel.is_some()
     }
 }

@@ -12,12 +12,13 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use tandem_codec::Format;
 
 pub use self::destinations::knows_premium_numbers;
 pub(crate) use self::destinations::{is_emergency, number_sent};
 pub use self::meter::{Meter, day_ends};
 use crate::directory::NumberPattern;
-use crate::store::{LoadError, decode, encode};
+use crate::store::{LoadError, decode, unpack};
 use crate::{AgentId, CallId, LegNumber, Millis};
 
 /// Bytes of all encoded limits, which are stored as one value. More are refused.
@@ -176,23 +177,32 @@ impl Fraud {
         meters.chain(charges).chain(self.bans.keys().copied().map(Key::Ban)).chain(limits)
     }
 
-    pub(crate) fn stored(&self, key: &Key) -> Option<Vec<u8>> {
+    pub(crate) fn stored(&self, format: Format, key: &Key) -> Option<Vec<u8>> {
         match key {
-            Key::Limits => (!self.limits.is_empty()).then(|| encode(&self.limits)),
-            Key::Meter(account) => self.meters.get(account).map(encode),
-            Key::Charge(call, leg) => self.charges.get(&(*call, *leg)).map(encode),
-            Key::Ban(source) => self.bans.get(source).map(encode),
+            Key::Limits => (!self.limits.is_empty()).then(|| format.encode(&self.limits)),
+            Key::Meter(account) => self.meters.get(account).map(|value| format.encode(value)),
+            Key::Charge(call, leg) => {
+                self.charges.get(&(*call, *leg)).map(|value| format.encode(value))
+            }
+            Key::Ban(source) => self.bans.get(source).map(|value| format.encode(value)),
         }
     }
 
-    pub(crate) fn load(&mut self, key: &[u8], value: &[u8]) -> Result<(), LoadError> {
-        match decode("key of a limit or ban", key)? {
-            Key::Limits => self.limits = decode("call limits", value)?,
-            Key::Meter(account) => drop(self.meters.insert(account, decode("meter", value)?)),
-            Key::Charge(call, leg) => {
-                drop(self.charges.insert((call, leg), decode("charge", value)?));
+    pub(crate) fn load(
+        &mut self,
+        format: Format,
+        key: &[u8],
+        value: &[u8],
+    ) -> Result<(), LoadError> {
+        match unpack("key of a limit or ban", key)? {
+            Key::Limits => self.limits = decode(format, "call limits", value)?,
+            Key::Meter(account) => {
+                self.meters.insert(account, decode(format, "meter", value)?);
             }
-            Key::Ban(source) => drop(self.bans.insert(source, decode("ban", value)?)),
+            Key::Charge(call, leg) => {
+                drop(self.charges.insert((call, leg), decode(format, "charge", value)?));
+            }
+            Key::Ban(source) => drop(self.bans.insert(source, decode(format, "ban", value)?)),
         }
         Ok(())
     }
@@ -201,7 +211,7 @@ impl Fraud {
 /// The size that [`LIMITS_BYTES_MAX`] applies to.
 #[must_use]
 pub fn encoded_bytes(limits: &Limits) -> usize {
-    encode(limits).len()
+    tandem_codec::canonical(limits).len()
 }
 
 impl Scope {

@@ -44,5 +44,5 @@ pub fn of_bytes(bytes: &[u8]) -> u64 {
 /// The hash of a value's encoding.
 #[must_use]
 pub fn of_value<T: Serialize>(value: &T) -> u64 {
-    of_bytes(&postcard::to_allocvec(value).expect("our values have lengths and no maps without"))
+    of_bytes(&tandem_codec::canonical(value))
 }

@@ -15,7 +15,6 @@
 pub mod account;
 mod acd;
 pub mod agent;
-mod appended;
 mod apply;
 pub mod audit;
 pub mod calendar;
@@ -40,6 +39,7 @@ mod in_flow;
 mod invariants;
 mod lanes;
 mod leg;
+mod legacy;
 mod marks;
 mod meanwhile;
 mod messages;

@@ -146,6 +146,9 @@ pub struct Ended {
     pub call: CallId,
     /// Its timeline up to its end.
     pub timeline: Timeline,
+    /// See [`crate::Call::dial_failure`]. The records keep it in a table of its own.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub failure: Option<crate::DialFailure>,
 }
 
 /// The call-detail record. Times are Unix milliseconds on the leader's clock.

@@ -111,7 +111,7 @@ pub struct Counts {
 }
 
 /// A node of the cluster as calls see it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Node {
     /// It may own calls.
     pub up: bool,
@@ -124,6 +124,7 @@ pub struct Node {
     /// What its files say of the call centre.
     pub files: Files,
     /// Index: the calls that it owns.
+    #[serde(skip)]
     pub calls: u32,
 }
 

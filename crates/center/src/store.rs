@@ -9,16 +9,18 @@
 mod loader;
 
 use serde::{Deserialize, Serialize};
+use tandem_codec::Format;
 
 use self::loader::Loader;
 use crate::agent::{Remembered, Results};
 use crate::call::FlowKey;
 use crate::hash::Hash;
+use crate::legacy::state as legacy;
 use crate::publication::PUBLISHED_BYTES_MAX;
-use crate::state::{Files, Node};
+use crate::state::Node;
 use crate::task::{ROSTER_BYTES_MAX, Roster};
 use crate::version::{self, Foreign};
-use crate::{AgentId, Center, Index, Millis, Touched};
+use crate::{AgentId, Call, Center, Index, Millis, Touched};
 
 /// What a snapshot begins with.
 const MAGIC: &[u8; 4] = b"TCtr";
@@ -60,6 +62,14 @@ struct StoredResult {
     result: Remembered,
 }
 
+/// All that is known of a trunk.
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+struct StoredTrunk {
+    traffic: Option<crate::trunk::Trunk>,
+    registration: Option<crate::trunk::Standing>,
+    status: Option<crate::trunk_status::TrunkStatus>,
+}
+
 /// One piece of the encoded directory, or of what was published.
 #[derive(Serialize, Deserialize)]
 struct Chunk<'a> {
@@ -68,7 +78,8 @@ struct Chunk<'a> {
     bytes: &'a [u8],
 }
 
-mod tag {
+/// The first byte of a key. `K` and `S` are taken by [`legacy`].
+pub(crate) mod tag {
     pub(super) const META: u8 = b'm';
     pub(super) const CALL: u8 = b'c';
     pub(super) const AGENT: u8 = b'a';
@@ -82,10 +93,8 @@ mod tag {
     pub(super) const REGISTRATION: u8 = b'p';
     pub(super) const COUNTS: u8 = b't';
     pub(super) const SERVED: u8 = b'l';
-    pub(super) const TRUNK: u8 = b'k';
+    pub(crate) const TRUNK: u8 = b'k';
     /// Of version 4.
-    pub(super) const TRUNK_STANDING: u8 = b'K';
-    /// Of version 4, too.
     pub(super) const NUMBERING: u8 = b'N';
     pub(super) const MESSAGE: u8 = b'g';
     pub(super) const HOLD: u8 = b'H';
@@ -99,7 +108,6 @@ mod tag {
     pub(super) const ROSTER: u8 = b'R';
     /// Of version 5.
     pub(super) const CLOCK_JUMP: u8 = b'J';
-    pub(super) const TRUNK_STATUS: u8 = b'S';
     pub(super) const DIALER: u8 = b'D';
     pub(super) const FRAUD: u8 = b'F';
     pub(super) const SITES: u8 = b'Z';
@@ -122,48 +130,49 @@ impl Center {
     #[must_use]
     pub fn changed(&self, touched: &Touched) -> Vec<Change> {
         if touched.version {
-            let mut all = self.everything();
-            all.merge(touched);
-            return self.changed(&Touched { version: false, ..all });
+            return self.rewritten(touched);
         }
         let mut pairs = Vec::with_capacity(touched.calls.len() + 4);
         for id in &touched.calls {
-            let call = self.calls.get(id).map(|call| encode(&**call));
+            let call = self.calls.get(id).map(|call| self.stored_call(call));
             pairs.push((key_u64(tag::CALL, id.0), call));
         }
         for id in &touched.agents {
-            let agent = self.agents.get(id).map(|agent| encode(&**agent));
+            let agent = self.agents.get(id).map(|agent| self.format().encode(&**agent));
             pairs.push((key(tag::AGENT, id.as_str()), agent));
         }
         for id in &touched.sessions {
-            pairs.push((key_u64(tag::SESSION, id.0), self.sessions.get(id).map(encode)));
+            pairs.push((key_u64(tag::SESSION, id.0), self.stored(self.sessions.get(id))));
         }
         for id in &touched.queues {
-            let own = self.queues.get(id).map(|queue| encode(&(&queue.totals, &queue.memory)));
+            let own = self
+                .queues
+                .get(id)
+                .map(|queue| self.format().encode(&(&queue.totals, &queue.memory)));
             pairs.push((key(tag::QUEUE, id.as_str()), own));
         }
         for id in &touched.nodes {
-            let node = self.nodes.get(id).map(|node| encode_node(self.version(), node));
+            let node = self.nodes.get(id).map(|node| self.stored_node(node));
             pairs.push((key_u64(tag::NODE, id.0), node));
         }
         for id in &touched.homes {
-            pairs.push((key_u64(tag::HOME, id.0), self.homes.get(id).map(encode)));
+            pairs.push((key_u64(tag::HOME, id.0), self.stored(self.homes.get(id))));
         }
         for id in &touched.registrations {
-            let registration = self.registrations.get(id).map(encode);
+            let registration = self.stored(self.registrations.get(id));
             pairs.push((key(tag::REGISTRATION, id.as_str()), registration));
         }
         for number in &touched.served {
-            pairs.push((key(tag::SERVED, number), self.served.get(number).map(encode)));
+            pairs.push((key(tag::SERVED, number), self.stored(self.served.get(number))));
         }
         self.push_trunks_and_limits(&mut pairs, touched);
         self.push_tasks_and_campaigns(&mut pairs, touched);
         for (queue, id) in &touched.messages {
             let message = self.messages.get(queue).and_then(|messages| messages.get(id));
-            pairs.push((key(tag::MESSAGE, &id.0), message.map(encode)));
+            pairs.push((key(tag::MESSAGE, &id.0), self.stored(message)));
         }
         for recording in &touched.holds {
-            pairs.push((key(tag::HOLD, &recording.0), self.holds.get(recording).map(encode)));
+            pairs.push((key(tag::HOLD, &recording.0), self.stored(self.holds.get(recording))));
         }
         self.push_credentials(&mut pairs, touched);
         for id in &touched.flows {
@@ -177,33 +186,74 @@ impl Center {
         if touched.directory {
             self.push_directory(&mut pairs);
         } else if !touched.objects.is_empty() && self.published.has_objects_in_force() {
-            push_chunks(&mut pairs, &[tag::PUBLISHED], &encode(&self.published));
+            push_chunks(&mut pairs, &[tag::PUBLISHED], &self.format().encode(&self.published));
         }
-        pairs.push((vec![tag::COUNTS], Some(encode(&self.counts))));
+        pairs.push((vec![tag::COUNTS], Some(self.format().encode(&self.counts))));
         if self.version() >= 5 {
-            pairs.push((vec![tag::CLOCK_JUMP], self.clock_jump.as_ref().map(encode)));
+            pairs.push((vec![tag::CLOCK_JUMP], self.stored(self.clock_jump.as_ref())));
         }
         #[cfg(feature = "next-version")]
         if self.version() >= 7 {
-            pairs.push((vec![tag::REHEARSED], Some(encode(&self.rehearsed))));
+            pairs.push((vec![tag::REHEARSED], Some(self.format().encode(&self.rehearsed))));
         }
         let meta = Meta { version: self.version(), index: self.index, at: self.at };
-        pairs.push((vec![tag::META], Some(encode(&meta))));
+        pairs.push((vec![tag::META], Some(pack(&meta))));
         pairs
+    }
+
+    /// Every pair, in the version that has just been agreed.
+    fn rewritten(&self, touched: &Touched) -> Vec<Change> {
+        let mut all = self.everything();
+        all.merge(touched);
+        all.version = false;
+        let trunks = all.trunks.iter().filter(|_| self.format() == Format::Tagged);
+        trunks.flat_map(|name| legacy::retired_trunk_keys(name)).chain(self.changed(&all)).collect()
+    }
+
+    /// How its values are encoded now.
+    #[must_use]
+    pub fn format(&self) -> Format {
+        Format::of(self.version())
+    }
+
+    fn stored<T: Serialize>(&self, value: Option<&T>) -> Option<Vec<u8>> {
+        value.map(|value| self.format().encode(value))
+    }
+
+    /// The bytes under a call's key.
+    #[must_use]
+    pub fn stored_call(&self, call: &Call) -> Vec<u8> {
+        match self.format() {
+            Format::Tagged => Format::Tagged.encode(call),
+            Format::Legacy => legacy::encode_call(call),
+        }
+    }
+
+    fn stored_node(&self, node: &Node) -> Vec<u8> {
+        if self.version() == 3 { legacy::encode_node_3(node) } else { self.format().encode(node) }
+    }
+
+    fn stored_trunk(&self, name: &str) -> Option<Vec<u8>> {
+        let trunk = StoredTrunk {
+            traffic: self.trunks.get(name).cloned(),
+            registration: self.trunk_standings.get(name).cloned(),
+            status: self.trunk_statuses.get(name).cloned(),
+        };
+        (trunk != StoredTrunk::default()).then(|| Format::Tagged.encode(&trunk))
     }
 
     fn push_credentials(&self, pairs: &mut Vec<Change>, touched: &Touched) {
         pairs.extend(touched.own_passwords.iter().map(|id| {
-            (key(tag::OWN_PASSWORD, id.as_str()), self.own_passwords.get(id).map(encode))
+            (key(tag::OWN_PASSWORD, id.as_str()), self.stored(self.own_passwords.get(id)))
         }));
         for id in &touched.revoked {
-            pairs.push((key(tag::REVOKED, id.as_str()), self.revoked.get(id).map(encode)));
+            pairs.push((key(tag::REVOKED, id.as_str()), self.stored(self.revoked.get(id))));
         }
         for id in &touched.sign_ins {
-            pairs.push((key(tag::SIGN_INS, id.as_str()), self.sign_ins.get(id).map(encode)));
+            pairs.push((key(tag::SIGN_INS, id.as_str()), self.stored(self.sign_ins.get(id))));
         }
         for id in &touched.accounts {
-            pairs.push((key(tag::ACCOUNT, id.as_str()), self.accounts.get(id).map(encode)));
+            pairs.push((key(tag::ACCOUNT, id.as_str()), self.stored(self.accounts.get(id))));
         }
     }
 
@@ -212,15 +262,19 @@ impl Center {
             return;
         }
         for id in &touched.people {
-            pairs.push((key(tag::PERSON, id.as_str()), self.directory.agents.get(id).map(encode)));
+            pairs.push((key(tag::PERSON, id.as_str()), self.stored(self.directory.agents.get(id))));
         }
         for number in &touched.numbers {
-            pairs.push((key(tag::NUMBER, number), self.directory.numbers.get(number).map(encode)));
+            pairs.push((key(tag::NUMBER, number), self.stored(self.directory.numbers.get(number))));
         }
         let objects =
             touched.objects.iter().filter_map(|key| self.published.objects.get_key_value(key));
         for (key, object) in objects {
-            push_chunks(pairs, &[vec![tag::OBJECT], encode(key)].concat(), &encode(object));
+            push_chunks(
+                pairs,
+                &[vec![tag::OBJECT], pack(key)].concat(),
+                &self.format().encode(object),
+            );
         }
     }
 
@@ -237,56 +291,58 @@ impl Center {
 
     fn push_trunks_and_limits(&self, pairs: &mut Vec<Change>, touched: &Touched) {
         if touched.emergency && self.version() >= 6 {
-            pairs.push((vec![tag::EMERGENCY], Some(encode(&self.emergency))));
+            pairs.push((vec![tag::EMERGENCY], Some(self.format().encode(&self.emergency))));
         }
         for key in &touched.fraud {
-            pairs.push(([vec![tag::FRAUD], encode(key)].concat(), self.fraud.stored(key)));
+            pairs.push((
+                [vec![tag::FRAUD], pack(key)].concat(),
+                self.fraud.stored(self.format(), key),
+            ));
         }
         for name in &touched.trunks {
-            pairs.push((key(tag::TRUNK, name), self.trunks.get(name).map(encode)));
-            // Version 3 has none, and does not know the key.
-            if self.version() >= 4 {
-                let standing = self.trunk_standings.get(name).map(encode);
-                pairs.push((key(tag::TRUNK_STANDING, name), standing));
-            }
-            if self.version() >= 5 {
-                let status = self.trunk_statuses.get(name).map(encode);
-                pairs.push((key(tag::TRUNK_STATUS, name), status));
+            match self.format() {
+                Format::Tagged => pairs.push((key(tag::TRUNK, name), self.stored_trunk(name))),
+                Format::Legacy => pairs.extend(legacy::trunk_pairs(self, name)),
             }
         }
     }
 
     fn push_tasks_and_campaigns(&self, pairs: &mut Vec<Change>, touched: &Touched) {
         for id in &touched.tasks {
-            pairs.push(([vec![tag::TASK], encode(id)].concat(), self.task(*id).map(encode)));
+            pairs.push(([vec![tag::TASK], pack(id)].concat(), self.stored(self.task(*id))));
         }
         for key in &touched.dialer {
-            pairs.push(([vec![tag::DIALER], encode(key)].concat(), self.dialer.stored(*key)));
+            pairs.push((
+                [vec![tag::DIALER], pack(key)].concat(),
+                self.dialer.stored(self.format(), *key),
+            ));
         }
         for id in &touched.given {
-            pairs.push((key(tag::GIVEN, id.as_str()), self.tasks.given.get(id).map(encode)));
+            pairs.push((key(tag::GIVEN, id.as_str()), self.stored(self.tasks.given.get(id))));
         }
         if self.tasks.through > 0 {
-            pairs.push((vec![tag::WANTS], Some(encode(&self.tasks.through))));
+            pairs.push((vec![tag::WANTS], Some(self.format().encode(&self.tasks.through))));
         }
     }
 
     fn stored_result(&self, agent: &AgentId, slot: u8) -> Option<Vec<u8>> {
         let results = self.results.get(agent)?;
         let (sequence, result) = results.numbered().find(|(n, _)| Results::slot(*n) == slot)?;
-        Some(encode(&StoredResult { sequence, result: result.clone() }))
+        Some(self.format().encode(&StoredResult { sequence, result: result.clone() }))
     }
 
     /// The values that are too large for one pair, and how many chunks each has at most. Where nothing
     /// is published there is none of that: the state is as it was before there were publications.
     fn in_chunks(&self) -> [(u8, Vec<u8>, usize); 3] {
         let roster = &*self.tasks.roster;
-        let roster = if *roster == Roster::default() { vec![] } else { encode(roster) };
-        let published = if self.published.is_none() { vec![] } else { encode(&self.published) };
+        let roster =
+            if *roster == Roster::default() { vec![] } else { self.format().encode(roster) };
+        let published =
+            if self.published.is_none() { vec![] } else { self.format().encode(&self.published) };
         let directory = if self.version() >= 6 {
-            encode(&self.directory.rest())
+            self.format().encode(&self.directory.rest())
         } else {
-            encode(&*self.directory)
+            self.format().encode(&*self.directory)
         };
         [
             (tag::DIRECTORY, directory, CHUNKS_MAX),
@@ -350,14 +406,15 @@ impl Center {
     }
 
     fn stored_sites(&self) -> Option<Change> {
-        let value = (*self.sites != crate::sites::Sites::default()).then(|| encode(&*self.sites));
+        let value = (*self.sites != crate::sites::Sites::default())
+            .then(|| self.format().encode(&*self.sites));
         (self.version() >= 5).then(|| (vec![tag::SITES], value))
     }
 
     /// The rule for numbers, once there is one.
     fn numbering(&self) -> Option<Change> {
         let numbering = self.directory.numbering.as_deref()?;
-        Some((vec![tag::NUMBERING], Some(encode(numbering))))
+        Some((vec![tag::NUMBERING], Some(self.format().encode(numbering))))
     }
 
     /// The whole state as a snapshot.
@@ -376,7 +433,7 @@ impl Center {
             return Err(corrupt("it does not begin as a snapshot of the centre"));
         };
         version::check(version)?;
-        let pairs: Vec<(&[u8], &[u8])> = decode("snapshot", rest)?;
+        let pairs: Vec<(&[u8], &[u8])> = unpack("snapshot", rest)?;
         Self::from_pairs(pairs)
     }
 
@@ -421,45 +478,24 @@ fn corrupt(what: &str) -> LoadError {
     LoadError::Corrupt { what: what.to_owned() }
 }
 
-/// A node as `version` stores it. Values that differ between versions have such a pair of functions.
-fn encode_node(version: u8, node: &Node) -> Vec<u8> {
-    match version {
-        #[cfg(feature = "next-version")]
-        7.. => encode(&(node.files, node.reads, node.up, node.draining, node.witness)),
-        4..=6 => encode(&(node.up, node.draining, node.reads, node.witness, node.files)),
-        _ => encode(&(node.up, node.draining, node.reads, node.witness)),
-    }
+/// For keys and framing, whose layout is the same in all versions.
+pub(crate) fn pack<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
+    postcard::to_allocvec(value).expect("added fields are empty below version 6")
 }
 
-fn decode_node(version: u8, value: &[u8]) -> Result<Node, LoadError> {
-    let (up, draining, reads, witness, files) = match version {
-        #[cfg(feature = "next-version")]
-        7.. => {
-            let (files, reads, up, draining, witness) = decode("node", value)?;
-            (up, draining, reads, witness, files)
-        }
-        4..=6 => decode("node", value)?,
-        _ => {
-            let (up, draining, reads, witness) = decode("node", value)?;
-            (up, draining, reads, witness, Files::default())
-        }
-    };
-    Ok(Node { up, draining, reads, witness, files, calls: 0 })
+pub(crate) fn unpack<'a, T: Deserialize<'a>>(what: &str, bytes: &'a [u8]) -> Result<T, LoadError> {
+    tandem_codec::read_postcard(bytes).map_err(|error| corrupt(&format!("{what}: {error}")))
 }
 
-pub(crate) fn encode<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
-    postcard::to_allocvec(value).expect("our values have no sequences of unknown length")
+pub(crate) fn decode<'a, T: Deserialize<'a>>(
+    format: Format,
+    what: &str,
+    bytes: &'a [u8],
+) -> Result<T, LoadError> {
+    format.decode(bytes).map_err(|error| corrupt(&format!("{what}: {error}")))
 }
 
-pub(crate) fn decode<'a, T: Deserialize<'a>>(what: &str, bytes: &'a [u8]) -> Result<T, LoadError> {
-    match postcard::take_from_bytes(bytes) {
-        Ok((value, [])) => Ok(value),
-        Ok((_, rest)) => Err(corrupt(&format!("{what}: {} bytes too many", rest.len()))),
-        Err(error) => Err(corrupt(&format!("{what}: {error}"))),
-    }
-}
-
-fn key(tag: u8, id: &str) -> Vec<u8> {
+pub(crate) fn key(tag: u8, id: &str) -> Vec<u8> {
     [&[tag], id.as_bytes()].concat()
 }
 
@@ -479,7 +515,7 @@ fn result_key(agent: &AgentId, slot: u8) -> Vec<u8> {
 fn push_chunks(pairs: &mut Vec<Change>, prefix: &[u8], bytes: &[u8]) {
     let count = count(bytes.chunks(CHUNK_BYTES).len());
     for (number, bytes) in bytes.chunks(CHUNK_BYTES).enumerate() {
-        pairs.push((chunk_key(prefix, number), Some(encode(&Chunk { count, bytes }))));
+        pairs.push((chunk_key(prefix, number), Some(pack(&Chunk { count, bytes }))));
     }
 }
 

@@ -310,23 +310,6 @@ impl Timeline {
         })
     }
 
-    /// Why the last outgoing call failed, if the call has ended for that reason and nobody talked.
-    #[must_use]
-    pub fn dial_failure(&self) -> Option<DialFailure> {
-        let mut has_ended = false;
-        for note in self.latest.iter().rev().chain(self.first.iter().rev()) {
-            if let What::Ended { result, .. } = note.what {
-                use CallResult::{Busy, Failed, NoAnswer, NotReached, Rejected};
-                has_ended = matches!(result, Busy | NoAnswer | Rejected | Failed | NotReached);
-            } else if let What::DialFailed { failure } = note.what {
-                return has_ended.then_some(failure);
-            } else if matches!(note.what, What::Invited { .. } | What::Offered { .. }) {
-                return None;
-            }
-        }
-        None
-    }
-
     /// Whether the last command added notes.
     pub(crate) fn is_fresh(&self) -> bool {
         let last = self.latest.back().or(self.first.last());

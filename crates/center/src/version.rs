@@ -61,15 +61,6 @@ pub fn check(version: u8) -> Result<(), Foreign> {
     }
 }
 
-/// Reads a form that must fill these bytes.
-pub(crate) fn whole<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, String> {
-    match postcard::take_from_bytes(bytes) {
-        Ok((form, [])) => Ok(form),
-        Ok((_, rest)) => Err(format!("{} bytes too many", rest.len())),
-        Err(error) => Err(error.to_string()),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

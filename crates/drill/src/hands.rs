@@ -87,7 +87,7 @@ impl Hander {
         match self.does {
             Hands::Transfers => (),
             Hands::Consults => {
-                self.desk.ask(ClientCommand::Transfer(Left { call, to: None })).await
+                self.desk.ask(ClientCommand::Transfer(Left { call, to: None })).await;
             }
             Hands::Confers | Hands::Supervises => {
                 self.desk.ask(ClientCommand::HangUp(OfCall { call })).await;

@@ -71,7 +71,7 @@ async fn admit(endpoint: &Endpoint, request: &HttpRequest) -> Result<(), ErrorBo
         who.0 = who.0.in_area(area_of_route(api.config.features, endpoint.path));
     }
     // It is the sender's turn until the request is dropped.
-    let turn = api.guests().turn(&who.0.agent).await?;
+    let turn = api.guests.turn(&who.0.agent).await?;
     request.extensions_mut().insert(turn);
     request.extensions_mut().insert(who.0.role);
     if let Some(action) = endpoint.recording_action

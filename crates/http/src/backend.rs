@@ -80,6 +80,12 @@ pub trait Backend: fmt::Debug + Send + Sync + 'static {
     /// A recording, from wherever it is.
     fn recording(&self, id: RecordingId) -> Answer<'_, Result<Download, NoRecording>>;
 
+    /// How telephone numbers are written.
+    fn numbering(&self) -> tandem_center::numbering::Numbering;
+
+    /// Where the agents' actors run.
+    fn agent_host(self: Arc<Self>) -> Arc<dyn tandem_node::actors::agent::Host>;
+
     /// The node itself, for what only a real one has.
     fn running(&self) -> Option<Arc<tandem_node::node::Node>> {
         None

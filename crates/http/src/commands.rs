@@ -108,95 +108,81 @@ pub(super) async fn command_id(
     Ok(CommandId::new(name, after.map_or(applied, |after| after.min(applied)))?)
 }
 
-/// The order that `wish` stands for.
+/// The centre's command for a client's.
 async fn order(api: &Api, who: &Claims, effect: &ClientCommand) -> Result<AgentCommand, ErrorBody> {
+    use {AgentCommand as Agent, ClientCommand as Client};
     authorize(api, who, effect).await?;
-    let id = CallId::parse;
-    let text = |text: &str| Arc::<str>::from(text);
+    let (id, text) = (CallId::parse, |text: &str| Arc::<str>::from(text));
     Ok(match effect {
-        ClientCommand::Ready(_) => set_state(who, effect, WantedState::Ready)?,
-        ClientCommand::NotReady(why) => {
+        Client::Ready(_) => set_state(who, effect, WantedState::Ready)?,
+        Client::NotReady(why) => {
             set_state(who, effect, WantedState::NotReady { reason: text(&why.reason) })?
         }
-        ClientCommand::Accept(of) => AgentCommand::AcceptOffer { call: id(&of.call)? },
-        ClientCommand::Decline(of) => AgentCommand::DeclineOffer { call: id(&of.call)? },
-        ClientCommand::Hold(of) => AgentCommand::Hold { call: id(&of.call)? },
-        ClientCommand::Retrieve(of) => AgentCommand::Retrieve { call: id(&of.call)? },
-        ClientCommand::HangUp(of) => AgentCommand::HangUp { call: id(&of.call)? },
-        ClientCommand::Dial(number) => {
+        Client::Accept(of) => Agent::AcceptOffer { call: id(&of.call)? },
+        Client::Decline(of) => Agent::DeclineOffer { call: id(&of.call)? },
+        Client::Hold(of) => Agent::Hold { call: id(&of.call)? },
+        Client::Retrieve(of) => Agent::Retrieve { call: id(&of.call)? },
+        Client::HangUp(of) => Agent::HangUp { call: id(&of.call)? },
+        Client::Dial(number) => {
             require_phone(api, who)?;
             let (call, salt) = api.backend.new_call();
-            AgentCommand::Dial { call, salt, to: text(&number.to), owner: api.backend.node() }
+            Agent::Dial { call, salt, to: text(&number.to), owner: api.backend.node() }
         }
-        ClientCommand::Consult(of) => {
-            AgentCommand::Consult { call: id(&of.call)?, to: text(&of.to) }
+        Client::Consult(of) => Agent::Consult { call: id(&of.call)?, to: text(&of.to) },
+        Client::Alternate(of) => Agent::Alternate { call: id(&of.call)? },
+        Client::Reconnect(of) => Agent::Reconnect { call: id(&of.call)? },
+        Client::Conference(of) => Agent::Conference { call: id(&of.call)? },
+        Client::DropParty(of) => Agent::DropParty { call: id(&of.call)?, leg: LegNumber(of.leg) },
+        Client::Transfer(of) => {
+            Agent::Transfer { call: id(&of.call)?, to: of.to.as_deref().map(text) }
         }
-        ClientCommand::Alternate(of) => AgentCommand::Alternate { call: id(&of.call)? },
-        ClientCommand::Reconnect(of) => AgentCommand::Reconnect { call: id(&of.call)? },
-        ClientCommand::Conference(of) => AgentCommand::Conference { call: id(&of.call)? },
-        ClientCommand::DropParty(of) => {
-            AgentCommand::DropParty { call: id(&of.call)?, leg: LegNumber(of.leg) }
-        }
-        ClientCommand::Transfer(of) => {
-            AgentCommand::Transfer { call: id(&of.call)?, to: of.to.as_deref().map(text) }
-        }
-        ClientCommand::Dispose(said) => AgentCommand::Dispose {
+        Client::Dispose(said) => Agent::Dispose {
             call: id(&said.call)?,
             disposition: text(&said.disposition),
             note: said.note.as_deref().map(text),
         },
-        ClientCommand::EndWrapUp(_) => AgentCommand::EndWrapUp,
-        ClientCommand::ExtendWrapUp(by) => AgentCommand::ExtendWrapUp { seconds: by.seconds },
-        ClientCommand::UsePhone(of) => {
-            AgentCommand::UsePhone { phone: of.phone.as_deref().map(AgentId::parse).transpose()? }
+        Client::EndWrapUp(_) => Agent::EndWrapUp,
+        Client::ExtendWrapUp(by) => Agent::ExtendWrapUp { seconds: by.seconds },
+        Client::UsePhone(of) => {
+            Agent::UsePhone { phone: of.phone.as_deref().map(AgentId::parse).transpose()? }
         }
-        ClientCommand::SignOut(_) => match supervised(who, effect) {
-            Some(of) => AgentCommand::ForceLogOut { of: AgentId::parse(of)? },
-            None => AgentCommand::SignOut { session: session_of(api, who.agent_id()).await? },
+        Client::SignOut(_) => match supervised(who, effect) {
+            Some(of) => Agent::ForceLogOut { of: AgentId::parse(of)? },
+            None => Agent::SignOut { session: session_of(api, who.agent_id()).await? },
         },
-        ClientCommand::Mute(of) => AgentCommand::Mute { call: id(&of.call)?, muted: true },
-        ClientCommand::Unmute(of) => AgentCommand::Mute { call: id(&of.call)?, muted: false },
-        ClientCommand::SendKeys(of) => {
-            AgentCommand::SendKeys { call: id(&of.call)?, keys: text(&of.keys) }
+        Client::Mute(of) => Agent::Mute { call: id(&of.call)?, muted: true },
+        Client::Unmute(of) => Agent::Mute { call: id(&of.call)?, muted: false },
+        Client::SendKeys(of) => Agent::SendKeys { call: id(&of.call)?, keys: text(&of.keys) },
+        Client::PauseRecording(of) => Agent::PauseRecording { call: id(&of.call)?, paused: true },
+        Client::ResumeRecording(of) => Agent::PauseRecording { call: id(&of.call)?, paused: false },
+        Client::Deflect(of) => Agent::Deflect { call: id(&of.call)?, to: text(&of.to) },
+        Client::LeaveNote(of) => Agent::LeaveNote { call: id(&of.call)?, note: text(&of.note) },
+        Client::Park(of) => Agent::Park { call: id(&of.call)? },
+        Client::PickUp(of) => Agent::PickUp { slot: of.slot },
+        Client::HandleMessage(of) => {
+            Agent::HandleMessage { message: RecordingId(text(&of.message)) }
         }
-        ClientCommand::PauseRecording(of) => {
-            AgentCommand::PauseRecording { call: id(&of.call)?, paused: true }
+        Client::Supervise(of) => {
+            Agent::Supervise { of: AgentId::parse(&of.agent)?, mode: of.mode.into() }
         }
-        ClientCommand::ResumeRecording(of) => {
-            AgentCommand::PauseRecording { call: id(&of.call)?, paused: false }
+        Client::TakeOver(of) => Agent::TakeOver { of: AgentId::parse(&of.agent)? },
+        Client::EndCall(of) => Agent::EndCall { call: id(&of.call)? },
+        Client::Prioritise(of) => Agent::Prioritise { call: id(&of.call)?, priority: of.priority },
+        Client::MoveToQueue(of) => {
+            Agent::MoveToQueue { call: id(&of.call)?, queue: QueueId::parse(&of.queue)? }
         }
-        ClientCommand::Deflect(of) => {
-            AgentCommand::Deflect { call: id(&of.call)?, to: text(&of.to) }
-        }
-        ClientCommand::LeaveNote(of) => {
-            AgentCommand::LeaveNote { call: id(&of.call)?, note: text(&of.note) }
-        }
-        ClientCommand::Park(of) => AgentCommand::Park { call: id(&of.call)? },
-        ClientCommand::PickUp(of) => AgentCommand::PickUp { slot: of.slot },
-        ClientCommand::HandleMessage(of) => {
-            AgentCommand::HandleMessage { message: RecordingId(text(&of.message)) }
-        }
-        ClientCommand::Supervise(of) => {
-            AgentCommand::Supervise { of: AgentId::parse(&of.agent)?, mode: of.mode.into() }
-        }
-        ClientCommand::TakeOver(of) => AgentCommand::TakeOver { of: AgentId::parse(&of.agent)? },
-        ClientCommand::EndCall(of) => AgentCommand::EndCall { call: id(&of.call)? },
-        ClientCommand::Prioritise(of) => {
-            AgentCommand::Prioritise { call: id(&of.call)?, priority: of.priority }
-        }
-        ClientCommand::MoveToQueue(of) => {
-            AgentCommand::MoveToQueue { call: id(&of.call)?, queue: QueueId::parse(&of.queue)? }
-        }
-        ClientCommand::Play(_)
-        | ClientCommand::Collect(_)
-        | ClientCommand::Enqueue(_)
-        | ClientCommand::Set(_)
-        | ClientCommand::Continue(_) => {
-            let message = "only a program of a service gives this instruction";
-            let error = ErrorBody::new(ErrorCode::WrongRole, message);
-            return Err(error.between(word(&who.role), word(&Role::Service)));
-        }
+        Client::Play(_)
+        | Client::Collect(_)
+        | Client::Enqueue(_)
+        | Client::Set(_)
+        | Client::Continue(_) => return Err(only_for_services(who)),
     })
+}
+
+fn only_for_services(who: &Claims) -> ErrorBody {
+    let error =
+        ErrorBody::new(ErrorCode::WrongRole, "only a program of a service gives this instruction");
+    error.between(word(&who.role), word(&Role::Service))
 }
 
 /// A desk turns its phone on before it dials. A program cannot, and would get the id of a call that fails at once.

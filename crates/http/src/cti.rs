@@ -12,6 +12,7 @@ use std::time::Duration;
 use actix_web::{HttpRequest, HttpResponse, web};
 use actix_ws::{AggregatedMessageStream, CloseCode};
 use tandem_center::{Happened, Index};
+use tandem_node::actors::agent::{Desk, DeskId, Notice};
 use tandem_node::events::{CannotResume, ConfigurationChanges, Follower, Logged, Scope};
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
@@ -31,12 +32,11 @@ use super::alarm_feed::AlarmFeed;
 use super::backend::{Freshness, read};
 use super::commands;
 use super::credentials::Credentials;
-use super::desks::Seat;
 use super::following::Feed;
 use super::frames_in;
 use super::guests::Guest;
 use super::rights::{self, Lost, Standing};
-use super::sessions::{is_lost, report_back, report_lost, servers, sign_in};
+use super::sessions::{servers, sign_in};
 use super::shared::Api;
 use super::snapshot::snapshot;
 use super::socket::{End, Socket, close_code, next_frame};
@@ -48,7 +48,7 @@ const ERRORS_MAX: u32 = 20;
 /// Events that are read from the log at a time.
 const EVENTS_AT_ONCE: usize = 256;
 
-/// How often a conversation looks whether its node is cut off from the others, and its session counts as lost.
+/// How often a conversation looks whether its node is cut off from the others, and whether a probe was answered.
 const LOOKS_AROUND_EVERY: Duration = Duration::from_secs(1);
 
 /// `GET /cti`: upgrades to a WebSocket.
@@ -88,7 +88,6 @@ async fn serve(
                 Ok(()) => conversation.run(&mut socket, &mut frames).await,
                 Err(end) => end,
             };
-            conversation.leave(end);
             (Some(guest), end)
         }
         Err(end) => {
@@ -180,9 +179,9 @@ struct Conversation {
     follower: Arc<Follower>,
     alarms: Option<AlarmFeed>,
     changes: Option<Feed>,
-    seat: Option<Seat>,
-    /// Since when the centre is seen to take the client for gone.
-    missed: Option<Instant>,
+    desk: Option<Desk>,
+    /// When the client was pinged because the cluster takes it for lost.
+    probed: Option<Instant>,
     /// Everything up to here has been sent.
     sent: Index,
     errors: u32,
@@ -216,9 +215,11 @@ impl Conversation {
         // A program with a key must not displace the agent's desk by accident.
         let is_desk = who.role == Role::Agent && !credentials.is_key();
         let signs_in = hello.sign_in.unwrap_or(is_desk) && who.role != Role::Handler;
-        let (seat, resumed) = if signs_in {
+        let (desk, resumed) = if signs_in {
             let (session, resumed) = sign_in(api, &who, hello.session.as_deref()).await?;
-            (Some(api.desks.take(session, said_hello)), resumed)
+            let (host, id) =
+                (Arc::clone(&api.backend).agent_host(), DeskId { session, opened: said_hello });
+            (Some(Desk::attach(host, who.agent_id(), id)), resumed)
         } else {
             (None, false)
         };
@@ -234,7 +235,7 @@ impl Conversation {
             version: VERSION,
             node: api.backend.node().0,
             agent: who.agent.clone(),
-            session: seat.as_ref().map(|seat| seat.session.to_string()),
+            session: desk.as_ref().map(|desk| desk.session().to_string()),
             resumed,
             grace_seconds: grace.await?,
             servers: servers(api),
@@ -254,8 +255,8 @@ impl Conversation {
             follower,
             alarms,
             changes,
-            seat,
-            missed: None,
+            desk,
+            probed: None,
             sent: 0,
             errors: 0,
         };
@@ -320,9 +321,9 @@ impl Conversation {
                     None => std::future::pending().await,
                 }
             };
-            let displaced = async {
-                match &self.seat {
-                    Some(seat) => seat.displaced().await,
+            let notice = async {
+                match &mut self.desk {
+                    Some(desk) => desk.notice().await,
                     None => std::future::pending().await,
                 }
             };
@@ -337,11 +338,11 @@ impl Conversation {
                 () = alarmed => self.send_alarms(socket).await,
                 () = Feed::stirs(self.changes.as_ref()) => self.send_changes(socket).await,
                 _ = beat.tick() => self.beat(socket).await,
-                _ = look.tick() => self.look_around(socket).await,
+                _ = look.tick() => self.look_around(socket),
                 _ = draining.wait_for(|draining| *draining) => {
                     Err(End::Close(CloseReason::GoingAway))
                 }
-                () = displaced => Err(End::Close(CloseReason::SignedInElsewhere)),
+                notice = notice => self.handle_notice(socket, notice).await,
             };
             if let Err(end) = step {
                 return end;
@@ -495,7 +496,7 @@ impl Conversation {
     }
 
     fn session_ended(&self, events: &[Arc<Logged>]) -> Option<tandem_center::event::SessionEnd> {
-        let own = self.seat.as_ref()?.session;
+        let own = self.desk.as_ref()?.session();
         events.iter().find_map(|logged| {
             let Happened::SessionEnded { session, why, .. } = &logged.event.what else {
                 return None;
@@ -516,51 +517,26 @@ impl Conversation {
         socket.ping(&self.api).await
     }
 
-    /// A connection that its client has given up may be served after the next one, at any node, and
-    /// then says that the session is lost. A client that still answers here has it back.
-    async fn look_around(&mut self, socket: &mut Socket) -> Result<(), End> {
+    async fn handle_notice(&mut self, socket: &mut Socket, notice: Notice) -> Result<(), End> {
+        match notice {
+            Notice::Displaced => Err(End::Close(CloseReason::SignedInElsewhere)),
+            Notice::Probe => {
+                self.probed = Some(Instant::now());
+                socket.ping(&self.api).await
+            }
+        }
+    }
+
+    fn look_around(&mut self, socket: &Socket) -> Result<(), End> {
         if self.api.backend.is_cut_off() {
             return Err(End::Close(CloseReason::GoingAway));
         }
-        let Some(session) = self.seat.as_ref().map(|seat| seat.session) else { return Ok(()) };
-        match (is_lost(&self.api, session).await, self.missed) {
-            (false, _) => self.missed = None,
-            (true, None) => {
-                self.missed = Some(Instant::now());
-                socket.ping(&self.api).await?;
-            }
-            (true, Some(since)) if socket.heard > since => report_back(&self.api, session).await,
-            (true, Some(_)) => (),
+        if let Some(desk) = &self.desk
+            && self.probed.take_if(|since| socket.heard > *since).is_some()
+        {
+            desk.answered();
         }
         Ok(())
-    }
-
-    /// The connection is over: says that the session is without a client, unless it has another
-    /// one or has ended.
-    fn leave(self, end: End) {
-        let Some(seat) = self.seat else { return };
-        let is_own = self.api.desks.leave(&seat);
-        let has_ended = match end {
-            End::Close(
-                CloseReason::SignedOut
-                | CloseReason::SignedInElsewhere
-                | CloseReason::ConnectionLost
-                | CloseReason::Reconfigured
-                | CloseReason::ForcedOut,
-            ) => true,
-            End::Close(
-                CloseReason::GoingAway
-                | CloseReason::TooSlow
-                | CloseReason::Silent
-                | CloseReason::TooManyErrors
-                | CloseReason::Refused,
-            )
-            | End::Gone
-            | End::Broken(_) => false,
-        };
-        if is_own && !has_ended {
-            actix_web::rt::spawn(report_lost(self.api, seat.session));
-        }
     }
 }
 

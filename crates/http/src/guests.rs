@@ -69,7 +69,7 @@ impl Guest {
     pub(super) async fn new(api: &Arc<Api>) -> Result<Self, ErrorBody> {
         let place = match api.admit() {
             Some(place) => place,
-            None if api.guests().one_gives_way() => {
+            None if api.guests.one_gives_way() => {
                 let freed = async {
                     loop {
                         if let Some(place) = api.admit() {
@@ -83,7 +83,7 @@ impl Guest {
             None => return Err(Unavailable::Busy.into()),
         };
         let asked = Arc::new(Notify::new());
-        api.guests().locked().strangers.push_back(Arc::clone(&asked));
+        api.guests.locked().strangers.push_back(Arc::clone(&asked));
         Ok(Self { api: Arc::clone(api), asked, name: None, _place: place })
     }
 
@@ -94,7 +94,7 @@ impl Guest {
 
     /// The stranger has logged in.
     pub(super) fn is(&mut self, name: &str) -> Result<(), ErrorBody> {
-        let mut guests = self.api.guests().locked();
+        let mut guests = self.api.guests.locked();
         let connections = guests.names.entry(name.to_owned()).or_default();
         if *connections >= OF_ONE_MAX {
             let message = format!("{name} has {OF_ONE_MAX} connections to this node already");
@@ -109,7 +109,7 @@ impl Guest {
 
 impl Drop for Guest {
     fn drop(&mut self) {
-        let mut guests = self.api.guests().locked();
+        let mut guests = self.api.guests.locked();
         let Some(name) = &self.name else {
             guests.strangers.retain(|stranger| !Arc::ptr_eq(stranger, &self.asked));
             return;

@@ -26,7 +26,6 @@ pub mod conversion;
 pub mod credentials;
 mod cti;
 pub mod demo;
-mod desks;
 pub mod diagnostics;
 pub mod directory;
 mod embedding;

@@ -4,6 +4,8 @@
 //! until [`MemoryBackend::advance`], and the telephony that a node would do is played by whoever
 //! submits its commands. Nothing is kept.
 
+mod agents;
+
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -39,6 +41,7 @@ pub const START: Millis = Millis(1_780_000_000_000);
 #[derive(Debug)]
 pub struct MemoryBackend {
     state: Mutex<State>,
+    agents: agents::Actors,
     events: Arc<EventLog>,
     alarms: Arc<Alarms>,
     now: AtomicU64,
@@ -73,7 +76,8 @@ impl MemoryBackend {
 
     /// A centre with this directory.
     pub fn new(directory: Directory) -> Result<Arc<Self>, Rejected> {
-        let backend = Arc::new(Self {
+        let backend = Arc::new_cyclic(|backend| Self {
+            agents: agents::Actors::new(backend.clone()),
             state: Mutex::default(),
             events: Arc::new(EventLog::default()),
             alarms: Arc::default(),
@@ -115,6 +119,9 @@ impl MemoryBackend {
                 .any(|record| matches!(record, Record::Entry(_) | Record::Moved(_)))
             {
                 self.events.entered();
+            }
+            if !outcome.touched.sessions.is_empty() {
+                self.agents.sessions_changed();
             }
             events = std::mem::take(&mut outcome.events);
             outcome.records.drain(..).for_each(|record| state.keep(record));
@@ -226,13 +233,22 @@ impl State {
             cdr: cdr.clone(),
             disposition: self.said.get(&cdr.call).cloned(),
             scores: self.scores.get(&cdr.call).cloned().unwrap_or_default(),
-            failure: self.ended.get(&cdr.call).and_then(|ended| ended.timeline.dial_failure()),
+            failure: self.ended.get(&cdr.call).and_then(|ended| ended.failure),
         };
         cdrs.into_iter().take(query.limit).map(row).collect()
     }
 }
 
 impl Backend for MemoryBackend {
+    fn numbering(&self) -> tandem_center::numbering::Numbering {
+        let committed = self.look(|center| center.directory().numbering.as_deref().cloned());
+        committed.unwrap_or_else(|| tandem_settings::config::numbering::Numbering::default().rule())
+    }
+
+    fn agent_host(self: Arc<Self>) -> Arc<dyn tandem_node::actors::agent::Host> {
+        self
+    }
+
     fn node(&self) -> NodeId {
         Self::NODE
     }

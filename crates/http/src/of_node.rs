@@ -104,6 +104,14 @@ async fn blocking<T: Send + 'static, E: fmt::Display + Send + 'static>(
 }
 
 impl Backend for NodeBackend {
+    fn numbering(&self) -> tandem_center::numbering::Numbering {
+        self.node.in_force().config.numbering().rule()
+    }
+
+    fn agent_host(self: Arc<Self>) -> Arc<dyn tandem_node::actors::agent::Host> {
+        self.node.clone()
+    }
+
     fn node(&self) -> NodeId {
         self.node.id
     }

@@ -65,16 +65,23 @@ pub fn read_zone(name: Option<&str>) -> Result<TimeZone, ErrorBody> {
     TimeZone::get(name).map_err(wrong)
 }
 
+impl Api {
+    /// The zone that a request names, or else the centre's, or else UTC.
+    pub fn time_zone(&self, name: Option<&str>) -> Result<TimeZone, ErrorBody> {
+        read_zone(name.or(self.centre_zone().as_deref()))
+    }
+}
+
 /// Numbers are kept and compared in one form. What is none stays as it was written.
 pub fn normalise(api: &Api, phone: &mut Option<String>) {
     if let Some(phone) = phone.as_mut().filter(|phone| is_number(phone)) {
-        *phone = api.config.numbering.rule().normal(phone);
+        *phone = api.numbering().normal(phone);
     }
 }
 
 /// How customers' numbers relate to the dialled numbers in the records.
 pub async fn dial_plan(api: &Api) -> Result<DialPlan, Unavailable> {
-    let numbering = api.config.numbering.rule();
+    let numbering = api.numbering();
     read(&*api.backend, Freshness::Local, move |center| center.directory().dial_plan(numbering))
         .await
 }

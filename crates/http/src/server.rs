@@ -23,7 +23,7 @@ use tokio::net::TcpStream;
 use tokio::sync::watch;
 
 use super::backend::Backend;
-use super::desks::Desks;
+use super::guests::Guests;
 use super::login::Logins;
 use super::router;
 use super::shared::{Api, ApiConfig, Entries};
@@ -123,7 +123,7 @@ impl ApiConfig {
             key,
             audited: super::audit::Audited::default(),
             logins: Logins::new(self.login_failures_max, self.lock_seconds),
-            desks: Desks::default(),
+            guests: Guests::default(),
             grants: super::grants::Grants::default(),
             entry_changes: super::directory::Changes::default(),
             entries: Entries::default(),

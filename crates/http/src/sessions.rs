@@ -1,8 +1,5 @@
-//! The sessions of desks, as their connections see them: taken up, begun, and reported lost.
-//!
-//! Owns the patience: a session must survive an election.
+//! Begins or resumes a desk's session, and waits out an election for that. The agent's actor reports its loss.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_center::{AgentCommand, AgentId, Command, SessionId};
@@ -76,33 +73,4 @@ pub(super) async fn submit_patiently(api: &Api, command: Command) -> Result<Appl
 pub fn servers(api: &Api) -> Vec<String> {
     let members = api.backend.cluster().members.into_iter().filter(|member| !member.witness);
     members.filter_map(|member| api.backend.public_address(member.node).or(member.http)).collect()
-}
-
-/// Whether the grace of a session runs, as far as this node knows.
-pub(super) async fn is_lost(api: &Api, session: SessionId) -> bool {
-    let is_lost = read(&*api.backend, Freshness::Local, move |center| {
-        center.session(session).is_some_and(|session| session.deadline().is_some())
-    });
-    is_lost.await.unwrap_or_default()
-}
-
-/// Says once that its client is here.
-pub(super) async fn report_back(api: &Api, session: SessionId) {
-    let node = api.backend.node();
-    let _is_seen_again = api.backend.submit(Command::SessionBack { session, node }).await;
-}
-
-/// Says that a session is without its client, until it is said or is not true any more. Were it
-/// not said, the agent would be offered calls for ever.
-pub(super) async fn report_lost(api: Arc<Api>, session: SessionId) {
-    let node = api.backend.node(); // It may be at another one by now, which the centre sees.
-    loop {
-        match api.backend.submit(Command::SessionLost { session, node }).await {
-            Ok(_)
-            | Err(SubmitError::Rejected(_) | SubmitError::Unavailable(Unavailable::Stopping)) => {
-                return;
-            }
-            Err(SubmitError::Unavailable(_) | SubmitError::Unknown) => sleep(RETRY_EVERY).await,
-        }
-    }
 }

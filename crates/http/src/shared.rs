@@ -12,13 +12,12 @@ use tandem_center::recordings::Action;
 use tandem_protocol::metrics::Metrics;
 use tandem_protocol::token::TokenKey;
 use tandem_settings::config::http::{Http, Network};
-use tandem_settings::config::numbering::Numbering;
 use tokio::sync::{Mutex, watch};
 
 use super::backend::Backend;
-use super::desks::Desks;
 use super::feature::FeatureList;
 use super::following::Following;
+use super::guests::Guests;
 use super::login::Logins;
 
 /// How the server is set up.
@@ -38,8 +37,6 @@ pub struct ApiConfig {
     pub visitors_max: usize,
     /// How patient it is with WebSocket clients.
     pub patience: Timeouts,
-    /// How telephone numbers are written.
-    pub numbering: Numbering,
     /// Proxies whose word on where a client is counts.
     pub trusted_proxies: Vec<Network>,
     /// The features whose routes it serves.
@@ -80,7 +77,6 @@ impl From<&Http> for ApiConfig {
             sessions_max: http.sessions_max.get() as usize,
             visitors_max: http.visitors_max.get() as usize,
             patience: Timeouts::default(),
-            numbering: Numbering::default(),
             trusted_proxies: http.trusted_proxies.clone(),
             features: FeatureList::default(),
         }
@@ -94,7 +90,7 @@ pub struct Api {
     pub metrics: Metrics,
     pub key: TokenKey,
     pub(crate) logins: Logins,
-    pub(crate) desks: Desks,
+    pub(crate) guests: Guests,
     pub(crate) entry_changes: super::directory::Changes,
     pub(crate) grants: super::grants::Grants,
     pub(crate) entries: Entries,
@@ -110,6 +106,16 @@ pub struct Api {
 }
 
 impl Api {
+    /// How telephone numbers are written in this centre.
+    pub fn numbering(&self) -> tandem_center::numbering::Numbering {
+        self.backend.numbering()
+    }
+
+    /// The name of the centre's time zone, if it has one.
+    pub fn centre_zone(&self) -> Option<String> {
+        self.backend.running()?.in_force().config.time_zone().map(str::to_owned)
+    }
+
     /// A place for one more WebSocket client, if there is one; it is free again when dropped.
     pub(crate) fn admit(self: &Arc<Self>) -> Option<Place> {
         let max = self.config.sessions_max;

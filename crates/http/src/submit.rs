@@ -6,9 +6,10 @@ use std::time::Duration;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::entry::Care;
-use tandem_center::{Center, Command, Index, Reply};
+use tandem_center::{Center, Command, Index, Reply, directory};
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::token::Claims;
+use tandem_protocol::words;
 use tandem_store::Reader;
 use tandem_store::Rules;
 use tandem_store::files::{Files, StoredFile};
@@ -77,12 +78,13 @@ async fn propose<S: Rules>(
     };
     let request = Request::parse(id.as_str());
     let mut entry = tandem_store::entry::<S>(who.map(|who| (who.agent_id(), id)), entry);
-    if let Some(who) = who.filter(|who| who.grant.presets.is_some()) {
-        entry = tandem_store::with_role_at_most(entry, who.role);
-    }
-    if let Some(key) = who.and_then(|who| who.grant.key.as_ref()) {
-        entry = tandem_store::audit::with_key(entry, key);
-    }
+    entry.role_max = who.filter(|who| who.grant.presets.is_some()).map(|who| match who.role {
+        words::Role::Administrator => directory::Role::Administrator,
+        words::Role::Supervisor => directory::Role::Supervisor,
+        words::Role::Agent => directory::Role::Agent,
+        words::Role::Handler | words::Role::Service => directory::Role::Handler,
+    });
+    entry.api_key = who.and_then(|who| who.grant.key.as_deref()).map(Into::into);
     let reply = submit_patiently(api, Command::Entry(Box::new(entry))).await?.reply;
     if let Reply::Recorded { index } = reply {
         Ok((index, request))

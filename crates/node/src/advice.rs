@@ -243,7 +243,7 @@ fn browsers(config: &Config, station: &Station) -> Option<Advice> {
 }
 
 fn north_american_prefixes(config: &Config) -> Option<Advice> {
-    let rule = config.numbering.rule();
+    let rule = config.numbering().rule();
     (rule.country == "1" && rule.international == "00").then(|| Advice {
         key: "[numbering] international_prefix",
         message: "numbers may be dialled with 00, which does not work in North America. Write \

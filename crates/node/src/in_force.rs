@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use sha2::{Digest as _, Sha256};
+use tandem_audio::media_engine::Clip;
 use tandem_audio::speech::PromptStore;
 use tandem_center::flow::{FlowName, Surroundings};
 use tandem_center::objects::Objects;
@@ -47,6 +48,8 @@ pub struct InForce {
     pub phones: BTreeMap<String, String>,
     /// Programs of services that are told of calls.
     pub services: Services,
+    /// The tone of a published country, once a call has needed it.
+    ringback: std::sync::OnceLock<Clip>,
 }
 
 impl InForce {
@@ -86,6 +89,7 @@ impl InForce {
         Ok(Self {
             revision,
             objects: Arc::default(),
+            ringback: Default::default(),
             directory: config.directory(flows),
             routes: Routes::new(trunks, names, &config.sip),
             phones: phones(&config),

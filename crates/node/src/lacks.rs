@@ -84,7 +84,7 @@ mod tests {
         );
         config.speech.command = "sh".into();
         assert!(!of(&config).iter().any(|lack| lack.starts_with("sh ")));
-        config.numbering.country_code = Some("999".parse().unwrap());
+        config.node_numbering.country_code = Some("999".parse().unwrap());
         assert!(of(&config).iter().any(|lack| lack.starts_with("no ringback tone is known")));
     }
 

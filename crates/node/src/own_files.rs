@@ -38,6 +38,7 @@ impl OwnFiles {
         let emergency =
             config.lists_emergency_numbers().then(|| hash::of_value(&config.emergency_routes()));
         let of_features = of_features.chain(emergency.into_iter().flat_map(u64::to_be_bytes));
+        let of_features = of_features.chain(config.time_zone().unwrap_or_default().bytes());
         let marks = Files {
             directory: hash::of_value(&(shared_part(&directory).hash(), &directory.numbering)),
             secrets: mark_of(secrets(config)),
@@ -99,7 +100,7 @@ fn shared_part(directory: &Directory) -> Directory {
 
 /// A node without `[history]` would delete what is not copied yet.
 fn mark_of_retention(config: &Config) -> u64 {
-    let rule = &config.records;
+    let rule = config.records();
     let deletes = rule.keep_days.is_some() || rule.disk_mb_max.is_some();
     hash::of_value(&(rule, deletes && config.history.address.is_some()))
 }

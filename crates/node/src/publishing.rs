@@ -224,6 +224,9 @@ impl Publisher {
         Passwords::new(&self.node, &current).hash_all(&mut objects, &mut config)?;
         let mut directory = config.directory(flow_texts(&objects));
         self.node.keep_shared_parts(&mut directory, &current.directory);
+        if let Some(numbering) = &config.centre.numbering {
+            directory.numbering = Some(Arc::new(numbering.rule()));
+        }
         let suspended =
             config.agent.iter().filter(|person| person.suspended).filter_map(|person| {
                 let key = ObjectKey::new(PERSON, person.id.as_str());

@@ -25,7 +25,7 @@ pub const COLUMNS: &str = "failure.reason, failure.sip_status, failure.q850_caus
 pub const JOIN: &str = "LEFT JOIN dial_failure AS failure ON failure.call = cdr.call";
 
 pub(crate) fn write(to: &Transaction<'_>, index: u64, ended: &Ended) -> rusqlite::Result<()> {
-    let Some(failure) = ended.timeline.dial_failure() else { return Ok(()) };
+    let Some(failure) = ended.failure else { return Ok(()) };
     let DialFailure { reason, sip_status, q850_cause, rang } = failure;
     let (call, index) = (ended.call.to_string(), index as i64);
     to.prepare_cached("INSERT OR IGNORE INTO dial_failure VALUES (?1, ?2, ?3, ?4, ?5, ?6)")?
@@ -75,7 +75,11 @@ mod tests {
         let (folder, path) = kept(&[
             Record::Cdr(Box::new(cdr(1))),
             Record::Cdr(Box::new(failed.clone())),
-            Record::Timeline(Box::new(Ended { call: failed.call, timeline })),
+            Record::Timeline(Box::new(Ended {
+                call: failed.call,
+                timeline,
+                failure: Some(failure),
+            })),
         ]);
         let all = CdrQuery { limit: 10, ..CdrQuery::default() };
         let rows = cdrs(&Reader::new(&path).connect().unwrap(), &all).unwrap();

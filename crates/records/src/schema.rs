@@ -67,6 +67,9 @@ const CONVERSION: &str = "
 /// The first byte of the row that ends a log entry. No [`Record`] begins with it.
 const END_OF_ENTRY: u8 = 127;
 
+/// The first byte of a record that needs tagged fields.
+const TAGGED: u8 = 126;
+
 /// A record on its way from the log to the tables.
 #[derive(Debug)]
 pub struct Row;
@@ -86,7 +89,15 @@ impl Row {
 
     /// The bytes that [`Sink`] reads.
     pub fn encode(record: &Record) -> Vec<u8> {
-        postcard::to_stdvec(record).expect("a record has a postcard form")
+        postcard::to_stdvec(record)
+            .unwrap_or_else(|_| tandem_codec::append_tagged(record, vec![TAGGED]))
+    }
+
+    fn decode(row: &[u8]) -> Result<Record, tandem_codec::Error> {
+        match row {
+            [TAGGED, record @ ..] => tandem_codec::read_tagged(record),
+            _ => Ok(postcard::from_bytes(row)?),
+        }
     }
 }
 
@@ -167,7 +178,7 @@ impl RecordSink for Sink {
         {
             return self.0.follow(to, (index as i64, at.0 as i64), &events);
         }
-        match postcard::from_bytes(row) {
+        match Row::decode(row) {
             Ok(Record::Cdr(cdr)) => write_cdr(to, index, &cdr),
             Ok(Record::Disposition(disposition)) => write_disposition(to, index, &disposition),
             Ok(Record::Timeline(ended)) => write_timeline(to, index, &ended),
@@ -385,7 +396,8 @@ fn write_timeline(to: &Transaction<'_>, index: u64, ended: &Ended) -> rusqlite::
             index as i64,
             serde_json::to_string(&notes).unwrap_or_else(|_| "[]".into()),
             ended.timeline.dropped(),
-            postcard::to_stdvec(ended).expect("a timeline has a postcard form"),
+            postcard::to_stdvec(&(ended.call, &ended.timeline))
+                .expect("a timeline has a postcard form"),
         ])
         .map(drop)
 }

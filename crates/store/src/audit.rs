@@ -4,7 +4,6 @@
 //! centre takes commands only from people whom it knows.
 
 use serde::{Deserialize, Serialize};
-use tandem_center::entry::Entry;
 use tandem_protocol::error::ErrorBody;
 
 use crate::{AccessLog, Failure, Rules, Transaction};
@@ -62,15 +61,6 @@ impl Rules for AuditLog {
 pub(crate) fn write_origin(tx: &Transaction<'_>, origin: &Origin) -> rusqlite::Result<()> {
     let values = (tx.index, tx.at, &origin.person, &origin.key, &origin.address);
     tx.run("INSERT OR REPLACE INTO entry_origin VALUES (?1, ?2, ?3, ?4, ?5)", values)
-}
-
-/// Names the API key that sent a command. It follows [`crate::with_role_at_most`], and has the same exception.
-#[must_use]
-pub fn with_key(entry: Entry, key: &str) -> Entry {
-    if &*entry.subject == tandem_center::dialer::GUARDS {
-        return entry;
-    }
-    Entry { subject: format!("{}{KEY_MARK}{key}", entry.subject).into(), ..entry }
 }
 
 /// The text before [`KEY_MARK`], and the key's name.

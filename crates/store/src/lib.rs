@@ -34,8 +34,7 @@ pub use self::data::{Audit, Catalog, Data};
 pub use self::reader::{QUERY_TIME_MAX, Reader};
 pub use self::rules::{
     AccessLog, Document, Failure, Follow, Handler, Migration, Rules, Transaction, all,
-    cluster_version, entry, json, of_json, outcome, record, refusal, refuse, with_role_at_most,
-    write,
+    cluster_version, entry, json, of_json, outcome, record, refusal, refuse, write,
 };
 pub use self::subject::{Alias, DataSubject, Mentions, PersonalData};
 

@@ -13,10 +13,9 @@ use tandem_center::entry::{Care, Entered, Entry};
 use tandem_center::task::Moved;
 use tandem_center::{AgentId, CommandId, Happened, Index, Millis, Record, Wire};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::words;
 
 use crate::Catalog;
-use crate::audit::{Origin, split_key, write_origin};
+use crate::audit::{Origin, write_origin};
 use crate::jobs::JobKind;
 
 /// Characters of what the access log says that an entry is about.
@@ -204,28 +203,7 @@ pub fn entry<S: Rules>(by: Option<(AgentId, CommandId)>, entry: &S::Command) -> 
     };
     let (by, id) = by.unzip();
     let id = id.unwrap_or_else(|| CommandId::parse("node").expect("it is a name"));
-    Entry { by, id, care: S::care(entry), subject: S::NAME.into(), bytes: Wire(bytes.into()) }
-}
-
-/// Has the rules see no higher role than this in the entry's sender. The centre knows only the highest preset of a custom role.
-#[must_use]
-pub fn with_role_at_most(entry: Entry, role: words::Role) -> Entry {
-    // The centre must recognise these, and their routes leave the rules no role to decide by.
-    if &*entry.subject == tandem_center::dialer::GUARDS {
-        return entry;
-    }
-    Entry { subject: format!("{} {}", entry.subject, words::word(&role)).into(), ..entry }
-}
-
-/// The subject of an entry, and the highest role that its sender has there.
-fn subject_and_role(subject: &str) -> (&str, Role) {
-    match subject.split_once(' ') {
-        None => (subject, Role::Administrator),
-        Some((subject, "administrator")) => (subject, Role::Administrator),
-        Some((subject, "supervisor")) => (subject, Role::Supervisor),
-        Some((subject, "agent")) => (subject, Role::Agent),
-        Some((subject, _)) => (subject, Role::Handler),
-    }
+    Entry::new(by, id, S::care(entry), S::NAME.into(), Wire(bytes.into()))
 }
 
 /// The same as it comes from the log, for who fills records without one.
@@ -257,11 +235,10 @@ pub fn write(
     index: Index,
     Entered { at, role, entry }: &Entered,
 ) -> rusqlite::Result<bool> {
-    let (subject, key) = split_key(&entry.subject);
-    let (subject, most) = subject_and_role(subject);
+    let (subject, most) = (&*entry.subject, entry.role_max.unwrap_or(Role::Administrator));
     let by = entry.by.as_ref().map(AgentId::as_str).zip(role.map(|role| role.min(most)));
     let tx = Transaction { db: to, index: index as i64, at: at.0 as i64, by, subject, catalog };
-    if let Some(key) = key {
+    if let Some(key) = entry.api_key.as_deref() {
         write_origin(&tx, &Origin { key: Some(key.to_owned()), ..Origin::default() })?;
     }
     let Some(handler) = catalog.handler(subject) else { return Ok(false) };

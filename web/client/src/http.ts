@@ -5582,7 +5582,7 @@ export type ExportQuery = {
    */
   where?: string | null;
   /**
-   * The time zone by its name in the tz database, such as `Europe/Berlin`; UTC by default.
+   * The time zone by its name in the tz database, such as `Europe/Berlin`; by default the centre's, or else UTC.
    */
   zone?: string | null;
 };
@@ -5765,7 +5765,7 @@ export type FiguresQuery = {
    */
   to: number;
   /**
-   * The time zone of days and months, such as `Asia/Shanghai`; UTC by default.
+   * The time zone of days and months, such as `Asia/Shanghai`; by default the centre's, or else UTC.
    */
   zone?: string | null;
 };
@@ -9783,7 +9783,7 @@ export type OrdersQuery = {
    */
   unit?: string | null;
   /**
-   * Of a file: the time zone of its times; UTC by default.
+   * Of a file: the time zone of its times; by default the centre's, or else UTC.
    */
   zone?: string | null;
 };
@@ -12437,7 +12437,7 @@ export type ReportRequest = {
    */
   to: number;
   /**
-   * The time zone of days and months; UTC by default.
+   * The time zone of days and months; by default the centre's, or else UTC.
    */
   zone?: string | null;
 };
@@ -13680,7 +13680,7 @@ export type ShiftFileQuery = {
    */
   preview?: boolean;
   /**
-   * The time zone of its times; UTC by default.
+   * The time zone of its times; by default the centre's, or else UTC.
    */
   zone?: string | null;
 };
@@ -13762,7 +13762,7 @@ export type ShiftsQuery = {
    */
   to?: number | null;
   /**
-   * The time zone of its days; UTC by default.
+   * The time zone of its days; by default the centre's, or else UTC.
    */
   zone?: string | null;
 };

@@ -20,6 +20,10 @@ role = "administrator"
 id = "zoe"
 name = "Zoe Old"
 email = "zoe@example.com"
+[[agent]]
+id = "root"
+password = "root"
+role = "administrator"
 [[queue]]
 id = "support"
 [[channel]]
@@ -95,4 +99,31 @@ test("a person keeps their id and password, whoever gets their username", async 
   await press(admin.getByRole("dialog"), "Restore");
   await admin.getByRole("row", { name: "Zoe Old" }).waitFor({ state: "detached" });
   expect([await idOf("佐伊"), await idOf("zoe")]).toEqual(["zoe", "zoe-2"]);
+});
+
+test("two administrators make the first centre settings at the same time", async () => {
+  const opens = async (user: string): Promise<Page> => {
+    const page = await signsIn(await chromium.newContext(), SERVER, user);
+    await page.goto(`http://${SERVER}/#/configuration/centre`);
+    return page;
+  };
+  const [first, second] = [await opens("admin"), await opens("root")];
+  await second.getByRole("combobox", { name: "Time zone" }).fill("北京");
+  await second.getByTitle("Asia/Shanghai").click();
+  await expect(second.getByTestId("draft")).toHaveAttribute("data-changed", "1");
+
+  await first.getByRole("switch", { name: "Set the retention of records" }).click();
+  const days = first.getByRole("spinbutton", { name: "Retention period" });
+  await days.fill("0");
+  await days.blur();
+  await expect(first.locator(".set-faults")).toBeVisible();
+  await expect(days).toHaveValue("0");
+  await days.fill("400");
+  await publish(first);
+
+  await second.reload();
+  await expect(second.getByRole("spinbutton", { name: "Retention period" })).toHaveValue("400");
+  await publish(second);
+  await first.reload();
+  await expect(first.getByTestId("centre")).toContainText("Asia/Shanghai");
 });

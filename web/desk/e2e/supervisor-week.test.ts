@@ -111,6 +111,12 @@ test("an administrator imports people, and a custom role sees only its pages", a
   await admin.getByText("are not imported: G (Desk)").waitFor();
   await admin.getByRole("button", { name: "Import now (2)" }).click();
   await admin.getByText("2 new people, 0 existing ones, 1 new teams").waitFor();
+  // A reviewer sees everybody's work only by an explicit grant.
+  await admin.getByRole("link", { name: "Quinn" }).click();
+  await admin.locator("summary").filter({ hasText: "Supervision" }).click();
+  await admin.getByRole("combobox", { name: "Scope" }).click();
+  await admin.getByTitle("Everybody", { exact: true }).click();
+  await admin.getByRole("button", { name: "Done" }).click();
   await admin.getByRole("button", { name: /^Publish/ }).click();
   const published = admin.waitForResponse((answer) => answer.request().method() === "PUT");
   await admin

@@ -24,7 +24,11 @@ test("an empty cell changes nothing, names find their ids, and a team is made on
         entry: 0,
         value: { ...entries.agent[0], custom_role: undefined, role: "supervisor", team: "team" },
       },
-      { key: "agent", entry: 1, value: { id: "bo", custom_role: "qa", queues: ["support"], team: "team" } },
+      {
+        key: "agent",
+        entry: 1,
+        value: { id: "bo", custom_role: "qa", scope: "limited", queues: ["support"], team: "team" },
+      },
     ],
     added: 1,
     changed: 1,

@@ -52,7 +52,7 @@ test("each key stands once in its form, and says what it is for", () => {
     if (!name.startsWith("do:")) expect(shown.filter((key) => !hasHelp(`${name}.${key}`)), name).toEqual([]);
   }
   expect(all.map(([name]) => name).filter((name) => !LAYOUTS[name])).toEqual([]);
-  expect(SECTIONS.filter((name) => !hasHelp(`section:${name}`) || (name !== "reasons" && !COLUMNS[name]))).toEqual([]);
+  expect(SECTIONS.filter((name) => !hasHelp(`section:${name}`) || (schema.properties![name]!.items && !COLUMNS[name]))).toEqual([]);
 });
 
 test("what is known of providers stands in the documents", () => {

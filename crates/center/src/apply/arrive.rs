@@ -90,6 +90,8 @@ impl Call {
             supervision: None,
             supervisors: BTreeSet::new(),
             instructions: Default::default(),
+            fax_channel: None,
+            last_dial_failure: None,
         }
     }
 }
@@ -510,6 +512,7 @@ impl Center {
                 keys: None,
                 lives_elsewhere: 0,
             });
+            call.last_dial_failure = None;
             call.timeline.note(at, What::Invited { leg, target });
             if let Some(trunk) = trunk {
                 call.timeline.note(at, What::GoesBy { leg, trunk });

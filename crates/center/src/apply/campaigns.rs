@@ -37,7 +37,7 @@ impl Center {
         id: CampaignId,
         terms: Terms,
     ) -> Result<Reply, Rejected> {
-        let bytes = postcard::to_allocvec(&terms).map_or(usize::MAX, |bytes| bytes.len());
+        let bytes = tandem_codec::canonical(&terms).len();
         at_most("terms of a campaign", bytes, TERMS_BYTES_MAX)?;
         check_text(&terms.caller_id)?;
         match self.dialer.terms.get(&id) {

@@ -66,7 +66,7 @@ impl Center {
         let of_campaign = self.progress_of(id).map(|_| cdr.clone());
         turn.outcome.records.push(Record::Cdr(cdr));
         let (queue, agent) = (ended.queue.clone(), ended.agent.clone());
-        let failure = ended.timeline.dial_failure();
+        let failure = ended.dial_failure();
         turn.announce(Happened::CallEnded { call: id, queue, agent, result, by, cause, failure });
         self.free_agents(turn, &call, by, cause);
         if let Some(cdr) = of_campaign {
@@ -252,7 +252,7 @@ impl Call {
         let status = match self.direction {
             Direction::Inbound => Some(cause.sip_status()),
             Direction::Outbound => {
-                let failure = self.timeline.dial_failure().filter(|_| by == Side::Called);
+                let failure = self.dial_failure().filter(|_| by == Side::Called);
                 failure.and_then(|failure| failure.sip_status)
             }
         };

@@ -17,7 +17,11 @@ impl Center {
                 self.check_administrator(agent)?;
             }
         }
-        at_most("entry", entry.subject.len() + entry.bytes.0.len(), ENTRY_BYTES_MAX)?;
+        at_most(
+            "entry",
+            crate::legacy::subject::packed(&entry).len() + entry.bytes.0.len(),
+            ENTRY_BYTES_MAX,
+        )?;
         // Who is configured no more finishes their call as an agent.
         let role = |agent| self.directory.agents.get(agent).map_or(Role::Agent, |of| of.role);
         let at = if &*entry.subject == DEADLINES { self.certain_time(turn) } else { turn.at };

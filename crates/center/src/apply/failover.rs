@@ -48,14 +48,14 @@ impl Center {
         if is_awaited
             && let Some(next) = self.next_target(turn.at, (&call, number), &report, &mut targets)
         {
-            self.note(turn, id, What::DialFailed { failure });
+            self.note_dial_failure(turn, id, failure);
             let leg = self.calls_instead(turn, (id, number), next, report.status);
             self.note(turn, id, What::Redirected { leg, targets: Box::new(targets) });
         } else if is_awaited
             && (!targets.rang || leg.is_emergency())
             && let Some(next) = self.next_trunk(turn.at, (&call, number), &report)
         {
-            self.note(turn, id, What::DialFailed { failure });
+            self.note_dial_failure(turn, id, failure);
             self.calls_instead(turn, (id, number), next, report.status);
         } else {
             self.give_up_dialling(turn, id, failure);
@@ -105,10 +105,18 @@ impl Center {
         self.way_out(at, call, attempt.clone(), &self.payers_of_leg((call.id, number)))
     }
 
+    fn note_dial_failure(&mut self, turn: &mut Turn, id: CallId, failure: DialFailure) {
+        let at = turn.at;
+        self.edit_call(turn, id, |call| {
+            call.last_dial_failure = Some(failure);
+            call.timeline.note(at, What::DialFailed { failure });
+        });
+    }
+
     /// Nothing else will be tried: the timeline and this command's events say why.
     pub(super) fn give_up_dialling(&mut self, turn: &mut Turn, id: CallId, failure: DialFailure) {
         if self.version() >= 5 {
-            self.note(turn, id, What::DialFailed { failure });
+            self.note_dial_failure(turn, id, failure);
             turn.dial_failure = Some((id, failure));
         }
     }

@@ -6,7 +6,7 @@ use super::check_text;
 use crate::call::FlowKey;
 use crate::directory::Destination;
 use crate::event::Happened;
-use crate::fax::{DialFax, SENDS, flow_name};
+use crate::fax::{DialFax, flow_name};
 use crate::flow::{Action, Next};
 use crate::record::SegmentKind;
 use crate::turn::Turn;
@@ -55,7 +55,10 @@ impl Center {
         };
         let mut new = Call::new(&begun, turn.at, Direction::Outbound);
         (new.served, new.next_leg, new.flow) = (CUSTOMER, CUSTOMER.0, Some(flow_name(&channel)));
-        new.variables.set(SENDS, &channel);
+        if self.version() < 6 {
+            new.variables.set(crate::legacy::state::SENDS_FAX, &channel);
+        }
+        new.fax_channel = Some(channel);
         turn.announce(Happened::CallBegan { call: self.screen(turn, &new) });
         self.insert_call(turn, new);
         self.send_to(turn, call, destination);

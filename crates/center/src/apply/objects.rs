@@ -27,6 +27,7 @@ impl Center {
         at_most("note", note.len(), NOTE_BYTES_MAX)?;
         at_most("configuration with its archive", self.bytes_with(&objects), OBJECTS_BYTES_MAX)?;
         let keeps_rest = patch.rest.is_none() && self.published.has_objects_in_force();
+        let numbering = patch.numbering.clone();
         let checked = self.check_directory(patch.applied_to(&self.directory))?;
 
         objects.values_mut().for_each(|object| object.version = turn.index);
@@ -36,6 +37,9 @@ impl Center {
         turn.outcome.touched.directory = !keeps_rest || objects.is_empty();
         if let Some(checked) = checked {
             self.replace_directory(turn, checked);
+        }
+        if let Some(numbering) = numbering {
+            self.compare_by(turn, numbering);
         }
         for person in suspended {
             self.suspend(turn, person);

@@ -35,7 +35,7 @@ impl Center {
         let asking = call.queue.clone();
         let config = asking.as_ref().and_then(|queue| self.directory.queues.get(queue));
         let ring_seconds = config.map_or(RING_SECONDS, |config| config.ring_seconds);
-        self.note(turn, id, What::Offered { agent: agent.clone(), why });
+        self.note_offer(turn, id, agent.clone(), why);
         let offer = self.make_offer(turn, id, agent, ring_seconds);
         self.edit_call(turn, id, |call| {
             if let Phase::Queued { offers, .. } = &mut call.phase {
@@ -74,7 +74,7 @@ impl Center {
             self.end_call(turn, id, End(Side::System, Cause::Refused { status }, result));
             return;
         }
-        self.note(turn, id, What::Offered { agent: agent.clone(), why: Why::Called });
+        self.note_offer(turn, id, agent.clone(), Why::Called);
         let offer = self.make_offer(turn, id, agent, RING_SECONDS);
         self.enter(turn, id, SegmentKind::Ringing, |_| Phase::Direct { offer });
         self.hold_agent_for(turn, id, agent);

@@ -94,7 +94,7 @@ impl Center {
         match way {
             WayBack::Agent => {
                 self.note(turn, id, What::Recalled { agent: agent.clone() });
-                self.note(turn, id, What::Offered { agent: agent.clone(), why: Why::Recalled });
+                self.note_offer(turn, id, agent.clone(), Why::Recalled);
                 let offer = self.make_offer(turn, id, agent, RING_SECONDS_DEFAULT);
                 self.enter(turn, id, SegmentKind::Ringing, |_| Phase::Direct { offer });
                 self.hold_agent_for(turn, id, agent);

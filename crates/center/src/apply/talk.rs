@@ -113,7 +113,7 @@ impl Center {
         turn.tell(agent, Happened::Consulting { agent: agent.clone(), call: id, to });
         match person {
             Person::Agent(asked) => {
-                self.note(turn, id, What::Offered { agent: asked.clone(), why: Why::Consulted });
+                self.note_offer(turn, id, asked.clone(), Why::Consulted);
                 let offer = self.make_offer(turn, id, &asked, RING_SECONDS);
                 self.set_consultation(turn, id, by, Reach::Offered(offer));
                 self.hold_agent_for(turn, id, &asked);

@@ -78,7 +78,7 @@ impl Center {
         turn: &mut Turn,
         roster: Roster,
     ) -> Result<Reply, Rejected> {
-        let bytes = postcard::to_allocvec(&roster).map_or(usize::MAX, |bytes| bytes.len());
+        let bytes = tandem_codec::canonical(&roster).len();
         at_most("roster", bytes, ROSTER_BYTES_MAX)?;
         if *self.tasks.roster == roster {
             return Ok(Reply::Already);

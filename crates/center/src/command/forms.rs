@@ -1,9 +1,9 @@
-//! The forms of a command in the log, one for each version that this build reads.
-//!
-//! Owns what is behind the version in a command's bytes. To change a command: see CONTRIBUTING.md.
+//! A command's bytes in the log: its version, and then the command in that version's format.
 
-use super::{Command, version_3, version_4, version_5};
-use crate::version::whole;
+use tandem_codec::{append_tagged, read_tagged};
+
+use super::Command;
+use crate::legacy;
 
 /// A command that some node could not read: the version that the cluster has agreed on has none
 /// such. It can be given once that has risen.
@@ -13,47 +13,26 @@ pub struct NotYet {
     pub(super) version: u8,
 }
 
-/// Appends the command as `version` writes it; false if that version has no such command.
-pub(super) fn write(command: &Command, version: u8, bytes: &mut Vec<u8>) -> bool {
-    if version < 6 && !version_5::has(command) {
-        return false;
-    }
-    if version < 5 && matches!(command, Command::Arrived(new) if !new.variables.is_empty()) {
-        return false;
-    }
+/// None if that version has no such command.
+pub(super) fn write(command: &Command, version: u8) -> Option<Vec<u8>> {
     match version {
-        3 => return version_3::write(command).map(|form| bytes.extend(form)).is_some(),
-        4 if !version_4::has(command) => return false,
-        4..=6 => append(command, bytes),
+        6 => Some(append_tagged(command, vec![version])),
         #[cfg(feature = "next-version")]
-        7 => append(&rehearsal::Form::of(command), bytes),
-        _ => return false,
+        7 => Some(append_tagged(&rehearsal::Form::of(command), vec![version])),
+        _ => legacy::write_command(command, version),
     }
-    true
 }
 
-/// Bytes of a command that nodes of this version send each other. From version 4 on the log alone says how many.
-pub(super) fn bytes_max(version: u8) -> usize {
-    if version >= 4 { usize::MAX } else { 1 << 20 }
-}
-
-/// Reads what [`write`] has written.
-///
-/// # Errors
-/// It has not.
+/// Reads the bytes that follow a known version.
 pub(super) fn read(version: u8, bytes: &[u8]) -> Result<Command, String> {
     match version {
-        3 => version_3::read(bytes),
-        4..=6 => whole(bytes),
+        6 => read_tagged(bytes).map_err(|error| error.to_string()),
         #[cfg(feature = "next-version")]
-        7 => whole::<rehearsal::Form<Command>>(bytes)?.command(),
-        _ => Err(format!("there is no version {version}")),
+        7 => read_tagged::<rehearsal::Form<Command>>(bytes)
+            .map_err(|error| error.to_string())?
+            .command(),
+        _ => legacy::read_command(version, bytes),
     }
-}
-
-fn append(form: &impl serde::Serialize, bytes: &mut Vec<u8>) {
-    *bytes = postcard::to_extend(form, std::mem::take(bytes))
-        .expect("commands have no sequences of unknown length and a vector takes all bytes");
 }
 
 /// Version 7 of the rehearsal: every command carries a check of itself in front.

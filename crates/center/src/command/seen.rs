@@ -41,8 +41,9 @@ pub struct Arrived {
     pub answer_ready: bool,
     /// The variables that the call begins with. Since version 5.
     #[serde(
+        default,
         skip_serializing_if = "BTreeMap::is_empty",
-        deserialize_with = "crate::appended::read"
+        deserialize_with = "crate::legacy::appended::read"
     )]
     pub variables: BTreeMap<String, String>,
 }

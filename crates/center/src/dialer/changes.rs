@@ -3,12 +3,13 @@
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use tandem_codec::Format;
 
 use super::state::Ended;
 use super::{ATTEMPTS, Budget, CampaignCall, CampaignId, Dialer, Progress};
 use crate::clock::Jump;
 use crate::entry::{Care, Entered, Entry};
-use crate::store::{decode, encode};
+use crate::store::{decode, pack, unpack};
 use crate::trunk::Bucket;
 use crate::turn::Turn;
 use crate::{CallId, CommandId, Index, LoadError, Millis, Record};
@@ -142,24 +143,31 @@ impl Dialer {
         campaigns.chain(calls).chain(ended).chain((self.horizon > 0).then_some(Key::Horizon))
     }
 
-    pub(crate) fn stored(&self, key: Key) -> Option<Vec<u8>> {
+    pub(crate) fn stored(&self, format: Format, key: Key) -> Option<Vec<u8>> {
         match key {
-            Key::Horizon => Some(encode(&self.horizon)),
-            Key::Terms(id) => self.terms.get(&id).map(encode),
-            Key::Campaign(id) => self.campaigns.get(&id).map(encode),
-            Key::Call(id) => self.calls.get(&id).map(encode),
-            Key::Ended(index, id) => self.ended.get(&(index, id)).map(encode),
+            Key::Horizon => Some(format.encode(&self.horizon)),
+            Key::Terms(id) => self.terms.get(&id).map(|value| format.encode(value)),
+            Key::Campaign(id) => self.campaigns.get(&id).map(|value| format.encode(value)),
+            Key::Call(id) => self.calls.get(&id).map(|value| format.encode(value)),
+            Key::Ended(index, id) => self.ended.get(&(index, id)).map(|value| format.encode(value)),
         }
     }
 
-    pub(crate) fn load(&mut self, key: &[u8], value: &[u8]) -> Result<(), LoadError> {
-        match decode("key of the dialer", key)? {
-            Key::Horizon => self.horizon = decode("horizon", value)?,
-            Key::Terms(id) => drop(self.terms.insert(id, decode("terms", value)?)),
-            Key::Campaign(id) => drop(self.campaigns.insert(id, decode("campaign", value)?)),
-            Key::Call(id) => drop(self.calls.insert(id, decode("campaign call", value)?)),
+    pub(crate) fn load(
+        &mut self,
+        format: Format,
+        key: &[u8],
+        value: &[u8],
+    ) -> Result<(), LoadError> {
+        match unpack("key of the dialer", key)? {
+            Key::Horizon => self.horizon = decode(format, "horizon", value)?,
+            Key::Terms(id) => drop(self.terms.insert(id, decode(format, "terms", value)?)),
+            Key::Campaign(id) => {
+                self.campaigns.insert(id, decode(format, "campaign", value)?);
+            }
+            Key::Call(id) => drop(self.calls.insert(id, decode(format, "campaign call", value)?)),
             Key::Ended(index, id) => {
-                drop(self.ended.insert((index, id), decode("ended call", value)?));
+                drop(self.ended.insert((index, id), decode(format, "ended call", value)?));
             }
         }
         Ok(())
@@ -173,8 +181,8 @@ impl Turn {
             return;
         }
         let (id, bytes) =
-            (CommandId::parse("dialer").expect("it is a name"), encode(&self.attempts).into());
-        let entry = Entry { by: None, id, care: Care::Repeatable, subject: ATTEMPTS.into(), bytes };
+            (CommandId::parse("dialer").expect("it is a name"), pack(&self.attempts).into());
+        let entry = Entry::new(None, id, Care::Repeatable, ATTEMPTS.into(), bytes);
         self.outcome.records.push(Record::Entry(Box::new(Entered {
             at: self.at,
             role: None,

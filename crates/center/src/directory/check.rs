@@ -145,7 +145,7 @@ pub enum DirectoryError {
 impl Directory {
     /// Whether it is small enough to be replicated.
     pub fn check_size(&self) -> Result<(), DirectoryError> {
-        let bytes = postcard::experimental::serialized_size(self).unwrap_or(usize::MAX);
+        let bytes = tandem_codec::canonical(self).len();
         if bytes <= DIRECTORY_BYTES_MAX {
             return Ok(());
         }

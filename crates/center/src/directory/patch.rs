@@ -17,6 +17,8 @@ pub struct DirectoryPatch {
     numbers: Vec<(Arc<str>, Option<Route>)>,
     /// All other parts, if one of them changes.
     pub(crate) rest: Option<Directory>,
+    /// The rule for numbers, if it changes.
+    pub(crate) numbering: Option<crate::numbering::Numbering>,
 }
 
 impl DirectoryPatch {
@@ -25,7 +27,15 @@ impl DirectoryPatch {
     pub fn between(old: &Directory, base: u64, new: &Directory) -> Self {
         let people = differences(&old.agents, &new.agents).collect();
         let numbers = differences(&old.numbers, &new.numbers).collect();
-        Self { base, people, numbers, rest: Some(new.rest()).filter(|rest| *rest != old.rest()) }
+        let numbering =
+            new.numbering.as_deref().filter(|_| new.numbering != old.numbering).cloned();
+        Self {
+            base,
+            people,
+            numbers,
+            numbering,
+            rest: Some(new.rest()).filter(|rest| *rest != old.rest()),
+        }
     }
 
     pub(crate) fn applied_to(self, old: &Directory) -> Directory {

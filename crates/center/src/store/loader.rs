@@ -6,8 +6,8 @@ use std::sync::Arc;
 use serde::de::DeserializeOwned;
 
 use super::{
-    Chunk, LoadError, Meta, StoredResult, agent, corrupt, decode, decode_node, number, split_name,
-    tag, text,
+    Chunk, LoadError, Meta, StoredResult, StoredTrunk, agent, corrupt, decode, legacy, number,
+    split_name, tag, text, unpack,
 };
 use crate::agent::{Remembered, Results};
 use crate::call::FlowKey;
@@ -42,69 +42,108 @@ pub(super) struct Loader {
 impl Loader {
     pub(super) fn take(&mut self, key: &[u8], value: &[u8]) -> Result<(), LoadError> {
         let Some((&tag, id)) = key.split_first() else { return Err(corrupt("an empty key")) };
-        let center = &mut self.center;
+        let (format, center) = (self.center.format(), &mut self.center);
         match tag {
             tag::META => (),
-            tag::CALL => drop(center.calls.insert(CallId(number(id)?), decode("call", value)?)),
-            tag::AGENT => {
-                let agent: Agent = decode("agent", value)?;
-                center.agents.insert(agent.id.clone(), Arc::new(agent));
-            }
-            tag::SESSION => {
-                center.sessions.insert(SessionId(number(id)?), decode("session", value)?);
+            tag::CALL | tag::NODE | tag::TRUNK | legacy::TRUNK_STANDING | legacy::TRUNK_STATUS => {
+                self.take_by_version(tag, id, value)?;
             }
             tag::QUEUE => {
                 let id = QueueId::parse(text(id)?).map_err(|error| corrupt(&error.to_string()))?;
-                let (totals, memory): (Totals, Memory) = decode("queue", value)?;
+                let (totals, memory): (Totals, Memory) = decode(format, "queue", value)?;
                 center.queues.insert(Queue { totals, memory, ..Queue::new(id) });
             }
-            tag::NODE => {
-                let node = decode_node(center.version(), value)?;
-                center.nodes.insert(NodeId(number(id)?), node);
-            }
-            tag::HOME => drop(center.homes.insert(HomeId(number(id)?), decode("home", value)?)),
-            tag::REGISTRATION => {
-                center.registrations.insert(agent(id)?, decode("registration", value)?);
+            tag::HOME => {
+                center.homes.insert(HomeId(number(id)?), decode(format, "home", value)?);
             }
             tag::SERVED => {
-                center.served.insert(text(id)?.into(), decode("served caller", value)?);
-            }
-            tag::TRUNK => drop(center.trunks.insert(text(id)?.into(), decode("trunk", value)?)),
-            tag::TRUNK_STANDING => {
-                center.trunk_standings.insert(text(id)?.into(), decode("registration", value)?);
-            }
-            tag::TRUNK_STATUS => {
-                center.trunk_statuses.insert(text(id)?.into(), decode("trunk status", value)?);
+                center.served.insert(text(id)?.into(), decode(format, "served caller", value)?);
             }
             tag::MESSAGE => {
-                let message: Message = decode("message", value)?;
+                let message: Message = decode(format, "message", value)?;
                 let of_queue = center.messages.entry(message.queue.clone()).or_default();
                 of_queue.insert(message.id.clone(), message);
             }
             tag::HOLD => {
-                center.holds.insert(RecordingId(text(id)?.into()), decode("hold", value)?);
+                center.holds.insert(RecordingId(text(id)?.into()), decode(format, "hold", value)?);
+            }
+            tag::FLOW => self.take_flow(id, value)?,
+            tag::TASK => {
+                center.tasks.all.insert(unpack("task", id)?, decode(format, "task", value)?);
+            }
+            tag::WANTS => center.tasks.through = decode(format, "serial", value)?,
+            tag::DIALER => center.dialer.load(format, id, value)?,
+            tag::SITES => center.sites = Arc::new(decode(format, "sites", value)?),
+            tag::EMERGENCY => center.emergency = decode(format, "emergency routes", value)?,
+            tag::FRAUD => center.fraud.load(format, id, value)?,
+            tag::RESULT => self.take_result(id, value)?,
+            tag::COUNTS => self.counts = Some(decode(format, "counts", value)?),
+            tag::CLOCK_JUMP => center.clock_jump = Some(decode(format, "clock jump", value)?),
+            tag::NUMBERING => self.numbering = Some(Arc::new(decode(format, "numbering", value)?)),
+            #[cfg(feature = "next-version")]
+            tag::REHEARSED => center.rehearsed = decode(format, "rehearsal", value)?,
+            _ => self.take_of_person(tag, key, value)?,
+        }
+        Ok(())
+    }
+
+    fn take_of_person(&mut self, tag: u8, key: &[u8], value: &[u8]) -> Result<(), LoadError> {
+        let (id, format, center) = (&key[1..], self.center.format(), &mut self.center);
+        match tag {
+            tag::AGENT => {
+                let agent: Agent = decode(format, "agent", value)?;
+                center.agents.insert(agent.id.clone(), Arc::new(agent));
+            }
+            tag::SESSION => {
+                center.sessions.insert(SessionId(number(id)?), decode(format, "session", value)?);
+            }
+            tag::REGISTRATION => {
+                center.registrations.insert(agent(id)?, decode(format, "registration", value)?);
             }
             tag::OWN_PASSWORD => {
-                center.own_passwords.insert(agent(id)?, decode("own password", value)?);
+                center.own_passwords.insert(agent(id)?, decode(format, "own password", value)?);
             }
-            tag::ACCOUNT => drop(center.accounts.insert(agent(id)?, decode("account", value)?)),
-            tag::REVOKED => drop(center.revoked.insert(agent(id)?, decode("revoked", value)?)),
-            tag::FLOW => self.take_flow(id, value)?,
-            tag::TASK => drop(center.tasks.all.insert(decode("task", id)?, decode("task", value)?)),
-            tag::GIVEN => drop(center.tasks.given.insert(agent(id)?, decode("time", value)?)),
-            tag::WANTS => center.tasks.through = decode("serial", value)?,
-            tag::DIALER => center.dialer.load(id, value)?,
-            tag::SITES => center.sites = Arc::new(decode("sites", value)?),
-            tag::EMERGENCY => center.emergency = decode("emergency routes", value)?,
-            tag::FRAUD => center.fraud.load(id, value)?,
-            tag::RESULT => self.take_result(id, value)?,
-            tag::COUNTS => self.counts = Some(decode("counts", value)?),
-            tag::CLOCK_JUMP => center.clock_jump = Some(decode("clock jump", value)?),
-            tag::NUMBERING => self.numbering = Some(Arc::new(decode("numbering", value)?)),
-            #[cfg(feature = "next-version")]
-            tag::REHEARSED => center.rehearsed = decode("rehearsal", value)?,
-            tag::SIGN_INS => drop(center.sign_ins.insert(agent(id)?, decode("sessions", value)?)),
+            tag::ACCOUNT => {
+                center.accounts.insert(agent(id)?, decode(format, "account", value)?);
+            }
+            tag::REVOKED => {
+                center.revoked.insert(agent(id)?, decode(format, "revoked", value)?);
+            }
+            tag::GIVEN => {
+                center.tasks.given.insert(agent(id)?, decode(format, "time", value)?);
+            }
+            tag::SIGN_INS => {
+                center.sign_ins.insert(agent(id)?, decode(format, "sessions", value)?);
+            }
             _ => self.take_configuration(tag, key, value)?,
+        }
+        Ok(())
+    }
+
+    /// The values whose shape differs between versions.
+    fn take_by_version(&mut self, tag: u8, id: &[u8], value: &[u8]) -> Result<(), LoadError> {
+        let (format, center) = (self.center.format(), &mut self.center);
+        match (tag, center.version()) {
+            (tag::CALL, ..6) => {
+                center.calls.insert(CallId(number(id)?), Arc::new(legacy::decode_call(value)?));
+            }
+            (tag::CALL, _) => {
+                center.calls.insert(CallId(number(id)?), decode(format, "call", value)?);
+            }
+            (tag::NODE, 3) => {
+                center.nodes.insert(NodeId(number(id)?), legacy::decode_node_3(value)?);
+            }
+            (tag::NODE, _) => {
+                center.nodes.insert(NodeId(number(id)?), decode(format, "node", value)?);
+            }
+            (_, ..6) => legacy::load_trunk(center, tag, text(id)?, value)?,
+            (tag::TRUNK, _) => {
+                let (name, trunk): (_, StoredTrunk) = (text(id)?, decode(format, "trunk", value)?);
+                center.trunks.extend(trunk.traffic.map(|of| (name.into(), of)));
+                center.trunk_standings.extend(trunk.registration.map(|of| (name.into(), of)));
+                center.trunk_statuses.extend(trunk.status.map(|of| (name.into(), of)));
+            }
+            _ => return Err(corrupt("a trunk has a key of an earlier version")),
         }
         Ok(())
     }
@@ -112,12 +151,18 @@ impl Loader {
     fn take_configuration(&mut self, tag: u8, key: &[u8], value: &[u8]) -> Result<(), LoadError> {
         let (id, entries) = (&key[1..], &mut self.entries);
         match tag {
-            tag::PERSON => drop(entries.agents.insert(agent(id)?, decode("person", value)?)),
-            tag::NUMBER => drop(entries.numbers.insert(text(id)?.into(), decode("number", value)?)),
+            tag::PERSON => drop(
+                entries.agents.insert(agent(id)?, decode(self.center.format(), "person", value)?),
+            ),
+            tag::NUMBER => drop(
+                entries
+                    .numbers
+                    .insert(text(id)?.into(), decode(self.center.format(), "number", value)?),
+            ),
             tag::DIRECTORY | tag::PUBLISHED | tag::ROSTER | tag::OBJECT => {
                 let (whole, number) =
                     key.split_last_chunk().ok_or_else(|| corrupt("a directory key"))?;
-                let Chunk { count, bytes } = decode("directory", value)?;
+                let Chunk { count, bytes } = unpack("directory", value)?;
                 let chunks = self.chunks.entry(whole.to_vec()).or_default();
                 chunks.insert(u32::from_be_bytes(*number), (count, bytes.to_vec()));
             }
@@ -129,7 +174,7 @@ impl Loader {
     pub(super) fn take_meta(&mut self, value: &[u8]) -> Result<(), LoadError> {
         let Some(&version) = value.first() else { return Err(corrupt("no version")) };
         version::check(version)?;
-        self.meta = Some(decode("meta", value)?);
+        self.meta = Some(unpack("meta", value)?);
         self.center.version = version;
         Ok(())
     }
@@ -148,7 +193,7 @@ impl Loader {
     fn take_result(&mut self, id: &[u8], value: &[u8]) -> Result<(), LoadError> {
         let (agent, _) = split_name(id)?;
         let agent = AgentId::parse(agent).map_err(|error| corrupt(&error.to_string()))?;
-        let StoredResult { sequence, result } = decode("result", value)?;
+        let StoredResult { sequence, result } = decode(self.center.format(), "result", value)?;
         self.results.entry(agent).or_default().insert(sequence, result);
         Ok(())
     }
@@ -162,16 +207,12 @@ impl Loader {
         };
         (self.center.index, self.center.at) = (meta.index, meta.at);
         let mut directory: Directory = self.of_chunks(&[tag::DIRECTORY])?;
-        // The next change would store the directory without them.
-        if meta.version >= 6 && !(directory.agents.is_empty() && directory.numbers.is_empty()) {
-            return Err(corrupt("its directory is from an unreleased build of version 6"));
-        }
         directory.agents.append(&mut self.entries.agents);
         directory.numbers.append(&mut self.entries.numbers);
         directory.numbering = self.numbering.take();
         self.center.published = self.of_chunks(&[tag::PUBLISHED])?;
         let objects = self.chunks.keys().filter(|key| key.starts_with(&[tag::OBJECT]));
-        let objects = objects.map(|key| Ok((decode("object", &key[1..])?, self.of_chunks(key)?)));
+        let objects = objects.map(|key| Ok((unpack("object", &key[1..])?, self.of_chunks(key)?)));
         self.center.published.objects = Arc::new(objects.collect::<Result<_, LoadError>>()?);
         self.center.tasks.roster = self.of_chunks(&[tag::ROSTER])?;
         self.center.directory_hash = directory.hash();
@@ -199,6 +240,6 @@ impl Loader {
                 Some(_) | None => return Err(corrupt("a part of the directory is missing")),
             }
         }
-        decode("directory", &bytes)
+        decode(self.center.format(), "directory", &bytes)
     }
 }

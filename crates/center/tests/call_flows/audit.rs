@@ -26,7 +26,7 @@ fn change_call(center: &Center, id: CallId, change: impl FnOnce(&mut Call)) -> C
     doctored(center, |pairs| {
         let mut call = Call::clone(center.call(id).expect("the call is there"));
         change(&mut call);
-        pairs.insert(call_key(id), postcard::to_allocvec(&call).expect("a value"));
+        pairs.insert(call_key(id), center.stored_call(&call));
     })
 }
 
@@ -35,7 +35,7 @@ fn change_agent(center: &Center, name: &str, change: impl FnOnce(&mut Agent)) ->
         let mut agent = Agent::clone(center.agent(&agent(name)).expect("the agent is there"));
         change(&mut agent);
         let key = [b"a", name.as_bytes()].concat();
-        pairs.insert(key, postcard::to_allocvec(&agent).expect("a value"));
+        pairs.insert(key, center.format().encode(&agent));
     })
 }
 

@@ -100,7 +100,7 @@ impl Script {
 
     fn forbids_something(&mut self) {
         let (id, bytes) = (self.next_command(), Default::default());
-        let entry = Entry { by: None, id, care: Care::Repeatable, subject: GUARDS.into(), bytes };
+        let entry = Entry::new(None, id, Care::Repeatable, GUARDS.into(), bytes);
         self.gives(Command::Entry(Box::new(entry)));
     }
 

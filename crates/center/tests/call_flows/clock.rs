@@ -21,7 +21,7 @@ fn of_version(version: u8) -> Script {
 /// The time by which the records are asked to fire deadlines.
 fn deadline_time(script: &mut Script) -> Millis {
     let (id, subject) = (script.next_command(), DEADLINES.into());
-    let entry = Entry { by: None, id, care: Care::Repeatable, subject, bytes: Wire::default() };
+    let entry = Entry::new(None, id, Care::Repeatable, subject, Wire::default());
     script.gives(Command::Entry(Box::new(entry)));
     let [Record::Entry(entered)] = &script.last.records[..] else { panic!("one entry") };
     entered.at

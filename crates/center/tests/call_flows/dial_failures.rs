@@ -261,5 +261,5 @@ fn told(script: &Script) -> Option<DialFailure> {
 /// The failure of the call that the last command ended.
 fn recorded(script: &Script) -> Option<DialFailure> {
     let [_, Record::Timeline(ended)] = script.of_calls()[..] else { panic!("the call goes on") };
-    ended.timeline.dial_failure()
+    ended.failure
 }

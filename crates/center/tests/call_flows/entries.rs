@@ -9,7 +9,7 @@ use crate::script::{Script, agent};
 fn entry(name: &str, care: Care) -> Entry {
     let (id, bytes) =
         (CommandId::parse("first").expect("it is a name"), Wire::from(&b"anything"[..]));
-    Entry { by: Some(agent(name)), id, care, subject: "orders".into(), bytes }
+    Entry::new(Some(agent(name)), id, care, "orders".into(), bytes)
 }
 
 fn command(entry: Entry) -> Command {

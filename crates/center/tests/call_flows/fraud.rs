@@ -80,7 +80,7 @@ impl Script {
     }
 
     fn failure(&self, call: CallId) -> Option<FailureReason> {
-        self.call(call).timeline.dial_failure().map(|failure| failure.reason)
+        self.call(call).dial_failure().map(|failure| failure.reason)
     }
 }
 

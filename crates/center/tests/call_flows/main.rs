@@ -18,6 +18,7 @@ mod emergency;
 mod endings;
 mod entries;
 mod fax;
+mod formats;
 mod fraud;
 mod hours;
 mod inbound;

@@ -151,12 +151,14 @@ impl Script {
     pub(crate) fn tries(&mut self, command: Command) -> Result<Reply, Rejected> {
         self.index += 1;
         let before = self.center.state_hash();
+        crate::formats::check_command(&command);
         match self.center.apply(self.index, self.now, command) {
             Ok(outcome) => {
                 self.last = outcome;
                 self.ledger.applied(&self.center, &self.last);
                 let faults = [audit::check_state(&self.center), self.ledger.faults().to_vec()];
                 assert_eq!(faults.concat(), []);
+                crate::formats::check_state(&self.center);
                 Ok(self.last.reply)
             }
             Err(rejected) => {

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use tandem_center::call::Attempt;
 use tandem_center::directory::{Limits, OutboundRule, TrunkConfig};
 use tandem_center::trunk::Registered;
-use tandem_center::version::Reads;
 use tandem_center::{
     AgentCommand, CallId, CallResult, Cause, Center, Command, Directory, Elsewhere, LegWant,
     NodeId, Rejected, Reply, Role, Route, Seen,
@@ -132,15 +131,13 @@ fn who_is_elsewhere_is_called_there_and_a_circle_ends() {
 
 #[test]
 fn a_registration_is_kept_until_nobody_wants_it_any_more() {
-    let mut script = Script::with(trunks());
+    let mut script = Script::of_version(4, trunks());
     let says = |script: &mut Script, trunk: &str, registered| {
         script.gives(Command::TrunkRegistered { node: NODE, trunk: trunk.into(), registered })
     };
     assert_eq!(says(&mut script, "nobody", Registered::Yes), Reply::Already);
     assert_eq!(says(&mut script, "first", Registered::Yes), Reply::Done);
     assert_eq!(says(&mut script, "first", Registered::Yes), Reply::Already);
-    script.gives(Command::Reads { node: NODE, reads: Reads::HERE, witness: false });
-    assert_eq!(script.gives(Command::Agree { version: 4, nodes: vec![NODE] }), Reply::Done);
     says(&mut script, "first", Registered::failed("403 Forbidden"));
     let stored = Center::load(&script.center.save()).expect("its own state");
     assert_eq!(stored.trunk_standing("first"), script.center.trunk_standing("first"));

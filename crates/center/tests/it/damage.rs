@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use tandem_center::version::{Foreign, NEWEST, OLDEST};
+use tandem_center::version::{Foreign, NEWEST, OLDEST, Reads};
 use tandem_center::{
     Arrived, CallId, Center, Command, DecodeError, Directory, LoadError, Millis, NodeId, Party,
     Route, Wire,
@@ -34,6 +34,17 @@ fn center() -> Center {
     center
 }
 
+/// In the oldest format and in the newest.
+fn snapshots() -> [Vec<u8>; 2] {
+    let (mut new, node) = (center(), NodeId(9));
+    assert!(
+        new.apply(3, Millis(3), Command::Reads { node, reads: Reads::HERE, witness: true }).is_ok()
+    );
+    assert!(new.apply(4, Millis(4), Command::Agree { version: NEWEST, nodes: vec![node] }).is_ok());
+    assert_eq!(new.version(), NEWEST);
+    [center().save(), new.save()]
+}
+
 #[test]
 fn a_snapshot_reads_back_with_its_index_and_time() {
     let center = center();
@@ -45,21 +56,23 @@ fn a_snapshot_reads_back_with_its_index_and_time() {
 
 #[test]
 fn a_snapshot_that_is_cut_anywhere_is_damaged() {
-    let bytes = center().save();
-    for end in 0..bytes.len() {
-        let loaded = Center::load(&bytes[..end]);
-        assert!(matches!(loaded, Err(LoadError::Corrupt { .. })), "{end} of {}", bytes.len());
+    for bytes in snapshots() {
+        for end in 0..bytes.len() {
+            let loaded = Center::load(&bytes[..end]);
+            assert!(matches!(loaded, Err(LoadError::Corrupt { .. })), "{end} of {}", bytes.len());
+        }
     }
 }
 
 #[test]
 fn a_snapshot_with_a_changed_byte_is_damaged_or_another_state_but_no_panic() {
-    let bytes = center().save();
-    for at in 0..bytes.len() {
-        for change in [0x01, 0x80, 0xff] {
-            let mut changed = bytes.clone();
-            changed[at] ^= change;
-            drop(Center::load(&changed));
+    for bytes in snapshots() {
+        for at in 0..bytes.len() {
+            for change in [0x01, 0x80, 0xff] {
+                let mut changed = bytes.clone();
+                changed[at] ^= change;
+                drop(Center::load(&changed));
+            }
         }
     }
 }
@@ -98,14 +111,15 @@ fn no_pairs_are_a_new_centre_and_pairs_without_their_point_are_damaged() {
 
 #[test]
 fn a_command_that_is_cut_or_changed_is_damaged_or_another_but_no_panic() {
-    let bytes = arrived().encode(OLDEST).unwrap();
-    for end in 0..bytes.len() {
-        let cut = Command::decode(&bytes[..end]);
-        assert!(matches!(cut, Err(DecodeError::Corrupt { .. })), "{end}");
-        for change in 1..=255 {
-            let mut changed = bytes.clone();
-            changed[end] ^= change;
-            drop(Command::decode(&changed));
+    for bytes in [OLDEST, NEWEST].map(|version| arrived().encode(version).unwrap()) {
+        for end in 0..bytes.len() {
+            let cut = Command::decode(&bytes[..end]);
+            assert!(matches!(cut, Err(DecodeError::Corrupt { .. })), "{end}");
+            for change in 1..=255 {
+                let mut changed = bytes.clone();
+                changed[end] ^= change;
+                drop(Command::decode(&changed));
+            }
         }
     }
 }

@@ -279,7 +279,7 @@ impl World {
                 let command = self.command();
                 match session {
                     Some(session) => {
-                        self.apply(AgentCommand::SignOut { session }.by(agent, command))
+                        self.apply(AgentCommand::SignOut { session }.by(agent, command));
                     }
                     None => self.signs_in(number),
                 }

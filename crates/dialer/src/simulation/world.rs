@@ -175,7 +175,7 @@ impl World {
     /// Somebody asks not to be called again.
     pub fn do_not_call(&mut self, number: u64) {
         let (id, bytes) = (self.command_id(), Wire::from(&number.to_le_bytes()[..]));
-        let entry = Entry { by: None, id, care: Care::Repeatable, subject: GUARDS.into(), bytes };
+        let entry = Entry::new(None, id, Care::Repeatable, GUARDS.into(), bytes);
         self.apply(Command::Entry(Box::new(entry))).expect("the entry is small");
         self.changes.push((self.now, Change::DoNotCall(number)));
     }

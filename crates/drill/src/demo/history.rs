@@ -324,7 +324,7 @@ impl Past<'_> {
         }
         let (by, cause, result) = (cdr.ended_by, cdr.cause, cdr.result);
         timeline.note(cdr.ended, What::Ended { by, cause, result });
-        let ended = Ended { call: cdr.call, timeline };
+        let ended = Ended { call: cdr.call, timeline, failure: None };
         self.put(&Record::Cdr(Box::new(cdr)))?;
         self.put(&Record::Timeline(Box::new(ended)))?;
         Ok(())

@@ -57,7 +57,7 @@ impl ChannelSettings {
             name: channel.name.clone().unwrap_or_else(|| id.clone()),
             id,
             kind,
-            numbering: Some(config.numbering.rule()),
+            numbering: Some(config.numbering().rule()),
             queue: channel.queue.to_string(),
             flow: channel.flow.clone().map(String::from),
             greeting: channel

@@ -150,11 +150,16 @@ impl<'a> Matcher<'a> {
         for contact in values.contacts().filter(|contact| contact.channel != Channel::Fax) {
             // Most rows of a large file are new, and this is much cheaper than reading customers.
             let text = "SELECT 1 FROM customer_contact_current WHERE address = ?1";
-            if !self.db.prepare_cached(text)?.exists([&contact.address])? {
+            let mut stored = self.db.prepare_cached(text)?;
+            let mut is_known = stored.exists([&contact.address])?;
+            for form in self.numbering.writings(&contact.address).iter().skip(1) {
+                is_known = is_known || stored.exists([form])?;
+            }
+            if !is_known {
                 continue;
             }
             let lookup = match contact.channel {
-                Channel::Phone | Channel::Fax => Lookup::Number(contact.address.clone()),
+                Channel::Phone | Channel::Fax => Lookup::number(self.numbering, &contact.address),
                 Channel::Email | Channel::Wechat => Lookup::Contact(contact.clone()),
             };
             let mut holders = rows::find(self.db, &lookup, (0, CANDIDATES_MAX))?;

@@ -74,6 +74,8 @@ pub enum Lookup {
     Account(String),
     /// By a telephone or fax number in its normal form.
     Number(String),
+    /// By any of these forms of one number: see [`Lookup::number`].
+    AnyNumber(Vec<String>),
     /// By a number or address in its normal form.
     Contact(Contact),
     /// By parts of the words of name, account and postal address.
@@ -84,6 +86,14 @@ pub enum Lookup {
     Among(String),
     /// Everybody.
     All,
+}
+
+impl Lookup {
+    /// By a number in its normal form. Also finds those who were stored before the country was set.
+    #[must_use]
+    pub fn number(numbering: &tandem_center::numbering::Numbering, normal: &str) -> Self {
+        Self::AnyNumber([vec![normal.to_owned()], numbering.writings(normal)].concat())
+    }
 }
 
 /// In which order customers are listed, and what the place behind the last one is counted by.
@@ -368,6 +378,9 @@ pub fn list(
         Lookup::Id(id) => ("id = ?1".to_owned(), id.to_string()),
         Lookup::Account(account) => ("account = ?1".to_owned(), account.clone()),
         Lookup::Number(number) => (with_phone("address = ?1"), number.clone()),
+        Lookup::AnyNumber(forms) => {
+            (with_phone("address IN (SELECT value FROM json_each(?1))"), tandem_store::json(forms))
+        }
         Lookup::Contact(Contact { channel, address }) => {
             values.push(Value::from(channel.name().to_owned()));
             let holders =

@@ -8,8 +8,8 @@ use tandem_center::CustomerId;
 use crate::rows::{self, Lookup};
 
 /// The customer's id and what a flow can save of them, if exactly one customer has this number.
-pub fn caller(db: &Connection, phone: String) -> rusqlite::Result<Option<(CustomerId, Value)>> {
-    let found = rows::find(db, &Lookup::Number(phone), (0, 2))?;
+pub fn caller(db: &Connection, number: &Lookup) -> rusqlite::Result<Option<(CustomerId, Value)>> {
+    let found = rows::find(db, number, (0, 2))?;
     let [stored] = &found[..] else { return Ok(None) };
     let (customer, mut all) = (&stored.customer, json!(stored.customer.fields));
     all["customer_name"] = json!(customer.name);

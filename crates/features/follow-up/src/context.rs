@@ -79,7 +79,7 @@ impl Context {
         let databases = config.database.iter().filter(|of| !of.is_mysql() && !of.flows_only);
         Self {
             now: unix_ms() as i64,
-            numbering: config.numbering.rule(),
+            numbering: config.numbering().rule(),
             databases: databases.map(|of| (of.id.to_string(), of.target(config))).collect(),
             callers: BTreeSet::new(),
         }

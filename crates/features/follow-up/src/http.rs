@@ -185,7 +185,7 @@ struct DatabaseTables {
 fn context(api: &Api) -> Context {
     let without_node = || Context {
         now: api.backend.now().0 as i64,
-        numbering: api.config.numbering.rule(),
+        numbering: api.numbering(),
         databases: BTreeMap::new(),
         callers: BTreeSet::new(),
     };

@@ -10,7 +10,6 @@ use tandem_http::body::json;
 use tandem_http::endpoint::{Content, Endpoint, delete, get, post, put};
 use tandem_http::jobs::require_version_5;
 use tandem_http::page::{Page, rows};
-use tandem_http::records::read_zone;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::staff::{Scope, Staff};
@@ -133,7 +132,7 @@ struct ReportRequest {
     from: i64,
     /// And before.
     to: i64,
-    /// The time zone of days and months; UTC by default.
+    /// The time zone of days and months; by default the centre's, or else UTC.
     zone: Option<String>,
 }
 
@@ -191,7 +190,7 @@ struct TrendsQuery {
 
 async fn asker(api: &Api, who: &Claims, zone: Option<&str>) -> Result<Asker, ErrorBody> {
     let (scope, staff) = (Scope::of(api, who).await?, Staff::within(api, &Scope::default()).await?);
-    let asker = Asker::new(scope, staff, read_zone(zone)?, api.backend.now().0.cast_signed());
+    let asker = Asker::new(scope, staff, api.time_zone(zone)?, api.backend.now().0.cast_signed());
     Ok(match api.backend.running().filter(|_| who.role >= Role::Supervisor) {
         Some(node) => asker.supervising(&who.agent, &node.in_force().config),
         None => asker,

@@ -208,7 +208,7 @@ async fn place(
     payload: web::Payload,
 ) -> Answer {
     let mut order: Box<NewSalesOrder> = json(&who, payload, BODY).await?;
-    let numbering = api.config.numbering.rule();
+    let numbering = api.numbering();
     let phone = given(order.phone.as_deref()).map(|of| contact(Channel::Phone, of, &numbering));
     order.phone = phone.transpose().map_err(|error| bad_request(&error))?.map(|of| of.address);
     let call = given(order.call.as_deref()).map(CallId::parse).transpose()?;

@@ -2,6 +2,7 @@
 
 use rusqlite::Connection;
 use serde_json::{Value, json};
+use tandem_customers::rows::Lookup;
 use tandem_node::features::{Step, StepResult};
 use tandem_node::node::Node;
 use tandem_settings::clock::unix_ms;
@@ -10,13 +11,14 @@ use crate::{segments, value};
 
 pub(crate) async fn run(node: &Node, step: &Step) -> StepResult {
     let phone = step.phone.clone().ok_or("the number is hidden")?;
+    let phone = Lookup::number(&node.in_force().config.numbering().rule(), &phone);
     let now = unix_ms() as i64;
-    let found = node.ask_promptly(move |db| caller(db, phone, now)).await?;
+    let found = node.ask_promptly(move |db| caller(db, &phone, now)).await?;
     Ok(found.ok_or("not exactly one customer has this number")?)
 }
 
 /// What a flow can save of the customer with this number.
-pub(crate) fn caller(db: &Connection, phone: String, now: i64) -> rusqlite::Result<Option<Value>> {
+pub(crate) fn caller(db: &Connection, phone: &Lookup, now: i64) -> rusqlite::Result<Option<Value>> {
     let Some((id, mut all)) = tandem_customers::step::caller(db, phone)? else { return Ok(None) };
     let profile = value::profile(db, &id.to_string(), now)?;
     let (segment, scores) =

@@ -84,7 +84,7 @@ pub struct OrdersQuery {
     /// Opened before.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<i64>,
-    /// Of a file: the time zone of its times; UTC by default.
+    /// Of a file: the time zone of its times; by default the centre's, or else UTC.
     pub zone: Option<String>,
     /// The number of rows, 1,000 at most; 100 by default.
     #[serde(skip_serializing_if = "Option::is_none")]

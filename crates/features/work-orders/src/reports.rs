@@ -53,7 +53,7 @@ pub struct FiguresQuery {
     /// What they are grouped by; the unit by default.
     #[serde(default)]
     pub by: Grouping,
-    /// The time zone of days and months, such as `Asia/Shanghai`; UTC by default.
+    /// The time zone of days and months, such as `Asia/Shanghai`; by default the centre's, or else UTC.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub zone: Option<String>,
 }

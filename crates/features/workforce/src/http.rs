@@ -12,7 +12,6 @@ use tandem_http::body::json;
 use tandem_http::endpoint::{Content, Endpoint, get, post, put};
 use tandem_http::jobs::require_version_5;
 use tandem_http::messages::heard_by;
-use tandem_http::records::read_zone;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::staff::{Scope, Staff};
@@ -71,7 +70,7 @@ struct ShiftsQuery {
     from: Option<i64>,
     /// Its end; a week later by default.
     to: Option<i64>,
-    /// The time zone of its days; UTC by default.
+    /// The time zone of its days; by default the centre's, or else UTC.
     zone: Option<String>,
     /// Only the people who serve this queue.
     queue: Option<String>,
@@ -116,7 +115,7 @@ impl ShiftsQuery {
         {
             return Err(errors::shift_period_invalid(DAYS_MAX));
         }
-        Ok(((from, to), read_zone(self.zone.as_deref())?))
+        Ok(((from, to), api.time_zone(self.zone.as_deref())?))
     }
 
     async fn staff(

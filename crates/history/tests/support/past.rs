@@ -116,17 +116,18 @@ fn message(call: u64) -> RecordingId {
 }
 
 /// Every third call failed.
-fn timeline(number: u64, at: Millis) -> Timeline {
-    let mut timeline = Timeline::default();
+fn ending(number: u64, at: Millis) -> Ended {
+    let mut ended = Ended { call: CallId(number), timeline: Timeline::default(), failure: None };
     if number.is_multiple_of(3) {
         let reason = FailureReason::Busy;
         let failure =
             DialFailure { reason, sip_status: Some(503), q850_cause: Some(17), rang: true };
         let (by, cause, result) = (Side::Called, Cause::Refused { status: 486 }, CallResult::Busy);
-        timeline.note(at, What::DialFailed { failure });
-        timeline.note(at, What::Ended { by, cause, result });
+        ended.failure = Some(failure);
+        ended.timeline.note(at, What::DialFailed { failure });
+        ended.timeline.note(at, What::Ended { by, cause, result });
     }
-    timeline
+    ended
 }
 
 fn of_call(number: u64) -> Vec<Record> {
@@ -138,7 +139,7 @@ fn of_call(number: u64) -> Vec<Record> {
     let ended = Millis(at.0 + 7_001);
     let mut all = vec![
         Record::Cdr(Box::new(cdr)),
-        Record::Timeline(Box::new(Ended { call, timeline: timeline(number, at) })),
+        Record::Timeline(Box::new(ending(number, at))),
         Record::Stint(Box::new(Stint { agent: who.clone(), state, began: at, ended })),
         Record::Disposition(Disposition {
             call,

@@ -125,7 +125,7 @@ impl Change {
         check_id(kind_named(&key.kind)?, &key.id)?;
         let was_removed =
             current.was_removed(&key) || objects.get(&key) != current.objects.get(&key);
-        if was_removed && !self.is_by_name {
+        if was_removed && !self.is_by_name && !kind_named(&key.kind)?.is_whole() {
             return Err(object_archived(&key));
         }
         if &*key.kind == PERSON {
@@ -166,8 +166,24 @@ impl Change {
         keys.retain(|name, value| {
             !(value == UNCHANGED && secret_keys(&key.kind).contains(&name.as_str()))
         });
-        rewrite(objects, key, |entry| set(entry, &keys))
+        rewrite(objects, key, |entry| {
+            let could_supervise = may_supervise(entry);
+            set(entry, &keys);
+            // Released routes keep their default, which is everybody.
+            if &*key.kind == PERSON
+                && !self.is_by_name
+                && !could_supervise
+                && may_supervise(entry)
+                && entry["scope"].is_null()
+            {
+                entry["scope"] = json!("limited");
+            }
+        })
     }
+}
+
+fn may_supervise(person: &Value) -> bool {
+    person["role"] == "supervisor" || person["custom_role"].is_string()
 }
 
 pub(super) fn kind_named(name: &str) -> Result<&'static Kind, ErrorBody> {
@@ -333,6 +349,11 @@ fn set(entry: &mut Value, keys: &Map<String, Value>) {
 /// The entry and the key at a line, as in `agent ana, queues: `.
 fn place(text: &str, entries: &Value, line: usize) -> Option<String> {
     let lines: Vec<_> = text.lines().take(line).map(str::trim).collect();
+    let last =
+        lines.iter().rev().find_map(|line| line.strip_prefix('[')?.split([']', '.']).next())?;
+    if entries[last].is_object() {
+        return Some(format!("{last}: "));
+    }
     let headings =
         lines.iter().filter_map(|line| Some(line.strip_prefix("[[")?.split_once("]]")?.0));
     let section = headings.clone().rfind(|heading| !heading.contains('.'))?;

@@ -1,20 +1,33 @@
-//! One actor per agent: what the outside sees of an agent's state.
+//! One actor per agent: their desks at this node on one side, the cluster on the other.
 //!
-//! Owns the log line of a change, and that the centre is told of who sits here without a phone. The desk's socket is
-//! served by the API and the state is replicated in [`tandem_center`]; losing this actor loses nothing.
+//! It owns which connection serves a session, and reports the agent's presence: that a desk is lost or back, and that a phone
+//! is missing. It reports in order, so a late report of a lost desk cannot overtake the next desk's. The agent's state is
+//! replicated in [`tandem_center`]. If the actor dies, each [`Desk`] attaches itself to the new one.
 
+mod desk;
+mod host;
+
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use ractor::{Actor, ActorProcessingErr, ActorRef};
-use tandem_center::{Agent, AgentId, Command, Registration, SessionId};
-use tandem_settings::clock::unix_ms;
+use ractor::{Actor, ActorProcessingErr, ActorRef, RpcReplyPort};
+use tandem_center::{Agent, AgentId, Command, SessionId};
+use tokio::sync::mpsc;
 
-use crate::node::Node;
-use crate::registrations;
+pub use self::desk::{Desk, DeskId, Notice};
+pub use self::host::{Host, look_for_phone};
 
 /// What an agent's actor is told.
 #[derive(Debug)]
 pub enum Message {
+    /// A connection serves a session from now on, unless a newer one does.
+    Attach(DeskId, mpsc::UnboundedSender<Notice>),
+    /// Its client has answered a [`Notice::Probe`].
+    Answered(DeskId),
+    /// It has closed. The reply comes once the cluster knows, and is dropped if the report failed.
+    Detach(DeskId, RpcReplyPort<()>),
+    /// A commit changed one of the agent's sessions.
+    SessionChanged,
     /// A commit changed the agent.
     Changed(Arc<Agent>),
     /// Their phone registered or left.
@@ -30,8 +43,10 @@ pub struct AgentActor;
 /// What it holds.
 #[derive(Debug)]
 pub struct State {
-    node: Arc<Node>,
+    host: Arc<dyn Host>,
     agent: AgentId,
+    /// A session that was replaced stays here until its connection closes.
+    desks: BTreeMap<SessionId, (DeskId, mpsc::UnboundedSender<Notice>)>,
     /// The session, and the phone at which they sit if it is not their own.
     seat: (Option<SessionId>, Option<AgentId>),
     /// The name of the state that was logged last.
@@ -41,15 +56,16 @@ pub struct State {
 impl Actor for AgentActor {
     type Msg = Message;
     type State = State;
-    type Arguments = (Arc<Node>, AgentId);
+    type Arguments = (Arc<dyn Host>, AgentId);
 
     async fn pre_start(
         &self,
         _: ActorRef<Message>,
-        (node, agent): Self::Arguments,
+        (host, agent): Self::Arguments,
     ) -> Result<State, ActorProcessingErr> {
-        let value = node.replica.read_local(|machine| machine.center().agent(&agent).cloned());
-        let mut state = State { node, agent, seat: (None, None), shown: None };
+        let value = host.agent(&agent);
+        let mut state =
+            State { host, agent, desks: BTreeMap::new(), seat: (None, None), shown: None };
         if let Some(value) = value {
             state.changed(&value);
         }
@@ -63,6 +79,14 @@ impl Actor for AgentActor {
         state: &mut State,
     ) -> Result<(), ActorProcessingErr> {
         match message {
+            Message::Attach(desk, notices) => state.attach(desk, notices),
+            Message::Answered(desk) => state.report_back(desk).await,
+            Message::Detach(desk, reply) => {
+                if state.detach(desk).await {
+                    let _may_be_gone = reply.send(());
+                }
+            }
+            Message::SessionChanged => state.probe_lost_desks(),
             Message::Changed(agent) => state.changed(&agent),
             Message::PhoneChanged => state.look_for_phone(),
             #[expect(clippy::panic, reason = "the hook that tests of the supervision pull")]
@@ -73,6 +97,50 @@ impl Actor for AgentActor {
 }
 
 impl State {
+    /// The connection that said hello last wins, whichever finished signing in first.
+    fn attach(&mut self, desk: DeskId, notices: mpsc::UnboundedSender<Notice>) {
+        let loser = match self.serving(desk.session) {
+            Some(other) if other.opened > desk.opened => Some(notices),
+            _ => self.desks.insert(desk.session, (desk, notices)).map(|(_, older)| older),
+        };
+        let _may_be_gone = loser.map(|notices| notices.send(Notice::Displaced));
+        self.probe_lost_desks();
+    }
+
+    /// Whether nothing is left to report.
+    async fn detach(&mut self, desk: DeskId) -> bool {
+        let (session, node) = (desk.session, self.host.node_id());
+        if self.serving(session).is_some_and(|other| other != desk) {
+            return true;
+        }
+        self.desks.remove(&session);
+        self.host.session(session).is_none()
+            || self.host.commit(Command::SessionLost { session, node }).await
+    }
+
+    /// Another node may report a connection as lost after its client has moved here.
+    fn probe_lost_desks(&self) {
+        for (_, notices) in self.desks.values().filter(|(desk, _)| self.is_lost(desk.session)) {
+            let _may_be_gone = notices.send(Notice::Probe);
+        }
+    }
+
+    async fn report_back(&self, desk: DeskId) {
+        let (session, node) = (desk.session, self.host.node_id());
+        if self.serving(session) == Some(desk) && self.is_lost(session) {
+            self.host.commit(Command::SessionBack { session, node }).await;
+            self.probe_lost_desks();
+        }
+    }
+
+    fn serving(&self, session: SessionId) -> Option<DeskId> {
+        self.desks.get(&session).map(|(desk, _)| *desk)
+    }
+
+    fn is_lost(&self, session: SessionId) -> bool {
+        self.host.session(session).is_some_and(|session| session.deadline().is_some())
+    }
+
     fn changed(&mut self, agent: &Agent) {
         let seat = (agent.session, agent.phone.clone());
         if self.seat != seat {
@@ -87,36 +155,11 @@ impl State {
         self.shown = Some(name);
     }
 
-    /// The node of the desk says it: one is enough.
+    /// Only the desk's node reports it.
     fn look_for_phone(&self) {
-        let Some(session) = self.seat.0 else { return };
-        let sits_here = self.node.replica.read_local(|machine| {
-            machine.center().session(session).is_some_and(|session| session.node == self.node.id)
-        });
-        if sits_here {
-            look_for_phone(&self.node, &self.agent);
+        let session = self.seat.0.and_then(|session| self.host.session(session));
+        if session.is_some_and(|session| session.node == self.host.node_id()) {
+            self.host.check_phone(&self.agent);
         }
-    }
-}
-
-/// Lets the centre know if an agent is called where their phone registers, and it has not done so.
-pub fn look_for_phone(node: &Node, agent: &AgentId) {
-    // Nodes of version 3 would offer calls all the same.
-    if node.version() < 4 {
-        return;
-    }
-    let device = node.replica.read_local(|machine| machine.center().device_of(agent).cloned());
-    let phone = device.and_then(|device| registrations::name_in(&device, &node.config.sip.realm));
-    let Some(phone) = phone else { return };
-    let known = node.replica.read_local(|machine| machine.center().registration(&phone).cloned());
-    let Registration { contacts, until } = Registration::nowhere();
-    let is_there = known.is_some_and(|known| {
-        let registered = registrations::decode(&known.contacts);
-        known.contacts == contacts
-            || registered.is_some_and(|of| registrations::contact(&of, unix_ms()).is_some())
-    });
-    if !is_there {
-        // Unsaid, the next call finds it out.
-        node.propose_then(&Command::Registered { agent: phone, contacts, until }, |_| ());
     }
 }

@@ -115,6 +115,9 @@ impl CenterMachine {
                 node.actors.tell_agent(id, || agent::Message::Changed(Arc::clone(agent)));
             }
         }
+        for session in touched.sessions.iter().filter_map(|id| self.center.session(*id)) {
+            node.actors.tell_agent(&session.agent, || agent::Message::SessionChanged);
+        }
         for phone in &touched.registrations {
             call::phone_registered(&node, &self.center, phone);
             if let Some((user, _)) = self.center.user_of(phone) {

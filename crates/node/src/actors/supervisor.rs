@@ -5,7 +5,7 @@
 //! dies again and again is given up: a call of it is ended with a reason rather than retried for
 //! ever.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -231,11 +231,13 @@ impl Actors {
                 })
             }
             Serves::Agent(agent) => {
-                spawn(agent::AgentActor, (node, agent.clone()), cell).map(|actor| {
-                    let id = actor.get_id();
-                    running.agents.insert(agent.clone(), actor);
-                    id
-                })
+                spawn(agent::AgentActor, (node as Arc<dyn agent::Host>, agent.clone()), cell).map(
+                    |actor| {
+                        let id = actor.get_id();
+                        running.agents.insert(agent.clone(), actor);
+                        id
+                    },
+                )
             }
         };
         if let Some(id) = started {
@@ -244,7 +246,12 @@ impl Actors {
     }
 
     /// Starts what a new directory needs and stops what it does not know any more.
-    pub fn follow_directory(&self, node: &Arc<Node>, queues: &[QueueId], agents: &[AgentId]) {
+    pub fn follow_directory(
+        &self,
+        node: &Arc<Node>,
+        queues: &BTreeSet<QueueId>,
+        agents: &BTreeSet<AgentId>,
+    ) {
         let (new_queues, new_agents) = {
             let mut running = self.running();
             running.queues.retain(|id, actor| keep(queues.contains(id), actor));

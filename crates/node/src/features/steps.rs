@@ -111,7 +111,8 @@ impl Node {
         reference: String,
     ) -> IvrResult {
         let caller = request.argument("caller");
-        let phone = is_number(caller).then(|| self.config.numbering.rule().normal(caller));
+        let phone =
+            is_number(caller).then(|| self.in_force().config.numbering().rule().normal(caller));
         let step = Step { call, reference, phone, request };
         let result = match self.features.services.iter().find_map(|of| of.step(self, &step)) {
             Some(running) => timeout(Duration::from_millis(FEATURE_TIMEOUT_MS.into()), running)

@@ -4,6 +4,7 @@
 
 use std::sync::{Arc, PoisonError};
 
+use tandem_audio::media_engine::Clip;
 use tandem_center::publication::Published;
 use tandem_center::{Directory, Index};
 use tandem_settings::config::Config;
@@ -38,6 +39,24 @@ impl Node {
     /// What holds now.
     pub fn in_force(&self) -> Arc<InForce> {
         Arc::clone(&self.in_force.read().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// The same, unless this node has yet to read a newer revision, or cannot.
+    pub(crate) fn current_in_force(&self) -> Option<Arc<InForce>> {
+        let revision = self.replica.read_local(|machine| machine.center().published().revision);
+        Some(self.in_force()).filter(|in_force| in_force.revision == revision)
+    }
+
+    /// What callers hear while a phone rings.
+    pub(crate) fn ringback(&self) -> Clip {
+        let in_force = self.in_force();
+        let config = &in_force.config;
+        if config.media.ringback.is_some()
+            || config.numbering().country_code == self.config.numbering().country_code
+        {
+            return self.ringback.clone();
+        }
+        in_force.ringback.get_or_init(|| tandem_audio::sounds::country_ringback(config)).clone()
     }
 
     /// Looks whether something else was published, and lets it hold here.

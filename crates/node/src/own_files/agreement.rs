@@ -5,7 +5,6 @@
 
 use std::sync::{Arc, PoisonError};
 
-use tandem_center::numbering::Numbering;
 use tandem_center::{Center, Command, Directory, Files, NodeId};
 
 use super::OwnFiles;
@@ -23,8 +22,10 @@ impl Node {
         *self.files.lock().unwrap_or_else(PoisonError::into_inner) = own;
     }
 
-    fn own_marks(&self) -> Files {
-        self.files.lock().unwrap_or_else(PoisonError::into_inner).marks
+    /// The rule for records may be a published one.
+    pub(crate) fn own_marks(&self) -> Files {
+        let records = super::mark_of_retention(&self.in_force().config);
+        Files { records, ..self.files.lock().unwrap_or_else(PoisonError::into_inner).marks }
     }
 
     /// What the others have to be told of the files here, if they do not know it.
@@ -62,18 +63,17 @@ impl Node {
         have_said.then(|| others.iter().all(|other| other.records == own))
     }
 
-    /// The leader proposes the rule by which numbers are compared, once all nodes read it. It is always
-    /// that of the files, whatever is published.
+    /// The leader proposes the rule by which numbers are compared, once all nodes read it.
     pub(crate) fn say_how_numbers_are_written(&self) {
         let held =
             self.replica.read_local(|machine| machine.center().directory().numbering.clone());
-        let files = self.files.lock().unwrap_or_else(PoisonError::into_inner);
-        let own = files.directory.numbering.clone().filter(|own| held.as_ref() != Some(own));
-        drop(files);
-        let Some(own) = own.filter(|_| held.is_none() || self.agreed_files().is_some()) else {
+        let Some(in_force) = self.current_in_force() else { return };
+        let own = in_force.config.numbering().rule();
+        let is_published = in_force.revision != 0 && in_force.config.centre.numbering.is_some();
+        if held.is_some_and(|held| *held == own || !is_published && self.agreed_files().is_none()) {
             return;
-        };
-        let command = Command::Number(Box::new(Numbering::clone(&own)));
+        }
+        let command = Command::Number(Box::new(own));
         if command.encode(self.version()).is_ok() {
             self.propose_then(&command, |outcome| {
                 if let Err(error) = outcome {
@@ -103,7 +103,7 @@ impl Node {
         }
         if leader.is_some_and(|leader| ![0, own.marks.orders].contains(&leader.files.orders)) {
             differ.push(
-                "[[order_type]], [[unit]], [[partner]], [[channel]], [[template]], [[capacity]], [[call_limit]], [[web_origin]], [[call_page]], emergency numbers, sign-in, teams or sites",
+                "[[order_type]], [[unit]], [[partner]], [[channel]], [[template]], [[capacity]], [[call_limit]], [[web_origin]], [[call_page]], [centre], emergency numbers, sign-in, teams or sites",
             );
         }
         differ

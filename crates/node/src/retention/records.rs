@@ -1,4 +1,4 @@
-//! When records expire: by `[records]`, if the files of all nodes say the same.
+//! When records expire: by `[centre.records]` or `[records]`, once all nodes have the same rule.
 //!
 //! Proposes one short period after the other, from the oldest on, and keeps nothing: whoever is in
 //! charge next finds what is left. Proposes nothing that the copy in PostgreSQL may lack.
@@ -25,6 +25,7 @@ const COPY_BEHIND_MAX: Duration = Duration::from_secs(600);
 /// Looks after the records for as long as the node is there.
 pub(super) async fn watch(node: Weak<Node>) {
     let (mut from, mut next_tour, mut differed) = (None, Instant::now(), false);
+    let mut rule = 0;
     loop {
         tokio::time::sleep(if from.is_some() { STEP_EVERY } else { LOOK_EVERY }).await;
         let Some(node) = node.upgrade() else { return };
@@ -33,6 +34,10 @@ pub(super) async fn watch(node: Weak<Node>) {
             tracing::warn!(
                 "the nodes' files differ in [records] or [history]: no records are deleted"
             );
+        }
+        let now = node.own_marks().records;
+        if std::mem::replace(&mut rule, now) != now {
+            (from, next_tour) = (None, Instant::now());
         }
         let begins = from.take().unwrap_or_default();
         if Instant::now() < next_tour || !is_job_leader(&node) || node.clock_jump().is_some() {
@@ -56,7 +61,8 @@ fn is_job_leader(node: &Node) -> bool {
 /// Lets one period expire. Answers where the next begins, if there is one.
 async fn step(node: &Node, from: Millis) -> anyhow::Result<Option<Millis>> {
     let reader = Reader::of_node(&node.config.node.data);
-    let Some(days) = days_kept(&node.config.records, reader.ask(bytes_used).await?) else {
+    let (bytes, in_force) = (reader.ask(bytes_used).await?, node.current_in_force());
+    let Some(days) = in_force.and_then(|of| days_kept(of.config.records(), bytes)) else {
         return Ok(None);
     };
     let kept_ms = u64::from(days) * 86_400_000;
@@ -98,7 +104,7 @@ mod tests {
         let kept = |keys: &str| {
             let config =
                 Config::parse(&format!("[records]\n{keys}"), "test.toml".as_ref()).unwrap();
-            [10, 11].map(|megabytes| days_kept(&config.records, megabytes << 20))
+            [10, 11].map(|megabytes| days_kept(config.records(), megabytes << 20))
         };
         assert_eq!(kept(""), [None, None]);
         assert_eq!(kept("disk_mb_max = 10"), [None, Some(7)]);

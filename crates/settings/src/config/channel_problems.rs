@@ -118,7 +118,7 @@ fn of_channel(channel: &Channel, config: &Config) -> Vec<(&'static str, Diagnost
 }
 
 fn of_fax(channel: &Channel, fax: &FaxChannel, config: &Config) -> Vec<(&'static str, Diagnostic)> {
-    let (mut problems, rule) = (Vec::new(), config.numbering.rule());
+    let (mut problems, rule) = (Vec::new(), config.numbering().rule());
     let digits = fax.number.strip_prefix('+').unwrap_or(&fax.number);
     // A station ID has 20 characters (T.30 §5.3.6.2.4).
     if !(2..=20).contains(&fax.number.len()) || !digits.bytes().all(|byte| byte.is_ascii_digit()) {

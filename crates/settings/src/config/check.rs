@@ -304,6 +304,7 @@ impl<'a> Whole<'a> {
         self.check_people(config);
         self.check_staff(config);
         self.check_logins(config);
+        self.check_centre(config);
         self.check_sign_in(config);
         self.check_call_limits(config);
         self.check_web(config);

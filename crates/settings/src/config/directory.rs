@@ -99,7 +99,7 @@ impl Config {
                 .iter()
                 .map(|service| (service.service_id(), service.config()))
                 .collect(),
-            numbering: Some(Arc::new(self.numbering.rule())),
+            numbering: Some(Arc::new(self.numbering().rule())),
         }
     }
 

@@ -71,7 +71,7 @@ impl Config {
         }
         // North Americans put a 1 before every number, and so do their phones' dial plans.
         if let Some(route) =
-            routes.get("911").filter(|_| self.numbering.rule().country == "1").cloned()
+            routes.get("911").filter(|_| self.numbering().rule().country == "1").cloned()
         {
             let all = self.with_prefixes("1911").into_iter().chain(["1911".into(), "+1911".into()]);
             for dialled in all.filter(|dialled| !self.is_extension(dialled, &people)) {
@@ -148,7 +148,7 @@ format!("phones without a password cannot dial emergency numbers: set one for {f
     }
 
     fn emergency_numbers(&self) -> BTreeSet<&str> {
-        let country = self.numbering.rule().country;
+        let country = self.numbering().rule().country;
         let national = BY_COUNTRY.iter().find(|(code, _)| *code == country).map(|(_, all)| *all);
         let is_unknown = country.is_empty() && !self.lists_emergency_numbers();
         let built_in =
@@ -190,7 +190,7 @@ format!("phones without a password cannot dial emergency numbers: set one for {f
     /// A trunk without emergency settings keeps a routing code or the outside line of a PBX, which it needs for every
     /// call. A country code would spoil the number.
     fn sent_to(&self, trunk: &Trunk, number: &str) -> String {
-        let (add, rule) = (trunk.add_prefix.as_str(), self.numbering.rule());
+        let (add, rule) = (trunk.add_prefix.as_str(), self.numbering().rule());
         if !trunk.emergency_numbers.is_empty() || trunk.emergency_prefix.is_some() {
             let prefix = trunk.emergency_prefix.as_ref().map_or("", |prefix| prefix.as_str());
             return format!("{prefix}{number}");

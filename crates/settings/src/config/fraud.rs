@@ -152,9 +152,9 @@ impl Config {
                 ));
             }
         }
-        let country = self.numbering.rule().country;
+        let country = self.numbering().rule().country;
         if country.is_empty() && limits.values().any(|limit| limit.closes_international) {
-            advice.push("[numbering] country_code: until it is set, every number that begins with + is closed as international".to_owned());
+            advice.push("[numbering] country_code: until it is set, every number that begins with + is closed as international. Set the country in the centre settings".to_owned());
         } else if !knows_premium_numbers(&country)
             && limits.values().any(|limit| limit.closes_premium && limit.closed.is_empty())
         {

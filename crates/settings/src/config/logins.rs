@@ -16,6 +16,12 @@ tandem_center::diagnostics! {
 }
 
 impl Agent {
+    /// Whether a person may have this login.
+    #[must_use]
+    pub fn is_valid_login(text: &str) -> bool {
+        !text.is_empty() && tidied(text).trim() == text
+    }
+
     /// The name that they sign in with.
     #[must_use]
     pub fn login(&self) -> &str {
@@ -48,7 +54,7 @@ impl Whole<'_> {
                     .or_insert((&person.id, person.display_name()));
                 let problem = if key == "email" && !is_address(text) {
                     person_email_invalid()
-                } else if text.is_empty() || tidied(text).trim() != text {
+                } else if !Agent::is_valid_login(text) {
                     login_invalid(NAME_LETTERS_MAX)
                 } else if *owner != person.id {
                     login_taken(text, name)

@@ -8,6 +8,7 @@
 //! file, `config/node.toml`, which is compiled in, is used.
 
 pub mod calendar;
+pub mod centre;
 mod channel_problems;
 pub mod channels;
 mod check;
@@ -135,8 +136,9 @@ pub struct Config {
     pub model: Model,
     /// Recordings.
     pub recording: Recording,
-    /// How long records are kept.
-    pub records: Records,
+    /// How long records are kept, unless `[centre.records]` is set.
+    #[serde(rename = "records")]
+    pub node_records: Records,
     /// A copy of the records in a database.
     pub history: History,
     /// Databases that flows read, and from which campaigns take their lists.
@@ -145,10 +147,13 @@ pub struct Config {
     pub object_store: ObjectStore,
     /// Encryption of stored files and backups.
     pub encryption: Encryption,
-    /// How telephone numbers are written here.
-    pub numbering: Numbering,
+    /// How telephone numbers are written, unless `[centre.numbering]` is set.
+    #[serde(rename = "numbering")]
+    pub node_numbering: Numbering,
     /// Logging.
     pub log: Log,
+    /// The country, the time zone and the retention of records.
+    pub centre: centre::Centre,
     /// Numbers that callers dial.
     pub number: Vec<Number>,
     /// Screening of callers.

@@ -80,7 +80,12 @@ pub fn unknown_to(version: u8, text: &str) -> Vec<String> {
             .flatten()
             .for_each(|(section, value)| find_tls(section, value, &mut tls));
     }
-    new.map(|(section, key, _)| format!("{section}.{key}")).chain(values).chain(tls).collect()
+    let centre = (version < 6 && sections.get("centre").is_some()).then(|| "centre".to_owned());
+    new.map(|(section, key, _)| format!("{section}.{key}"))
+        .chain(centre)
+        .chain(values)
+        .chain(tls)
+        .collect()
 }
 
 /// Version 4 cannot call an address that asks for TLS.
@@ -107,6 +112,7 @@ mod tests {
                     [[channel]]\n[channel.sms]\nheaders = []\nmedia_hosts = []\n";
         assert_eq!(unknown_to(4, text), ["trunk.user_phone", "channel.sms.media_hosts"]);
         assert_eq!(unknown_to(5, text), [""; 0]);
+        assert_eq!(unknown_to(5, "[centre.records]"), ["centre"]);
         let text = "[[order_type]]\nfield = [{ holds = \"date\" }, { holds = \"number\" }]\n";
         assert_eq!(unknown_to(4, text), ["order_type.field.holds = \"number\""]);
     }

@@ -7,7 +7,7 @@ use tandem_center::numbering::Numbering as Rule;
 
 use crate::config::types::{NationalDigits, NumberPrefix};
 
-/// How numbers are written in the country of this node: by it, `030 1234567`, `0049 30 1234567` and
+/// How numbers are written in the centre's country, so that `030 1234567`, `0049 30 1234567` and
 /// `+49 (30) 1234567` are one number. The same on all nodes.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]

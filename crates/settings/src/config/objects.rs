@@ -63,7 +63,7 @@ sections! {
         trunk by name, service by id, calendar by name, phone by name, order_type by id, unit by id, partner by id,
         channel by id, template by id, capacity by id
     }
-    whole { screen, agent_range, second_factor, call_limit, class, retention, reasons, web_origin, call_page }
+    whole { screen, agent_range, second_factor, call_limit, class, retention, reasons, web_origin, call_page, centre }
 }
 
 /// Archived objects that old records still name.
@@ -86,6 +86,12 @@ impl Kind {
     #[must_use]
     pub fn named(name: &str) -> Option<&'static Self> {
         Self::all().find(|kind| kind.name == name)
+    }
+
+    /// Whether its whole section is one object.
+    #[must_use]
+    pub fn is_whole(&self) -> bool {
+        self.id_key.is_none() && self.name != FLOW
     }
 
     /// A body as JSON: an entry's keys, the `text` of a flow, or the `entries` of a whole section.

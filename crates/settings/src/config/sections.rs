@@ -305,7 +305,7 @@ impl Default for Log {
 }
 
 /// How long the records of calls, of agents' states and of accesses are kept: docs/reference/records.md. Nothing
-/// is deleted unless the files of all nodes say the same here.
+/// is deleted unless all nodes have the same setting.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Records {

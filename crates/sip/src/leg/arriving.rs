@@ -37,6 +37,7 @@ pub(super) struct Arriving {
     prack: Prack,
     timer: Asked,
     /// The caller's offer; empty when it sent none.
+    #[serde(with = "serde_bytes")]
     offer: Vec<u8>,
     /// Where offer and answer stand through reliable provisional responses.
     early: Early,
@@ -68,9 +69,17 @@ enum Early {
     /// None so far.
     Nothing,
     /// Our SDP went out: the answer, or the offer.
-    Sent { sdp: Vec<u8> },
+    Sent {
+        #[serde(with = "serde_bytes")]
+        sdp: Vec<u8>,
+    },
     /// Our offer was answered in a PRACK, or we answered an offer in an UPDATE.
-    Answered { sdp: Vec<u8>, theirs: Vec<u8> },
+    Answered {
+        #[serde(with = "serde_bytes")]
+        sdp: Vec<u8>,
+        #[serde(with = "serde_bytes")]
+        theirs: Vec<u8>,
+    },
 }
 
 /// What was rung last.
@@ -78,8 +87,17 @@ enum Early {
 enum Rung {
     Nothing,
     Trying,
-    Unreliably { status: u16, sdp: Option<Vec<u8>>, again_at: Moment },
-    Reliably { status: u16, sdp: Option<Vec<u8>> },
+    Unreliably {
+        status: u16,
+        #[serde(with = "serde_bytes")]
+        sdp: Option<Vec<u8>>,
+        again_at: Moment,
+    },
+    Reliably {
+        status: u16,
+        #[serde(with = "serde_bytes")]
+        sdp: Option<Vec<u8>>,
+    },
 }
 
 /// A reliable provisional response without its PRACK (RFC 3262 §3).
@@ -87,6 +105,7 @@ enum Rung {
 struct Unpracked {
     rseq: u32,
     peer: Peer,
+    #[serde(with = "serde_bytes")]
     bytes: Vec<u8>,
     has_sdp: bool,
     repeat: Repeat,
@@ -97,8 +116,14 @@ struct Unpracked {
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 enum Next {
     Nothing,
-    Ring { sdp: Option<Vec<u8>> },
-    Answer { sdp: Vec<u8> },
+    Ring {
+        #[serde(with = "serde_bytes")]
+        sdp: Option<Vec<u8>>,
+    },
+    Answer {
+        #[serde(with = "serde_bytes")]
+        sdp: Vec<u8>,
+    },
 }
 
 /// What becomes of an unanswered leg.

@@ -38,6 +38,7 @@ pub(super) struct Calling {
     target: Uri,
     cseq: u32,
     /// Our offer; empty asks for theirs.
+    #[serde(with = "serde_bytes")]
     sdp: Vec<u8>,
     attempts: u8,
     min_se: u32,
@@ -75,6 +76,7 @@ struct Early {
     /// The last reliable provisional response (RFC 3262 §4).
     rseq: Option<u32>,
     /// Their SDP in force: the answer in a reliable response, or their last offer in an UPDATE.
+    #[serde(with = "serde_bytes")]
     answer: Option<Vec<u8>>,
 }
 

@@ -25,10 +25,13 @@ pub(super) const SDP: &str = "application/sdp";
 pub(super) struct Reply {
     pub(super) peer: Peer,
     /// Vias to CSeq, with our tag.
+    #[serde(with = "serde_bytes")]
     head: Vec<u8>,
     /// The Record-Route lines, for responses that make a dialog (RFC 3261 §12.1.1).
+    #[serde(with = "serde_bytes")]
     record_route: Vec<u8>,
     /// The Timestamp line, for 100 (RFC 3261 §8.2.6.1).
+    #[serde(with = "serde_bytes")]
     timestamp: Vec<u8>,
 }
 

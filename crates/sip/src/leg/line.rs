@@ -69,6 +69,7 @@ pub(super) struct Line {
     acks: Vec<Ack>,
     /// The credentials' header lines of the last INVITE, which its ACK repeats
     /// (RFC 3261 §13.2.2.4).
+    #[serde(with = "serde_bytes")]
     pub(super) authorization: Vec<u8>,
     /// The answer to our INVITE is acknowledged when it is kept: see [`super::Leg::hold_ack`].
     #[serde(skip)]
@@ -117,6 +118,7 @@ struct Ack {
     cseq: u32,
     remote_tag: Box<str>,
     peer: Peer,
+    #[serde(with = "serde_bytes")]
     bytes: Vec<u8>,
     /// Not sent yet. An export is what is kept, so for who goes on from it nothing is held.
     #[serde(skip)]

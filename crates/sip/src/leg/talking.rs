@@ -36,13 +36,16 @@ pub(super) struct Talking {
     unacked: Option<Unacked>,
     exchange: Exchange,
     /// An offer that waits until the line is free for it.
+    #[serde(with = "serde_bytes")]
     queued: Option<Vec<u8>>,
     session: Option<Session>,
     /// The least interval that a 422 asked for, seconds.
     min_se: u32,
     /// Our last SDP, for a refresh of the session.
+    #[serde(with = "serde_bytes")]
     local_sdp: Vec<u8>,
     /// Their last SDP, to see whether a refresh changed it.
+    #[serde(with = "serde_bytes")]
     remote_sdp: Vec<u8>,
     /// Whether we made the call: then the Call-ID is ours (RFC 3261 §14.1).
     caller: bool,
@@ -71,6 +74,7 @@ enum Exchange {
     Asked {
         key: TransactionKey,
         invite: Request,
+        #[serde(with = "serde_bytes")]
         offer: Vec<u8>,
         trying_at: Option<Moment>,
     },
@@ -79,6 +83,7 @@ enum Exchange {
 /// Our re-INVITE.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Ours {
+    #[serde(with = "serde_bytes")]
     sdp: Vec<u8>,
     /// Whether the node asked for it, or the session timer did.
     commanded: bool,

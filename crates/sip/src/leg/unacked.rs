@@ -24,6 +24,7 @@ const DOUBT_MS: u64 = 4 * T1_MS;
 pub(super) struct Unacked {
     cseq: u32,
     peer: Peer,
+    #[serde(with = "serde_bytes")]
     bytes: Vec<u8>,
     repeat: Repeat,
     until: Moment,

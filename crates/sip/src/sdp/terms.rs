@@ -82,8 +82,8 @@ pub struct Negotiated {
     /// Not kept with the rest: [`may_send`](super::may_send) finds it again.
     #[serde(skip)]
     pub may_send: Vec<(u8, Meaning)>,
-    /// The keys, if the audio is encrypted. Released formats have no place for them here, so they are stored separately.
-    #[serde(skip)]
+    /// The keys, if the audio is encrypted.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
     pub srtp: Option<SrtpKeys>,
 }
 

@@ -27,10 +27,24 @@ pub struct InviteClient {
 /// The states of RFC 6026 figure 8.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 enum State {
-    Calling { invite: Vec<u8>, timer_a: Option<Repeat>, timer_b: Moment },
-    Proceeding { invite: Vec<u8> },
-    Completed { ack: Vec<u8>, timer_d: Moment },
-    Accepted { timer_m: Moment },
+    Calling {
+        #[serde(with = "serde_bytes")]
+        invite: Vec<u8>,
+        timer_a: Option<Repeat>,
+        timer_b: Moment,
+    },
+    Proceeding {
+        #[serde(with = "serde_bytes")]
+        invite: Vec<u8>,
+    },
+    Completed {
+        #[serde(with = "serde_bytes")]
+        ack: Vec<u8>,
+        timer_d: Moment,
+    },
+    Accepted {
+        timer_m: Moment,
+    },
     Terminated,
 }
 

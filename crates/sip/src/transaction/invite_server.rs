@@ -20,10 +20,22 @@ pub struct InviteServer {
 /// outlive its state.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 enum State {
-    Proceeding { last: Option<Vec<u8>> },
-    Accepted { timer_l: Moment },
-    Completed { failure: Vec<u8>, timer_g: Option<Repeat>, timer_h: Moment },
-    Confirmed { timer_i: Moment },
+    Proceeding {
+        #[serde(with = "serde_bytes")]
+        last: Option<Vec<u8>>,
+    },
+    Accepted {
+        timer_l: Moment,
+    },
+    Completed {
+        #[serde(with = "serde_bytes")]
+        failure: Vec<u8>,
+        timer_g: Option<Repeat>,
+        timer_h: Moment,
+    },
+    Confirmed {
+        timer_i: Moment,
+    },
     Terminated,
 }
 

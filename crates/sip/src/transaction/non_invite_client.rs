@@ -16,9 +16,21 @@ pub struct NonInviteClient {
 /// The states of RFC 3261 figure 6.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 enum State {
-    Trying { request: Vec<u8>, timer_e: Option<Repeat>, timer_f: Moment },
-    Proceeding { request: Vec<u8>, timer_e: Option<Repeat>, timer_f: Moment },
-    Completed { timer_k: Moment },
+    Trying {
+        #[serde(with = "serde_bytes")]
+        request: Vec<u8>,
+        timer_e: Option<Repeat>,
+        timer_f: Moment,
+    },
+    Proceeding {
+        #[serde(with = "serde_bytes")]
+        request: Vec<u8>,
+        timer_e: Option<Repeat>,
+        timer_f: Moment,
+    },
+    Completed {
+        timer_k: Moment,
+    },
     Terminated,
 }
 

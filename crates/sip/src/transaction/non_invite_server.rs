@@ -17,8 +17,15 @@ pub struct NonInviteServer {
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 enum State {
     Trying,
-    Proceeding { last: Vec<u8> },
-    Completed { last: Vec<u8>, timer_j: Moment },
+    Proceeding {
+        #[serde(with = "serde_bytes")]
+        last: Vec<u8>,
+    },
+    Completed {
+        #[serde(with = "serde_bytes")]
+        last: Vec<u8>,
+        timer_j: Moment,
+    },
     Terminated,
 }
 

@@ -328,13 +328,14 @@ impl PartialEq for Response {
 
 impl Serialize for Request {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        (self.source, self.as_bytes()).serialize(serializer)
+        (self.source, serde_bytes::Bytes::new(self.as_bytes())).serialize(serializer)
     }
 }
 
 impl<'de> Deserialize<'de> for Request {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let (source, bytes) = <(Option<SocketAddr>, Vec<u8>)>::deserialize(deserializer)?;
+        let (source, bytes) =
+            <(Option<SocketAddr>, serde_bytes::ByteBuf)>::deserialize(deserializer)?;
         let message =
             Message::parse(&bytes).map_err(|malformed| D::Error::custom(malformed.fault()))?;
         let request = message.into_request().ok_or_else(|| D::Error::custom("not a request"))?;
@@ -344,13 +345,13 @@ impl<'de> Deserialize<'de> for Request {
 
 impl Serialize for Response {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.as_bytes().serialize(serializer)
+        serializer.serialize_bytes(self.as_bytes())
     }
 }
 
 impl<'de> Deserialize<'de> for Response {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let bytes = Vec::<u8>::deserialize(deserializer)?;
+        let bytes = serde_bytes::ByteBuf::deserialize(deserializer)?;
         let message =
             Message::parse(&bytes).map_err(|malformed| D::Error::custom(malformed.fault()))?;
         message.into_response().ok_or_else(|| D::Error::custom("not a response"))

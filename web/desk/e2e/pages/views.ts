@@ -35,7 +35,7 @@ const previewList: Step = async ({ page }) => {
   await page.getByTestId("counts").waitFor();
 };
 
-const SECTIONS = [...FIRST, ...REST].filter((section) => section !== "reasons");
+const SECTIONS = [...FIRST, ...REST].filter((section) => !["reasons", "centre"].includes(section));
 
 /** The help of some fields lists them. */
 const TEMPLATE_VARIABLES = ["{name}", "{agent}", "{number}", "{answer}", "{due}", "{id}"];
@@ -154,7 +154,7 @@ export const VIEWS: Record<string, View[]> = {
     clicking("reports/builder", "rbSave"),
   ],
   configuration: [
-    ...each("configuration/", ["queue", "agent", "queue/0", "reasons", "sounds", "text", "history"]),
+    ...each("configuration/", ["queue", "agent", "queue/0", "reasons", "centre", "sounds", "text", "history"]),
     ...SECTIONS.map((section) => ({
       at: `configuration/${section}/new`,
       steps: [unfold],

@@ -9,6 +9,7 @@ import { errorText, sentence } from "../errors";
 import { Mark } from "../parts";
 import type { Language } from "../text";
 import { fieldFault } from "./channel-faults";
+import { shortenedRetention } from "./deletions";
 import { difference } from "./difference";
 import { changed, draftsOf, type Draft, type Drafts, type Fault, type Texts } from "./drafts";
 import { called, listOf, placeOf, touched } from "./entries";
@@ -83,6 +84,7 @@ export function Publish({ draft, unfilled }: { draft: Draft; unfilled: Fault[] }
       <Modal open={isOpen} width={900} title={t("publish")} okText={t("publish")} cancelText={t("cancel")} confirmLoading={isPublishing} onOk={() => void publish()} onCancel={() => setOpen(false)}>
         <div className="stack">
           {!!draft.clashes?.length && <Alert type="warning" showIcon title={t("clash", { what: draft.clashes.map((name) => name || t("theText")).join(", ") })} />}
+          {shortenedRetention(draft.heldEntries, draft.entries).map((section) => <Alert key={section} type="warning" showIcon title={t("retentionShortened", { what: word(language, `section:${section}`) })} />)}
           <Input aria-label={t("why")} placeholder={t("why")} maxLength={NOTE_MAX} value={note} onChange={(event) => setNote(event.target.value)} onPressEnter={() => void publish()} />
           <div>{said}</div>
           <Difference before={draft.held} after={draft} />

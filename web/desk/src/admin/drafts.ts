@@ -143,7 +143,12 @@ export class Drafts {
   private async rebased(mine: Judged, kept: Kept, present: Judged): Promise<Partial<Draft>> {
     const { texts, clashes } = moved(mine, kept.held, present);
     const all = (names: string[]) => [...new Set([...(kept.clashes ?? []), ...names])];
-    const draft = await this.judged(texts, []);
+    let draft = await this.judged(texts, []);
+    // Merged lines may be no TOML, for example if both sides added the same table.
+    if (Object.keys(draft.entries).length === 0 && Object.keys(mine.entries).length > 0) {
+      texts.text = present.text;
+      draft = await this.judged(texts, []);
+    }
     if ([mine, draft].some(({ entries }) => Object.keys(entries).length === 0)) return { ...draft, clashes: all(clashes) };
     const before = await this.judged(kept.held, []);
     const { edits, overwrites } = rebase(draft.entries, { before: before.entries, mine: mine.entries, now: present.entries });

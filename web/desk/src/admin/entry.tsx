@@ -14,7 +14,7 @@ import { called, listOf, nameKey, placeOf } from "./entries";
 import { Fields, type Schema } from "./field";
 import { fresh, idOf, taken } from "./fresh";
 import { help } from "./help";
-import { idForLogin, idsOf, loginOf, PERMANENT, withLogin } from "./identity";
+import { idForLogin, idsOf, loginOf, PERMANENT, withLogin, withSafeScope } from "./identity";
 import { NEEDED, TOGETHER } from "./layout";
 import { Own } from "./special";
 import { EntryStatus, Statuses } from "./status";
@@ -69,7 +69,8 @@ export function EntryPage({ section, schema, draft, at, isNew, home, onUnfilled 
     if (next["id"] !== undefined) follows.current = false;
     put(next);
   }
-  function changePerson(next: Entry): void {
+  function changePerson(typed: Entry): void {
+    const next = withSafeScope(latest.current, typed);
     const login = String(next["login"] ?? "");
     const keepsId = isPermanent || login === loginOf(latest.current);
     change(withLogin(keepsId ? next : { ...next, id: idForLogin(login, taken(draft, section, listOf(draft.entries, section)[at]?.["id"])) }, login));

@@ -150,6 +150,9 @@ const ADDRESSES: Record<string, string[]> = { address: ["trunk"], proxy: ["trunk
 const LONG = ["template.text", "chat.greeting", "channel.signature", "channel.acknowledgement", "mail.ca_pem", "identity_provider.ca_pem", "smpp.trusted_certificates", "sms.json", "sms.template_json", "do:ask.text", "do:database.query", "do:bot.text", "do:notify.text", "customer.address", "customer.note"];
 const BY_LINE = ["sms.form", "sms.template_form", "sms.headers", "trunk.headers", "do:database.parameters"];
 
+/** People type 0 to mean "no limit". That must be an error, and not become the shortest retention. */
+const NEVER_RAISED: string[] = ["keep_days", "disk_mb_max"];
+
 export function Field({ of, name, schema, value, change }: Props) {
   const { language } = useText();
   const choices = useContext(Choices)(name);
@@ -182,7 +185,7 @@ export function Field({ of, name, schema, value, change }: Props) {
       <span className="set-line">
         <InputNumber
           aria-label={label} value={(value ?? null) as number | null} placeholder={schema.default == null ? "" : String(schema.default)}
-          {...(schema.minimum === undefined ? {} : { min: schema.minimum })} {...(schema.maximum === undefined ? {} : { max: schema.maximum })}
+          {...(schema.minimum === undefined || NEVER_RAISED.includes(name) ? {} : { min: schema.minimum })} {...(schema.maximum === undefined ? {} : { max: schema.maximum })}
           onChange={(to) => change(to ?? undefined)}
         />
         {unit}

@@ -56,3 +56,9 @@ export function lostSettings(person: Entry, entries: Entries): Entry {
   }
   return changes;
 }
+
+/** Somebody who becomes a supervisor sees everybody's work only if that is chosen. */
+export function withSafeScope(before: Entry, after: Entry): Entry {
+  const maySupervise = (person: Entry): boolean => person["role"] === "supervisor" || !!person["custom_role"];
+  return maySupervise(after) && !maySupervise(before) ? { scope: "limited", ...after } : after;
+}

@@ -129,7 +129,7 @@ export const COLUMNS: Record<string, string[]> = {
 
 /** What one sets up first, in this order; then the rest. */
 export const FIRST = ["queue", "agent", "number", "calendar", "trunk"];
-export const REST = ["team", "custom_role", "identity_provider", "second_factor", "channel", "template", "capacity", "order_type", "unit", "partner", "reasons", "call_limit", "screen", "class", "phone", "retention", "service", "web_origin", "call_page", "agent_range"];
+export const REST = ["centre", "team", "custom_role", "identity_provider", "second_factor", "channel", "template", "capacity", "order_type", "unit", "partner", "reasons", "call_limit", "screen", "class", "phone", "retention", "service", "web_origin", "call_page", "agent_range"];
 
 /** Without them there is no entry. */
 export const NEEDED: Record<string, string[]> = { number: ["number", "+answer"], agent: ["id"], retention: [], identity_provider: ["id", "issuer", "client_id"], second_factor: ["role"], web_origin: ["name", "url"], call_page: ["name", "url"], call_limit: ["name", "per"], channel: ["name", "queue", "+kind"] };

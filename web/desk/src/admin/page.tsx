@@ -14,6 +14,7 @@ import { Head } from "../parts";
 import { useGet } from "../query";
 import { Archive } from "./archive";
 import { Faults, Publish, useDraft } from "./bar";
+import { Centre } from "./centre";
 import { choicesFor, flowChoices } from "./entries";
 import type { Draft, Fault } from "./drafts";
 import { EntryPage } from "./entry";
@@ -65,6 +66,8 @@ export default function AdminPage() {
         <Section key={shown} name={shown} draft={draft} />
       ) : shown === "reasons" ? (
         <Reasons draft={draft} />
+      ) : shown === "centre" && section ? (
+        <Centre key={draft.era} draft={draft} schema={section} />
       ) : shown === "sounds" ? (
         <Sounds />
       ) : shown === "text" ? (

@@ -4,7 +4,7 @@ import type { Http } from "tandem-client";
 
 import type { Edit, Entry } from "./drafts";
 import { type Entries, idFrom, listOf } from "./entries";
-import { type Archived, idForLogin, idsOf, loginOf, withLogin } from "./identity";
+import { type Archived, idForLogin, idsOf, loginOf, withLogin, withSafeScope } from "./identity";
 
 const PRESETS: Record<string, string[]> = {
   handler: ["承办人"],
@@ -73,7 +73,7 @@ export function merge(
       merged.teams += 1;
     }
     if (team) person["team"] = find(teams, team);
-    // Without a team to lead, a supervisor would see the whole centre.
+    // Without a team to lead, a supervisor would see only their own work.
     const own = teams.findIndex((one) => one["id"] === person["team"]);
     if (role && team && person["role"] === "supervisor" && !person["custom_role"] && !teams[own]?.["lead"]) {
       const value = { ...teams[own], lead: id };
@@ -84,7 +84,11 @@ export function merge(
         (a, b) => Number(a.key !== "team") - Number(b.key !== "team") || Number(a.entry) - Number(b.entry),
       );
     }
-    merged.edits.push({ key: "agent", entry: place ?? people.length + merged.added, value: person });
+    merged.edits.push({
+      key: "agent",
+      entry: place ?? people.length + merged.added,
+      value: withSafeScope(base, person),
+    });
     merged[place === undefined ? "added" : "changed"] += 1;
     merged.withoutPassword += Number(place === undefined && !password);
   }

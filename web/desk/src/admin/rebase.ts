@@ -1,7 +1,7 @@
 // Keeps what others have changed while a draft was open.
 //
-// A line-based merge fails as soon as both sides add an entry. So entries with an id are merged key by key, and each other
-// section as a whole.
+// A line-based merge fails as soon as both sides add an entry. So tables and entries with an id are merged key by key, and
+// other lists as a whole.
 
 import type { Edit, Entry } from "./drafts";
 import { type Entries, listOf, nameKey } from "./entries";
@@ -66,7 +66,10 @@ export function rebase(draft: Entries, { before, mine, now }: Sides<Entries>): R
     return [...added.map((value, at) => ({ key, entry: list.length + at, value })), ...changed.reverse()];
   });
   for (const key of Object.keys({ ...before, ...mine, ...now }).filter((key) => !MERGED.includes(key))) {
-    const value = choose({ before: before[key], mine: mine[key], now: now[key] });
+    const [old, own, theirs] = [before, mine, now].map((entries) => entries[key] as Entry | undefined);
+    const value = [own, theirs].some(Array.isArray)
+      ? choose({ before: old, mine: own, now: theirs })
+      : merge(old, own, theirs);
     if (same(value, draft[key])) continue;
     if (Array.isArray(value)) edits.push({ key, value: null }, ...value.map((value, entry) => ({ key, entry, value })));
     else edits.push({ key, value: value ?? null });

@@ -12,6 +12,7 @@ import { TOGETHER } from "./layout";
 import { PROVIDERS } from "./providers";
 import { Week } from "./week";
 import { word } from "./words";
+import { ZoneSelect } from "./zone-select";
 import { Year } from "./year";
 
 interface Special {
@@ -108,14 +109,7 @@ function Provider({ label, entry, set }: Special) {
 }
 
 function Zone({ label, entry, set }: Special) {
-  const zones = Intl.supportedValuesOf("timeZone");
-  const held = entry["zone"] as string | undefined;
-  const all = held && !zones.includes(held) ? [held, ...zones] : zones;
-  return (
-    <TabLeaves>
-      <Select showSearch aria-label={label} style={{ width: "100%" }} value={held ?? null} onChange={(zone: string) => set({ zone })} options={all.map((value) => ({ value, label: value }))} />
-    </TabLeaves>
-  );
+  return <ZoneSelect label={label} value={entry["zone"] as string | undefined} change={(zone) => set({ zone })} />;
 }
 
 const kindOf = (channel: Entry) => TOGETHER["+kind"]!.find((key) => channel[key]);

@@ -3,6 +3,7 @@
 export const admin = {
   configurationWarnings: ["Configuration warnings", "配置警告"],
   configurationWarningsHint: ["These settings are in force, and may be unsafe or not work.", "以下当前生效的设置可能不安全或无法正常工作（详情为英文）。"],
+  retentionShortened: ["{what}: data will be kept for less time. Publishing deletes older data for good.", "{what}：保留期限将缩短。发布后，超期数据将被永久删除。"],
   sounds: ["Audio prompts", "提示音文件"],
   addOne: ["Add {what}", "添加{what}"],
   namesAndMore: ["{names} and {count} more", "{names} 等 {count} 项"],

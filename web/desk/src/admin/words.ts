@@ -94,7 +94,7 @@ const WORDS: Record<string, [string, string]> = {
   "=play": ["Play", "播放"], "=collect": ["Collect digits", "收号"], "=enqueue": ["Queue", "排队"],
 
   "unit:seconds": ["s", "秒"], "unit:minutes": ["min", "分钟"], "unit:days": ["days", "天"], "unit:ms": ["ms", "毫秒"], "unit:calls": ["calls", "路"],
-  "unit:calls a second": ["calls/s", "路/秒"], "unit:percent": ["%", "%"], "unit:agents": ["agents", "人"], "unit:digits": ["digits", "位"],
+  "unit:calls a second": ["calls/s", "路/秒"], "unit:percent": ["%", "%"], "unit:agents": ["agents", "人"], "unit:MB": ["MB", "MB"], "unit:digits": ["digits", "位"],
 
   "prompt:text": ["Text to speech", "文字转语音"], "prompt:file": ["Play a recording", "播放录音"], "prompt:spell": ["Read out digit by digit", "逐字朗读"],
   "day:mon": ["Mon", "周一"], "day:tue": ["Tue", "周二"], "day:wed": ["Wed", "周三"], "day:thu": ["Thu", "周四"], "day:fri": ["Fri", "周五"],
@@ -191,6 +191,9 @@ const WORDS: Record<string, [string, string]> = {
   "group:greets": ["Flow, auto-reply and signature", "流程、提示语与签名"], "group:points": ["Capacity points (out of 100)", "点数（共 100 点）"],
   "group:given": ["Queue routing", "队列分配"],
   "section:web_origin": ["Allowed websites", "允许的网站"], "one:web_origin": ["website", "网站"], "web_origin.name": ["Name", "名称"],
+  "section:centre": ["Centre settings", "中心设置"], "centre.time_zone": ["Time zone", "时区"], "centre.numbering": ["Set the country", "设置国家"], "centre.records": ["Set the retention of records", "设置记录保留规则"],
+  "numbering.country_code": ["Country code", "国家代码"], "numbering.national_prefix": ["National prefix", "国内长途前缀"], "numbering.international_prefix": ["International prefix", "国际长途前缀"],
+  "numbering.national_digits": ["Digits without a prefix", "无前缀号码位数"], "records.disk_mb_max": ["Disk limit", "磁盘占用上限"],
   "section:call_page": ["Pages beside a call", "通话弹屏页面"], "one:call_page": ["page", "弹屏页面"], "call_page.name": ["Heading", "标题"],
   "section:call_limit": ["Call limits", "呼出限额"], "one:call_limit": ["call limit", "呼出限额"], "call_limit.name": ["Name", "名称"],
   "call_limit.per": ["For each", "适用对象"], "call_limit.only": ["Only for", "仅限"], calls_per_day: ["Calls a day", "每日次数"], minutes_per_day: ["Minutes a day", "每日分钟数"],

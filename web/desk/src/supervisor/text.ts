@@ -19,7 +19,7 @@ export const supervisor = {
   needNobodyThere: ["{count} waiting and no agent is signed in. Longest wait:", "{count} 个排队，无坐席签入，最长已等"],
   needsPhone: ["You have no phone. Connect your headset at the top of the page, and allow the microphone.", "您没有可用的电话。请在页面顶部连接耳机，并允许使用麦克风。"],
   noAgents: ["No agents yet", "还没有坐席"],
-  noAgentsHint: ["Users with the agent role appear here once they are published.", "角色为坐席的人员发布后会立即显示在这里。"],
+  noAgentsHint: ["Agents in your scope appear here. An administrator can add people, or widen your scope.", "您管理范围内的坐席会显示在这里。管理员可以添加人员或扩大您的管理范围。"],
   nobodyWaits: ["Nobody is waiting", "无人排队"],
   offTheWall: ["Exit wallboard", "退出大屏"],
   onTheWall: ["Wallboard", "大屏显示"],

@@ -39,6 +39,6 @@ impl World {
             _ => (Care::Once, [1, customer, over]),
         };
         let (subject, bytes) = ("customers".into(), Wire::from(&bytes[..]));
-        Command::Entry(Box::new(Entry { by, id, care, subject, bytes }))
+        Command::Entry(Box::new(Entry::new(by, id, care, subject, bytes)))
     }
 }

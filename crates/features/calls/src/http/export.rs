@@ -18,7 +18,7 @@ use tokio_util::io::ReaderStream;
 
 use tandem_http::messages::heard_by;
 use tandem_http::page::{Page, read_condition};
-use tandem_http::records::{FileFormat, beside, dial_plan, not_written, read_zone, reader};
+use tandem_http::records::{FileFormat, beside, dial_plan, not_written, reader};
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::subscription::reach;
@@ -39,7 +39,7 @@ pub(super) struct ExportQuery {
     condition: Option<String>,
     /// The kind of file; CSV by default.
     format: FileFormat,
-    /// The time zone by its name in the tz database, such as `Europe/Berlin`; UTC by default.
+    /// The time zone by its name in the tz database, such as `Europe/Berlin`; by default the centre's, or else UTC.
     zone: Option<String>,
     /// For people: headings in this language, and times and durations with which spreadsheets compute; a CSV file opens
     /// by a double click. Without it a file is for programs: times in RFC 3339, and seconds.
@@ -64,7 +64,7 @@ pub(super) async fn exported(
     let plan = dial_plan(&api).await?;
     let condition = query.condition.as_deref().map(|text| read_condition(text, &plan));
     let condition = condition.transpose()?;
-    let zone = read_zone(query.zone.as_deref())?;
+    let zone = api.time_zone(query.zone.as_deref())?;
     // One more tells whether there are too many.
     let limit = export::ROWS_MAX + 1;
     let mut wanted = CdrQuery { condition, limit, ..CdrQuery::default() };

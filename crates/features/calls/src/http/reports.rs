@@ -13,7 +13,7 @@ use tandem_center::record::SegmentKind;
 use tandem_center::{AgentState, Center, Millis};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::page::Page;
-use tandem_http::records::{read_zone, reader};
+use tandem_http::records::reader;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::subscription::reach;
@@ -44,7 +44,7 @@ pub(super) struct NumbersQuery {
 
 /// The parts of an interval for which figures are asked.
 fn parts(api: &Api, over: Interval) -> Result<Vec<Interval>, ErrorBody> {
-    let zone = read_zone(over.zone.as_deref())?;
+    let zone = api.time_zone(over.zone.as_deref())?;
     let too_many = || errors::report_too_many_parts(PARTS_MAX);
     over.parts(&zone, api.backend.now().0).ok_or_else(too_many)
 }
@@ -147,7 +147,7 @@ pub(super) async fn staffing(
     query: web::Query<Plan>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (plan, now) = (query.into_inner(), api.backend.now().0);
-    let zone = read_zone(plan.zone.as_deref())?;
+    let zone = api.time_zone(plan.zone.as_deref())?;
     let records = reader(&api).await?;
     let planned = records.ask(move |from| Ok(staffing::plan(from, (&plan, &zone), now))).await?;
     let mut items = planned.map_err(|error| match error {

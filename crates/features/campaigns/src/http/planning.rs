@@ -228,8 +228,9 @@ async fn checked(
     let directory =
         read(&*api.backend, Freshness::Local, |center| center.directory().clone()).await?;
     if settings.time_zone.is_empty() {
-        settings.time_zone =
-            directory.calendars.values().next().map_or("UTC", |first| &first.zone).to_owned();
+        settings.time_zone = api.centre_zone().unwrap_or_else(|| {
+            directory.calendars.values().next().map_or("UTC", |first| &first.zone).to_owned()
+        });
     }
     settings.translate_default_results();
     checks::check(&settings)?;

@@ -197,7 +197,7 @@ async fn load(
     if !query.dry_run {
         jobs::wait_for_earlier::<ListImport>(api).await?;
     }
-    let (numbering, zone) = (api.config.numbering.rule(), settings.time_zone.clone());
+    let (numbering, zone) = (api.numbering(), settings.time_zone.clone());
     let allow_unknown_numbers = query.allow_unknown_numbers;
     let (alone, plan) = checked(api, move |db| {
         job::require_open(db, campaign)?;
@@ -230,7 +230,7 @@ async fn import_do_not_call(
     let DoNotCallImportQuery { dry_run, country_code: code, options, background, command } =
         query.into_inner();
     let dry_run = dry_run || options.preview;
-    let (numbering, code) = (api.config.numbering.rule(), country_code(&code)?);
+    let (numbering, code) = (api.numbering(), country_code(&code)?);
     let file = body::whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
     let (alone, (mut report, parts)) = checked(&api, move |db| {
         let mut file = Import::new(&file, options);

@@ -79,7 +79,7 @@ pub(super) async fn caller(
     query: web::Query<CallerQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let latest = query.limit.unwrap_or(CALLS).clamp(1, CALLS_MAX);
-    note(&api, &who.0, Reading::Search, &api.config.numbering.rule().normal(&number)).await?;
+    note(&api, &who.0, Reading::Search, &api.numbering().normal(&number)).await?;
     let known = known(&api, &number, None, (latest, tandem_store::QUERY_TIME_MAX)).await?;
     Ok(HttpResponse::Ok().json(known))
 }
@@ -125,7 +125,7 @@ async fn known(
 ) -> Result<KnownCaller, Unavailable> {
     let reader = api.backend.records().ok_or(Unavailable::Store)?;
     let plan = dial_plan(api).await?;
-    let mut meanings = plan.meanings(number);
+    let (numbering, mut meanings) = (api.numbering(), plan.meanings(number));
     meanings.retain(|number| !["", "anonymous"].contains(&number.as_str()));
     let writings: Vec<String> = meanings.iter().flat_map(|of| plan.as_recorded(of)).collect();
     reader
@@ -133,7 +133,11 @@ async fn known(
             let mut found = Vec::new();
             for number in meanings {
                 if found.is_empty() {
-                    found = rows::find(from, &Lookup::Number(number), (0, CANDIDATES_MAX))?;
+                    found = rows::find(
+                        from,
+                        &Lookup::number(&numbering, &number),
+                        (0, CANDIDATES_MAX),
+                    )?;
                 }
             }
             if let Some(account) = account.filter(|_| found.is_empty()) {

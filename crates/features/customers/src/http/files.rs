@@ -133,7 +133,7 @@ pub(super) async fn imported(
     }
     // Compared with everything that is committed: else it would be refused in the end.
     let reader = reader(&api, true).await?;
-    let numbering = api.config.numbering.rule();
+    let numbering = api.numbering();
     let plan = reader.ask_within(TIMEOUT, move |from| {
         let mut file = Import::new(&bytes, options);
         let plan = import::plan(from, &mut file, &numbering, || CustomerId(rand::random()));

@@ -172,15 +172,15 @@ pub(super) async fn found(
     let query = query.into_inner();
     let (lookup, question) = match (query.number, query.account, query.q) {
         (Some(number), ..) => {
-            let number = api.config.numbering.rule().normal(&number);
-            (Lookup::Number(number.clone()), number)
+            let number = api.numbering().normal(&number);
+            (Lookup::number(&api.numbering(), &number), number)
         }
         (None, Some(account), _) => (Lookup::Account(account.clone()), account),
         (None, None, Some(text)) => {
             let last = digits(&text).filter(|last| last.len() >= LAST_DIGITS_MIN);
             let lookup = match last {
                 Some(last) => {
-                    let normal = api.config.numbering.rule().normal(&text);
+                    let normal = api.numbering().normal(&text);
                     Lookup::Digits { text: text.clone(), last, normal }
                 }
                 None => Lookup::Words(text.clone()),
@@ -258,7 +258,7 @@ pub(super) async fn put(
 ) -> Result<HttpResponse, ErrorBody> {
     let (id, body) = (CustomerId::parse(&id)?, body.into_inner());
     let over = body.version;
-    let customer = written(body, id, &api.config.numbering.rule())?;
+    let customer = written(body, id, &api.numbering())?;
     let edit = Edit::Put { customer, over };
     let command = query.into_inner().command;
     done::<Customers>(&api, Some(&who.0), command, &edit).await?;

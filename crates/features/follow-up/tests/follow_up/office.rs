@@ -97,7 +97,7 @@ impl Office {
             Config::parse(CENTRE, "test.toml".as_ref()).unwrap_or_else(|error| panic!("{error}"));
         let context = Context {
             now: 1_800_000_000_000,
-            numbering: config.numbering.rule(),
+            numbering: config.numbering().rule(),
             databases: BTreeMap::new(),
             callers: BTreeSet::new(),
         };

@@ -92,10 +92,12 @@ fn custom_segments_choose_by_scores_and_items_and_are_paged() {
     assert_eq!(page(&shop, ""), ["+491", "+493"]);
     assert_eq!(page(&shop, &shop.buyer(tea[2])), ["+494"]);
 
-    let told = crate::step::caller(&shop.db, "+493".to_owned(), shop.now).unwrap().unwrap();
+    let told =
+        crate::step::caller(&shop.db, &Lookup::Number("+493".into()), shop.now).unwrap().unwrap();
     assert_eq!(json!([told["customer_segment"], told["customer_recency"]]), json!(["new", 5]));
     assert_eq!(told["customer_in"], json!({ "drinkers": "yes", "kettles": "no" }));
-    let told = crate::step::caller(&shop.db, "+492".to_owned(), shop.now).unwrap().unwrap();
+    let told =
+        crate::step::caller(&shop.db, &Lookup::Number("+492".into()), shop.now).unwrap().unwrap();
     assert_eq!(json!([told["customer_segment"], told["customer_money"]]), json!(["none", 0]));
 
     let customer = CustomerId::parse(&shop.buyer(tea[0])).unwrap();

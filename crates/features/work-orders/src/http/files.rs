@@ -11,7 +11,7 @@ use tandem_http::body::whole;
 use tandem_http::endpoint::{Content, Endpoint, get, post};
 use tandem_http::jobs::{self, Upload};
 use tandem_http::records::normalise;
-use tandem_http::records::{FileFormat, beside, not_written, read_zone};
+use tandem_http::records::{FileFormat, beside, not_written};
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader, recorded, stage};
@@ -108,7 +108,7 @@ async fn import(
     } = query.into_inner();
     let bytes = whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
     let alone = ONE_FILE.lock().await;
-    let (is_preview, numbering) = (options.preview, api.config.numbering.rule());
+    let (is_preview, numbering) = (options.preview, api.numbering());
     let origin = Origin { partner: partner.clone(), is_feedback, kind, numbering };
     jobs::wait_for_earlier::<OrderImport>(&api).await?;
     let records = reader(&api, true).await?;
@@ -155,7 +155,7 @@ async fn export(
         "json" => None,
         _ => return Err(ErrorBody::not_found("orders are exported as csv, xlsx or json")),
     };
-    let (zone, mut query) = (read_zone(query.zone.as_deref())?, query.into_inner());
+    let (zone, mut query) = (api.time_zone(query.zone.as_deref())?, query.into_inner());
     normalise(&api, &mut query.phone);
     let _alone = ONE_FILE.lock().await;
     let index = note(&api, &who, "exported", serde_json::json!(query).to_string()).await?;

@@ -17,7 +17,7 @@ use tandem_http::body::json;
 use tandem_http::endpoint::{Authorization, Content, Endpoint, get, post};
 use tandem_http::jobs::{are_available, require_version_5};
 use tandem_http::page::{Page, rows};
-use tandem_http::records::{normalise, read_zone};
+use tandem_http::records::normalise;
 use tandem_http::routes::{Who, bad_request};
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader, recorded, submit};
@@ -261,7 +261,7 @@ async fn report(
     Who(who): Who,
     query: web::Query<FiguresQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (zone, now) = (read_zone(query.zone.as_deref())?, api.backend.now().0 as i64);
+    let (zone, now) = (api.time_zone(query.zone.as_deref())?, api.backend.now().0 as i64);
     let scope = tandem_http::staff::Scope::of(&api, &who).await?;
     let found = ask_between_imports(&reader(&api, false).await?, OrderImport::KIND, move |from| {
         figures(from, &query, &zone, (&scope, now))

@@ -6,13 +6,14 @@ mod shifts;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeMap;
+
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::body::whole;
 use tandem_http::endpoint::{Content, Endpoint, post};
 use tandem_http::jobs::require_version_5;
-use tandem_http::records::read_zone;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::staff::{Scope, Staff};
@@ -63,7 +64,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
 struct ShiftFileQuery {
     #[serde(flatten)]
     options: FileOptions,
-    /// The time zone of its times; UTC by default.
+    /// The time zone of its times; by default the centre's, or else UTC.
     zone: Option<String>,
 }
 
@@ -86,16 +87,18 @@ async fn import(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require_version_5(&api).await?;
-    let (zone, staff) = (
-        read_zone(query.zone.as_deref())?,
+    let (zone, mut staff) = (
+        api.time_zone(query.zone.as_deref())?,
         Staff::within(&api, &Scope::of(&api, &who).await?).await?,
     );
+    let ids = with_logins_as_ids(&api, &mut staff);
     let file = whole(&who, payload, FILE).await?;
     let (is_preview, _alone) = (query.options.preview, ONE_FILE.lock().await);
     let read = spawn_blocking(move || {
         shifts::read(Import::new(&file, query.0.options), &staff.people, &zone)
     });
-    let (shifts, file) = read.await.map_err(|_| Unavailable::Stopping)??;
+    let (mut shifts, file) = read.await.map_err(|_| Unavailable::Stopping)??;
+    shifts.iter_mut().for_each(|shift| shift.person = ids[&shift.person].clone());
     let mut total = ShiftsImported { added: shifts.len(), replaced: 0, file };
     for part in shifts.chunks(CHANGES_MAX).filter(|_| !is_preview) {
         let command =
@@ -104,6 +107,19 @@ async fn import(
         total.replaced += changed.replaced;
     }
     Ok(HttpResponse::Ok().json(total))
+}
+
+/// A file names people by their logins, and one person's login may be another's id. Returns the ids by login.
+fn with_logins_as_ids(api: &Api, staff: &mut Staff) -> BTreeMap<String, String> {
+    let in_force = api.backend.running().map(|node| node.in_force());
+    let people = in_force.iter().flat_map(|of| &of.config.agent);
+    let logins = BTreeMap::from_iter(people.map(|person| (person.id.as_str(), person.login())));
+    let ids = BTreeMap::from_iter(staff.people.iter_mut().map(|person| {
+        let login = logins.get(person.id.as_str()).copied().unwrap_or(&person.id).to_owned();
+        (login.clone(), std::mem::replace(&mut person.id, login))
+    }));
+    staff.people.sort_by(|one, other| one.id.cmp(&other.id));
+    ids
 }
 
 async fn people(

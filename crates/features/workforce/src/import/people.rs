@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_protocol::error::ErrorBody;
-use tandem_settings::config::types::Name;
+use tandem_settings::config::entries::Agent;
 use tandem_sheets::cells::{counted, is_placeholder};
 use tandem_sheets::{FileReport, Import, Layout, Meaning, Outcome, Table};
 
@@ -68,7 +68,9 @@ pub(super) fn read(mut file: Import<'_>) -> Result<PeopleFile, ErrorBody> {
         let [password, role, team, queues] = [password, role, team, queues]
             .map(|of| if is_placeholder(of) { "" } else { of }.to_owned());
         let (id, name) = (counted(id).into_owned(), name.to_owned());
-        id.parse::<Name>().map_err(|_| errors::people_line_id(format_args!("{id:.40}")))?;
+        if !Agent::is_valid_login(&id) {
+            return Err(errors::people_line_id(format_args!("{id:.40}")).into());
+        }
         if !seen.insert(id.to_lowercase()) {
             return Err(errors::people_line_repeated(id).into());
         }

@@ -86,7 +86,11 @@ fn people_files_are_read_as_people_save_them() {
         assert_eq!(read.file.sheets[0].columns[5].meaning, tandem_sheets::Meaning::Nothing);
     }
     let refusal = |file: &str| super::people::read(Import::of(file)).unwrap_err().message;
-    assert_eq!(refusal("Login\nana\nAna Lee\n"), at_line(3, errors::people_line_id("Ana Lee")));
+    let long = "a".repeat(500);
+    assert_eq!(
+        refusal(&format!("Login\n王芳\n{long}\n")),
+        at_line(3, errors::people_line_id(&long[..40]))
+    );
     assert_eq!(refusal("Login\nana\nana\n"), at_line(3, errors::people_line_repeated("ana")));
     assert!(refusal("Name\nAna\n").contains("needs the headings login"));
 }

@@ -166,10 +166,10 @@ impl State {
             Hears::Ringback => match self.early_leg() {
                 Some((number, leg)) => Source::Early {
                     from: port_key(self.id, number),
-                    ringback: self.node.ringback.clone(),
+                    ringback: self.node.ringback(),
                     alerting: leg.progress.alerting,
                 },
-                None => repeated(RINGBACK, &self.node.ringback),
+                None => repeated(RINGBACK, &self.node.ringback()),
             },
             Hears::Prompts { .. } => self.performer.source(),
             Hears::Echo => Source::Echo,

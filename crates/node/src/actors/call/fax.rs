@@ -119,7 +119,8 @@ impl State {
         let fax = FaxCall {
             call: self.id,
             channel: channel.to_owned(),
-            number: is_number(number).then(|| self.node.config.numbering.rule().normal(number)),
+            number: is_number(number)
+                .then(|| self.node.in_force().config.numbering().rule().normal(number)),
             is_outbound: call.sends_fax(),
             node: Arc::clone(&self.node),
             actor: self.me.clone(),

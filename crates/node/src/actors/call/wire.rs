@@ -4,11 +4,14 @@
 //! that are derived rather than carried: Call-ID, tag and branches of a leg follow from the call's
 //! id, its salt and the leg's number.
 
+mod legacy;
+
 use std::net::SocketAddr;
 
 use serde::{Deserialize, Serialize};
 use tandem_center::version::{self, Foreign};
 use tandem_center::{CallId, LegNumber, Wire};
+use tandem_codec::Format;
 use tandem_sip::leg::LegExport;
 use tandem_sip::sdp::Negotiated;
 
@@ -24,16 +27,22 @@ pub struct CommittedLeg {
     /// Our RTP port.
     pub rtp_port: u16,
     /// The description that we sent last, or shall answer with.
+    #[serde(with = "serde_bytes")]
     pub sdp_local: Vec<u8>,
     /// The far end's last description; empty while there is none.
+    #[serde(with = "serde_bytes")]
     pub sdp_remote: Vec<u8>,
     /// What came of them.
     pub agreed: Option<Negotiated>,
     /// The version in our `o=` line (RFC 3264 §8).
     pub sdp_version: u64,
-    /// The far end's rollover counter. It follows the leg's bytes together with the keys, if the leg has SRTP.
-    #[serde(skip)]
+    /// The far end's SRTP rollover counter.
+    #[serde(default, skip_serializing_if = "is_zero", with = "tandem_codec::added")]
     pub rollover: u32,
+}
+
+fn is_zero(count: &u32) -> bool {
+    *count == 0
 }
 
 /// Why a committed leg cannot be read.
@@ -47,24 +56,16 @@ pub enum WireError {
     Missing,
     /// Bytes are missing or wrong.
     #[error("the committed leg cannot be read: {0}")]
-    Corrupt(#[from] postcard::Error),
+    Corrupt(#[from] tandem_codec::Error),
 }
 
 impl CommittedLeg {
     /// The bytes to be committed, in the version that the cluster has agreed on.
     pub fn encode(&self, version: u8) -> Wire {
-        match self.agreed.as_ref().and_then(|agreed| agreed.srtp) {
-            Some(keys) => Self::in_version(version, &(self, keys, self.rollover)),
-            None => Self::in_version(version, self),
-        }
-    }
-
-    fn in_version(version: u8, form: &impl Serialize) -> Wire {
-        match version {
-            #[cfg(feature = "next-version")]
-            7.. => encoded(version, &(REHEARSED, form)),
-            _ => encoded(version, form),
-        }
+        Wire::from(match Format::of(version) {
+            Format::Tagged => tandem_codec::append_tagged(self, vec![version]),
+            Format::Legacy => legacy::encode(self.clone(), version),
+        })
     }
 
     /// Reads what [`Self::encode`] wrote.
@@ -74,27 +75,11 @@ impl CommittedLeg {
     pub fn decode(wire: &Wire) -> Result<Self, WireError> {
         let (&version, bytes) = wire.0.split_first().ok_or(WireError::Missing)?;
         version::check(version)?;
-        let (mut leg, rest): (Self, _) = match version {
-            #[cfg(feature = "next-version")]
-            7.. => postcard::take_from_bytes(postcard::take_from_bytes::<u32>(bytes)?.1)?,
-            _ => postcard::take_from_bytes(bytes)?,
-        };
-        if let Some(agreed) = leg.agreed.as_mut().filter(|_| !rest.is_empty()) {
-            let (keys, rollover) = postcard::from_bytes(rest)?;
-            (agreed.srtp, leg.rollover) = (Some(keys), rollover);
-        }
-        Ok(leg)
+        Ok(match Format::of(version) {
+            Format::Tagged => tandem_codec::read_tagged(bytes)?,
+            Format::Legacy => legacy::decode(bytes)?,
+        })
     }
-}
-
-/// What stands before a leg in version 7 of the rehearsal.
-#[cfg(feature = "next-version")]
-const REHEARSED: u32 = 0x7e4e;
-
-fn encoded(version: u8, form: &impl Serialize) -> Wire {
-    let bytes = postcard::to_extend(form, vec![version])
-        .expect("a Vec takes all bytes, and every field has a postcard form");
-    Wire::from(bytes)
 }
 
 /// The identifiers of one leg.

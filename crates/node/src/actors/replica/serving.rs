@@ -100,8 +100,14 @@ impl State {
                 })
                 .cloned()
                 .collect();
-            let queues: Vec<_> = center.queues().map(|queue| queue.id.clone()).collect();
-            let agents: Vec<_> = center.agents().map(|agent| agent.id.clone()).collect();
+            let queues = center.queues().map(|queue| queue.id.clone()).collect();
+            let agents = center.agents().map(|agent| agent.id.clone()).collect();
+            // A snapshot does not say which sessions it has changed.
+            for lost in center.sessions().filter(|session| session.deadline().is_some()) {
+                self.node
+                    .actors
+                    .tell_agent(&lost.agent, || crate::actors::agent::Message::SessionChanged);
+            }
             (unserved, queues, agents)
         });
         for call in unserved {

@@ -22,7 +22,8 @@ pub(crate) async fn pages(
 ) -> Result<Vec<Page>, ErrorBody> {
     let (settings, in_force) = (super::settings(node, channel)?, node.in_force());
     let header = details.header.as_ref().unwrap_or(&settings.header);
-    let zone = in_force.config.calendar.first().and_then(|of| TimeZone::get(of.zone.as_str()).ok());
+    let zone = in_force.config.calendar.first().map(|of| of.zone.as_str());
+    let zone = in_force.config.time_zone().or(zone).and_then(|name| TimeZone::get(name).ok());
     let now = Timestamp::now().to_zoned_datetime(zone.unwrap_or(TimeZone::UTC));
     let date = now.strftime("%Y-%m-%d %H:%M %:z").to_string();
     let mut agents = in_force.config.agent.iter();

@@ -7,13 +7,14 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use super::{AgentCommand, Arrived, Command, Seen, WantedState, entries_3};
+use super::{entries_3, whole};
+use crate::command::{AgentCommand, Arrived, Command, Seen, WantedState};
 use crate::directory::Role;
 use crate::flow::IvrResult;
 use crate::publication::Publication;
 use crate::recordings::Use;
 use crate::service::Instruct;
-use crate::version::{Reads, whole};
+use crate::version::Reads;
 use crate::{
     AgentId, CallId, Cause, CommandId, Directory, HomeId, Index, LegNumber, Millis, NodeId,
     QueueId, RecordingId, SessionId, SupervisionMode, Wire,

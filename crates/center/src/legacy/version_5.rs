@@ -3,7 +3,7 @@
 //! That version is released. Its bytes are those of the present enums, so their variants keep their order and their
 //! fields, and new variants go at the end.
 
-use super::Command;
+use crate::Command;
 
 /// Each of these recognises commands that came with version 6.
 const IS_NEW: &[fn(&Command) -> bool] = &[

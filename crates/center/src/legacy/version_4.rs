@@ -3,9 +3,8 @@
 //! That version is released. Its bytes are those of the present enums, so their variants keep their order and their
 //! fields, and new variants go at the end.
 
-use super::{Command, Seen};
-use crate::Directory;
 use crate::flow::{Flow, Operation};
+use crate::{Command, Directory, Seen};
 
 /// The rules that it has. The commands of any other feature wait until all nodes are upgraded.
 const RULES: [&str; 9] = [

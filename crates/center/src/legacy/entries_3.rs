@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use super::whole;
 use crate::entry::{Care, Entry};
-use crate::version::whole;
 use crate::{AgentId, CommandId, Wire};
 
 pub(super) const CUSTOMERS: u8 = 62;
@@ -44,14 +44,14 @@ pub(super) fn of_customers(fields: &[u8]) -> Result<Box<Entry>, String> {
         Edit::Put(..) | Edit::Remove(..) | Edit::Import(..) => Care::Once,
         Edit::Stage(..) | Edit::Read(..) => Care::Repeatable,
     };
-    Ok(Box::new(Entry { by: Some(by), id, care, subject: "customers".into(), bytes: wire(&edit)? }))
+    Ok(Box::new(Entry::new(Some(by), id, care, "customers".into(), wire(&edit)?)))
 }
 
 pub(super) fn of_prompts(fields: &[u8]) -> Result<Box<Entry>, String> {
     let (by, id, upload): (AgentId, CommandId, (String, Option<Wire>)) = whole(fields)?;
     let care =
         if upload.0.len() > NAME_BYTES_MAX { Care::Repeatable } else { Care::OfAdministrator };
-    Ok(Box::new(Entry { by: Some(by), id, care, subject: "prompts".into(), bytes: wire(&upload)? }))
+    Ok(Box::new(Entry::new(Some(by), id, care, "prompts".into(), wire(&upload)?)))
 }
 
 fn wire(of: &impl Serialize) -> Result<Wire, String> {

@@ -1,8 +1,4 @@
-//! A collection that a stored value has got as its last field, without another version.
-//!
-//! Empty, it is not written, and where the bytes end before it, it is empty: what has none is stored
-//! as it was before there was such a field. Only the last field of what ends a value in the store or
-//! a command can be like this, and only one. What is damaged behind its beginning is still an error.
+//! A collection that a released version appended to a postcard value. It is left out when empty, so the bytes may end before it.
 
 use std::cell::Cell;
 use std::fmt;
@@ -17,8 +13,11 @@ use serde::de::{Deserialize, Deserializer, Error, SeqAccess, Visitor};
 pub(crate) fn read<'de, D, C>(deserializer: D) -> Result<C, D::Error>
 where
     D: Deserializer<'de>,
-    C: Default + IntoIterator<Item: Deserialize<'de>> + Extend<C::Item>,
+    C: Default + Deserialize<'de> + IntoIterator<Item: Deserialize<'de>> + Extend<C::Item>,
 {
+    if tandem_codec::added::is_tagged() {
+        return C::deserialize(deserializer);
+    }
     let begins = Cell::new(false);
     let items = Items { begins: &begins, into: PhantomData };
     match deserializer.deserialize_seq(items) {
@@ -81,6 +80,8 @@ mod tests {
         assert_eq!(postcard::to_stdvec(&now).unwrap(), before);
         assert_eq!(postcard::from_bytes(&before), Ok(now));
         let now = Now { name: name(), more: BTreeMap::from([(1, "a".into()), (2, "b".into())]) };
+        let tagged = tandem_codec::Format::Tagged.encode(&now);
+        assert_eq!(tandem_codec::read_tagged(&tagged).as_ref(), Ok(&now));
         let bytes = postcard::to_stdvec(&now).unwrap();
         assert_eq!(postcard::from_bytes(&bytes), Ok(now));
         for end in before.len() + 1..bytes.len() {
