@@ -7,17 +7,17 @@
 use std::borrow::Cow;
 
 /// Letters of a name.
-pub const NAME_LETTERS_MAX: usize = 200;
+pub const NAME_CHARACTERS_MAX: usize = 200;
 
 /// The name without what nobody sees and what turns the text behind it around, and no longer than names are.
 #[must_use]
 pub fn tidied(name: &str) -> Cow<'_, str> {
-    let is_long = name.chars().nth(NAME_LETTERS_MAX).is_some();
+    let is_long = name.chars().nth(NAME_CHARACTERS_MAX).is_some();
     if !is_long && !name.contains(is_unseen) {
         return name.into();
     }
     let mut seen: String = name.chars().filter(|letter| !is_unseen(*letter)).collect();
-    if let Some((end, _)) = seen.char_indices().nth(NAME_LETTERS_MAX) {
+    if let Some((end, _)) = seen.char_indices().nth(NAME_CHARACTERS_MAX) {
         seen.truncate(end);
         seen.pop();
         seen.push('…');
@@ -43,8 +43,8 @@ mod tests {
             assert_eq!(tidied(name), name);
         }
         assert_eq!(tidied("\u{202e}nafetS\u{202c}\r\n\0\u{feff}!"), "nafetS!");
-        let (long, longest) = ("名".repeat(500), "名".repeat(NAME_LETTERS_MAX));
+        let (long, longest) = ("名".repeat(500), "名".repeat(NAME_CHARACTERS_MAX));
         assert_eq!(tidied(&longest), longest);
-        assert_eq!(tidied(&long), "名".repeat(NAME_LETTERS_MAX - 1) + "…");
+        assert_eq!(tidied(&long), "名".repeat(NAME_CHARACTERS_MAX - 1) + "…");
     }
 }

@@ -12,7 +12,7 @@ use std::path::Path;
 use serde::Deserialize;
 use serde_json::Value;
 use tandem_center::diagnostic::{Diagnostic, Reason};
-use tandem_center::names::NAME_LETTERS_MAX;
+use tandem_center::names::NAME_CHARACTERS_MAX;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
@@ -348,9 +348,9 @@ impl<'a> Whole<'a> {
         let reasons =
             config.reasons.iter().map(|(code, name)| ("reasons", None, code.as_str(), name));
         for (section, entry, key, name) in agents.chain(queues).chain(reasons) {
-            let letters = name.chars().count();
-            if letters > NAME_LETTERS_MAX {
-                let message = messages::config_name_too_long(letters, NAME_LETTERS_MAX);
+            let characters = name.chars().count();
+            if characters > NAME_CHARACTERS_MAX {
+                let message = messages::config_name_too_long(characters, NAME_CHARACTERS_MAX);
                 self.note((section, entry, key), message);
             }
         }

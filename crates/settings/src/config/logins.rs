@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use tandem_center::names::{NAME_LETTERS_MAX, tidied};
+use tandem_center::names::{NAME_CHARACTERS_MAX, tidied};
 
 use super::Config;
 use super::check::Whole;
@@ -55,7 +55,7 @@ impl Whole<'_> {
                 let problem = if key == "email" && !is_address(text) {
                     person_email_invalid()
                 } else if !Agent::is_valid_login(text) {
-                    login_invalid(NAME_LETTERS_MAX)
+                    login_invalid(NAME_CHARACTERS_MAX)
                 } else if *owner != person.id {
                     login_taken(text, name)
                 } else {
