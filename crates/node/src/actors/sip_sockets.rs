@@ -138,9 +138,17 @@ enum OpenedBy {
 }
 
 impl Connection {
-    fn leads(&self, peer: &Peer) -> bool {
-        let is_ours = self.opened_by == OpenedBy::Them || self.local == peer.local;
-        is_ours && self.remote == peer.remote && self.transport == peer.transport
+    /// Whether this connection, which has the number `id`, reaches the peer.
+    ///
+    /// When a connection ends, a router may give its address and port to another phone. So a peer that had a connection is
+    /// never mistaken for whoever has connected from there since, who would get its SRTP keys.
+    fn reaches(&self, id: u64, peer: &Peer) -> bool {
+        let is_same = peer.connection == Some(id);
+        let has_address = self.remote == peer.remote && self.transport == peer.transport;
+        match self.opened_by {
+            OpenedBy::Us => self.local == peer.local && (is_same || has_address),
+            OpenedBy::Them => is_same || has_address && peer.connection.is_none(),
+        }
     }
 
     fn keep(&mut self, call_id: &str) {
@@ -296,7 +304,7 @@ impl SipSockets {
     /// Whether a connection to this peer is open.
     pub fn is_connected(&self, peer: &Peer) -> bool {
         let connections = self.connections.lock().unwrap_or_else(PoisonError::into_inner);
-        connections.values().any(|connection| connection.leads(peer))
+        connection_to(&connections, peer).is_some()
     }
 
     /// Sends a datagram from this address, or from another if it is not open.
@@ -332,9 +340,7 @@ impl SipSockets {
         bytes: Vec<u8>,
     ) -> Result<(), NotTaken> {
         let mut connections = self.connections.lock().unwrap_or_else(PoisonError::into_inner);
-        let is_there = |id: &u64| connections.contains_key(id);
-        let to_peer = |(id, connection): (&u64, &Connection)| connection.leads(peer).then_some(*id);
-        let id = peer.connection.filter(is_there).or_else(|| connections.iter().find_map(to_peer));
+        let id = connection_to(&connections, peer);
         let Some(connection) = id.and_then(|id| connections.get_mut(&id)) else {
             return Err(NotTaken::NoConnection(bytes));
         };
@@ -422,6 +428,13 @@ impl SipSockets {
         });
         true
     }
+}
+
+/// The peer's own connection, or else another one that reaches it.
+fn connection_to(connections: &HashMap<u64, Connection>, peer: &Peer) -> Option<u64> {
+    let own = peer.connection.and_then(|id| connections.get_key_value(&id));
+    let mut candidates = own.into_iter().chain(connections);
+    candidates.find(|(id, connection)| connection.reaches(**id, peer)).map(|(id, _)| *id)
 }
 
 /// Closes the connection of whoever has waited longest without a word. Whether there was one. Numbers

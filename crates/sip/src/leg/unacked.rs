@@ -117,7 +117,7 @@ impl Unacked {
         contact: &str,
     ) -> (Peer, Vec<u8>) {
         self.wait_for_nothing(now);
-        (self.peer.local, self.peer.connection) = (local, None);
+        self.peer.local = local;
         self.bytes = compose::with_contact(&self.bytes, contact);
         self.repeat = Repeat::every_ms(now, T1_MS);
         (self.peer, self.bytes.clone())

@@ -61,6 +61,26 @@ async fn who_has_opened_a_connection_is_reached_by_it_from_each_address() {
     assert_eq!(&word, b"one");
 }
 
+#[tokio::test]
+async fn a_message_for_a_lost_connection_does_not_reach_the_next_phone_at_its_address() {
+    let (sockets, inbound) = (SipSockets::new(false, None), Arc::new(Nobody));
+    let opened = sockets.open(&["127.0.0.47:0".parse().unwrap()]).unwrap();
+    let _reading = sockets.read(&inbound);
+    let mut phone = in_time(TcpStream::connect(opened[0])).await.unwrap();
+    phone.write_all(b"\r\n\r\n").await.unwrap();
+    in_time(phone.read_exact(&mut [0; 2])).await.unwrap();
+    let id = *sockets.connections.lock().unwrap().keys().next().unwrap();
+    let own = Peer { connection: Some(id), ..peer(opened[0], phone.local_addr().unwrap()) };
+    let former = Peer { connection: Some(id.wrapping_sub(1)), ..own };
+
+    assert_eq!([&former, &own].map(|peer| sockets.is_connected(peer)), [false, true]);
+    sockets.send(&former, b"key".to_vec(), &inbound);
+    sockets.send(&own, b"own".to_vec(), &inbound);
+    let mut word = [0; 3];
+    in_time(phone.read_exact(&mut word)).await.unwrap();
+    assert_eq!(&word, b"own");
+}
+
 /// Sockets with room for so many connections, and where a phone connects.
 fn room_for(connections_max: usize, address: &str) -> (Arc<SipSockets>, SocketAddr, Reading) {
     let sockets = SipSockets::new(false, None);

@@ -20,7 +20,7 @@ impl Line {
         let acks = self.acks.iter_mut().map(|ack| &mut ack.peer);
         let all = clients.chain(invites).chain(servers).chain(invited).chain(acks);
         for peer in all.chain([&mut self.peer]) {
-            (peer.local, peer.connection) = (local, None);
+            peer.local = local;
         }
     }
 
