@@ -6,6 +6,7 @@ tandem_protocol::errors! {
     pub(crate) shift_line_ambiguous(person): BadRequest, "several people are called {person}; use the login name", "有多人名为 {person}，请改用登录名";
     pub(crate) shift_line_date(text): BadRequest, "“{text}” is no date with the year first, such as 2027-01-04", "“{text}”不是以年份开头的日期（如 2027-01-04）";
     pub(crate) shift_line_time(text): BadRequest, "“{text}” is no shift such as 09:00-17:30", "“{text}”不是有效的班次（如 09:00-17:30）";
+    pub(crate) shift_line_leave(text): BadRequest, "“{text}” has both leave and hours: keep the word for a day off, or the hours that are worked", "“{text}”同时写有休假和时间：休假请只写假别，上班请只写时间";
     pub(crate) shift_line_overlaps(other): BadRequest, "this shift overlaps that of line {other}", "该班次与第 {other} 行的班次重叠";
     pub(crate) people_line_id(id): BadRequest, "the login “{id}” is empty, too long, or has control characters", "登录名“{id}”为空、过长或含有控制字符";
     pub(crate) people_line_repeated(id): BadRequest, "{id} is in the file twice", "{id} 在文件中重复";

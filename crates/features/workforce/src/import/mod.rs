@@ -1,6 +1,7 @@
 //! The routes that read spreadsheets of shifts and of people.
 
 mod errors;
+mod hours;
 mod people;
 mod shifts;
 #[cfg(test)]

@@ -4,31 +4,18 @@
 
 use std::collections::BTreeMap;
 
-use jiff::ToSpan as _;
-use jiff::civil::{Date, Time};
+use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use tandem_http::staff::StaffMember;
 use tandem_protocol::error::ErrorBody;
-use tandem_sheets::cells::{counted, is_digits, is_placeholder};
+use tandem_sheets::cells::{counted, is_digits};
 use tandem_sheets::{Fault, FileReport, Import, Layout, Meaning, Outcome, Row, Table};
-use tandem_store::words::{narrow, squeezed};
+use tandem_store::words::squeezed;
 
+use super::hours::{is_off, names_leave, numbers, times};
 use super::{ROWS_MAX, errors};
 use crate::errors::shift_note_too_long;
 use crate::shift::{NOTE_CHARACTERS_MAX, Shift};
-
-/// What stands for a day off.
-const OFF: [&str; 7] = ["", "x", "free", "holiday", "vacation", "sick", "休息"];
-
-/// A longer shift is taken for a mistake, such as `9-5`, unless it is a duty of a whole day.
-const HOURS_MAX: i64 = 16;
-
-/// Kinds of leave have many names, such as "annual leave", 年假 and 调休.
-fn is_off(text: &str) -> bool {
-    let word = squeezed(text);
-    let is_leave = ["leave", "off", "假", "休"].iter().any(|end| word.ends_with(end));
-    is_placeholder(text) || OFF.contains(&&*word) || is_leave && numbers(text).is_empty()
-}
 
 struct ShiftLayout;
 
@@ -99,6 +86,9 @@ pub(super) fn read(
                 .split([',', '，', ';', '；', '、', '/', '\n'])
                 .filter(|part| !part.trim().is_empty())
             {
+                if names_leave(part) {
+                    return Err(errors::shift_line_leave(format_args!("{text:.40}")).into());
+                }
                 let (from, to) = times(*day, part, zone)
                     .ok_or_else(|| errors::shift_line_time(format_args!("{text:.40}")))?;
                 let earlier = shifts.range((person, 0)..(person, to)).next_back();
@@ -158,57 +148,9 @@ fn find<'a>(people: &'a [StaffMember], text: &str) -> Result<&'a str, ErrorBody>
     }
 }
 
-fn numbers(text: &str) -> Vec<String> {
-    let narrowed: String = text.chars().map(narrow).collect();
-    narrowed
-        .split(|of: char| !of.is_ascii_digit())
-        .filter(|part| !part.is_empty())
-        .map(str::to_owned)
-        .collect()
-}
-
 /// Only with the year first: 04/01/2027 is two different days.
 fn date(text: &str) -> Option<Date> {
     let [year, month, day] = &numbers(text.trim_end_matches("00:00:00"))[..] else { return None };
     let year = year.parse().ok().filter(|year| (2_000..2_999).contains(year))?;
     Date::new(year, month.parse().ok()?, day.parse().ok()?).ok()
-}
-
-/// Words may stand around it, but no other number: that would be a second shift, or part of a name.
-fn time(text: &str) -> Option<Time> {
-    let text: String = text.chars().map(narrow).flat_map(char::to_lowercase).collect();
-    let is_digit = |of: char| of.is_ascii_digit();
-    let (first, last) = (text.find(is_digit)?, text.rfind(is_digit)?);
-    let (before, after) = (&text[..first], squeezed(&text[last + 1..]));
-    // Excel keeps 9.30 as 9.3, which could also be a fraction of an hour.
-    if text[..last].ends_with('.') {
-        return None;
-    }
-    let parts = text[first..=last].split([':', '.', 'h', '点', '时']).map(|part| part.parse().ok());
-    let (hour, minute): (i8, i8) = match parts.collect::<Option<Vec<_>>>()?[..] {
-        [hour] => (hour, if after.starts_with("点半") { 30 } else { 0 }),
-        [hour, minute] | [hour, minute, _] => (hour, minute),
-        _ => return None,
-    };
-    let is_evening = before.contains("晚上");
-    let hour = match hour {
-        1..12 if after.starts_with("pm") || before.contains("下午") || is_evening => hour + 12,
-        12 if after.starts_with("am") || is_evening => 0,
-        24 if minute == 0 => 0,
-        _ => hour,
-    };
-    Time::new(hour, minute, 0, 0).ok()
-}
-
-/// A shift that does not end after it begins ends on the next day.
-fn times(day: Date, text: &str, zone: &TimeZone) -> Option<(i64, i64)> {
-    let (start, end) = text.split_once(['-', '–', '—', '－', '~', '～', '至'])?;
-    let ends_at_24 = numbers(end).first().is_some_and(|hour| hour == "24");
-    let (start, end) = (time(start)?, time(end)?);
-    let is_whole_day = start == end && (start != Time::midnight() || ends_at_24);
-    let last = if end > start { day } else { day.checked_add(1.day()).ok()? };
-    let at = |day: Date, time| zone.to_ambiguous_timestamp(day.to_datetime(time)).compatible().ok();
-    let (from, to) = (at(day, start)?.as_millisecond(), at(last, end)?.as_millisecond());
-    let longest = if is_whole_day { 24 } else { HOURS_MAX } * 3_600_000;
-    (1..=longest).contains(&(to - from)).then_some((from, to))
 }

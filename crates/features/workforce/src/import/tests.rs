@@ -43,6 +43,26 @@ fn shift_files_are_read_as_people_save_them() {
 }
 
 #[test]
+fn am_or_pm_at_one_end_also_decides_the_other() {
+    for (written, meant) in [
+        ("5-9pm", "17:00 to 04 21:00"),
+        ("9-5pm", "09:00 to 04 17:00"),
+        ("7-7pm", "07:00 to 04 19:00"),
+        ("2p-10p", "14:00 to 04 22:00"),
+        ("2pm-10", "14:00 to 04 22:00"),
+        ("11-2am", "23:00 to 05 02:00"),
+        ("12-8am", "00:00 to 04 08:00"),
+        ("06:00-10pm", "06:00 to 04 22:00"),
+        ("下午2点-6点", "14:00 to 04 18:00"),
+        ("晚上10点-6点", "22:00 to 05 06:00"),
+        ("Office 9-17", "09:00 to 04 17:00"),
+    ] {
+        let read = shifts_of(format!("Name,2027-01-04,2027-01-05\nana,{written},PTO\n"));
+        assert_eq!(read, Ok(vec![format!("ana 04 {meant}")]), "{written}");
+    }
+}
+
+#[test]
 fn a_bad_line_refuses_a_shift_file_and_is_named() {
     let refusals = [
         ("eve,2027-01-05,9-17", errors::shift_line_person("eve")),
@@ -58,6 +78,9 @@ fn a_bad_line_refuses_a_shift_file_and_is_named() {
         ("ana,2027-01-05,9-5", errors::shift_line_time("9-5")),
         ("ana,2027-01-05,9.3-17.3", errors::shift_line_time("9.3-17.3")),
         ("ana,2027-01-05,0:00-0:00", errors::shift_line_time("0:00-0:00")),
+        ("ana,2027-01-05,Vacation 09:00-17:00", errors::shift_line_leave("Vacation 09:00-17:00")),
+        ("ana,2027-01-05,9am-5pm (sick)", errors::shift_line_leave("9am-5pm (sick)")),
+        ("ana,2027-01-05,病假9:00-17:00", errors::shift_line_leave("病假9:00-17:00")),
         ("ana,2027-01-05,5-9", errors::shift_line_overlaps(2)),
     ];
     for (line, refusal) in refusals {
