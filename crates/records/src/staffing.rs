@@ -7,9 +7,8 @@
 
 use std::collections::BTreeMap;
 
-use jiff::civil::Date;
+use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use jiff::{Timestamp, ToSpan as _};
 use rusqlite::{Connection, params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -19,6 +18,10 @@ use super::reports::{self, Interval};
 
 /// Minutes for which the number of agents stays the same.
 const SLOT_MINUTES: i32 = 30;
+const SLOT_MS: u64 = SLOT_MINUTES as u64 * 60_000;
+
+/// The handle time that is assumed while no queue has answered a call.
+const AHT_SECONDS_DEFAULT: f64 = 180.0;
 
 /// Days of a period that are looked at. A longer one has another year's seasons in it.
 pub const DAYS_MAX: i64 = 400;
@@ -61,6 +64,9 @@ pub struct Slot {
     pub calls: f64,
     /// Average handle time of the queue in the whole period, in seconds.
     pub aht_seconds: f64,
+    /// Whether the queue has answered nobody, so that the handle time is that of the other queues, or else 180 seconds.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub aht_is_assumed: bool,
     /// The least number of agents who reach the target.
     pub agents: u32,
     /// The percentage of callers whom they answer within the threshold.
@@ -101,48 +107,87 @@ pub fn plan(
     }
     let over = Interval { from, to: Some(to), ..Interval::default() };
     let handled = reports::queues(of, &over)?.into_iter();
-    let handled: BTreeMap<_, _> =
-        handled.filter_map(|report| Some((report.queue, report.aht_seconds?))).collect();
-    let days = weekdays(from, to, zone);
-    let mut statement = of.prepare(
+    let handled = BTreeMap::from_iter(
+        handled.filter_map(|of| Some((of.queue, (of.aht_seconds?, of.answered as f64)))),
+    );
+    let answered: f64 = handled.values().map(|(_, answered)| answered).sum();
+    let seconds: f64 = handled.values().map(|(aht, answered)| aht * answered).sum();
+    let assumed = if answered > 0.0 { seconds / answered } else { AHT_SECONDS_DEFAULT };
+
+    let mut slots = Vec::new();
+    for (queue, arrivals) in arrivals(of, (from, to), zone)? {
+        // A queue that opened last week has not been silent for the three weeks before.
+        let opened = first_call(of, &queue)?;
+        let weeks = occurrences((from.max(opened - slot_at(opened, zone).1), to.min(now)), zone);
+        let measured = handled.get(&queue).map(|(aht, _)| *aht);
+        let aht_seconds = measured.unwrap_or(assumed);
+        slots.extend(arrivals.into_iter().map(|(slot, calls)| {
+            let calls = calls as f64 / weeks.get(&slot).map_or(1.0, |times| times.max(1.0));
+            let load = calls * aht_seconds / f64::from(SLOT_MINUTES * 60);
+            let (agents, level) = agents_for(load, aht_seconds, plan);
+            Slot {
+                queue: queue.clone(),
+                weekday: slot.0,
+                minute: slot.1,
+                calls,
+                aht_seconds,
+                aht_is_assumed: measured.is_none(),
+                agents,
+                service_level_percent: 100.0 * level,
+            }
+        }));
+    }
+    Ok(slots)
+}
+
+/// A half hour of the week: its weekday, and its first minute.
+type HalfHour = (i8, i32);
+
+/// The half hour that a time is in, and the milliseconds since it began.
+fn slot_at(ms: u64, zone: &TimeZone) -> (HalfHour, u64) {
+    let at = Timestamp::from_millisecond(sql_time(ms)).unwrap_or(Timestamp::MAX);
+    let local = zone.to_datetime(at);
+    let minute = i32::from(local.hour()) * 60 + i32::from(local.minute());
+    let passed_ms = (minute % SLOT_MINUTES) as u64 * 60_000 + ms % 60_000;
+    ((local.weekday().to_monday_one_offset(), minute - minute % SLOT_MINUTES), passed_ms.min(ms))
+}
+
+/// How many calls entered each queue in each half hour.
+fn arrivals(
+    db: &Connection,
+    (from, to): (u64, u64),
+    zone: &TimeZone,
+) -> rusqlite::Result<BTreeMap<String, BTreeMap<HalfHour, i64>>> {
+    let mut statement = db.prepare(
         "SELECT queue, began_ms / 60000 AS minute, count(*) FROM segment
          WHERE kind = 'queue' AND began_ms >= ?1 AND began_ms < ?2 GROUP BY queue, minute",
     )?;
-    let mut came: BTreeMap<(String, i8, i32), u64> = BTreeMap::new();
+    let mut arrivals = BTreeMap::<String, BTreeMap<_, _>>::new();
     let mut rows = statement.query(params![sql_time(from), sql_time(to)])?;
     while let Some(row) = rows.next()? {
-        let Ok(at) = Timestamp::from_second(row.get::<_, i64>(1)? * 60) else { continue };
-        let local = at.to_zoned_datetime(zone.clone());
-        let minute = i32::from(local.hour()) * 60 + i32::from(local.minute());
-        let weekday = local.weekday().to_monday_one_offset();
-        let slot = (row.get(0)?, weekday, minute - minute % SLOT_MINUTES);
-        *came.entry(slot).or_default() += row.get::<_, i64>(2)? as u64;
+        let (slot, _) = slot_at(row.get::<_, i64>(1)?.cast_unsigned() * 60_000, zone);
+        *arrivals.entry(row.get(0)?).or_default().entry(slot).or_default() +=
+            row.get::<_, i64>(2)?;
     }
-    let slots = came.into_iter().filter_map(|((queue, weekday, minute), calls)| {
-        let aht_seconds = *handled.get(&queue)?;
-        let calls = calls as f64 / f64::from(days[weekday as usize - 1].max(1));
-        let load = calls * aht_seconds / f64::from(SLOT_MINUTES * 60);
-        let (agents, level) = agents_for(load, aht_seconds, plan);
-        let service_level_percent = 100.0 * level;
-        Some(Slot { queue, weekday, minute, calls, aht_seconds, agents, service_level_percent })
-    });
-    Ok(slots.collect())
+    Ok(arrivals)
 }
 
-/// How many Mondays, Tuesdays and so on a period touches.
-fn weekdays(from: u64, to: u64, zone: &TimeZone) -> [u32; 7] {
-    let day = |ms: u64| {
-        let at = Timestamp::from_millisecond(ms as i64).unwrap_or(Timestamp::MAX);
-        at.to_zoned_datetime(zone.clone()).date()
-    };
-    let (mut at, last): (Date, Date) = (day(from), day(to - 1));
-    let mut days = [0; 7];
-    while at <= last {
-        days[at.weekday().to_monday_zero_offset() as usize] += 1;
-        let Ok(next) = at.checked_add(1.day()) else { break };
-        at = next;
+/// The time of a queue's oldest record, in Unix milliseconds.
+fn first_call(db: &Connection, queue: &str) -> rusqlite::Result<u64> {
+    let mut first = db.prepare_cached("SELECT min(began_ms) FROM segment WHERE queue = ?1")?;
+    first.query_row([queue], |row| Ok(row.get::<_, Option<i64>>(0)?.unwrap_or(0).cast_unsigned()))
+}
+
+/// How often each half hour occurs in a period. One that the period cuts counts in part.
+fn occurrences((from, to): (u64, u64), zone: &TimeZone) -> BTreeMap<HalfHour, f64> {
+    let (mut at, mut covered_ms) = (from, BTreeMap::<_, u64>::new());
+    while at < to {
+        let (slot, passed_ms) = slot_at(at, zone);
+        let end = to.min(at + SLOT_MS - passed_ms);
+        *covered_ms.entry(slot).or_default() += end - at;
+        at = end;
     }
-    days
+    covered_ms.into_iter().map(|(slot, ms)| (slot, ms as f64 / SLOT_MS as f64)).collect()
 }
 
 /// The least number of agents who answer enough callers in time, and how many of all that is.
@@ -180,11 +225,13 @@ mod tests {
     }
 
     #[test]
-    fn a_period_has_so_many_of_each_day_where_the_clocks_are_changed_too() {
+    fn each_half_hour_occurs_once_a_week_but_for_the_hour_that_the_clocks_repeat() {
         let zone = TimeZone::get("Europe/Berlin").unwrap();
-        // Two weeks from Monday, 19 October 2026, 00:00 there.
-        let from = 1_792_360_800_000;
-        let to = from + (14 * 24 + 1) * 3_600_000;
-        assert_eq!(weekdays(from, to, &zone), [2; 7]);
+        // Two weeks from Monday, 19 October 2026, 10:10 there.
+        let from = 1_792_360_800_000 + 610 * 60_000;
+        let mut times = occurrences((from, from + (14 * 24 + 1) * 3_600_000), &zone);
+        assert_eq!(times.len(), 7 * 48);
+        times.retain(|_, times| *times != 2.0);
+        assert_eq!(Vec::from_iter(times), [((7, 120), 3.0), ((7, 150), 3.0)]);
     }
 }

@@ -117,6 +117,7 @@ export interface Slot {
   minute: number;
   calls: number;
   aht_seconds: number;
+  aht_is_assumed?: boolean;
   agents: number;
   service_level_percent: number;
 }

@@ -64,6 +64,7 @@ export function Staffing() {
       {its.length > 0 && (
         <>
           <Hint>{t("staffingHelp", { target, threshold })}</Hint>
+          {its[0]?.aht_is_assumed && <Hint>{t("staffingAssumed", { seconds: Math.round(its[0].aht_seconds) })}</Hint>}
           <div className="wide" tabIndex={0} role="region" aria-label={t("staffing")}>
             <table className="list half-hours">
               <thead><tr><th>{t("time")}</th>{DAYS.map((weekday) => <th key={weekday} className="number">{day(weekday)}</th>)}</tr></thead>

@@ -62,6 +62,7 @@ export const reports = {
   serviceLevelHelp: ["Answered within 20 s ÷ (offered − in progress − abandoned within 5 s)", "20 秒内接听 ÷（来电总数 − 进行中 − 5 秒内放弃）"],
   slotHelp: ["{calls} calls, {level} % answered in time", "{calls} 路来电，{level}% 按时接听"],
   staffing: ["Staffing", "排班预测"],
+  staffingAssumed: ["This queue answered no calls in the period, so a handle time of {seconds} s is assumed.", "该队列在此期间没有接听来电，因此按平均处理时长 {seconds} 秒估算。"],
   staffingHelp: ["Agents needed on calls or ready to answer {target} % of calls within {threshold} s. Add breaks and absences.", "需在线（通话或空闲）的坐席人数，使 {target}% 的来电在 {threshold} 秒内接听。请另加休息与缺勤。"],
   staffingVacant: ["Once there are calls, this shows how many agents you need in each half hour of the week.", "有来电记录后，这里会显示每周各半小时所需的坐席人数。"],
   talkMean: ["Average talk time", "平均通话时长"],
