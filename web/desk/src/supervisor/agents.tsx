@@ -7,6 +7,7 @@ import type { Agent, Do } from "tandem-client";
 import { linkTo, useFilters } from "../address";
 import { useCommand, useDesk, useText } from "../context";
 import { linkToCaller } from "../customers/links";
+import { useShown } from "../desk";
 import { useEndCall } from "../end-call";
 import { customerOf, type Call, type Floor } from "../floor";
 import { Guarded } from "../frame/guarded";
@@ -28,6 +29,8 @@ export function Agents({ floor, held }: { floor: Floor; held: Held | undefined }
   const group = (Object.keys(GROUPS) as Group[]).find((group) => group === status);
   const [reading, read] = useState<{ call: Call; who: string }>();
   const theirs = useMemo(() => heldByAgent(held), [held]);
+  const { team } = useShown(desk.directory.house);
+  const withoutPhone = useMemo(() => new Set(team.filter((one) => one.no_phone).map((one) => one.agent)), [team]);
   const like = useDeferredValue(wanted.trim().toLowerCase());
 
   const found = useMemo(() => {
@@ -66,7 +69,7 @@ export function Agents({ floor, held }: { floor: Floor; held: Held | undefined }
         <ul className="people scrolls">
           {shown.map((agent) => (
             <li key={agent.id}>
-              <Person agent={agent} call={agent.call ? floor.calls[agent.call] : undefined} held={theirs.get(agent.id)} reasons={floor.reasons} act={act} join={join} end={end} signOut={signOut} read={read} />
+              <Person agent={agent} call={agent.call ? floor.calls[agent.call] : undefined} held={theirs.get(agent.id)} lacksPhone={agent.state === "ready" && withoutPhone.has(agent.id)} reasons={floor.reasons} act={act} join={join} end={end} signOut={signOut} read={read} />
             </li>
           ))}
         </ul>
@@ -81,6 +84,8 @@ interface PersonProps {
   agent: Agent;
   call: Call | undefined;
   held: Held | undefined;
+  /** Ready, but no call can be offered. */
+  lacksPhone: boolean;
   reasons: Record<string, string>;
   act: (command: Do) => void;
   /** What needs the supervisor's own phone. */
@@ -90,7 +95,7 @@ interface PersonProps {
   read: (transcript: { call: Call; who: string }) => void;
 }
 
-const Person = memo(function Person({ agent, call, held, reasons, act, join, end, signOut, read }: PersonProps) {
+const Person = memo(function Person({ agent, call, held, lacksPhone, reasons, act, join, end, signOut, read }: PersonProps) {
   const { t } = useText();
   const talks = agent.state === "talking" || agent.state === "held";
   const reason = useReason(agent);
@@ -122,6 +127,7 @@ const Person = memo(function Person({ agent, call, held, reasons, act, join, end
         <b>{agent.name}</b>
         {isHere && <Since from={agent.since} />}
         <small>{reason ?? state}{call && talks && <> · <Who caller={customerOf(call)} /></>}</small>
+        {lacksPhone && <small className="held">{t("floorNoPhone")}</small>}
         {written && <small className="held">{written}</small>}
       </button>
     </Dropdown>

@@ -4,6 +4,7 @@ export const supervisor = {
   barge: ["Barge in", "强插"],
   callBack: ["Callback requested", "等待回拨"],
   day: ["Calls today, by hour", "今日各时段来电"],
+  floorNoPhone: ["No phone connected", "未连接话机"],
   forceOut: ["Sign out agent", "强制签出"],
   forceOutAsk: ["Sign out {who}? A call in progress is not ended.", "强制签出{who}吗？正在进行的通话不会中断。"],
   hearsAgent: ["Only {agent} can hear you.", "只有{agent}能听到您。"],
