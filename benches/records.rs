@@ -46,7 +46,7 @@ fn main() {
         });
     }
     let mut latest = CdrQuery { limit: 20, ..CdrQuery::default() };
-    latest.only_of(&AgentId::parse("agent7").unwrap());
+    latest.only(tandem_records::condition::Condition::Agent("agent7".to_owned()));
     measure("an agent's latest 20 calls", 50, || {
         assert_eq!(tandem_records::cdrs(&reader.connect().unwrap(), &latest).unwrap().len(), 20);
     });

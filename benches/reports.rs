@@ -26,7 +26,8 @@ use tandem_center::{
     Side,
 };
 use tandem_cluster::records::Records;
-use tandem_http::staff::{Scope, Staff};
+use tandem_http::staff::Staff;
+use tandem_protocol::scope::Scope;
 use tandem_records::{Row, Sink};
 use tandem_reports::asker::Asker;
 use tandem_store::testing::Random;
@@ -256,7 +257,7 @@ fn calls_and_rules(calls: u64) {
         json!({ "name": "Rude", "check": "agent-says", "kinds": ["call"], "phrases": phrases });
     let rule = serde_json::from_value(rule).unwrap();
     let (trial, time) =
-        timed(|| tandem_quality::trial::run(&rows.db, &rule, &Scope::default(), START).unwrap());
+        timed(|| tandem_quality::trial::run(&rows.db, &rule, &Scope::Everybody, START).unwrap());
     println!(
         "a rule of five phrases tried on {} calls, {} found: {time}",
         trial.tried, trial.found
@@ -264,7 +265,7 @@ fn calls_and_rules(calls: u64) {
 }
 
 fn asker(zone: &str) -> Asker {
-    Asker::new(Scope::default(), Staff::default(), TimeZone::get(zone).unwrap(), START)
+    Asker::new(Scope::Everybody, Staff::default(), TimeZone::get(zone).unwrap(), START)
 }
 
 fn by(dimensions: &[&str]) -> Value {

@@ -9,10 +9,12 @@
 #![allow(clippy::unwrap_used, reason = "a benchmark that cannot run should end")]
 
 mod backup;
+mod builds;
 mod encrypted;
 mod memory;
 mod node;
 mod overload;
+mod people;
 mod proxy;
 mod report;
 mod sipp;
@@ -44,6 +46,12 @@ fn main() {
     }
     if wanted("queue") {
         queued_calls(&mut report);
+    }
+    if wanted("builds") {
+        builds::compare(&mut report);
+    }
+    if wanted("people") {
+        people::add_one(&mut report);
     }
     if wanted("offers") {
         offers_of_three(&mut report);

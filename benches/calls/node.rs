@@ -25,7 +25,11 @@ impl Node {
     }
 
     pub(crate) fn start_with(config: &Path, http: &str) -> Self {
-        let node = Self::begin(config, http);
+        Self::start_program(&program(), config, http)
+    }
+
+    pub(crate) fn start_program(program: &Path, config: &Path, http: &str) -> Self {
+        let node = Self::begin(program, config, http);
         node.wait();
         node
     }
@@ -36,17 +40,17 @@ impl Node {
         let begun = (1..=3).map(|id| {
             let config = folder.join(format!("node{id}.toml"));
             fs::write(&config, member(id) + sections).unwrap();
-            Self::begin(&config, &format!("127.0.0.1{id}:8080"))
+            Self::begin(&program(), &config, &format!("127.0.0.1{id}:8080"))
         });
         let nodes: Vec<Self> = begun.collect();
         nodes.iter().for_each(Self::wait);
         nodes
     }
 
-    fn begin(config: &Path, http: &str) -> Self {
+    fn begin(program: &Path, config: &Path, http: &str) -> Self {
         let data = fresh_directory("node");
         let log = fs::File::create(data.with_extension("log")).unwrap();
-        let child = Command::new(env!("CARGO_BIN_EXE_tandem"))
+        let child = Command::new(program)
             .args(["run", "--config"])
             .arg(config)
             .arg("--data")
@@ -96,6 +100,11 @@ impl Node {
         stream.read_to_string(&mut text).unwrap();
         text
     }
+}
+
+/// The build that is measured: this one, or the one that `TANDEM_BIN` names.
+pub(crate) fn program() -> PathBuf {
+    std::env::var_os("TANDEM_BIN").map_or(env!("CARGO_BIN_EXE_tandem").into(), PathBuf::from)
 }
 
 /// The configuration of one of three: `config/bench.toml` with addresses and members of its own.

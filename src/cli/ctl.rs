@@ -585,7 +585,7 @@ fn check_flows(config: &Config, folder: &Path) -> anyhow::Result<Vec<String>> {
         problems
             .push(format!("{from} leads to flow {flow}, which has errors or is not in {folder}"));
     }
-    let whole = config.with_hashes_to_come().directory(names);
+    let whole = config.directory_before_hashing(names);
     problems.extend(whole.check_size().err().map(|error| error.to_string()));
     Ok(problems)
 }

@@ -1,12 +1,14 @@
 //! People and settings as objects: versions, atomic changes, the archive, and what one change costs.
 
 mod accounts;
+mod one_index;
+mod scopes;
 mod turnover;
 
 use serde_json::{Value, json};
 use tandem_center::objects::{Object, ObjectKey, Objects};
 use tandem_center::{AgentId, Center, CommandId};
-use tandem_node::publishing::Publisher;
+use tandem_node::publishing::{Author, Publisher};
 use tandem_settings::config::objects::{imported, next_position, text, tidy_body};
 
 use crate::scope::{Socket, start};
@@ -141,7 +143,8 @@ fn adding_one_person_among_five_thousand_stores_less_than_ten_kilobytes() {
         let current = publisher.current();
         let (over, objects) = (current.revision, edit(&current.objects));
         let ready = publisher.prepare_objects(current, objects).unwrap();
-        ready.command(AgentId::parse("root").unwrap(), CommandId::parse(id).unwrap(), over, "")
+        let (by, command) = (AgentId::parse("root").unwrap(), CommandId::parse(id).unwrap());
+        node.block_on(publisher.command(ready, Author { by, command, over, note: "".into() }))
     };
     let person = |number: u32| {
         format!("[[agent]]\nid = 'p{number}'\nqueues = ['support']\nextension = '7{number:04}'\n")
@@ -192,18 +195,6 @@ fn a_centre_without_numbers_and_queues_becomes_ready_and_is_set_up() {
     let root = Person::at(at, "root");
     sets(&root, "queue/first", &json!({}));
     assert_eq!(root.gets("queues")["items"][0]["id"], "first");
-}
-
-#[test]
-fn a_lead_who_is_restored_without_their_team_sees_nobody_else() {
-    let (_node, _api, [root]) = start("127.0.56.10", "", ["root"]);
-    assert_eq!(asks(&root, "DELETE", "agent/lea?detach=true", &json!({})), "done");
-    assert_eq!(asks(&root, "POST", "agent/lea/restore", &json!({})), "done");
-    let seen = signs_in(&root, "lea", "lea").unwrap().gets("agents");
-    assert_eq!(
-        Vec::from_iter(seen["items"].as_array().unwrap().iter().map(|of| &of["id"])),
-        ["lea"]
-    );
 }
 
 #[test]
@@ -277,29 +268,6 @@ fn the_country_and_the_time_zone_change_without_a_restart() {
     assert_eq!(asks(&root, "DELETE", "centre/all", &json!({})), "done");
     wait_until("the file's country is back", A_MINUTE, || country() == Some("1".into()));
     sets(&root, "centre/all", &json!({ "entries": { "time_zone": "UTC" } }));
-}
-
-#[test]
-fn a_new_or_promoted_supervisor_sees_everybody_only_by_a_grant() {
-    let (_node, _api, [root]) = start("127.0.56.14", "", ["root"]);
-    let sees_ana = |id: &str| {
-        let person = signs_in(&root, id, "a long password").unwrap();
-        person.gets("agents")["items"].as_array().unwrap().iter().any(|of| of["id"] == "ana")
-    };
-    let supervisor = json!({ "role": "supervisor", "password": "a long password" });
-    for id in ["new", "ben"] {
-        sets(&root, &format!("agent/{id}"), &supervisor);
-        assert!(!sees_ana(id), "{id}");
-    }
-    sets(&root, "agent/new", &json!({ "scope": "everybody" }));
-    assert!(sees_ana("new"));
-    // The released route keeps its default, and a later edit does not take that away.
-    assert_eq!(
-        outcome(root.tries("PUT", "configuration/people/old", &supervisor.to_string())),
-        "done"
-    );
-    sets(&root, "agent/old", &json!({ "name": "Olga" }));
-    assert!(sees_ana("old"));
 }
 
 #[test]

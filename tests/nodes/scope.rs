@@ -3,7 +3,8 @@
 use std::net::TcpListener;
 
 use serde_json::{Value, json};
-use tandem_center::publication::{Publication, Written};
+use tandem_center::TextPublication;
+use tandem_center::publication::Written;
 use tandem_center::{AgentId, Command, CommandId};
 use tandem_http::ApiHandle;
 use tandem_http::client::{Cti, Server};
@@ -113,13 +114,27 @@ impl Socket {
 }
 
 #[test]
+fn a_file_is_attached_only_by_the_rights_of_the_area_that_has_it() {
+    let more = "[[order_type]]\nid = 'repair'\ncounted_in = 'days'\nchecks = []\n\
+        [[custom_role]]\nid = 'editor'\npermissions = ['publish-knowledge']\n\
+        [[agent]]\nid = 'ed'\npassword = 'ed'\ncustom_role = 'editor'";
+    let (_node, _api, [root, ed, sam]) = start("127.0.54.109", more, ["root", "ed", "sam"]);
+    let hash = root.tries("POST", "files", "a customer's letter").1["hash"].clone();
+    let files = json!([{ "hash": hash, "name": "letter.txt" }]);
+    let order = json!({ "type": "repair", "text": "broken", "files": files });
+    wait_until("orders are set up", A_MINUTE, || status(&root, "orders", &order) < 300);
+    let article = json!({ "content": { "title": "Copy", "files": files } });
+    assert_eq!([&ed, &sam].map(|who| status(who, "articles", &article) < 300), [false, true]);
+}
+
+#[test]
 fn rights_follow_a_publication_that_the_node_has_not_put_into_force() {
     let (node, _api, [ben, root]) = start("127.0.54.101", "", ["ben", "root"]);
     let publisher = Publisher::new(node.node().clone());
     let mut draft = publisher.export(&publisher.current()).draft;
     draft.text = draft.text.replace("id = 'ben'", "id = 'ben'\ncustom_role = 'privacy'");
     let ready = publisher.prepare(&draft).unwrap();
-    let publication = Publication {
+    let publication = TextPublication {
         agent: AgentId::parse("root").unwrap(),
         command: CommandId::parse("unreadable").unwrap(),
         over: 0,

@@ -88,6 +88,10 @@ impl Inside {
         .unwrap()
     }
 
+    pub fn block_on<T>(&self, work: impl Future<Output = T>) -> T {
+        self.runtime.block_on(work)
+    }
+
     /// Reads the replicated state.
     pub fn looks_at<T>(&self, look: impl FnOnce(&tandem_center::Center) -> T) -> T {
         self.node().replica.read_local(|machine| look(machine.center()))

@@ -227,13 +227,22 @@ impl Center {
     fn announce_queues(&self, turn: &mut Turn) {
         for id in &turn.outcome.touched.queues {
             let Some(queue) = self.queues.get(id) else { continue };
-            let what = Happened::QueueChanged {
-                queue: id.clone(),
-                waiting: count(queue.length()),
-                first_since: queue.first_since(),
-                ready: count(queue.ready_count()),
-            };
-            turn.outcome.events.push(Event { audience: Audience::Supervisors, what });
+            let what = queue.figures();
+            if turn.queues_before.get(id) != Some(&what) {
+                turn.outcome.events.push(Event { audience: Audience::Supervisors, what });
+            }
+        }
+    }
+}
+
+impl crate::Queue {
+    /// The event that tells supervisors its present figures.
+    fn figures(&self) -> Happened {
+        Happened::QueueChanged {
+            queue: self.id.clone(),
+            waiting: count(self.length()),
+            first_since: self.first_since(),
+            ready: count(self.ready_count()),
         }
     }
 }
@@ -250,7 +259,7 @@ fn check_text(text: &str) -> Result<(), Rejected> {
     at_most("text of a call", text.len(), TEXT_BYTES_MAX)
 }
 
-fn at_most(what: &'static str, size: usize, max: usize) -> Result<(), Rejected> {
+pub(crate) fn at_most(what: &'static str, size: usize, max: usize) -> Result<(), Rejected> {
     if size <= max {
         return Ok(());
     }

@@ -19,8 +19,8 @@ use crate::call::Wire;
 use crate::directory::Directory;
 use crate::entry::{Care, Entry};
 use crate::ids::{AgentId, CallId, CommandId, HomeId, Index, Millis, NodeId, SessionId};
+use crate::legacy::publication::TextPublication;
 use crate::numbering::Numbering;
-use crate::publication::Publication;
 use crate::record::Period;
 use crate::recordings::Use;
 use crate::service::Instruct;
@@ -100,8 +100,8 @@ pub enum Command {
     /// This directory follows from what was published as `of`, if that still holds: the changes of
     /// clocks that it knows run out, and the nodes that are there may be others.
     Reconfigure { of: Index, directory: Box<Directory> },
-    /// Somebody publishes another configuration.
-    Publish(Box<Publication>),
+    /// Somebody publishes a whole text, as versions 3 to 5 do.
+    Publish(Box<TextPublication>),
     /// What the files of a node say of the call centre. Where nothing is published, they hold when those of
     /// all nodes say the same.
     FilesSay { node: NodeId, files: Files },

@@ -5,6 +5,7 @@
 
 pub(crate) mod appended;
 mod entries_3;
+pub(crate) mod publication;
 pub(crate) mod state;
 pub(crate) mod subject;
 mod version_3;

@@ -90,6 +90,7 @@ pub use ids::{
 };
 pub use invariants::Violation;
 pub use leg::Elsewhere;
+pub use legacy::publication::TextPublication;
 pub use messages::MESSAGES_OF_QUEUE_MAX;
 pub use outcome::{Outcome, Touched};
 pub use own_password::{OwnPassword, PasswordChange};

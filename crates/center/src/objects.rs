@@ -12,8 +12,13 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::directory::DirectoryPatch;
+use crate::emergency::Routes;
+use crate::entry::Entry;
+use crate::fraud::{FraudCommand, Limits};
 use crate::publication::Written;
-use crate::{AgentId, CommandId, Index, Millis};
+use crate::sites::{Assignments, SitesCommand};
+use crate::task::Roster;
+use crate::{AgentId, Command, CommandId, Index, Millis};
 
 /// The kind of people.
 pub const PERSON: &str = "agent";
@@ -61,8 +66,41 @@ pub struct ChangeSet {
     pub objects: Objects,
     /// The people whom it suspends. Their sessions and registrations end.
     pub suspended: Vec<AgentId>,
-    /// Last, because a directory must end its command.
+    /// What it changes in the directory.
     pub directory: DirectoryPatch,
+    /// What else it changes, at the same log index.
+    #[serde(default)]
+    pub derived: Vec<Derived>,
+    /// Puts the nodes' files in force again. The objects are kept, so that their ids stay taken.
+    #[serde(default)]
+    pub uses_files: bool,
+}
+
+/// State outside the directory that follows from the configuration.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Derived {
+    /// The routes of emergency calls.
+    EmergencyRoutes(Routes),
+    /// The limits on outgoing calls.
+    CallLimits(Limits),
+    /// The sites of people and trunks.
+    Sites(Assignments),
+    /// How much work each person takes at a time.
+    Roster(Box<Roster>),
+    /// The command that updates a feature's rows, such as its channels or order types.
+    Rows(Box<Entry>),
+}
+
+impl From<Derived> for Command {
+    fn from(derived: Derived) -> Self {
+        match derived {
+            Derived::EmergencyRoutes(routes) => Self::SetEmergencyRoutes(routes),
+            Derived::CallLimits(limits) => Self::Fraud(FraudCommand::SetLimits(limits)),
+            Derived::Sites(sites) => Self::Sites(Box::new(SitesCommand::Assign(sites))),
+            Derived::Roster(roster) => Self::Roster(roster),
+            Derived::Rows(entry) => Self::Entry(entry),
+        }
+    }
 }
 
 /// An applied change set, for the history.

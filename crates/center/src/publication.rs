@@ -1,7 +1,7 @@
 //! Which configuration is in force: the nodes' files, or what administrators have published.
 //!
-//! Up to version 5, a publication is one whole text. From version 6 on it is [`crate::objects`], and [`Publication`] only
-//! returns to the files.
+//! What they publish is [`crate::objects`]. A text from version 5 ([`crate::TextPublication`]) stays in force until the
+//! first change set.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -9,21 +9,12 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::Directory;
-use crate::ids::{AgentId, CommandId, Index, Millis};
+use crate::ids::{AgentId, Index, Millis};
 use crate::objects::{ObjectKey, Objects, PERSON};
 
 /// Bytes of a published text, which has the queues, agents, numbers and what else is no flow: 20,000 agents with
 /// a number each. It stands in the log beside the directory that is made of it.
 pub const PUBLISHED_BYTES_MAX: usize = 8 << 20;
-
-/// The same in version 3, which some node may still apply.
-const PUBLISHED_BYTES_MAX_3: usize = 512 << 10;
-
-/// Bytes of a text that may be published in a version.
-pub(crate) fn published_bytes_max(version: u8) -> usize {
-    if version >= 4 { PUBLISHED_BYTES_MAX } else { PUBLISHED_BYTES_MAX_3 }
-}
 
 /// Bytes of what somebody says about a publication.
 pub const NOTE_BYTES_MAX: usize = 512;
@@ -67,23 +58,6 @@ impl Published {
     pub fn is_none(&self) -> bool {
         self.revision == 0
     }
-}
-
-/// Somebody publishes a configuration.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Publication {
-    /// An administrator or, from version 5, a program whose name has a colon.
-    pub agent: AgentId,
-    /// The client's id of the command.
-    pub command: CommandId,
-    /// The revision that was edited.
-    pub over: Index,
-    /// What people wrote. Nothing: the files of the nodes are to hold again.
-    pub text: Written,
-    /// Why, in the administrator's words.
-    pub note: Arc<str>,
-    /// What the node made of it. Last, since its own last field may be missing.
-    pub directory: Directory,
 }
 
 /// A publication on its way to the records.

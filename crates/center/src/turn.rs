@@ -19,6 +19,8 @@ pub(crate) struct Turn {
     pub(crate) outcome: Outcome,
     /// Queues of agents who came, left, or went on a break.
     pub(crate) restaffed: BTreeSet<QueueId>,
+    /// The queues' figures before a change of people, which touches all queues. Only those that differ are announced.
+    pub(crate) queues_before: BTreeMap<QueueId, Happened>,
     /// Agents who became ready, or stand elsewhere among the ready.
     pub(crate) freed: BTreeSet<AgentId>,
     /// Those of them who stand in no pool yet: most are offered a call before they would.
@@ -48,6 +50,7 @@ impl Turn {
             seen,
             outcome,
             restaffed,
+            queues_before: BTreeMap::new(),
             freed,
             unseated,
             opened,

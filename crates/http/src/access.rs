@@ -14,7 +14,6 @@ use tandem_center::recordings::{Action, Doing, Reading, Use};
 use tandem_center::{Cdr, Center, Command, Millis, RecordingId};
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::token::Claims;
 use tandem_protocol::words::{Role, word};
 use tandem_records::condition::{Annotations, Condition};
 use tandem_records::query::CdrQuery;
@@ -24,11 +23,11 @@ use tandem_store::audit::KEY_MARK;
 use super::backend::{Freshness, read};
 use super::messages::may_hear;
 use super::page::{Page, rows};
+use super::principal::Principal;
 use super::records::reader;
 use super::routes::Who;
 use super::sessions::submit_patiently;
 use super::shared::Api;
-use super::subscription::reach;
 use crate::errors;
 
 /// For so long one entry stands for all that the same person asks of the same recording in the same
@@ -45,7 +44,7 @@ const DETAIL_BYTES_MAX: usize = 500;
 #[derive(Debug)]
 pub struct Viewer<'a> {
     api: &'a Api,
-    who: &'a Claims,
+    who: &'a Principal,
     from: Arc<str>,
 }
 
@@ -53,7 +52,7 @@ impl<'a> Viewer<'a> {
     /// The sender of a request.
     pub fn new(api: &'a Api, who: &'a Who, request: &HttpRequest) -> Self {
         let from = api.client_of(request).map(|from| from.to_string());
-        let key = who.0.grant.key.as_ref().map(|key| format!("{KEY_MARK}{key}"));
+        let key = who.0.key_name().map(|key| format!("{KEY_MARK}{key}"));
         Self { api, who: &who.0, from: String::from_iter(from.into_iter().chain(key)).into() }
     }
 
@@ -108,15 +107,8 @@ impl<'a> Viewer<'a> {
     }
 
     /// What this person may have of all recordings; none: everything.
-    pub(super) async fn scope(&self) -> Result<Option<Condition>, ErrorBody> {
-        match self.who.role {
-            // A program has no calls of its own, so it finds none.
-            Role::Agent | Role::Handler | Role::Service => {
-                Ok(Some(Condition::Agent(self.who.agent.clone())))
-            }
-            Role::Administrator => Ok(None),
-            Role::Supervisor => Ok(reach(self.api, self.who).await?.map(|reach| reach.condition())),
-        }
+    pub(super) fn scope(&self) -> Option<Condition> {
+        self.who.visible_calls()
     }
 
     /// Refuses who may not do this with the recording: whose role does not reach, or does not reach
@@ -144,7 +136,7 @@ impl<'a> Viewer<'a> {
         if let Some(may) = message {
             return Ok(may || self.who.role == Role::Administrator);
         }
-        let Some(scope) = self.scope().await? else { return Ok(true) };
+        let Some(scope) = self.scope() else { return Ok(true) };
         Ok(scope.holds(&self.record(id).await?, Annotations::default()))
     }
 

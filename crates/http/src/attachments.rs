@@ -11,13 +11,13 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use tandem_center::Center;
 use tandem_node::attachments::{self, STORE_SINCE_VERSION};
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_protocol::token::Claims;
 use tandem_store::files::{self, FILE_BYTES_MAX, StoredFile};
 use tokio::task::spawn_blocking;
 
 use crate::backend::{Freshness, read};
 use crate::body::whole;
 use crate::errors;
+use crate::principal::Principal;
 use crate::routes::Who;
 use crate::shared::Api;
 use crate::submit::{reader, stage, submit};
@@ -47,7 +47,7 @@ pub(crate) async fn upload(
 /// Stores a file that can then be attached. The access log notes who uploaded it.
 pub async fn store<'a>(
     api: &Api,
-    who: impl Into<Option<&'a Claims>>,
+    who: impl Into<Option<&'a Principal>>,
     content: impl Deref<Target = [u8]> + Send + 'static,
 ) -> Result<StoredFile, ErrorBody> {
     if content.is_empty() {
@@ -88,7 +88,7 @@ pub async fn download(api: &Api, found: Option<StoredFile>) -> Result<HttpRespon
 /// that does not exist, so it does not tell whether somebody else has uploaded this content.
 pub async fn require_attachable<'a>(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     target: Option<(&str, i64)>,
     hashes: impl IntoIterator<Item = &'a String>,
 ) -> Result<(), ErrorBody> {
@@ -115,7 +115,7 @@ pub async fn require_attachable<'a>(
 
 async fn can_read(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     hash: &str,
     items: impl Iterator<Item = (&str, i64)>,
 ) -> Result<bool, ErrorBody> {
@@ -123,7 +123,7 @@ async fn can_read(
         let mut features = api.config.features.0.iter();
         let owner = features.find(|feature| feature.rules().iter().any(|of| of.name == rules));
         if let Some(owner) = owner
-            && owner.can_read_file(api, who, number, hash).await?
+            && owner.can_read_file(api, &who.in_area(owner.area()), number, hash).await?
         {
             return Ok(true);
         }

@@ -13,14 +13,13 @@ use actix_web::middleware::Next;
 use actix_web::{HttpMessage as _, HttpRequest, web};
 use tandem_center::Command;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_store::audit::{AuditEvent, AuditLog, Origin};
 use tokio::time::{sleep, timeout};
 
 use crate::commands::is_passing;
-use crate::endpoint::Authorization;
 use crate::feature::FeatureList;
+use crate::principal::Principal;
 use crate::routes::bad_request;
 use crate::shared::Api;
 use crate::table;
@@ -85,8 +84,12 @@ pub(crate) fn origin(api: &Api, request: &HttpRequest, person: Option<&str>) -> 
     Origin { person: person.map(str::to_owned).or(known.person), key: known.key, address }
 }
 
-pub(crate) fn origin_of(who: &Claims) -> Origin {
-    Origin { person: Some(who.agent.clone()), key: who.grant.key.clone(), address: None }
+pub(crate) fn origin_of(who: &Principal) -> Origin {
+    Origin {
+        person: Some(who.agent.clone()),
+        key: who.key_name().map(str::to_owned),
+        address: None,
+    }
 }
 
 pub(crate) fn event(
@@ -177,7 +180,7 @@ fn entry_of(request: &HttpRequest, error: Option<&ErrorBody>) -> Option<(&'stati
         let about = format!("{} {} {detail}", request.method(), request.path());
         return Some((action, about.trim_end().to_owned()));
     }
-    // Only `commands::require` names the role that was needed. Other refusals have their own entries.
+    // Only `Principal::require` names the role that was needed. Other refusals have their own entries.
     let is_above_role =
         |error: &ErrorBody| error.code == ErrorCode::WrongRole && error.needed.is_some();
     (is_key || error.is_some_and(is_above_role)).then(|| ("request", route_of(request)))
@@ -192,8 +195,9 @@ fn action_of(request: &HttpRequest) -> Option<&'static str> {
         return read.or(rest.contains("/export").then_some("export"));
     }
     let endpoint = table::find(FeatureList::default(), request)?;
-    let is_change = endpoint.authorization == Authorization::Token(Role::Administrator)
-        && !UNRECORDED.iter().any(|start| rest.starts_with(start));
+    let is_change =
+        endpoint.authorization.level().is_some_and(|(_, least)| least == Role::Administrator)
+            && !UNRECORDED.iter().any(|start| rest.starts_with(start));
     (is_change || rest == "password").then_some("change")
 }
 

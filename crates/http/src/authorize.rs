@@ -10,15 +10,13 @@ use actix_web::middleware::Next;
 use actix_web::{FromRequest, HttpMessage as _, HttpRequest, web};
 use tandem_center::RecordingId;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 
 use crate::access::Viewer;
-use crate::commands::require;
 use crate::endpoint::{Authorization, Endpoint};
+use crate::principal::Principal;
 use crate::rights::of_request;
 use crate::shared::Api;
-use crate::staff::area_of_route;
 
 tandem_protocol::errors! {
     route_admits_nobody(): Internal, "this route does not declare who may use it", "该接口未声明访问权限";
@@ -27,7 +25,7 @@ tandem_protocol::errors! {
 
 /// The sender whom the router has admitted, with their role in the route's area.
 #[derive(Clone, Debug)]
-pub struct Who(pub Claims);
+pub struct Who(pub Principal);
 
 impl FromRequest for Who {
     type Error = ErrorBody;
@@ -51,25 +49,18 @@ pub(crate) async fn enforce(
 }
 
 /// Refuses a read-only API key.
-pub(crate) fn require_writable(who: &Claims) -> Result<(), ErrorBody> {
-    let key = who.grant.key.as_ref().filter(|_| who.grant.is_read_only);
-    key.map_or(Ok(()), |name| Err(api_key_read_only(name)))
+pub(crate) fn require_writable(who: &Principal) -> Result<(), ErrorBody> {
+    let key = who.key.as_ref().filter(|key| key.is_read_only);
+    key.map_or(Ok(()), |key| Err(api_key_read_only(&key.name)))
 }
 
 async fn admit(endpoint: &Endpoint, request: &HttpRequest) -> Result<(), ErrorBody> {
-    let least = match endpoint.authorization {
-        Authorization::Token(role) => role,
-        Authorization::Nobody => return Err(route_admits_nobody()),
-        Authorization::Public
-        | Authorization::TokenOrCookie
-        | Authorization::Visitor
-        | Authorization::Partner => return Ok(()),
-    };
-    let api = request.app_data::<web::Data<Api>>().ok_or_else(route_admits_nobody)?;
-    let mut who = Who(of_request(request).await?.0);
-    if who.0.grant.presets.is_some() {
-        who.0 = who.0.in_area(area_of_route(api.config.features, endpoint.path));
+    if endpoint.authorization == Authorization::Nobody {
+        return Err(route_admits_nobody());
     }
+    let Some((area, least)) = endpoint.authorization.level() else { return Ok(()) };
+    let api = request.app_data::<web::Data<Api>>().ok_or_else(route_admits_nobody)?;
+    let who = Who(of_request(request).await?.0.in_area(area));
     // It is the sender's turn until the request is dropped.
     let turn = api.guests.turn(&who.0.agent).await?;
     request.extensions_mut().insert(turn);
@@ -81,7 +72,7 @@ async fn admit(endpoint: &Endpoint, request: &HttpRequest) -> Result<(), ErrorBo
     {
         return Err(Viewer::new(api, &who, request).refused(action, &id).await);
     }
-    require(&who.0, least)?;
+    who.0.require_level(area, least)?;
     if endpoint.writes {
         require_writable(&who.0)?;
     }

@@ -21,10 +21,10 @@ use futures_util::{StreamExt as _, stream};
 use serde::de::DeserializeOwned;
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::token::Claims;
 use tokio::time::timeout_at;
 
 use super::pace::Progress;
+use super::principal::Principal;
 use crate::errors;
 
 /// Bytes of long bodies that are held at a time, those included whose ends are awaited: of everybody, and of one
@@ -121,7 +121,7 @@ impl Drop for Whole {
 
 /// All bytes of a body, which people call `what`.
 pub async fn whole(
-    who: &Claims,
+    who: &Principal,
     payload: Payload,
     bounds: (usize, &str),
 ) -> Result<Whole, ErrorBody> {
@@ -151,7 +151,7 @@ pub async fn whole_of(
 
 /// The same, as JSON.
 pub async fn json<T: DeserializeOwned>(
-    who: &Claims,
+    who: &Principal,
     payload: Payload,
     bounds: (usize, &str),
 ) -> Result<T, ErrorBody> {

@@ -12,11 +12,11 @@ use serde::Deserialize;
 use tandem_center::revocation::Revocation;
 use tandem_center::{Center, Command, Millis, Reply};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
 
 use super::audit;
 use super::backend::{Freshness, read};
 use super::credentials::Credentials;
+use super::principal::Principal;
 use super::rights::{Standing, holder, of_request};
 use super::sessions::submit_patiently;
 use super::shared::Api;
@@ -38,7 +38,7 @@ pub(super) async fn renew(
     api: web::Data<Api>,
     request: HttpRequest,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (claims, standing) = match of_request(&request).await {
+    let (Principal { claims, .. }, standing) = match of_request(&request).await {
         Ok(holder) => holder,
         Err(refusal) => by_cookie(&api, &request).await.ok_or(refusal)?,
     };
@@ -107,7 +107,7 @@ async fn revoke(api: &Api, request: &HttpRequest) -> Result<(), ErrorBody> {
     Ok(())
 }
 
-async fn by_cookie(api: &Api, request: &HttpRequest) -> Option<(Claims, Standing)> {
+async fn by_cookie(api: &Api, request: &HttpRequest) -> Option<(Principal, Standing)> {
     let cookie = request.cookie(COOKIE)?;
     holder(api, cookie.value()).await.ok()
 }

@@ -8,10 +8,9 @@ use serde::{Deserialize, Serialize};
 use tandem_node::clock::SetClockError;
 use tandem_node::node::Node;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
-use tandem_protocol::words::Role;
 use tandem_store::clock::{FutureRows, future_rows};
 
-use super::endpoint::{Content, Endpoint, get, post};
+use super::endpoint::{Content, Endpoint, Permission, get, post};
 use super::of_node::unavailable;
 use super::routes::Who;
 use super::shared::Api;
@@ -20,13 +19,13 @@ pub(super) const ROUTES: &[Endpoint] = &[
     get("/api/v1/clock", "The cluster's time, and the clocks of its voters", || {
         web::get().to(show)
     })
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Json(|schemas| schemas.subschema_for::<ClockView>())),
     post("/api/v1/clock", "Sets the cluster's time to that of the nodes' clocks", || {
         web::post().to(set)
     })
     .named("setClock")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Json(|schemas| schemas.subschema_for::<ClockSet>())),
 ];
 

@@ -10,13 +10,14 @@ use tandem_protocol::error::SubmitError;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::frame::{ClientCommand, CommandFrame, NotReady, ReplyFrame, Whom};
 use tandem_protocol::instructions;
-use tandem_protocol::token::Claims;
 use tandem_protocol::view::StateChange;
 use tandem_protocol::words::{Role, word};
 
 use super::audit;
 use super::backend::{Applied, Freshness, read};
+use super::endpoint::{Area, Permission};
 use super::messages::heard_by;
+use super::principal::Principal;
 use super::request_ids::for_center;
 use super::shared::Api;
 use super::snapshot::concerns;
@@ -25,7 +26,7 @@ use super::subscription::Wanted;
 /// Does what the frame asks for, on behalf of `who`.
 pub(super) async fn run(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     frame: CommandFrame,
 ) -> Result<ReplyFrame, ErrorBody> {
     let result = try_run(api, who, &frame).await;
@@ -43,7 +44,7 @@ pub(super) async fn run(
 /// Supervisors' commands and those of API keys are in the audit log, without the numbers and notes that they carry.
 async fn record(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     command: &ClientCommand,
     result: &Result<(Index, Reply), ErrorBody>,
 ) {
@@ -55,8 +56,7 @@ async fn record(
             command,
             ClientCommand::Ready(_) | ClientCommand::NotReady(_) | ClientCommand::SignOut(_)
         );
-    if (target.is_none() || has_row) && who.grant.key.is_none() || refusal.is_some_and(is_undecided)
-    {
+    if (target.is_none() || has_row) && who.key.is_none() || refusal.is_some_and(is_undecided) {
         return;
     }
     let command = serde_json::json!(command);
@@ -79,17 +79,17 @@ async fn record(
 
 async fn try_run(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     frame: &CommandFrame,
 ) -> Result<(Index, Reply), ErrorBody> {
     crate::authorize::require_writable(who)?;
     let command = match who.role {
         Role::Service => {
             let id = command_id(api, &frame.id, frame.after).await?;
-            instructions::command(who, &frame.command, id)?
+            instructions::command(who.service_id(), &frame.command, id)?
         }
         Role::Handler | Role::Agent | Role::Supervisor | Role::Administrator => {
-            require(who, Role::Agent)?;
+            who.require(Permission::UsePhone)?;
             let id = for_center(api, who, (&frame.id, frame.after), &frame.command).await?;
             order(api, who, &frame.command).await?.by(who.agent_id(), id)
         }
@@ -109,7 +109,11 @@ pub(super) async fn command_id(
 }
 
 /// The centre's command for a client's.
-async fn order(api: &Api, who: &Claims, effect: &ClientCommand) -> Result<AgentCommand, ErrorBody> {
+async fn order(
+    api: &Api,
+    who: &Principal,
+    effect: &ClientCommand,
+) -> Result<AgentCommand, ErrorBody> {
     use {AgentCommand as Agent, ClientCommand as Client};
     authorize(api, who, effect).await?;
     let (id, text) = (CallId::parse, |text: &str| Arc::<str>::from(text));
@@ -179,15 +183,15 @@ async fn order(api: &Api, who: &Claims, effect: &ClientCommand) -> Result<AgentC
     })
 }
 
-fn only_for_services(who: &Claims) -> ErrorBody {
+fn only_for_services(who: &Principal) -> ErrorBody {
     let error =
         ErrorBody::new(ErrorCode::WrongRole, "only a program of a service gives this instruction");
     error.between(word(&who.role), word(&Role::Service))
 }
 
 /// A desk turns its phone on before it dials. A program cannot, and would get the id of a call that fails at once.
-fn require_phone(api: &Api, who: &Claims) -> Result<(), ErrorBody> {
-    let node = api.backend.running().filter(|_| who.grant.key.is_some());
+fn require_phone(api: &Api, who: &Principal) -> Result<(), ErrorBody> {
+    let node = api.backend.running().filter(|_| who.key.is_some());
     let is_off =
         node.is_some_and(|node| tandem_node::registrations::is_missing(&node, &who.agent_id()));
     if is_off { Err(agent_phone_off(&who.agent)) } else { Ok(()) }
@@ -195,7 +199,7 @@ fn require_phone(api: &Api, who: &Claims) -> Result<(), ErrorBody> {
 
 /// The centre knows only `supervises` and a person's highest preset, so the rest of a scope is checked here. `target` is an
 /// agent or a call.
-async fn require_in_scope(api: &Api, who: &Claims, target: &str) -> Result<(), ErrorBody> {
+async fn require_in_scope(api: &Api, who: &Principal, target: &str) -> Result<(), ErrorBody> {
     let (who, named) = (who.clone(), target.to_owned());
     let is_within = read(&*api.backend, Freshness::Local, move |center| {
         if is_checked_by_center(&who, center) {
@@ -205,14 +209,15 @@ async fn require_in_scope(api: &Api, who: &Claims, target: &str) -> Result<(), E
         if who.role < Role::Supervisor {
             return call.is_none_or(|call| concerns(call, &who.agent_id()));
         }
-        let Some(reach) = Wanted::reach(&who, center) else { return true };
-        reach.has_agent_named(&named) || call.is_some_and(|call| reach.has_call(call))
+        let Some(reach) = Wanted::within(&who) else { return true };
+        AgentId::parse(&named).is_ok_and(|id| reach.has_agent(&id))
+            || call.is_some_and(|call| reach.has_call(call))
     });
     if is_within.await? { Ok(()) } else { Err(outside_team(target)) }
 }
 
 /// Whether the directory alone keeps this person within their rights. The centre also recognises a repeated command.
-fn is_checked_by_center(who: &Claims, center: &Center) -> bool {
+fn is_checked_by_center(who: &Principal, center: &Center) -> bool {
     center.directory().agents.get(&who.agent_id()).is_some_and(|person| {
         Role::from(person.role) == who.role
             && (who.role != Role::Supervisor || !person.supervises.is_empty())
@@ -220,9 +225,9 @@ fn is_checked_by_center(who: &Claims, center: &Center) -> bool {
 }
 
 /// Checks every command that can touch somebody else's work.
-async fn authorize(api: &Api, who: &Claims, effect: &ClientCommand) -> Result<(), ErrorBody> {
+async fn authorize(api: &Api, who: &Principal, effect: &ClientCommand) -> Result<(), ErrorBody> {
     if let Some(target) = supervised(who, effect) {
-        require(who, Role::Supervisor)?;
+        who.require(Permission::SuperviseCalls)?;
         return require_in_scope(api, who, target).await;
     }
     if let ClientCommand::LeaveNote(of) = effect {
@@ -230,7 +235,7 @@ async fn authorize(api: &Api, who: &Claims, effect: &ClientCommand) -> Result<()
     }
     let ClientCommand::HandleMessage(of) = effect else { return Ok(()) };
     // Voicemail is listed in the area of calls, and handled in that of the phone.
-    let who = Claims { role: who.role.max(who.in_area("calls").role), ..who.clone() };
+    let who = std::cmp::max_by_key(who.clone(), who.in_area(Area::Calls), |who| who.role);
     let Some(queues) = heard_by(api, &who).await? else { return Ok(()) };
     let message = RecordingId(of.message.as_str().into());
     let refusal = read(&*api.backend, Freshness::Local, move |center| {
@@ -249,7 +254,7 @@ tandem_protocol::errors! {
 
 /// One's own state, or for supervisors another's.
 fn set_state(
-    who: &Claims,
+    who: &Principal,
     effect: &ClientCommand,
     state: WantedState,
 ) -> Result<AgentCommand, ErrorBody> {
@@ -262,7 +267,7 @@ fn set_state(
 /// The agent or call that a wish is about, if it is for supervisors only. The centre checks whom
 /// they supervise.
 #[expect(clippy::wildcard_enum_match_arm, reason = "the others are about one's own calls")]
-fn supervised<'a>(who: &Claims, effect: &'a ClientCommand) -> Option<&'a str> {
+fn supervised<'a>(who: &Principal, effect: &'a ClientCommand) -> Option<&'a str> {
     match effect {
         ClientCommand::Ready(Whom { agent })
         | ClientCommand::SignOut(Whom { agent })
@@ -280,7 +285,7 @@ fn supervised<'a>(who: &Claims, effect: &'a ClientCommand) -> Option<&'a str> {
 
 /// What supervisors do to others, and what is tried by those who may not, stands in the log.
 fn log_supervision(
-    who: &Claims,
+    who: &Principal,
     effect: &ClientCommand,
     id: &str,
     result: Result<(Index, Reply), &ErrorBody>,
@@ -305,15 +310,6 @@ async fn session_of(api: &Api, agent: AgentId) -> Result<SessionId, ErrorBody> {
         center.agent(&agent).and_then(|agent| agent.session)
     });
     Ok(session.await?.unwrap_or(SessionId(0)))
-}
-
-/// Refuses those whose role does not reach `needed`.
-pub fn require(who: &Claims, needed: Role) -> Result<(), ErrorBody> {
-    if who.role >= needed {
-        return Ok(());
-    }
-    let (is, needs) = (word(&who.role), word(&needed));
-    Err(crate::errors::role_too_low(&who.agent, &is, &needs).between(is, needs))
 }
 
 /// Whether a repetition, here or elsewhere, may have another result.

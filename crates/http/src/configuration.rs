@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use tandem_center::objects::{Objects, PERSON};
 use tandem_center::publication::NOTE_BYTES_MAX;
 use tandem_center::{Center, Rejected, Reply};
-use tandem_node::publishing::{Draft, Fault, Judged, Publisher};
+use tandem_node::publishing::{Author, Draft, Fault, Judged, Publisher};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_records::revisions;
 use tandem_records::revisions::RevisionView;
@@ -113,13 +113,17 @@ pub(super) struct RevisionQuery {
     keep_people: bool,
 }
 
+pub(crate) fn publisher(backend: &dyn Backend) -> Result<Publisher, ErrorBody> {
+    let missing = || ErrorBody::not_found("this node has no configuration of a call centre");
+    backend.publisher().ok_or_else(missing)
+}
+
 /// Does something at this node's publisher that takes the processor for a while.
 pub(crate) async fn at_publisher<T: Send + 'static>(
     backend: &dyn Backend,
     work: impl FnOnce(&Publisher) -> T + Send + 'static,
 ) -> Result<T, ErrorBody> {
-    let missing = || ErrorBody::not_found("this node has no configuration of a call centre");
-    let publisher = backend.publisher().ok_or_else(missing)?;
+    let publisher = publisher(backend)?;
     let work = tokio::task::spawn_blocking(move || work(&publisher)).await;
     work.map_err(|_| ErrorBody::new(ErrorCode::Internal, "the configuration was not looked at"))
 }
@@ -187,7 +191,10 @@ pub(super) async fn publish(
         None => Ok(publisher.of_files()),
     });
     let command = match prepared.await? {
-        Ok(prepared) => prepared.command(who.0.agent_id(), command, over, &note),
+        Ok(prepared) => {
+            let author = Author { by: who.0.agent_id(), command, over, note: note.as_str().into() };
+            publisher(&*api.backend)?.command(prepared, author).await
+        }
         Err(faults) => return Err(why_not(&api, over, &faults).await?),
     };
     let Reply::Recorded { index } = submit_patiently(&api, command).await?.reply else {

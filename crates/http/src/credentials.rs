@@ -1,9 +1,7 @@
 //! Authenticates a request by its bearer token or API key, and records refusals and the use of keys.
 //!
-//! A key always acts as a person: its owner, or somebody that it may act for. In each area it has the lower of that person's
-//! role and what its scopes give, so handlers treat it like a custom role. A feature stores the keys.
-
-use std::collections::BTreeMap;
+//! A key always acts as a person: its owner, or somebody that it may act for. It has the permissions that both
+//! that person and its scopes have. A feature stores the keys.
 
 use actix_web::HttpRequest;
 use actix_web::http::header::AUTHORIZATION;
@@ -11,12 +9,12 @@ use tandem_center::{AgentId, Millis};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::{Role, word};
-use tandem_settings::config::staff::{PHONE, Permission};
+use tandem_settings::config::permissions::{Area, Permission, Permissions};
 use tandem_store::audit::Origin;
 
 use crate::backend::{Freshness, read};
-use crate::endpoint::{Authorization, Endpoint};
-use crate::feature::FeatureList;
+use crate::endpoint::Endpoint;
+use crate::principal::{KeyInUse, Principal};
 use crate::rights::{Standing, holder};
 use crate::shared::Api;
 use crate::{audit, staff, table};
@@ -71,7 +69,7 @@ impl Credentials {
         let features = api.config.features;
         let endpoint = token.starts_with(KEY_PREFIX).then(|| table::find(features, request));
         Self {
-            scopes: endpoint.flatten().map(|of| scopes_of(features, of)).unwrap_or_default(),
+            scopes: endpoint.flatten().map(scopes_of).unwrap_or_default(),
             token,
             is_socket: false,
             act_as: header(ACT_AS),
@@ -82,7 +80,11 @@ impl Credentials {
 
     /// Of the agents' WebSocket, whose token may come later.
     pub(crate) fn of_socket(api: &Api, request: &HttpRequest) -> Self {
-        Self { is_socket: true, scopes: scopes_in(PHONE, Role::Agent), ..Self::of(api, request) }
+        Self {
+            is_socket: true,
+            scopes: scopes_in(Area::Phone, Role::Agent),
+            ..Self::of(api, request)
+        }
     }
 
     pub(crate) fn is_key(&self) -> bool {
@@ -93,7 +95,7 @@ impl Credentials {
     pub(crate) async fn authenticate(
         &mut self,
         api: &Api,
-    ) -> Result<(Claims, Standing), ErrorBody> {
+    ) -> Result<(Principal, Standing), ErrorBody> {
         if self.token.is_empty() {
             return Err(ErrorBody::new(ErrorCode::NotLoggedIn, "there is no bearer token; log in"));
         }
@@ -112,15 +114,15 @@ impl Credentials {
     pub(crate) async fn recheck_key(
         &mut self,
         api: &Api,
-        before: &Claims,
-    ) -> Result<Claims, ErrorBody> {
-        let who = self.authenticate(api).await?.0.in_area(PHONE);
+        before: &Principal,
+    ) -> Result<Principal, ErrorBody> {
+        let who = self.authenticate(api).await?.0.in_area(Area::Phone);
         let changed =
             || ErrorBody::new(ErrorCode::NotLoggedIn, "the role has changed; connect again");
         Some(who).filter(|who| who.role == before.role).ok_or_else(changed)
     }
 
-    async fn by_token(&mut self, api: &Api) -> Result<(Claims, Standing), ErrorBody> {
+    async fn by_token(&mut self, api: &Api) -> Result<(Principal, Standing), ErrorBody> {
         let result = holder(api, &self.token).await;
         self.origin.person = match &result {
             Ok((who, _)) => Some(who.agent.clone()),
@@ -130,7 +132,7 @@ impl Credentials {
         result.and_then(|who| if self.act_as.is_some() { Err(act_as_needs_key()) } else { Ok(who) })
     }
 
-    async fn by_key(&mut self, api: &Api) -> Result<(Claims, Standing), ErrorBody> {
+    async fn by_key(&mut self, api: &Api) -> Result<(Principal, Standing), ErrorBody> {
         self.origin.key = Some(format!("{:.SHOWN_CHARACTERS$}…", self.token));
         let stored = api.config.features.0.iter().find_map(|of| of.api_key(api, &self.token));
         let key = stored.ok_or_else(api_key_unknown)?.await?.ok_or_else(api_key_unknown)?;
@@ -158,12 +160,9 @@ impl Credentials {
         }
         api.config.features.0.iter().try_for_each(|of| of.check_api_key(api, owner, person))?;
         let who = Claims::new(person.clone(), standing.role, key.expires.0 / 1000);
-        let mut who = crate::grants::complete(api, who).await?;
-        let lower = |(area, role)| (area, who.in_area(area).role.min(staff::preset(role)));
-        let presets: BTreeMap<_, _> =
-            Permission::presets(&key.scopes).into_iter().map(lower).collect();
-        (who.grant.presets, who.grant.key) = (Some(presets), Some(key.name));
-        who.grant.is_read_only = key.read_only;
+        let who = crate::grants::principal(api, who).await?;
+        let mut who = who.limited_to(Permissions::of(&key.scopes));
+        who.key = Some(KeyInUse { name: key.name, is_read_only: key.read_only });
         Ok((who, standing))
     }
 }
@@ -181,17 +180,16 @@ async fn person_named(api: &Api, login: &str) -> Result<Option<Standing>, ErrorB
 }
 
 /// A key needs one of these scopes for a route.
-pub(crate) fn scopes_of(features: FeatureList, endpoint: &Endpoint) -> Vec<Permission> {
-    let Authorization::Token(role) = endpoint.authorization else { return Vec::new() };
-    if endpoint.path.split('/').any(|part| PEOPLE_ONLY.contains(&part)) {
-        return Vec::new();
-    }
-    scopes_in(staff::area_of_route(features, endpoint.path), role)
+pub(crate) fn scopes_of(endpoint: &Endpoint) -> Vec<Permission> {
+    let is_for_keys = !endpoint.path.split('/').any(|part| PEOPLE_ONLY.contains(&part));
+    let level = endpoint.authorization.level().filter(|_| is_for_keys);
+    level.map(|(area, least)| scopes_in(area, least)).unwrap_or_default()
 }
 
-fn scopes_in(area: &str, least: Role) -> Vec<Permission> {
+/// Even where any person is admitted, a key needs some permission in the area.
+fn scopes_in(area: Area, least: Role) -> Vec<Permission> {
     let suffices = |scope: &Permission| {
-        Permission::presets(&[*scope]).get(area).is_some_and(|role| staff::preset(*role) >= least)
+        staff::preset(Permissions::of(&[*scope]).role_in(area)) >= least.max(Role::Agent)
     };
     Permission::ALL.into_iter().filter(suffices).collect()
 }

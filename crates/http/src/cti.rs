@@ -22,9 +22,7 @@ use tandem_protocol::frame::{
 };
 use tandem_protocol::happened::EventView;
 use tandem_protocol::subscription::Subscription;
-use tandem_protocol::token::Claims;
 use tandem_protocol::words::{Role, SessionEnded, word};
-use tandem_settings::config::staff::PHONE;
 use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 
@@ -32,9 +30,11 @@ use super::alarm_feed::AlarmFeed;
 use super::backend::{Freshness, read};
 use super::commands;
 use super::credentials::Credentials;
+use super::endpoint::Area;
 use super::following::Feed;
 use super::frames_in;
 use super::guests::Guest;
+use super::principal::Principal;
 use super::rights::{self, Lost, Standing};
 use super::sessions::{servers, sign_in};
 use super::shared::Api;
@@ -164,7 +164,7 @@ async fn wait_for_hello(
 /// A connection that said hello.
 struct Conversation {
     api: Arc<Api>,
-    who: Claims,
+    who: Principal,
     /// What the log-in rested on.
     standing: Standing,
     credentials: Credentials,
@@ -205,7 +205,7 @@ impl Conversation {
         let directories = api.backend.events().directories();
         let directory = *directories.borrow();
         let (who, standing) = credentials.authenticate(api).await?;
-        let who = who.in_area(PHONE);
+        let who = who.in_area(Area::Phone);
         guest.is(&who.agent)?;
         let wanted = resolve(api, &who, hello.subscribe.unwrap_or_default()).await?;
         let changes = match hello.changes_from {
@@ -356,7 +356,9 @@ impl Conversation {
         frame: Result<ClientFrame, ErrorFrame>,
     ) -> Result<(), End> {
         self.mind_rights(socket).await?;
-        if super::sign_in::is_signed_out(&self.api, &self.who).await {
+        if self.who.key.is_none()
+            && super::sign_in::is_signed_out(&self.api, &self.who.claims).await
+        {
             self.check_rights(socket).await?;
         }
         let answer = match frame {
@@ -464,7 +466,7 @@ impl Conversation {
             false => rights::check(&self.api, &self.who, &self.standing).await,
         };
         match checked {
-            Ok(who) if who.grant == self.who.grant => Ok(()),
+            Ok(who) if who == self.who => Ok(()),
             Ok(who) => {
                 self.who = who;
                 self.resolve_again().await
@@ -550,7 +552,7 @@ fn frame_of(at_index: &[Arc<Logged>], wanted: Option<&Wanted>) -> Events {
 /// What a client means by a subscription.
 async fn resolve(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     subscription: Subscription,
 ) -> Result<Option<Wanted>, ErrorBody> {
     let who = who.clone();

@@ -8,18 +8,17 @@ use tandem_center::{CallId, Cdr};
 use tandem_node::diagnostics::audio_quality::{self, AudioQualityReport, LegQuality};
 use tandem_node::diagnostics::trace::SipTrace;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
+use tandem_protocol::scope::Scope;
 use tandem_records::query::CdrQuery;
 use tandem_store::sql::sql_time;
 
 use crate::backend::{Freshness, read};
-use crate::endpoint::{Content, Endpoint, get};
+use crate::endpoint::{Content, Endpoint, Permission, get};
 use crate::page::Page;
+use crate::principal::Principal;
 use crate::records::reader;
 use crate::routes::Who;
 use crate::shared::Api;
-use crate::subscription::reach;
 use crate::{errors, file_store};
 
 tandem_protocol::errors! {
@@ -35,7 +34,7 @@ pub const ROUTES: &[Endpoint] = &[
         || web::get().to(sip_trace),
     )
     .named("getSipTrace")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Json(|schemas| schemas.subschema_for::<SipTrace>())),
     get(
         "/api/v1/calls/{id}/audio-quality",
@@ -43,7 +42,7 @@ pub const ROUTES: &[Endpoint] = &[
         || web::get().to(of_call),
     )
     .named("getAudioQuality")
-    .of_role(Role::Agent)
+    .needs(Permission::ReadOwnCalls)
     .gives(Content::Json(|schemas| schemas.subschema_for::<CallAudioQuality>())),
     get(
         "/api/v1/reports/audio-quality",
@@ -51,7 +50,7 @@ pub const ROUTES: &[Endpoint] = &[
         || web::get().to(report),
     )
     .named("getAudioQualityReport")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadReports)
     .asks(|schemas| schemas.subschema_for::<AudioQualityQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<AudioQualityReport>>())),
 ];
@@ -132,19 +131,15 @@ async fn report(
 ) -> Result<HttpResponse, ErrorBody> {
     let (from, to) = (query.from.map_or(0, sql_time), query.to.map_or(i64::MAX, sql_time));
     let mut items = reader(&api).await?.ask(move |db| audio_quality::report(db, from, to)).await?;
-    if let Some(reach) = reach(&api, &who.0).await? {
-        items.retain(|row| row.agent.as_ref().is_some_and(|agent| reach.has_agent_named(agent)));
+    if let Scope::Only(only) = who.0.scope() {
+        items.retain(|row| row.agent.as_ref().is_some_and(|agent| only.agents.contains(agent)));
     }
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
 
 /// The record of a call, if this person may see it.
-async fn record(api: &Api, who: &Claims, call: CallId) -> Result<Option<Cdr>, ErrorBody> {
+async fn record(api: &Api, who: &Principal, call: CallId) -> Result<Option<Cdr>, ErrorBody> {
     let mut query = CdrQuery { call: Some(call), limit: 1, ..CdrQuery::default() };
-    if who.role == Role::Agent {
-        query.only_of(&who.agent_id());
-    } else if let Some(reach) = reach(api, who).await? {
-        query.only(reach.condition());
-    }
+    query.only(who.visible_calls());
     Ok(api.backend.cdrs(query).await?.pop().map(|row| row.cdr))
 }

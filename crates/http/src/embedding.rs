@@ -9,10 +9,9 @@ use serde::Deserialize;
 use serde_json::json;
 use tandem_center::hash;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 use tandem_settings::config::web::CallPage;
 
-use super::endpoint::{Content, Endpoint, get};
+use super::endpoint::{Content, Endpoint, Permission, get};
 use super::page::Page;
 use super::sessions::servers;
 use super::shared::Api;
@@ -26,7 +25,7 @@ pub(super) const ROUTES: &[Endpoint] =
     })
     .named("listCallPages")
     .tagged("calls")
-    .of_role(Role::Agent)
+    .needs(Permission::ListColleagues)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CallPage>>()))];
 
 #[derive(Debug, Deserialize)]

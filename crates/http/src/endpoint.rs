@@ -4,6 +4,9 @@ use actix_web::Route;
 use schemars::{Schema, SchemaGenerator};
 use tandem_center::recordings::Action;
 use tandem_protocol::words::Role;
+pub use tandem_settings::config::permissions::{Area, Permission};
+
+use crate::staff::preset;
 
 type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
 
@@ -17,7 +20,7 @@ pub struct Endpoint {
     pub name: Option<&'static str>,
     /// Its tag, if that is not the first word of its path.
     pub tag: Option<&'static str>,
-    /// Who is let in. The router enforces a token's role; the handler checks any other proof.
+    /// Who is let in. The router checks tokens and API keys; the handler checks any other proof.
     pub authorization: Authorization,
     /// Whether it can change something, so that a read-only key is refused.
     pub writes: bool,
@@ -58,14 +61,35 @@ pub enum Authorization {
     Nobody,
     /// Nothing, or something that OpenAPI cannot describe.
     Public,
-    /// A token of at least this role.
-    Token(Role),
+    /// A person or an API key with this permission.
+    Permission(Permission),
+    /// Any person. What they get depends on their permissions in this area.
+    Person(Area),
+    /// Any person or service, at the phone.
+    PersonOrService,
     /// Any token, or the cookie of a browser.
     TokenOrCookie,
     /// The secret of a web chat's visitor.
     Visitor,
     /// A partner's signature of the body.
     Partner,
+}
+
+impl Authorization {
+    /// If the router checks the sender: the route's area, and the role that they need there.
+    pub(crate) fn level(self) -> Option<(Area, Role)> {
+        match self {
+            Self::Permission(permission) => {
+                let (area, least) = permission.level();
+                Some((area, preset(least)))
+            }
+            Self::Person(area) => Some((area, Role::Handler)),
+            Self::PersonOrService => Some((Area::Phone, Role::Service)),
+            Self::Nobody | Self::Public | Self::TokenOrCookie | Self::Visitor | Self::Partner => {
+                None
+            }
+        }
+    }
 }
 
 /// What a request holds.
@@ -127,8 +151,16 @@ pub const fn put(path: &'static str, summary: &'static str, handler: fn() -> Rou
 }
 
 impl Endpoint {
-    pub const fn of_role(self, role: Role) -> Self {
-        self.authorized_by(Authorization::Token(role))
+    pub const fn needs(self, permission: Permission) -> Self {
+        self.authorized_by(Authorization::Permission(permission))
+    }
+
+    pub const fn for_any_person(self, area: Area) -> Self {
+        self.authorized_by(Authorization::Person(area))
+    }
+
+    pub(crate) const fn for_people_and_services(self) -> Self {
+        self.authorized_by(Authorization::PersonOrService)
     }
 
     pub const fn public(self) -> Self {

@@ -13,12 +13,16 @@ use tandem_protocol::token::Claims;
 use tandem_store::Catalog;
 
 use crate::credentials::ApiKey;
-use crate::endpoint::Endpoint;
+use crate::endpoint::{Area, Endpoint};
+use crate::principal::Principal;
 use crate::shared::Api;
 use crate::sign_in::Identified;
 
 /// A whole feature: its rows ([`tandem_store::Data`]), its work on a node ([`Service`]) and its routes.
 pub trait Feature: Service {
+    /// The area whose permissions apply to what it has, when a route of another feature asks for that.
+    fn area(&self) -> Area;
+
     /// Its tables of routes.
     fn routes(&self) -> &'static [&'static [Endpoint]];
 
@@ -39,7 +43,7 @@ pub trait Feature: Service {
     fn topics<'a>(
         &self,
         _api: &'a Api,
-        _who: &'a Claims,
+        _who: &'a Principal,
         _phone: &'a str,
     ) -> LocalBoxFuture<'a, Result<String, ErrorBody>> {
         Box::pin(async { Ok(String::new()) })
@@ -49,7 +53,7 @@ pub trait Feature: Service {
     fn can_read_file<'a>(
         &self,
         _api: &'a Api,
-        _who: &'a Claims,
+        _who: &'a Principal,
         _number: i64,
         _hash: &'a str,
     ) -> LocalBoxFuture<'a, Result<bool, ErrorBody>> {

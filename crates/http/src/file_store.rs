@@ -8,9 +8,9 @@ use actix_web::http::header::AUTHORIZATION;
 use actix_web::{HttpRequest, HttpResponse, web};
 use tandem_files::{Asked, CheckError, Key, PAGE_MAX, Report};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::token::Claims;
 use tandem_records::file_list::{self, FileList, FileListCommand};
 
+use super::principal::Principal;
 use super::routes::{Who, bad_request};
 use super::shared::Api;
 use super::submit;
@@ -108,7 +108,11 @@ pub(super) async fn vacate(api: &Api, node: u64, accept_loss: bool) -> Result<Ve
 }
 
 /// Records who has accepted the loss of these files. They raise no alarm from then on.
-pub(super) async fn record_loss(api: &Api, who: &Claims, files: &[Key]) -> Result<(), ErrorBody> {
+pub(super) async fn record_loss(
+    api: &Api,
+    who: &Principal,
+    files: &[Key],
+) -> Result<(), ErrorBody> {
     for some in files.chunks(PAGE_MAX) {
         let command = FileListCommand::AcceptLoss(some.iter().map(Key::to_string).collect());
         submit::done::<FileList>(api, Some(who), None, &command).await?;

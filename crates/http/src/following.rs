@@ -8,7 +8,6 @@ use std::time::Duration;
 use tandem_center::Center;
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::frame::ChangesFrame;
-use tandem_protocol::token::Claims;
 use tandem_store::Catalog;
 use tandem_store::Reader;
 use tandem_store::events::{self, ChangeEvent};
@@ -17,6 +16,7 @@ use tokio::sync::watch;
 use tokio::time::sleep;
 
 use super::backend::{Backend, Freshness, read};
+use super::principal::Principal;
 use super::visitors::Waiting;
 
 /// Between two commits of the index, each of which syncs several files.
@@ -144,7 +144,10 @@ impl Feed {
     }
 
     /// What the client is to be told now.
-    pub(super) async fn next(&mut self, who: &Claims) -> Result<Option<ChangesFrame>, Unavailable> {
+    pub(super) async fn next(
+        &mut self,
+        who: &Principal,
+    ) -> Result<Option<ChangesFrame>, Unavailable> {
         let (mut new, through) = (Arc::clone(&self.latest.borrow_and_update()), self.through);
         if new.first().is_some_and(|first| first.number() - 1 > through) {
             new = self.records.ask(move |from| events::after(from, through)).await?.into();

@@ -10,12 +10,11 @@ use tandem_center::fraud::{Account, FraudCommand, Offence, Scope, day_ends};
 use tandem_center::{Center, Command, Millis, Reply};
 use tandem_node::scanners::source_of;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 use tandem_settings::config::fraud::LimitScope;
 
 use super::backend::{Freshness, read};
 use super::body;
-use super::endpoint::{Content, Endpoint, delete, get, post};
+use super::endpoint::{Content, Endpoint, Permission, delete, get, post};
 use super::page::Page;
 use super::routes::Who;
 use super::shared::Api;
@@ -27,24 +26,24 @@ pub(super) const ROUTES: &[Endpoint] = &[
         web::get().to(usage)
     })
     .named("getCallLimits")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Json(|schemas| schemas.subschema_for::<CallLimitsView>())),
     post("/api/v1/call-limits/raise", "Grants the daily amounts once more, for today", || {
         web::post().to(raise)
     })
     .named("raiseCallLimit")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .takes(|schemas| schemas.subschema_for::<RaiseCallLimit>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<CallLimitsView>())),
     get("/api/v1/bans", "The banned SIP scanners", || web::get().to(bans))
         .named("listBans")
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<BanView>>())),
     delete("/api/v1/bans/{address}", "Lifts a ban, and lists the others", || {
         web::delete().to(lift)
     })
     .named("liftBan")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<BanView>>())),
 ];
 

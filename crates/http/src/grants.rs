@@ -5,18 +5,19 @@
 
 use std::sync::Arc;
 
-use tandem_center::{AgentId, Center, Index};
+use tandem_center::{AgentId, Directory, Index};
 use tandem_node::node::Node;
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_protocol::token::{Claims, Grant};
+use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
+use tandem_settings::config::permissions::{Permission, Permissions};
 use tandem_settings::config::published;
-use tandem_settings::config::rights::{PersonRights, Rights};
-use tandem_settings::config::staff::SYSTEM;
+use tandem_settings::config::rights::Rights;
 use tokio::sync::Mutex;
 
+use crate::backend::{Freshness, read};
+use crate::principal::Principal;
 use crate::shared::Api;
-use crate::staff::preset;
 
 tandem_protocol::errors! {
     account_suspended(person): NotLoggedIn, "the account of {person} is suspended: ask an administrator", "{person} 的账号已停用，请联系管理员";
@@ -27,13 +28,23 @@ tandem_protocol::errors! {
 #[derive(Debug, Default)]
 pub(crate) struct Grants(Mutex<Option<(Index, Arc<Rights>)>>);
 
+/// Everybody's rights, with the directory of the same log index.
+struct Granted {
+    /// 0: the nodes' files are in force.
+    revision: Index,
+    rights: Arc<Rights>,
+    directory: Arc<Directory>,
+}
+
 impl Grants {
-    async fn latest(&self, node: Arc<Node>) -> Result<(Index, Arc<Rights>), Unavailable> {
+    async fn latest(&self, node: Arc<Node>) -> Result<Granted, Unavailable> {
         let mut cached = self.0.lock().await;
-        let published = node.replica.read_local(|machine| machine.center().published().clone());
+        let (published, directory) = node.replica.read_local(|machine| {
+            (machine.center().published().clone(), Arc::clone(machine.center().directory()))
+        });
         let revision = published.revision;
-        if let Some(found) = cached.as_ref().filter(|(of, _)| *of == revision) {
-            return Ok(found.clone());
+        if let Some((_, rights)) = cached.as_ref().filter(|(of, _)| *of == revision) {
+            return Ok(Granted { revision, rights: Arc::clone(rights), directory });
         }
         let rights = if revision == 0 {
             Rights::of(&node.config)
@@ -44,32 +55,35 @@ impl Grants {
             });
             read.await.map_err(|_| Unavailable::Stopping)?
         };
-        Ok(cached.insert((revision, Arc::new(rights))).clone())
+        let rights = Arc::clone(&cached.insert((revision, Arc::new(rights))).1);
+        Ok(Granted { revision, rights, directory })
     }
 }
 
-/// Adds the custom role and the scope to claims that have the directory's role.
-pub(crate) async fn complete(api: &Api, who: Claims) -> Result<Claims, ErrorBody> {
+/// The permissions and the scope of somebody whose claims have the directory's role.
+pub(crate) async fn principal(api: &Api, who: Claims) -> Result<Principal, ErrorBody> {
     let Some(node) = api.backend.running().filter(|_| who.role != Role::Service) else {
-        return Ok(who);
+        let directory =
+            read(&*api.backend, Freshness::Local, |center| Arc::clone(center.directory()));
+        return Ok(Principal::new(who, None, &*directory.await?));
     };
-    let (revision, rights) = api.grants.latest(node).await?;
+    let Granted { revision, rights, directory } = api.grants.latest(node).await?;
     // The other nodes' files are unknown to a witness, but it must be possible to operate it.
     if revision == 0 && !api.backend.serves_desks() {
-        let grant = Grant { presets: Some([(SYSTEM, who.role)].into()), ..Grant::default() };
-        return Ok(Claims { grant, ..who });
+        let to_operate = Permissions::of(&[Permission::Administer]);
+        return Ok(Principal::new(who, None, &directory).limited_to(to_operate));
     }
     let rights = rights.people.get(&who.agent).ok_or_else(|| rights_unknown(&who.agent))?;
     if rights.is_suspended {
         Err(account_suspended(&who.agent))
     } else {
-        Ok(limited_by(rights, who))
+        Ok(Principal::new(who, Some(rights), &directory))
     }
 }
 
 async fn all(api: &Api) -> Result<Arc<Rights>, Unavailable> {
     match api.backend.running() {
-        Some(node) => Ok(api.grants.latest(node).await?.1),
+        Some(node) => Ok(api.grants.latest(node).await?.rights),
         None => Ok(Arc::default()),
     }
 }
@@ -91,42 +105,5 @@ pub async fn require_active(api: &Api, id: &str) -> Result<(), ErrorBody> {
     match all(api).await?.people.get(id).filter(|person| person.is_suspended) {
         Some(person) => Err(account_suspended(person.login.as_deref().unwrap_or(id))),
         None => Ok(()),
-    }
-}
-
-/// The claims of somebody in whose name a node works.
-pub(crate) fn of_person(center: &Center, id: &str, rights: &PersonRights) -> Option<Claims> {
-    let role = center.directory().agents.get(&AgentId::parse(id).ok()?)?.role.into();
-    Some(limited_by(rights, Claims::new(id.to_owned(), role, 0)))
-}
-
-/// The directory can be of another revision than the rights, or of other nodes' files. The lower role then counts.
-fn limited_by(rights: &PersonRights, who: Claims) -> Claims {
-    let lower = |role| preset(role).min(who.role);
-    let presets = rights.presets.as_ref();
-    let presets = presets.map(|all| all.iter().map(|(area, role)| (*area, lower(*role))).collect());
-    let members = rights.members.as_ref();
-    let members = members.map(|all| all.iter().filter_map(|id| AgentId::parse(id).ok()).collect());
-    let role = lower(rights.role);
-    Claims { role, grant: Grant { presets, members, ..Grant::default() }, ..who }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_role_and_rights_of_different_revisions_give_no_more_than_the_rights() {
-        let rights = Rights::of_text(
-            "custom_role = [{ id = 'privacy', permissions = ['erase-data'] }]\n\
-             agent = [{ id = 'ana' }, { id = 'eve', custom_role = 'privacy' }]",
-        );
-        let roles = |id: &str, role| {
-            let who = limited_by(&rights.people[id], Claims::new(id.to_owned(), role, 0));
-            [SYSTEM, "customers"].map(|area| who.in_area(area).role)
-        };
-        assert_eq!(roles("ana", Role::Administrator), [Role::Agent, Role::Agent]);
-        assert_eq!(roles("eve", Role::Administrator), [Role::Agent, Role::Administrator]);
-        assert_eq!(roles("eve", Role::Agent), [Role::Agent, Role::Agent]);
     }
 }

@@ -8,14 +8,14 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_store::jobs::{self, Job, JobCommand, JobState, JobView, Jobs, NewJob, errors};
 use tokio::time::{Instant, sleep};
 
 use super::backend::catch_up;
-use super::endpoint::{Content, Endpoint, get, post};
+use super::endpoint::{Area, Content, Endpoint, get, post};
 use super::page::{Page, rows};
+use super::principal::Principal;
 use super::request_ids::request_id_reused;
 use super::routes::Who;
 use super::shared::Api;
@@ -31,16 +31,16 @@ pub(super) const ROUTES: &[Endpoint] = &[
     get("/api/v1/jobs", "Your jobs, the newest first; for administrators all jobs", || {
         web::get().to(list)
     })
-    .of_role(Role::Handler)
+    .for_any_person(Area::System)
     .asks(|schemas| schemas.subschema_for::<JobsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<JobView>>())),
     get("/api/v1/jobs/{job}", "A job with its progress and result", || web::get().to(one))
         .with_integers(&["job"])
-        .of_role(Role::Handler)
+        .for_any_person(Area::System)
         .gives(Content::Json(|schemas| schemas.subschema_for::<JobView>())),
     post("/api/v1/jobs/{job}/cancel", "Cancels a job", || web::post().to(cancel))
         .with_integers(&["job"])
-        .of_role(Role::Handler)
+        .for_any_person(Area::System)
         .gives(Content::Json(|schemas| schemas.subschema_for::<JobView>())),
 ];
 
@@ -138,7 +138,7 @@ tandem_protocol::errors! {
 #[derive(Debug)]
 pub struct Upload<'a> {
     api: &'a Api,
-    who: &'a Claims,
+    who: &'a Principal,
     input: i64,
     parts: u32,
     chunks: u32,
@@ -147,7 +147,7 @@ pub struct Upload<'a> {
 impl<'a> Upload<'a> {
     /// An empty input. Check [`are_available`] first.
     #[must_use]
-    pub fn new(api: &'a Api, who: &'a Claims) -> Self {
+    pub fn new(api: &'a Api, who: &'a Principal) -> Self {
         Self { api, who, input: rand::random::<i64>() | i64::MIN, parts: 0, chunks: 0 }
     }
 

@@ -10,16 +10,16 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::{Center, QueueId, RecordingId};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::token::Claims;
+use tandem_protocol::scope::Scope;
 use tandem_protocol::words::Role;
 use tandem_records::messages::{MessageQuery, MessageView, messages, queue_of};
 
 use super::backend::{Freshness, read};
 use super::page::{Page, rows};
+use super::principal::Principal;
 use super::records::reader;
 use super::routes::Who;
 use super::shared::Api;
-use super::subscription::Wanted;
 use crate::errors;
 
 /// Which messages.
@@ -63,7 +63,7 @@ pub(super) async fn list(
 /// nothing if it is no message.
 pub(super) async fn may_hear(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     recording: &RecordingId,
 ) -> Result<Option<bool>, ErrorBody> {
     let Some(reader) = api.backend.records() else { return Ok(None) };
@@ -74,18 +74,17 @@ pub(super) async fn may_hear(
 }
 
 /// The queues whose messages and conversations somebody may see; none: all.
-pub async fn heard_by(api: &Api, who: &Claims) -> Result<Option<Vec<String>>, ErrorBody> {
+pub async fn heard_by(api: &Api, who: &Principal) -> Result<Option<Vec<String>>, ErrorBody> {
     let who = who.clone();
     let queues = read(&*api.backend, Freshness::Local, move |center: &Center| {
         let config =
             center.directory().agents.get(&who.agent_id()).filter(|_| who.role >= Role::Agent)?;
         let served = config.queues.iter().map(ToString::to_string);
-        Some(match Wanted::reach(&who, center) {
-            Some(reach) => {
-                Some(Vec::from_iter(BTreeSet::from_iter(served.chain(reach.shown_queues()))))
-            }
-            None if who.role < Role::Supervisor => Some(served.collect()),
-            None => config
+        Some(match who.scope() {
+            Scope::Only(only) => Some(Vec::from_iter(BTreeSet::from_iter(
+                served.chain(only.shown_queues().cloned()),
+            ))),
+            Scope::Everybody => config
                 .hears_messages_of()
                 .map(|queues| queues.into_iter().map(ToString::to_string).collect()),
         })

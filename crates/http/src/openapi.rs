@@ -46,8 +46,8 @@ fn description(features: FeatureList) -> Value {
         let method = endpoint.method.name();
         let path = paths.entry(endpoint.path).or_insert_with(|| json!({}));
         path[method] = operation(endpoint, &mut generator);
-        if matches!(endpoint.authorization, Authorization::Token(_)) {
-            let scopes = super::credentials::scopes_of(features, endpoint);
+        if endpoint.authorization.level().is_some() {
+            let scopes = super::credentials::scopes_of(endpoint);
             path[method]["x-scopes"] = Vec::from_iter(scopes.iter().map(word)).join(" ").into();
         }
     }
@@ -108,7 +108,7 @@ fn operation(endpoint: &Endpoint, generator: &mut SchemaGenerator) -> Value {
         "security": match endpoint.authorization {
             Authorization::Nobody => Value::Null,
             Authorization::Public => json!([]),
-            Authorization::Token(_) => json!([{ "token": [] }]),
+            Authorization::Permission(_) | Authorization::Person(_) | Authorization::PersonOrService => json!([{ "token": [] }]),
             Authorization::TokenOrCookie => json!([{ "token": [] }, { "cookie": [] }]),
             Authorization::Visitor => json!([{ "visitor": [] }]),
             Authorization::Partner => json!([{ "partner": [] }]),
@@ -118,7 +118,7 @@ fn operation(endpoint: &Endpoint, generator: &mut SchemaGenerator) -> Value {
             "default": { "description": "What went wrong", "content": error },
         },
     });
-    if let Authorization::Token(role) = endpoint.authorization {
+    if let Some((_, role)) = endpoint.authorization.level() {
         operation["x-role"] = word(&role).into();
     }
     let mut parameters: Vec<Value> = path_parameters(endpoint).collect();

@@ -7,28 +7,26 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_center::Center;
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
 use tandem_store::Rules as _;
 use tandem_store::jobs::Jobs;
 use tandem_store::views::{EventKind, Requester, Totals, WaitingItems};
 use tokio::time::timeout;
 
 use crate::backend::{Freshness, read};
-use crate::endpoint::{Content, Endpoint, get};
+use crate::endpoint::{Area, Content, Endpoint, Permission, get};
 use crate::messages::heard_by;
+use crate::principal::Principal;
 use crate::routes::Who;
 use crate::shared::Api;
-use crate::subscription::reach;
 
 pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/event-kinds", "The events that each feature publishes", || web::get().to(events))
-        .of_role(Role::Handler)
+        .for_any_person(Area::System)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<FeatureEvents>>())),
     get("/api/v1/totals", "What waits now in each feature, and its totals", || {
         web::get().to(totals)
     })
-    .of_role(Role::Supervisor)
+    .needs(Permission::SuperviseCalls)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<FeatureTotals>>())),
 ];
 
@@ -61,23 +59,21 @@ struct FeatureTotals {
 }
 
 /// The user of a request with their rights, for questions to features.
-pub async fn requester(api: &Api, who: &Claims) -> Result<Requester, ErrorBody> {
-    let supervised =
-        reach(api, who).await?.map(|reach| reach.supervised()).map(|of| (of.queues, of.agents));
+pub async fn requester(api: &Api, who: &Principal) -> Result<Requester, ErrorBody> {
     let queues = heard_by(api, who).await?.map(|queues| queues.into_iter().collect());
     let now = api.backend.now().0 as i64;
-    Ok(Requester { user: who.agent.clone(), role: who.role, queues, supervised, now })
+    Ok(Requester { user: who.agent.clone(), role: who.role, queues, scope: who.scope(), now })
 }
 
 /// The same for each feature, in their order. A custom role differs between them.
-pub async fn requesters(api: &Api, who: &Claims) -> Result<Vec<Requester>, ErrorBody> {
+pub async fn requesters(api: &Api, who: &Principal) -> Result<Vec<Requester>, ErrorBody> {
     let features = api.config.features.0;
-    if who.grant.presets.is_none() {
+    if who.has_preset_role() {
         return Ok(vec![requester(api, who).await?; features.len()]);
     }
     let mut all = Vec::new();
     for feature in features {
-        all.push(requester(api, &who.in_area(crate::staff::area_of(feature.name()))).await?);
+        all.push(requester(api, &who.in_area(feature.area())).await?);
     }
     Ok(all)
 }
@@ -91,10 +87,10 @@ async fn events(api: web::Data<Api>) -> HttpResponse {
 }
 
 async fn totals(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
-    let reach = reach(&api, &who).await?;
+    let scope = who.scope();
     let answers = waiting(&api).await?.into_iter().zip(counted(&api).await?);
     let figures = answers.map(|((feature, mut waiting), (_, totals))| {
-        waiting.retain(|of| reach.as_ref().is_none_or(|reach| reach.has_queue_named(&of.queue)));
+        waiting.retain(|of| scope.shows_queue(&of.queue));
         FeatureTotals { feature, waiting, totals }
     });
     Ok(HttpResponse::Ok().json(figures.collect::<Vec<_>>()))

@@ -43,15 +43,18 @@ pub(super) async fn change(
     let login = crate::grants::login_of(&api, &who.agent).await;
     let hash = hash_new_password(&api, new, login.as_ref().unwrap_or(&who.agent))?;
     let known = known_by(&api, &request, &who.agent_id(), old).await?;
-    require_renewable(&api, &who, known.role).await?;
+    require_renewable(&api, &who.claims, known.role).await?;
     let hash = hash.await?;
     let from = PasswordHash(known.password.clone());
     let change = PasswordChange { from, to: PasswordHash(hash.as_str().into()) };
     replace_password(&api, who.agent_id(), change).await?;
     tracing::info!(agent = who.agent, "somebody has changed their password");
     let known = Standing { password: hash.into(), ..known };
-    Ok(HttpResponse::Ok()
-        .json(known.granted(&api, &request, who.agent, (who.session, who.session_ends)).await))
+    Ok(HttpResponse::Ok().json(
+        known
+            .granted(&api, &request, who.agent, (who.claims.session, who.claims.session_ends))
+            .await,
+    ))
 }
 
 /// Commits a new password, which ends the person's sessions.

@@ -9,15 +9,14 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use actix_ws::{AggregatedMessage, AggregatedMessageStream, CloseCode, Session};
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
 use tokio::time::{Instant, interval, timeout};
 
-use super::commands::require;
+use super::endpoint::{Area, Permission};
 use super::feature::Visitor;
 use super::frames_in::{self, Gauge};
 use super::guests::Guest;
 use super::origins;
+use super::principal::Principal;
 use super::rights::{self, Standing, holder};
 use super::shared::Api;
 use super::socket::broken;
@@ -77,7 +76,7 @@ async fn serve(
 }
 
 /// Who logged in, and what that rested on. None: a visitor.
-type Owner = Option<(Claims, Standing)>;
+type Owner = Option<(Principal, Standing)>;
 
 async fn open(
     api: &Api,
@@ -99,12 +98,10 @@ async fn open(
         (None, (name, Some(number)))
     } else {
         origins::require_known(api, request).await?;
-        let (claims, standing) = holder(api, &token).await?;
-        let claims = claims.in_area(tandem_settings::config::staff::PHONE);
-        require(&claims, Role::Agent)?;
-        guest.is(&claims.agent)?;
-        let agent = claims.agent_id();
-        (Some((claims, standing)), (agent, None))
+        let (who, standing) = holder(api, &token).await?;
+        who.require(Permission::UsePhone)?;
+        guest.is(&who.agent)?;
+        (Some((who.in_area(Area::Phone), standing)), (who.agent_id(), None))
     };
     // In the query, because a node of an earlier version refuses a `hello` with an unknown field.
     let waits_for_audio = request.query_string().split('&').any(|it| it == "wait_for_audio=true");

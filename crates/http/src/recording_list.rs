@@ -54,7 +54,7 @@ pub(super) async fn list(
 ) -> Result<HttpResponse, ErrorBody> {
     let mut wanted = query.to_query(&crate::records::dial_plan(&api).await?)?;
     let viewer = Viewer::new(&api, &who, &request);
-    if let Some(scope) = viewer.scope().await? {
+    if let Some(scope) = viewer.scope() {
         wanted.only(scope);
     }
     let limit = wanted.limit;

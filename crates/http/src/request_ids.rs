@@ -15,12 +15,12 @@ use serde::Serialize;
 use sha2::{Digest as _, Sha256};
 use tandem_center::{CommandId, Index};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
 use tandem_store::json;
 use tandem_store::requests::{Request, SINCE_VERSION};
 
 use crate::backend::{Freshness, read};
 use crate::errors::query_invalid;
+use crate::principal::Principal;
 use crate::shared::Api;
 
 /// The name of the id in a query.
@@ -121,7 +121,11 @@ fn prepare(request: &mut ServiceRequest) -> Result<Option<String>, ErrorBody> {
 }
 
 /// The log's id for a feature's command in the current request. The rows decide whether the id was used before.
-pub(crate) async fn for_feature(api: &Api, who: &Claims, id: &str) -> Result<CommandId, ErrorBody> {
+pub(crate) async fn for_feature(
+    api: &Api,
+    who: &Principal,
+    id: &str,
+) -> Result<CommandId, ErrorBody> {
     let content = CONTENT.try_with(|content| content.borrow().bytes()).unwrap_or_default();
     Ok(scoped(api, who, (id, None), &content).await?.0)
 }
@@ -129,7 +133,7 @@ pub(crate) async fn for_feature(api: &Api, who: &Claims, id: &str) -> Result<Com
 /// The log's id for a command that does not reach the rows, so only the person's last 64 are compared.
 pub(crate) async fn for_center(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     (id, after): (&str, Option<Index>),
     content: &(impl Serialize + Sync),
 ) -> Result<CommandId, ErrorBody> {
@@ -140,11 +144,11 @@ pub(crate) async fn for_center(
 /// The log's id, and whether the centre remembers the client's id only with other content.
 async fn scoped(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     (id, after): (&str, Option<Index>),
     content: &[u8],
 ) -> Result<(CommandId, bool), ErrorBody> {
-    let request = Request::new(&who.agent, who.grant.key.as_deref(), id, content);
+    let request = Request::new(&who.agent, who.key_name(), id, content);
     let (agent, plain) = (who.agent_id(), CommandId::parse(id)?);
     let found = read(&*api.backend, Freshness::Local, move |center| {
         let seen = center.index().min(after.unwrap_or(Index::MAX));

@@ -11,10 +11,11 @@ use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
-use tandem_settings::config::staff::PHONE;
 
 use super::backend::{Freshness, read};
 use super::credentials::Credentials;
+use super::endpoint::Area;
+use super::principal::Principal;
 use super::shared::Api;
 use crate::{errors, grants, sign_in};
 
@@ -59,7 +60,7 @@ impl Standing {
 }
 
 /// Who sends a request, and what that rests on.
-pub(super) async fn of_request(request: &HttpRequest) -> Result<(Claims, Standing), ErrorBody> {
+pub(super) async fn of_request(request: &HttpRequest) -> Result<(Principal, Standing), ErrorBody> {
     let api = request.app_data::<web::Data<Api>>();
     let api = api.ok_or_else(|| ErrorBody::new(ErrorCode::Internal, "no server"))?;
     let mut credentials = Credentials::of(api, request);
@@ -69,7 +70,7 @@ pub(super) async fn of_request(request: &HttpRequest) -> Result<(Claims, Standin
 }
 
 /// Who has a token, with the role that they have now, and what it rests on.
-pub(super) async fn holder(api: &Api, token: &str) -> Result<(Claims, Standing), ErrorBody> {
+pub(super) async fn holder(api: &Api, token: &str) -> Result<(Principal, Standing), ErrorBody> {
     let (claims, mark) = api.key.read(token, api.backend.now()).map_err(not_logged_in)?;
     sign_in::require_unrevoked(api, &claims).await?;
     sign_in::require_running(api, &claims).await?;
@@ -83,7 +84,7 @@ pub(super) async fn holder(api: &Api, token: &str) -> Result<(Claims, Standing),
         let is_same = |mark: &String| api.key.is_mark(mark, &standing.mark());
         if mark.as_ref().is_none_or(is_same) {
             let who = Claims { role: standing.role, ..claims.clone() };
-            judged = Ok((grants::complete(api, who).await?, standing));
+            judged = Ok((grants::principal(api, who).await?, standing));
             break;
         }
         judged = Err(not_logged_in(
@@ -118,10 +119,14 @@ impl From<Lost> for ErrorBody {
 }
 
 /// Whether somebody who is connected may go on, and with which teams.
-pub(super) async fn check(api: &Api, who: &Claims, before: &Standing) -> Result<Claims, Lost> {
-    sign_in::require_running(api, who).await.map_err(Lost::LogIn)?;
-    let renewed = grants::complete(api, Claims { role: before.role, ..who.clone() }).await;
-    let (id, renewed) = (who.agent_id(), renewed.map(|renewed| renewed.in_area(PHONE)));
+pub(super) async fn check(
+    api: &Api,
+    who: &Principal,
+    before: &Standing,
+) -> Result<Principal, Lost> {
+    sign_in::require_running(api, &who.claims).await.map_err(Lost::LogIn)?;
+    let renewed = grants::principal(api, Claims { role: before.role, ..who.claims.clone() }).await;
+    let (id, renewed) = (who.agent_id(), renewed.map(|renewed| renewed.in_area(Area::Phone)));
     let has_other_role = renewed.as_ref().is_ok_and(|renewed| renewed.role != who.role);
     let now = read(&*api.backend, Freshness::Local, move |center| Standing::of(center, &id));
     match now.await {
@@ -137,7 +142,7 @@ pub(super) async fn check(api: &Api, who: &Claims, before: &Standing) -> Result<
 }
 
 /// Whether somebody who was removed, suspended or given another role, is talking. Their phone stays open for the caller's sake.
-pub(super) async fn may_finish_call(api: &Api, who: &Claims, before: &Standing) -> bool {
+pub(super) async fn may_finish_call(api: &Api, who: &Principal, before: &Standing) -> bool {
     let (id, mark) = (who.agent_id(), before.mark());
     let is_suspended = grants::require_active(api, &who.agent).await.is_err();
     let may = read(&*api.backend, Freshness::Local, move |center| {
@@ -145,7 +150,7 @@ pub(super) async fn may_finish_call(api: &Api, who: &Claims, before: &Standing) 
         matches!(state, Some(AgentState::Talking { .. } | AgentState::Held { .. }))
             && Standing::of(center, &id).is_none_or(|now| is_suspended || now.mark() == mark)
     });
-    may.await.unwrap_or_default() && sign_in::require_running(api, who).await.is_ok()
+    may.await.unwrap_or_default() && sign_in::require_running(api, &who.claims).await.is_ok()
 }
 
 fn not_logged_in(why: impl ToString) -> ErrorBody {

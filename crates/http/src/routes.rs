@@ -18,7 +18,6 @@ use tandem_protocol::token::Claims;
 use tandem_protocol::view::{Agent, CallDetail, CallView, QueueView};
 use tandem_protocol::words::{Role, word};
 use tandem_records::query::CdrQuery;
-use tandem_settings::config::staff::PHONE;
 use tandem_settings::config::types::Secret;
 use tokio::time::timeout;
 
@@ -26,15 +25,17 @@ pub use super::authorize::Who;
 use super::backend::{Freshness, Readiness, read};
 use super::cdr_view::CdrView;
 use super::client_address::neighbours;
-use super::commands::{self, require};
+use super::commands;
+use super::endpoint::{Area, Permission};
 use super::errors;
 use super::login::LoginError;
 use super::page::{CallsQuery, CdrsQuery, Page, ReadQuery};
+use super::principal::Principal;
 use super::rights::{Standing, unsure};
 use super::scrape;
 use super::shared::Api;
 use super::sign_in::{Identified, audited};
-use super::subscription::{Wanted, reach};
+use super::subscription::Wanted;
 
 /// How long `/metrics` waits for the state. After it, what was known before is answered.
 const SCRAPE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -137,13 +138,13 @@ impl Standing {
         let expires = api.backend.now().plus_seconds(api.config.token_seconds).0 / 1000;
         let claims = Claims { session, session_ends, ..Claims::new(agent, self.role, expires) };
         // The role in the answer only chooses the desk's pages. Each request looks the rights up again.
-        let claims = crate::grants::complete(api, claims.clone()).await.unwrap_or(claims);
+        let who = crate::grants::principal(api, claims.clone()).await.ok();
         let token = api.key.sign_for(&claims, &self.mark());
         crate::session_list::report(api, request, &claims, &self);
         let login = crate::grants::login_of(api, &claims.agent).await;
-        let (name, role) = (self.name.to_string(), claims.in_area(PHONE).role);
-        let named = |(area, role): (&str, Role)| (area.to_owned(), role);
-        let areas = claims.grant.presets.map(|presets| presets.into_iter().map(named).collect());
+        let name = self.name.to_string();
+        let role = who.as_ref().map_or(self.role, |who| who.in_area(Area::Phone).role);
+        let areas = who.filter(|who| !who.has_preset_role()).map(|who| who.areas());
         LoginAnswer {
             token,
             expires: expires * 1000,
@@ -233,7 +234,7 @@ pub(super) async fn calls(
     let after = query.after.as_deref().map(CallId::parse).transpose()?;
     let (limit, to_call_back) = (query.limit(), query.to_call_back);
     let page = read(&*api.backend, query.freshness(), move |center: &Center| {
-        let reach = Wanted::reach(&who.0, center);
+        let reach = Wanted::within(&who.0);
         let is_behind = |call: &CallId| after.is_none_or(|after| *call > after);
         // Those that are over are kept for a while, for messages that are repeated.
         let behind = center.calls().filter(|call| is_behind(&call.id) && !call.has_ended());
@@ -251,7 +252,7 @@ pub(super) async fn call(
 ) -> Result<HttpResponse, ErrorBody> {
     let id = CallId::parse(&id)?;
     let call = read(&*api.backend, Freshness::Local, move |center: &Center| {
-        let reach = Wanted::reach(&who.0, center);
+        let reach = Wanted::within(&who.0);
         let call = center.call(id).filter(|call| reach.is_none_or(|reach| reach.has_call(call)));
         call.map(|call| CallDetail::of(call, center))
     });
@@ -266,8 +267,8 @@ pub(super) async fn story(
 ) -> Result<HttpResponse, ErrorBody> {
     let id = CallId::parse(&id)?;
     let missing = || errors::call_unknown(id);
-    if let Some(reach) = reach(&api, &who.0).await?
-        && !is_within(&api, reach, id).await?
+    if let Some(reach) = Wanted::within(&who.0)
+        && !is_within(&api, &who.0, reach, id).await?
     {
         return Err(missing());
     }
@@ -275,9 +276,14 @@ pub(super) async fn story(
 }
 
 /// Whether a call that goes on, or has a record, is of what somebody supervises.
-async fn is_within(api: &Api, reach: Wanted, id: CallId) -> Result<bool, ErrorBody> {
+async fn is_within(
+    api: &Api,
+    who: &Principal,
+    reach: Wanted,
+    id: CallId,
+) -> Result<bool, ErrorBody> {
     let (call, limit) = (Some(id), 1);
-    let condition = Some(reach.condition());
+    let condition = who.visible_calls();
     let live = read(&*api.backend, Freshness::Local, move |center: &Center| {
         center.call(id).is_some_and(|call| reach.has_call(call))
     });
@@ -303,7 +309,7 @@ pub(super) async fn agents(
     query: web::Query<ReadQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let agents = read(&*api.backend, query.freshness(), move |center: &Center| {
-        let reach = Wanted::reach(&who.0, center);
+        let reach = Wanted::within(&who.0);
         let seen = |id: &AgentId| reach.as_ref().is_none_or(|reach| reach.has_agent(id));
         let agents = center.agents().filter(|agent| seen(&agent.id));
         agents.map(|agent| Agent::of(agent, center)).collect()
@@ -327,15 +333,10 @@ pub(super) async fn cdrs(
     query: web::Query<CdrsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let mut wanted = query.to_query(&crate::records::dial_plan(&api).await?)?;
-    if who.0.role == Role::Agent {
-        // Agents see their own records only.
-        if wanted.agent.as_ref().is_some_and(|agent| *agent != who.0.agent_id()) {
-            require(&who.0, Role::Supervisor)?;
-        }
-        wanted.only_of(&who.0.agent_id());
-    } else if let Some(reach) = reach(&api, &who.0).await? {
-        wanted.only(reach.condition());
+    if wanted.agent.as_ref().is_some_and(|agent| *agent != who.0.agent_id()) {
+        who.0.require(Permission::ReadCalls)?;
     }
+    wanted.only(who.0.visible_calls());
     let limit = wanted.limit;
     wanted.limit = limit + 1; // One more tells whether there is a next page.
     let rows = api.backend.cdrs(wanted).await?;

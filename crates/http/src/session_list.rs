@@ -13,8 +13,9 @@ use tandem_protocol::words::Role;
 
 use crate::audit;
 use crate::backend::{Freshness, read};
-use crate::endpoint::{Content, Endpoint, delete, get};
+use crate::endpoint::{Area, Content, Endpoint, Permission, delete, get};
 use crate::page::Page;
+use crate::principal::Principal;
 use crate::rights::Standing;
 use crate::routes::Who;
 use crate::sessions::submit_patiently;
@@ -27,23 +28,23 @@ const CLIENT_CHARACTERS_MAX: usize = 256;
 pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/sign-in/me/sessions", "Your sessions", || web::get().to(list))
         .named("listOwnSessions")
-        .of_role(Role::Handler)
+        .for_any_person(Area::System)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<SignInSession>>())),
     delete("/api/v1/sign-in/me/sessions/{session}", "Ends one of your sessions", || {
         web::delete().to(end)
     })
     .named("endOwnSession")
-    .of_role(Role::Handler)
+    .for_any_person(Area::System)
     .gives(Content::Nothing),
     get("/api/v1/sign-in/accounts/{id}/sessions", "A person's sessions", || web::get().to(list))
         .named("listSessions")
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<SignInSession>>())),
     delete("/api/v1/sign-in/accounts/{id}/sessions/{session}", "Ends a person's session", || {
         web::delete().to(end)
     })
     .named("endOneSession")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Nothing),
 ];
 
@@ -85,7 +86,7 @@ pub(crate) fn report(api: &Api, request: &HttpRequest, who: &Claims, standing: &
 async fn sessions(
     api: &Api,
     request: &HttpRequest,
-    who: &Claims,
+    who: &Principal,
 ) -> Result<(AgentId, Vec<SignIn>), ErrorBody> {
     require_version_6(api).await?;
     let agent = AgentId::parse(request.match_info().get("id").unwrap_or(&who.agent))?;
@@ -113,7 +114,7 @@ async fn list(
         began: of.began.0,
         address: of.address,
         client: of.client,
-        is_current: of.session == who.session,
+        is_current: of.session == who.claims.session,
     });
     Ok(HttpResponse::Ok().json(Page { items: items.collect(), next: None }))
 }

@@ -5,11 +5,11 @@ use std::time::Duration;
 use tandem_center::{AgentCommand, AgentId, Command, SessionId};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::error::{SubmitError, Unavailable};
-use tandem_protocol::token::Claims;
 use tokio::time::{Instant, sleep};
 
 use super::backend::{Applied, Freshness, read};
 use super::commands::{command_id, is_passing};
+use super::principal::Principal;
 use super::shared::Api;
 
 /// How long a sign-in is tried again while nobody leads. An election takes a third of a second.
@@ -21,7 +21,7 @@ const RETRY_EVERY: Duration = Duration::from_millis(200);
 /// Takes the session up again, or begins one. Answers whether it is the same.
 pub(super) async fn sign_in(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     session: Option<&str>,
 ) -> Result<(SessionId, bool), ErrorBody> {
     crate::authorize::require_writable(who)?;

@@ -173,7 +173,7 @@ pub(crate) async fn require_unrevoked(api: &Api, who: &Claims) -> Result<(), Err
 pub(crate) async fn is_signed_out(api: &Api, who: &Claims) -> bool {
     let (id, session) = (who.agent_id(), who.session);
     let is_revoked = move |center: &Center| center.is_session_revoked(&id, session);
-    who.grant.key.is_none() && read(&*api.backend, Freshness::Local, is_revoked).await == Ok(true)
+    read(&*api.backend, Freshness::Local, is_revoked).await == Ok(true)
 }
 
 /// Refuses a session that was signed out or has reached its end. At its end, a call in progress may be finished first.

@@ -1,64 +1,23 @@
-//! Custom roles and teams: the role that somebody has in each area, and whom they supervise.
-//!
-//! A request gets the role that its sender has in the area of its route, so handlers know only the four presets.
+//! The people and teams within a scope, and the supervisors in whose name a node works.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use schemars::JsonSchema;
 use serde::Serialize;
+use tandem_center::AgentId;
 use tandem_node::node::Node;
 use tandem_protocol::error::ErrorBody;
+use tandem_protocol::scope::Scope;
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
-pub use tandem_records::condition::Supervised;
+use tandem_settings::config::permissions::Permission;
 use tandem_settings::config::rights::Rights;
-use tandem_settings::config::staff::{PHONE, SYSTEM};
 use tandem_settings::config::{Config, entries};
 
 use crate::backend::{Freshness, read};
-use crate::feature::FeatureList;
+use crate::principal::Principal;
 use crate::shared::Api;
-use crate::subscription::{Wanted, reach};
-
-/// The areas of routes that are not in that of their feature, by the beginning of their path after `/api/v1/`.
-const AREAS: [(&str, &str); 17] = [
-    ("configuration", SYSTEM),
-    ("reports/knowledge", "knowledge"),
-    ("reports/campaigns", "campaigns"),
-    ("reports/", "reports"),
-    ("calls/{id}/story", "calls"),
-    ("calls/{id}/audio-quality", "calls"),
-    ("calls/{id}/sip-trace", SYSTEM),
-    ("cdrs", "calls"),
-    ("recordings", "calls"),
-    ("access", "calls"),
-    ("messages", "calls"),
-    ("calls", PHONE),
-    ("agents", PHONE),
-    ("commands", PHONE),
-    ("totals", PHONE),
-    ("conversations/live", PHONE),
-    ("campaigns/live", PHONE),
-];
-
-/// The area of a feature, which is its name unless it shares another's.
-#[must_use]
-pub fn area_of(feature: &'static str) -> &'static str {
-    match feature {
-        "transcripts" => "calls",
-        "sales" | "follow-up" => "campaigns",
-        "access" | "sign-in" | "webhooks" | "database" => SYSTEM,
-        own => own,
-    }
-}
-
-pub(crate) fn area_of_route(features: FeatureList, path: &str) -> &'static str {
-    let rest = path.trim_start_matches("/api/v1/");
-    let listed = AREAS.iter().find(|(start, _)| rest.starts_with(start)).map(|(_, area)| *area);
-    let mut features = features.0.iter();
-    let owner = features.find(|of| of.routes().iter().copied().flatten().any(|it| it.path == path));
-    listed.or(owner.map(|feature| area_of(feature.name()))).unwrap_or(SYSTEM)
-}
 
 pub(crate) fn preset(role: entries::Role) -> Role {
     match role {
@@ -69,61 +28,17 @@ pub(crate) fn preset(role: entries::Role) -> Role {
     }
 }
 
-/// Whose work somebody may see: everybody's, or that of some queues and people.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Scope(pub Option<Supervised>);
-
-impl Scope {
-    /// Of the sender of a request. Below a supervisor, it is their own work.
-    pub async fn of(api: &Api, who: &Claims) -> Result<Self, ErrorBody> {
-        if who.role < Role::Supervisor {
-            return Ok(Self::own(&who.agent));
-        }
-        Ok(Self(reach(api, who).await?.map(|reach| reach.supervised())))
-    }
-
-    /// One person's work.
-    #[must_use]
-    pub fn own(person: &str) -> Self {
-        Self(Some(Supervised { agents: [person.to_owned()].into(), ..Supervised::default() }))
-    }
-
-    /// Whether it has this person.
-    #[must_use]
-    pub fn has_person(&self, person: &str) -> bool {
-        self.0.as_ref().is_none_or(|only| only.agents.contains(person))
-    }
-
-    /// Whether it has what this person did in this queue.
-    #[must_use]
-    pub fn has(&self, queue: &str, person: &str) -> bool {
-        self.has_person(person) || self.0.as_ref().is_some_and(|only| only.queues.contains(queue))
-    }
-
-    /// The same in SQL, for rows with `queue` and `agent`. Ids have no quotes in them.
-    #[must_use]
-    pub fn sql(&self) -> String {
-        let Some(Supervised { queues, agents }) = &self.0 else { return "1".to_owned() };
-        let [queues, agents] = [queues, agents]
-            .map(|ids| Vec::from_iter(ids.iter().map(|id| format!("'{id}'"))).join(", "));
-        format!("(+queue IN ({queues}) OR +agent IN ({agents}))")
-    }
-}
-
-/// Everybody who is at least a supervisor in an area, with their scope. For work that a node does in somebody's name.
+/// Everybody who has a permission, with their scope. For work that a node does in somebody's name.
 #[must_use]
-pub fn supervisors(node: &Node, area: &str) -> BTreeMap<String, Scope> {
+pub fn scopes_of_holders(node: &Node, permission: Permission) -> BTreeMap<String, Scope> {
     let rights = Rights::of(&node.in_force().config);
-    let people = rights
-        .people
-        .iter()
-        .filter(|(_, rights)| !rights.is_suspended && rights.role >= entries::Role::Supervisor);
-    let scopes = people.filter_map(|(id, rights)| {
-        node.replica.read_local(|machine| {
-            let who = crate::grants::of_person(machine.center(), id, rights)?.in_area(area);
-            let only = Wanted::reach(&who, machine.center()).map(|reach| reach.supervised());
-            (who.role >= Role::Supervisor).then(|| (id.clone(), Scope(only)))
-        })
+    let directory = node.replica.read_local(|machine| Arc::clone(machine.center().directory()));
+    let holders =
+        rights.people.iter().filter(|(_, of)| !of.is_suspended && of.permissions.has(permission));
+    let scopes = holders.filter_map(|(id, rights)| {
+        let role = directory.agents.get(&AgentId::parse(id).ok()?)?.role.into();
+        let who = Principal::new(Claims::new(id.clone(), role, 0), Some(rights), &directory);
+        who.may(permission).then(|| (id.clone(), who.in_area(permission.level().0).scope()))
     });
     scopes.collect()
 }

@@ -8,7 +8,6 @@ use serde::Deserialize;
 use tandem_center::entry::Care;
 use tandem_center::{Center, Command, Index, Reply, directory};
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_protocol::token::Claims;
 use tandem_protocol::words;
 use tandem_store::Reader;
 use tandem_store::Rules;
@@ -18,6 +17,7 @@ use tokio::time::timeout;
 
 use super::backend::{Freshness, read};
 use super::commands::command_id;
+use super::principal::Principal;
 use super::request_ids::{for_feature, request_id_reused};
 use super::sessions::submit_patiently;
 use super::shared::Api;
@@ -58,7 +58,7 @@ pub async fn recorded(api: &Api, index: Index) -> Result<Reader, ErrorBody> {
 /// Proposes an entry until it is known to be in the log, and answers where.
 pub async fn submit<S: Rules>(
     api: &Api,
-    who: Option<&Claims>,
+    who: Option<&Principal>,
     command: Option<String>,
     entry: &S::Command,
 ) -> Result<Index, ErrorBody> {
@@ -68,7 +68,7 @@ pub async fn submit<S: Rules>(
 /// The same, with the request under which the rows remember the entry, if they do.
 async fn propose<S: Rules>(
     api: &Api,
-    who: Option<&Claims>,
+    who: Option<&Principal>,
     command: Option<String>,
     entry: &S::Command,
 ) -> Result<(Index, Option<Request>), ErrorBody> {
@@ -78,13 +78,13 @@ async fn propose<S: Rules>(
     };
     let request = Request::parse(id.as_str());
     let mut entry = tandem_store::entry::<S>(who.map(|who| (who.agent_id(), id)), entry);
-    entry.role_max = who.filter(|who| who.grant.presets.is_some()).map(|who| match who.role {
+    entry.role_max = who.filter(|who| !who.has_preset_role()).map(|who| match who.role {
         words::Role::Administrator => directory::Role::Administrator,
         words::Role::Supervisor => directory::Role::Supervisor,
         words::Role::Agent => directory::Role::Agent,
         words::Role::Handler | words::Role::Service => directory::Role::Handler,
     });
-    entry.api_key = who.and_then(|who| who.grant.key.as_deref()).map(Into::into);
+    entry.api_key = who.and_then(Principal::key_name).map(Into::into);
     let reply = submit_patiently(api, Command::Entry(Box::new(entry))).await?.reply;
     if let Reply::Recorded { index } = reply {
         Ok((index, request))
@@ -96,7 +96,7 @@ async fn propose<S: Rules>(
 /// Makes an entry and learns what came of it. The records of this node have it then.
 pub async fn done<S: Rules + 'static>(
     api: &Api,
-    who: Option<&Claims>,
+    who: Option<&Principal>,
     command: Option<String>,
     entry: &S::Command,
 ) -> Result<S::Output, ErrorBody> {
@@ -121,7 +121,7 @@ pub async fn done<S: Rules + 'static>(
 /// Puts bytes into the rows of all nodes, through the log, so that a command can read them.
 pub async fn stage<'a>(
     api: &Api,
-    who: impl Into<Option<&'a Claims>>,
+    who: impl Into<Option<&'a Principal>>,
     content: impl std::ops::Deref<Target = [u8]> + Send + 'static,
 ) -> Result<StoredFile, ErrorBody> {
     if content.is_empty() {

@@ -6,19 +6,16 @@
 use std::collections::BTreeSet;
 
 use tandem_center::{AgentId, Call, CallId, Center, Happened, QueueId};
-use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::scope::Scope;
 use tandem_protocol::subscription::Subscription;
-use tandem_protocol::token::Claims;
 use tandem_protocol::words::{Role, word};
-use tandem_records::condition::{Condition, Supervised};
 
-use super::backend::{Freshness, read};
-use super::shared::Api;
+use super::principal::Principal;
 
 /// A subscription, resolved; or all that a supervisor may see who supervises only some queues.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Wanted {
+pub(super) struct Wanted {
     /// As it was said: who is in a team may change.
     pub(super) said: Subscription,
     agents: BTreeSet<AgentId>,
@@ -37,10 +34,10 @@ impl Wanted {
     /// It names what `who` may not see, or what is not there.
     pub(super) fn of(
         said: Subscription,
-        who: &Claims,
+        who: &Principal,
         center: &Center,
     ) -> Result<Option<Self>, ErrorBody> {
-        let reach = Self::reach(who, center);
+        let reach = Self::within(who);
         if said == Subscription::default() {
             return Ok(reach);
         }
@@ -83,8 +80,8 @@ impl Wanted {
 
     /// What is left of a subscription under another directory: who or what is not there any more, or not to be seen, is
     /// not told of either. None: everything.
-    pub(super) fn left_of(said: &Subscription, who: &Claims, center: &Center) -> Option<Self> {
-        let (reach, directory) = (Self::reach(who, center), center.directory());
+    pub(super) fn left_of(said: &Subscription, who: &Principal, center: &Center) -> Option<Self> {
+        let (reach, directory) = (Self::within(who), center.directory());
         if *said == Subscription::default() {
             return reach;
         }
@@ -117,40 +114,23 @@ impl Wanted {
     }
 }
 
-/// All that somebody may see, if that is not everything that their role sees.
-pub async fn reach(api: &Api, who: &Claims) -> Result<Option<Wanted>, Unavailable> {
-    let who = who.clone();
-    read(&*api.backend, Freshness::Local, move |center| Wanted::reach(&who, center)).await
-}
-
 fn ids(names: &[String]) -> Result<BTreeSet<QueueId>, ErrorBody> {
     Ok(names.iter().map(|queue| QueueId::parse(queue)).collect::<Result<_, _>>()?)
 }
 
 impl Wanted {
-    /// What a supervisor supervises, if their scope is limited; none: everything that the role sees.
-    pub(super) fn reach(who: &Claims, center: &Center) -> Option<Self> {
-        if who.role != Role::Supervisor {
+    /// All that a supervisor with a limited scope may see; none: everything that the role sees.
+    pub(super) fn within(who: &Principal) -> Option<Self> {
+        let Scope::Only(only) = (who.role == Role::Supervisor).then(|| who.scope())? else {
             return None;
-        }
-        let (own, people) = (who.agent_id(), &center.directory().agents);
-        let config = people.get(&own);
-        if config.is_some_and(|config| config.supervises.is_empty()) && who.grant.members.is_none()
-        {
-            return None;
-        }
-        // Who is not there any more supervises nothing.
-        let supervised = config.into_iter().flat_map(|config| &config.supervises);
-        let queues: BTreeSet<QueueId> = supervised.cloned().collect();
-        let serving =
-            people.iter().filter(|(_, of)| of.queues.iter().any(|of| queues.contains(of)));
-        let members = || who.grant.members.iter().flatten();
-        let agents =
-            serving.map(|(agent, _)| agent).chain(members()).cloned().chain([own]).collect();
-        // A lead sees how the queues of the team are doing, but not other teams' calls in them.
-        let served = members().filter_map(|member| people.get(member)).flat_map(|of| &of.queues);
-        let shown = served.chain(&queues).cloned().collect();
-        Some(Self { agents, queues, shown, ..Self::default() })
+        };
+        let queue = |id: &String| QueueId::parse(id).ok();
+        Some(Self {
+            agents: only.agents.iter().filter_map(|id| AgentId::parse(id).ok()).collect(),
+            queues: only.queues.iter().filter_map(queue).collect(),
+            shown: only.shown_queues().filter_map(queue).collect(),
+            ..Self::default()
+        })
     }
 
     fn covers(&self, other: &Self, center: &Center) -> bool {
@@ -159,40 +139,12 @@ impl Wanted {
             && other.calls.iter().all(|id| center.call(*id).is_some_and(|call| self.has_call(call)))
     }
 
-    /// The records of all that.
-    pub fn condition(&self) -> Condition {
-        Condition::Of(self.supervised())
-    }
-
-    /// Its queues and people.
-    pub fn supervised(&self) -> Supervised {
-        Supervised {
-            queues: self.queues.iter().map(ToString::to_string).collect(),
-            agents: self.agents.iter().map(ToString::to_string).collect(),
-        }
-    }
-
-    /// The queues that are supervised, or served by a team that is.
-    pub fn shown_queues(&self) -> impl Iterator<Item = String> {
-        self.shown.iter().map(ToString::to_string)
-    }
-
-    pub fn has_agent(&self, agent: &AgentId) -> bool {
+    pub(super) fn has_agent(&self, agent: &AgentId) -> bool {
         self.agents.contains(agent)
     }
 
-    pub fn has_queue(&self, queue: &QueueId) -> bool {
+    pub(super) fn has_queue(&self, queue: &QueueId) -> bool {
         self.shown.contains(queue)
-    }
-
-    /// The same, of a queue as records name it.
-    pub fn has_queue_named(&self, name: &str) -> bool {
-        self.shown.iter().any(|queue| queue.as_str() == name)
-    }
-
-    /// The same, of an agent.
-    pub fn has_agent_named(&self, name: &str) -> bool {
-        self.agents.iter().any(|agent| agent.as_str() == name)
     }
 
     pub(super) fn has_call(&self, call: &Call) -> bool {

@@ -8,7 +8,6 @@ use tandem_node::publishing::Judged;
 use tandem_protocol::alarm::Alarm;
 use tandem_protocol::frame::{CommandFrame, ReplyFrame};
 use tandem_protocol::view::{Agent, CallDetail, CallView, QueueView};
-use tandem_protocol::words::Role;
 use tandem_records::audit::report::Report;
 use tandem_records::audit::story::Story;
 use tandem_records::messages::MessageView;
@@ -23,7 +22,7 @@ use super::cdr_view::CdrView;
 use super::configuration::{self, Changes, Edition, PublishedAs, RevisionsQuery, ToPublish};
 use super::cti;
 use super::demo::{self, DemoAt, DemoView, LostNode};
-use super::endpoint::{Authorization, Content, Endpoint, delete, get, post, put};
+use super::endpoint::{Area, Authorization, Content, Endpoint, Permission, delete, get, post, put};
 use super::feature::FeatureList;
 use super::file_store;
 use super::flow_trial::{self, FlowTrial, FlowTrialView};
@@ -132,7 +131,7 @@ const TABLE: &[Endpoint] = &[
     })
     .named("changePassword")
     .tagged("session")
-    .of_role(Role::Handler)
+    .for_any_person(Area::System)
     .takes(|schemas| schemas.subschema_for::<NewPassword>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<LoginAnswer>())),
     get(
@@ -148,7 +147,7 @@ const TABLE: &[Endpoint] = &[
         || web::post().to(demo::begin),
     )
     .named("startDemo")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Json(|schemas| schemas.subschema_for::<DemoAt>())),
     post(
         "/api/v1/demo/lost-node",
@@ -156,24 +155,24 @@ const TABLE: &[Endpoint] = &[
         || web::post().to(demo::lose_node),
     )
     .named("loseDemoNode")
-    .of_role(Role::Agent)
+    .needs(Permission::ListColleagues)
     .gives(Content::Json(|schemas| schemas.subschema_for::<LostNode>())),
     post("/api/v1/commands", "Sends a command, such as dial, hang-up or transfer", || {
         web::post().to(routes::command)
     })
     .named("sendCommand")
-    .of_role(Role::Service)
+    .for_people_and_services()
     .takes(|schemas| schemas.subschema_for::<CommandFrame>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ReplyFrame>())),
     get("/api/v1/status", "The node and its cluster in a few numbers", || {
         web::get().to(routes::status)
     })
     .tagged("monitoring")
-    .of_role(Role::Agent)
+    .needs(Permission::ListColleagues)
     .asks(|schemas| schemas.subschema_for::<ReadQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Status>())),
     get("/api/v1/members", "The nodes of the cluster", || web::get().to(members::members))
-        .of_role(Role::Agent)
+        .needs(Permission::ListColleagues)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<MemberView>>())),
     post(
         "/api/v1/members",
@@ -181,7 +180,7 @@ const TABLE: &[Endpoint] = &[
         || web::post().to(members::add),
     )
     .named("addMember")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .takes(|schemas| schemas.subschema_for::<NewMember>())
     .gives(Content::Nothing),
     post(
@@ -190,7 +189,7 @@ const TABLE: &[Endpoint] = &[
         || web::post().to(members::promote),
     )
     .with_integers(&["node"])
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Nothing),
     delete(
         "/api/v1/members/{node}",
@@ -198,62 +197,62 @@ const TABLE: &[Endpoint] = &[
         || web::delete().to(members::remove),
     )
     .with_integers(&["node"])
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .asks(|schemas| schemas.subschema_for::<RemovalQuery>())
     .gives(Content::Nothing),
     post("/api/v1/file-store/check", "Counts the copies of all files, and makes missing ones", || {
         web::post().to(file_store::check)
     })
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Json(|schemas| schemas.subschema_for::<tandem_files::Report>())),
     post("/api/v1/file-store/accept-loss", "Accepts that lost files are gone for good", || {
         web::post().to(file_store::accept_loss)
     })
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Json(|schemas| schemas.subschema_for::<tandem_files::Report>())),
     get("/api/v1/calls", "Calls in progress, the oldest first", || web::get().to(routes::calls))
-        .of_role(Role::Supervisor)
+        .needs(Permission::SuperviseCalls)
         .asks(|schemas| schemas.subschema_for::<CallsQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CallView>>())),
     get("/api/v1/calls/{id}", "A call with its timeline", || web::get().to(routes::call))
-        .of_role(Role::Supervisor)
+        .needs(Permission::SuperviseCalls)
         .gives(Content::Json(|schemas| schemas.subschema_for::<CallDetail>())),
     get("/api/v1/calls/{id}/story", "What happened to a call, live or ended, and why", || {
         web::get().to(routes::story)
     })
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadCalls)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Story>())),
     get("/api/v1/audit", "Checks calls, database pages and the rows of all nodes", || {
         web::get().to(routes::audit)
     })
     .tagged("monitoring")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Report>())),
     post("/api/v1/records/replace", "Replaces one node's records by those of another", || {
         web::post().to(super::repair::replace)
     })
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .takes(|schemas| schemas.subschema_for::<super::repair::ReplaceRecords>())
     .gives(Content::Nothing),
     get("/api/v1/agents", "Agents and their states", || web::get().to(routes::agents))
-        .of_role(Role::Supervisor)
+        .needs(Permission::SuperviseCalls)
         .asks(|schemas| schemas.subschema_for::<ReadQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Agent>>())),
     get("/api/v1/queues", "The queues", || web::get().to(routes::queues))
-        .of_role(Role::Agent)
+        .needs(Permission::ListColleagues)
         .asks(|schemas| schemas.subschema_for::<ReadQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<QueueView>>())),
     get("/api/v1/cdrs", "Call-detail records, the newest first; agents see their own", || {
         web::get().to(routes::cdrs)
     })
-    .of_role(Role::Agent)
+    .needs(Permission::ReadOwnCalls)
     .asks(|schemas| schemas.subschema_for::<CdrsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CdrView>>())),
     get("/api/v1/messages", "Voicemail messages for your queues, the newest first", || {
         web::get().to(messages::list)
     })
     .named("listVoicemails")
-    .of_role(Role::Agent)
+    .needs(Permission::ReadOwnCalls)
     .asks(|schemas| schemas.subschema_for::<MessagesQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<MessageView>>())),
     get(
@@ -262,7 +261,7 @@ const TABLE: &[Endpoint] = &[
          supervisors those of their queues and agents",
         || web::get().to(recording_list::list),
     )
-    .of_role(Role::Agent)
+    .needs(Permission::ReadOwnCalls)
     .asks(|schemas| schemas.subschema_for::<CdrsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<RecordingItem>>())),
     get(
@@ -271,7 +270,7 @@ const TABLE: &[Endpoint] = &[
          messages of their queues, supervisors those of their queues and agents",
         || web::get().to(recordings::recording),
     )
-    .of_role(Role::Agent)
+    .needs(Permission::ReadOwnCalls)
     .asks(|schemas| schemas.subschema_for::<RecordingQuery>())
     .gives(Content::Download(&["audio/wav", "audio/ogg", "audio/mpeg"])),
     get(
@@ -279,7 +278,7 @@ const TABLE: &[Endpoint] = &[
         "The files of a recording, the nodes that have them, and the gaps between them",
         || web::get().to(recordings::parts),
     )
-    .of_role(Role::Agent)
+    .needs(Permission::ReadOwnCalls)
     .gives(Content::Json(|schemas| schemas.subschema_for::<RecordingView>())),
     delete(
         "/api/v1/recordings/{id}",
@@ -287,7 +286,7 @@ const TABLE: &[Endpoint] = &[
          progress",
         || web::delete().to(recording_list::delete),
     )
-    .of_role(Role::Administrator)
+    .needs(Permission::DeleteRecordings)
     .asks(|schemas| schemas.subschema_for::<Why>())
     .gives(Content::Nothing)
     .acts_on_recording(Action::Delete),
@@ -297,7 +296,7 @@ const TABLE: &[Endpoint] = &[
         || web::post().to(recording_list::hold),
     )
     .named("holdRecording")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadCalls)
     .takes(|schemas| schemas.subschema_for::<Why>())
     .gives(Content::Nothing)
     .acts_on_recording(Action::Hold),
@@ -306,7 +305,7 @@ const TABLE: &[Endpoint] = &[
         "Ends the protection of a recording from deletion",
         || web::delete().to(recording_list::release),
     )
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadCalls)
     .gives(Content::Nothing)
     .acts_on_recording(Action::Release),
     get("/api/v1/access", "Every access to recordings, refused ones included", || {
@@ -314,62 +313,62 @@ const TABLE: &[Endpoint] = &[
     })
     .named("listRecordingAccesses")
     .tagged("recordings")
-    .of_role(Role::Administrator)
+    .needs(Permission::DeleteRecordings)
     .asks(|schemas| schemas.subschema_for::<AccessesQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<AccessView>>())),
     get("/api/v1/alarms", "The active alarms, as this node sees them", || {
         web::get().to(routes::alarms)
     })
     .tagged("monitoring")
-    .of_role(Role::Supervisor)
+    .needs(Permission::WatchSystem)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Alarm>>())),
     post("/api/v1/leader", "Hands the leadership to a node", || web::post().to(routes::transfer))
         .named("transferLeadership")
         .tagged("members")
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .takes(|schemas| schemas.subschema_for::<LeaderRequest>())
         .gives(Content::Nothing),
     get("/api/v1/nodes", "The nodes and their load", || web::get().to(nodes::nodes))
-        .of_role(Role::Agent)
+        .needs(Permission::ListColleagues)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<NodeView>>())),
     get("/api/v1/trunks", "The trunks, their load, and which nodes reach them", || {
         web::get().to(trunks::trunks)
     })
-    .of_role(Role::Supervisor)
+    .needs(Permission::WatchSystem)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<TrunkView>>())),
     post("/api/v1/trunks/{name}/test", "Tests a trunk's name, servers and registration", || {
         web::post().to(trunks::test)
     })
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Json(|schemas| schemas.subschema_for::<tandem_node::trunks::TrunkTest>())),
     get(
         "/api/v1/registrations",
         "The phones that have registered, and those that are refused",
         || web::get().to(registrations::registrations),
     )
-    .of_role(Role::Supervisor)
+    .needs(Permission::WatchSystem)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<RegistrationView>>())),
     get("/api/v1/team", "Colleagues, and whether they are free", || web::get().to(team::team))
         .named("listColleagues")
-        .of_role(Role::Agent)
+        .needs(Permission::ListColleagues)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Colleague>>())),
     get("/api/v1/team/former", "The names of former colleagues and queues", || web::get().to(team::former))
         .named("getFormerNames")
-        .of_role(Role::Agent)
+        .needs(Permission::ListColleagues)
         .gives(Content::Json(|schemas| schemas.subschema_for::<team::FormerNames>())),
     get("/api/v1/numbers", "Internal numbers, and whether somebody is free there", || {
         web::get().to(team::numbers)
     })
-    .of_role(Role::Agent)
+    .needs(Permission::ListColleagues)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<NumberView>>())),
     get("/api/v1/phones", "The shared phones", || web::get().to(phones::phones))
-        .of_role(Role::Agent)
+        .needs(Permission::ListColleagues)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<PhoneView>>())),
     post("/api/v1/route", "Where a call would go, and why; no call is made", || {
         web::post().to(plans::try_route)
     })
     .named("tryRoute")
-    .of_role(Role::Supervisor)
+    .needs(Permission::WatchSystem)
     .takes(|schemas| schemas.subschema_for::<Trial>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<WayView>()))
     .only_reads(),
@@ -379,19 +378,19 @@ const TABLE: &[Endpoint] = &[
         || web::post().to(nodes::drain),
     )
     .with_integers(&["node"])
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .asks(|schemas| schemas.subschema_for::<DrainQuery>())
     .gives(Content::Nothing),
     post("/api/v1/nodes/{node}/resume", "Lets a node that drains take calls again", || {
         web::post().to(nodes::resume)
     })
     .with_integers(&["node"])
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Nothing),
     get("/api/v1/configuration", "The configuration in force, without passwords", || {
         web::get().to(configuration::present)
     })
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Edition>())),
     put(
         "/api/v1/configuration",
@@ -399,7 +398,7 @@ const TABLE: &[Endpoint] = &[
         || web::put().to(configuration::publish),
     )
     .named("publishConfiguration")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .takes(|schemas| schemas.subschema_for::<ToPublish>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<PublishedAs>())),
     post(
@@ -408,21 +407,21 @@ const TABLE: &[Endpoint] = &[
         || web::post().to(configuration::judge),
     )
     .named("editConfigurationDraft")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .takes(|schemas| schemas.subschema_for::<Changes>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Judged>()))
     .only_reads(),
     get("/api/v1/configuration/revisions", "The published revisions, the newest first", || {
         web::get().to(configuration::history)
     })
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .asks(|schemas| schemas.subschema_for::<RevisionsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<RevisionView>>())),
     get("/api/v1/configuration/revisions/{id}", "The texts of a revision", || {
         web::get().to(configuration::revision)
     })
     .with_integers(&["id"])
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .asks(|schemas| schemas.subschema_for::<configuration::RevisionQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<RevisionText>())),
     get("/api/v1/configuration/schema", "The schema of the configuration, in JSON Schema", || {
@@ -433,10 +432,10 @@ const TABLE: &[Endpoint] = &[
     get("/api/v1/prompts", "Recorded prompts that were uploaded for all nodes", || {
         web::get().to(prompts::list)
     })
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<PromptView>>())),
     get("/api/v1/prompts/{id}", "An uploaded prompt", || web::get().to(prompts::file))
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .gives(Content::Download(&["audio/wav"])),
     put(
         "/api/v1/prompts/{id}",
@@ -444,19 +443,19 @@ const TABLE: &[Endpoint] = &[
         || web::put().to(prompts::put),
     )
     .takes_file()
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .asks(|schemas| schemas.subschema_for::<PromptQuery>())
     .gives(Content::Nothing),
     delete("/api/v1/prompts/{id}", "Deletes an uploaded prompt", || {
         web::delete().to(prompts::remove)
     })
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Nothing),
     post("/api/v1/flows/try", "A test of a flow: what a caller would hear", || {
         web::post().to(flow_trial::tried)
     })
     .named("tryFlow")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .takes(|schemas| schemas.subschema_for::<FlowTrial>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<FlowTrialView>())),
     post("/api/v1/flows/try/speech", "Recognises a WAV file of at most 20 seconds and 2 MiB, for a test of a flow", || {
@@ -464,7 +463,7 @@ const TABLE: &[Endpoint] = &[
     })
     .named("tryFlowSpeech")
     .takes_file()
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .asks(|schemas| schemas.subschema_for::<TrialListening>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<TrialSpeech>())),
     post("/api/v1/files", "Uploads a file of 25 MiB at most, to be attached within a day", || {
@@ -472,7 +471,7 @@ const TABLE: &[Endpoint] = &[
     })
     .named("uploadFile")
     .takes_file()
-    .of_role(Role::Handler)
+    .for_any_person(Area::System)
     .gives(Content::Json(|schemas| schemas.subschema_for::<StoredFile>())),
     get("/api/v1/openapi.json", "This description", || web::get().to(openapi::served))
         .named("getOpenApi")

@@ -9,11 +9,10 @@ use tandem_center::Center;
 use tandem_center::version::NEWEST;
 use tandem_node::version_hold::{FINALISE, LIFTED_FOR};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 use tokio::time::{Instant, sleep};
 
 use crate::backend::{Freshness, read};
-use crate::endpoint::{Content, Endpoint, post};
+use crate::endpoint::{Content, Endpoint, Permission, post};
 use crate::sessions::submit_patiently;
 use crate::shared::Api;
 
@@ -25,7 +24,7 @@ pub(crate) const ROUTES: &[Endpoint] =
     })
     .named("finaliseUpgrade")
     .tagged("members")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Json(|schemas| schemas.subschema_for::<UpgradeFinalised>()))];
 
 tandem_protocol::errors! {

@@ -4,9 +4,8 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 
-use super::endpoint::{Content, Endpoint, get};
+use super::endpoint::{Content, Endpoint, Permission, get};
 use super::shared::Api;
 
 pub(super) const ROUTES: &[Endpoint] = &[get(
@@ -15,7 +14,7 @@ pub(super) const ROUTES: &[Endpoint] = &[get(
     || web::get().to(list),
 )
 .named("getConfigurationWarnings")
-.of_role(Role::Administrator)
+.needs(Permission::Administer)
 .gives(Content::Json(|schemas| schemas.subschema_for::<ConfigurationWarnings>()))];
 
 /// Warnings about the configuration in force.

@@ -148,7 +148,8 @@ fn unstated_scopes(config: &Config) -> Option<Advice> {
     let rights = Rights::of(config);
     let has_scopes =
         !config.team.is_empty() || rights.people.keys().any(|id| rights.is_limited(id));
-    let people = Vec::from_iter(rights.without_scope(config)).join(", ");
+    let unstated = config.agent.iter().filter(|of| of.scope.is_none() && config.is_supervisor(of));
+    let people = Vec::from_iter(unstated.map(|person| person.id.as_str())).join(", ");
     (has_scopes && !people.is_empty()).then(|| Advice {
         key: "[[agent]] scope",
         message: format!(

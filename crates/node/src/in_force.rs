@@ -27,6 +27,7 @@ use tandem_sip::wire::Uri;
 
 pub use self::following::file_is_overridden;
 use crate::apart;
+use crate::node::Node;
 use crate::routes::{Dns, Names, Routes, Wanted};
 use crate::services::Services;
 use crate::trunks::{Pace, Trunk};
@@ -96,6 +97,20 @@ impl InForce {
             services: Services::new(&config, metrics)?,
             config,
         })
+    }
+}
+
+impl Node {
+    /// What callers hear while a phone rings.
+    pub(crate) fn ringback(&self) -> Clip {
+        let in_force = self.in_force();
+        let config = &in_force.config;
+        if config.media.ringback.is_some()
+            || config.numbering().country_code == self.config.numbering().country_code
+        {
+            return self.ringback.clone();
+        }
+        in_force.ringback.get_or_init(|| tandem_audio::sounds::country_ringback(config)).clone()
     }
 }
 
@@ -200,7 +215,7 @@ pub(crate) fn hosts(config: &Config, trunks: &[Trunk]) -> Vec<Wanted> {
     let numbers = config.number.iter().flat_map(|number| {
         number.target.iter().chain(number.when.iter().filter_map(|rule| rule.target.as_ref()))
     });
-    let people = config.people();
+    let people = Vec::from_iter(config.people().filter(|agent| agent.device.is_some()));
     let devices = people.iter().filter_map(|agent| agent.device.as_ref());
     let desks = config.phone.iter().filter_map(|phone| phone.device.as_ref());
     let uris = numbers.chain(devices).chain(desks);

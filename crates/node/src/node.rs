@@ -174,6 +174,8 @@ pub struct Node {
     pub(crate) in_force: RwLock<Arc<InForce>>,
     /// Held while a publication is put into force.
     pub(crate) loading: Mutex<()>,
+    /// The revision that was read last, whether or not this node could use it.
+    pub(crate) loaded: tokio::sync::watch::Sender<tandem_center::Index>,
     pub(crate) version_hold: crate::version_hold::VersionHold,
     /// See [`Self::is_alone`].
     pub(crate) alone: AtomicBool,

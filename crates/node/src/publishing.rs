@@ -1,11 +1,14 @@
 //! Turns what administrators edit into a command.
 //!
 //! A whole draft is imported into objects, and a change of single objects starts from them. Both then pass the same `checks`,
-//! get their `passwords` hashed, and become a change set. Secrets never leave: a draft has
+//! get their `passwords` hashed, and become a change set with all that is `derived` from it.
+//! Secrets never leave: a draft has
 //! [`tandem_settings::config::published::UNCHANGED`] in their place.
 
 mod checks;
 mod current;
+mod derived;
+mod legacy;
 mod passwords;
 
 use std::collections::BTreeMap;
@@ -16,14 +19,15 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::directory::{DIRECTORY_BYTES_MAX, DirectoryPatch};
-use tandem_center::objects::{ChangeSet, ObjectKey, Objects, PERSON};
-use tandem_center::publication::{PUBLISHED_BYTES_MAX, Publication, Written};
+use tandem_center::objects::{ChangeSet, Derived, ObjectKey, Objects, PERSON};
+use tandem_center::publication::PUBLISHED_BYTES_MAX;
 use tandem_center::{AgentId, Command, CommandId, Directory, Index};
 use tandem_cluster::driver::PROPOSAL_BYTES_MAX;
 use tandem_protocol::error::ErrorReason;
 use tandem_settings::config::published::{completed, entries, shown};
 use tandem_settings::config::{Config, Problem, objects};
 
+use self::checks::Checked;
 pub use self::current::Current;
 use self::current::changed;
 use self::passwords::Passwords;
@@ -79,45 +83,30 @@ pub struct Judged {
 /// What is ready to be published.
 #[derive(Clone, Debug)]
 pub struct Publishable {
-    /// All objects as they will be; none if the files are to be in force again.
+    /// All objects as they will be.
     pub objects: Objects,
-    /// What follows from them.
+    /// What calls will be routed by.
     pub directory: Directory,
-    /// What it was checked against; none for a return to the files.
-    base: Option<Current>,
+    /// What they describe; none for a return to the files.
+    config: Option<Config>,
+    /// What it was checked against.
+    base: Current,
     suspended: Vec<AgentId>,
+    /// Without the features' rows, which are looked at last.
+    derived: Vec<Derived>,
 }
 
-impl Publishable {
-    /// Its command. Unless that repeats an earlier one, it is refused if `over` is not the revision that it was checked against.
-    #[must_use]
-    pub fn command(self, by: AgentId, command: CommandId, over: Index, note: &str) -> Command {
-        let (Self { objects, directory, base, suspended }, note) = (self, note.into());
-        let over =
-            if base.as_ref().is_none_or(|base| base.revision == over) { over } else { Index::MAX };
-        let Some(base) = base.filter(|base| base.format_version >= 6) else {
-            let text = Written(objects::text(&objects).into());
-            return Command::Publish(Box::new(Publication {
-                agent: by,
-                command,
-                over,
-                text,
-                note,
-                directory,
-            }));
-        };
-        let directory = DirectoryPatch::between(&base.directory, base.directory_hash, &directory);
-        let objects = changed(&base.stored, &objects);
-        Command::ChangeObjects(Box::new(ChangeSet {
-            by,
-            command,
-            over,
-            note,
-            objects,
-            suspended,
-            directory,
-        }))
-    }
+/// Who publishes, and why.
+#[derive(Clone, Debug)]
+pub struct Author {
+    /// An administrator, or a program whose name has a colon.
+    pub by: AgentId,
+    /// The client's id of the command.
+    pub command: CommandId,
+    /// The revision that they have edited.
+    pub over: Index,
+    /// Their reason.
+    pub note: Arc<str>,
 }
 
 /// A node at which people edit. Its methods block, mostly for milliseconds.
@@ -158,8 +147,8 @@ impl Publisher {
     /// Everything that is wrong with it.
     pub fn prepare(&self, draft: &Draft) -> Result<Publishable, Vec<Fault>> {
         let current = self.current();
-        let (objects, config) = self.import(&current, draft)?;
-        self.finish(current, objects, config)
+        let checked = self.import(&current, draft)?;
+        self.finish(current, checked)
     }
 
     /// Makes edited objects ready.
@@ -169,7 +158,7 @@ impl Publisher {
     pub fn prepare_objects(
         &self,
         current: Current,
-        mut objects: Objects,
+        objects: Objects,
     ) -> Result<Publishable, Vec<Fault>> {
         let config = current.config_with(&objects).map_err(|problems| {
             of_text(
@@ -177,14 +166,45 @@ impl Publisher {
             )
         });
         let config = self.check_flows(&current, config, &objects::flows(&objects))?;
-        self.check(&current, &mut objects, &config)?;
-        self.finish(current, objects, config)
+        let checked = self.check(&current, objects, config)?;
+        self.finish(current, checked)
     }
 
     /// What the files of this node say, for when they are to be in force again.
     pub fn of_files(&self) -> Publishable {
-        let directory = self.node.own_files().directory;
-        Publishable { objects: Objects::new(), directory, base: None, suspended: Vec::new() }
+        let (base, mut directory) = (self.current(), self.node.own_files().directory);
+        self.node.keep_shared_parts(&mut directory, &base.directory);
+        let (objects, (suspended, derived)) = (Objects::clone(&base.stored), Default::default());
+        Publishable { objects, directory, config: None, base, suspended, derived }
+    }
+
+    /// The command that publishes it. Unless that repeats an earlier one, it is refused if the author has edited another
+    /// revision than the one that it was checked against.
+    pub async fn command(&self, ready: Publishable, mut author: Author) -> Command {
+        if ready.base.revision != author.over {
+            author.over = Index::MAX;
+        }
+        if ready.base.format_version < 6 {
+            return legacy::command(ready, author);
+        }
+        let Publishable { objects, directory, config, base, suspended, mut derived } = ready;
+        let Author { by, command, over, note } = author;
+        let patch = DirectoryPatch::between(&base.directory, base.directory_hash, &directory);
+        let (objects, uses_files) = (changed(&base.stored, &objects), config.is_none());
+        if let Some(config) = config {
+            derived.extend(derived::of_rows(&self.node, config, directory).await);
+        }
+        Command::ChangeObjects(Box::new(ChangeSet {
+            by,
+            command,
+            over,
+            note,
+            objects,
+            suspended,
+            directory: patch,
+            derived,
+            uses_files,
+        }))
     }
 
     /// What flows may name now.
@@ -199,7 +219,7 @@ impl Publisher {
         (has_people || self.node.config.agent.is_empty()) && self.node.files_differ().is_empty()
     }
 
-    fn import(&self, current: &Current, draft: &Draft) -> Result<(Objects, Config), Vec<Fault>> {
+    fn import(&self, current: &Current, draft: &Draft) -> Result<Checked, Vec<Fault>> {
         checks::fits(draft.text.len())?;
         // With the archive, so that an old revision finds the secrets of what was removed since.
         let text = completed(&draft.text, &objects::text_of(&current.objects, |_, _| true));
@@ -209,20 +229,13 @@ impl Publisher {
             .and_then(|text| self.node.config.with_published(text));
         let config = self.check_flows(current, config.map_err(of_text), &draft.flows)?;
         checks::revives_nobody(current, &config)?;
-        let mut objects =
-            objects::imported(&current.objects, &text.map_err(of_text)?, &draft.flows);
-        self.check(current, &mut objects, &config)?;
-        Ok((objects, config))
+        let objects = objects::imported(&current.objects, &text.map_err(of_text)?, &draft.flows);
+        self.check(current, objects, config)
     }
 
-    fn finish(
-        &self,
-        current: Current,
-        mut objects: Objects,
-        mut config: Config,
-    ) -> Result<Publishable, Vec<Fault>> {
-        Passwords::new(&self.node, &current).hash_all(&mut objects, &mut config)?;
-        let mut directory = config.directory(flow_texts(&objects));
+    fn finish(&self, current: Current, mut checked: Checked) -> Result<Publishable, Vec<Fault>> {
+        Passwords::new(&self.node, &current).hash_all(&mut checked)?;
+        let Checked { objects, config, mut directory } = checked;
         self.node.keep_shared_parts(&mut directory, &current.directory);
         if let Some(numbering) = &config.centre.numbering {
             directory.numbering = Some(Arc::new(numbering.rule()));
@@ -234,7 +247,15 @@ impl Publisher {
                     .ok()
                     .filter(|_| current.stored.get(&key) != objects.get(&key))
             });
-        Ok(Publishable { suspended: suspended.collect(), objects, directory, base: Some(current) })
+        let (suspended, derived) = (suspended.collect(), derived::of_center(&self.node, &config));
+        Ok(Publishable {
+            objects,
+            directory,
+            config: Some(config),
+            base: current,
+            suspended,
+            derived,
+        })
     }
 }
 

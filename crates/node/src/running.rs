@@ -112,6 +112,7 @@ impl Running {
             speech,
             web: Arc::new(IvrHttp::new().context("no HTTP client for flows")?),
             loading: Default::default(),
+            loaded: Default::default(),
             version_hold: crate::version_hold::VersionHold::of(&config),
             in_force: RwLock::new(Arc::new(InForce::of_files(&config, &directory, &metrics)?)),
             metrics,

@@ -13,7 +13,6 @@ use tandem_center::{CallId, Center, Command, CommandId, Happened, Millis, QueueI
 
 use super::client_command::{ClientCommand, Left, OfCall};
 use super::error::{ErrorBody, ErrorCode};
-use super::token::Claims;
 use super::view::ScreenPop;
 
 /// What a caller hears: exactly one of `text`, `spell` and `file`.
@@ -188,12 +187,12 @@ impl InstructionResult {
 
 /// The command that a wish of a program stands for.
 pub fn command(
-    who: &Claims,
+    service: ServiceId,
     wish: &ClientCommand,
     command: CommandId,
 ) -> Result<Command, ErrorBody> {
     let (call, instruction) = instruction(wish)?;
-    let (service, call) = (who.service_id(), CallId::parse(call)?);
+    let call = CallId::parse(call)?;
     Ok(Command::Instruct(Box::new(Instruct { service, call, instruction, command })))
 }
 

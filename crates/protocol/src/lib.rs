@@ -15,6 +15,7 @@ pub mod happened;
 pub mod instructions;
 pub mod metrics;
 mod rejections;
+pub mod scope;
 pub mod subscription;
 pub mod token;
 pub mod view;

@@ -5,7 +5,6 @@
 //! its own algorithm. A token says who somebody is until it expires; what they may is looked up each
 //! time, and whether their password is still the one that they logged in with (see `rights`).
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::Path;
@@ -17,7 +16,7 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use rand::Rng as _;
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;
-use tandem_center::{AgentId, Millis, ServiceId};
+use tandem_center::{AgentId, Millis};
 use thiserror::Error;
 
 use super::words::Role;
@@ -67,22 +66,6 @@ pub struct Claims {
     /// The id of the session, which renewed tokens keep. Tokens of version 5 have none, and count as one session.
     #[serde(rename = "sid", default)]
     pub session: u64,
-    /// What the configuration adds to the role. It is looked up for each request, and is not in the token.
-    #[serde(skip)]
-    pub grant: Grant,
-}
-
-/// A person's custom role and teams.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Grant {
-    /// Of a custom role: its preset in each area. In the others it is a handler.
-    pub presets: Option<BTreeMap<&'static str, Role>>,
-    /// Of somebody whose scope is limited: the members of the teams that they lead, who may be none.
-    pub members: Option<BTreeSet<AgentId>>,
-    /// The name of the API key that acts for the person. `presets` then has what its scopes leave.
-    pub key: Option<String>,
-    /// Whether that key may only read.
-    pub is_read_only: bool,
 }
 
 /// What a token says.
@@ -205,32 +188,16 @@ impl TokenKey {
 }
 
 impl Claims {
-    /// With a preset role, and no teams.
+    /// Of a session without an id or an end.
     #[must_use]
     pub fn new(agent: String, role: Role, expires: u64) -> Self {
-        Self { agent, role, expires, session_ends: None, session: 0, grant: Grant::default() }
-    }
-
-    /// The same person with the role that they have in an area of the product.
-    #[must_use]
-    pub fn in_area(&self, area: &str) -> Self {
-        let custom = self.grant.presets.as_ref().map(|presets| presets.get(area).copied());
-        Self {
-            role: custom.map_or(self.role, |role| role.unwrap_or(Role::Handler)),
-            ..self.clone()
-        }
+        Self { agent, role, expires, session_ends: None, session: 0 }
     }
 
     /// The name as an id. [`TokenKey::verify`] has checked it.
     #[must_use]
     pub fn agent_id(&self) -> AgentId {
         AgentId::parse(&self.agent).expect("verified claims hold a valid name")
-    }
-
-    /// The same of a program.
-    #[must_use]
-    pub fn service_id(&self) -> ServiceId {
-        ServiceId::parse(&self.agent).expect("verified claims hold a valid name")
     }
 }
 

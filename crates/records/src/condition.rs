@@ -4,15 +4,15 @@
 //! that no question from outside costs more than reading the records once.
 
 use std::collections::BTreeMap;
-use std::collections::BTreeSet;
 
 use rusqlite::types::Value;
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use tandem_center::Cdr;
 use tandem_center::directory::DialPlan;
 use tandem_center::numbering::digits;
 use tandem_center::record::{Segment, SegmentKind};
+use tandem_protocol::scope::Supervised;
 use tandem_protocol::words::{CallDirection, Outcome};
 
 use super::schema::direction_name;
@@ -83,15 +83,6 @@ pub struct Annotations<'a> {
     pub disposition: Option<&'a str>,
     /// The caller's scores by question.
     pub scores: Option<&'a BTreeMap<String, u8>>,
-}
-
-/// What somebody supervises.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Supervised {
-    /// Calls that were in one of these queues at some time.
-    pub queues: BTreeSet<String>,
-    /// Calls in which one of these agents talked, or that one of them dialled.
-    pub agents: BTreeSet<String>,
 }
 
 /// Why a question is not asked.
@@ -207,7 +198,7 @@ impl Condition {
             Self::Transferred(is) => (cdr.transfers > 0) == *is,
             Self::ScoreAtMost(most) => any_score(&|score| score <= *most),
             Self::ScoreAtLeast(least) => any_score(&|score| score >= *least),
-            Self::Of(Supervised { queues, agents }) => {
+            Self::Of(Supervised { queues, agents, .. }) => {
                 cdr.agent.as_ref().is_some_and(|agent| agents.contains(agent.as_str()))
                     || any_segment(&|segment| match &segment.kind {
                         SegmentKind::Queue(queue) => queues.contains(queue.as_str()),

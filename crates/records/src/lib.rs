@@ -31,6 +31,7 @@ pub mod grain;
 pub mod headings;
 pub mod messages;
 pub mod numbers;
+pub mod people;
 pub mod prompts;
 pub mod query;
 pub mod recordings;

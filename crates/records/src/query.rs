@@ -48,13 +48,9 @@ pub struct CdrRow {
 }
 
 impl CdrQuery {
-    /// Only records of this agent's calls are asked for.
-    pub fn only_of(&mut self, agent: &AgentId) {
-        self.only(Condition::Agent(agent.to_string()));
-    }
-
-    /// Only records of which this holds, too, are asked for.
-    pub fn only(&mut self, of: Condition) {
+    /// Only records of which this holds, too, are asked for. Without a condition, nothing changes.
+    pub fn only(&mut self, of: impl Into<Option<Condition>>) {
+        let Some(of) = of.into() else { return };
         let all = [Some(of), self.condition.take()].into_iter().flatten().collect();
         self.condition = Some(Condition::All(all));
     }

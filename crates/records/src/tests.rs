@@ -15,9 +15,10 @@ use tandem_center::{
 };
 use tandem_cluster::records::Records;
 use tandem_protocol::error::Unavailable;
+use tandem_protocol::scope::Supervised;
 use tandem_store::Reader;
 
-use super::condition::{Annotations, CONDITIONS_MAX, Condition, Supervised, TooMuch};
+use super::condition::{Annotations, CONDITIONS_MAX, Condition, TooMuch};
 use super::grain::Grain;
 use super::messages::{MessageQuery, messages, queue_of};
 use super::numbers::{NumbersOf, numbers};
@@ -327,6 +328,7 @@ fn a_condition_means_the_same_in_memory_and_in_the_tables() {
         Condition::Of(Supervised {
             queues: [text("rest")].into(),
             agents: [text("ben"), text("'")].into(),
+            ..Supervised::default()
         }),
     ];
     let mut all: Vec<Condition> = one.to_vec();

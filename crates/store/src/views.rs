@@ -10,6 +10,7 @@ use tandem_center::directory::DialPlan;
 use tandem_center::numbering::is_number;
 use tandem_center::task::Medium;
 use tandem_protocol::dial_failure::DialFailure;
+use tandem_protocol::scope::Scope;
 use tandem_protocol::words::{Role, word};
 
 use crate::DataSubject;
@@ -21,14 +22,14 @@ const PREVIEW_CHARACTERS_MAX: usize = 200;
 /// The user who asks, and their rights.
 #[derive(Clone, Debug)]
 pub struct Requester {
-    /// Their login name.
+    /// Their id.
     pub user: String,
     /// Their role.
     pub role: Role,
     /// The queues that they serve or supervise; `None` means all.
     pub queues: Option<BTreeSet<String>>,
-    /// The queues and the agents of a supervisor who does not supervise everything.
-    pub supervised: Option<(BTreeSet<String>, BTreeSet<String>)>,
+    /// Whose work they may see.
+    pub scope: Scope,
     /// The time, in Unix milliseconds.
     pub now: i64,
 }

@@ -30,7 +30,7 @@ pub(super) struct Checked {
 }
 
 impl Center {
-    pub(super) fn configure(
+    pub(crate) fn configure(
         &mut self,
         turn: &mut Turn,
         directory: Directory,
@@ -99,15 +99,10 @@ impl Center {
 
     /// The flows that are not here yet, parsed. All are checked against the new queues.
     fn parse_flows(&self, directory: &Directory) -> Result<BTreeMap<FlowKey, FlowEntry>, Rejected> {
-        let names = |of: &mut dyn Iterator<Item = String>| Some(of.collect());
-        let around = Surroundings {
-            queues: names(&mut directory.queues.keys().map(ToString::to_string)),
-            calendars: names(&mut directory.calendars.keys().map(ToString::to_string)),
-            services: names(&mut directory.services.keys().map(ToString::to_string)),
-            called: Some(directory.called_flows()),
-            ..Surroundings::default()
-        };
-        let mut parsed = BTreeMap::new();
+        let (around, mut parsed) = (surroundings(directory), BTreeMap::new());
+        if directory.flows == self.directory.flows && around == surroundings(&self.directory) {
+            return Ok(parsed);
+        }
         for (name, text) in &directory.flows {
             let flow = Flow::parse_in(name, text, &around)
                 .map_err(|errors| Rejected::Flow { flow: name.clone(), errors })?;
@@ -284,5 +279,17 @@ impl Center {
                 self.set_agent(turn, id, AgentState::LoggedOut { since, reason });
             }
         }
+    }
+}
+
+/// What the flows of a directory may name.
+fn surroundings(directory: &Directory) -> Surroundings {
+    let names = |of: &mut dyn Iterator<Item = String>| Some(of.collect());
+    Surroundings {
+        queues: names(&mut directory.queues.keys().map(ToString::to_string)),
+        calendars: names(&mut directory.calendars.keys().map(ToString::to_string)),
+        services: names(&mut directory.services.keys().map(ToString::to_string)),
+        called: Some(directory.called_flows()),
+        ..Surroundings::default()
     }
 }

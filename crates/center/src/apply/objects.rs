@@ -1,4 +1,4 @@
-//! Applies a change set: the objects and the directory change together, or not at all.
+//! Applies a change set: the objects, the directory and all that follows from them change together, or not at all.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use super::at_most;
 use crate::agent::reasons;
 use crate::event::{Happened, SessionEnd};
 use crate::objects::{ChangeSet, OBJECTS_BYTES_MAX, Object, Objects, ObjectsChanged, PERSON};
-use crate::publication::{NOTE_BYTES_MAX, Written};
+use crate::publication::{NOTE_BYTES_MAX, Revision, Written};
 use crate::turn::Turn;
 use crate::{AgentId, Cause, Center, Record, Rejected, Reply};
 
@@ -19,20 +19,37 @@ impl Center {
         turn: &mut Turn,
         change: ChangeSet,
     ) -> Result<Reply, Rejected> {
-        let ChangeSet { by, over, note, mut objects, suspended, directory: patch, .. } = change;
+        let ChangeSet {
+            by,
+            over,
+            note,
+            mut objects,
+            suspended,
+            directory: patch,
+            derived,
+            uses_files,
+            ..
+        } = change;
         self.check_publisher(&by, over)?;
         if patch.base != self.directory_hash {
             return Err(Rejected::PublishedMeanwhile { revision: over });
         }
         at_most("note", note.len(), NOTE_BYTES_MAX)?;
         at_most("configuration with its archive", self.bytes_with(&objects), OBJECTS_BYTES_MAX)?;
-        let keeps_rest = patch.rest.is_none() && self.published.has_objects_in_force();
+        let keeps_rest =
+            patch.rest.is_none() && self.published.has_objects_in_force() && !uses_files;
         let numbering = patch.numbering.clone();
         let checked = self.check_directory(patch.applied_to(&self.directory))?;
 
         objects.values_mut().for_each(|object| object.version = turn.index);
         Arc::make_mut(&mut self.published.objects).extend(objects.clone());
-        (self.published.revision, self.published.text) = (turn.index, Written::default());
+        self.published.revision = if uses_files { 0 } else { turn.index };
+        self.published.text = Written::default();
+        let people = only_people(&objects).filter(|_| keeps_rest);
+        if people.is_some() {
+            turn.queues_before =
+                self.queues.values().map(|of| (of.id.clone(), of.figures())).collect();
+        }
         turn.outcome.touched.objects.extend(objects.keys().cloned());
         turn.outcome.touched.directory = !keeps_rest || objects.is_empty();
         if let Some(checked) = checked {
@@ -44,7 +61,11 @@ impl Center {
         for person in suspended {
             self.suspend(turn, person);
         }
-        match only_people(&objects).filter(|_| keeps_rest) {
+        for derived in derived {
+            // Only a part above its size limit is refused. The job leader then proposes it again, and reports the refusal.
+            let _too_large = self.dispatch(turn, derived.into());
+        }
+        match people {
             Some(people) => {
                 for agent in people {
                     turn.tell(&agent.clone(), Happened::PersonChanged { agent });
@@ -52,8 +73,13 @@ impl Center {
             }
             None => turn.announce(Happened::Reconfigured { hash: self.directory_hash }),
         }
-        let changed = ObjectsChanged { at: turn.at, by, note, objects };
-        turn.outcome.records.push(Record::ObjectsChanged(Box::new(changed)));
+        let at = turn.at;
+        turn.outcome.records.push(if uses_files {
+            let (text, flows) = (Written::default(), self.directory.flows.clone());
+            Record::Published(Box::new(Revision { at, by, note, text, flows }))
+        } else {
+            Record::ObjectsChanged(Box::new(ObjectsChanged { at, by, note, objects }))
+        });
         Ok(Reply::Recorded { index: turn.index })
     }
 

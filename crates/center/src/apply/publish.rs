@@ -1,10 +1,8 @@
-//! Somebody publishes a configuration: it holds if it was made of the one that does.
+//! Who may change the configuration, and the directories that a leader derives from the one in force.
 
-use super::at_most;
 use crate::directory::Role;
-use crate::publication::{NOTE_BYTES_MAX, Publication, Revision, published_bytes_max};
 use crate::turn::Turn;
-use crate::{AgentId, Center, Directory, Index, Record, Rejected, Reply};
+use crate::{AgentId, Center, Directory, Index, Rejected, Reply};
 
 impl Center {
     /// A leader proposes what the files of its node say.
@@ -30,26 +28,7 @@ impl Center {
         }
     }
 
-    pub(super) fn publish(
-        &mut self,
-        turn: &mut Turn,
-        publication: Publication,
-    ) -> Result<Reply, Rejected> {
-        let Publication { agent, over, text, note, directory, .. } = publication;
-        self.check_publisher(&agent, over)?;
-        at_most("configuration", text.0.len(), published_bytes_max(self.version()))?;
-        at_most("note", note.len(), NOTE_BYTES_MAX)?;
-        let (flows, written) = (directory.flows.clone(), text.clone());
-        self.configure(turn, directory)?;
-        self.published.revision = if text.0.is_empty() { 0 } else { turn.index };
-        self.published.text = text;
-        turn.outcome.touched.directory = true;
-        let revision = Revision { at: turn.at, by: agent, note, text: written, flows };
-        turn.outcome.records.push(Record::Published(Box::new(revision)));
-        Ok(Reply::Recorded { index: turn.index })
-    }
-
-    pub(super) fn check_publisher(&self, by: &AgentId, over: Index) -> Result<(), Rejected> {
+    pub(crate) fn check_publisher(&self, by: &AgentId, over: Index) -> Result<(), Rejected> {
         // No person has a colon in their id. The node has authorised such a publisher, as at a first sign-in.
         if self.version() < 5 || !by.as_str().contains(':') {
             self.check_administrator(by)?;

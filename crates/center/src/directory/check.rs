@@ -1,6 +1,7 @@
 //! Checks a directory as a whole: every name leads somewhere, every number is within bounds.
 
 use std::collections::BTreeSet;
+use std::fmt;
 use std::sync::Arc;
 
 use super::{
@@ -179,21 +180,10 @@ impl Directory {
         for id in self.queues.keys() {
             self.check_queue(id)?;
         }
-        for (id, agent) in &self.agents {
-            at_most(&format!("the queue list of {id}"), agent.queues.len(), QUEUES_PER_AGENT_MAX)?;
-            at_most(
-                &format!("the list of what {id} supervises"),
-                agent.supervises.len(),
-                QUEUES_PER_AGENT_MAX,
-            )?;
-            for queue in agent.queues.iter().chain(&agent.supervises) {
-                self.check_has_queue(|| format!("agent {id}"), queue)?;
-            }
-            check_skills(&format!("agent {id}"), &agent.skills)?;
-        }
+        self.check_people()?;
         at_most("the list of classes", self.classes.len(), CLASSES_MAX)?;
         for class in &self.classes {
-            check_skills(&format!("class {}", class.name), &class.skills)?;
+            check_skills(format_args!("class {}", class.name), &class.skills)?;
         }
         for (name, trunk) in &self.trunks {
             check_seconds(|| format!("ring_seconds of trunk {name}"), trunk.ring_seconds, 0)?;
@@ -223,6 +213,26 @@ impl Directory {
         self.check_retention()?;
         let grace = self.session_grace_seconds;
         check_seconds(|| "session_grace_seconds".to_owned(), grace, 0)
+    }
+
+    fn check_people(&self) -> Result<(), DirectoryError> {
+        for (id, agent) in &self.agents {
+            at_most(
+                format_args!("the queue list of {id}"),
+                agent.queues.len(),
+                QUEUES_PER_AGENT_MAX,
+            )?;
+            at_most(
+                format_args!("the list of what {id} supervises"),
+                agent.supervises.len(),
+                QUEUES_PER_AGENT_MAX,
+            )?;
+            for queue in agent.queues.iter().chain(&agent.supervises) {
+                self.check_has_queue(|| format!("agent {id}"), queue)?;
+            }
+            check_skills(format_args!("agent {id}"), &agent.skills)?;
+        }
+        Ok(())
     }
 
     fn check_retention(&self) -> Result<(), DirectoryError> {
@@ -313,7 +323,7 @@ impl Directory {
             }
             amount(|| format!("the weight of {agent} in queue {id}"), member.weight, WEIGHT_MAX)?;
         }
-        at_most(&format!("the list of rings of queue {id}"), rings.len(), RINGS_MAX)?;
+        at_most(format_args!("the list of rings of queue {id}"), rings.len(), RINGS_MAX)?;
         let mut earliest = 0;
         for (number, ring) in rings.iter().enumerate() {
             let seconds = ring.after_seconds;
@@ -322,7 +332,7 @@ impl Directory {
                 return Err(DirectoryError::RingOrder { queue: id.clone(), ring: number, seconds });
             }
             earliest = seconds + 1;
-            check_skills(&format!("ring {number} of queue {id}"), &ring.skills)?;
+            check_skills(format_args!("ring {number} of queue {id}"), &ring.skills)?;
             let guests = format!("the list of queues of ring {number} of queue {id}");
             at_most(&guests, ring.queues.len(), GUESTS_MAX)?;
             for guest in &ring.queues {
@@ -348,9 +358,9 @@ impl Directory {
                 let (calendar, zone) = (name.clone(), calendar.zone.clone());
                 return Err(DirectoryError::NoSuchZone { calendar, zone });
             }
-            at_most(&format!("the days of calendar {name}"), calendar.days.len(), DAYS_MAX)?;
+            at_most(format_args!("the days of calendar {name}"), calendar.days.len(), DAYS_MAX)?;
             for hours in calendar.week.iter().chain(calendar.days.values()) {
-                at_most(&format!("a day of calendar {name}"), hours.len(), HOURS_OF_DAY_MAX)?;
+                at_most(format_args!("a day of calendar {name}"), hours.len(), HOURS_OF_DAY_MAX)?;
                 for Hours { from, to } in hours {
                     if *from >= DAY_MINUTES || to <= from || to - from > DAY_MINUTES {
                         let (calendar, from, to) = (name.clone(), *from, *to);
@@ -360,7 +370,7 @@ impl Directory {
             }
         }
         for (zone, clocks) in &self.zones {
-            at_most(&format!("the changes of zone {zone}"), clocks.changes.len(), CHANGES_MAX)?;
+            at_most(format_args!("the changes of zone {zone}"), clocks.changes.len(), CHANGES_MAX)?;
             if !clocks.changes.is_sorted_by(|(a, _), (b, _)| a < b) {
                 return Err(DirectoryError::ZoneOrder { zone: zone.clone() });
             }
@@ -371,7 +381,7 @@ impl Directory {
     fn check_plans(&self) -> Result<(), DirectoryError> {
         for (number, plan) in &self.plans {
             let from = || format!("the plan of number {number}");
-            at_most(&from(), plan.rules.len(), RULES_MAX)?;
+            at_most(from(), plan.rules.len(), RULES_MAX)?;
             for calendar in plan.rules.iter().flat_map(|rule| rule.open.iter().chain(&rule.closed))
             {
                 self.check_has_calendar(from, calendar)?;
@@ -451,8 +461,8 @@ fn check_names<'a>(
     Ok(())
 }
 
-fn check_skills(of: &str, skills: &Skills) -> Result<(), DirectoryError> {
-    at_most(&format!("the list of skills of {of}"), skills.len(), SKILLS_MAX)?;
+fn check_skills(of: fmt::Arguments<'_>, skills: &Skills) -> Result<(), DirectoryError> {
+    at_most(format_args!("the list of skills of {of}"), skills.len(), SKILLS_MAX)?;
     check_names("skill", skills.keys())?;
     for (skill, level) in skills {
         let what = || format!("the level of {skill} of {of}");
@@ -482,9 +492,9 @@ fn check_seconds(what: impl Fn() -> String, seconds: u32, min: u32) -> Result<()
     Err(DirectoryError::Seconds { what: what(), seconds, min })
 }
 
-fn at_most(what: &str, size: usize, max: usize) -> Result<(), DirectoryError> {
+fn at_most(what: impl fmt::Display, size: usize, max: usize) -> Result<(), DirectoryError> {
     if size <= max {
         return Ok(());
     }
-    Err(DirectoryError::TooMany { what: what.to_owned(), size, max })
+    Err(DirectoryError::TooMany { what: what.to_string(), size, max })
 }

@@ -11,7 +11,7 @@ use super::{entries_3, whole};
 use crate::command::{AgentCommand, Arrived, Command, Seen, WantedState};
 use crate::directory::Role;
 use crate::flow::IvrResult;
-use crate::publication::Publication;
+use crate::legacy::publication::TextPublication;
 use crate::recordings::Use;
 use crate::service::Instruct;
 use crate::version::Reads;
@@ -165,6 +165,6 @@ table! {
         4 Arrived(Box<Arrived>)
         60 Recordings(Box<Use>)
         61 Instruct(Box<Instruct>)
-        64 Publish(Box<Publication>)
+        64 Publish(Box<TextPublication>)
     }
 }

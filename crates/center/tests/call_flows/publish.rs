@@ -1,8 +1,8 @@
 //! Administrators publish configurations, while nodes propose what their files say.
 
 use tandem_center::directory::{AnswersOn, Role};
-use tandem_center::publication::{Publication, Written};
-use tandem_center::{Center, Command, Directory, Index, Record, Rejected, Reply};
+use tandem_center::publication::Written;
+use tandem_center::{Center, Command, Directory, Index, Record, Rejected, Reply, TextPublication};
 
 use crate::script::{Script, agent, directory, person};
 
@@ -27,7 +27,7 @@ fn publishes(
     directory: Directory,
 ) -> Result<Reply, Rejected> {
     let command = script.next_command();
-    script.tries(Command::Publish(Box::new(Publication {
+    script.tries(Command::Publish(Box::new(TextPublication {
         agent: agent(who),
         command,
         over,

@@ -215,6 +215,6 @@ mod tests {
             NAMES.map(|name| Config::load(&folder.path().join(format!("{name}.toml"))).unwrap());
         assert_eq!(alpha.sip.udp, beta.sip.udp);
         assert_ne!(alpha.shared.name, beta.shared.name);
-        assert_eq!(alpha.people().len(), CLERKS * AGENTS + 1);
+        assert_eq!(alpha.people().count(), CLERKS * AGENTS + 1);
     }
 }

@@ -5,7 +5,7 @@ use rusqlite::Connection;
 use tandem_center::entry::Entry;
 use tandem_center::{AgentId, Center};
 use tandem_http::credentials::ApiKey;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_http::shared::Api;
 use tandem_node::features::{Configured, Service};
@@ -20,6 +20,10 @@ use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Tra
 use crate::{Access, KeyCommand, key_routes, keys, log_routes};
 
 impl Feature for Access {
+    fn area(&self) -> Area {
+        Area::System
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[key_routes::ROUTES, log_routes::ROUTES]
     }

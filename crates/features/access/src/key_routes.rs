@@ -15,8 +15,7 @@ use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
-use tandem_settings::config::staff::Permission;
+use tandem_settings::config::permissions::Permission;
 
 use crate::Access;
 use crate::keys::{self, ApiKeyView, DAY_MS, KeyCommand};
@@ -31,18 +30,18 @@ const SECRET_CHARACTERS: usize = 40;
 pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/api-keys", "The API keys, without their secrets", || web::get().to(list))
         .named("listApiKeys")
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<ApiKeyView>>())),
     post("/api/v1/api-keys", "Creates an API key, and shows its secret once", || {
         web::post().to(create)
     })
     .named("createApiKey")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .takes(|schemas| schemas.subschema_for::<NewApiKey>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<CreatedApiKey>())),
     delete("/api/v1/api-keys/{number}", "Revokes an API key", || web::delete().to(revoke))
         .named("revokeApiKey")
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .with_integers(&["number"])
         .gives(Content::Nothing),
 ];

@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use tandem_center::entry::Care;
-use tandem_settings::config::staff::Permission;
+use tandem_settings::config::permissions::Permission;
 use tandem_store::{Failure, Rules, Transaction, all, json, of_json};
 
 use crate::Access;

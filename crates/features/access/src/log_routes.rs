@@ -4,12 +4,11 @@ use std::time::{Duration, Instant};
 
 use actix_web::{HttpResponse, web};
 use jiff::Timestamp;
-use tandem_http::endpoint::{Content, Endpoint, get};
+use tandem_http::endpoint::{Content, Endpoint, Permission, get};
 use tandem_http::page::{Page, rows};
 use tandem_http::records::{FileFormat, reader};
 use tandem_http::shared::Api;
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_protocol::words::Role;
 use tandem_store::QUERY_TIME_MAX;
 use tandem_store::sheets::csv;
 
@@ -24,12 +23,12 @@ const HEADINGS: [&str; 10] =
 pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/audit-log", "Who did what, and what was refused", || web::get().to(list))
         .named("listAuditLog")
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .asks(|schemas| schemas.subschema_for::<AuditLogQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<AuditEntry>>())),
     get("/api/v1/audit-log/export", "The audit log as a CSV file", || web::get().to(export))
         .named("exportAuditLog")
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .asks(|schemas| schemas.subschema_for::<AuditLogQuery>())
         .gives(Content::Download(&["text/csv"])),
 ];

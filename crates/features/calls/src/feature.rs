@@ -2,7 +2,7 @@
 
 use rusqlite::Connection;
 use tandem_center::Center;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_node::diagnostics::audio_quality::AudioQuality;
 use tandem_node::features::Service;
@@ -97,6 +97,10 @@ impl Data for Calls {
 impl Service for Calls {}
 
 impl Feature for Calls {
+    fn area(&self) -> Area {
+        Area::Calls
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[http::ROUTES, tandem_http::diagnostics::ROUTES]
     }

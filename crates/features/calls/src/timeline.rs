@@ -5,7 +5,7 @@ use tandem_center::CallId;
 use tandem_http::cdr_view::CdrView;
 use tandem_protocol::words::{Role, word};
 use tandem_records::cdrs;
-use tandem_records::condition::{Annotations, Condition, Supervised};
+use tandem_records::condition::{Annotations, Condition};
 use tandem_records::query::{CdrQuery, CdrRow};
 use tandem_store::views::{Requester, TimelineItem, TimelineQuery, preview};
 use tandem_store::{DataSubject, PersonalData, all, json};
@@ -24,8 +24,7 @@ pub(crate) fn readable(requester: &Requester) -> Option<Condition> {
     if requester.role < Role::Supervisor {
         return Some(Condition::Agent(requester.user.clone()));
     }
-    let (queues, agents) = requester.supervised.clone()?;
-    Some(Condition::Of(Supervised { queues, agents }))
+    requester.scope.limits().cloned().map(Condition::Of)
 }
 
 /// Every agent sees a caller's calls and notes, as when the phone rings. Recordings are named only to those who may open the call.

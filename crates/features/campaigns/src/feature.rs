@@ -4,7 +4,7 @@ use std::any::Any;
 
 use rusqlite::Connection;
 use tandem_center::Center;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_node::alarms::Condition;
 use tandem_node::features::Service;
@@ -121,6 +121,10 @@ impl Service for Campaigns {
 }
 
 impl Feature for Campaigns {
+    fn area(&self) -> Area {
+        Area::Campaigns
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         // Planning comes last: its `{campaign}` would take the fixed paths of the others.
         &[

@@ -16,7 +16,7 @@ pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Resu
     let sql = "SELECT number, settings ->> 'name', state, settings ->> 'queue' FROM campaign ORDER BY number DESC";
     let campaigns: Vec<(i64, String, String, Option<String>)> =
         all(db, sql, [], |row| row.try_into())?;
-    let queues = query.requester.supervised.as_ref().map(|(queues, _)| queues);
+    let queues = query.requester.scope.limits().map(|only| &only.queues);
     let theirs: Vec<_> = campaigns
         .into_iter()
         .filter(|(_, _, _, queue)| {

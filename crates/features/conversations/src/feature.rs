@@ -8,9 +8,10 @@ use tandem_center::AgentId;
 use tandem_center::Center;
 use tandem_center::entry::Entry;
 use tandem_center::flow::Operation;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_http::feature::Visitor;
+use tandem_http::principal::Principal;
 use tandem_http::shared::Api;
 use tandem_node::alarms::Condition;
 use tandem_node::fax::FaxCall;
@@ -22,7 +23,6 @@ use tandem_node::node::Node;
 use tandem_node::workers::{Place, Worker};
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
 use tandem_settings::config::Config;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, OutboundDelivery};
@@ -202,6 +202,10 @@ impl Service for Conversations {
 }
 
 impl Feature for Conversations {
+    fn area(&self) -> Area {
+        Area::Conversations
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[
             http::ROUTES,
@@ -217,7 +221,7 @@ impl Feature for Conversations {
     fn can_read_file<'a>(
         &self,
         api: &'a Api,
-        who: &'a Claims,
+        who: &'a Principal,
         number: i64,
         hash: &'a str,
     ) -> LocalBoxFuture<'a, Result<bool, ErrorBody>> {

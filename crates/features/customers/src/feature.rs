@@ -5,7 +5,7 @@ use std::sync::Arc;
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
 use tandem_center::Center;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_http::shared::Api;
 use tandem_node::features::Later;
@@ -116,6 +116,10 @@ impl Service for Customers {
 }
 
 impl Feature for Customers {
+    fn area(&self) -> Area {
+        Area::Customers
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[http::ROUTES, http::views::ROUTES, http::customer_data::ROUTES]
     }

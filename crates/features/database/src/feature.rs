@@ -5,7 +5,7 @@ use std::any::Any;
 use rusqlite::Connection;
 use tandem_center::Center;
 use tandem_http::DatabaseQuery;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_node::alarms::Condition;
 use tandem_node::features::{Later, Service, Step, StepResult};
@@ -19,6 +19,10 @@ use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Tra
 use crate::{Databases, http, step};
 
 impl Feature for Databases {
+    fn area(&self) -> Area {
+        Area::System
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[http::ROUTES]
     }

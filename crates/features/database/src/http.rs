@@ -5,12 +5,11 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_center::flow::{QUERY_MS, query_problem};
 use tandem_http::body::json;
-use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::endpoint::{Content, Endpoint, Permission, get, post};
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::{DatabaseQuery, audit};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::words::Role;
 
 use crate::Row;
 use crate::step::State;
@@ -21,13 +20,13 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/flows/databases", "The ids of the databases that flows can read", || {
         web::get().to(list)
     })
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<String>>())),
     post("/api/v1/flows/try/query", "Runs a query as the step `database` would", || {
         web::post().to(tried)
     })
     .named("tryFlowQuery")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .takes(|schemas| schemas.subschema_for::<DatabaseQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<DatabaseAnswer>())),
 ];

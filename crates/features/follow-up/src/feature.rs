@@ -2,7 +2,7 @@
 
 use rusqlite::Connection;
 use tandem_center::Center;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_node::features::Service;
 use tandem_node::workers::{Place, Worker};
@@ -114,6 +114,10 @@ impl Service for FollowUp {
 }
 
 impl Feature for FollowUp {
+    fn area(&self) -> Area {
+        Area::Campaigns
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[http::ROUTES]
     }

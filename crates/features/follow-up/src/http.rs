@@ -11,14 +11,14 @@ use tandem_conversations::conversation::{InboxChannel, InboxTemplate};
 use tandem_conversations::setup::of_inbox;
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::endpoint::{Content, Endpoint, delete, get, post, put};
+use tandem_http::endpoint::{Content, Endpoint, Permission, delete, get, post, put};
 use tandem_http::jobs::require_version_5;
+use tandem_http::principal::Principal;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
+use tandem_protocol::scope::Scope;
 
 use crate::command::{FollowUp, FollowUpCommand};
 use crate::context::Context;
@@ -43,7 +43,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("listCampaignSources")
     .with_integers(&["campaign"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .gives(Content::Json(|schemas| schemas.subschema_for::<ListSources>())),
     post(
         "/api/v1/campaigns/{campaign}/sources",
@@ -52,7 +52,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("addCampaignSource")
     .with_integers(&["campaign"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .takes(|schemas| schemas.subschema_for::<NewListSource>())
     .gives(SOURCE),
@@ -63,7 +63,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("previewCampaignSource")
     .with_integers(&["campaign"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .takes(|schemas| schemas.subschema_for::<NewListSource>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<SourcePreview>())),
     put(
@@ -73,7 +73,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("changeCampaignSource")
     .with_integers(&["campaign", "list"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .takes(|schemas| schemas.subschema_for::<ListSourceChange>())
     .gives(SOURCE),
     get(NOTICE_PATH, "The message for people who were not reached, and how many got it", || {
@@ -81,14 +81,14 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     })
     .named("getUnreachedNotice")
     .with_integers(&["campaign"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .gives(NOTICE),
     put(NOTICE_PATH, "Sets the message for people who are not reached from now on", || {
         web::put().to(put_notice)
     })
     .named("setUnreachedNotice")
     .with_integers(&["campaign"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .takes(|schemas| schemas.subschema_for::<UnreachedNotice>())
     .gives(NOTICE),
     delete(NOTICE_PATH, "Stops writing to people who are not reached", || {
@@ -96,13 +96,13 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     })
     .named("deleteUnreachedNotice")
     .with_integers(&["campaign"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .gives(NOTICE),
     get("/api/v1/follow-up/choices", "What sources and notices can name", || {
         web::get().to(choices)
     })
     .named("getFollowUpChoices")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .gives(Content::Json(|schemas| schemas.subschema_for::<FollowUpChoices>())),
     get(
         "/api/v1/follow-up/databases/{database}/tables",
@@ -110,7 +110,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(tables),
     )
     .named("listDatabaseTables")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .gives(Content::Json(|schemas| schemas.subschema_for::<DatabaseTables>())),
 ];
 
@@ -193,9 +193,9 @@ fn context(api: &Api) -> Context {
 }
 
 /// The queues that somebody supervises, and whether there may be others.
-async fn queues(api: &Api, who: &Claims) -> Result<(BTreeSet<String>, bool), ErrorBody> {
-    if let Some(reach) = tandem_http::subscription::reach(api, who).await? {
-        return Ok((reach.shown_queues().collect(), true));
+async fn queues(api: &Api, who: &Principal) -> Result<(BTreeSet<String>, bool), ErrorBody> {
+    if let Scope::Only(only) = who.scope() {
+        return Ok((only.shown_queues().cloned().collect(), true));
     }
     let queues = read(&*api.backend, Freshness::Local, move |center| {
         (center.directory().queues.keys().map(ToString::to_string).collect(), false)
@@ -206,7 +206,7 @@ async fn queues(api: &Api, who: &Claims) -> Result<(BTreeSet<String>, bool), Err
 /// Checks a new source, and tries it out.
 async fn checked(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     campaign: &Campaign,
     new: NewListSource,
 ) -> Result<ListSource, ErrorBody> {
@@ -228,7 +228,7 @@ async fn checked(
 
 async fn execute(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     id: Option<String>,
     command: FollowUpCommand,
 ) -> Result<i64, ErrorBody> {

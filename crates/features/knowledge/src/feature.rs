@@ -3,12 +3,12 @@
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
 use tandem_center::Center;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
+use tandem_http::principal::Principal;
 use tandem_http::shared::Api;
 use tandem_node::features::Service;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
@@ -100,6 +100,10 @@ impl Data for Knowledge {
 impl Service for Knowledge {}
 
 impl Feature for Knowledge {
+    fn area(&self) -> Area {
+        Area::Knowledge
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[http::ROUTES]
     }
@@ -107,7 +111,7 @@ impl Feature for Knowledge {
     fn can_read_file<'a>(
         &self,
         api: &'a Api,
-        who: &'a Claims,
+        who: &'a Principal,
         number: i64,
         hash: &'a str,
     ) -> LocalBoxFuture<'a, Result<bool, ErrorBody>> {

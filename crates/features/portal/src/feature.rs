@@ -5,7 +5,7 @@ use actix_web::web::{self, Payload, ServiceConfig};
 use actix_web::{HttpRequest, HttpResponse};
 use rusqlite::Connection;
 use tandem_center::Center;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_node::features::Service;
 use tandem_protocol::error::ErrorBody;
@@ -19,6 +19,10 @@ use crate::visit::{Answer, Visit};
 use crate::{Portal, articles, contact, order};
 
 impl Feature for Portal {
+    fn area(&self) -> Area {
+        Area::Knowledge
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[]
     }

@@ -2,7 +2,7 @@
 
 use rusqlite::Connection;
 use tandem_center::Center;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_node::features::Service;
 use tandem_node::workers::{Place, Worker};
@@ -100,6 +100,10 @@ impl Service for Quality {
 }
 
 impl Feature for Quality {
+    fn area(&self) -> Area {
+        Area::Quality
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[http::setup::ROUTES, http::reviews::ROUTES]
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use rusqlite::{Connection, Row, params, params_from_iter};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::staff::Scope;
+use tandem_protocol::scope::Scope;
 use tandem_protocol::words::word;
 use tandem_store::events::Audience;
 use tandem_store::sql::Conditions;

@@ -2,7 +2,6 @@
 
 use rusqlite::Connection;
 use serde_json::json;
-use tandem_http::staff::{Scope, Supervised};
 use tandem_protocol::words::{Role, word};
 use tandem_store::views::{
     Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, preview,
@@ -16,12 +15,10 @@ const SEARCHED_MAX: i64 = 20_000;
 
 impl Viewer {
     fn of(requester: &Requester) -> Self {
-        let scope =
-            requester.supervised.clone().map(|(queues, agents)| Supervised { queues, agents });
         Self {
             person: requester.user.clone(),
             is_supervisor: requester.role >= Role::Supervisor,
-            scope: Scope(scope),
+            scope: requester.scope.clone(),
         }
     }
 }

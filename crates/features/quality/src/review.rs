@@ -3,7 +3,7 @@
 use rusqlite::{Connection, params, params_from_iter};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::staff::Scope;
+use tandem_protocol::scope::Scope;
 use tandem_protocol::words::word;
 use tandem_store::events::Audience;
 use tandem_store::sql::Conditions;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
-use tandem_http::staff::Scope;
+use tandem_protocol::scope::Scope;
 use tandem_protocol::words::word;
 use tandem_store::{Failure, Transaction};
 

@@ -3,7 +3,7 @@
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::Serialize;
-use tandem_http::staff::Scope;
+use tandem_protocol::scope::Scope;
 use tandem_store::{all, json};
 
 use crate::checks::{Examined, Prepared, Verdict};

@@ -8,11 +8,13 @@ use std::sync::{Arc, Weak};
 
 use rusqlite::Connection;
 use tandem_center::{CallId, Center};
-use tandem_http::staff::{Scope, supervisors};
+use tandem_http::endpoint::Permission;
+use tandem_http::staff::scopes_of_holders;
 use tandem_node::node::Node;
 use tandem_node::workers::when_due;
+use tandem_protocol::scope::Scope;
 use tandem_settings::clock::unix_ms;
-use tandem_store::{Rules as _, all};
+use tandem_store::all;
 
 use crate::checks::{Examined, Prepared, Verdict};
 use crate::command::QualityCommand;
@@ -36,7 +38,8 @@ pub(crate) async fn quick(node: Weak<Node>) {
         node,
         |db| next(db, false),
         |node: Arc<Node>| async move {
-            let (people, now) = (supervisors(&node, Quality::NAME), unix_ms().cast_signed());
+            let (people, now) =
+                (scopes_of_holders(&node, Permission::ReviewQuality), unix_ms().cast_signed());
             let due = node.ask(move |db| pending(db, false, now, BATCH_MAX)).await?;
             let live = node.replica.read_local(|machine| live_calls(machine.center(), &due));
             let done =
@@ -96,7 +99,8 @@ pub(crate) fn pending(
 }
 
 async fn inspect_slowly(node: Arc<Node>) -> anyhow::Result<bool> {
-    let (people, now) = (supervisors(&node, Quality::NAME), unix_ms().cast_signed());
+    let (people, now) =
+        (scopes_of_holders(&node, Permission::ReviewQuality), unix_ms().cast_signed());
     let found = node.ask(move |db| {
         let Some(blank) = pending(db, true, now, 1)?.pop() else { return Ok(None) };
         Ok(Some((

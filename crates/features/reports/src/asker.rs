@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use jiff::tz::TimeZone;
-use tandem_http::staff::{Scope, Staff};
+use tandem_http::staff::Staff;
+use tandem_protocol::scope::Scope;
 use tandem_settings::config::Config;
 
 /// Who asks, and where and when.
@@ -37,7 +38,7 @@ impl Asker {
     pub(crate) fn supervising(mut self, person: &str, config: &Config) -> Self {
         let fields = config.order_type.iter().flat_map(|of| &of.field);
         self.choices = fields.flat_map(|field| field.values.clone()).collect();
-        let Some(only) = &mut self.scope.0 else { return self };
+        let Scope::Only(only) = &mut self.scope else { return self };
         let led = config
             .team
             .iter()

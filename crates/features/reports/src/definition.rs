@@ -118,7 +118,7 @@ impl Sql {
     }
 
     fn scope(&mut self, asker: &Asker) -> String {
-        if asker.scope.0.is_none() {
+        if asker.scope.limits().is_none() {
             return asker.scope.sql();
         }
         let supervised = format!(

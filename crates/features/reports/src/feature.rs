@@ -3,11 +3,12 @@
 use rusqlite::Connection;
 use tandem_center::Center;
 use tandem_center::entry::Entry;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
-use tandem_http::staff::{Scope, Staff};
+use tandem_http::staff::Staff;
 use tandem_node::features::{Configured, Service};
 use tandem_node::workers::{Place, Worker};
+use tandem_protocol::scope::Scope;
 use tandem_protocol::words::Role;
 use tandem_settings::config::Config;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
@@ -127,7 +128,7 @@ impl Data for Reports {
 
 impl Service for Reports {
     fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {
-        let staff = Staff::of(of.directory, Some(of.config), &Scope::default());
+        let staff = Staff::of(of.directory, Some(of.config), &Scope::Everybody);
         let command = TeamChanges::of(db, staff, of.seen)?.map(ReportCommand::SetTeams);
         Ok(command.map(|command| tandem_store::entry::<Self>(None, &command)))
     }
@@ -149,6 +150,10 @@ impl Service for Reports {
 }
 
 impl Feature for Reports {
+    fn area(&self) -> Area {
+        Area::Reports
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[http::ROUTES]
     }

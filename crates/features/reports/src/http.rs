@@ -7,15 +7,16 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::endpoint::{Content, Endpoint, delete, get, post, put};
+use tandem_http::endpoint::{Area, Content, Endpoint, Permission, delete, get, post, put};
 use tandem_http::jobs::require_version_5;
 use tandem_http::page::{Page, rows};
+use tandem_http::principal::Principal;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
-use tandem_http::staff::{Scope, Staff};
+use tandem_http::staff::Staff;
 use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_protocol::token::Claims;
+use tandem_protocol::scope::Scope;
 use tandem_protocol::words::Role;
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::all;
@@ -40,7 +41,7 @@ const ID: Content = Content::Json(|schemas| schemas.subschema_for::<SavedReportI
 pub(crate) const ROUTES: &[Endpoint] = &[
     post("/api/v1/reports/run", "Computes a report over all channels", || web::post().to(run))
         .named("runReport")
-        .of_role(Role::Supervisor)
+        .needs(Permission::ReadReports)
         .takes(|schemas| schemas.subschema_for::<ReportRequest>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<ReportResult>()))
         .only_reads(),
@@ -50,7 +51,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::post().to(contacts),
     )
     .named("listReportContacts")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadReports)
     .asks(|schemas| schemas.subschema_for::<ReportContactsQuery>())
     .takes(|schemas| schemas.subschema_for::<ReportRequest>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<ReportContact>>()))
@@ -58,7 +59,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/reports/choices", "The names of the values of dimensions", || {
         web::get().to(choices)
     })
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadReports)
     .asks(|schemas| schemas.subschema_for::<ReportChoicesQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ReportChoices>())),
     get(
@@ -67,25 +68,25 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(list),
     )
     .named("listSavedReports")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadReports)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<StoredReport>>())),
     post("/api/v1/reports/saved", "Saves a new report", || web::post().to(create))
         .named("createSavedReport")
-        .of_role(Role::Supervisor)
+        .needs(Permission::ReadReports)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<SavedReport>())
         .gives(ID),
     put("/api/v1/reports/saved/{report}", "Changes a saved report", || web::put().to(change))
         .named("changeSavedReport")
         .with_integers(&["report"])
-        .of_role(Role::Supervisor)
+        .needs(Permission::ReadReports)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<SavedReport>())
         .gives(ID),
     delete("/api/v1/reports/saved/{report}", "Deletes a saved report", || web::delete().to(remove))
         .named("deleteSavedReport")
         .with_integers(&["report"])
-        .of_role(Role::Supervisor)
+        .needs(Permission::ReadReports)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .gives(ID),
     post("/api/v1/reports/saved/{report}/mail", "Mails a saved report now", || {
@@ -93,7 +94,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     })
     .named("mailSavedReport")
     .with_integers(&["report"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadReports)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .gives(ID),
     get(
@@ -102,14 +103,14 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(appraise),
     )
     .named("getAppraisal")
-    .of_role(Role::Handler)
+    .for_any_person(Area::Reports)
     .asks(|schemas| schemas.subschema_for::<AppraisalQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Appraisal>())),
     put("/api/v1/reports/appraisal", "Changes the weights of the appraisal", || {
         web::put().to(set_formula)
     })
     .named("setAppraisalFormula")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadReports)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .takes(|schemas| schemas.subschema_for::<AppraisalFormula>())
     .gives(ID),
@@ -117,7 +118,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         web::get().to(rising)
     })
     .named("getTrends")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadReports)
     .asks(|schemas| schemas.subschema_for::<TrendsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Trends>())),
 ];
@@ -188,8 +189,8 @@ struct TrendsQuery {
     hours: Option<i64>,
 }
 
-async fn asker(api: &Api, who: &Claims, zone: Option<&str>) -> Result<Asker, ErrorBody> {
-    let (scope, staff) = (Scope::of(api, who).await?, Staff::within(api, &Scope::default()).await?);
+async fn asker(api: &Api, who: &Principal, zone: Option<&str>) -> Result<Asker, ErrorBody> {
+    let (scope, staff) = (who.scope(), Staff::within(api, &Scope::Everybody).await?);
     let asker = Asker::new(scope, staff, api.time_zone(zone)?, api.backend.now().0.cast_signed());
     Ok(match api.backend.running().filter(|_| who.role >= Role::Supervisor) {
         Some(node) => asker.supervising(&who.agent, &node.in_force().config),
@@ -199,7 +200,7 @@ async fn asker(api: &Api, who: &Claims, zone: Option<&str>) -> Result<Asker, Err
 
 async fn command(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     edit: EditQuery,
     command: ReportCommand,
 ) -> Result<HttpResponse, ErrorBody> {
@@ -260,7 +261,7 @@ async fn choices(
     query: web::Query<ReportChoicesQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (staff, in_force) = (
-        Staff::within(&api, &Scope::default()).await?,
+        Staff::within(&api, &Scope::Everybody).await?,
         api.backend.running().map(|node| node.in_force()),
     );
     let is_chinese = query.language.as_deref() == Some("zh");
@@ -284,7 +285,7 @@ async fn list(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorB
 
 async fn save(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     id: Option<i64>,
     edit: EditQuery,
     payload: web::Payload,
@@ -383,11 +384,8 @@ async fn rising(
     Who(who): Who,
     query: web::Query<TrendsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (hours, scope, now) = (
-        query.hours.unwrap_or(24),
-        Scope::of(&api, &who).await?,
-        api.backend.now().0.cast_signed(),
-    );
+    let (hours, scope, now) =
+        (query.hours.unwrap_or(24), who.scope(), api.backend.now().0.cast_signed());
     ensure((1..=TREND_HOURS_MAX).contains(&hours), || {
         errors::trend_hours_invalid(TREND_HOURS_MAX)
     })?;

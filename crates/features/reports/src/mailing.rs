@@ -5,13 +5,14 @@ use std::time::Duration;
 
 use rusqlite::Connection;
 use tandem_conversations::conversation::MessageFile;
+use tandem_http::endpoint::Permission;
 use tandem_http::records::{beside, not_written, read_zone};
-use tandem_http::staff::{Scope, Staff, supervisors};
+use tandem_http::staff::{Staff, scopes_of_holders};
 use tandem_node::node::Node;
 use tandem_node::workers::when_due;
 use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_protocol::scope::Scope;
 use tandem_settings::clock::unix_ms;
-use tandem_store::Rules as _;
 
 use crate::asker::Asker;
 use crate::command::ReportCommand;
@@ -58,12 +59,12 @@ pub(crate) async fn write(
     at: i64,
 ) -> Result<ReportMail, ErrorBody> {
     let schedule = saved.schedule.clone().ok_or_else(errors::report_not_scheduled)?;
-    let scope = supervisors(node, Reports::NAME)
+    let scope = scopes_of_holders(node, Permission::ReadReports)
         .remove(&owner)
         .ok_or_else(|| errors::report_owner_gone(&owner))?;
     let (in_force, zone) = (node.in_force(), read_zone(Some(&schedule.zone))?);
     let period = saved.period.at(at, &zone).ok_or_else(errors::report_period_invalid)?;
-    let staff = Staff::of(&in_force.directory, Some(&in_force.config), &Scope::default());
+    let staff = Staff::of(&in_force.directory, Some(&in_force.config), &Scope::Everybody);
     let asker = Asker::new(scope, staff, zone, unix_ms().cast_signed());
     let (asker, folder) = (asker.supervising(&owner, &in_force.config), beside(&node.records));
     let written = node.records.ask_within(REPORT_TIMEOUT, move |db| {

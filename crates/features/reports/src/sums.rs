@@ -92,13 +92,13 @@ pub(crate) fn groups(
     report: &ReportDefinition,
     parts: &[(i64, i64)],
 ) -> rusqlite::Result<Option<Groups>> {
-    let used = || report.used().chain(asker.scope.0.as_ref().map(|_| "agent"));
+    let used = || report.used().chain(asker.scope.limits().map(|_| "agent"));
     let detail = DETAILS.iter().position(|has| used().all(|name| has.contains(&name)));
     let spans = spans(db, detail.map(|detail| detail as i64))?;
     let detail = detail.unwrap_or_default();
     let agents = if detail == 0 { json(&[""]) } else { json(&agents(db, asker, report, parts)?) };
     let (mut sql, columns) = (Sql::of(report, asker), Columns::of(&report.measures));
-    if detail > 0 && asker.scope.0.is_some() {
+    if detail > 0 && asker.scope.limits().is_some() {
         // It rules out most contacts at the edges more cheaply than the scope does.
         let list = sql.bind(agents.clone());
         sql.condition

@@ -10,11 +10,13 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::erasure::ERASED;
-use tandem_http::staff::{Scope, supervisors};
+use tandem_http::endpoint::Permission;
+use tandem_http::staff::scopes_of_holders;
 use tandem_node::node::Node;
+use tandem_protocol::scope::Scope;
 use tandem_settings::clock::unix_ms;
 use tandem_store::events::Audience;
-use tandem_store::{Rules as _, Transaction, all, json, of_json};
+use tandem_store::{Transaction, all, json, of_json};
 use tandem_work_orders::hot_words;
 
 use crate::command::ReportCommand;
@@ -209,7 +211,7 @@ const ALERT_KEPT_MS: i64 = 30 * DAY_MS;
 /// The rows cannot be read.
 pub fn of(db: &Connection, scope: &Scope, hours: i64, now: i64) -> rusqlite::Result<Trends> {
     let text = "SELECT at_ms, body FROM trend_alert WHERE ?1 AND at_ms > ?2 ORDER BY number DESC LIMIT 100";
-    let alerts = all(db, text, (scope.0.is_none(), now - ALERT_KEPT_MS), |row| {
+    let alerts = all(db, text, (scope.limits().is_none(), now - ALERT_KEPT_MS), |row| {
         Ok((row.get(0)?, of_json(row, 1)?))
     })?;
     Ok(Trends { alerts, ..rising(db, scope, (hours, now), RISING)? })
@@ -224,7 +226,7 @@ fn is_known(db: &Connection, trend: &Trend, now: i64) -> rusqlite::Result<bool> 
 pub(crate) fn surges(db: &Connection, now: i64) -> rusqlite::Result<Vec<Trend>> {
     let mut new = Vec::new();
     for trend in
-        rising(db, &Scope::default(), (1, now), SURGING)?.rising.into_iter().take(ALERTS_MAX)
+        rising(db, &Scope::Everybody, (1, now), SURGING)?.rising.into_iter().take(ALERTS_MAX)
     {
         new.extend((!is_known(db, &trend, now)?).then_some(trend));
     }
@@ -260,9 +262,9 @@ pub(crate) async fn watch(node: Weak<Node>) {
         let look = async {
             let trends = node.ask(|db| surges(db, unix_ms().cast_signed())).await?;
             if !trends.is_empty() {
-                let people = supervisors(&node, Reports::NAME).into_iter();
+                let people = scopes_of_holders(&node, Permission::ReadReports).into_iter();
                 let asked = people
-                    .filter(|(_, scope)| scope.0.is_none())
+                    .filter(|(_, scope)| scope.limits().is_none())
                     .map(|(person, _)| person)
                     .collect();
                 node.execute::<Reports>(&ReportCommand::Alert { trends, asked }).await?;

@@ -3,7 +3,7 @@
 use rusqlite::Connection;
 use tandem_center::Center;
 use tandem_center::flow::Operation;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_node::features::{Later, Service, Step, StepResult};
 use tandem_node::node::Node;
@@ -102,6 +102,10 @@ impl Service for Sales {
 }
 
 impl Feature for Sales {
+    fn area(&self) -> Area {
+        Area::Campaigns
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[http::ROUTES]
     }

@@ -8,14 +8,14 @@ use tandem_customers::command::{Channel, Edit, Reading};
 use tandem_customers::rows::Customers;
 use tandem_customers::validation::contact;
 use tandem_http::body::json;
-use tandem_http::endpoint::{Content, Endpoint, delete, get, post, put};
+use tandem_http::endpoint::{Area, Content, Endpoint, Permission, delete, get, post, put};
 use tandem_http::jobs::require_version_5;
 use tandem_http::page::{Page, rows};
+use tandem_http::principal::Principal;
 use tandem_http::routes::{Who, bad_request};
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader, submit};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_work_orders::sales::is_visible;
 
@@ -81,36 +81,36 @@ const ORDER: Content = Content::Json(|schemas| schemas.subschema_for::<SalesOrde
 pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/sales/products", "The product catalogue", || web::get().to(list_products))
         .named("listProducts")
-        .of_role(Role::Agent)
+        .needs(Permission::WorkInCampaigns)
         .gives(Content::Json(|schemas| schemas.subschema_for::<ProductCatalogue>())),
     put("/api/v1/sales/products/{id}", "Adds or changes a product", || web::put().to(put_product))
         .named("putProduct")
-        .of_role(Role::Supervisor)
+        .needs(Permission::ManageCampaigns)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<ProductInput>())
         .gives(SAVED),
     get("/api/v1/sales/orders", "Lists sales orders", || web::get().to(list_orders))
         .named("listSalesOrders")
-        .of_role(Role::Agent)
+        .needs(Permission::WorkInCampaigns)
         .asks(|schemas| schemas.subschema_for::<SalesOrdersQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<SalesOrder>>())),
     post("/api/v1/sales/orders", "Places a sales order", || web::post().to(place))
         .named("placeSalesOrder")
-        .of_role(Role::Agent)
+        .needs(Permission::WorkInCampaigns)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<NewSalesOrder>())
         .gives(ORDER),
     get("/api/v1/sales/orders/{order}", "A sales order", || web::get().to(get_order))
         .named("getSalesOrder")
         .with_integers(&["order"])
-        .of_role(Role::Handler)
+        .for_any_person(Area::Campaigns)
         .gives(ORDER),
     post("/api/v1/sales/orders/{order}", "Records a payment, a delivery or a return", || {
         web::post().to(act)
     })
     .named("updateSalesOrder")
     .with_integers(&["order"])
-    .of_role(Role::Handler)
+    .for_any_person(Area::Campaigns)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .takes(|schemas| schemas.subschema_for::<SalesAction>())
     .gives(ORDER),
@@ -118,19 +118,19 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         web::get().to(profile)
     })
     .named("getCustomerValue")
-    .of_role(Role::Agent)
+    .needs(Permission::WorkInCampaigns)
     .gives(Content::Json(|schemas| schemas.subschema_for::<ValueProfile>())),
     get("/api/v1/sales/segments", "The segments of customers, with their sizes", || {
         web::get().to(list_segments)
     })
     .named("listSegments")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .gives(Content::Json(|schemas| schemas.subschema_for::<SegmentOverview>())),
     put("/api/v1/sales/segments/{id}", "Adds or changes a custom segment", || {
         web::put().to(put_segment)
     })
     .named("putSegment")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .takes(|schemas| schemas.subschema_for::<SegmentRule>())
     .gives(SAVED),
@@ -138,21 +138,21 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         web::delete().to(delete_segment)
     })
     .named("deleteSegment")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .gives(SAVED),
     get("/api/v1/sales/segments/{id}/members", "The customers of a segment", || {
         web::get().to(list_members)
     })
     .named("listSegmentMembers")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .asks(|schemas| schemas.subschema_for::<SegmentMembersQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<SegmentMember>>())),
     put("/api/v1/sales/thresholds", "Changes what the scores of customers need", || {
         web::put().to(put_thresholds)
     })
     .named("putValueThresholds")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .takes(|schemas| schemas.subschema_for::<ValueThresholds>())
     .gives(SAVED),
@@ -160,7 +160,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
 
 async fn execute(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     query: EditQuery,
     command: SalesCommand,
 ) -> Result<Option<i64>, ErrorBody> {
@@ -168,13 +168,13 @@ async fn execute(
     done::<Sales>(api, Some(who), query.command, &command).await
 }
 
-async fn save(api: &Api, who: &Claims, query: EditQuery, command: SalesCommand) -> Answer {
+async fn save(api: &Api, who: &Principal, query: EditQuery, command: SalesCommand) -> Answer {
     execute(api, who, query, command).await?;
     Ok(HttpResponse::Ok().json(SalesSaved {}))
 }
 
 /// Writes into the customers' access log that somebody reads them.
-async fn note(api: &Api, who: &Claims, how: Reading, question: String) -> Result<(), ErrorBody> {
+async fn note(api: &Api, who: &Principal, how: Reading, question: String) -> Result<(), ErrorBody> {
     submit::<Customers>(api, Some(who), None, &Edit::Read { how, question }).await.map(drop)
 }
 
@@ -222,7 +222,7 @@ async fn get_order(api: web::Data<Api>, Who(who): Who, number: web::Path<i64>) -
     show(&api, who, *number).await
 }
 
-async fn show(api: &Api, who: Claims, number: i64) -> Answer {
+async fn show(api: &Api, who: Principal, number: i64) -> Answer {
     let is_handler = who.role < Role::Agent;
     let found = reader(api, false).await?;
     let found = found.ask(move |db| {

@@ -4,7 +4,7 @@ use actix_web::{HttpRequest, web};
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
 use tandem_center::Center;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_http::shared::Api;
 use tandem_http::sign_in::Identified;
@@ -111,6 +111,10 @@ impl Service for SignIn {
 }
 
 impl Feature for SignIn {
+    fn area(&self) -> Area {
+        Area::System
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[http::ROUTES, crate::links::ROUTES]
     }

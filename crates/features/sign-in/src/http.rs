@@ -8,11 +8,10 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_center::AgentId;
 use tandem_http::audit;
-use tandem_http::endpoint::{Content, Endpoint, get, post, put};
+use tandem_http::endpoint::{Area, Content, Endpoint, Permission, get, post, put};
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 use tandem_settings::config::sign_in::IdentityProvider;
 
 use crate::account::Credentials;
@@ -27,10 +26,10 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/sign-in/providers", "Tries each identity provider from this node", || {
         web::get().to(providers)
     })
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<ProviderStatus>>())),
     get("/api/v1/sign-in/accounts", "How each person signs in", || web::get().to(accounts))
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<SignInAccount>>())),
     post(
         "/api/v1/sign-in/accounts/{id}/reset",
@@ -38,16 +37,16 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::post().to(reset),
     )
     .named("resetSignIn")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Nothing),
     post("/api/v1/sign-in/accounts/{id}/end-sessions", "Signs a person out everywhere", || {
         web::post().to(end_sessions)
     })
     .named("endSessions")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .gives(Content::Nothing),
     get("/api/v1/sign-in/me", "How you sign in", || web::get().to(own))
-        .of_role(Role::Handler)
+        .for_any_person(Area::System)
         .gives(Content::Json(|schemas| schemas.subschema_for::<SignInAccount>())),
     put("/api/v1/second-factor", "Sets, replaces or removes your second factor", || {
         web::put().to(second_factor::put)

@@ -13,14 +13,13 @@ use tandem_center::directory::PasswordHash;
 use tandem_center::{AgentId, PasswordChange, Rejected};
 use tandem_http::audit;
 use tandem_http::backend::{Freshness, read};
-use tandem_http::endpoint::{Content, Endpoint, post};
+use tandem_http::endpoint::{Content, Endpoint, Permission, post};
 use tandem_http::feature::{LINK_SECRET_PREFIX, SecretMail};
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::sign_in::{hash_new_password, replace_password};
 use tandem_http::upgrade::require_version_6;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::words::Role;
 use tandem_settings::config::entries::Agent;
 use tandem_settings::config::types::Secret;
 
@@ -35,7 +34,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         web::post().to(create)
     })
     .named("createPasswordLink")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .takes(|schemas| schemas.subschema_for::<NewPasswordLink>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<PasswordLink>())),
     post("/api/v1/sign-in/link", "Checks a link, or uses it to set a password", || {

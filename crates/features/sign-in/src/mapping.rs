@@ -8,9 +8,9 @@ use serde_json::{Map, Value, json};
 use tandem_center::names::tidied;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::Config;
-use tandem_settings::config::entries::{Agent, Role};
+use tandem_settings::config::entries::Agent;
+use tandem_settings::config::permissions::{Permission, Permissions};
 use tandem_settings::config::sign_in::IdentityProvider;
-use tandem_settings::config::staff::PHONE;
 use unicode_normalization::UnicodeNormalization as _;
 
 use crate::errors;
@@ -120,8 +120,9 @@ impl Profile {
         }
         let custom =
             config.custom_role.iter().find(|role| first.custom_role.as_ref() == Some(&role.id));
-        if custom.map_or(first.role, |role| role.presets().get(PHONE).copied()) < Some(Role::Agent)
-        {
+        let of_custom = custom.map(|role| Permissions::of(&role.permissions));
+        let permissions = of_custom.or(first.role.map(Permissions::of_preset));
+        if !permissions.is_some_and(|of| of.has(Permission::UsePhone)) {
             keys["queues"] = json!([]);
         } else if provider.group.iter().any(|rule| !rule.queues.is_empty()) {
             keys["queues"] = json!(rules().flat_map(|rule| &rule.queues).collect::<BTreeSet<_>>());

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use tandem_center::AgentId;
 use tandem_center::Center;
 use tandem_center::task::Roster;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_node::features::Service;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
@@ -96,6 +96,10 @@ impl Service for Learning {
 }
 
 impl Feature for Learning {
+    fn area(&self) -> Area {
+        Area::Training
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[http::ROUTES]
     }

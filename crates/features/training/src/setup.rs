@@ -3,8 +3,8 @@
 use rusqlite::{Connection, OptionalExtension as _, Row};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::staff::Scope;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::scope::Scope;
 use tandem_store::events::Audience;
 use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
 
@@ -39,7 +39,7 @@ pub struct LearningSetup {
 /// # Errors
 /// The file cannot be read.
 pub fn read(from: &Connection, scope: &Scope) -> rusqlite::Result<LearningSetup> {
-    let people = scope.0.as_ref().map(|only| json(&only.agents));
+    let people = scope.limits().map(|only| json(&only.agents));
     let within = "(?1 IS NULL OR person IN (SELECT value FROM json_each(?1)))";
     let to_mark = format!("state = 'marking' AND {within} ORDER BY number LIMIT {TO_MARK_MAX}");
     Ok(LearningSetup {

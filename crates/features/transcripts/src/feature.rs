@@ -6,7 +6,7 @@ use std::sync::Arc;
 use rusqlite::Connection;
 use serde_json::json;
 use tandem_center::Center;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_node::features::Service;
 use tandem_node::node::Node;
@@ -153,6 +153,10 @@ impl Service for Transcripts {
 }
 
 impl Feature for Transcripts {
+    fn area(&self) -> Area {
+        Area::Calls
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[http::ROUTES]
     }

@@ -7,7 +7,7 @@ use tandem_center::recordings::Action;
 use tandem_center::{Center, RecordingId};
 use tandem_http::access::Viewer;
 use tandem_http::backend::{Freshness, read};
-use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::endpoint::{Content, Endpoint, Permission, get, post};
 use tandem_http::routes::{Who, bad_request};
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader};
@@ -33,19 +33,19 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         web::get().to(transcript)
     })
     .named("getTranscript")
-    .of_role(Role::Agent)
+    .needs(Permission::ReadOwnCalls)
     .gives(TRANSCRIPT),
     post("/api/v1/recordings/{id}/transcript", "Has a recording transcribed again", || {
         web::post().to(retry)
     })
     .named("transcribeRecording")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadCalls)
     .gives(TRANSCRIPT),
     get("/api/v1/recordings/{id}/summary", "A summary of a call, for its note", || {
         web::get().to(summarize)
     })
     .named("getCallSummary")
-    .of_role(Role::Agent)
+    .needs(Permission::ReadOwnCalls)
     .asks(|schemas| schemas.subschema_for::<CallSummaryQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<CallSummary>())),
 ];

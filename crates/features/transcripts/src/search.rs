@@ -1,6 +1,7 @@
 //! Transcripts in the global search. The marks of a document say who may hear its recording.
 
 use rusqlite::Connection;
+use tandem_protocol::scope::Supervised;
 use tandem_protocol::words::Role;
 use tandem_store::matching::Typed;
 use tandem_store::search::Question;
@@ -33,9 +34,9 @@ pub(crate) fn document(db: &Connection, number: i64) -> rusqlite::Result<Option<
 
 /// The marks of what somebody may hear.
 fn audible(who: &Requester) -> Vec<String> {
-    let mut marks = match &who.supervised {
+    let mut marks = match who.scope.limits() {
         _ if who.role < Role::Supervisor => vec![format!("agent {}", who.user)],
-        Some((queues, agents)) => {
+        Some(Supervised { queues, agents, .. }) => {
             let queues = queues.iter().map(|queue| format!("queue {queue}"));
             queues.chain(agents.iter().map(|agent| format!("agent {agent}"))).collect()
         }

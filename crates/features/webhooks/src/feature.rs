@@ -4,7 +4,7 @@ use std::any::Any;
 
 use rusqlite::Connection;
 use tandem_center::Center;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_node::features::Service;
 use tandem_node::node::Node;
@@ -22,6 +22,10 @@ use tandem_store::{
 use crate::{Webhooks, alarms, endpoint, erasure, http, sender};
 
 impl Feature for Webhooks {
+    fn area(&self) -> Area {
+        Area::System
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[http::ROUTES]
     }

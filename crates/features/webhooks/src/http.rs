@@ -6,14 +6,14 @@ use rusqlite::{Connection, params_from_iter};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::body::json;
-use tandem_http::endpoint::{Content, Endpoint, delete, get, post, put};
+use tandem_http::endpoint::{Content, Endpoint, Permission, delete, get, post, put};
 use tandem_http::jobs::require_version_5;
+use tandem_http::principal::Principal;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::{Role, word};
+use tandem_protocol::words::word;
 use tandem_store::sql::Conditions;
 use tandem_store::{all, of_json};
 
@@ -28,7 +28,7 @@ const PAGE_ROWS: usize = 50;
 type Answer = Result<HttpResponse, ErrorBody>;
 
 const fn route(name: &'static str, route: Endpoint) -> Endpoint {
-    route.named(name).tagged("webhooks").of_role(Role::Administrator)
+    route.named(name).tagged("webhooks").needs(Permission::Administer)
 }
 
 const fn edit(name: &'static str, edit: Endpoint) -> Endpoint {
@@ -201,7 +201,7 @@ async fn list(api: Data<Api>) -> Answer {
     Ok(HttpResponse::Ok().json(WebhookEndpoints { items }))
 }
 
-async fn settings(who: &Claims, payload: Payload) -> Result<WebhookSettings, ErrorBody> {
+async fn settings(who: &Principal, payload: Payload) -> Result<WebhookSettings, ErrorBody> {
     let settings: WebhookSettings = json(who, payload, BODY).await?;
     settings.check().map(|()| settings)
 }
@@ -241,7 +241,7 @@ fn action(route: actix_web::Route, change: fn() -> Change) -> actix_web::Route {
     )
 }
 
-async fn run(api: &Api, who: &Claims, edit: EditQuery, command: Command) -> Answer {
+async fn run(api: &Api, who: &Principal, edit: EditQuery, command: Command) -> Answer {
     require_version_5(api).await?;
     let (id, mut secret) = (done::<Webhooks>(api, Some(who), edit.command, &command).await?, None);
     // The secret comes from the rows: a repeated request has drawn another one, and a command's output is in the audit log.

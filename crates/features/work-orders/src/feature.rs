@@ -6,8 +6,9 @@ use tandem_center::Center;
 use tandem_center::Directory;
 use tandem_center::entry::Entry;
 use tandem_center::flow::Operation;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
+use tandem_http::principal::Principal;
 use tandem_http::shared::Api;
 use tandem_node::features::Configured;
 use tandem_node::features::Service;
@@ -16,7 +17,6 @@ use tandem_node::features::{Later, Step};
 use tandem_node::node::Node;
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
 use tandem_settings::config::Config;
 use tandem_store::clock::misdated_order;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
@@ -142,6 +142,10 @@ impl Service for Orders {
 }
 
 impl Feature for Orders {
+    fn area(&self) -> Area {
+        Area::WorkOrders
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[http::files::ROUTES, http::table::ROUTES, http::ROUTES]
     }
@@ -149,7 +153,7 @@ impl Feature for Orders {
     fn can_read_file<'a>(
         &self,
         api: &'a Api,
-        who: &'a Claims,
+        who: &'a Principal,
         number: i64,
         hash: &'a str,
     ) -> LocalBoxFuture<'a, Result<bool, ErrorBody>> {
@@ -159,7 +163,7 @@ impl Feature for Orders {
     fn topics<'a>(
         &self,
         api: &'a Api,
-        who: &'a Claims,
+        who: &'a Principal,
         phone: &'a str,
     ) -> LocalBoxFuture<'a, Result<String, ErrorBody>> {
         Box::pin(http::open_orders(api, who, phone))

@@ -11,7 +11,7 @@ use rusqlite::{Connection, Row};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::erasure::ERASED;
-use tandem_http::staff::Scope;
+use tandem_protocol::scope::Scope;
 use tandem_store::all;
 
 use super::hot_words;
@@ -192,9 +192,11 @@ pub fn figures(
 fn within(scope: &Scope) -> String {
     let period = "opened_ms >= ?1 AND opened_ms < ?2";
     let owner = "SELECT '' AS queue, coalesce(body ->> 'opened_by', handler) AS agent";
-    match scope.0 {
-        None => period.to_owned(),
-        Some(_) => format!("{period} AND EXISTS (SELECT 1 FROM ({owner}) WHERE {})", scope.sql()),
+    match scope {
+        Scope::Everybody => period.to_owned(),
+        Scope::Only(_) => {
+            format!("{period} AND EXISTS (SELECT 1 FROM ({owner}) WHERE {})", scope.sql())
+        }
     }
 }
 

@@ -2,7 +2,7 @@
 
 use rusqlite::Connection;
 use tandem_center::Center;
-use tandem_http::endpoint::Endpoint;
+use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_node::features::Service;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
@@ -89,6 +89,10 @@ impl Data for Workforce {
 impl Service for Workforce {}
 
 impl Feature for Workforce {
+    fn area(&self) -> Area {
+        Area::Workforce
+    }
+
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[crate::import::ROUTES, http::ROUTES]
     }

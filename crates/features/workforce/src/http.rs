@@ -9,15 +9,16 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::endpoint::{Content, Endpoint, get, post, put};
+use tandem_http::endpoint::{Area, Content, Endpoint, Permission, get, post, put};
 use tandem_http::jobs::require_version_5;
 use tandem_http::messages::heard_by;
+use tandem_http::principal::Principal;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
-use tandem_http::staff::{Scope, Staff};
+use tandem_http::staff::Staff;
 use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
+use tandem_protocol::scope::Scope;
 
 use crate::attendance::{self, Attendance, Present};
 use crate::command::WorkforceCommand;
@@ -35,29 +36,29 @@ const CHANGED: Content = Content::Json(|schemas| schemas.subschema_for::<ShiftsC
 
 pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/shifts", "The shift plan; for agents, their own shifts", || web::get().to(plan))
-        .of_role(Role::Handler)
+        .for_any_person(Area::Workforce)
         .asks(|schemas| schemas.subschema_for::<ShiftsQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<ShiftPlan>())),
     post("/api/v1/shifts", "Adds and removes up to 2,000 shifts", || web::post().to(change))
         .named("changeShifts")
-        .of_role(Role::Supervisor)
+        .needs(Permission::PlanShifts)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<ShiftChanges>())
         .gives(CHANGED),
     get("/api/v1/shifts/coverage", "Planned and needed agents in each half hour", || {
         web::get().to(covered)
     })
-    .of_role(Role::Supervisor)
+    .needs(Permission::PlanShifts)
     .asks(|schemas| schemas.subschema_for::<ShiftsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<ShiftCoverage>>())),
     put("/api/v1/shifts/grace", "Sets the tolerance for lateness", || web::put().to(set_grace))
-        .of_role(Role::Supervisor)
+        .needs(Permission::PlanShifts)
         .takes(|schemas| schemas.subschema_for::<ShiftGrace>())
         .gives(CHANGED),
     get("/api/v1/attendance", "Sign-ins, breaks and lateness; for agents, their own", || {
         web::get().to(attended)
     })
-    .of_role(Role::Handler)
+    .for_any_person(Area::Workforce)
     .asks(|schemas| schemas.subschema_for::<ShiftsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<AttendanceReport>())),
 ];
@@ -118,12 +119,8 @@ impl ShiftsQuery {
         Ok(((from, to), api.time_zone(self.zone.as_deref())?))
     }
 
-    async fn staff(
-        &self,
-        api: &Api,
-        who: &tandem_protocol::token::Claims,
-    ) -> Result<Staff, ErrorBody> {
-        let mut staff = Staff::within(api, &Scope::of(api, who).await?).await?;
+    async fn staff(&self, api: &Api, who: &Principal) -> Result<Staff, ErrorBody> {
+        let mut staff = Staff::within(api, &who.scope()).await?;
         staff
             .people
             .retain(|person| self.queue.as_ref().is_none_or(|queue| person.queues.contains(queue)));
@@ -171,7 +168,7 @@ async fn covered(
     query: web::Query<ShiftsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let ((period, zone), now) = (query.period(&api)?, api.backend.now().0.cast_signed());
-    let everybody = Staff::within(&api, &Scope::default()).await?;
+    let everybody = Staff::within(&api, &Scope::Everybody).await?;
     let mut queues = BTreeSet::from_iter(
         heard_by(&api, &who).await?.unwrap_or_else(|| everybody.queues.into_keys().collect()),
     );
@@ -200,7 +197,7 @@ async fn attended(
     query: web::Query<ShiftsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let ((period, zone), mut staff) = (query.period(&api)?, query.staff(&api, &who).await?);
-    let mut former = Staff::former(&api, &Scope::of(&api, &who).await?);
+    let mut former = Staff::former(&api, &who.scope());
     former.retain(|person| query.queue.as_ref().is_none_or(|queue| person.queues.contains(queue)));
     let now = api.backend.now().0.cast_signed();
     let (present, reasons) = read(&*api.backend, Freshness::Local, move |center| {

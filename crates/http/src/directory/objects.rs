@@ -7,7 +7,6 @@ use serde_json::{Map, Value};
 use tandem_center::objects::{Object, ObjectKey};
 use tandem_node::publishing::{Current, Publisher};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 use tandem_records::revisions;
 use tandem_settings::config::objects::{Kind, of_kind};
 use tandem_settings::config::published::secret_keys;
@@ -19,7 +18,7 @@ use crate::audit;
 use crate::backend::{Freshness, read};
 use crate::body::json;
 use crate::configuration::{RevisionsQuery, at_publisher};
-use crate::endpoint::{Content, Endpoint, delete, get, post, put};
+use crate::endpoint::{Content, Endpoint, Permission, delete, get, post, put};
 use crate::page::{Page, rows};
 use crate::routes::Who;
 use crate::shared::Api;
@@ -43,21 +42,21 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         web::get().to(list)
     })
     .named("listObjects")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .asks(|schemas| schemas.subschema_for::<ObjectsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<ObjectView>>())),
     get(ONE, "An object, even an archived one", || web::get().to(one))
         .named("getObject")
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .gives(Content::Json(|schemas| schemas.subschema_for::<ObjectView>())),
     put(ONE, "Creates or changes an object", || web::put().to(set))
         .named("putObject")
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .takes(|schemas| schemas.subschema_for::<ObjectEdit>())
         .gives(CHANGED),
     delete(ONE, "Archives an object that nothing uses", || web::delete().to(archive))
         .named("archiveObject")
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .asks(|schemas| schemas.subschema_for::<ArchiveQuery>())
         .gives(CHANGED),
     post(
@@ -66,21 +65,21 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::post().to(restore),
     )
     .named("restoreObject")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .takes(|schemas| schemas.subschema_for::<ObjectEdit>())
     .gives(CHANGED),
     get("/api/v1/configuration/objects/{kind}/{id}/versions", "An object's history", || {
         web::get().to(versions)
     })
     .named("listObjectVersions")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .asks(|schemas| schemas.subschema_for::<RevisionsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<ObjectVersionView>>())),
     post("/api/v1/configuration/changes", "Changes several objects, all or none", || {
         web::post().to(change_all)
     })
     .named("changeObjects")
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .takes(|schemas| schemas.subschema_for::<ObjectChanges>())
     .gives(CHANGED),
 ];

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use tandem_center::objects::{ObjectKey, Objects};
 use tandem_center::{AgentId, Center, CommandId, Index, Rejected};
-use tandem_node::publishing::{Publishable, Publisher};
+use tandem_node::publishing::{Author, Publishable, Publisher};
 use tandem_protocol::error::{ErrorBody, ErrorCode, SubmitError, Unavailable};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep, timeout};
@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep, timeout};
 use super::change::{Action, Change, differs, refusal};
 use super::{EntryChanged, NOTE_PREFIX, entry_files_differ, entry_unconfirmed};
 use crate::backend::{Backend, Freshness, read};
-use crate::configuration::at_publisher;
+use crate::configuration::{at_publisher, publisher};
 use crate::shared::Api;
 
 /// Changes that wait on one node. One more is refused.
@@ -134,7 +134,12 @@ async fn publish(
         }
         let id = format!("{:032x}", rand::random::<u128>());
         let command = CommandId::new(&id, seen).expect("32 hexadecimal digits are an id");
-        let command = publishable.command(by.clone(), command, over, &note(&batch, &results, over));
+        let note = note(&batch, &results, over).into();
+        let author = Author { by: by.clone(), command, over, note };
+        let command = match publisher(backend) {
+            Ok(publisher) => publisher.command(publishable, author).await,
+            Err(error) => return answer(batch, |_| Err(error.clone())),
+        };
         match backend.submit(command).await {
             Ok(applied) => {
                 answer(batch, |index| done(applied.index, index));

@@ -6,7 +6,6 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use tandem_center::objects::{Object, ObjectKey};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 use tandem_settings::config::entries::{Agent, Queue};
 use tandem_settings::config::objects::of_kind;
 use tandem_settings::config::published::entries;
@@ -17,7 +16,7 @@ use super::entry_not_found;
 use super::objects::{BODY, CHANGED, commit, current};
 use super::schemas::{Keys, Shown};
 use crate::body::json;
-use crate::endpoint::{Content, Endpoint, delete, get, put};
+use crate::endpoint::{Content, Endpoint, Permission, delete, get, put};
 use crate::page::{Page, rows};
 use crate::routes::Who;
 use crate::shared::Api;
@@ -49,27 +48,27 @@ pub(crate) const ROUTES: &[Endpoint] = &[
 
 const fn lists<T: Section>(path: &'static str, summary: &'static str) -> Endpoint {
     get(path, summary, || web::get().to(list::<T>))
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .asks(|schemas| schemas.subschema_for::<ConfiguredQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Shown<T>>>()))
 }
 
 const fn reads<T: Section>(path: &'static str, summary: &'static str) -> Endpoint {
     get(path, summary, || web::get().to(one::<T>))
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Shown<T>>()))
 }
 
 const fn sets<T: Section>(path: &'static str, summary: &'static str) -> Endpoint {
     put(path, summary, || web::put().to(set::<T>))
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .takes(|schemas| schemas.subschema_for::<Keys<T>>())
         .gives(CHANGED)
 }
 
 const fn removes<T: Section>(path: &'static str, summary: &'static str) -> Endpoint {
     delete(path, summary, || web::delete().to(remove::<T>))
-        .of_role(Role::Administrator)
+        .needs(Permission::Administer)
         .gives(CHANGED)
 }
 

@@ -3,8 +3,8 @@
 //! If the node cannot use it, the previous configuration stays in force.
 
 use std::sync::{Arc, PoisonError};
+use std::time::Duration;
 
-use tandem_audio::media_engine::Clip;
 use tandem_center::publication::Published;
 use tandem_center::{Directory, Index};
 use tandem_settings::config::Config;
@@ -14,6 +14,9 @@ use crate::node::Node;
 
 /// Exists in the data directory while a published configuration is in force, so that `tandem check` can say so.
 const MARK: &str = "configuration-is-published";
+
+/// How long a call waits for this node to read a change. Only an import of many thousand people takes that long.
+const LOAD_WAIT_MAX: Duration = Duration::from_secs(2);
 
 const PUBLISHED: &str = "a published configuration is in force, so the file's people, queues, numbers, trunks and \
                          call limits have no effect. Change them at the desk";
@@ -47,22 +50,24 @@ impl Node {
         Some(self.in_force()).filter(|in_force| in_force.revision == revision)
     }
 
-    /// What callers hear while a phone rings.
-    pub(crate) fn ringback(&self) -> Clip {
-        let in_force = self.in_force();
-        let config = &in_force.config;
-        if config.media.ringback.is_some()
-            || config.numbering().country_code == self.config.numbering().country_code
-        {
-            return self.ringback.clone();
+    /// Waits until this node has read the changes that it has applied. The call core routes by a change from its log index on,
+    /// so a call may be sent to a trunk whose address is not known here yet.
+    pub(crate) async fn wait_for_applied_changes(&self) {
+        let applied = || self.replica.read_local(|machine| machine.center().published().revision);
+        let mut loaded = self.loaded.subscribe();
+        let read = loaded.wait_for(|revision| *revision == applied());
+        if tokio::time::timeout(LOAD_WAIT_MAX, read).await.is_err() {
+            tracing::warn!(
+                "a call goes on with the previous configuration, because the new one is still being read"
+            );
         }
-        in_force.ringback.get_or_init(|| tandem_audio::sounds::country_ringback(config)).clone()
     }
 
     /// Looks whether something else was published, and lets it hold here.
     pub fn follow_published(self: &Arc<Self>) {
         let revision = self.replica.read_local(|machine| machine.center().published().revision);
-        if revision != self.in_force().revision && !self.is_witness() {
+        let is_read = revision == self.in_force().revision && revision == *self.loaded.borrow();
+        if !is_read && !self.is_witness() {
             let node = Arc::clone(self);
             tokio::task::spawn_blocking(move || node.newest_in_force());
         }
@@ -91,6 +96,7 @@ impl Node {
             });
             let revision = held.0.revision;
             if revision == self.in_force().revision {
+                self.loaded.send_replace(revision);
                 break;
             }
             match self.made_of(&held.0, &held.1) {
@@ -99,9 +105,11 @@ impl Node {
                     let (before, in_force) = (self.in_force(), Arc::new(in_force));
                     *self.in_force.write().unwrap_or_else(PoisonError::into_inner) = in_force;
                     self.follow_tls_settings(&before.routes);
+                    self.loaded.send_replace(revision);
                     note_source(&self.config, revision);
                 }
                 Err(error) => {
+                    self.loaded.send_replace(revision);
                     let error = format!("{error:#}");
                     return tracing::error!(
                         revision,

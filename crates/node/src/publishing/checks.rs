@@ -3,29 +3,29 @@
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
-use tandem_center::AgentId;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::flow::{Flow, FlowError};
 use tandem_center::objects::{ObjectKey, Objects, PERSON};
 use tandem_center::publication::PUBLISHED_BYTES_MAX;
-use tandem_settings::config::entries::{Agent, Role};
+use tandem_center::{AgentId, Directory};
+use tandem_settings::config::entries::Agent;
 use tandem_settings::config::objects::{self, FLOW, tidy_body};
+use tandem_settings::config::permissions::Permission;
 use tandem_settings::config::published::weak_passwords;
-use tandem_settings::config::rights::{Rights, widened_unit, with_limited_scope};
-use tandem_settings::config::staff::SYSTEM;
+use tandem_settings::config::rights::{SupervisorScope, widened_unit, with_scope};
 use tandem_settings::config::types::Name;
-use tandem_settings::config::{Config, messages, new_keys};
+use tandem_settings::config::{Config, messages};
 
-use super::{Current, Fault, Passwords, Publisher, changed, fault, flow_texts};
+use super::{Current, Fault, Passwords, Publisher, changed, fault, flow_texts, legacy};
 use crate::in_force::around;
 
 tandem_center::diagnostics! {
-    config_needs_upgrade(keys): "upgrade all nodes before you use {keys}", "请先升级所有节点，再使用 {keys}";
+    pub(super) config_needs_upgrade(keys): "upgrade all nodes before you use {keys}", "请先升级所有节点，再使用 {keys}";
     config_locks_out():
         "this would lock you out: at least one administrator needs a password",
         "至少需要一位有密码的管理员，否则以后无法修改配置";
     call_limit_flow_unknown(name): "a call limit is for flow {name}, which does not exist", "呼出限额指定的流程 {name} 不存在";
-    scope_would_widen(name):
+    pub(super) scope_would_widen(name):
         "{name} would see everybody's work: leave them a team or a queue, or change their role, until all nodes are upgraded",
         "{name} 将能看到所有人的工作：所有节点升级完成前，请为其保留一个班组或队列，或更改其角色";
     unit_would_widen(unit):
@@ -39,6 +39,13 @@ tandem_center::diagnostics! {
         "queue {queue} still has {count} open conversations or work orders: move or close them first",
         "队列 {queue} 仍有 {count} 个未处理的会话或工单：请先转移或关闭";
     config_channel_flow_unknown(channel, flow): "channel {channel} begins with flow {flow}, which does not exist", "渠道 {channel} 使用的流程 {flow} 不存在";
+}
+
+/// Objects that have passed all checks. Their new passwords are not hashed yet.
+pub(super) struct Checked {
+    pub(super) objects: Objects,
+    pub(super) config: Config,
+    pub(super) directory: Directory,
 }
 
 impl Publisher {
@@ -72,32 +79,36 @@ impl Publisher {
         }
     }
 
-    /// `config` describes `objects`, into which this may write scopes.
+    /// `config` describes `objects`, into which this writes the supervisors' scopes.
     pub(super) fn check(
         &self,
         current: &Current,
-        objects: &mut Objects,
-        config: &Config,
-    ) -> Result<(), Vec<Fault>> {
-        keeps_an_administrator(current, config)?;
-        flows_fit(objects, config)?;
-        self.strands_no_work(current, config)?;
-        // Older nodes would ignore the whole publication.
-        if current.format_version < tandem_center::version::NEWEST
-            && !self.node.is_alone_and_final()
-        {
-            let keys = new_keys::unknown_to(current.format_version, &objects::text(objects));
-            refuse((!keys.is_empty()).then(|| config_needs_upgrade(keys.join(", "))))?;
+        mut objects: Objects,
+        config: Config,
+    ) -> Result<Checked, Vec<Fault>> {
+        keeps_an_administrator(current, &config)?;
+        let directory = checked_directory(&objects, &config)?;
+        self.strands_no_work(current, &config)?;
+        let has_older_nodes =
+            |version| current.format_version < version && !self.node.is_alone_and_final();
+        if has_older_nodes(tandem_center::version::NEWEST) {
+            refuse(legacy::unknown_keys(current, &objects))?;
         }
-        self.keep_scopes(current, objects, config)?;
+        refuse(widened_unit(&current.in_force.config, &config).map(unit_would_widen))?;
+        if has_older_nodes(6) {
+            refuse(legacy::widened_scope(current, &config))?;
+        } else {
+            write_scopes(current, &mut objects, &config);
+        }
         if self.node.config.http.strong_passwords {
-            let changed = changed(&current.objects, objects);
+            let changed = changed(&current.objects, &objects);
             let before = objects::text_of(&current.objects, |key, _| changed.contains_key(key));
             refuse(weak_passwords(&objects::text(&changed), &before))?;
         }
         let in_text = objects.iter().filter(|(key, of)| !of.is_archived && &*key.kind != FLOW);
         Passwords::new(&self.node, current)
-            .check(config, in_text.map(|(_, of)| of.body.0.len() + 1).sum())
+            .check(&config, in_text.map(|(_, of)| of.body.0.len() + 1).sum())?;
+        Ok(Checked { objects, config, directory })
     }
 
     /// Callers in a removed queue overflow, but conversations and orders would wait unseen.
@@ -114,37 +125,43 @@ impl Publisher {
             (count > 0).then(|| config_queue_has_work(queue, count))
         }))
     }
+}
 
-    /// Writes limited scopes down, so that nobody sees everybody after losing their last team or queue.
-    fn keep_scopes(
-        &self,
-        current: &Current,
-        objects: &mut Objects,
-        config: &Config,
-    ) -> Result<(), Vec<Fault>> {
-        refuse(widened_unit(&current.in_force.config, config).map(unit_would_widen))?;
-        let changed = changed(&current.objects, objects);
-        let (before, after) = (LazyCell::new(|| current.rights()), Rights::of(config));
-        let mut limited =
-            after.without_scope(config).filter(|id| after.is_limited(id) || before.is_limited(id));
-        if current.format_version < 6 && !self.node.is_alone_and_final() {
-            return refuse(limited.find(|id| !after.is_limited(id)).map(scope_would_widen));
-        }
-        // Somebody who is archived now may be restored without their team.
-        let leaving = changed.iter().filter(|(key, of)| of.is_archived && &*key.kind == PERSON);
-        for id in limited.chain(leaving.map(|(key, _)| &*key.id).filter(|id| before.is_limited(id)))
-        {
-            if let Some(person) = objects.get_mut(&ObjectKey::new(PERSON, id)) {
-                person.body = tidy_body(&with_limited_scope(person.body.0.to_string(), &[id]));
+/// Writes each supervisor's scope down. Seeing everybody is then a grant that stands in their entry, and nobody gets it by
+/// losing their last team or by a change of their custom role.
+fn write_scopes(current: &Current, objects: &mut Objects, config: &Config) {
+    use SupervisorScope::{Everybody, EverybodyUntilAssigned, Limited};
+    let (before, changed) =
+        (LazyCell::new(|| current.rights()), changed(&current.objects, objects));
+    let key = |id: &str| ObjectKey::new(PERSON, id);
+    let mut scopes = Vec::from_iter(config.agent.iter().filter_map(|person| {
+        let id = person.id.as_str();
+        let scope = match (person.scope, config.is_supervisor(person)) {
+            (Some(Limited | Everybody), _) | (None, false) => return None,
+            (Some(EverybodyUntilAssigned), false) => None,
+            _ if person.is_assigned(&config.team) => Some(Limited),
+            (Some(EverybodyUntilAssigned), true) => return None,
+            (None, true) if before.is_limited(id) => Some(Limited),
+            // What an entry without a scope means in released files and routes.
+            (None, true) if before.sees_everybody(id) || changed.contains_key(&key(id)) => {
+                Some(EverybodyUntilAssigned)
             }
-        }
-        Ok(())
+            (None, true) => Some(Limited),
+        };
+        Some((key(id), scope))
+    }));
+    // Somebody who is archived now may be restored without their team.
+    let leaving = changed.iter().filter(|(key, of)| of.is_archived && &*key.kind == PERSON);
+    let leaving = leaving.filter(|(key, _)| before.is_limited(&key.id));
+    scopes.extend(leaving.map(|(key, _)| (key.clone(), Some(Limited))));
+    for (key, scope) in scopes {
+        objects.entry(key).and_modify(|of| of.body = tidy_body(&with_scope(&of.body.0, scope)));
     }
 }
 
 /// A text cannot say whether it means a former colleague or a newcomer, who must not get their calls.
 pub(super) fn revives_nobody(current: &Current, config: &Config) -> Result<(), Vec<Fault>> {
-    let ids = config.people().into_iter().map(|person| person.id);
+    let ids = config.people().map(|person| person.id.clone());
     let has_left = |id: &Name| {
         current.was_removed(&ObjectKey::new(PERSON, id.as_str()))
             && AgentId::parse(id.as_str())
@@ -169,14 +186,12 @@ fn keeps_an_administrator(current: &Current, config: &Config) -> Result<(), Vec<
             || person.identity.is_none()
                 && AgentId::parse(person.id.as_str()).is_ok_and(has_accepted_invitation)
     };
-    let mut administrators = config
-        .agent
-        .iter()
-        .filter(|of| !of.suspended && config.allows(of, SYSTEM, Role::Administrator));
+    let mut administrators =
+        config.agent.iter().filter(|of| !of.suspended && config.allows(of, Permission::Administer));
     refuse((!administrators.any(has_password)).then(config_locks_out))
 }
 
-fn flows_fit(objects: &Objects, config: &Config) -> Result<(), Vec<Fault>> {
+fn checked_directory(objects: &Objects, config: &Config) -> Result<Directory, Vec<Fault>> {
     let flows = flow_texts(objects);
     let mut limited = crate::call_limits::limited_flows(config);
     refuse(limited.find(|name| !flows.contains_key(*name)).map(call_limit_flow_unknown))?;
@@ -184,8 +199,9 @@ fn flows_fit(objects: &Objects, config: &Config) -> Result<(), Vec<Fault>> {
         let flow = channel.flow.as_ref().filter(|flow| !flows.contains_key(flow.as_str()))?;
         Some(config_channel_flow_unknown(&channel.id, flow))
     }))?;
-    let checked = config.with_hashes_to_come().directory(flows).check();
-    refuse(checked.err().map(|error| messages::of_directory(&error)))
+    let directory = config.directory_before_hashing(flows);
+    refuse(directory.check().err().map(|error| messages::of_directory(&error)))?;
+    Ok(directory)
 }
 
 fn refuse(problems: impl IntoIterator<Item = Diagnostic>) -> Result<(), Vec<Fault>> {

@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use tandem_center::directory::differences;
-use tandem_center::objects::{ObjectKey, Objects};
+use tandem_center::objects::{Object, ObjectKey, Objects, PERSON};
 use tandem_center::{AgentId, Directory, Index};
 use tandem_settings::config::rights::Rights;
+use tandem_settings::config::types::Name;
 use tandem_settings::config::{Config, Problem, objects};
 
 use crate::in_force::{InForce, own_flows};
@@ -55,7 +56,11 @@ impl Current {
         if let Some(text) = &current.source {
             let flows = own_flows(&current.directory).into_iter();
             let flows = flows.map(|(name, text)| (name.to_string(), text.to_string())).collect();
-            current.objects = Arc::new(objects::imported(&current.stored, text, &flows));
+            let mut objects = objects::imported(&current.stored, text, &flows);
+            if current.format_version >= 6 {
+                archive_former_people(node, &current.directory, &mut objects);
+            }
+            current.objects = Arc::new(objects);
         }
         current
     }
@@ -63,9 +68,8 @@ impl Current {
     /// Whether somebody has removed this object. One that only a return to the files has set aside does not count.
     #[must_use]
     pub fn was_removed(&self, key: &ObjectKey) -> bool {
-        [&self.stored, &self.objects]
-            .iter()
-            .all(|all| all.get(key).is_some_and(|of| of.is_archived))
+        self.objects.get(key).is_some_and(|of| of.is_archived)
+            && self.stored.get(key).is_none_or(|of| of.is_archived)
     }
 
     pub(super) fn text(&self) -> String {
@@ -82,6 +86,24 @@ impl Current {
 
     pub(super) fn config_with(&self, objects: &Objects) -> Result<Config, Vec<Problem>> {
         self.in_force.config.with_objects(&self.in_force.objects, objects, true)
+    }
+}
+
+/// Somebody who was removed from a file or a text leaves records, but no object. They get an archived one, so that a newcomer
+/// cannot take their id.
+fn archive_former_people(node: &Node, directory: &Directory, objects: &mut Objects) {
+    let ids = node.records.connect().and_then(|db| tandem_records::people::with_records(&db));
+    let ids = ids.unwrap_or_else(|error| {
+        tracing::warn!(%error, "the records cannot be read, so the ids of former people are not protected from reuse");
+        Vec::new()
+    });
+    let has_left = |id: &&String| {
+        id.parse::<Name>().is_ok() && AgentId::parse(id).is_ok_and(|id| !directory.has_phone(&id))
+    };
+    for id in ids.iter().filter(has_left) {
+        let body = objects::tidy_body(&format!("[[agent]]\nid = \"{id}\""));
+        let former = Object { body, is_archived: true, ..Object::default() };
+        objects.entry(ObjectKey::new(PERSON, id)).or_insert(former);
     }
 }
 

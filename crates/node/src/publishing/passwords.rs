@@ -8,14 +8,14 @@ use std::thread;
 use rustix::process::setpriority_process;
 use tandem_center::AgentId;
 use tandem_center::directory::PasswordHash;
-use tandem_center::objects::{Objects, PERSON};
+use tandem_center::objects::PERSON;
 use tandem_settings::config::Config;
 use tandem_settings::config::objects::tidy_body;
 use tandem_settings::config::published::hashed;
 use tandem_settings::config::types::Secret;
 use tandem_settings::passwords::{HASH_BYTES, hash, is_password};
 
-use super::checks::fits;
+use super::checks::{Checked, fits};
 use super::{Current, Fault, changed, fault};
 use crate::node::Node;
 
@@ -65,12 +65,9 @@ impl<'a> Passwords<'a> {
         Self { current, in_file: in_file.collect() }
     }
 
-    /// Replaces each password by its hash, in the objects and in the configuration that describes them.
-    pub(super) fn hash_all(
-        &self,
-        objects: &mut Objects,
-        config: &mut Config,
-    ) -> Result<(), Vec<Fault>> {
+    /// Replaces each password by its hash, in the objects and in all that is made of them.
+    pub(super) fn hash_all(&self, checked: &mut Checked) -> Result<(), Vec<Fault>> {
+        let Checked { objects, config, directory } = checked;
         let work = || {
             let hashes = RefCell::new(BTreeMap::new());
             let people = changed(&self.current.stored, objects).into_iter();
@@ -87,6 +84,11 @@ impl<'a> Passwords<'a> {
         let mut hashes = behind_calls(work).map_err(|error| vec![fault(error.to_string())])?;
         for person in config.agent.iter_mut().filter(|person| person.password.is_some()) {
             (person.password, person.password_hash) = (None, hashes.remove(person.id.as_str()));
+            let id = AgentId::parse(person.id.as_str()).ok();
+            if let Some(listed) = id.and_then(|id| directory.agents.get_mut(&id)) {
+                let hash = person.password_hash.as_ref().map_or("", Secret::reveal);
+                listed.password = PasswordHash(hash.into());
+            }
         }
         Ok(())
     }

@@ -46,10 +46,10 @@ tandem_center::diagnostics! {
 }
 
 impl Whole<'_> {
-    /// A wrong code would be stored in every customer's number.
+    /// A wrong code would be stored in every customer's number, and an empty one would hide the country in the nodes' files.
     pub(super) fn check_centre(&mut self, config: &Config) {
         let code = config.centre.numbering.as_ref().map(|numbering| numbering.rule().country);
-        if code.is_some_and(|code| code.starts_with('0') || code.len() > 3) {
+        if code.is_some_and(|code| code.starts_with('0') || !(1..=3).contains(&code.len())) {
             self.note(("centre", None, "numbering"), country_code_invalid());
         }
     }

@@ -6,7 +6,6 @@ use tandem_center::diagnostic::Diagnostic;
 
 use super::channels::{Channel, ChannelKind, FaxChannel};
 use super::check::Whole;
-use super::types::Name;
 use super::{Config, messages};
 
 /// Bytes of all templates, which stand in one entry of the log with the channels and their flows.
@@ -47,7 +46,7 @@ impl Whole<'_> {
     }
 
     fn check_capacities(&mut self, config: &Config) {
-        let people: BTreeSet<Name> = config.people().into_iter().map(|person| person.id).collect();
+        let people = config.known_people();
         let (mut named, mut has_usual) = (BTreeSet::new(), false);
         for (at, of) in config.capacity.iter().enumerate() {
             let mut wrong = |key, what| self.note(("capacity", Some(at), key), what);

@@ -71,7 +71,9 @@ pub(super) fn read(text: &str, file: &Path) -> Result<Config, Vec<Problem>> {
     whole.read_secrets(&mut config, Some(file.parent().unwrap_or(Path::new(""))));
     whole.check_uris(&config);
     whole.check_names(&config);
-    whole.verdict(config)
+    let config = whole.verdict(config)?;
+    let size = config.directory_before_hashing(BTreeMap::new()).check_size();
+    size.map(|()| config).map_err(|error| vec![Problem::of_file(error.to_string())])
 }
 
 /// Reads sections of the call centre, which `complete` makes into a whole configuration. If they are not new, an older build
@@ -228,11 +230,7 @@ impl<'a> Whole<'a> {
         config.share_sox();
         self.check(&config);
         if self.problems.is_empty() {
-            let size = config.with_hashes_to_come().directory(BTreeMap::new()).check_size();
-            return match size {
-                Ok(()) => Ok(config),
-                Err(error) => Err(vec![Problem::of_file(error.to_string())]),
-            };
+            return Ok(config);
         }
         self.problems.sort_by_key(|problem| problem.at);
         Err(self.problems)
@@ -482,6 +480,9 @@ impl<'a> Whole<'a> {
                 let message = messages::phone_named_like_agent(&phone.name);
                 self.note(("phone", Some(index), "name"), message);
             }
+        }
+        if config.agent_range.is_empty() {
+            return;
         }
         let mut seen: BTreeSet<String> =
             config.agent.iter().map(|agent| agent.id.to_string()).collect();

@@ -32,11 +32,29 @@ use super::trunk::Trunk;
 use super::types::{
     CallsPerSecond, Dialled, KeepDays, Name, Penalty, ServiceCallsMax, SipUri, TrunkCallsMax,
 };
+use crate::passwords::HASH_BYTES;
 
 impl Config {
     /// The directory with these flows.
     #[must_use]
-    pub fn directory(&self, mut flows: BTreeMap<FlowName, Arc<str>>) -> Directory {
+    pub fn directory(&self, flows: BTreeMap<FlowName, Arc<str>>) -> Directory {
+        self.directory_with(flows, password)
+    }
+
+    /// The same with stand-ins for the hashes of clear passwords, so that it can be checked before they are hashed.
+    #[must_use]
+    pub fn directory_before_hashing(&self, flows: BTreeMap<FlowName, Arc<str>>) -> Directory {
+        self.directory_with(flows, |agent| match agent.password {
+            Some(_) => CenterHash("-".repeat(HASH_BYTES).into()),
+            None => password(agent),
+        })
+    }
+
+    fn directory_with(
+        &self,
+        mut flows: BTreeMap<FlowName, Arc<str>>,
+        password: fn(&Agent) -> CenterHash,
+    ) -> Directory {
         flows.extend(self.flows_of_services());
         let mut numbers: BTreeMap<Arc<str>, Route> =
             self.number.iter().map(|entry| (text_of(&entry.number), entry.route())).collect();
@@ -51,7 +69,7 @@ impl Config {
         }
         let queues = self.queue.iter().map(|queue| (queue_id(&queue.id), config(queue, &numbers)));
         let agents =
-            self.people().into_iter().map(|agent| (agent_id(&agent.id), self.agent_config(&agent)));
+            self.people().map(|of| (agent_id(&of.id), self.agent_config(&of, password(&of))));
         Directory {
             screening: self.screening(),
             queues: queues.collect(),
@@ -129,7 +147,7 @@ impl Config {
         given.as_ref().map_or_else(registered, ToString::to_string).into()
     }
 
-    fn agent_config(&self, agent: &Agent) -> AgentConfig {
+    fn agent_config(&self, agent: &Agent, password: CenterHash) -> AgentConfig {
         AgentConfig {
             name: tidied(agent.display_name()).into(),
             role: match self.role_of(agent) {
@@ -138,7 +156,7 @@ impl Config {
                 entries::Role::Supervisor => Role::Supervisor,
                 entries::Role::Administrator => Role::Administrator,
             },
-            password: password(agent),
+            password,
             device: self.device(&agent.id, if agent.suspended { &None } else { &agent.device }),
             answers_on: match agent.answers_on {
                 entries::AnswersOn::Phone => AnswersOn::Phone,

@@ -128,13 +128,10 @@ impl Config {
                 entry.number
             )
         }));
-        let agents = self
-            .people()
-            .into_iter()
-            .filter(|it| it.device.is_some() && it.phone_password.is_none());
+        let agents = self.people().filter(|it| it.device.is_some() && it.phone_password.is_none());
         let shared = self.phone.iter().filter(|it| it.password.is_none()).map(|it| it.name.clone());
         let without: Vec<_> =
-            agents.filter(|it| !it.always_ready).map(|it| it.id).chain(shared).collect();
+            agents.filter(|it| !it.always_ready).map(|it| it.id.clone()).chain(shared).collect();
         advice.extend(without.first().map(|first| {
 format!("phones without a password cannot dial emergency numbers: set one for {first} ({} in all)", without.len())
 }));

@@ -375,8 +375,8 @@ pub struct Agent {
     /// The queues whose agents and callers a supervisor supervises. See also `scope`.
     #[serde(default)]
     pub supervises: Vec<Name>,
-    /// Whose work a supervisor sees. Without it: `limited` while they lead a team or supervise a queue, and otherwise
-    /// `everybody`. Publishing writes `limited` down, so that it outlasts their last team or queue.
+    /// Whose work a supervisor sees. In a file, leaving it out means `everybody-until-assigned`. Publishing writes every
+    /// supervisor's scope down, so `limited` outlasts their last team or queue.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scope: Option<SupervisorScope>,
 }

@@ -168,11 +168,10 @@ impl Whole<'_> {
     pub(super) fn check_call_limits(&mut self, config: &Config) {
         let accounts = config.call_limit.iter().map(|entry| entry.account().to_string());
         self.unique("call_limit", "per", accounts.map(|name| name.trim_end().to_owned()));
-        let people = config.people();
         for (at, entry) in config.call_limit.iter().enumerate() {
             let Some(name) = entry.only.as_deref() else { continue };
             let problem = match entry.per {
-                LimitScope::Agent if people.iter().all(|person| person.id.as_str() != name) => {
+                LimitScope::Agent if config.people().all(|person| person.id.as_str() != name) => {
                     messages::config_agent_unknown(name)
                 }
                 LimitScope::Trunk

@@ -36,6 +36,7 @@ pub mod object_store;
 pub mod objects;
 mod order_problems;
 pub mod orders;
+pub mod permissions;
 pub mod plan;
 mod problems;
 pub mod published;
@@ -58,7 +59,9 @@ pub mod trunk_headers;
 pub mod types;
 pub mod web;
 
-use std::collections::BTreeMap;
+use std::borrow::Cow;
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use schemars::JsonSchema;
@@ -249,19 +252,14 @@ impl Config {
     }
 
     /// Every person, those of ranges too, in the order of the file.
-    #[must_use]
-    pub fn people(&self) -> Vec<Agent> {
-        self.agent
-            .iter()
-            .cloned()
-            .chain(self.agent_range.iter().flat_map(AgentRange::agents))
-            .collect()
+    pub fn people(&self) -> impl Iterator<Item = Cow<'_, Agent>> {
+        let numbered = self.agent_range.iter().flat_map(AgentRange::agents);
+        self.agent.iter().map(Cow::Borrowed).chain(numbered.map(Cow::Owned))
     }
 
-    /// The id of every person.
-    fn known_people(&self) -> std::collections::BTreeSet<Name> {
-        let numbered = self.agent_range.iter().flat_map(AgentRange::agents).map(|agent| agent.id);
-        self.agent.iter().map(|agent| agent.id.clone()).chain(numbered).collect()
+    /// The id of every person. They are collected at the first question, because most checks have none.
+    fn known_people(&self) -> LazyCell<BTreeSet<Name>, impl FnOnce() -> BTreeSet<Name>> {
+        LazyCell::new(|| self.people().map(|person| person.id.clone()).collect())
     }
 
     /// Whether the service address goes to another machine when this one dies. A node that is alone and can be joined has

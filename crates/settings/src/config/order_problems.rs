@@ -51,7 +51,7 @@ impl Whole<'_> {
             let problems = [of_type(kind, config), of_fields(kind), of_course(kind)].concat();
             problems.into_iter().for_each(|problem| note("order_type", at, problem));
         }
-        let people: BTreeSet<Name> = config.people().into_iter().map(|person| person.id).collect();
+        let people = config.known_people();
         for (at, unit) in config.unit.iter().enumerate() {
             of_unit(unit, config, &people)
                 .into_iter()

@@ -12,7 +12,6 @@ use super::objects::is_published;
 use super::types::Secret;
 use super::{Config, Problem, check, messages, redaction};
 use crate::password_rule;
-use crate::passwords::HASH_BYTES;
 
 /// Stands for a password that is kept as it is.
 pub const UNCHANGED: &str = "(unchanged)";
@@ -63,18 +62,6 @@ impl Config {
             });
         }
         document.to_string()
-    }
-
-    /// The same with stand-ins for the hashes that its passwords will get, to see what follows from it before the work.
-    #[must_use]
-    pub fn with_hashes_to_come(&self) -> Self {
-        let mut config = self.clone();
-        for agent in &mut config.agent {
-            if agent.password.take().is_some() {
-                agent.password_hash = Some(Secret::new("-".repeat(HASH_BYTES)));
-            }
-        }
-        config
     }
 
     /// This node's configuration with those sections from a published text.
@@ -245,7 +232,7 @@ mod tests {
     use tandem_center::publication::PUBLISHED_BYTES_MAX;
 
     use super::*;
-    use crate::passwords;
+    use crate::passwords::{self, HASH_BYTES};
 
     const TEXT: &str = "\
 [node]

@@ -1,14 +1,15 @@
 //! Everybody's role and scope under one configuration, and the guards that keep a change from widening a scope.
 //!
-//! In released files, a supervisor without teams and queues sees everybody. `scope` says whether that is meant.
+//! In released files, a supervisor without teams and queues sees everybody. Stored objects always say so with `scope`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use toml_edit::{DocumentMut, Item};
+use toml_edit::DocumentMut;
 
 use super::entries::{Agent, AgentRange, Role};
+use super::permissions::Permissions;
 use super::staff::{CustomRole, Team};
 use super::{Config, published};
 
@@ -20,28 +21,21 @@ pub enum SupervisorScope {
     Limited,
     /// Everybody's, even if they lead a team.
     Everybody,
+    /// Everybody's, until they lead a team or get `supervises`. Then it becomes `limited`.
+    EverybodyUntilAssigned,
 }
 
 /// What one person may do and see.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PersonRights {
-    /// Their role; of a custom role, its highest preset.
-    pub role: Role,
-    /// Of a custom role: its preset in each area.
-    pub presets: Option<BTreeMap<&'static str, Role>>,
+    /// What they may do.
+    pub permissions: Permissions,
     /// If their scope is limited: the members of the teams that they lead, who may be none.
     pub members: Option<BTreeSet<String>>,
     /// Their login, if it is not their id.
     pub login: Option<String>,
     /// Whether they may do nothing for now.
     pub is_suspended: bool,
-}
-
-impl PersonRights {
-    fn is_supervisor(&self) -> bool {
-        let mut presets = self.presets.iter().flat_map(BTreeMap::values);
-        self.role == Role::Supervisor || presets.any(|role| *role == Role::Supervisor)
-    }
 }
 
 /// Everybody's rights and logins.
@@ -91,20 +85,13 @@ impl Rights {
         former: &[Agent],
     ) -> Self {
         let named = people.iter().map(|person| {
-            let presets = person.custom_role.as_ref().map(|id| {
-                roles
-                    .iter()
-                    .find(|role| role.id == *id)
-                    .map(CustomRole::presets)
-                    .unwrap_or_default()
-            });
-            let highest = presets.as_ref().map(|presets| presets.values().copied().max());
-            let role = highest.map_or(person.role, |role| role.unwrap_or(Role::Handler));
+            let permissions = person.permissions(roles);
             let led = teams.iter().filter(|team| team.lead.as_ref() == Some(&person.id));
             let led = Vec::from_iter(led.map(|team| Some(&team.id)));
             let is_limited = match person.scope {
-                Some(scope) => scope == SupervisorScope::Limited,
-                None => !led.is_empty() || !person.supervises.is_empty(),
+                Some(SupervisorScope::Limited) => true,
+                Some(SupervisorScope::Everybody) => false,
+                Some(SupervisorScope::EverybodyUntilAssigned) | None => person.is_assigned(teams),
             };
             let is_led = |other: &&Agent| led.contains(&other.team.as_ref());
             // The work of somebody who has left stays with their last team and queues.
@@ -114,11 +101,10 @@ impl Rights {
             let members = people.iter().filter(is_led).chain(former);
             let members = is_limited.then(|| members.map(|other| other.id.to_string()).collect());
             let (login, is_suspended) = (person.login.clone(), person.suspended);
-            (person.id.to_string(), PersonRights { role, presets, members, login, is_suspended })
+            (person.id.to_string(), PersonRights { permissions, members, login, is_suspended })
         });
         let agent = PersonRights {
-            role: Role::Agent,
-            presets: None,
+            permissions: Permissions::of_preset(Role::Agent),
             members: None,
             login: None,
             is_suspended: false,
@@ -144,28 +130,41 @@ impl Rights {
     /// Whether this person is a supervisor who does not see everybody.
     #[must_use]
     pub fn is_limited(&self, person: &str) -> bool {
-        self.people.get(person).is_some_and(|of| of.is_supervisor() && of.members.is_some())
+        self.people.get(person).is_some_and(|of| of.permissions.has_scope() && of.members.is_some())
     }
 
-    /// The supervisors whose entries in this configuration have no `scope`.
-    pub fn without_scope<'a>(&'a self, config: &'a Config) -> impl Iterator<Item = &'a str> {
-        let people = config.agent.iter().filter(|person| person.scope.is_none());
-        let people = people.map(|person| person.id.as_str());
-        people.filter(|id| self.people.get(*id).is_some_and(PersonRights::is_supervisor))
+    /// Whether this person is a supervisor who sees everybody.
+    #[must_use]
+    pub fn sees_everybody(&self, person: &str) -> bool {
+        self.people.get(person).is_some_and(|of| of.permissions.has_scope() && of.members.is_none())
     }
 }
 
-/// The text with `scope = "limited"` for these people.
-#[must_use]
-pub fn with_limited_scope(text: String, people: &[&str]) -> String {
-    if people.is_empty() {
-        return text;
+impl Agent {
+    /// Whether they lead one of these teams, or supervise a queue.
+    #[must_use]
+    pub fn is_assigned(&self, teams: &[Team]) -> bool {
+        !self.supervises.is_empty() || teams.iter().any(|team| team.lead.as_ref() == Some(&self.id))
     }
-    let Ok(mut document) = text.parse::<DocumentMut>() else { return text };
+}
+
+impl Config {
+    /// Whether this person's `scope` matters.
+    #[must_use]
+    pub fn is_supervisor(&self, person: &Agent) -> bool {
+        person.permissions(&self.custom_role).has_scope()
+    }
+}
+
+/// A person's entry with this `scope`, or without one.
+#[must_use]
+pub fn with_scope(entry: &str, scope: Option<SupervisorScope>) -> String {
+    let Ok(mut document) = entry.parse::<DocumentMut>() else { return entry.to_owned() };
     published::each(&mut document, "agent", |entry| {
-        if entry.get("id").and_then(Item::as_str).is_some_and(|id| people.contains(&id)) {
-            entry.insert("scope", toml_edit::value("limited"));
-        }
+        match serde_json::json!(scope).as_str() {
+            Some(word) => entry.insert("scope", toml_edit::value(word)),
+            None => entry.remove("scope"),
+        };
     });
     document.to_string()
 }

@@ -43,8 +43,8 @@ impl Config {
     /// The sites of agents and trunks.
     #[must_use]
     pub fn site_assignments(&self) -> Assignments {
-        let agents = self.people().into_iter().filter_map(|agent| {
-            Some((AgentId::parse(agent.id.as_str()).ok()?, agent.site?.as_str().into()))
+        let agents = self.people().filter_map(|agent| {
+            Some((AgentId::parse(agent.id.as_str()).ok()?, agent.site.as_ref()?.as_str().into()))
         });
         let trunks = self.trunk.iter().filter_map(|trunk| {
             Some((trunk.name.as_str().into(), trunk.site.as_ref()?.as_str().into()))

@@ -30,7 +30,7 @@ fn the_built_in_configuration_is_a_complete_call_centre_on_loopback() {
     assert_eq!(config.media.rtp_port_max.get(), 59_999);
     assert_eq!(config.number[0].number.as_str(), "1000");
     assert_eq!(config.number[0].flow.as_ref().unwrap().as_str(), "demo");
-    let people: Vec<_> = config.people().iter().map(|agent| agent.id.to_string()).collect();
+    let people: Vec<_> = config.people().map(|agent| agent.id.to_string()).collect();
     assert_eq!(people, ["ana", "ben", "sue", "admin"]);
     assert_eq!(config.input(&config.flows.directory), Path::new("config/flows"));
     assert_eq!(config.recordings(), Path::new("data/recordings"));
@@ -70,7 +70,7 @@ fn the_bench_configuration_serves_the_numbers_of_the_scenarios() {
     assert!(number("ivr").flow.is_some());
     assert!(number("queue").queue.is_some());
     assert!(number("echo").echo);
-    let people = config.people();
+    let people = Vec::from_iter(config.people());
     let agents: Vec<_> = people.iter().filter(|agent| agent.always_ready).collect();
     assert_eq!(agents.len(), 100);
     assert_eq!(agents[0].id.as_str(), "agent001");

@@ -234,7 +234,7 @@ const HELP: Record<string, [string, (string | undefined)?]> = {
   "agent.always_ready": ["无需登录即分配来电，适用于自动设备。", "Offers calls without a sign-in, for automated agents."],
   "agent.skills": ["技能及其等级（1 到 100）。", "Skills with proficiency levels from 1 to 100."],
   "agent.supervises": ["班长负责哪些队列。", "The queues whose agents and callers this supervisor sees."],
-  "agent.scope": ["班长能看到谁的工作。不选：在首次负责班组或队列之前，能看到所有人。", "Whose work this supervisor sees. If not set, they see everybody until they first get a team or a queue."],
+  "agent.scope": ["班长能看到谁的工作。不选则在发布时补上：原本受限的仍受限，其他人在负责班组或队列之前能看到所有人。", "Whose work this supervisor sees. If it is empty, publishing fills it in: a limited supervisor stays limited, and others see everybody until they get a team or a queue."],
 
   "number.number": ["客户拨打的号码，按运营商送来的写法。", "The number as your provider sends it, or an extension."],
   "number.+answer": ["拨打此号码的来电转到哪里。", "Where calls to this number go."],

@@ -87,6 +87,7 @@ const WORDS: Record<string, [string, string]> = {
   "=fewest_calls": ["Fewest calls", "接听最少"], "=least_talk_time": ["Least talk time", "通话最短"], "=linear": ["By rank", "按顺序"],
   "=weighted_random": ["Weighted random", "加权随机"], "=highest_level": ["Highest skill level", "技能最高"],
   scope: ["Scope", "管理范围"], "=limited": ["Own teams and supervised queues", "所负责的班组和督导队列"], "=everybody": ["Everybody", "所有人"],
+  "=everybody-until-assigned": ["Everybody, until given a team or queue", "所有人（分配班组或队列前）"],
   "=agent": ["Agent", "坐席"], "=supervisor": ["Supervisor", "班长"], "=administrator": ["Administrator", "管理员"],
   "=phone": ["Phone", "话机"], "=auto": ["Auto-answer", "自动应答"], "=desk": ["Agent desk", "坐席台"], "=allow": ["Allow", "允许"], "=deny": ["Block", "拒绝"],
   "=serve": ["Keep in the queue", "继续服务"], "=send_on": ["Send to overflow", "转到溢出号码"], "=nothing": ["None", "无要求"], "=signed_in": ["An agent is signed in", "有坐席登录"],

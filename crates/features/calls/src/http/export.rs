@@ -21,7 +21,6 @@ use tandem_http::page::{Page, read_condition};
 use tandem_http::records::{FileFormat, beside, dial_plan, not_written, reader};
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
-use tandem_http::subscription::reach;
 
 /// How long the writing of a file may take.
 const FILE_TIMEOUT: Duration = Duration::from_secs(300);
@@ -68,9 +67,7 @@ pub(super) async fn exported(
     // One more tells whether there are too many.
     let limit = export::ROWS_MAX + 1;
     let mut wanted = CdrQuery { condition, limit, ..CdrQuery::default() };
-    if let Some(reach) = reach(&api, &who.0).await? {
-        wanted.only(reach.condition());
-    }
+    wanted.only(who.0.visible_calls());
     let (format, language) = (query.format, query.language);
     let turn = FILES.acquire().await.map_err(|_| Unavailable::Stopping)?;
     let reader = reader(&api).await?;

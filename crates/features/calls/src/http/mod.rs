@@ -4,9 +4,8 @@ mod export;
 mod reports;
 
 use actix_web::web;
-use tandem_http::endpoint::{Content, Endpoint, get};
+use tandem_http::endpoint::{Content, Endpoint, Permission, get};
 use tandem_http::page::Page;
-use tandem_protocol::words::Role;
 use tandem_records::Callback;
 use tandem_records::adherence::{Adherence, Schedule};
 use tandem_records::numbers::NumberReport;
@@ -20,7 +19,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/cdrs/export", "Call-detail records as a CSV file or an Excel workbook", || {
         web::get().to(export::exported)
     })
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadCalls)
     .asks(|schemas| schemas.subschema_for::<ExportQuery>())
     .gives(Content::Sheet),
     get(
@@ -29,28 +28,28 @@ pub(crate) const ROUTES: &[Endpoint] = &[
          1,000 at most",
         || web::get().to(export::callbacks),
     )
-    .of_role(Role::Agent)
+    .needs(Permission::ReadOwnCalls)
     .asks(|schemas| schemas.subschema_for::<CallbacksQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Callback>>())),
     get("/api/v1/reports/queues", "The figures of queues over an interval", || {
         web::get().to(reports::queues)
     })
     .named("getQueueReport")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadReports)
     .asks(|schemas| schemas.subschema_for::<Interval>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<QueueReport>>())),
     get("/api/v1/reports/agents", "The figures of agents over an interval", || {
         web::get().to(reports::agents)
     })
     .named("getAgentReport")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadReports)
     .asks(|schemas| schemas.subschema_for::<Interval>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<AgentReport>>())),
     get("/api/v1/reports/numbers", "The figures of numbers that called or were called", || {
         web::get().to(reports::numbers)
     })
     .named("getNumberReport")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadReports)
     .asks(|schemas| schemas.subschema_for::<NumbersQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<NumberReport>>())),
     get(
@@ -59,7 +58,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(reports::staffing),
     )
     .named("getStaffingReport")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadReports)
     .asks(|schemas| schemas.subschema_for::<Plan>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Slot>>())),
     get(
@@ -68,7 +67,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(reports::adherence),
     )
     .named("getAdherenceReport")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadReports)
     .asks(|schemas| schemas.subschema_for::<Schedule>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Adherence>>())),
 ];

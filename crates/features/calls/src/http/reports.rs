@@ -16,7 +16,6 @@ use tandem_http::page::Page;
 use tandem_http::records::reader;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
-use tandem_http::subscription::reach;
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_records::adherence;
@@ -70,9 +69,8 @@ pub(super) async fn queues(
         }
     }
     let mut items: Vec<QueueReport> = all.into_values().collect();
-    if let Some(reach) = reach(&api, &who.0).await? {
-        items.retain(|report| reach.has_queue_named(&report.queue));
-    }
+    let scope = who.0.scope();
+    items.retain(|report| scope.shows_queue(&report.queue));
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
 
@@ -120,9 +118,8 @@ pub(super) async fn agents(
         }
     }
     let mut items: Vec<AgentReport> = all.into_values().collect();
-    if let Some(reach) = reach(&api, &who.0).await? {
-        items.retain(|report| reach.has_agent_named(&report.agent));
-    }
+    let scope = who.0.scope();
+    items.retain(|report| scope.has_person(&report.agent));
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
 
@@ -134,9 +131,7 @@ pub(super) async fn numbers(
     let NumbersQuery { of, from, to } = query.into_inner();
     let (from, to) = (from.map(Millis), to.map(Millis));
     let mut wanted = CdrQuery { from, to, ..CdrQuery::default() };
-    if let Some(reach) = reach(&api, &who.0).await? {
-        wanted.only(reach.condition());
-    }
+    wanted.only(who.0.visible_calls());
     let items = reader(&api).await?.ask(move |from| numbers::numbers(from, wanted, of)).await?;
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
@@ -156,9 +151,8 @@ pub(super) async fn staffing(
         }
         Unplanned::Records(_) => ErrorBody::from(Unavailable::Store),
     })?;
-    if let Some(reach) = reach(&api, &who.0).await? {
-        items.retain(|slot| reach.has_queue_named(&slot.queue));
-    }
+    let scope = who.0.scope();
+    items.retain(|slot| scope.shows_queue(&slot.queue));
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
 
@@ -177,8 +171,7 @@ pub(super) async fn adherence(
     let shifts = schedule.shifts(&calendar, now).map_err(|error| wrong(error.to_string()))?;
     let mut items =
         reader(&api).await?.ask(move |from| adherence::adherence(from, &shifts)).await?;
-    if let Some(reach) = reach(&api, &who.0).await? {
-        items.retain(|one| reach.has_agent_named(&one.agent));
-    }
+    let scope = who.0.scope();
+    items.retain(|one| scope.has_person(&one.agent));
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }

@@ -8,17 +8,16 @@ use tandem_center::dialer::{DialerCommand, Progress, Refusal};
 use tandem_center::{AgentId, Center, Command, Index, Reply};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::endpoint::{Content, Endpoint, delete, get, post};
+use tandem_http::endpoint::{Content, Endpoint, Permission, delete, get, post};
 use tandem_http::page::{Page, rows};
+use tandem_http::principal::Principal;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, reader};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
 
 use super::work_view::{CampaignWork, Current, work_of};
-use super::{BODY, Scope, caller_ids, execute, find, now};
+use super::{BODY, CampaignQueues, caller_ids, execute, find, now};
 use crate::campaign::Campaign;
 use crate::command::CampaignCommand;
 use crate::leads::{self, CampaignLead};
@@ -39,13 +38,13 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(current),
     )
     .named("getCampaignWork")
-    .of_role(Role::Agent)
+    .needs(Permission::WorkInCampaigns)
     .gives(WORK),
     post("/api/v1/campaigns/calls/{id}/result", "Saves the result of your call", || {
         web::post().to(save_result)
     })
     .named("saveCampaignResult")
-    .of_role(Role::Agent)
+    .needs(Permission::WorkInCampaigns)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .takes(|schemas| schemas.subschema_for::<CampaignCallResult>())
     .gives(WORK),
@@ -54,7 +53,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     })
     .named("takeNextLead")
     .with_integers(&["campaign"])
-    .of_role(Role::Agent)
+    .needs(Permission::WorkInCampaigns)
     .asks(|schemas| schemas.subschema_for::<NextLeadQuery>())
     .gives(WORK),
     get(
@@ -64,7 +63,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("listLeadChoices")
     .with_integers(&["campaign"])
-    .of_role(Role::Agent)
+    .needs(Permission::WorkInCampaigns)
     .asks(|schemas| schemas.subschema_for::<LeadChoicesQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CampaignLead>>())),
     delete(
@@ -74,7 +73,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("giveLeadBack")
     .with_integers(&["campaign", "lead"])
-    .of_role(Role::Agent)
+    .needs(Permission::WorkInCampaigns)
     .gives(WORK),
     post(
         "/api/v1/campaigns/{campaign}/leads/{lead}/dial",
@@ -83,7 +82,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("dialLead")
     .with_integers(&["campaign", "lead"])
-    .of_role(Role::Agent)
+    .needs(Permission::WorkInCampaigns)
     .gives(WORK),
 ];
 
@@ -107,12 +106,12 @@ struct LeadChoicesQuery {
 
 type Answer = Result<HttpResponse, ErrorBody>;
 
-async fn view(api: &Api, who: &Claims, current: Current) -> Result<CampaignWork, ErrorBody> {
-    let (agent, scope, now) = (who.agent.clone(), Scope::of(api, who).await?, now(api));
+async fn view(api: &Api, who: &Principal, current: Current) -> Result<CampaignWork, ErrorBody> {
+    let (agent, scope, now) = (who.agent.clone(), CampaignQueues::of(api, who).await?, now(api));
     Ok(reader(api, false).await?.ask(move |db| work_of(db, (&agent, &scope), current, now)).await?)
 }
 
-async fn answer(api: &Api, who: &Claims, current: Current) -> Answer {
+async fn answer(api: &Api, who: &Principal, current: Current) -> Answer {
     Ok(HttpResponse::Ok().json(view(api, who, current).await?))
 }
 
@@ -145,9 +144,12 @@ async fn current(api: web::Data<Api>, Who(who): Who) -> Answer {
 }
 
 /// The campaign, if it runs and the agent serves its queue.
-async fn workable(api: &Api, who: &Claims, number: i64) -> Result<Campaign, ErrorBody> {
+async fn workable(api: &Api, who: &Principal, number: i64) -> Result<Campaign, ErrorBody> {
     let campaign = find(api, number).await?;
-    ensure(Scope::of(api, who).await?.works_in(&campaign.settings), errors::campaign_not_yours)?;
+    ensure(
+        CampaignQueues::of(api, who).await?.works_in(&campaign.settings),
+        errors::campaign_not_yours,
+    )?;
     ensure(campaign.dials_at(now(api)), errors::campaign_not_running)?;
     Ok(campaign)
 }
@@ -252,7 +254,7 @@ async fn dial(api: web::Data<Api>, Who(who): Who, path: web::Path<(i64, i64)>) -
 /// Answers the id of the new call, or why there is none.
 async fn try_dial(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     campaign: Campaign,
     lead: i64,
     seen: Index,

@@ -9,13 +9,12 @@ use tandem_center::Center;
 use tandem_center::flow::VALUE_BYTES_MAX;
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::endpoint::{Content, Endpoint, get, put};
+use tandem_http::endpoint::{Content, Endpoint, Permission, get, put};
 use tandem_http::page::Page;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::reader;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 
 use super::planning::{DETAILS, details};
 use super::{BODY, execute, planned};
@@ -35,7 +34,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("listConsentValues")
     .with_integers(&["campaign"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<ConsentValue>>())),
     put(
         "/api/v1/campaigns/{campaign}/consent-values",
@@ -44,7 +43,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("decideConsentValue")
     .with_integers(&["campaign"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .takes(|schemas| schemas.subschema_for::<ConsentDecision>())
     .gives(DETAILS),
 ];

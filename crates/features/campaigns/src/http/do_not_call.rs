@@ -6,13 +6,12 @@ use serde::Deserialize;
 use tandem_center::numbering;
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::endpoint::{Content, Endpoint, delete, get, post};
+use tandem_http::endpoint::{Content, Endpoint, Permission, delete, get, post};
 use tandem_http::records::dial_plan;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::reader;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 
 use super::{BODY, execute};
 use crate::command::CampaignCommand;
@@ -26,7 +25,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         web::post().to(add)
     })
     .named("addDoNotCall")
-    .of_role(Role::Agent)
+    .needs(Permission::WorkInCampaigns)
     .takes(|schemas| schemas.subschema_for::<DoNotCallRequest>())
     .gives(ENTRY),
     get(
@@ -35,7 +34,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(look_up),
     )
     .named("getDoNotCall")
-    .of_role(Role::Agent)
+    .needs(Permission::WorkInCampaigns)
     .gives(ENTRY),
     delete(
         "/api/v1/campaigns/do-not-call/{phone}",
@@ -43,7 +42,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::delete().to(remove),
     )
     .named("removeDoNotCall")
-    .of_role(Role::Administrator)
+    .needs(Permission::AdministerCampaigns)
     .gives(ENTRY),
 ];
 

@@ -9,10 +9,11 @@ mod work_view;
 
 use tandem_center::{AgentId, Center};
 use tandem_http::backend::{Freshness, read};
+use tandem_http::endpoint::Permission;
+use tandem_http::principal::Principal;
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 
 use crate::campaign::{self, Campaign};
@@ -26,21 +27,25 @@ const BODY: (usize, &str) = (512 << 10, "a request");
 
 /// The queues whose campaigns somebody may plan or work in.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Scope {
+pub(crate) struct CampaignQueues {
     plans_all: bool,
     supervises: Vec<String>,
     serves: Vec<String>,
 }
 
-impl Scope {
-    pub(crate) async fn of(api: &Api, who: &Claims) -> Result<Self, ErrorBody> {
+impl CampaignQueues {
+    pub(crate) async fn of(api: &Api, who: &Principal) -> Result<Self, ErrorBody> {
         let serves = Self::of_agent(api, who.agent_id()).await?;
         if who.role < Role::Supervisor {
             return Ok(serves);
         }
-        let reach = tandem_http::subscription::reach(api, who).await?;
-        let supervises = reach.iter().flat_map(|reach| reach.shown_queues()).collect();
-        Ok(Self { plans_all: reach.is_none(), supervises, ..serves })
+        let scope = who.scope();
+        let supervises = scope.limits().into_iter().flat_map(|only| only.shown_queues());
+        Ok(Self {
+            plans_all: scope.limits().is_none(),
+            supervises: supervises.cloned().collect(),
+            ..serves
+        })
     }
 
     /// Only the queues that they serve.
@@ -69,17 +74,24 @@ async fn find(api: &Api, number: i64) -> Result<Campaign, ErrorBody> {
 }
 
 /// The campaign, if this person may plan it.
-pub(crate) async fn planned(api: &Api, who: &Claims, number: i64) -> Result<Campaign, ErrorBody> {
-    tandem_http::commands::require(who, Role::Supervisor)?;
+pub(crate) async fn planned(
+    api: &Api,
+    who: &Principal,
+    number: i64,
+) -> Result<Campaign, ErrorBody> {
+    who.require(Permission::ManageCampaigns)?;
     let campaign = find(api, number).await?;
-    ensure(Scope::of(api, who).await?.plans(&campaign.settings), errors::campaign_not_yours)?;
+    ensure(
+        CampaignQueues::of(api, who).await?.plans(&campaign.settings),
+        errors::campaign_not_yours,
+    )?;
     Ok(campaign)
 }
 
 /// Gives a command under the subject that it needs.
 async fn execute(
     api: &Api,
-    who: Option<&Claims>,
+    who: Option<&Principal>,
     id: Option<String>,
     command: &CampaignCommand,
 ) -> Result<i64, ErrorBody> {

@@ -7,16 +7,15 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::endpoint::{Content, Endpoint, delete, get, post, put};
+use tandem_http::endpoint::{Content, Endpoint, Permission, delete, get, post, put};
 use tandem_http::page::{Page, rows};
+use tandem_http::principal::Principal;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, reader};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
 
-use super::{BODY, Scope, caller_ids, execute, find, now, planned};
+use super::{BODY, CampaignQueues, caller_ids, execute, find, now, planned};
 use crate::calling_rules::{self, CallingRules};
 use crate::campaign::{self, Campaign, CampaignListProgress, CampaignStage};
 use crate::command::CampaignCommand;
@@ -33,12 +32,12 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         web::get().to(list)
     })
     .named("listCampaigns")
-    .of_role(Role::Agent)
+    .needs(Permission::WorkInCampaigns)
     .asks(|schemas| schemas.subschema_for::<CampaignPageQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CampaignSummary>>())),
     post("/api/v1/campaigns", "Makes a campaign, as a draft", || web::post().to(create))
         .named("createCampaign")
-        .of_role(Role::Supervisor)
+        .needs(Permission::ManageCampaigns)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<CampaignSettings>())
         .gives(DETAILS),
@@ -46,14 +45,14 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         web::get().to(rule_sets)
     })
     .named("listCallingRules")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .gives(Content::Json(|schemas| schemas.subschema_for::<CallingRuleSets>())),
     get("/api/v1/campaigns/{campaign}", "A campaign with its settings and lists", || {
         web::get().to(show)
     })
     .named("getCampaign")
     .with_integers(&["campaign"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .gives(DETAILS),
     put(
         "/api/v1/campaigns/{campaign}",
@@ -62,7 +61,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("changeCampaign")
     .with_integers(&["campaign"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .takes(|schemas| schemas.subschema_for::<CampaignChange>())
     .gives(DETAILS),
     post(
@@ -72,7 +71,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("setCampaignState")
     .with_integers(&["campaign"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .takes(|schemas| schemas.subschema_for::<CampaignStateChange>())
     .gives(DETAILS),
     put(
@@ -82,7 +81,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("changeCampaignList")
     .with_integers(&["campaign", "list"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .takes(|schemas| schemas.subschema_for::<CampaignListChange>())
     .gives(DETAILS),
     get(
@@ -92,7 +91,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("listCampaignLeads")
     .with_integers(&["campaign", "list"])
-    .of_role(Role::Agent)
+    .needs(Permission::WorkInCampaigns)
     .asks(|schemas| schemas.subschema_for::<LeadPageQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CampaignLead>>())),
     delete(
@@ -102,7 +101,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("withdrawLeadConsent")
     .with_integers(&["campaign", "lead"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .gives(DETAILS),
 ];
 
@@ -180,7 +179,7 @@ type Answer = Result<HttpResponse, ErrorBody>;
 
 async fn list(api: web::Data<Api>, Who(who): Who, query: web::Query<CampaignPageQuery>) -> Answer {
     let (scope, caller_ids, now) =
-        (Scope::of(&api, &who).await?, caller_ids(&api).await?, now(&api));
+        (CampaignQueues::of(&api, &who).await?, caller_ids(&api).await?, now(&api));
     let (below, limit) = (query.after.unwrap_or(i64::MAX), rows(query.limit));
     let is_theirs = move |campaign: &Campaign| {
         scope.plans(&campaign.settings)
@@ -222,7 +221,7 @@ pub(super) async fn details(api: &Api, number: i64) -> Answer {
 /// Fills in the time zone, and checks the settings against the configuration and the person's queues.
 async fn checked(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     mut settings: CampaignSettings,
 ) -> Result<Box<CampaignSettings>, ErrorBody> {
     let directory =
@@ -240,7 +239,7 @@ async fn checked(
     if let Some(flow) = settings.unknown_flow(&directory) {
         return Err(errors::campaign_flow_unknown(format_args!("{flow:.64}")));
     }
-    ensure(Scope::of(api, who).await?.plans(&settings), errors::campaign_not_yours)?;
+    ensure(CampaignQueues::of(api, who).await?.plans(&settings), errors::campaign_not_yours)?;
     let is_allowed =
         settings.caller_id.is_empty() || caller_ids(api).await?.egress(&settings).is_some();
     ensure(is_allowed, || errors::campaign_caller_id_not_allowed(&settings.caller_id))?;
@@ -333,7 +332,7 @@ async fn list_leads(
     query: web::Query<LeadPageQuery>,
 ) -> Answer {
     let (number, list) = *path;
-    let (campaign, scope) = (find(&api, number).await?, Scope::of(&api, &who).await?);
+    let (campaign, scope) = (find(&api, number).await?, CampaignQueues::of(&api, &who).await?);
     let settings = &campaign.settings;
     let chooses = settings.mode == DialingMode::Manual
         && scope.works_in(settings)

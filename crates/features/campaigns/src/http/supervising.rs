@@ -8,16 +8,15 @@ use serde::{Deserialize, Serialize};
 use tandem_center::AgentId;
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::endpoint::{Content, Endpoint, get, put};
+use tandem_http::endpoint::{Content, Endpoint, Permission, get, put};
 use tandem_http::page::{Page, rows};
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::reader;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 
 use super::planning::{DETAILS, details};
-use super::{BODY, Scope, caller_ids, execute, now, planned};
+use super::{BODY, CampaignQueues, caller_ids, execute, now, planned};
 use crate::command::CampaignCommand;
 use crate::leads::{self, CampaignLead};
 use crate::live::{self, CampaignLines, CampaignLive};
@@ -30,7 +29,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(live),
     )
     .named("listLiveCampaigns")
-    .of_role(Role::Supervisor)
+    .needs(Permission::SuperviseCalls)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CampaignLive>>())),
     get(
         "/api/v1/campaigns/choices",
@@ -38,7 +37,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(choices),
     )
     .named("getCampaignChoices")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .gives(Content::Json(|schemas| schemas.subschema_for::<CampaignChoices>())),
     get(
         "/api/v1/campaigns/{campaign}/open-leads",
@@ -47,7 +46,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("listOpenLeads")
     .with_integers(&["campaign"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .asks(|schemas| schemas.subschema_for::<OpenLeadsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CampaignLead>>())),
     put(
@@ -57,7 +56,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("reassignCampaignCallback")
     .with_integers(&["campaign", "lead"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .takes(|schemas| schemas.subschema_for::<CallbackAgent>())
     .gives(DETAILS),
 ];
@@ -109,7 +108,7 @@ type Answer = Result<HttpResponse, ErrorBody>;
 
 async fn live(api: web::Data<Api>, Who(who): Who) -> Answer {
     let (scope, caller_ids, now) =
-        (Scope::of(&api, &who).await?, caller_ids(&api).await?, now(&api));
+        (CampaignQueues::of(&api, &who).await?, caller_ids(&api).await?, now(&api));
     let records = reader(&api, false).await?;
     let found = records.ask(move |db| {
         let theirs = campaign::running(db)?.into_iter().filter(|of| scope.plans(&of.settings));
@@ -139,7 +138,7 @@ async fn live(api: web::Data<Api>, Who(who): Who) -> Answer {
 async fn choices(api: web::Data<Api>, Who(who): Who) -> Answer {
     let directory =
         read(&*api.backend, Freshness::Local, |center| center.directory().clone()).await?;
-    let (scope, mut seen) = (Scope::of(&api, &who).await?, BTreeSet::new());
+    let (scope, mut seen) = (CampaignQueues::of(&api, &who).await?, BTreeSet::new());
     let queues = directory.queues.keys().map(ToString::to_string);
     let numbers = caller_ids(&api).await?.0.into_iter().flat_map(|(_, numbers)| numbers);
     Ok(HttpResponse::Ok().json(CampaignChoices {
@@ -178,7 +177,7 @@ async fn reassign(
     let CallbackAgent { agent } = json(&who, payload, BODY).await?;
     if let Some(name) = &agent {
         let serves = match AgentId::parse(name) {
-            Ok(id) => Scope::of_agent(&api, id).await?.works_in(&settings),
+            Ok(id) => CampaignQueues::of_agent(&api, id).await?.works_in(&settings),
             Err(_) => false,
         };
         ensure(serves, || errors::campaign_agent_not_in_queue(format_args!("{name:.64}")))?;

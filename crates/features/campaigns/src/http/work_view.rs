@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_store::{all, of_json};
 
-use super::Scope;
+use super::CampaignQueues;
 use crate::campaign::{self, Campaign};
 use crate::leads::{self, CampaignLead};
 use crate::outcome::CampaignOutcome;
@@ -136,7 +136,7 @@ fn item(
 
 pub(super) fn work_of(
     db: &Connection,
-    (agent, scope): (&str, &Scope),
+    (agent, scope): (&str, &CampaignQueues),
     current: Current,
     now: i64,
 ) -> rusqlite::Result<CampaignWork> {

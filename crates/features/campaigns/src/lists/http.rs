@@ -7,14 +7,13 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::body;
-use tandem_http::endpoint::{Content, Endpoint, post};
+use tandem_http::endpoint::{Content, Endpoint, Permission, post};
 use tandem_http::jobs::{self, Upload};
+use tandem_http::principal::Principal;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::reader;
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
 use tandem_sheets::{FileOptions, Import};
 use tandem_store::Failure;
 use tandem_store::jobs::NewJob;
@@ -50,7 +49,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("importCampaignList")
     .with_integers(&["campaign"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .takes_file()
     .asks(|schemas| schemas.subschema_for::<LoadListQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ListReport>())),
@@ -59,7 +58,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     })
     .named("createCampaignList")
     .with_integers(&["campaign"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .takes(|schemas| schemas.subschema_for::<LeadsBody>())
     .asks(|schemas| schemas.subschema_for::<LoadListQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ListReport>())),
@@ -69,7 +68,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::post().to(import_do_not_call),
     )
     .named("importDoNotCall")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .takes_file()
     .asks(|schemas| schemas.subschema_for::<DoNotCallImportQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<DoNotCallReport>())),
@@ -158,7 +157,7 @@ async fn from_json(
 /// Checks what can be checked without the body, and returns the campaign's settings.
 async fn admit(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     campaign: i64,
     query: &LoadListQuery,
 ) -> Result<CampaignSettings, ErrorBody> {
@@ -187,7 +186,7 @@ pub fn check_name_and_weight(
 
 async fn load(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     (campaign, settings): (i64, CampaignSettings),
     query: LoadListQuery,
     check: impl FnOnce(&Connection, Target<'_>) -> Result<Plan, Failure> + Send + 'static,
@@ -275,7 +274,7 @@ async fn checked<T: Send + 'static>(
 
 async fn start(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     parts: Vec<String>,
     job: NewJob,
     command: Option<String>,

@@ -14,9 +14,9 @@ pub mod plan;
 pub mod report;
 mod table;
 
+use tandem_http::principal::Principal;
 use tandem_http::shared::Api;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
 
 pub use self::columns::field_names;
 pub use self::http::{check_name_and_weight, country_code};
@@ -24,7 +24,7 @@ pub use self::table::phones_of;
 use crate::campaign::Campaign;
 
 /// The campaign, if this person may plan it.
-pub async fn planned(api: &Api, who: &Claims, campaign: i64) -> Result<Campaign, ErrorBody> {
+pub async fn planned(api: &Api, who: &Principal, campaign: i64) -> Result<Campaign, ErrorBody> {
     crate::http::planned(api, who, campaign).await
 }
 

@@ -7,13 +7,12 @@ use actix_web::{HttpResponse, web};
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::endpoint::{Content, Endpoint, get};
+use tandem_http::endpoint::{Content, Endpoint, Permission, get};
 use tandem_http::records::{FileFormat, beside, not_written, reader};
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::submit;
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_protocol::words::Role;
 use tandem_store::sheets::{csv, workbook};
 use tandem_store::sql::sql_time;
 use tandem_store::{Failure, Rules, Transaction};
@@ -23,7 +22,7 @@ use super::compliance::{CampaignCompliance, compliance};
 use super::results::{CampaignAnswers, CampaignGrouping, CampaignReport, answers, results};
 use super::sheets::{CampaignSheet, table};
 use super::{Period, Reported, calls, reported};
-use crate::http::Scope;
+use crate::http::CampaignQueues;
 
 /// How long a report may take. After that it is stopped and refused.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
@@ -43,7 +42,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(get_results),
     )
     .named("getCampaignReport")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .asks(|schemas| schemas.subschema_for::<CampaignReportQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<CampaignReport>())),
     get(
@@ -52,7 +51,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(get_answers),
     )
     .named("getCampaignAnswerReport")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .asks(|schemas| schemas.subschema_for::<CampaignPeriodQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<CampaignAnswerReport>())),
     get(
@@ -61,7 +60,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(get_compliance),
     )
     .named("getCampaignComplianceReport")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .asks(|schemas| schemas.subschema_for::<CampaignPeriodQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<CampaignComplianceReport>())),
     get(
@@ -70,7 +69,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(export),
     )
     .named("exportCampaignReport")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCampaigns)
     .asks(|schemas| schemas.subschema_for::<CampaignExportQuery>())
     .gives(Content::Sheet),
 ];
@@ -168,7 +167,7 @@ async fn report<T: Send + 'static>(
     if period.0 >= period.1 {
         return Err(campaign_report_period_empty());
     }
-    let (scope, records) = (Scope::of(api, who).await?, reader(api).await?);
+    let (scope, records) = (CampaignQueues::of(api, who).await?, reader(api).await?);
     let answer = records.ask_within(REPORT_TIMEOUT, move |db| {
         let _snapshot = tandem_store::snapshot(db)?;
         let mut campaigns = reported(db, |settings| scope.plans(settings))?;

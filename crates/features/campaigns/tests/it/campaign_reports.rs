@@ -11,6 +11,7 @@ use tandem_campaigns::reports::compliance::compliance;
 use tandem_campaigns::reports::results::{CampaignGrouping as By, answers, results};
 use tandem_campaigns::reports::sheets::{CampaignSheet as Sheet, table};
 use tandem_campaigns::reports::{Period, Reported, reported};
+use tandem_protocol::scope::{Scope, Supervised};
 use tandem_protocol::words::Role;
 use tandem_store::search::Search;
 use tandem_store::views::{Requester, SearchQuery, TimelineItem, TimelineQuery};
@@ -28,8 +29,12 @@ fn phone(lead: i64) -> String {
 }
 
 fn supervisor(queues: Option<&str>) -> Requester {
-    let supervised = queues.map(|queue| (BTreeSet::from([queue.to_owned()]), BTreeSet::new()));
-    Requester { user: "sue".into(), role: Role::Supervisor, queues: None, supervised, now: TEN }
+    let only = |queue: &str| Supervised {
+        queues: BTreeSet::from([queue.to_owned()]),
+        ..Supervised::default()
+    };
+    let scope = queues.map(only).map_or(Scope::Everybody, Scope::Only);
+    Requester { user: "sue".into(), role: Role::Supervisor, queues: None, scope, now: TEN }
 }
 
 fn person(lead: i64) -> DataSubject {

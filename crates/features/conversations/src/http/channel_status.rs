@@ -10,13 +10,12 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_center::Center;
 use tandem_http::backend::{Freshness, read};
-use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::endpoint::{Content, Endpoint, Permission, get, post};
 use tandem_http::page::Page;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{recorded, submit};
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_protocol::words::Role;
 use tandem_settings::config::channels::{Channel, ChannelKind};
 use tokio::time::{Instant, sleep};
 
@@ -34,14 +33,14 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/channels", "The channels, each with its status and last error", || {
         web::get().to(list)
     })
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageConversations)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<ChannelView>>())),
     post(
         "/api/v1/channels/{id}/test",
         "Checks a channel's account without sending a message",
         || web::post().to(test),
     )
-    .of_role(Role::Administrator)
+    .needs(Permission::EraseData)
     .gives(Content::Json(|schemas| schemas.subschema_for::<ChannelTest>())),
 ];
 

@@ -6,17 +6,15 @@ use actix_web::{HttpResponse, web};
 use tandem_fax::{Composer, Cover, pdf};
 use tandem_http::attachments::require_attachable;
 use tandem_http::body::json;
-use tandem_http::commands::require;
-use tandem_http::endpoint::{Content, Endpoint, post};
+use tandem_http::endpoint::{Content, Endpoint, Permission, post};
 use tandem_http::jobs::require_version_5;
+use tandem_http::principal::Principal;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader};
 use tandem_node::fax::PAGES_MAX;
 use tandem_node::node::Node;
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
 use tandem_settings::config::channels::FaxChannel;
 use tandem_store::files::FILE_BYTES_MAX;
 use tokio::sync::Semaphore;
@@ -37,14 +35,14 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     post("/api/v1/faxes", "Sends a fax", || web::post().to(send))
         .named("sendFax")
         .tagged("conversations")
-        .of_role(Role::Agent)
+        .needs(Permission::AnswerConversations)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<NewFax>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<ConversationResult>())),
     post("/api/v1/faxes/preview", "The pages that a fax would have", || web::post().to(preview))
         .named("previewFax")
         .tagged("conversations")
-        .of_role(Role::Agent)
+        .needs(Permission::AnswerConversations)
         .takes(|schemas| schemas.subschema_for::<NewFax>())
         .gives(Content::Download(&["application/pdf"])),
     post("/api/v1/faxes/{message}/cancel", "Stops a fax that is queued or being sent", || {
@@ -53,7 +51,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .named("cancelFax")
     .tagged("conversations")
     .with_integers(&["message"])
-    .of_role(Role::Agent)
+    .needs(Permission::AnswerConversations)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ConversationResult>())),
 ];
@@ -61,10 +59,9 @@ pub(crate) const ROUTES: &[Endpoint] = &[
 /// Reads a fax that this person may send, and puts its number into the normal form.
 async fn checked(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     payload: web::Payload,
 ) -> Result<(Box<NewFax>, Arc<Node>), ErrorBody> {
-    require(who, Role::Agent)?;
     let mut fax: Box<NewFax> = json(who, payload, BODY).await?;
     require_version_5(api).await?;
     let id = fax.channel.clone();

@@ -4,13 +4,12 @@ use actix_web::{HttpResponse, web};
 use tandem_center::{AgentId, Center, QueueId};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::endpoint::{Content, Endpoint, get, post, put};
+use tandem_http::endpoint::{Content, Endpoint, Permission, get, post, put};
 use tandem_http::jobs::require_version_5;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 
 use super::{ask, noted, reach};
 use crate::command::ConversationCommand;
@@ -34,12 +33,12 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("getInboxSettings")
     .tagged("conversations")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageConversations)
     .gives(SETTINGS),
     put("/api/v1/inbox/settings", "Replaces the inbox's settings", || web::put().to(configure))
         .named("putInboxSettings")
         .tagged("conversations")
-        .of_role(Role::Supervisor)
+        .needs(Permission::ManageConversations)
         .takes(|schemas| schemas.subschema_for::<HelpDesk>())
         .gives(SETTINGS),
     post(
@@ -49,7 +48,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("tryInboxRule")
     .tagged("conversations")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageConversations)
     .takes(|schemas| schemas.subschema_for::<Rule>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Trial>())),
     get("/api/v1/inbox/preferences", "Your saved views and canned answers", || {
@@ -57,14 +56,14 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     })
     .named("getInboxPreferences")
     .tagged("conversations")
-    .of_role(Role::Agent)
+    .needs(Permission::AnswerConversations)
     .gives(PREFERENCES),
     put("/api/v1/inbox/preferences", "Replaces your saved views and canned answers", || {
         web::put().to(prefer)
     })
     .named("putInboxPreferences")
     .tagged("conversations")
-    .of_role(Role::Agent)
+    .needs(Permission::AnswerConversations)
     .takes(|schemas| schemas.subschema_for::<Preferences>())
     .gives(PREFERENCES),
 ];

@@ -18,17 +18,15 @@ use tandem_center::{AgentId, Center, QueueId};
 use tandem_http::attachments::{download, require_attachable};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::commands::require;
-use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::endpoint::{Content, Endpoint, Permission, get, post};
 use tandem_http::jobs::require_version_5;
 use tandem_http::page::{Page, rows};
+use tandem_http::principal::Principal;
 use tandem_http::records::normalise;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader, recorded, submit};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
 use tandem_store::Reader;
 use tandem_store::Rules as _;
 use tandem_store::search::Search;
@@ -53,18 +51,18 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/conversations", "Lists and finds the conversations that you may see", || {
         web::get().to(list)
     })
-    .of_role(Role::Agent)
+    .needs(Permission::AnswerConversations)
     .asks(|schemas| schemas.subschema_for::<ConversationsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Conversation>>())),
     post("/api/v1/conversations", "Writes to a customer first", || web::post().to(begin))
-        .of_role(Role::Agent)
+        .needs(Permission::AnswerConversations)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<NewConversation>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<ConversationResult>())),
     get("/api/v1/conversations/setup", "The channels, and the canned answers", || {
         web::get().to(of_inbox)
     })
-    .of_role(Role::Agent)
+    .needs(Permission::AnswerConversations)
     .gives(Content::Json(|schemas| schemas.subschema_for::<InboxSetup>())),
     get(
         "/api/v1/conversations/live",
@@ -72,21 +70,21 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(on_floor),
     )
     .named("getLiveConversations")
-    .of_role(Role::Supervisor)
+    .needs(Permission::SuperviseCalls)
     .asks(|schemas| schemas.subschema_for::<LiveConversationsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<LiveConversations>())),
     get("/api/v1/conversations/{conversation}", "A conversation with its messages", || {
         web::get().to(detail)
     })
     .with_integers(&["conversation"])
-    .of_role(Role::Agent)
+    .needs(Permission::AnswerConversations)
     .asks(|schemas| schemas.subschema_for::<MessagesBefore>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ConversationDetail>())),
     post("/api/v1/conversations/{conversation}", "Does something with a conversation", || {
         web::post().to(act)
     })
     .with_integers(&["conversation"])
-    .of_role(Role::Agent)
+    .needs(Permission::AnswerConversations)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .takes(|schemas| schemas.subschema_for::<ConversationAct>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ConversationResult>())),
@@ -94,12 +92,12 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         web::get().to(file)
     })
     .with_integers(&["conversation"])
-    .of_role(Role::Agent)
+    .needs(Permission::AnswerConversations)
     .gives(Content::File),
     post("/api/v1/notices", "Sends a notice", || web::post().to(notify))
         .named("sendNotice")
         .tagged("conversations")
-        .of_role(Role::Supervisor)
+        .needs(Permission::ManageConversations)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<NewNotice>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<ConversationResult>())),
@@ -108,12 +106,12 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     })
     .named("getCustomerHistory")
     .tagged("customers")
-    .of_role(Role::Agent)
+    .needs(Permission::AnswerConversations)
     .asks(|schemas| schemas.subschema_for::<HistoryQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<CustomerHistory>())),
     get("/api/v1/reports/conversations", "The figures of each channel", || web::get().to(report))
         .named("getConversationReport")
-        .of_role(Role::Supervisor)
+        .needs(Permission::ReadReports)
         .asks(|schemas| schemas.subschema_for::<ChannelFiguresQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<ChannelFigures>>())),
     get(
@@ -122,7 +120,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(topic_report),
     )
     .named("getConversationTopics")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReadReports)
     .asks(|schemas| schemas.subschema_for::<ChannelFiguresQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<TopicFigures>>())),
 ];
@@ -166,8 +164,7 @@ struct LiveConversationsQuery {
 }
 
 /// The queues that somebody serves or supervises.
-async fn reach(api: &Api, who: &Claims) -> Result<VisibleQueues, ErrorBody> {
-    require(who, Role::Agent)?;
+async fn reach(api: &Api, who: &Principal) -> Result<VisibleQueues, ErrorBody> {
     Ok(tandem_http::messages::heard_by(api, who).await?.map(|queues| queues.into_iter().collect()))
 }
 
@@ -178,7 +175,7 @@ async fn is_upgraded(api: &Api) -> Result<bool, ErrorBody> {
 
 /// Asks the records with somebody's rights, at one moment.
 async fn ask<T: Send + 'static>(
-    (api, who): (&Api, &Claims),
+    (api, who): (&Api, &Principal),
     records: Reader,
     question: impl FnOnce(&Viewer<'_>, &Search) -> rusqlite::Result<T> + Send + 'static,
 ) -> Result<T, ErrorBody> {
@@ -192,8 +189,7 @@ async fn ask<T: Send + 'static>(
 }
 
 /// Writes down that somebody reads, and answers with records that have all that was acknowledged before.
-async fn noted(api: &Api, who: &Claims, how: &str, about: String) -> Result<Reader, ErrorBody> {
-    require(who, Role::Agent)?;
+async fn noted(api: &Api, who: &Principal, how: &str, about: String) -> Result<Reader, ErrorBody> {
     let entry = ConversationCommand::Read { how: how.to_owned(), about };
     recorded(api, submit::<Conversations>(api, Some(who), None, &entry).await?).await
 }
@@ -278,11 +274,11 @@ async fn file(
 /// Whether this person can download this file of a conversation.
 pub(crate) async fn can_read_file(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     number: i64,
     hash: String,
 ) -> Result<bool, ErrorBody> {
-    if require(who, Role::Agent).is_err() {
+    if !who.may(Permission::AnswerConversations) {
         return Ok(false);
     }
     let records = reader(api, false).await?;
@@ -367,7 +363,7 @@ async fn notify(
 /// On most channels a customer has one open conversation, and a message to them joins it.
 async fn require_recipient(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     channel: &str,
     to: &str,
 ) -> Result<(), ErrorBody> {
@@ -381,7 +377,7 @@ async fn require_recipient(
 
 async fn enter(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     query: EditQuery,
     entry: &ConversationCommand,
 ) -> Result<HttpResponse, ErrorBody> {

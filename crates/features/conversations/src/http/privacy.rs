@@ -2,13 +2,12 @@
 
 use actix_web::{HttpResponse, web};
 use tandem_center::CustomerId;
-use tandem_http::endpoint::{Content, Endpoint, delete, get, put};
+use tandem_http::endpoint::{Content, Endpoint, Permission, delete, get, put};
 use tandem_http::jobs::require_version_5;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 
 use super::noted;
 use crate::command::{ConversationCommand, ConversationResult};
@@ -24,12 +23,12 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         "Where notices can reach a customer, and whether they have opted out",
         || web::get().to(opt_outs),
     )
-    .of_role(Role::Agent)
+    .needs(Permission::AnswerConversations)
     .gives(OPT_OUTS),
     put("/api/v1/customers/{id}/opt-outs", "Opts a customer out of notices, or in again", || {
         web::put().to(opt_out)
     })
-    .of_role(Role::Agent)
+    .needs(Permission::AnswerConversations)
     .takes(|schemas| schemas.subschema_for::<OptOut>())
     .gives(OPT_OUTS),
     delete(
@@ -38,7 +37,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::delete().to(delete_conversation),
     )
     .with_integers(&["conversation"])
-    .of_role(Role::Administrator)
+    .needs(Permission::EraseData)
     .gives(Content::Json(|schemas| schemas.subschema_for::<ConversationResult>())),
 ];
 

@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::{Center, CustomerId, Direction};
 use tandem_http::backend::{Freshness, read};
-use tandem_http::endpoint::{Content, Endpoint, post};
+use tandem_http::endpoint::{Content, Endpoint, Permission, post};
 use tandem_http::jobs::{answer, are_available};
 use tandem_http::records::dial_plan;
 use tandem_http::routes::Who;
@@ -13,7 +13,6 @@ use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader};
 use tandem_protocol::customer::CustomerView;
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_protocol::words::Role;
 use tandem_store::erasure::ErasureReport;
 use tandem_store::jobs::errors::jobs_need_upgrade;
 
@@ -31,13 +30,13 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     post("/api/v1/customers/{id}/merge", "Merges a duplicate into this customer", || {
         web::post().to(merge)
     })
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCustomers)
     .takes(|schemas| schemas.subschema_for::<CustomerMerge>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<CustomerView>())),
     post("/api/v1/customers/{id}/erase", "Erases a customer in all features, as a job", || {
         web::post().to(erase)
     })
-    .of_role(Role::Administrator)
+    .needs(Permission::EraseData)
     .asks(|schemas| schemas.subschema_for::<CustomerErasureQuery>())
     .takes(|schemas| schemas.subschema_for::<CustomerErasureRequest>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ErasureReport>())),

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use tandem_center::{CustomerId, Index};
 use tandem_http::body::whole;
 use tandem_http::jobs::{self, Upload};
+use tandem_http::principal::Principal;
 use tandem_http::records::{FileFormat, beside, not_written};
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
@@ -16,7 +17,6 @@ use tandem_http::submit::{done, reader, submit};
 use tandem_protocol::customer::CustomerBody;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::error::Unavailable;
-use tandem_protocol::token::Claims;
 use tandem_sheets::{FileOptions, FileReport, Import};
 use tandem_store::jobs::NewJob;
 use tokio::time::timeout;
@@ -163,7 +163,7 @@ pub(super) async fn imported(
 
 async fn start_job(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     plan: import::Plan,
     command: Option<String>,
 ) -> Result<i64, ErrorBody> {
@@ -178,7 +178,7 @@ async fn start_job(
 /// The import of cluster versions without jobs, which is one long command.
 async fn import_at_once(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     plan: import::Plan,
     command: Option<String>,
 ) -> Result<EditCounts, ErrorBody> {

@@ -12,17 +12,15 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::CustomerId;
 use tandem_center::numbering::digits;
-use tandem_http::commands::require;
-use tandem_http::endpoint::{self, Content, Endpoint, delete, get, post};
+use tandem_http::endpoint::{self, Content, Endpoint, Permission, delete, get, post};
 use tandem_http::page::{Page, rows};
+use tandem_http::principal::Principal;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader, submit};
 use tandem_protocol::customer::KnownCaller;
 use tandem_protocol::customer::{CustomerBody, CustomerView};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
 
 use self::callers::CallerQuery;
 pub(crate) use self::callers::introduce;
@@ -38,13 +36,13 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         web::get().to(callers::caller)
     })
     .tagged("customers")
-    .of_role(Role::Agent)
+    .needs(Permission::EditCustomers)
     .asks(|schemas| schemas.subschema_for::<CallerQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<KnownCaller>())),
     get("/api/v1/customers", "Finds customers by number, account number or parts of words", || {
         web::get().to(found)
     })
-    .of_role(Role::Agent)
+    .needs(Permission::EditCustomers)
     .asks(|schemas| schemas.subschema_for::<CustomersQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CustomerView>>())),
     post(
@@ -53,15 +51,15 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::post().to(files::imported),
     )
     .takes_file()
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageCustomers)
     .asks(|schemas| schemas.subschema_for::<ImportQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Imported>())),
     get("/api/v1/customers/export", "All customers as a file", || web::get().to(files::exported))
-        .of_role(Role::Supervisor)
+        .needs(Permission::ManageCustomers)
         .asks(|schemas| schemas.subschema_for::<CustomersExportQuery>())
         .gives(Content::Sheet),
     get("/api/v1/customers/{id}", "A customer", || web::get().to(customer))
-        .of_role(Role::Agent)
+        .needs(Permission::EditCustomers)
         .asks(|schemas| schemas.subschema_for::<CustomerQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<CustomerView>())),
     endpoint::put(
@@ -70,14 +68,14 @@ pub(crate) const ROUTES: &[Endpoint] = &[
          id",
         || web::put().to(put),
     )
-    .of_role(Role::Agent)
+    .needs(Permission::EditCustomers)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .takes(|schemas| schemas.subschema_for::<CustomerBody>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<CustomerView>())),
     delete("/api/v1/customers/{id}", "Removes a customer; the records of calls stay", || {
         web::delete().to(remove)
     })
-    .of_role(Role::Administrator)
+    .needs(Permission::EraseData)
     .asks(|schemas| schemas.subschema_for::<RemoveQuery>())
     .gives(Content::Nothing),
 ];
@@ -153,7 +151,7 @@ pub(super) struct RemoveQuery {
 /// desk is in the record of the call.
 pub(super) async fn note(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     how: Reading,
     question: &str,
 ) -> Result<(), ErrorBody> {
@@ -188,7 +186,7 @@ pub(super) async fn found(
             (lookup, text)
         }
         (None, None, None) => {
-            require(&who.0, Role::Supervisor)?;
+            who.0.require(Permission::ManageCustomers)?;
             (Lookup::All, String::new())
         }
     };

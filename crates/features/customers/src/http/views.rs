@@ -7,14 +7,13 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::CustomerId;
-use tandem_http::endpoint::{Content, Endpoint, get};
+use tandem_http::endpoint::{Area, Content, Endpoint, Permission, get};
 use tandem_http::overview::{requester, requesters};
 use tandem_http::page::{Page, rows};
 use tandem_http::records::{dial_plan, reader};
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 use tandem_store::PersonalData;
 use tandem_store::views::{SearchHit, SearchQuery, TimelineItem, TimelineQuery};
 
@@ -38,7 +37,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         "A customer's calls, conversations and work orders, the newest first",
         || web::get().to(timeline),
     )
-    .of_role(Role::Agent)
+    .needs(Permission::EditCustomers)
     .asks(|schemas| schemas.subschema_for::<TimelinePageQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<TimelineItem>>())),
     get(
@@ -46,11 +45,11 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         "Everything that is stored about a customer",
         || web::get().to(export),
     )
-    .of_role(Role::Administrator)
+    .needs(Permission::EraseData)
     .gives(Content::Json(|schemas| schemas.subschema_for::<PersonalDataExport>())),
     get("/api/v1/search", "Searches all features", || web::get().to(search))
         .named("searchEverything")
-        .of_role(Role::Handler)
+        .for_any_person(Area::Customers)
         .asks(|schemas| schemas.subschema_for::<GlobalSearchQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<FeatureHits>>())),
 ];

@@ -42,7 +42,7 @@ pub(super) async fn list(
     let mut topics = String::new();
     if let Some(phone) = &query.caller {
         for feature in api.config.features.0 {
-            topics += &feature.topics(&api, &who, phone).await?;
+            topics += &feature.topics(&api, &who.in_area(feature.area()), phone).await?;
         }
     }
     let limit = rows(query.limit.or(query.is_search().then_some(FOUND)));

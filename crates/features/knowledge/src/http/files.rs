@@ -16,13 +16,13 @@ use tandem_http::attachments::{download, require_attachable, store};
 use tandem_http::body::json;
 use tandem_http::conversion::{Converted, convert};
 use tandem_http::jobs::{self, StartJobQuery, Upload};
+use tandem_http::principal::Principal;
 use tandem_http::records::beside;
 use tandem_http::routes::{Who, bad_request};
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader, recorded, stage, submit};
 use tandem_node::attachments;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
-use tandem_protocol::token::Claims;
 use tandem_store::jobs::NewJob;
 use tokio::sync::{Mutex, mpsc};
 use tokio::task::spawn_blocking;
@@ -224,7 +224,7 @@ pub(super) async fn samples(
 }
 
 /// Imports a batch in a cluster whose version has no jobs.
-async fn take(api: &Api, who: &Claims, batch: Vec<u8>) -> Result<KnowledgeResult, ErrorBody> {
+async fn take(api: &Api, who: &Principal, batch: Vec<u8>) -> Result<KnowledgeResult, ErrorBody> {
     let entry = KnowledgeCommand::Import { file: stage(api, who, batch).await?.hash };
     done::<Knowledge>(api, Some(who), None, &entry).await
 }

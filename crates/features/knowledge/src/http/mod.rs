@@ -9,13 +9,12 @@ mod files;
 mod usage;
 
 use actix_web::{HttpResponse, web};
-use tandem_http::endpoint::{Content, Endpoint, delete, get, post};
+use tandem_http::endpoint::{Area, Content, Endpoint, Permission, delete, get, post};
 use tandem_http::page::Page;
+use tandem_http::principal::Principal;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
 
 use crate::Knowledge;
 use crate::bot::{BotAnswer, Candidate};
@@ -37,7 +36,7 @@ const BODY: (usize, &str) = (1_000_000, "an article");
 /// A route for any person that makes an entry.
 const fn edit(route: Endpoint) -> Endpoint {
     route
-        .of_role(Role::Handler)
+        .for_any_person(Area::Knowledge)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<KnowledgeResult>()))
 }
@@ -46,7 +45,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/articles", "Lists and finds the articles that you may see", || {
         web::get().to(articles::list)
     })
-    .of_role(Role::Handler)
+    .for_any_person(Area::Knowledge)
     .asks(|schemas| schemas.subschema_for::<ArticlesQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<ArticleItem>>())),
     edit(post("/api/v1/articles", "Begins an article", || web::post().to(articles::write)))
@@ -55,7 +54,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         web::get().to(articles::detail)
     })
     .with_integers(&["article"])
-    .of_role(Role::Handler)
+    .for_any_person(Area::Knowledge)
     .asks(|schemas| schemas.subschema_for::<articles::ArticleQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ArticleDetail>())),
     edit(
@@ -69,18 +68,18 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         web::get().to(usage::readers)
     })
     .with_integers(&["article"])
-    .of_role(Role::Handler)
+    .for_any_person(Area::Knowledge)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<ArticleReader>>())),
     get("/api/v1/articles/{article}/files/{hash}", "A picture or attachment of an article", || {
         web::get().to(files::file)
     })
     .with_integers(&["article"])
-    .of_role(Role::Handler)
+    .for_any_person(Area::Knowledge)
     .gives(Content::File),
     get("/api/v1/libraries", "The libraries that you read, with their trees", || {
         web::get().to(articles::libraries)
     })
-    .of_role(Role::Handler)
+    .for_any_person(Area::Knowledge)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<LibraryView>>())),
     edit(
         post("/api/v1/libraries", "Makes or changes a library", || {
@@ -88,7 +87,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         })
         .named("saveLibrary"),
     )
-    .of_role(Role::Administrator)
+    .needs(Permission::AdministerKnowledge)
     .takes(|schemas| schemas.subschema_for::<Library>()),
     edit(
         delete("/api/v1/libraries/{library}", "Deletes an empty library", || {
@@ -96,7 +95,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         })
         .with_integers(&["library"]),
     )
-    .of_role(Role::Administrator),
+    .needs(Permission::AdministerKnowledge),
     edit(
         post("/api/v1/knowledge/moves", "Renames or moves a folder", || {
             web::post().to(articles::move_folder)
@@ -107,7 +106,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/knowledge/duties", "How much waits for you to read or approve", || {
         web::get().to(usage::duties)
     })
-    .of_role(Role::Handler)
+    .for_any_person(Area::Knowledge)
     .gives(Content::Json(|schemas| schemas.subschema_for::<KnowledgeDuties>())),
     edit(post("/api/v1/knowledge/notes", "Says what you read, sent or did not find", || {
         web::post().to(usage::note)
@@ -116,7 +115,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/knowledge/feedback", "Your suggestions, and those that you may answer", || {
         web::get().to(usage::feedback)
     })
-    .of_role(Role::Handler)
+    .for_any_person(Area::Knowledge)
     .asks(|schemas| schemas.subschema_for::<usage::KnowledgeFeedbackQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<KnowledgeFeedback>>())),
     edit(
@@ -137,7 +136,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/knowledge/phrasings", "The questions that wait to become phrasings", || {
         web::get().to(usage::proposals)
     })
-    .of_role(Role::Handler)
+    .for_any_person(Area::Knowledge)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<BotProposal>>())),
     edit(
         post("/api/v1/knowledge/phrasings", "Approves or rejects a phrasing", || {
@@ -149,20 +148,20 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/knowledge/candidates", "The articles that the bot offers for a question", || {
         web::get().to(usage::candidates)
     })
-    .of_role(Role::Handler)
+    .for_any_person(Area::Knowledge)
     .asks(|schemas| schemas.subschema_for::<usage::BotQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<Candidate>>())),
     get("/api/v1/knowledge/answers/{article}", "What the bot says of an article", || {
         web::get().to(usage::said)
     })
     .with_integers(&["article"])
-    .of_role(Role::Handler)
+    .for_any_person(Area::Knowledge)
     .gives(Content::Json(|schemas| schemas.subschema_for::<BotAnswer>())),
     get("/api/v1/reports/knowledge", "What is asked and not found, read and does not help", || {
         web::get().to(usage::figures)
     })
     .named("getKnowledgeReport")
-    .of_role(Role::Handler)
+    .for_any_person(Area::Knowledge)
     .asks(|schemas| schemas.subschema_for::<usage::KnowledgeFiguresQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<KnowledgeFigures>())),
     post(
@@ -172,14 +171,14 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("convertDocument")
     .takes_file()
-    .of_role(Role::Handler)
+    .for_any_person(Area::Knowledge)
     .asks(|schemas| schemas.subschema_for::<files::KnowledgeDocumentQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<files::ConvertedDocument>())),
     get("/api/v1/knowledge/archive", "All libraries as one ZIP file", || {
         web::get().to(files::export)
     })
     .named("exportKnowledgeArchive")
-    .of_role(Role::Administrator)
+    .needs(Permission::AdministerKnowledge)
     .gives(Content::Download(&["application/zip"])),
     post(
         "/api/v1/knowledge/archive",
@@ -188,7 +187,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("importKnowledgeArchive")
     .takes_file()
-    .of_role(Role::Administrator)
+    .needs(Permission::AdministerKnowledge)
     .asks(|schemas| schemas.subschema_for::<tandem_http::jobs::StartJobQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<KnowledgeResult>())),
     post(
@@ -197,7 +196,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::post().to(files::samples),
     )
     .named("createKnowledgeSamples")
-    .of_role(Role::Administrator)
+    .needs(Permission::AdministerKnowledge)
     .takes(|schemas| schemas.subschema_for::<Vec<KnowledgeSample>>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<KnowledgeSampled>())),
 ];
@@ -205,7 +204,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
 /// Asks the records with somebody's rights.
 async fn ask<T: Send + 'static>(
     api: &Api,
-    who: Claims,
+    who: Principal,
     question: impl FnOnce(&Viewer<'_>) -> rusqlite::Result<T> + Send + 'static,
 ) -> Result<T, ErrorBody> {
     let (records, now) = (reader(api, false).await?, api.backend.now().0 as i64);
@@ -215,7 +214,7 @@ async fn ask<T: Send + 'static>(
 /// Whether this person can download this file of an article.
 pub(crate) async fn can_read_file(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     number: i64,
     hash: String,
 ) -> Result<bool, ErrorBody> {
@@ -225,7 +224,7 @@ pub(crate) async fn can_read_file(
 /// Makes an entry, and answers what came of it.
 async fn enter(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     query: web::Query<EditQuery>,
     entry: KnowledgeCommand,
 ) -> Result<HttpResponse, ErrorBody> {

@@ -8,14 +8,14 @@ use std::collections::BTreeMap;
 use actix_web::HttpResponse;
 use schemars::JsonSchema;
 use serde::Serialize;
+use tandem_http::endpoint::Permission;
 use tandem_http::jobs::require_version_5;
+use tandem_http::principal::Principal;
 use tandem_http::shared::Api;
-use tandem_http::staff::{self, Scope};
+use tandem_http::staff::{self};
 use tandem_http::submit::{EditQuery, done};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
-use tandem_store::Rules as _;
+use tandem_protocol::scope::Scope;
 
 use crate::Quality;
 use crate::command::QualityCommand;
@@ -31,22 +31,25 @@ struct QualityResult {
     number: i64,
 }
 
-async fn viewer(api: &Api, who: &Claims) -> Result<Viewer, ErrorBody> {
-    Ok(Viewer {
+fn viewer(who: &Principal) -> Viewer {
+    Viewer {
         person: who.agent.clone(),
-        is_supervisor: who.role >= Role::Supervisor,
-        scope: Scope::of(api, who).await?,
-    })
+        is_supervisor: who.may(Permission::ReviewQuality),
+        scope: who.scope(),
+    }
 }
 
 /// Everybody who may review, with their scope.
 fn reviewers(api: &Api) -> BTreeMap<String, Scope> {
-    api.backend.running().map(|node| staff::supervisors(&node, Quality::NAME)).unwrap_or_default()
+    api.backend
+        .running()
+        .map(|node| staff::scopes_of_holders(&node, Permission::ReviewQuality))
+        .unwrap_or_default()
 }
 
 async fn run(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     edit: EditQuery,
     command: &QualityCommand,
 ) -> Result<HttpResponse, ErrorBody> {

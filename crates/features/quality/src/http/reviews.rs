@@ -7,13 +7,13 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::body::json;
-use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::endpoint::{Area, Content, Endpoint, Permission, get, post};
 use tandem_http::page::{Page, rows};
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, reader};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::{Role, word};
+use tandem_protocol::words::word;
 use tandem_transcripts::transcript::Line;
 
 use super::{BODY, QualityResult, reviewers, run, viewer};
@@ -30,32 +30,32 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/quality/findings", "What rules have found; for agents, in their own work", || {
         web::get().to(findings)
     })
-    .of_role(Role::Handler)
+    .for_any_person(Area::Quality)
     .asks(|schemas| schemas.subschema_for::<FindingsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Finding>>())),
     get("/api/v1/quality/findings/{finding}", "A finding", || web::get().to(one_finding))
         .named("getFinding")
         .with_integers(&["finding"])
-        .of_role(Role::Handler)
+        .for_any_person(Area::Quality)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Finding>())),
     post("/api/v1/quality/findings/{finding}", "Confirms or overrules a finding", || {
         web::post().to(decide)
     })
     .named("decideFinding")
     .with_integers(&["finding"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReviewQuality)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .takes(|schemas| schemas.subschema_for::<FindingDecision>())
     .gives(RESULT),
     get("/api/v1/quality/reviews", "Reviews; for agents, their own results", || {
         web::get().to(reviews)
     })
-    .of_role(Role::Handler)
+    .for_any_person(Area::Quality)
     .asks(|schemas| schemas.subschema_for::<ReviewsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Review>>())),
     post("/api/v1/quality/reviews", "Begins a review or a calibration", || web::post().to(begin))
         .named("createReview")
-        .of_role(Role::Supervisor)
+        .needs(Permission::ReviewQuality)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<NewReview>())
         .gives(RESULT),
@@ -64,14 +64,14 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     })
     .named("getReview")
     .with_integers(&["review"])
-    .of_role(Role::Handler)
+    .for_any_person(Area::Quality)
     .gives(Content::Json(|schemas| schemas.subschema_for::<ReviewDetail>())),
     post("/api/v1/quality/reviews/{review}", "Scores, comments, appeals or decides", || {
         web::post().to(step)
     })
     .named("actOnReview")
     .with_integers(&["review"])
-    .of_role(Role::Handler)
+    .for_any_person(Area::Quality)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .takes(|schemas| schemas.subschema_for::<ReviewStep>())
     .gives(RESULT),
@@ -81,7 +81,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::get().to(contact),
     )
     .named("getInspectedContact")
-    .of_role(Role::Handler)
+    .for_any_person(Area::Quality)
     .gives(Content::Json(|schemas| schemas.subschema_for::<InspectedContact>())),
 ];
 
@@ -186,7 +186,7 @@ async fn findings(
     Who(who): Who,
     query: web::Query<FindingsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (scope, limit) = (viewer(&api, &who).await?.scope, rows(query.limit));
+    let (scope, limit) = (viewer(&who).scope, rows(query.limit));
     let found = reader(&api, true)
         .await?
         .ask(move |db| finding::list(db, &scope, query.0, limit + 1))
@@ -200,7 +200,7 @@ async fn one_finding(
     Who(who): Who,
     number: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let viewer = viewer(&api, &who).await?;
+    let viewer = viewer(&who);
     Ok(HttpResponse::Ok()
         .json(reader(&api, true).await?.ask(move |db| viewer.finding(db, *number)).await??))
 }
@@ -212,8 +212,7 @@ async fn decide(
     edit: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (finding, decision, viewer) =
-        (*number, json(&who, payload, BODY).await?, viewer(&api, &who).await?);
+    let (finding, decision, viewer) = (*number, json(&who, payload, BODY).await?, viewer(&who));
     reader(&api, true).await?.ask(move |db| viewer.finding(db, finding)).await??;
     run(&api, &who, edit.0, &QualityCommand::Decide { finding, decision }).await
 }
@@ -223,7 +222,7 @@ async fn reviews(
     Who(who): Who,
     query: web::Query<ReviewsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (viewer, limit) = (viewer(&api, &who).await?, rows(query.limit));
+    let (viewer, limit) = (viewer(&who), rows(query.limit));
     let found =
         reader(&api, true).await?.ask(move |db| viewer.list(db, query.0, limit + 1)).await?;
     Ok(HttpResponse::Ok()
@@ -241,10 +240,7 @@ async fn begin(
     let found = reader(&api, true).await?.ask(move |db| Contact::load(db, kind, &contact)).await?;
     let contact = found.ok_or_else(errors::quality_contact_not_found)?;
     let agent = agent.unwrap_or_else(|| contact.agent().to_owned());
-    ensure(
-        viewer(&api, &who).await?.scope.has(&contact.queue, &agent),
-        errors::quality_contact_not_found,
-    )?;
+    ensure(viewer(&who).scope.has(&contact.queue, &agent), errors::quality_contact_not_found)?;
     ensure(contact.agents.contains(&agent), errors::quality_agent_not_involved)?;
     ensure(
         contact.ended.is_some() || kind != ContactKind::Call,
@@ -278,7 +274,7 @@ async fn review(
     Who(who): Who,
     number: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (number, viewer) = (*number, viewer(&api, &who).await?);
+    let (number, viewer) = (*number, viewer(&who));
     let found =
         reader(&api, true)
             .await?
@@ -302,8 +298,7 @@ async fn step(
     edit: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (review, step, viewer) =
-        (*number, json(&who, payload, BODY).await?, viewer(&api, &who).await?);
+    let (review, step, viewer) = (*number, json(&who, payload, BODY).await?, viewer(&who));
     let found = reader(&api, true).await?.ask(move |db| viewer.review(db, review)).await?;
     found.ok_or_else(|| errors::quality_review_not_found(review))?;
     run(&api, &who, edit.0, &QualityCommand::Step { review, step }).await
@@ -314,7 +309,7 @@ async fn contact(
     Who(who): Who,
     path: web::Path<(String, String)>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let ((kind, id), viewer) = (path.into_inner(), viewer(&api, &who).await?);
+    let ((kind, id), viewer) = (path.into_inner(), viewer(&who));
     let kind =
         serde_json::from_value(kind.into()).map_err(|_| errors::quality_contact_not_found())?;
     let found = reader(&api, true).await?.ask(move |db| viewer.contact(db, kind, &id)).await?;

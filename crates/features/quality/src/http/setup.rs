@@ -7,13 +7,13 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_http::body::json;
-use tandem_http::endpoint::{Content, Endpoint, get, post, put};
+use tandem_http::endpoint::{Area, Content, Endpoint, Permission, get, post, put};
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
-use tandem_http::staff::{Scope, Staff};
+use tandem_http::staff::Staff;
 use tandem_http::submit::{EditQuery, reader};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
+use tandem_protocol::scope::Scope;
 use tandem_store::all;
 
 use super::{BODY, QualityResult, reviewers, run};
@@ -29,10 +29,10 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/quality/setup", "Score cards, inspection rules and sampling rules", || {
         web::get().to(read)
     })
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReviewQuality)
     .gives(Content::Json(|schemas| schemas.subschema_for::<QualitySetup>())),
     put("/api/v1/quality/setup", "Saves score cards and rules", || web::put().to(save))
-        .of_role(Role::Supervisor)
+        .needs(Permission::ReviewQuality)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<QualitySetup>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<QualityResult>())),
@@ -42,13 +42,13 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::post().to(try_rule),
     )
     .named("tryInspectionRule")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ReviewQuality)
     .takes(|schemas| schemas.subschema_for::<InspectionRule>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<InspectionTrial>())),
     get("/api/v1/quality/choices", "The names of people, queues and courses", || {
         web::get().to(choices)
     })
-    .of_role(Role::Handler)
+    .for_any_person(Area::Quality)
     .gives(Content::Json(|schemas| schemas.subschema_for::<QualityChoices>())),
 ];
 
@@ -83,7 +83,7 @@ async fn save(
 ) -> Result<HttpResponse, ErrorBody> {
     let setup: QualitySetup = json(&who, payload, BODY).await?;
     let (known, reviewers) =
-        (Staff::within(&api, &Scope::default()).await?.queues, reviewers(&api));
+        (Staff::within(&api, &Scope::Everybody).await?.queues, reviewers(&api));
     let queues = setup
         .rules
         .iter()
@@ -112,11 +112,8 @@ async fn try_rule(
 ) -> Result<HttpResponse, ErrorBody> {
     let rule: InspectionRule = json(&who, payload, BODY).await?;
     rule.validate()?;
-    let (scope, now, records) = (
-        Scope::of(&api, &who).await?,
-        api.backend.now().0.cast_signed(),
-        reader(&api, false).await?,
-    );
+    let (scope, now, records) =
+        (who.scope(), api.backend.now().0.cast_signed(), reader(&api, false).await?);
     if rule.check != InspectionCheck::Question {
         return Ok(HttpResponse::Ok().json(
             records.ask_within(TRIAL_TIMEOUT, move |db| trial::run(db, &rule, &scope, now)).await?,
@@ -141,9 +138,8 @@ async fn try_rule(
 }
 
 async fn choices(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
-    let (mut scope, reviewers) =
-        (Scope::of(&api, &who).await?, Vec::from_iter(reviewers(&api).into_keys()));
-    if let Some(only) = &mut scope.0 {
+    let (mut scope, reviewers) = (who.scope(), Vec::from_iter(reviewers(&api).into_keys()));
+    if let Scope::Only(only) = &mut scope {
         only.agents.extend(reviewers.iter().cloned());
     }
     let text =

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use tandem_center::{Cdr, Side};
 use tandem_conversations::Conversations;
-use tandem_http::staff::Scope;
+use tandem_protocol::scope::Scope;
 use tandem_work_orders::Orders;
 
 use super::{Centre, START, call, name, rule, talk};
@@ -76,7 +76,7 @@ fn checks_of_words_find_their_line_and_an_omission_needs_the_whole_text() {
     assert_eq!(centre.inspects(), expected);
     centre.ends(call(3, "ana"));
     let [rule, _] = [0, 1].map(|at| serde_json::from_value(rules[at].clone()).unwrap());
-    let tried = [Scope::default(), Scope::own("ben")]
+    let tried = [Scope::Everybody, Scope::own("ben")]
         .map(|scope| trial::run(&centre.db, &rule, &scope, 0).unwrap());
     assert_eq!(tried.map(|of| (of.tried, of.unchecked, of.found)), [(3, 1, 1), (0, 0, 0)]);
 }

@@ -16,8 +16,8 @@ use tandem_center::{
 };
 use tandem_cluster::records::Records;
 use tandem_conversations::Conversations;
-use tandem_http::staff::Scope;
 use tandem_protocol::error::ErrorBody;
+use tandem_protocol::scope::Scope;
 use tandem_records::{Row, Sink};
 use tandem_settings::config::Config;
 use tandem_store::{Catalog, Rules, all, outcome, record};
@@ -176,7 +176,7 @@ impl Centre {
     /// What the quick loop would commit next. Sue and Sam supervise everybody, and Sid only himself.
     fn looks(&self) -> Vec<Inspection> {
         let scopes =
-            [("sue", Scope::default()), ("sam", Scope::default()), ("sid", Scope::own("sid"))];
+            [("sue", Scope::Everybody), ("sam", Scope::Everybody), ("sid", Scope::own("sid"))];
         let people = scopes.map(|(person, scope)| (person.to_owned(), scope)).into();
         let (inspector, due) =
             (Inspector::new(&self.db, people, self.now), pending(&self.db, false, self.now, 500));
@@ -187,7 +187,7 @@ impl Centre {
     fn inspects(&mut self) -> Vec<String> {
         self.does::<Quality>("", json!({ "inspected": self.looks() })).unwrap();
         let found =
-            finding::list(&self.db, &Scope::default(), FindingsQuery::default(), 100).unwrap();
+            finding::list(&self.db, &Scope::Everybody, FindingsQuery::default(), 100).unwrap();
         let lines = found.into_iter().rev().map(|of| {
             let [from, to] = [of.evidence.from, of.evidence.to].map(|at| (at - START) / 1_000);
             let contact = of.contact.chars().last().unwrap();

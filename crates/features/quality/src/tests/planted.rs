@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 use std::net::TcpStream;
 use std::path::Path;
 use std::process::{Command, Stdio};
+use tandem_protocol::scope::Scope;
 
 use super::*;
 
@@ -159,7 +160,7 @@ fn planted_violations_are_found() {
         centre.ends(call(id, "ana"));
         centre.transcribes(id, &[(1, 4, &texts[0]), (10, 13, &texts[1])]);
         centre.does::<Quality>("", json!({ "inspected": centre.looks() })).unwrap();
-        let latest = finding::list(&centre.db, &Scope::default(), FindingsQuery::default(), 2);
+        let latest = finding::list(&centre.db, &Scope::Everybody, FindingsQuery::default(), 2);
         let latest = latest.unwrap();
         let planted = [said[0] == script.openings[3], script.forbidden.contains(&said[1])];
         for (at, check) in ["no-greeting", "agent-says"].into_iter().enumerate() {

@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 use tandem_center::Cdr;
-use tandem_http::staff::Scope;
 use tandem_protocol::error::ErrorBody;
+use tandem_protocol::scope::Scope;
 
 use super::{Centre, START, call, name, rule, talk};
 use crate::card::ScoreCard;
@@ -37,7 +37,7 @@ impl Centre {
     fn shows(&self, person: &str, waiting: bool) -> Vec<(i64, Option<f64>)> {
         let is_supervisor = person.starts_with('s');
         let scope =
-            if ["sue", "sam"].contains(&person) { Scope::default() } else { Scope::own(person) };
+            if ["sue", "sam"].contains(&person) { Scope::Everybody } else { Scope::own(person) };
         let viewer = Viewer { person: person.to_owned(), is_supervisor, scope };
         let found = viewer.list(&self.db, ReviewsQuery { waiting, ..ReviewsQuery::default() }, 9);
         found.unwrap().iter().map(|review| (review.number, review.score)).collect()

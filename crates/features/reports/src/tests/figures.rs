@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use tandem_center::{CallId, CallResult, Cdr, Direction};
 use tandem_conversations::Conversations;
-use tandem_http::staff::Scope;
+use tandem_protocol::scope::Scope;
 use tandem_work_orders::Orders;
 
 use super::{Centre, MONDAY, asker, call, definition, disposed, ended, lead, ms, rated};
@@ -230,11 +230,11 @@ fn a_figure_leads_to_its_contacts_page_by_page() {
             );
         }
     };
-    assert_eq!(pages(Scope::default(), Measure::Contacts).len(), 11);
+    assert_eq!(pages(Scope::Everybody, Measure::Contacts).len(), 11);
     let waits = ["order 1=100", "conversation 1=40", "call 2=30", "call 1=10"];
-    assert_eq!(pages(Scope::default(), Measure::Wait), waits);
+    assert_eq!(pages(Scope::Everybody, Measure::Wait), waits);
     let lost = ["conversation 2=1", "call 7=1", "call 4=1", "call 3=1"];
-    assert_eq!(pages(Scope::default(), Measure::LostShare), lost);
+    assert_eq!(pages(Scope::Everybody, Measure::LostShare), lost);
     assert_eq!(pages(Scope::own("cy"), Measure::Talk), ["call 2=120"]);
 }
 

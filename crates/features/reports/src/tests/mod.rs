@@ -16,8 +16,9 @@ use tandem_center::{
 use tandem_cluster::records::Records;
 use tandem_conversations::Conversations;
 use tandem_http::records::read_zone;
-use tandem_http::staff::{Scope, Staff, StaffMember, Supervised};
+use tandem_http::staff::{Staff, StaffMember};
 use tandem_protocol::error::ErrorBody;
+use tandem_protocol::scope::{Scope, Supervised};
 use tandem_records::{Row, Sink};
 use tandem_settings::config::Config;
 use tandem_store::{Catalog, Rules, all, outcome, record};
@@ -122,7 +123,7 @@ fn asker(zone: &str) -> Asker {
         queues: Vec::new(),
     });
     let staff = Staff { people: people.into(), ..Staff::default() };
-    let (scope, zone) = (Scope::default(), read_zone(Some(zone)).unwrap());
+    let (scope, zone) = (Scope::Everybody, read_zone(Some(zone)).unwrap());
     Asker::new(scope, staff, zone, MONDAY + 1_000 * DAY_MS)
 }
 
@@ -130,7 +131,7 @@ fn asker(zone: &str) -> Asker {
 fn lead(asker: Asker) -> Asker {
     let members = asker.staff.people.iter().filter(|of| of.team.as_deref() == Some("day"));
     let agents = members.map(|of| of.id.clone()).chain(["sue".to_owned()]).collect();
-    let scope = Scope(Some(Supervised { agents, ..Supervised::default() }));
+    let scope = Scope::Only(Supervised { agents, ..Supervised::default() });
     Asker { scope, ..asker }
         .supervising("sue", &Config::parse(CENTRE, "test.toml".as_ref()).unwrap())
 }

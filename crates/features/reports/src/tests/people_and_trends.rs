@@ -1,7 +1,7 @@
 //! A worked appraisal, and a surge.
 
 use serde_json::json;
-use tandem_http::staff::Scope;
+use tandem_protocol::scope::Scope;
 use tandem_workforce::Workforce;
 use tandem_workforce::attendance::Present;
 
@@ -57,7 +57,7 @@ fn an_appraisal_weighs_the_parts_that_have_data() {
         "ben: 60.0 40.0 - - 0.0 = 38.33",
         "day: 80.0 66.7 85.0 70.0 50.0 = 73.33",
     ];
-    assert_eq!(rows(&centre, Scope::default()), expected);
+    assert_eq!(rows(&centre, Scope::Everybody), expected);
     let formula = |efficiency: u8| {
         let weights = json!({ "satisfaction": 0, "efficiency": efficiency, "quality": 0, "exams": 0, "attendance": 0 });
         json!({ "set-formula": { "weights": weights, "hourly_target": 2 } })
@@ -116,7 +116,7 @@ fn a_surge_alerts_once_and_a_rush_of_the_usual_does_not() {
         }
     };
     open(&mut centre, 30, "invoice");
-    assert!(trends::of(&centre.db, &Scope::default(), 1, centre.now).unwrap().lacks_history);
+    assert!(trends::of(&centre.db, &Scope::Everybody, 1, centre.now).unwrap().lacks_history);
     centre.now += DAY_MS;
     open(&mut centre, 12, "invoice");
     open(&mut centre, 8, "flood");
@@ -140,7 +140,7 @@ fn a_surge_alerts_once_and_a_rush_of_the_usual_does_not() {
         [r#"["sue"]"#]
     );
     assert_eq!(trends::surges(&centre.db, centre.now).unwrap(), []);
-    let seen = [Scope::default(), Scope::own("ben")]
+    let seen = [Scope::Everybody, Scope::own("ben")]
         .map(|scope| trends::of(&centre.db, &scope, 1, centre.now).unwrap());
     assert_eq!(seen.map(|of| (of.rising.len(), of.alerts.len())), [(1, 1), (0, 0)]);
 }

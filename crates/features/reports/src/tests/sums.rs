@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::json;
 use tandem_center::{CallId, Cdr, Record};
-use tandem_http::staff::{Scope, Supervised};
+use tandem_protocol::scope::{Scope, Supervised};
 use tandem_records::grain::Grain;
 use tandem_store::Data as _;
 use tandem_store::testing::Random;
@@ -120,10 +120,13 @@ fn check(
     known: &[Known],
     grain: Option<Grain>,
 ) {
-    let some =
-        Supervised { queues: ["billing".to_owned()].into(), agents: ["ana".to_owned()].into() };
+    let some = Supervised {
+        queues: ["billing".to_owned()].into(),
+        agents: ["ana".to_owned()].into(),
+        ..Supervised::default()
+    };
     let scope =
-        random.of(&[Scope::default(), Scope::default(), Scope::own("cy"), Scope(Some(some))]);
+        random.of(&[Scope::Everybody, Scope::Everybody, Scope::own("cy"), Scope::Only(some)]);
     let asker =
         Asker { scope, teams: random.of(&[[].into(), ["day".to_owned()].into()]), ..asker(zone) };
     let dimensions = BTreeSet::from_iter((0..random.below(4)).map(|_| random.of(&DIMENSIONS)));

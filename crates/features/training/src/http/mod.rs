@@ -12,15 +12,13 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::commands::require;
-use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::endpoint::{Area, Content, Endpoint, Permission, get, post};
+use tandem_http::principal::Principal;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
-use tandem_http::staff::Scope;
 use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
+use tandem_protocol::scope::Scope;
 
 use crate::analysis::{self, ExamAnalysis};
 use crate::command::{LearningAct, LearningResult, TrainingCommand};
@@ -42,7 +40,7 @@ const SAMPLES: (usize, &str) = (900 << 10, "a set of samples");
 pub(crate) const ROUTES: &[Endpoint] = &[
     post("/api/v1/learning", "Sets up, reads, sits, marks or revokes", || web::post().to(act))
         .named("actOnLearning")
-        .of_role(Role::Handler)
+        .for_any_person(Area::Training)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<LearningAct>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<LearningResult>())),
@@ -50,18 +48,18 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         web::get().to(set_up)
     })
     .named("getLearningSetup")
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageTraining)
     .gives(Content::Json(|schemas| schemas.subschema_for::<LearningSetup>())),
     post("/api/v1/learning/samples", "Makes a first bank, course, exam and plan, once", || {
         web::post().to(samples)
     })
     .named("createLearningSamples")
-    .of_role(Role::Administrator)
+    .needs(Permission::AdministerTraining)
     .takes(|schemas| schemas.subschema_for::<LearningSamples>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<LearningResult>())),
     get("/api/v1/learning/banks/{bank}", "The questions of a bank", || web::get().to(bank))
         .with_integers(&["bank"])
-        .of_role(Role::Supervisor)
+        .needs(Permission::ManageTraining)
         .gives(Content::Json(|schemas| schemas.subschema_for::<ExamQuestions>())),
     post(
         "/api/v1/learning/banks/{bank}/import",
@@ -71,7 +69,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .named("importQuestions")
     .takes_file()
     .with_integers(&["bank"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageTraining)
     .asks(|schemas| schemas.subschema_for::<files::QuestionImportQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<files::QuestionsImported>())),
     get("/api/v1/learning/banks/{bank}/export.{format}", "A bank as a file: csv or xlsx", || {
@@ -79,29 +77,29 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     })
     .named("exportQuestions")
     .with_integers(&["bank"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageTraining)
     .gives(Content::Sheet),
     get("/api/v1/learning/exams/{exam}", "An exam's results by person and by question", || {
         web::get().to(results)
     })
     .with_integers(&["exam"])
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageTraining)
     .gives(Content::Json(|schemas| schemas.subschema_for::<ExamAnalysis>())),
     get("/api/v1/learning/sittings/{sitting}", "Your paper; for trainers, anybody's", || {
         web::get().to(sitting)
     })
     .with_integers(&["sitting"])
-    .of_role(Role::Handler)
+    .for_any_person(Area::Training)
     .gives(Content::Json(|schemas| schemas.subschema_for::<SittingPaper>())),
     get("/api/v1/learning/trainees", "How far everybody is", || web::get().to(trainees))
         .named("listTrainees")
-        .of_role(Role::Supervisor)
+        .needs(Permission::ManageTraining)
         .gives(Content::Json(|schemas| schemas.subschema_for::<TraineeList>())),
     get("/api/v1/learning/trainees/{id}", "Your file; for trainers, anybody's", || {
         web::get().to(file)
     })
     .named("getTrainee")
-    .of_role(Role::Handler)
+    .for_any_person(Area::Training)
     .gives(Content::Json(|schemas| schemas.subschema_for::<TraineeFile>())),
 ];
 
@@ -152,7 +150,7 @@ async fn act(
 ) -> Result<HttpResponse, ErrorBody> {
     let act: LearningAct = json(&who, payload, BODY).await?;
     if act.is_of_trainers() {
-        require(&who, Role::Supervisor)?;
+        who.require(Permission::ManageTraining)?;
     }
     if let LearningAct::Save { thing: LearningThing::Plan(plan), .. } = &act {
         let known: BTreeSet<String> =
@@ -164,7 +162,7 @@ async fn act(
     if let LearningAct::Mark { sitting, .. }
     | LearningAct::GiveBack { sitting }
     | LearningAct::Revoke { sitting, .. } = &act
-        && Scope::of(&api, &who).await?.0.is_some()
+        && who.scope() != Scope::Everybody
     {
         paper_in_scope(&api, who.clone(), *sitting).await?;
     }
@@ -182,7 +180,7 @@ async fn samples(
 }
 
 async fn set_up(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
-    let scope = Scope::of(&api, &who).await?;
+    let scope = who.scope();
     Ok(HttpResponse::Ok().json(ask!(&api, |from| setup::read(from, &scope)).await?))
 }
 
@@ -200,7 +198,7 @@ async fn results(
     Who(who): Who,
     exam: web::Path<i64>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let scope = Scope::of(&api, &who).await?;
+    let scope = who.scope();
     let mut found = ask!(&api, |from| analysis::read(from, *exam)).await?;
     found.sittings.retain(|sitting| scope.has_person(&sitting.person));
     Ok(HttpResponse::Ok().json(found))
@@ -214,8 +212,8 @@ async fn sitting(
     Ok(HttpResponse::Ok().json(paper_in_scope(&api, who, *number).await?))
 }
 
-async fn paper_in_scope(api: &Api, who: Claims, number: i64) -> Result<SittingPaper, ErrorBody> {
-    let scope = Scope::of(api, &who).await?;
+async fn paper_in_scope(api: &Api, who: Principal, number: i64) -> Result<SittingPaper, ErrorBody> {
+    let scope = who.scope();
     let found = ask!(api, |from| paper::read(from, (&who.agent, who.role), number)).await?;
     let found = found.filter(|paper| scope.has_person(&paper.sitting.person));
     found.ok_or_else(|| errors::attempt_not_found(number))
@@ -223,7 +221,7 @@ async fn paper_in_scope(api: &Api, who: Claims, number: i64) -> Result<SittingPa
 
 async fn trainees(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
     let (mut people, now) = (people(&api, None).await?, api.backend.now().0 as i64);
-    let scope = Scope::of(&api, &who).await?;
+    let scope = who.scope();
     people.retain(|of| scope.has_person(&of.person));
     let items = ask!(&api, |from| {
         let files = Files::new(from, now)?;
@@ -240,10 +238,10 @@ async fn file(
 ) -> Result<HttpResponse, ErrorBody> {
     let (id, now) = (id.into_inner(), api.backend.now().0 as i64);
     if id != who.agent {
-        require(&who, Role::Supervisor)?;
+        who.require(Permission::ManageTraining)?;
     }
     let missing = ErrorBody::not_found(format!("nobody has the id {id:.64}"));
-    let is_within = Scope::of(&api, &who).await?.has_person(&id);
+    let is_within = who.scope().has_person(&id);
     let trainee = people(&api, Some(id)).await?.pop().filter(|_| is_within).ok_or(missing)?;
     Ok(HttpResponse::Ok().json(ask!(&api, |from| Files::new(from, now)?.file(trainee)).await?))
 }

@@ -1,11 +1,10 @@
 //! What single people do, and what they may not.
 
-use tandem_http::staff::Scope;
-
 use super::super::attempt::SittingState;
 use super::super::items::{Exam, ExamBank};
 use super::super::{analysis, bank, setup};
 use super::*;
+use tandem_protocol::scope::Scope;
 
 #[test]
 fn a_late_repetition_leaves_the_later_answer_and_the_deadline_hands_in_once() {
@@ -95,7 +94,7 @@ fn a_text_waits_for_a_person_whose_correction_takes_the_certificate_back() {
     school.does("ana", json!({ "do": "hand-in", "sitting": sitting }));
     school.is_refused("ana", json!({ "do": "start", "exam": EXAM }), "not marked yet");
     let to_mark = |scope| setup::read(&school.from, &scope).unwrap().to_mark.len();
-    assert_eq!([Scope::default(), Scope::own("nobody")].map(to_mark), [1, 0]);
+    assert_eq!([Scope::Everybody, Scope::own("nobody")].map(to_mark), [1, 0]);
     school.is_refused("sue", marks(sitting, 3, 4.5), "0 to 4 points");
     school.does("sue", marks(sitting, 3, 2.0));
     assert_eq!(school.certified(), json!({ "ana": ["tolls"] }), "6 of 8 are 75 %");

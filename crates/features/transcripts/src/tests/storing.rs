@@ -2,6 +2,7 @@
 
 use serde_json::json;
 use tandem_center::directory::DialPlan;
+use tandem_protocol::scope::{Scope, Supervised};
 use tandem_protocol::words::Role;
 use tandem_store::search::Search;
 use tandem_store::views::{Requester, SearchHit, SearchQuery};
@@ -97,7 +98,8 @@ fn the_search_finds_only_what_one_may_hear_and_the_export_only_what_is_the_perso
     let (ana, admin) =
         (person("ana", Role::Agent, &["support"]), person("root", Role::Administrator, &[]));
     let mut sue = person("sue", Role::Supervisor, &["sales"]);
-    sue.supervised = Some((["sales".to_owned()].into(), Default::default()));
+    sue.scope =
+        Scope::Only(Supervised { queues: ["sales".to_owned()].into(), ..Supervised::default() });
     assert_eq!(titles("kettle", &ana), ["01001"]);
     assert_eq!(titles("kettle", &person("cy", Role::Agent, &["sales"])), ["01003"]);
     assert_eq!(titles("kettle", &sue), ["01002", "01003"]);
@@ -116,7 +118,7 @@ fn the_search_finds_only_what_one_may_hear_and_the_export_only_what_is_the_perso
 
 fn person(user: &str, role: Role, queues: &[&str]) -> Requester {
     let queues = Some(queues.iter().map(ToString::to_string).collect());
-    Requester { user: user.to_owned(), role, queues, supervised: None, now: START }
+    Requester { user: user.to_owned(), role, queues, scope: Scope::Everybody, now: START }
 }
 
 fn index(centre: &Centre) -> Search {

@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::attachments::download;
 use tandem_http::body::whole;
-use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::endpoint::{Area, Content, Endpoint, Permission, get, post};
 use tandem_http::jobs::{self, Upload};
 use tandem_http::records::normalise;
 use tandem_http::records::{FileFormat, beside, not_written};
@@ -16,7 +16,6 @@ use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader, recorded, stage};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 use tandem_sheets::{FileOptions, FileReport, Import};
 use tandem_store::jobs::NewJob;
 use tandem_store::sheets::{csv, workbook};
@@ -49,18 +48,18 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         || web::post().to(import),
     )
     .takes_file()
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageOrders)
     .asks(|schemas| schemas.subschema_for::<OrdersImportQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<OrdersImported>())),
     get("/api/v1/orders/export.{format}", "Work orders as a file: csv, xlsx or json", || {
         web::get().to(export)
     })
-    .of_role(Role::Supervisor)
+    .needs(Permission::ManageOrders)
     .asks(|schemas| schemas.subschema_for::<OrdersQuery>())
     .gives(Content::Sheet),
     get("/api/v1/orders/{order}/files/{hash}", "A file of a work order", || web::get().to(file))
         .with_integers(&["order"])
-        .of_role(Role::Handler)
+        .for_any_person(Area::WorkOrders)
         .gives(Content::File),
 ];
 
@@ -160,7 +159,7 @@ async fn export(
     let _alone = ONE_FILE.lock().await;
     let index = note(&api, &who, "exported", serde_json::json!(query).to_string()).await?;
     let records = recorded(&api, index).await?;
-    let (folder, scope) = (beside(&records), tandem_http::staff::Scope::of(&api, &who).await?);
+    let (folder, scope) = (beside(&records), who.scope());
     let file = ask_all((&api, &who), records, move |viewer, search| {
         let mut orders = viewer.list(search, &query, ROWS_MAX + 1)?;
         if orders.len() > ROWS_MAX {

@@ -14,16 +14,15 @@ use tandem_center::numbering::is_number;
 use tandem_http::attachments::require_attachable;
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::endpoint::{Authorization, Content, Endpoint, get, post};
+use tandem_http::endpoint::{Area, Authorization, Content, Endpoint, Permission, get, post};
 use tandem_http::jobs::{are_available, require_version_5};
 use tandem_http::page::{Page, rows};
+use tandem_http::principal::Principal;
 use tandem_http::records::normalise;
 use tandem_http::routes::{Who, bad_request};
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader, recorded, submit};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
 use tandem_settings::config::orders::Verb;
 use tandem_store::Reader;
 use tandem_store::Rules as _;
@@ -45,32 +44,32 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/orders", "Lists and finds the work orders that you may see", || {
         web::get().to(list)
     })
-    .of_role(Role::Handler)
+    .for_any_person(Area::WorkOrders)
     .asks(|schemas| schemas.subschema_for::<OrdersQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<WorkOrder>>())),
     post("/api/v1/orders", "Opens a work order", || web::post().to(open))
-        .of_role(Role::Handler)
+        .for_any_person(Area::WorkOrders)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<NewOrder>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<OrderResult>())),
     get("/api/v1/orders/setup", "The types of work orders, and the units", || web::get().to(setup))
-        .of_role(Role::Handler)
+        .for_any_person(Area::WorkOrders)
         .gives(Content::Json(|schemas| schemas.subschema_for::<OrderSetup>())),
     get("/api/v1/orders/{order}", "A work order, its history, and what you can do", || {
         web::get().to(detail)
     })
     .with_integers(&["order"])
-    .of_role(Role::Handler)
+    .for_any_person(Area::WorkOrders)
     .gives(Content::Json(|schemas| schemas.subschema_for::<OrderDetail>())),
     post("/api/v1/orders/{order}", "Does something with a work order", || web::post().to(act))
         .with_integers(&["order"])
-        .of_role(Role::Handler)
+        .for_any_person(Area::WorkOrders)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<OrderAct>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<OrderResult>())),
     get("/api/v1/reports/orders", "The figures of work orders", || web::get().to(report))
         .named("getOrderReport")
-        .of_role(Role::Supervisor)
+        .needs(Permission::ReadReports)
         .asks(|schemas| schemas.subschema_for::<FiguresQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<OrderFigures>())),
     post("/api/v1/partners/{id}", "A partner's message, signed in Tandem-Signature", || {
@@ -84,7 +83,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
 
 /// Asks the records with somebody's rights.
 pub(super) async fn ask<T: Send + 'static>(
-    (api, who): (&Api, &Claims),
+    (api, who): (&Api, &Principal),
     records: Reader,
     question: impl FnOnce(&Viewer<'_>, &Search) -> rusqlite::Result<T> + Send + 'static,
 ) -> Result<T, ErrorBody> {
@@ -97,7 +96,7 @@ pub(super) async fn ask<T: Send + 'static>(
 
 /// The same for a query over many orders, which must not see half of an import.
 pub(super) async fn ask_all<T: Send + 'static>(
-    (api, who): (&Api, &Claims),
+    (api, who): (&Api, &Principal),
     records: Reader,
     question: impl FnOnce(&Viewer<'_>, &Search) -> rusqlite::Result<T> + Send + 'static,
 ) -> Result<T, ErrorBody> {
@@ -110,7 +109,11 @@ pub(super) async fn ask_all<T: Send + 'static>(
 }
 
 /// How a caller's three latest open orders begin, as far as this person may know whose they are.
-pub(crate) async fn open_orders(api: &Api, who: &Claims, phone: &str) -> Result<String, ErrorBody> {
+pub(crate) async fn open_orders(
+    api: &Api,
+    who: &Principal,
+    phone: &str,
+) -> Result<String, ErrorBody> {
     let query =
         OrdersQuery { phone: Some(phone.to_owned()), tray: Tray::Open, ..Default::default() };
     let records = reader(api, false).await?;
@@ -122,7 +125,7 @@ pub(crate) async fn open_orders(api: &Api, who: &Claims, phone: &str) -> Result<
 /// Whether this person can download this file of an order.
 pub(crate) async fn can_read_file(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     number: i64,
     hash: String,
 ) -> Result<bool, ErrorBody> {
@@ -133,7 +136,7 @@ pub(crate) async fn can_read_file(
 /// Writes down that somebody reads, and answers where in the log.
 pub(super) async fn note(
     api: &Api,
-    who: &Claims,
+    who: &Principal,
     how: &str,
     about: String,
 ) -> Result<u64, ErrorBody> {
@@ -262,7 +265,7 @@ async fn report(
     query: web::Query<FiguresQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (zone, now) = (api.time_zone(query.zone.as_deref())?, api.backend.now().0 as i64);
-    let scope = tandem_http::staff::Scope::of(&api, &who).await?;
+    let scope = who.scope();
     let found = ask_between_imports(&reader(&api, false).await?, OrderImport::KIND, move |from| {
         figures(from, &query, &zone, (&scope, now))
     })

@@ -1,14 +1,13 @@
 //! The routes behind the table of orders: counts, saved views, and deleting an order.
 
 use actix_web::{HttpResponse, web};
-use tandem_http::endpoint::{Content, Endpoint, delete, get, put};
+use tandem_http::endpoint::{Area, Content, Endpoint, Permission, delete, get, put};
 use tandem_http::jobs::require_version_5;
+use tandem_http::principal::Principal;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
 
 use super::ask_all;
 use crate::command::{OrderCommand, OrderResult};
@@ -22,25 +21,25 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/orders/counts", "How many work orders each list has with these filters", || {
         web::get().to(counts)
     })
-    .of_role(Role::Handler)
+    .for_any_person(Area::WorkOrders)
     .asks(|schemas| schemas.subschema_for::<OrdersQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<TrayCounts>())),
     get("/api/v1/orders/views", "Your saved views, and the shared ones", || web::get().to(views))
-        .of_role(Role::Handler)
+        .for_any_person(Area::WorkOrders)
         .gives(VIEWS),
     put("/api/v1/orders/views", "Saves a view", || web::put().to(save_view))
-        .of_role(Role::Handler)
+        .for_any_person(Area::WorkOrders)
         .takes(|schemas| schemas.subschema_for::<SavedView>())
         .gives(VIEWS),
     delete("/api/v1/orders/views", "Deletes a view", || web::delete().to(delete_view))
-        .of_role(Role::Handler)
+        .for_any_person(Area::WorkOrders)
         .asks(|schemas| schemas.subschema_for::<SavedViewName>())
         .gives(VIEWS),
     delete("/api/v1/orders/{order}", "Deletes the content of a work order, and closes it", || {
         web::delete().to(delete_order)
     })
     .with_integers(&["order"])
-    .of_role(Role::Administrator)
+    .needs(Permission::EraseData)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<OrderResult>())),
 ];
@@ -94,7 +93,7 @@ async fn delete_view(
 
 async fn change_view(
     api: web::Data<Api>,
-    who: Claims,
+    who: Principal,
     view: SavedView,
     deletes: bool,
 ) -> Result<HttpResponse, ErrorBody> {

@@ -331,8 +331,14 @@ fn figures_stand_beside_those_of_the_month_and_the_year_before() {
             zone: None,
         };
         let zone = jiff::tz::TimeZone::get("Asia/Shanghai").unwrap();
-        let found =
-            figures(&line.from, &query, &zone, (&Default::default(), line.now)).unwrap().unwrap();
+        let found = figures(
+            &line.from,
+            &query,
+            &zone,
+            (&tandem_protocol::scope::Scope::Everybody, line.now),
+        )
+        .unwrap()
+        .unwrap();
         let [group] = &found.groups[..] else { panic!("{found:?}") };
         let counts = OrderCounts {
             accepted: 3,

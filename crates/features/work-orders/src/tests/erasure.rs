@@ -1,6 +1,7 @@
 //! A person's orders in an erasure and an export.
 
 use serde_json::json;
+use tandem_protocol::scope::Scope;
 use tandem_protocol::words::Role;
 use tandem_store::testing::{erase, transaction};
 use tandem_store::views::Requester;
@@ -27,7 +28,8 @@ fn a_reporter_is_erased_also_from_corrected_orders_and_from_those_that_theirs_we
     line.tries("sue", "note", target, json!({ "text": "王小明也投诉" })).unwrap();
 
     let (role, now) = (Role::Administrator, line.now);
-    let admin = Requester { user: "admin".into(), role, queues: None, supervised: None, now };
+    let admin =
+        Requester { user: "admin".into(), role, queues: None, scope: Scope::Everybody, now };
     let mut data = PersonalData::default();
     timeline::export(&line.from, &person("李四", "+8613900139999"), &admin, &mut data).unwrap();
     let text = json!(data).to_string();

@@ -49,7 +49,7 @@ pub(super) fn at(time: &str) -> i64 {
 pub(super) fn read(text: &str) -> (Config, Directory) {
     let config =
         Config::parse(text, "test.toml".as_ref()).unwrap_or_else(|error| panic!("{error}"));
-    let mut directory = config.with_hashes_to_come().directory(Default::default());
+    let mut directory = config.directory_before_hashing(Default::default());
     for (name, zone) in &mut directory.zones {
         *zone = Zones::latest().zone(name, Millis(at("2018-06-01 00:00") as u64));
     }

@@ -13,14 +13,13 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::body::whole;
-use tandem_http::endpoint::{Content, Endpoint, post};
+use tandem_http::endpoint::{Content, Endpoint, Permission, post};
 use tandem_http::jobs::require_version_5;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
-use tandem_http::staff::{Scope, Staff};
+use tandem_http::staff::Staff;
 use tandem_http::submit::done;
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_protocol::words::Role;
 use tandem_sheets::{FileOptions, FileReport, Import};
 use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
@@ -44,7 +43,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     })
     .named("importShifts")
     .takes_file()
-    .of_role(Role::Supervisor)
+    .needs(Permission::PlanShifts)
     .asks(|schemas| schemas.subschema_for::<ShiftFileQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ShiftsImported>())),
     post(
@@ -54,7 +53,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     )
     .named("readPeopleFile")
     .takes_file()
-    .of_role(Role::Administrator)
+    .needs(Permission::Administer)
     .asks(|schemas| schemas.subschema_for::<FileOptions>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<PeopleFile>())),
 ];
@@ -88,10 +87,8 @@ async fn import(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require_version_5(&api).await?;
-    let (zone, mut staff) = (
-        api.time_zone(query.zone.as_deref())?,
-        Staff::within(&api, &Scope::of(&api, &who).await?).await?,
-    );
+    let (zone, mut staff) =
+        (api.time_zone(query.zone.as_deref())?, Staff::within(&api, &who.scope()).await?);
     let ids = with_logins_as_ids(&api, &mut staff);
     let file = whole(&who, payload, FILE).await?;
     let (is_preview, _alone) = (query.options.preview, ONE_FILE.lock().await);

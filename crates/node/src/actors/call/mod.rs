@@ -226,6 +226,11 @@ impl Actor for CallActor {
         me: ActorRef<Message>,
         arguments: Arguments,
     ) -> Result<State, ActorProcessingErr> {
+        if let Arguments::Committed { node, call } = &arguments
+            && call.legs.values().any(reconcile::is_to_be_invited)
+        {
+            node.wait_for_applied_changes().await;
+        }
         let now = Instant::now();
         let mut state = match arguments {
             Arguments::Arriving { node, call, invite, peer, station, epoch, place } => {
@@ -264,6 +269,9 @@ impl Actor for CallActor {
             state.keep_retry(message);
             drop(me.drain());
             return Ok(());
+        }
+        if matches!(&message, Message::Changed(call) if state.has_to_invite(call)) {
+            state.node.wait_for_applied_changes().await;
         }
         let now = Instant::now();
         if state.is_another_nodes() {

@@ -166,6 +166,13 @@ impl State {
         self.legs.insert(number, live);
     }
 
+    /// Whether the call has a new outgoing leg.
+    pub(super) fn has_to_invite(&self, call: &Call) -> bool {
+        call.legs
+            .iter()
+            .any(|(number, leg)| is_to_be_invited(leg) && !self.legs.contains_key(number))
+    }
+
     /// A commit changed the call.
     pub(super) fn changed(&mut self, now: Instant, call: Arc<Call>) {
         if call.owner != self.node.id || call.epoch != self.epoch {
@@ -405,6 +412,11 @@ impl State {
 pub(in crate::actors) fn end_of_refused(call: CallId) -> Command {
     let seen = Seen::LegEnded { leg: LegNumber::FIRST, cause: Cause::Cancelled };
     Command::Report { call, epoch: Some(0), seen }
+}
+
+/// Whether no INVITE of this outgoing leg is committed.
+pub(super) fn is_to_be_invited(leg: &Leg) -> bool {
+    leg.state == LegState::Dialing && leg.wire.0.is_empty()
 }
 
 /// Whether an arriving leg has a 200, though that is not in what is committed of its dialog: it was

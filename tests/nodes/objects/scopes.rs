@@ -1,0 +1,85 @@
+//! Seeing everybody is a grant: who gets it, who keeps it, and who loses it.
+
+use serde_json::{Value, json};
+
+use super::{asks, outcome, sets, signs_in};
+use crate::scope::start;
+use crate::support::person::Person;
+
+fn stored_scope(root: &Person, id: &str) -> Value {
+    root.gets(&format!("configuration/objects/agent/{id}"))["value"]["scope"].clone()
+}
+
+fn sees_ben(who: &Person) -> bool {
+    who.gets("agents")["items"].as_array().unwrap().iter().any(|of| of["id"] == "ben")
+}
+
+#[test]
+fn the_first_change_writes_down_who_sees_everybody_and_a_first_team_still_limits_them() {
+    let more = "[[agent]]\nid = 'una'\npassword = 'una'\nrole = 'supervisor'";
+    let (_node, _api, [root, una]) = start("127.0.56.16", more, ["root", "una"]);
+    assert_eq!(stored_scope(&root, "una"), Value::Null);
+    sets(&root, "queue/first", &json!({}));
+    assert_eq!(
+        ["una", "lea", "sam", "ana"].map(|id| stored_scope(&root, id)),
+        [json!("everybody-until-assigned"), json!("limited"), json!("limited"), Value::Null]
+    );
+    assert!(sees_ben(&una));
+
+    // A script of version 5 knows nothing of `scope`.
+    assert_eq!(
+        outcome(root.tries("PUT", "configuration/teams/night", r#"{"lead": "una"}"#)),
+        "done"
+    );
+    assert_eq!(stored_scope(&root, "una"), "limited");
+    assert_eq!(asks(&root, "DELETE", "team/night", &json!({})), "done");
+    assert!(!sees_ben(&una));
+}
+
+#[test]
+fn neither_a_wider_custom_role_nor_a_second_promotion_grants_everybody() {
+    let more = "[[agent]]\nid = 'una'\npassword = 'una'\nrole = 'supervisor'\n\
+        [[custom_role]]\nid = 'clerk'\npermissions = ['take-calls']\n\
+        [[agent]]\nid = 'cal'\npassword = 'cal'\ncustom_role = 'clerk'";
+    let (_node, _api, [root, una, cal]) = start("127.0.56.17", more, ["root", "una", "cal"]);
+    sets(&root, "custom_role/clerk", &json!({ "permissions": ["take-calls", "supervise-calls"] }));
+    assert!(!sees_ben(&cal));
+    sets(&root, "agent/una", &json!({ "role": "agent" }));
+    sets(&root, "agent/una", &json!({ "role": "supervisor" }));
+    assert!(!sees_ben(&una));
+}
+
+#[test]
+fn a_lead_who_is_restored_without_their_team_sees_nobody_else() {
+    let (_node, _api, [root]) = start("127.0.56.10", "", ["root"]);
+    assert_eq!(asks(&root, "DELETE", "agent/lea?detach=true", &json!({})), "done");
+    assert_eq!(asks(&root, "POST", "agent/lea/restore", &json!({})), "done");
+    let seen = signs_in(&root, "lea", "lea").unwrap().gets("agents");
+    assert_eq!(
+        Vec::from_iter(seen["items"].as_array().unwrap().iter().map(|of| &of["id"])),
+        ["lea"]
+    );
+}
+
+#[test]
+fn a_new_or_promoted_supervisor_sees_everybody_only_by_a_grant() {
+    let (_node, _api, [root]) = start("127.0.56.14", "", ["root"]);
+    let sees_ana = |id: &str| {
+        let person = signs_in(&root, id, "a long password").unwrap();
+        person.gets("agents")["items"].as_array().unwrap().iter().any(|of| of["id"] == "ana")
+    };
+    let supervisor = json!({ "role": "supervisor", "password": "a long password" });
+    for id in ["new", "ben"] {
+        sets(&root, &format!("agent/{id}"), &supervisor);
+        assert!(!sees_ana(id), "{id}");
+    }
+    sets(&root, "agent/new", &json!({ "scope": "everybody" }));
+    assert!(sees_ana("new"));
+    // The released route keeps its default, and a later edit does not take that away.
+    assert_eq!(
+        outcome(root.tries("PUT", "configuration/people/old", &supervisor.to_string())),
+        "done"
+    );
+    sets(&root, "agent/old", &json!({ "name": "Olga" }));
+    assert!(sees_ana("old"));
+}
