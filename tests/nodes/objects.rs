@@ -156,6 +156,8 @@ fn adding_one_person_among_five_thousand_stores_less_than_ten_kilobytes() {
     node.node().propose_then(&many, drop);
     wait_until("they are stored", A_MINUTE, || {
         node.looks_at(|center| !center.published().is_none())
+            // The history of teams takes so many people in several commands.
+            && node.block_on(node.node().wait_for_publication())
     });
     let one = command("one", &|all| {
         let new = Object {

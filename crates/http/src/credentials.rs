@@ -201,6 +201,6 @@ tandem_protocol::errors! {
     api_key_not_accepted(): WrongRole, "an API key cannot do this; sign in as a person", "API 密钥不能执行此操作，请以人员身份登录";
     api_key_scope_missing(name, scopes): WrongRole, "the API key \"{name}\" needs one of these scopes: {scopes}", "API 密钥“{name}”需要以下权限之一：{scopes}";
     api_key_may_not_act_for(name, person): WrongRole, "the API key \"{name}\" may not act for {person}", "API 密钥“{name}”无权代表 {person} 操作";
-    act_as_unknown(person): WrongRole, "Tandem-Act-As names {person}, but nobody has this login", "Tandem-Act-As 指定的登录名 {person} 不存在";
+    act_as_unknown(person): WrongRole, "Tandem-Act-As names {person}, but nobody has this id", "Tandem-Act-As 指定的人员标识 {person} 不存在";
     act_as_needs_key(): WrongRole, "Tandem-Act-As works only with an API key", "Tandem-Act-As 只能与 API 密钥一起使用";
 }

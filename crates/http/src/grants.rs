@@ -5,13 +5,13 @@
 
 use std::sync::Arc;
 
+use tandem_center::publication::Published;
 use tandem_center::{AgentId, Directory, Index};
 use tandem_node::node::Node;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_settings::config::permissions::{Permission, Permissions};
-use tandem_settings::config::published;
 use tandem_settings::config::rights::Rights;
 use tokio::sync::Mutex;
 
@@ -26,7 +26,7 @@ tandem_protocol::errors! {
 
 /// The rights of the latest revision that was asked for. One request reads them while the others wait.
 #[derive(Debug, Default)]
-pub(crate) struct Grants(Mutex<Option<(Index, Arc<Rights>)>>);
+pub(crate) struct Grants(Mutex<Option<(Published, Arc<Rights>)>>);
 
 /// Everybody's rights, with the directory of the same log index.
 struct Granted {
@@ -43,19 +43,18 @@ impl Grants {
             (machine.center().published().clone(), Arc::clone(machine.center().directory()))
         });
         let revision = published.revision;
-        if let Some((_, rights)) = cached.as_ref().filter(|(of, _)| *of == revision) {
+        // The files always have revision 0, but the objects may have changed between two returns to them.
+        let is_current = |of: &Published| {
+            of.revision == revision && Arc::ptr_eq(&of.objects, &published.objects)
+        };
+        if let Some((_, rights)) = cached.as_ref().filter(|(of, _)| is_current(of)) {
             return Ok(Granted { revision, rights: Arc::clone(rights), directory });
         }
-        let rights = if revision == 0 {
-            Rights::of(&node.config)
-        } else {
-            let read = tokio::task::spawn_blocking(move || match node.newest_in_force() {
-                in_force if in_force.revision == revision => Rights::of(&in_force.config),
-                _ => Rights::of_text(&published::text_of(&published)),
-            });
-            read.await.map_err(|_| Unavailable::Stopping)?
-        };
-        let rights = Arc::clone(&cached.insert((revision, Arc::new(rights))).1);
+        let read = tokio::task::spawn_blocking(move || {
+            let rights = Arc::new(node.rights_under(&published));
+            (published, rights)
+        });
+        let rights = Arc::clone(&cached.insert(read.await.map_err(|_| Unavailable::Stopping)?).1);
         Ok(Granted { revision, rights, directory })
     }
 }

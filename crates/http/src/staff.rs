@@ -31,8 +31,14 @@ pub(crate) fn preset(role: entries::Role) -> Role {
 /// Everybody who has a permission, with their scope. For work that a node does in somebody's name.
 #[must_use]
 pub fn scopes_of_holders(node: &Node, permission: Permission) -> BTreeMap<String, Scope> {
-    let rights = Rights::of(&node.in_force().config);
-    let directory = node.replica.read_local(|machine| Arc::clone(machine.center().directory()));
+    let (published, directory) = node.replica.read_local(|machine| {
+        (machine.center().published().clone(), Arc::clone(machine.center().directory()))
+    });
+    let in_force = node.in_force();
+    let rights = match in_force.revision {
+        0 => Rights::of_file(&in_force.config, &published.objects),
+        _ => Rights::of(&in_force.config),
+    };
     let holders =
         rights.people.iter().filter(|(_, of)| !of.is_suspended && of.permissions.has(permission));
     let scopes = holders.filter_map(|(id, rights)| {

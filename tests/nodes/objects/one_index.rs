@@ -84,7 +84,7 @@ fn a_waiting_caller_reaches_the_trunk_that_the_same_change_adds() {
     let mut changes = vec![
         set("trunk", "main", json!({ "address": "sip:127.0.56.20:5070", "prefix": "9" })),
         set("number", "night", json!({ "outside": "95550100" })),
-        set("queue", "support", json!({ "stay_needs": "signed-in", "overflow": "night" })),
+        set("queue", "support", json!({ "stay_needs": "signed_in", "overflow": "night" })),
     ];
     changes.extend((0..300).map(|number| set("agent", &format!("p{number}"), json!({}))));
     let body = json!({ "changes": changes }).to_string();

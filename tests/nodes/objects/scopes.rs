@@ -44,9 +44,27 @@ fn neither_a_wider_custom_role_nor_a_second_promotion_grants_everybody() {
     let (_node, _api, [root, una, cal]) = start("127.0.56.17", more, ["root", "una", "cal"]);
     sets(&root, "custom_role/clerk", &json!({ "permissions": ["take-calls", "supervise-calls"] }));
     assert!(!sees_ben(&cal));
-    sets(&root, "agent/una", &json!({ "role": "agent" }));
-    sets(&root, "agent/una", &json!({ "role": "supervisor" }));
+    for grant in ["everybody-until-assigned", "everybody"] {
+        sets(&root, "agent/una", &json!({ "scope": grant }));
+        assert!(sees_ben(&una), "{grant}");
+        sets(&root, "agent/una", &json!({ "role": "agent" }));
+        sets(&root, "agent/una", &json!({ "role": "supervisor" }));
+        assert!(!sees_ben(&una), "{grant}");
+    }
+}
+
+#[test]
+fn a_limited_supervisor_stays_limited_when_the_files_are_in_force_again() {
+    let more = "[[agent]]\nid = 'una'\npassword = 'una'\nrole = 'supervisor'";
+    let (_node, _api, [root, una]) = start("127.0.56.22", more, ["root", "una"]);
+    assert!(sees_ben(&una));
+    sets(&root, "agent/una", &json!({ "scope": "limited" }));
+    let withdraw = json!({ "over": root.gets("configuration")["revision"] }).to_string();
+    assert_eq!(outcome(root.tries("PUT", "configuration", &withdraw)), "done");
+    assert_eq!(root.gets("configuration")["revision"], 0);
     assert!(!sees_ben(&una));
+    sets(&root, "queue/first", &json!({}));
+    assert_eq!(stored_scope(&root, "una"), "limited");
 }
 
 #[test]

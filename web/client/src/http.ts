@@ -10885,8 +10885,8 @@ export type PersonEntry = {
    */
   role?: PersonRole;
   /**
-   * Whose work a supervisor sees. Without it: `limited` while they lead a team or supervise a queue, and otherwise
-   * `everybody`. Publishing writes `limited` down, so that it outlasts their last team or queue.
+   * Whose work a supervisor sees. In a file, leaving it out means `everybody-until-assigned`. Publishing writes every
+   * supervisor's scope down, so `limited` outlasts their last team or queue.
    */
   scope?: SupervisorScope | null;
   /**
@@ -10982,8 +10982,8 @@ export type PersonEntryChange = {
    */
   role?: PersonRole;
   /**
-   * Whose work a supervisor sees. Without it: `limited` while they lead a team or supervise a queue, and otherwise
-   * `everybody`. Publishing writes `limited` down, so that it outlasts their last team or queue.
+   * Whose work a supervisor sees. In a file, leaving it out means `everybody-until-assigned`. Publishing writes every
+   * supervisor's scope down, so `limited` outlasts their last team or queue.
    */
   scope?: SupervisorScope | null;
   /**
@@ -14079,6 +14079,10 @@ export type Slot = {
    */
   agents: number;
   /**
+   * Whether the queue has answered nobody, so that the handle time is that of the other queues, or else 180 seconds.
+   */
+  aht_is_assumed?: boolean;
+  /**
    * Average handle time of the queue in the whole period, in seconds.
    */
   aht_seconds: number;
@@ -14567,7 +14571,7 @@ export type SupervisionView = {
 /**
  * Whose work a supervisor sees.
  */
-export type SupervisorScope = "limited" | "everybody";
+export type SupervisorScope = "limited" | "everybody" | "everybody-until-assigned";
 
 /**
  * An entry of `[[team]]` in the configuration, with its defaults.

@@ -7,7 +7,8 @@ use std::time::Duration;
 
 use tandem_center::publication::Published;
 use tandem_center::{Directory, Index};
-use tandem_settings::config::Config;
+use tandem_settings::config::rights::Rights;
+use tandem_settings::config::{Config, published};
 
 use super::{InForce, own_flows, paces};
 use crate::node::Node;
@@ -48,6 +49,17 @@ impl Node {
     pub(crate) fn current_in_force(&self) -> Option<Arc<InForce>> {
         let revision = self.replica.read_local(|machine| machine.center().published().revision);
         Some(self.in_force()).filter(|in_force| in_force.revision == revision)
+    }
+
+    /// Everybody's rights under what is published, even if this node cannot use the rest of it. May block while it is read.
+    pub fn rights_under(&self, published: &Published) -> Rights {
+        if published.is_none() {
+            return Rights::of_file(&self.config, &published.objects);
+        }
+        match self.newest_in_force() {
+            in_force if in_force.revision == published.revision => Rights::of(&in_force.config),
+            _ => Rights::of_text(&published::text_of(published)),
+        }
     }
 
     /// Waits until this node has read the changes that it has applied. The call core routes by a change from its log index on,

@@ -8,7 +8,7 @@ use tandem_center::flow::{Flow, FlowError};
 use tandem_center::objects::{ObjectKey, Objects, PERSON};
 use tandem_center::publication::PUBLISHED_BYTES_MAX;
 use tandem_center::{AgentId, Directory};
-use tandem_settings::config::entries::Agent;
+use tandem_settings::config::entries::{Agent, Role};
 use tandem_settings::config::objects::{self, FLOW, tidy_body};
 use tandem_settings::config::permissions::Permission;
 use tandem_settings::config::published::weak_passwords;
@@ -22,8 +22,8 @@ use crate::in_force::around;
 tandem_center::diagnostics! {
     pub(super) config_needs_upgrade(keys): "upgrade all nodes before you use {keys}", "请先升级所有节点，再使用 {keys}";
     config_locks_out():
-        "this would lock you out: at least one administrator needs a password",
-        "至少需要一位有密码的管理员，否则以后无法修改配置";
+        "this would lock you out: at least one administrator needs a password, and must not be suspended",
+        "至少需要一位有密码且未停用的管理员，否则以后无法修改配置";
     call_limit_flow_unknown(name): "a call limit is for flow {name}, which does not exist", "呼出限额指定的流程 {name} 不存在";
     pub(super) scope_would_widen(name):
         "{name} would see everybody's work: leave them a team or a queue, or change their role, until all nodes are upgraded",
@@ -137,6 +137,8 @@ fn write_scopes(current: &Current, objects: &mut Objects, config: &Config) {
     let mut scopes = Vec::from_iter(config.agent.iter().filter_map(|person| {
         let id = person.id.as_str();
         let scope = match (person.scope, config.is_supervisor(person)) {
+            // A grant does not outlast a demotion.
+            (Some(Everybody), _) if config.role_of(person) < Role::Supervisor => None,
             (Some(Limited | Everybody), _) | (None, false) => return None,
             (Some(EverybodyUntilAssigned), false) => None,
             _ if person.is_assigned(&config.team) => Some(Limited),

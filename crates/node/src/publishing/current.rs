@@ -77,7 +77,9 @@ impl Current {
     }
 
     pub(super) fn rights(&self) -> Rights {
-        if self.in_force.revision == self.revision {
+        if self.revision == 0 {
+            Rights::of_file(&self.in_force.config, &self.stored)
+        } else if self.in_force.revision == self.revision {
             Rights::of(&self.in_force.config)
         } else {
             Rights::of_text(&self.text())

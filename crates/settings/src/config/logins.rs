@@ -10,7 +10,7 @@ use super::entries::Agent;
 
 tandem_center::diagnostics! {
     login_invalid(max): "a login has 1 to {max} characters, and no space at either end", "登录名须为 1 到 {max} 个字符，首尾不能有空格";
-    login_taken(login, owner): "{owner} already signs in with {login}", "{owner} 已在使用登录名 {login}";
+    login_taken(login, owner): "{login} would also be the login of {owner}", "登录名 {login} 与 {owner} 的重复";
     person_email_invalid(): "write one mail address, such as ana@example.com", "请填写一个邮箱地址，如 ana@example.com";
     extension_taken(number): "the number {number} is already in use", "号码 {number} 已被占用";
 }

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_center::objects::{ObjectKey, Objects, PERSON};
 use toml_edit::DocumentMut;
 
 use super::entries::{Agent, AgentRange, Role};
@@ -68,6 +69,24 @@ impl Rights {
             &config.custom_role,
             &config.archive.agent,
         )
+    }
+
+    /// Under a node's file, after objects were in force. A supervisor whose object is limited stays so, unless the file has a `scope`.
+    #[must_use]
+    pub fn of_file(config: &Config, objects: &Objects) -> Self {
+        let mut rights = Self::of(config);
+        for person in
+            config.agent.iter().filter(|of| of.scope.is_none() && config.is_supervisor(of))
+        {
+            let stored = objects.get(&ObjectKey::new(PERSON, person.id.as_str()));
+            if stored
+                .is_some_and(|of| published::entries(&of.body.0)[PERSON][0]["scope"] == "limited")
+                && let Some(rights) = rights.people.get_mut(person.id.as_str())
+            {
+                rights.members.get_or_insert_default();
+            }
+        }
+        rights
     }
 
     /// Under a published text, even one whose other sections this node cannot use. If it is unreadable, nobody has any.
