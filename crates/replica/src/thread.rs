@@ -90,6 +90,8 @@ impl<M: Machine> RaftThread<M> {
                 return Err(why);
             }
             self.perform()?;
+            self.compact_log();
+            self.state.failed.take().map_or(Ok(()), Err)?;
             self.keep(false);
             self.snapshot_if_due();
         }
@@ -218,18 +220,6 @@ impl<M: Machine> RaftThread<M> {
                 drop(change.done.send(Err(ChangeFailed::Unknown)));
             }
             self.publish();
-        }
-        let made =
-            std::mem::take(&mut *self.snapshotted.lock().unwrap_or_else(PoisonError::into_inner));
-        for snapshot in made {
-            match snapshot {
-                Some(snapshot) => self.snapshotted(snapshot),
-                None => {
-                    self.count_snapshot("failed");
-                    self.state.snapshot_under_way = false;
-                    self.state.snapshot_pause = Some(now + SNAPSHOT_AGAIN);
-                }
-            }
         }
         self.state.snapshot_pause.take_if(|until| *until <= now);
         if now >= self.state.disk_at {
@@ -413,6 +403,23 @@ impl<M: Machine> RaftThread<M> {
         }
         if self.state.rows_waiting >= ROWS_WAITING_MAX {
             self.keep(true);
+        }
+    }
+
+    /// Takes the snapshots that were written meanwhile. Call it only after [`Self::perform`]: until then, Raft may hold a snapshot
+    /// for a follower of which `catching_up` does not know, and the entries that follow it would be deleted.
+    fn compact_log(&mut self) {
+        let made =
+            std::mem::take(&mut *self.snapshotted.lock().unwrap_or_else(PoisonError::into_inner));
+        for snapshot in made {
+            match snapshot {
+                Some(snapshot) => self.snapshotted(snapshot),
+                None => {
+                    self.count_snapshot("failed");
+                    self.state.snapshot_under_way = false;
+                    self.state.snapshot_pause = Some(Instant::now() + SNAPSHOT_AGAIN);
+                }
+            }
         }
     }
 
