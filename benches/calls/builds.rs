@@ -19,8 +19,6 @@ pub(crate) fn compare(report: &mut Report) {
             "skipped: set TANDEM_OTHER to compare the cost of a call with another build"
         );
     };
-    let _callee = Sipp::callee(&[]);
-    let _agents = Sipp::start("uas_agent.xml", &["-p", "5080", "-cp", "8890", "-d", "1000"]);
     let turns = (0..TURNS).map(|_| {
         let (ours, theirs) = (costs(&program()), costs(&other));
         println!(
@@ -44,13 +42,17 @@ pub(crate) fn compare(report: &mut Report) {
 /// Milliseconds of CPU for a plain call and for a queued one.
 fn costs(program: &Path) -> [f64; 2] {
     let node = Node::start_program(program, Path::new("config/bench.toml"), "127.0.0.1:8080");
-    assert!(Sipp::call("service", "uac_b2bua.xml", &["-r", "200", "-m", "200"]).finish());
-    [("service", "uac_b2bua.xml", 200), ("queue", "uac_queue.xml", 50)].map(
-        |(number, scenario, rate)| {
-            let (calls, before) = (rate * 10, node.cpu_seconds());
-            let load = ["-r", &rate.to_string(), "-m", &calls.to_string(), "-l", "2000"];
-            assert!(Sipp::call(number, scenario, &load).finish(), "calls to {number} have failed");
-            (node.cpu_seconds() - before) / f64::from(calls) * 1_000.0
-        },
-    )
+    let cost = |number: &str, scenario: &str, rate: u32, seconds: u32| {
+        let (calls, before) = (rate * seconds, node.cpu_seconds());
+        let load = ["-r", &rate.to_string(), "-m", &calls.to_string(), "-l", "2000"];
+        assert!(Sipp::call(number, scenario, &load).finish(), "calls to {number} have failed");
+        (node.cpu_seconds() - before) / f64::from(calls) * 1_000.0
+    };
+    let callee = Sipp::callee(&[]);
+    cost("service", "uac_b2bua.xml", 200, 1);
+    let plain = cost("service", "uac_b2bua.xml", 200, 8);
+    // The agents need the same ports.
+    drop(callee);
+    let _agents = Sipp::start("uas_agent.xml", &["-p", "5080", "-cp", "8890", "-d", "1000"]);
+    [plain, cost("queue", "uac_queue.xml", 50, 8)]
 }
