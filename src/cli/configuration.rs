@@ -113,10 +113,7 @@ impl Publishing {
                 let head = format!("installed for all nodes as revision {}", answer["revision"]);
                 [head].into_iter().chain(notes.iter().map(|note| format!("  - {note}"))).collect()
             }
-            Self::Withdraw { .. } => vec![
-                "the files of the nodes are in force".to_owned(),
-                "everybody in those files can sign in, also people who were removed since: check their [[agent]] entries".to_owned(),
-            ],
+            Self::Withdraw { .. } => vec!["the files of the nodes are in force".to_owned()],
         })
     }
 }

@@ -89,11 +89,21 @@ pub(crate) struct Socket(Cti, Runtime);
 
 impl Socket {
     pub(crate) fn open(who: &Person, subscribe: &Value) -> Self {
+        Self::saying(who, json!({ "subscribe": subscribe }))
+    }
+
+    /// It gets the changes from now on.
+    pub(crate) fn following_changes(who: &Person) -> Self {
+        let mut socket = Self::saying(who, json!({ "changes_from": -1 }));
+        socket.next("\"through\"", "\"error\"");
+        socket
+    }
+
+    fn saying(who: &Person, mut hello: Value) -> Self {
         let (runtime, server) =
             (Runtime::new().unwrap(), Server::new(&who.at.to_string()).unwrap());
         let mut cti = runtime.block_on(server.connect()).unwrap();
-        let hello =
-            json!({ "type": "hello", "version": 1, "token": who.token, "subscribe": subscribe });
+        (hello["type"], hello["version"], hello["token"]) = (json!("hello"), json!(1), json!(who.token));
         runtime.block_on(cti.send_text(hello.to_string())).unwrap();
         Self(cti, runtime)
     }

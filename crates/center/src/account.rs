@@ -73,14 +73,13 @@ impl Center {
     }
 
     /// Gives each new login an epoch of its own, so that the tokens of an earlier login of that name stay invalid.
-    pub(crate) fn open_new_accounts(&mut self, turn: &mut Turn, old: &Directory) {
+    pub(crate) fn open_new_accounts(&mut self, turn: &mut Turn, old: &Directory, people: &[AgentId]) {
         let is_first = old.agents.is_empty() && old.numbers.is_empty();
         if self.version() < 5 || is_first {
             return;
         }
-        let people = self.directory.agents.keys();
-        for agent in Vec::from_iter(people.filter(|id| !old.agents.contains_key(*id)).cloned()) {
-            self.end_tokens(turn, agent);
+        for agent in people.iter().filter(|id| !old.agents.contains_key(*id)) {
+            self.end_tokens(turn, agent.clone());
         }
     }
 

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::directory::{Member, Strategy, meets};
+use crate::directory::{AgentConfig, Member, Strategy, meets};
 use crate::queue::{Pool, Rank};
 use crate::state::Due;
 use crate::turn::Turn;
@@ -70,6 +70,13 @@ impl Presence {
 
 /// The seats of every agent, those of one queue beside each other.
 pub(crate) fn seats_of(center: &Center) -> BTreeMap<AgentId, Arc<[Seat]>> {
+    seats_of_some(center, center.directory.agents.iter())
+}
+
+fn seats_of_some<'a>(
+    center: &Center,
+    people: impl Iterator<Item = (&'a AgentId, &'a AgentConfig)>,
+) -> BTreeMap<AgentId, Arc<[Seat]>> {
     let Center { directory, queues, .. } = center;
     let mut guests: BTreeMap<&QueueId, Vec<(&QueueId, u8)>> = BTreeMap::new();
     for (id, config) in &directory.queues {
@@ -79,7 +86,7 @@ pub(crate) fn seats_of(center: &Center) -> BTreeMap<AgentId, Arc<[Seat]>> {
             }
         }
     }
-    let seats = directory.agents.iter().map(|(agent, person)| {
+    let seats = people.map(|(agent, person)| {
         let mut places: BTreeMap<(&QueueId, u8), Member> = BTreeMap::new();
         for served in &person.queues {
             let Some(queue) = directory.queues.get(served) else { continue };
@@ -131,6 +138,22 @@ pub(crate) fn rank(seat: &Seat, standing: &Standing) -> Rank {
 }
 
 impl Center {
+    /// Whether this person is in the directory, and no other index than the seats depends on their entry.
+    pub(crate) fn is_only_in_seats(&self, id: &AgentId) -> bool {
+        self.directory.agents.contains_key(id)
+            && !self.agent_marks.contains_key(id)
+            && !self.roster().certified.contains_key(id)
+    }
+
+    /// Follows a change of people who are [only in the seats](Self::is_only_in_seats).
+    pub(crate) fn reseat(&mut self, turn: &mut Turn, people: &[AgentId]) {
+        let entries = people.iter().filter_map(|id| self.directory.agents.get_key_value(id));
+        let seats = seats_of_some(self, entries);
+        self.seats.extend(seats);
+        people.iter().for_each(|id| self.move_agent(turn, id));
+        self.seat_freed(turn);
+    }
+
     /// Brings the indexes up to date with an agent, their session and their configuration.
     pub(crate) fn move_agent(&mut self, turn: &mut Turn, id: &AgentId) {
         self.move_room(turn, id);

@@ -188,7 +188,7 @@ pub(super) async fn publish(
     }
     let prepared = at_publisher(&*api.backend, move |publisher| match draft {
         Some(draft) => publisher.prepare(&draft),
-        None => Ok(publisher.of_files()),
+        None => publisher.of_files(),
     });
     let command = match prepared.await? {
         Ok(prepared) => {

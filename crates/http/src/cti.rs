@@ -482,7 +482,7 @@ impl Conversation {
     /// Sends what happened to things in the records.
     async fn send_changes(&mut self, socket: &mut Socket) -> Result<(), End> {
         let Some(feed) = &mut self.changes else { return Ok(()) };
-        match feed.next(&self.who).await.map_err(|_| End::Close(CloseReason::GoingAway))? {
+        match feed.next(&self.api, &self.who).await.map_err(|_| End::Close(CloseReason::GoingAway))? {
             Some(changes) => socket.send(&self.api, &ServerFrame::Changes(changes)).await,
             None => Ok(()),
         }
@@ -490,7 +490,8 @@ impl Conversation {
 
     /// Sends the alarms that began or ended.
     async fn send_alarms(&mut self, socket: &mut Socket) -> Result<(), End> {
-        let news = self.alarms.as_mut().map(AlarmFeed::news).unwrap_or_default();
+        let sees_everybody = self.who.scope().limits().is_none();
+        let news = self.alarms.as_mut().map(|feed| feed.news(sees_everybody)).unwrap_or_default();
         for frame in news {
             socket.send(&self.api, &frame).await?;
         }

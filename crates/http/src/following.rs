@@ -6,17 +6,21 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use tandem_center::Center;
-use tandem_protocol::error::Unavailable;
+use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::frame::ChangesFrame;
+use tandem_protocol::words::Role;
 use tandem_store::Catalog;
 use tandem_store::Reader;
 use tandem_store::events::{self, ChangeEvent};
 use tandem_store::search::Search;
+use tandem_store::views::Requester;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
 use super::backend::{Backend, Freshness, read};
+use super::overview::requesters;
 use super::principal::Principal;
+use super::shared::Api;
 use super::visitors::Waiting;
 
 /// Between two commits of the index, each of which syncs several files.
@@ -93,7 +97,7 @@ impl Following {
         let through = if from < 0 { records.ask(events::latest).await? } else { from };
         let mut latest = self.latest.subscribe();
         latest.mark_changed();
-        Ok(Feed { records, latest, through, is_new: true })
+        Ok(Feed { records, catalog: self.catalog.clone(), latest, through, is_new: true })
     }
 }
 
@@ -123,6 +127,7 @@ async fn follow<F: Future<Output = anyhow::Result<bool>>>(
 #[derive(Debug)]
 pub(super) struct Feed {
     records: Reader,
+    catalog: Catalog,
     latest: watch::Receiver<Arc<[ChangeEvent]>>,
     through: i64,
     /// The client does not know yet where it would resume.
@@ -146,8 +151,9 @@ impl Feed {
     /// What the client is to be told now.
     pub(super) async fn next(
         &mut self,
+        api: &Api,
         who: &Principal,
-    ) -> Result<Option<ChangesFrame>, Unavailable> {
+    ) -> Result<Option<ChangesFrame>, ErrorBody> {
         let (mut new, through) = (Arc::clone(&self.latest.borrow_and_update()), self.through);
         if new.first().is_some_and(|first| first.number() - 1 > through) {
             new = self.records.ask(move |from| events::after(from, through)).await?.into();
@@ -155,7 +161,13 @@ impl Feed {
         }
         self.through = new.last().map_or(through, ChangeEvent::number).max(through);
         let new = new.iter().filter(|news| news.number() > through);
-        let changes: Vec<_> = new.filter_map(|news| news.told(&who.agent, who.role)).collect();
+        // Others are told only of what names them.
+        let by_feature = if who.role >= Role::Supervisor { requesters(api, who).await? } else { Vec::new() };
+        let by_role = Requester::with_role(&who.agent, who.role);
+        let changes = Vec::from_iter(new.filter_map(|news| {
+            let feature = self.catalog.feature_of(news.item().0);
+            news.told(feature.and_then(|at| by_feature.get(at)).unwrap_or(&by_role))
+        }));
         let is_told = std::mem::take(&mut self.is_new) || !changes.is_empty();
         Ok(is_told.then_some(ChangesFrame { through: self.through, changes }))
     }

@@ -51,7 +51,7 @@ impl Grants {
             return Ok(Granted { revision, rights: Arc::clone(rights), directory });
         }
         let read = tokio::task::spawn_blocking(move || {
-            let rights = Arc::new(node.rights_under(&published));
+            let rights = node.rights_under(&published);
             (published, rights)
         });
         let rights = Arc::clone(&cached.insert(read.await.map_err(|_| Unavailable::Stopping)?).1);

@@ -298,8 +298,9 @@ pub(super) async fn audit(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody
     Ok(HttpResponse::Ok().json(api.backend.audit().await?))
 }
 
-pub(super) async fn alarms(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
-    let items = api.backend.alarms().standing().to_vec();
+pub(super) async fn alarms(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
+    let (standing, sees_everybody) = (api.backend.alarms().standing(), who.scope().limits().is_none());
+    let items = standing.iter().map(|alarm| crate::alarm_feed::as_seen(alarm, sees_everybody)).collect();
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
 

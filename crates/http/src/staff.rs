@@ -12,7 +12,6 @@ use tandem_protocol::scope::Scope;
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_settings::config::permissions::Permission;
-use tandem_settings::config::rights::Rights;
 use tandem_settings::config::{Config, entries};
 
 use crate::backend::{Freshness, read};
@@ -34,11 +33,7 @@ pub fn scopes_of_holders(node: &Node, permission: Permission) -> BTreeMap<String
     let (published, directory) = node.replica.read_local(|machine| {
         (machine.center().published().clone(), Arc::clone(machine.center().directory()))
     });
-    let in_force = node.in_force();
-    let rights = match in_force.revision {
-        0 => Rights::of_file(&in_force.config, &published.objects),
-        _ => Rights::of(&in_force.config),
-    };
+    let rights = node.rights_under(&published);
     let holders =
         rights.people.iter().filter(|(_, of)| !of.is_suspended && of.permissions.has(permission));
     let scopes = holders.filter_map(|(id, rights)| {

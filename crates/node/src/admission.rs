@@ -107,8 +107,8 @@ impl Node {
             user.map_err(|why| Box::new(authenticator.deny(invite, why, now, &tag_of(invite))));
         drop(authenticator);
         let is_ours = || {
-            in_force.directory.route_of(called).is_some()
-                || own_numbers::as_configured(&in_force.directory, called).is_some()
+            in_force.dial_plan.route_of(called).is_some()
+                || own_numbers::as_configured(&in_force.dial_plan, called).is_some()
         };
         if user.is_ok() {
             self.refused_callers.recent().remove(&ip);

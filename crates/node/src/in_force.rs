@@ -7,7 +7,7 @@
 mod following;
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use anyhow::Context as _;
@@ -21,6 +21,7 @@ use tandem_protocol::metrics::Metrics;
 use tandem_settings::address::source::Source;
 use tandem_settings::config;
 use tandem_settings::config::Config;
+use tandem_settings::config::rights::Rights;
 use tandem_settings::config::types::{Secret, SipUri};
 use tandem_sip::auth::Credentials;
 use tandem_sip::wire::Uri;
@@ -41,8 +42,8 @@ pub struct InForce {
     pub config: Config,
     /// The objects that those sections describe; none if they come from a text.
     pub(crate) objects: Arc<Objects>,
-    /// The directory that was made of it, when it came into force.
-    pub directory: Directory,
+    /// Its directory without people.
+    pub(crate) dial_plan: Directory,
     /// Ways to phones and trunks.
     pub routes: Routes,
     /// The passwords of phones, by the user that they register as.
@@ -50,7 +51,9 @@ pub struct InForce {
     /// Programs of services that are told of calls.
     pub services: Services,
     /// The tone of a published country, once a call has needed it.
-    ringback: std::sync::OnceLock<Clip>,
+    ringback: OnceLock<Clip>,
+    /// See [`Node::rights_under`].
+    rights: OnceLock<Arc<Rights>>,
 }
 
 impl InForce {
@@ -91,7 +94,8 @@ impl InForce {
             revision,
             objects: Arc::default(),
             ringback: Default::default(),
-            directory: config.directory(flows),
+            rights: OnceLock::new(),
+            dial_plan: config.dial_plan(flows),
             routes: Routes::new(trunks, names, &config.sip),
             phones: phones(&config),
             services: Services::new(&config, metrics)?,

@@ -46,7 +46,7 @@ use crate::actors::supervisor::Actors;
 use crate::alarms::Alarms;
 use crate::certificate::Shown;
 use crate::events::EventLog;
-use crate::in_force::InForce;
+use crate::in_force::{InForce, own_flows};
 use crate::ivr_http::IvrHttp;
 use crate::own_files::OwnFiles;
 use crate::refused_phones::RefusedPhones;
@@ -463,7 +463,7 @@ impl Node {
         let mut directory = match of {
             0 if held.is_unset() || self.agreed_files().is_some() => self.own_files().directory,
             0 => Directory::clone(&held),
-            _ => in_force.directory.clone(),
+            _ => in_force.config.directory(own_flows(&in_force.dial_plan)),
         };
         self.keep_shared_parts(&mut directory, &held);
         if *held != directory {

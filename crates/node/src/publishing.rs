@@ -171,11 +171,16 @@ impl Publisher {
     }
 
     /// What the files of this node say, for when they are to be in force again.
-    pub fn of_files(&self) -> Publishable {
+    ///
+    /// # Errors
+    /// They have people who may no longer sign in.
+    pub fn of_files(&self) -> Result<Publishable, Vec<Fault>> {
         let (base, mut directory) = (self.current(), self.node.own_files().directory);
+        checks::readmits_nobody(&base, &self.node.rights_under(&base.stored), &self.node.config)?;
         self.node.keep_shared_parts(&mut directory, &base.directory);
-        let (objects, (suspended, derived)) = (Objects::clone(&base.stored), Default::default());
-        Publishable { objects, directory, config: None, base, suspended, derived }
+        let objects = Objects::clone(&base.stored.objects);
+        let (suspended, derived) = Default::default();
+        Ok(Publishable { objects, directory, config: None, base, suspended, derived })
     }
 
     /// The command that publishes it. Unless that repeats an earlier one, it is refused if the author has edited another
@@ -190,7 +195,7 @@ impl Publisher {
         let Publishable { objects, directory, config, base, suspended, mut derived } = ready;
         let Author { by, command, over, note } = author;
         let patch = DirectoryPatch::between(&base.directory, base.directory_hash, &directory);
-        let (objects, uses_files) = (changed(&base.stored, &objects), config.is_none());
+        let (objects, uses_files) = (changed(&base.stored.objects, &objects), config.is_none());
         if let Some(config) = config {
             derived.extend(derived::of_rows(&self.node, config, directory).await);
         }
@@ -245,7 +250,7 @@ impl Publisher {
                 let key = ObjectKey::new(PERSON, person.id.as_str());
                 AgentId::parse(&key.id)
                     .ok()
-                    .filter(|_| current.stored.get(&key) != objects.get(&key))
+                    .filter(|_| current.stored.objects.get(&key) != objects.get(&key))
             });
         let (suspended, derived) = (suspended.collect(), derived::of_center(&self.node, &config));
         Ok(Publishable {

@@ -36,7 +36,7 @@ const STEP_EVERY: Duration = Duration::from_millis(100);
 pub async fn watch(node: Weak<Node>) {
     tokio::spawn(records::watch(node.clone()));
     // By which directory all recordings were looked at last, and when.
-    let mut toured: Option<(u64, Instant)> = None;
+    let mut toured: Option<(Arc<Directory>, Instant)> = None;
     if let Some(recordings) = node.upgrade().map(|node| Arc::clone(&node.recordings)) {
         recordings.check_formats().await;
     }
@@ -46,10 +46,14 @@ pub async fn watch(node: Weak<Node>) {
         let (hash, directory) = node.replica.read_local(|machine| {
             (machine.center().directory_hash(), Arc::clone(machine.center().directory()))
         });
-        let is_due = toured.is_none_or(|(by, at)| by != hash || at.elapsed() >= TOUR_EVERY);
+        let is_due = toured.as_ref().is_none_or(|(by, at)| {
+            by.retention != directory.retention
+                || !by.queues.keys().eq(directory.queues.keys())
+                || at.elapsed() >= TOUR_EVERY
+        });
         if node.is_job_leader() && is_due && node.clock_jump().is_none() {
             match tour(&node, &directory, hash).await {
-                Ok(()) => toured = Some((hash, Instant::now())),
+                Ok(()) => toured = Some((Arc::clone(&directory), Instant::now())),
                 Err(error) => tracing::warn!(%error, "recordings are not compared with the rules"),
             }
         }

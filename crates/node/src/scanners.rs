@@ -213,7 +213,7 @@ impl Node {
             || self
                 .replica
                 .read_local(|machine| machine.center().directory().route_of(&called).is_some())
-            || crate::own_numbers::as_configured(&in_force.directory, &called).is_some();
+            || crate::own_numbers::as_configured(&in_force.dial_plan, &called).is_some();
         (!is_expected).then_some(Offence::UnknownNumbers)
     }
 

@@ -99,6 +99,8 @@ pub struct Audit {
 pub struct Catalog {
     features: Arc<[&'static dyn Data]>,
     handlers: Arc<[Handler]>,
+    /// The names of the features' rules, each with its feature's place.
+    owners: Arc<[(&'static str, usize)]>,
 }
 
 impl Default for Catalog {
@@ -114,7 +116,10 @@ impl Catalog {
         let own = [Handler::of::<Deadlines>(), Handler::of::<Outbox>(), Handler::of::<Files>()];
         let own = own.into_iter().chain([Handler::of::<Jobs>(), Handler::of::<AuditLog>()]);
         let handlers = own.chain(features.iter().flat_map(|feature| feature.rules()));
-        Self { features: features.into(), handlers: handlers.collect() }
+        let owners = features.iter().enumerate().flat_map(|(place, feature)| {
+            feature.rules().into_iter().map(move |rules| (rules.name, place))
+        });
+        Self { features: features.into(), handlers: handlers.collect(), owners: owners.collect() }
     }
 
     /// The same with commands that belong to no feature.
@@ -129,11 +134,16 @@ impl Catalog {
         &self.features
     }
 
+    /// The place in [`Self::features`] of the feature that has these rules.
+    #[must_use]
+    pub fn feature_of(&self, subject: &str) -> Option<usize> {
+        self.owners.iter().find(|(name, _)| *name == subject).map(|(_, feature)| *feature)
+    }
+
     /// Whether the feature of these rules lists this event. True for rules that belong to no feature.
     pub(crate) fn declares(&self, subject: &str, event: &str) -> bool {
-        let owns = |feature: &&&dyn Data| feature.rules().iter().any(|rules| rules.name == subject);
-        self.features.iter().find(owns).is_none_or(|feature| {
-            feature.events().iter().any(|kind| kind.subject == Some(subject) && kind.name == event)
+        self.feature_of(subject).is_none_or(|feature| {
+            self.features[feature].events().iter().any(|kind| kind.subject == Some(subject) && kind.name == event)
         })
     }
 

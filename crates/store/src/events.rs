@@ -11,6 +11,7 @@ use tandem_protocol::frame::Change;
 use tandem_protocol::words::Role;
 
 use super::rules::{Transaction, all, json, of_json};
+use crate::views::Requester;
 
 /// News that are kept. Who has missed more reads the things themselves.
 const KEPT: i64 = 100_000;
@@ -18,7 +19,7 @@ const KEPT: i64 = 100_000;
 /// News that are read at a time.
 pub const AT_ONCE: usize = 1_000;
 
-/// Who is told. Supervisors always are.
+/// Who is told.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Audience {
     /// People who have to do something about it.
@@ -27,6 +28,45 @@ pub struct Audience {
     pub asks_supervisors: bool,
     /// People whose pages may show it.
     pub watching: BTreeSet<String>,
+    /// Limits the supervisors who are told. Version 5 does not store it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub work: Option<Work>,
+}
+
+/// Whose work a change is about. It has the queues and people from before the change too, so that their pages drop the item.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Work {
+    /// Something that everybody sees who serves or supervises one of these queues, such as a conversation.
+    InQueues(BTreeSet<String>),
+    /// What these people did in these queues, such as a call.
+    Handled { queues: BTreeSet<String>, people: BTreeSet<String> },
+}
+
+impl Work {
+    /// What one person did in a queue, which may be empty.
+    #[must_use]
+    pub fn of(queue: &str, person: &str) -> Self {
+        Self::Handled { queues: [queue.to_owned()].into(), people: [person.to_owned()].into() }
+    }
+
+    fn is_seen_by(&self, who: &Requester) -> bool {
+        match (self, who.scope.limits()) {
+            (Self::InQueues(queues), _) => who.queues.as_ref().is_none_or(|own| !own.is_disjoint(queues)),
+            (Self::Handled { .. }, None) => true,
+            (Self::Handled { queues, people }, Some(only)) => {
+                !only.queues.is_disjoint(queues) || !only.agents.is_disjoint(people)
+            }
+        }
+    }
+}
+
+impl Audience {
+    /// The supervisors who may see this work.
+    #[must_use]
+    pub fn of(work: Work) -> Self {
+        Self { work: Some(work), ..Self::default() }
+    }
 }
 
 /// Something that happened.
@@ -51,11 +91,11 @@ impl ChangeEvent {
 
     /// What this person is told of it.
     #[must_use]
-    pub fn told(&self, person: &str, role: Role) -> Option<Change> {
-        let (Audience { asked, asks_supervisors, watching }, leads) =
-            (&self.audience, role >= Role::Supervisor);
-        let asks_you = asked.contains(person) || leads && *asks_supervisors;
-        (asks_you || leads || watching.contains(person))
+    pub fn told(&self, who: &Requester) -> Option<Change> {
+        let Audience { asked, asks_supervisors, watching, work } = &self.audience;
+        let leads = who.role >= Role::Supervisor && work.as_ref().is_none_or(|of| of.is_seen_by(who));
+        let asks_you = asked.contains(&who.user) || leads && *asks_supervisors;
+        (asks_you || leads || watching.contains(&who.user))
             .then(|| Change { asks_you, ..self.change.clone() })
     }
 }
@@ -66,7 +106,11 @@ impl Transaction<'_> {
             self.catalog.declares(self.subject, what),
             "add {what:?} to the feature's `Data::events`"
         );
-        let values = (self.at, self.subject, about, what, json(audience));
+        let audience = match audience.work {
+            Some(_) if self.version()? < 6 => json(&Audience { work: None, ..audience.clone() }),
+            Some(_) | None => json(audience),
+        };
+        let values = (self.at, self.subject, about, what, audience);
         self.run("INSERT INTO news VALUES (NULL, ?1, ?2, ?3, ?4, ?5)", values)?;
         self.run("DELETE FROM news WHERE number <= ?1", [self.db.last_insert_rowid() - KEPT])
     }

@@ -34,6 +34,14 @@ pub struct Requester {
     pub now: i64,
 }
 
+impl Requester {
+    /// Somebody whom only their role limits.
+    #[must_use]
+    pub fn with_role(user: &str, role: Role) -> Self {
+        Self { user: user.to_owned(), role, queues: None, scope: Scope::Everybody, now: 0 }
+    }
+}
+
 /// A page of a customer's timeline.
 #[derive(Clone, Copy, Debug)]
 pub struct TimelineQuery<'a> {

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{asks, outcome, sets, signs_in};
-use crate::scope::start;
+use crate::scope::{Socket, start};
 use crate::support::person::Person;
 
 fn stored_scope(root: &Person, id: &str) -> Value {
@@ -100,4 +100,50 @@ fn a_new_or_promoted_supervisor_sees_everybody_only_by_a_grant() {
     );
     sets(&root, "agent/old", &json!({ "name": "Olga" }));
     assert!(sees_ana("old"));
+}
+
+#[test]
+fn the_files_do_not_let_in_somebody_who_has_left_or_is_suspended() {
+    let (_node, _api, [root]) = start("127.0.56.23", "", ["root"]);
+    let withdraws = || {
+        let withdraw = json!({ "over": root.gets("configuration")["revision"] }).to_string();
+        let (status, answer) = root.tries("PUT", "configuration", &withdraw);
+        (status == 200, answer.to_string())
+    };
+    assert_eq!(asks(&root, "DELETE", "agent/ben", &json!({})), "done");
+    sets(&root, "agent/eve", &json!({ "suspended": true }));
+    let (is_done, answer) = withdraws();
+    assert!(!is_done && answer.contains("suspended: ben, eve."), "{answer}");
+    assert!(signs_in(&root, "ben", "ben").is_err());
+
+    assert_eq!(asks(&root, "POST", "agent/ben/restore", &json!({})), "done");
+    sets(&root, "agent/eve", &json!({ "suspended": false }));
+    assert!(withdraws().0);
+    assert!(signs_in(&root, "ben", "ben").is_ok());
+}
+
+#[test]
+fn a_socket_reports_only_the_conversations_in_its_scope_and_one_that_leaves_it() {
+    let gateway = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let sms = format!(
+        "sms = {{ url = 'http://{}/', form = ['to={{to}}', 'text={{text}}'] }}",
+        gateway.local_addr().unwrap()
+    );
+    let channels = ["billing", "support"].map(|id| format!("[[channel]]\nid = '{id}'\nqueue = '{id}'\n{sms}\n"));
+    let (_node, _api, [lea, root]) = start("127.0.56.24", &channels.concat(), ["lea", "root"]);
+    root.sees("conversations/setup", "/channels/1/id", "support");
+    let writes = |channel: &str, to: &str| {
+        let message = json!({ "channel": channel, "to": to, "text": "Hello" });
+        root.posts("conversations", &message)["number"].as_i64().unwrap()
+    };
+    let about = |number: i64| format!("\"subject\":\"conversations\",\"about\":{number},");
+    let mut socket = Socket::following_changes(&lea);
+    let (other, own) = (writes("billing", "+12025550123"), writes("support", "+12025550124"));
+    socket.next(&about(own), &about(other));
+
+    let mut socket = Socket::following_changes(&lea);
+    root.posts(&format!("conversations/{other}"), &json!({ "verb": "close" }));
+    root.posts(&format!("conversations/{own}"), &json!({ "verb": "move", "queue": "billing" }));
+    assert_eq!(lea.tries("GET", &format!("conversations/{own}"), "").0, 404);
+    socket.next(&about(own), &about(other));
 }

@@ -38,7 +38,7 @@ impl Center {
         let Some(checked) = self.check_directory(directory)? else { return Ok(Reply::Already) };
         turn.outcome.touched.directory = true;
         turn.announce(Happened::Reconfigured { hash: checked.hash });
-        self.replace_directory(turn, checked);
+        self.replace_directory(turn, checked, false);
         Ok(Reply::Done)
     }
 
@@ -56,21 +56,29 @@ impl Center {
         Ok(Some(Checked { flows: self.parse_flows(&directory)?, directory, hash }))
     }
 
-    pub(super) fn replace_directory(&mut self, turn: &mut Turn, checked: Checked) {
+    /// `keeps_rest`: only people and numbers have changed.
+    pub(super) fn replace_directory(&mut self, turn: &mut Turn, checked: Checked, keeps_rest: bool) {
         let Checked { directory, hash, flows } = checked;
         let old = std::mem::replace(&mut self.directory, Arc::new(directory));
         self.directory_hash = hash;
         let (new, touched) = (&self.directory, &mut turn.outcome.touched);
-        touched.people.extend(differences(&old.agents, &new.agents).map(|(id, _)| id));
+        let changed = Vec::from_iter(differences(&old.agents, &new.agents).map(|(id, _)| id));
+        touched.people.extend(changed.iter().cloned());
         touched.numbers.extend(differences(&old.numbers, &new.numbers).map(|(number, _)| number));
+        let is_local = keeps_rest && changed.iter().all(|id| self.is_only_in_seats(id));
+        let people = if is_local { changed } else { new.agents.keys().cloned().collect() };
         for (key, entry) in flows {
             turn.outcome.touched.flows.insert(key.clone());
             self.flows.insert(key, entry);
         }
         self.forget_missing_phones(turn, &old);
-        self.add_new(turn);
-        self.open_new_accounts(turn, &old);
-        self.rebuild_indexes(turn);
+        self.add_new(turn, &people);
+        self.open_new_accounts(turn, &old, &people);
+        if is_local {
+            self.reseat(turn, &people);
+        } else {
+            self.rebuild_indexes(turn);
+        }
         self.forget_unused_flows(turn);
         self.forget_unknown_registrations(turn);
         self.forget_reset_passwords(turn);
@@ -79,8 +87,10 @@ impl Center {
         self.forget_unknown_trunks(turn);
         self.drain_queues(turn, &old);
         self.drain_supervisors(turn);
-        self.drain_agents(turn);
-        self.heal_agents(turn);
+        if !is_local {
+            self.drain_agents(turn);
+        }
+        self.heal_agents(turn, &people);
         self.settle_rings(turn);
         self.settle_closings(turn);
         turn.restaffed.extend(self.queues.keys().cloned());
@@ -115,14 +125,14 @@ impl Center {
         Ok(parsed)
     }
 
-    fn add_new(&mut self, turn: &mut Turn) {
+    fn add_new(&mut self, turn: &mut Turn, people: &[AgentId]) {
         let directory = Arc::clone(&self.directory);
         for id in directory.queues.keys() {
             if !self.queues.contains(id) {
                 self.queues.insert(Queue::new(id.clone()));
             }
         }
-        for (id, config) in &directory.agents {
+        for (id, config) in people.iter().filter_map(|id| directory.agents.get_key_value(id)) {
             if !self.agents.contains_key(id) {
                 let agent = Agent::new(id.clone(), turn.at, config.always_ready);
                 self.agents.insert(id.clone(), Arc::new(agent));
@@ -264,9 +274,9 @@ impl Center {
     }
 
     /// Agents who became always ready, or are it no more.
-    fn heal_agents(&mut self, turn: &mut Turn) {
+    fn heal_agents(&mut self, turn: &mut Turn, people: &[AgentId]) {
         let directory = Arc::clone(&self.directory);
-        for (id, config) in &directory.agents {
+        for (id, config) in people.iter().filter_map(|id| directory.agents.get_key_value(id)) {
             let Some(agent) = self.agents.get(id) else { continue };
             if agent.session.is_some() || agent.state.call().is_some() {
                 continue;

@@ -53,7 +53,7 @@ impl Center {
         turn.outcome.touched.objects.extend(objects.keys().cloned());
         turn.outcome.touched.directory = !keeps_rest || objects.is_empty();
         if let Some(checked) = checked {
-            self.replace_directory(turn, checked);
+            self.replace_directory(turn, checked, keeps_rest);
         }
         if let Some(numbering) = numbering {
             self.compare_by(turn, numbering);

@@ -1,8 +1,8 @@
 //! What desks are told about campaigns. Every change has the subject `campaigns`, and is about a campaign's number.
 
-use tandem_store::events::Audience;
+use tandem_store::events::{Audience, Work};
 use tandem_store::views::EventKind;
-use tandem_store::{Rules as _, Transaction};
+use tandem_store::{Rules as _, Transaction, all as all_rows};
 
 use crate::Campaigns;
 use crate::attempts::Attempts;
@@ -25,7 +25,10 @@ pub(crate) fn all() -> Vec<EventKind> {
 }
 
 fn publish(tx: &Transaction<'_>, campaign: i64, what: &str, to: &Audience) -> rusqlite::Result<()> {
-    tx.of_feature(Campaigns::NAME).publish(campaign, what, to)
+    let text = "SELECT settings ->> 'queue' FROM campaign WHERE number = ?1";
+    let queues = all_rows(tx.db, text, [campaign], |row| row.get::<_, Option<String>>(0))?;
+    let work = Some(Work::InQueues(queues.into_iter().flatten().collect()));
+    tx.of_feature(Campaigns::NAME).publish(campaign, what, &Audience { work, ..to.clone() })
 }
 
 pub(crate) fn changed(tx: &Transaction<'_>, campaign: i64) -> rusqlite::Result<()> {

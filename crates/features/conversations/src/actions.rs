@@ -8,7 +8,6 @@ use tandem_center::task::Medium;
 use tandem_knowledge::bot::{self, BotOutcome};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::config::channels::ChannelKind;
-use tandem_store::events::Audience;
 use tandem_store::{Failure, all, refuse};
 
 use super::command::{
@@ -72,11 +71,7 @@ impl ConversationUpdate<'_> {
             self.ask_for_rating()?;
         }
         if let Some(agent) = before.filter(|agent| Some(agent) != self.it.agent.as_ref()) {
-            self.tx.publish(
-                self.it.number,
-                "changed",
-                &Audience { watching: [agent].into(), ..Audience::default() },
-            )?;
+            self.tx.publish(self.it.number, "changed", &self.audience([agent]))?;
         }
         let details = [
             (Verb::Type, "typing"),

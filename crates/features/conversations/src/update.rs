@@ -14,7 +14,7 @@ use tandem_center::{AgentId, Millis, QueueId};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
 use tandem_settings::config::channels::ChannelKind;
-use tandem_store::events::Audience;
+use tandem_store::events::{Audience, Work};
 use tandem_store::{Failure, Transaction, all, files, json, of_json};
 
 use super::bot::Bot;
@@ -116,6 +116,8 @@ pub(super) struct ConversationUpdate<'a> {
     pub(super) secret: Option<crate::command::SecretAnswer>,
     /// Its `merged_into` when it was read.
     was_merged_into: Option<i64>,
+    /// Its queue when it was read.
+    was_in: String,
     /// Its rows of `conversation_mark` when it was read.
     marks: Vec<String>,
 }
@@ -153,7 +155,9 @@ impl<'a> ConversationUpdate<'a> {
         let terms = ChannelSettings::read(tx.db, &it.channel)?
             .unwrap_or_else(|| ChannelSettings { kind: it.kind, ..ChannelSettings::default() });
         let (was_merged_into, marks, called) = (it.merged_into, it.marks(), BTreeSet::new());
+        let was_in = it.queue.as_ref().or(lifecycle.home.as_ref()).unwrap_or(&terms.queue).clone();
         Ok(Self {
+            was_in,
             tx,
             terms,
             it,
@@ -177,7 +181,8 @@ impl<'a> ConversationUpdate<'a> {
             latest(tx.db, &terms.id, address)?.map(|number| read(tx.db, number)).transpose()?;
         if let Some(Some((before, _))) = &before {
             // Its visitor may be waiting for news of that one.
-            tx.publish(before.number, "changed", &Audience::default())?;
+            let queue = before.queue.as_ref().unwrap_or(&terms.queue).clone();
+            tx.publish(before.number, "changed", &Audience::of(Work::InQueues([queue].into())))?;
         }
         let Conversation { who, budget, language, .. } =
             before.flatten().map(|of| of.0).unwrap_or_default();
@@ -199,6 +204,7 @@ impl<'a> ConversationUpdate<'a> {
             ..Conversation::default()
         };
         Ok(Self {
+            was_in: terms.queue.clone(),
             tx,
             terms,
             it,
@@ -281,6 +287,12 @@ impl<'a> ConversationUpdate<'a> {
         self.it.queue.as_ref().or(self.lifecycle.home.as_ref()).unwrap_or(&self.terms.queue)
     }
 
+    /// These people, and the supervisors of its queue and of the one that it has left.
+    pub(super) fn audience(&self, watching: impl IntoIterator<Item = String>) -> Audience {
+        let queues = [self.was_in.clone(), self.queue().to_owned()].into();
+        Audience { watching: watching.into_iter().collect(), ..Audience::of(Work::InQueues(queues)) }
+    }
+
     /// A chat whose visitor has left is distributed like a mail.
     pub(super) fn medium(&self) -> Medium {
         if self.it.visitor_left.is_some() { Medium::Mail } else { self.terms.medium() }
@@ -332,11 +344,7 @@ impl<'a> ConversationUpdate<'a> {
         } else if let Some(agent) = self.it.agent.take() {
             self.it.state = State::Waiting;
             self.event(format!("back {agent}"))?;
-            self.tx.publish(
-                self.it.number,
-                "changed",
-                &Audience { watching: [agent].into(), ..Audience::default() },
-            )?;
+            self.tx.publish(self.it.number, "changed", &self.audience([agent]))?;
         }
         self.save("changed").map(drop)
     }
@@ -484,9 +492,10 @@ impl<'a> ConversationUpdate<'a> {
                 tx.run("INSERT INTO conversation_person VALUES (?1, ?2)", (person, number))?;
             }
         }
+        let audience = self.audience(watching);
         if is_late {
-            let (asked, watching) = (it.agent.iter().cloned().collect(), watching.clone());
-            tx.publish(number, "overdue", &Audience { asked, watching, asks_supervisors: true })?;
+            let asked = it.agent.iter().cloned().collect();
+            tx.publish(number, "overdue", &Audience { asked, asks_supervisors: true, ..audience.clone() })?;
         }
         let asked = it
             .agent
@@ -494,7 +503,7 @@ impl<'a> ConversationUpdate<'a> {
             .filter(|_| matches!(what, "message" | "given" | "whisper" | "undelivered"));
         let asked =
             asked.into_iter().chain(self.called).filter(|one| tx.person() != Some(one)).collect();
-        tx.publish(number, what, &Audience { asked, watching, asks_supervisors: false })?;
+        tx.publish(number, what, &Audience { asked, ..audience })?;
         Ok(ConversationResult { number, message: self.message })
     }
 

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
 use tandem_center::Center;
+use tandem_center::entry::Entry;
 use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_http::shared::Api;
-use tandem_node::features::Later;
-use tandem_node::features::Service;
+use tandem_node::features::{Configured, Later, Service};
 use tandem_node::node::Node;
 use tandem_protocol::happened::EventView;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
@@ -22,6 +22,7 @@ use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Tra
 use crate::customer_data::CustomerData;
 use crate::erasure_job::{self, CustomerErasure};
 use crate::rows::Customers;
+use crate::numbering::{self, CustomerNumbering};
 use crate::{erasure, http, overview};
 
 impl Data for Customers {
@@ -30,7 +31,7 @@ impl Data for Customers {
     }
 
     fn rules(&self) -> Vec<Handler> {
-        vec![Handler::of::<Self>(), Handler::of::<CustomerData>()]
+        vec![Handler::of::<CustomerNumbering>(), Handler::of::<Self>(), Handler::of::<CustomerData>()]
     }
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
@@ -105,6 +106,10 @@ impl Data for Customers {
 }
 
 impl Service for Customers {
+    fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {
+        numbering::setup(db, &of.config.numbering().rule())
+    }
+
     fn prepare_step(
         &self,
         node: &Arc<Node>,

@@ -24,6 +24,7 @@ pub mod json;
 pub mod layout;
 mod matching;
 mod merge;
+pub mod numbering;
 mod overview;
 mod pending;
 mod row;

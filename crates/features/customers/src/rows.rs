@@ -377,7 +377,10 @@ pub fn list(
     let (condition, value) = match lookup {
         Lookup::Id(id) => ("id = ?1".to_owned(), id.to_string()),
         Lookup::Account(account) => ("account = ?1".to_owned(), account.clone()),
-        Lookup::Number(number) => (with_phone("address = ?1"), number.clone()),
+        Lookup::Number(number) => {
+            let forms = Lookup::AnyNumber(crate::numbering::forms(connection, number)?);
+            return list(connection, &forms, order, (after, limit as usize));
+        }
         Lookup::AnyNumber(forms) => {
             (with_phone("address IN (SELECT value FROM json_each(?1))"), tandem_store::json(forms))
         }

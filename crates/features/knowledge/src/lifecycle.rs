@@ -358,6 +358,7 @@ impl ArticleUpdate<'_> {
             asked: next.map(|circle| circle.people.clone()).unwrap_or_default(),
             asks_supervisors: next.and_then(|of| of.role).is_some_and(|of| of <= Role::Supervisor),
             watching: article.writers.iter().chain([&article.owner]).cloned().collect(),
+            work: None,
         };
         if ["return", "expire"].contains(&what) {
             audience.asked.clone_from(&audience.watching);

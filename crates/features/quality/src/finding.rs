@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::scope::Scope;
 use tandem_protocol::words::word;
-use tandem_store::events::Audience;
+use tandem_store::events::{Audience, Work};
 use tandem_store::sql::Conditions;
 use tandem_store::{Failure, Transaction, all, json};
 use tandem_transcripts::transcript::Line;
@@ -237,7 +237,8 @@ pub(crate) fn store(tx: &Transaction<'_>, inspection: &Inspection) -> Result<(),
             }
             (None, Some(old)) => {
                 tx.run("DELETE FROM quality_finding WHERE number = ?1", [old.number])?;
-                tx.publish(old.number, "withdrawn", &Audience::default())?;
+                let supervisors = Audience::of(Work::of(&old.queue, &old.evidence.agent));
+                tx.publish(old.number, "withdrawn", &supervisors)?;
             }
             (Some(Evidence { agent, from, to, detail, is_unclear }), _) => {
                 let (number, state) =
@@ -247,7 +248,7 @@ pub(crate) fn store(tx: &Transaction<'_>, inspection: &Inspection) -> Result<(),
                     params![number, kind, contact, rule, agent, queue, began, name, from, to, detail, state],
                 )?;
                 if old.is_none() {
-                    let audience = Audience { asked: alerted.clone(), ..Audience::default() };
+                    let audience = Audience { asked: alerted.clone(), ..Audience::of(Work::of(queue, agent)) };
                     tx.publish(tx.db.last_insert_rowid(), "found", &audience)?;
                 }
             }
@@ -283,9 +284,6 @@ pub(crate) fn decide(
     let state = if decision.is_right { "confirmed" } else { "overruled" };
     let text = "UPDATE quality_finding SET state = ?2, decided_by = ?3, course = coalesce(?4, course) WHERE number = ?1";
     tx.run(text, (number, state, person, course))?;
-    Ok(tx.publish(
-        number,
-        "decided",
-        &Audience { watching: [agent].into(), ..Audience::default() },
-    )?)
+    let supervisors = Audience::of(Work::of(&finding.queue, &agent));
+    Ok(tx.publish(number, "decided", &Audience { watching: [agent].into(), ..supervisors })?)
 }

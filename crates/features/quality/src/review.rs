@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::scope::Scope;
 use tandem_protocol::words::word;
-use tandem_store::events::Audience;
+use tandem_store::events::{Audience, Work};
 use tandem_store::sql::Conditions;
 use tandem_store::{Transaction, all, json, of_json};
 
@@ -221,6 +221,7 @@ impl Review {
             "INSERT OR REPLACE INTO quality_review VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)",
             params![number, word(kind), contact, agent, queue, began, reviewer, word(state), is_calibration, score, json(self)],
         )?;
+        let supervisors = Audience::of(Work::of(queue, agent));
         let agent = (*state != ReviewState::Open && !is_calibration).then(|| agent.clone());
         let asked = match event {
             "assigned" | "appealed" => reviewer.clone(),
@@ -230,6 +231,6 @@ impl Review {
         let asked =
             asked.filter(|person| Some(person.as_str()) != tx.person()).into_iter().collect();
         let watching = agent.into_iter().chain(reviewer.clone()).collect();
-        tx.publish(*number, event, &Audience { asked, watching, asks_supervisors: false })
+        tx.publish(*number, event, &Audience { asked, watching, ..supervisors })
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::words::word;
-use tandem_store::events::Audience;
+use tandem_store::events::{Audience, Work};
 use tandem_store::{Failure, Transaction, all};
 
 use crate::card::{ReviewAnswer, ScoreCard};
@@ -134,7 +134,8 @@ pub(crate) fn step(
         ReviewStep::Discard => {
             tx.run("DELETE FROM quality_comment WHERE review = ?1", [number])?;
             tx.run("DELETE FROM quality_review WHERE number = ?1", [number])?;
-            return Ok(tx.publish(number, "changed", &Audience::default())?);
+            let supervisors = Audience::of(Work::of(&review.queue, &review.agent));
+            return Ok(tx.publish(number, "changed", &supervisors)?);
         }
         ReviewStep::Accept => {
             review.state = ReviewState::Accepted;

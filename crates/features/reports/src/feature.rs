@@ -22,7 +22,7 @@ use tandem_store::{
 };
 
 use crate::command::{ReportCommand, TeamChanges};
-use crate::{DAY_MS, Reports, command, counting, http, mailing, saved, trends};
+use crate::{DAY_MS, Reports, command, counting, http, mailing, saved, teams, trends};
 
 impl Data for Reports {
     fn name(&self) -> &'static str {
@@ -128,6 +128,9 @@ impl Data for Reports {
 
 impl Service for Reports {
     fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {
+        if of.config.agent.iter().all(|person| person.team.is_none()) && !teams::has_history(db)? {
+            return Ok(None);
+        }
         let staff = Staff::of(of.directory, Some(of.config), &Scope::Everybody);
         let command = TeamChanges::of(db, staff, of.seen)?.map(ReportCommand::SetTeams);
         Ok(command.map(|command| tandem_store::entry::<Self>(None, &command)))

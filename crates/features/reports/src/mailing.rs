@@ -64,7 +64,8 @@ pub(crate) async fn write(
         .ok_or_else(|| errors::report_owner_gone(&owner))?;
     let (in_force, zone) = (node.in_force(), read_zone(Some(&schedule.zone))?);
     let period = saved.period.at(at, &zone).ok_or_else(errors::report_period_invalid)?;
-    let staff = Staff::of(&in_force.directory, Some(&in_force.config), &Scope::Everybody);
+    let directory = node.replica.read_local(|machine| machine.center().directory().clone());
+    let staff = Staff::of(&directory, Some(&in_force.config), &Scope::Everybody);
     let asker = Asker::new(scope, staff, zone, unix_ms().cast_signed());
     let (asker, folder) = (asker.supervising(&owner, &in_force.config), beside(&node.records));
     let written = node.records.ask_within(REPORT_TIMEOUT, move |db| {

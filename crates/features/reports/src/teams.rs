@@ -46,6 +46,11 @@ impl History {
     }
 }
 
+/// Whether anybody has ever been in a team.
+pub(crate) fn has_history(db: &Connection) -> rusqlite::Result<bool> {
+    db.prepare_cached("SELECT 1 FROM staff_name WHERE dimension = 'agent'")?.exists([])
+}
+
 fn stored_names(db: &Connection, dimension: &str) -> rusqlite::Result<BTreeMap<String, String>> {
     let text = "SELECT id, name FROM staff_name WHERE dimension = ?1";
     Ok(all(db, text, [dimension], |row| row.try_into())?.into_iter().collect())
@@ -67,8 +72,7 @@ impl TeamChanges {
     pub(crate) fn of(db: &Connection, staff: Staff, seen: i64) -> rusqlite::Result<Option<Self>> {
         let (history, names, team_names) =
             (History::read(db)?, stored_names(db, "agent")?, stored_names(db, "team")?);
-        let has_members = staff.people.iter().any(|person| person.team.is_some());
-        if tandem_store::cluster_version(db)? < 5 || names.is_empty() && !has_members {
+        if tandem_store::cluster_version(db)? < 5 {
             return Ok(None);
         }
         let teams = staff.teams.into_iter().filter(|(id, name)| team_names.get(id) != Some(name));

@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::{Role, word};
-use tandem_store::events::Audience;
+use tandem_store::events::{Audience, Work};
 use tandem_store::{Failure, Transaction, all, json, of_json};
 
 use super::command::{SittingAnswer, SittingMark};
@@ -252,7 +252,7 @@ pub(super) fn tell(
     tx.publish(
         sitting,
         what,
-        &Audience { watching: [person.to_owned()].into(), ..Audience::default() },
+        &Audience { watching: [person.to_owned()].into(), ..Audience::of(Work::of("", person)) },
     )
 }
 

@@ -6,7 +6,7 @@ use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_center::RecordingId;
 use tandem_protocol::words::word;
-use tandem_store::events::Audience;
+use tandem_store::events::{Audience, Work};
 use tandem_store::{Document, Failure, Rules, Transaction, all, json};
 
 use crate::transcript::{Line, Speaker};
@@ -252,15 +252,20 @@ fn finish(tx: &Transaction<'_>, row: &Waiting, result: &PassResult) -> rusqlite:
     publish(tx, row.number, "state", BTreeSet::new())
 }
 
-/// Tells these agents, those who talked in the call if it has ended, and all supervisors. An event holds no words.
+/// Tells these agents, those who talked in the call if it has ended, and their supervisors. An event holds no words.
 fn publish(
     tx: &Transaction<'_>,
     number: i64,
     what: &str,
     mut watching: BTreeSet<String>,
 ) -> rusqlite::Result<()> {
-    let text = "SELECT agent FROM transcript CROSS JOIN segment USING (call)
-                WHERE transcript.number = ?1 AND kind = 'talk' AND agent IS NOT NULL";
-    watching.extend(all(tx.db, text, [number], |row| row.get::<_, String>(0))?);
-    tx.publish(number, what, &Audience { watching, ..Audience::default() })
+    let text = "SELECT iif(kind = 'talk', agent, NULL), queue FROM transcript CROSS JOIN segment USING (call)
+                WHERE transcript.number = ?1";
+    let mut queues = BTreeSet::new();
+    for (agent, queue) in all(tx.db, text, [number], |row| <(Option<String>, Option<String>)>::try_from(row))? {
+        watching.extend(agent);
+        queues.extend(queue);
+    }
+    let work = Work::Handled { queues, people: watching.clone() };
+    tx.publish(number, what, &Audience { watching, ..Audience::of(work) })
 }

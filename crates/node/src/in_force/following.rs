@@ -52,13 +52,15 @@ impl Node {
     }
 
     /// Everybody's rights under what is published, even if this node cannot use the rest of it. May block while it is read.
-    pub fn rights_under(&self, published: &Published) -> Rights {
+    pub fn rights_under(&self, published: &Published) -> Arc<Rights> {
         if published.is_none() {
-            return Rights::of_file(&self.config, &published.objects);
+            return Arc::new(Rights::of_file(&self.config, &published.objects));
         }
         match self.newest_in_force() {
-            in_force if in_force.revision == published.revision => Rights::of(&in_force.config),
-            _ => Rights::of_text(&published::text_of(published)),
+            of if of.revision == published.revision => {
+                Arc::clone(of.rights.get_or_init(|| Arc::new(Rights::of(&of.config))))
+            }
+            _ => Arc::new(Rights::of_text(&published::text_of(published))),
         }
     }
 
@@ -87,12 +89,14 @@ impl Node {
 
     /// The configuration with all that this node has applied, unless it cannot use that. May block while it is read.
     pub fn newest_in_force(&self) -> Arc<InForce> {
-        let before = self.in_force().revision;
+        let before = self.in_force();
         if !self.is_witness() {
             self.load_published();
         }
         let now = self.in_force();
-        if now.revision != before && self.replica.status().role.leading {
+        // A change set brings its directory. Before the first one that this process reads, its file may have changed.
+        let is_complete = !before.objects.is_empty() && !now.objects.is_empty();
+        if now.revision != before.revision && !is_complete && self.replica.status().role.leading {
             self.configure();
         }
         now

@@ -1,6 +1,5 @@
 //! What a valid configuration must also pass before it replaces the one in force.
 
-use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use tandem_center::diagnostic::Diagnostic;
@@ -12,7 +11,7 @@ use tandem_settings::config::entries::{Agent, Role};
 use tandem_settings::config::objects::{self, FLOW, tidy_body};
 use tandem_settings::config::permissions::Permission;
 use tandem_settings::config::published::weak_passwords;
-use tandem_settings::config::rights::{SupervisorScope, widened_unit, with_scope};
+use tandem_settings::config::rights::{Rights, SupervisorScope, widened_unit, with_scope};
 use tandem_settings::config::types::Name;
 use tandem_settings::config::{Config, messages};
 
@@ -35,6 +34,9 @@ tandem_center::diagnostics! {
     config_person_left(id):
         "{id} is the id of somebody who has left: restore them from the archive, or give a newcomer another id with this login",
         "{id} 是已离职人员的标识：请从归档中恢复此人，或为新人员另选标识并沿用该登录名";
+    config_files_readmit(people):
+        "the nodes' files would let in people who have left or are suspended: {people}. Remove or suspend them in the files, and restart the nodes",
+        "节点配置文件中仍有已离职或已停用的人员：{people}。请先在文件中删除或停用他们，并重启节点";
     config_queue_has_work(queue, count):
         "queue {queue} still has {count} open conversations or work orders: move or close them first",
         "队列 {queue} 仍有 {count} 个未处理的会话或工单：请先转移或关闭";
@@ -95,14 +97,17 @@ impl Publisher {
             refuse(legacy::unknown_keys(current, &objects))?;
         }
         refuse(widened_unit(&current.in_force.config, &config).map(unit_would_widen))?;
+        let (rights, changed) =
+            (self.node.rights_under(&current.stored), changed(&current.objects, &objects));
         if has_older_nodes(6) {
-            refuse(legacy::widened_scope(current, &config))?;
+            refuse(legacy::widened_scope(&rights, &config))?;
         } else {
-            write_scopes(current, &mut objects, &config);
+            write_scopes((&rights, &changed), &mut objects, &config);
         }
         if self.node.config.http.strong_passwords {
-            let changed = changed(&current.objects, &objects);
-            let before = objects::text_of(&current.objects, |key, _| changed.contains_key(key));
+            let before = changed.keys().filter_map(|key| current.objects.get_key_value(key));
+            let before = before.map(|(key, object)| (key.clone(), object.clone())).collect();
+            let before = objects::text_of(&before, |_, _| true);
             refuse(weak_passwords(&objects::text(&changed), &before))?;
         }
         let in_text = objects.iter().filter(|(key, of)| !of.is_archived && &*key.kind != FLOW);
@@ -129,10 +134,8 @@ impl Publisher {
 
 /// Writes each supervisor's scope down. Seeing everybody is then a grant that stands in their entry, and nobody gets it by
 /// losing their last team or by a change of their custom role.
-fn write_scopes(current: &Current, objects: &mut Objects, config: &Config) {
+fn write_scopes((before, changed): (&Rights, &Objects), objects: &mut Objects, config: &Config) {
     use SupervisorScope::{Everybody, EverybodyUntilAssigned, Limited};
-    let (before, changed) =
-        (LazyCell::new(|| current.rights()), changed(&current.objects, objects));
     let key = |id: &str| ObjectKey::new(PERSON, id);
     let mut scopes = Vec::from_iter(config.agent.iter().filter_map(|person| {
         let id = person.id.as_str();
@@ -172,6 +175,21 @@ pub(super) fn revives_nobody(current: &Current, config: &Config) -> Result<(), V
     refuse(ids.filter(has_left).map(config_person_left))
 }
 
+/// A return to the files must not undo a dismissal or a suspension.
+pub(super) fn readmits_nobody(current: &Current, rights: &Rights, files: &Config) -> Result<(), Vec<Fault>> {
+    const NAMED_MAX: usize = 20;
+    let is_barred = |id: &Name| match rights.people.get(id.as_str()) {
+        Some(person) => person.is_suspended,
+        None => current.was_removed(&ObjectKey::new(PERSON, id.as_str())),
+    };
+    let barred = files.agent.iter().filter(|person| !person.suspended && is_barred(&person.id));
+    let mut people = Vec::from_iter(barred.take(NAMED_MAX + 1).map(|person| person.id.as_str()));
+    if let Some(more) = people.get_mut(NAMED_MAX) {
+        *more = "…";
+    }
+    refuse((!people.is_empty()).then(|| config_files_readmit(people.join(", "))))
+}
+
 pub(super) fn fits(bytes: usize) -> Result<(), Vec<Fault>> {
     refuse((bytes > PUBLISHED_BYTES_MAX).then(|| config_too_large(bytes, PUBLISHED_BYTES_MAX)))
 }
@@ -190,7 +208,7 @@ fn keeps_an_administrator(current: &Current, config: &Config) -> Result<(), Vec<
     };
     let mut administrators =
         config.agent.iter().filter(|of| !of.suspended && config.allows(of, Permission::Administer));
-    refuse((!administrators.any(has_password)).then(config_locks_out))
+    refuse((!administrators.any(|of| has_password(of))).then(config_locks_out))
 }
 
 fn checked_directory(objects: &Objects, config: &Config) -> Result<Directory, Vec<Fault>> {

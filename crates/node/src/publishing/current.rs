@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use tandem_center::directory::differences;
 use tandem_center::objects::{Object, ObjectKey, Objects, PERSON};
+use tandem_center::publication::Published;
 use tandem_center::{AgentId, Directory, Index};
-use tandem_settings::config::rights::Rights;
 use tandem_settings::config::types::Name;
 use tandem_settings::config::{Config, Problem, objects};
 
@@ -22,8 +22,8 @@ pub struct Current {
     pub objects: Arc<Objects>,
     /// What this node runs with. It may be of an earlier revision.
     pub in_force: Arc<InForce>,
-    /// The replicated objects. Where they differ from `objects`, the next change set also stores that difference.
-    pub(super) stored: Arc<Objects>,
+    /// What is replicated. Where its objects differ from `objects`, the next change set also stores that difference.
+    pub(super) stored: Published,
     pub(super) directory: Arc<Directory>,
     pub(super) directory_hash: u64,
     pub(super) format_version: u8,
@@ -42,7 +42,7 @@ impl Current {
                 revision: published.revision,
                 objects: Arc::clone(&published.objects),
                 in_force,
-                stored: Arc::clone(&published.objects),
+                stored: published.clone(),
                 directory: Arc::clone(center.directory()),
                 directory_hash: center.directory_hash(),
                 format_version: center.version(),
@@ -56,7 +56,7 @@ impl Current {
         if let Some(text) = &current.source {
             let flows = own_flows(&current.directory).into_iter();
             let flows = flows.map(|(name, text)| (name.to_string(), text.to_string())).collect();
-            let mut objects = objects::imported(&current.stored, text, &flows);
+            let mut objects = objects::imported(&current.stored.objects, text, &flows);
             if current.format_version >= 6 {
                 archive_former_people(node, &current.directory, &mut objects);
             }
@@ -69,21 +69,11 @@ impl Current {
     #[must_use]
     pub fn was_removed(&self, key: &ObjectKey) -> bool {
         self.objects.get(key).is_some_and(|of| of.is_archived)
-            && self.stored.get(key).is_none_or(|of| of.is_archived)
+            && self.stored.objects.get(key).is_none_or(|of| of.is_archived)
     }
 
     pub(super) fn text(&self) -> String {
         self.source.as_deref().map_or_else(|| objects::text(&self.objects), str::to_owned)
-    }
-
-    pub(super) fn rights(&self) -> Rights {
-        if self.revision == 0 {
-            Rights::of_file(&self.in_force.config, &self.stored)
-        } else if self.in_force.revision == self.revision {
-            Rights::of(&self.in_force.config)
-        } else {
-            Rights::of_text(&self.text())
-        }
     }
 
     pub(super) fn config_with(&self, objects: &Objects) -> Result<Config, Vec<Problem>> {

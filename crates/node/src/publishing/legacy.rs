@@ -4,6 +4,7 @@ use tandem_center::diagnostic::Diagnostic;
 use tandem_center::objects::Objects;
 use tandem_center::publication::Written;
 use tandem_center::{Command, TextPublication};
+use tandem_settings::config::rights::Rights;
 use tandem_settings::config::{Config, new_keys, objects};
 
 use super::checks::{config_needs_upgrade, scope_would_widen};
@@ -24,8 +25,7 @@ pub(super) fn unknown_keys(current: &Current, objects: &Objects) -> Option<Diagn
 }
 
 /// Without `scope`, a supervisor who loses their last team or queue would see everybody.
-pub(super) fn widened_scope(current: &Current, config: &Config) -> Option<Diagnostic> {
-    let before = current.rights();
+pub(super) fn widened_scope(before: &Rights, config: &Config) -> Option<Diagnostic> {
     let widened = config.agent.iter().find(|person| {
         before.is_limited(person.id.as_str())
             && person.scope.is_none()

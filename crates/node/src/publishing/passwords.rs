@@ -2,7 +2,7 @@
 
 use std::cell::{LazyCell, RefCell};
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 
 use rustix::process::setpriority_process;
@@ -70,7 +70,7 @@ impl<'a> Passwords<'a> {
         let Checked { objects, config, directory } = checked;
         let work = || {
             let hashes = RefCell::new(BTreeMap::new());
-            let people = changed(&self.current.stored, objects).into_iter();
+            let people = changed(&self.current.stored.objects, objects).into_iter();
             for (key, mut person) in people.filter(|(key, _)| &*key.kind == PERSON) {
                 person.body = tidy_body(&hashed(&person.body.0, |id, password| {
                     let hash = self.hash(id, password);
@@ -82,7 +82,8 @@ impl<'a> Passwords<'a> {
             hashes.into_inner()
         };
         let mut hashes = behind_calls(work).map_err(|error| vec![fault(error.to_string())])?;
-        for person in config.agent.iter_mut().filter(|person| person.password.is_some()) {
+        let with_password = config.agent.iter_mut().filter(|person| person.password.is_some());
+        for person in with_password.map(Arc::make_mut) {
             (person.password, person.password_hash) = (None, hashes.remove(person.id.as_str()));
             let id = AgentId::parse(person.id.as_str()).ok();
             if let Some(listed) = id.and_then(|id| directory.agents.get_mut(&id)) {

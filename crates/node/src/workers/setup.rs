@@ -71,7 +71,7 @@ async fn check(node: &Node) -> anyhow::Result<()> {
     let in_force = node.in_force();
     // As for calls: what was published, or the files that all nodes have.
     let are_files =
-        || node.agreed_files().is_some() && directory.calendars == in_force.directory.calendars;
+        || node.agreed_files().is_some() && directory.calendars == in_force.dial_plan.calendars;
     let holds = in_force.revision == revision && (revision > 0 || are_files());
     if holds {
         crate::call_limits::configure(node, &in_force.config).await?;

@@ -42,15 +42,43 @@ impl Config {
 }
 
 tandem_center::diagnostics! {
-    country_code_invalid(): "a country code has 1 to 3 digits and no leading 0, such as 86 or 1", "国家代码为 1 到 3 位数字，且不以 0 开头，如 86";
+    country_code_invalid(): "no country has this calling code; write one such as 86 or 1, without a leading 0", "没有国家或地区使用此代码；请填写 86 这样的代码，开头不加 0";
 }
 
 impl Whole<'_> {
     /// A wrong code would be stored in every customer's number, and an empty one would hide the country in the nodes' files.
     pub(super) fn check_centre(&mut self, config: &Config) {
         let code = config.centre.numbering.as_ref().map(|numbering| numbering.rule().country);
-        if code.is_some_and(|code| code.starts_with('0') || !(1..=3).contains(&code.len())) {
+        if code.is_some_and(|code| !is_country_code(&code)) {
             self.note(("centre", None, "numbering"), country_code_invalid());
         }
+    }
+}
+
+/// The codes that ITU-T E.164 assigns to geographic areas.
+fn is_country_code(code: &str) -> bool {
+    let number = code.parse::<u16>().ok().filter(|_| !code.starts_with('0'));
+    matches!(
+        number.unwrap_or_default(),
+        1 | 7 | 20 | 27 | 30..=34 | 36 | 39..=41 | 43..=49 | 51..=58 | 60..=66 | 81 | 82 | 84 | 86 | 90..=95 | 98
+            | 211..=213 | 216 | 218 | 220..=258 | 260..=269 | 290 | 291 | 297..=299
+            | 350..=359 | 370..=383 | 385..=387 | 389 | 420 | 421 | 423 | 500..=509 | 590..=599
+            | 670 | 672..=683 | 685..=692 | 850 | 852 | 853 | 855 | 856 | 880 | 886
+            | 960..=968 | 970..=977 | 992..=996 | 998
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_assigned_country_code_is_accepted() {
+        let is_accepted = |code: &str| {
+            let text = format!("[centre]\nnumbering = {{ country_code = '{code}' }}");
+            Config::built_in().with_published(&text).is_ok()
+        };
+        assert_eq!(["1", "86", "852", "998"].map(is_accepted), [true; 4]);
+        assert_eq!(["999", "086", "8", "28", "8613"].map(is_accepted), [false; 5]);
     }
 }

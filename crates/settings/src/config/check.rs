@@ -4,8 +4,9 @@
 //! can be named and several are found at once), values (serde), and what only the whole file
 //! shows (references, duplicates, contradictions). [`super::secret_files`] reads the secrets in it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::fmt;
+use std::hash::Hash;
 use std::ops::Range;
 use std::path::Path;
 
@@ -465,14 +466,14 @@ impl<'a> Whole<'a> {
     fn check_duplicates(&mut self, config: &Config) {
         let members = config.cluster.member.iter().map(|member| member.id.get().to_string());
         self.unique("cluster.member", "id", members);
-        self.unique("number", "number", config.number.iter().map(|entry| entry.number.to_string()));
+        self.unique("number", "number", config.number.iter().map(|entry| entry.number.as_str()));
         let calendars = config.calendar.iter().map(|calendar| calendar.name.to_string());
         self.unique("calendar", "name", calendars);
         self.unique("queue", "id", config.queue.iter().map(|queue| queue.id.to_string()));
         self.unique("service", "id", config.service.iter().map(|of| of.id.to_string()));
         self.unique("database", "id", config.database.iter().map(|of| of.id.to_string()));
         self.unique("trunk", "name", config.trunk.iter().map(|trunk| trunk.name.to_string()));
-        self.unique("agent", "id", config.agent.iter().map(|agent| agent.id.to_string()));
+        self.unique("agent", "id", config.agent.iter().map(|agent| agent.id.as_str()));
         self.unique("phone", "name", config.phone.iter().map(|phone| phone.name.to_string()));
         let people = config.known_people();
         for (index, phone) in config.phone.iter().enumerate() {
@@ -499,13 +500,13 @@ impl<'a> Whole<'a> {
         }
     }
 
-    pub(super) fn unique(
+    pub(super) fn unique<T: Clone + Eq + Hash + fmt::Display>(
         &mut self,
         section: &str,
         key: &str,
-        values: impl Iterator<Item = String>,
+        values: impl Iterator<Item = T>,
     ) {
-        let mut seen = BTreeSet::new();
+        let mut seen = HashSet::with_capacity(values.size_hint().0);
         for (index, value) in values.enumerate() {
             if !seen.insert(value.clone()) {
                 self.note((section, Some(index), key), messages::config_duplicate(key, value));

@@ -5,6 +5,8 @@ use std::collections::BTreeSet;
 use tandem_center::directory::TRUNKS_OF_PREFIX_MAX;
 use tandem_center::emergency::{EmergencyRoute, Routes};
 
+use tandem_center::numbering::is_number;
+
 use super::Config;
 use super::trunk::Trunk;
 
@@ -203,9 +205,9 @@ format!("phones without a password cannot dial emergency numbers: set one for {f
     }
 
     fn numbers_of_people(&self) -> BTreeSet<String> {
-        let extensions =
-            self.agent.iter().filter_map(|person| Some(person.extension.as_ref()?.to_string()));
-        self.known_people().iter().map(ToString::to_string).chain(extensions).collect()
+        let ids = self.people().filter(|person| is_number(person.id.as_str()));
+        let extensions = self.agent.iter().filter_map(|person| person.extension.as_ref());
+        ids.map(|person| person.id.to_string()).chain(extensions.map(ToString::to_string)).collect()
     }
 
     fn is_extension(&self, dialled: &str, people: &BTreeSet<String>) -> bool {

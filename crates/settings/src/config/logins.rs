@@ -1,6 +1,6 @@
 //! Logins, mail addresses and extensions: each leads to one person, and none is that person's identity.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{HashMap, HashSet};
 
 use tandem_center::names::{NAME_CHARACTERS_MAX, tidied};
 
@@ -37,15 +37,19 @@ impl Agent {
 
 impl Whole<'_> {
     pub(super) fn check_logins(&mut self, config: &Config) {
+        let has_own = |of: &Agent| of.login.is_some() || of.email.is_some() || of.extension.is_some();
+        if !config.agent.iter().any(|of| has_own(of)) {
+            return;
+        }
         // In released files, ids that serve as logins may differ only in case.
         let by_id = config.agent.iter().filter(|of| of.login.is_none());
         let by_id = by_id.map(|of| (&of.id, of.display_name()));
         let services = config.service.iter().map(|of| (&of.id, of.id.as_str()));
         let mut owners =
-            BTreeMap::from_iter(by_id.chain(services).map(|of| (of.0.as_str().to_lowercase(), of)));
+            HashMap::<_, _>::from_iter(by_id.chain(services).map(|of| (of.0.as_str().to_lowercase(), of)));
         let faxes = config.channel.iter().filter_map(|of| Some(of.fax.as_ref()?.number.as_str()));
         let mut numbers =
-            BTreeSet::from_iter(config.number.iter().map(|of| of.number.as_str()).chain(faxes));
+            HashSet::<_>::from_iter(config.number.iter().map(|of| of.number.as_str()).chain(faxes));
         for (at, person) in config.agent.iter().enumerate() {
             for (key, text) in [("login", &person.login), ("email", &person.email)] {
                 let Some(text) = text else { continue };

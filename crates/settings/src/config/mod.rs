@@ -164,7 +164,7 @@ pub struct Config {
     /// Queues.
     pub queue: Vec<Queue>,
     /// People.
-    pub agent: Vec<Agent>,
+    pub agent: Vec<std::sync::Arc<Agent>>,
     /// Agents with numbered names.
     pub agent_range: Vec<AgentRange>,
     /// Teams.
@@ -254,7 +254,7 @@ impl Config {
     /// Every person, those of ranges too, in the order of the file.
     pub fn people(&self) -> impl Iterator<Item = Cow<'_, Agent>> {
         let numbered = self.agent_range.iter().flat_map(AgentRange::agents);
-        self.agent.iter().map(Cow::Borrowed).chain(numbered.map(Cow::Owned))
+        self.agent.iter().map(|person| Cow::Borrowed(&**person)).chain(numbered.map(Cow::Owned))
     }
 
     /// The id of every person. They are collected at the first question, because most checks have none.

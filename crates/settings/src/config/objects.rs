@@ -4,11 +4,11 @@
 
 mod transfer;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::Deserialize;
 use serde_json::{Value, json};
+use tandem_center::directory::differences;
 use tandem_center::objects::{Object, ObjectKey, Objects, PERSON};
 
 pub use self::transfer::{flows, imported, next_position, text, text_of, tidy_body};
@@ -117,8 +117,8 @@ impl Config {
         after: &Objects,
         is_new: bool,
     ) -> Result<Self, Vec<Problem>> {
-        let changed =
-            text_of(after, |key, object| !object.is_archived && !is_unchanged(before, key, object));
+        let changed = differences(before, after).filter_map(|(key, of)| Some((key, of?)));
+        let changed = text(&changed.filter(|(key, of)| !is_unchanged(before, key, of)).collect());
         let read = check::read_sections(&changed, is_new, |read| self.merged(before, after, read));
         let mut config = read.map_err(|problems| {
             let problems = redaction::problems(&changed, problems).into_iter();
@@ -160,10 +160,14 @@ fn in_order<'a>(
 }
 
 fn is_unchanged(before: &Objects, key: &ObjectKey, object: &Object) -> bool {
-    !object.is_archived
-        && before.get(key).is_some_and(|old| !old.is_archived && old.body == object.body)
+    !object.is_archived && before.get(key).is_some_and(|old| is_same_entry(old, object))
 }
 
+fn is_same_entry(old: &Object, new: &Object) -> bool {
+    !old.is_archived && old.position == new.position && old.body == new.body
+}
+
+/// The entries of `after`: the unchanged ones from `old`, and the others from `read`. Both sets are in the same order.
 fn splice<T>(
     kind: &str,
     (before, old): (&Objects, Vec<T>),
@@ -171,12 +175,12 @@ fn splice<T>(
 ) -> Vec<T> {
     let [was, is] =
         [before, after].map(|all| in_order(all, kind).filter(|(_, of)| !of.is_archived));
-    let mut old =
-        BTreeMap::from_iter(was.zip(old).map(|((key, of), entry)| (&key.id, (&of.body, entry))));
-    let mut read = read.into_iter();
-    let entries = is.filter_map(|(key, object)| match old.remove(&key.id) {
-        Some((body, entry)) if *body == object.body => Some(entry),
-        Some(_) | None => read.next(),
+    let (mut old, mut read) = (was.zip(old).peekable(), read.into_iter());
+    let entries = is.filter_map(|(key, object)| {
+        let place = (object.position, key);
+        while old.next_if(|((key, of), _)| (of.position, *key) < place).is_some() {}
+        let kept = old.next_if(|((known, of), _)| *known == key && is_same_entry(of, object));
+        kept.map(|(_, entry)| entry).or_else(|| read.next())
     });
     entries.collect()
 }

@@ -2,7 +2,8 @@
 //!
 //! In released files, a supervisor without teams and queues sees everybody. Stored objects always say so with `scope`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -43,16 +44,16 @@ pub struct PersonRights {
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Rights {
     /// By id.
-    pub people: BTreeMap<String, PersonRights>,
+    pub people: HashMap<String, PersonRights>,
     /// The ids of those who may use a password, by login. Logins and mail addresses are in lower case, but ids are not.
-    logins: BTreeMap<String, String>,
+    logins: HashMap<String, String>,
 }
 
 /// The sections that decide rights.
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct Sections {
-    agent: Vec<Agent>,
+    agent: Vec<Arc<Agent>>,
     agent_range: Vec<AgentRange>,
     team: Vec<Team>,
     custom_role: Vec<CustomRole>,
@@ -97,7 +98,7 @@ impl Rights {
     }
 
     fn new(
-        people: &[Agent],
+        people: &[Arc<Agent>],
         ranges: &[AgentRange],
         teams: &[Team],
         roles: &[CustomRole],
@@ -113,11 +114,12 @@ impl Rights {
                 Some(SupervisorScope::EverybodyUntilAssigned) | None => person.is_assigned(teams),
             };
             let is_led = |other: &&Agent| led.contains(&other.team.as_ref());
+            let people = people.iter().map(Arc::as_ref);
             // The work of somebody who has left stays with their last team and queues.
             let former = former.iter().filter(|other| {
                 is_led(other) || other.queues.iter().any(|of| person.supervises.contains(of))
             });
-            let members = people.iter().filter(is_led).chain(former);
+            let members = people.filter(is_led).chain(former);
             let members = is_limited.then(|| members.map(|other| other.id.to_string()).collect());
             let (login, is_suspended) = (person.login.clone(), person.suspended);
             (person.id.to_string(), PersonRights { permissions, members, login, is_suspended })

@@ -44,7 +44,7 @@ impl Whole<'_> {
         }
         let (store, place) = (&mut config.object_store, ("object_store", None, "secret_key_file"));
         self.secret(place, folder, store.secret_key_file.as_deref(), &mut store.secret_key);
-        for (index, agent) in config.agent.iter_mut().enumerate() {
+        for (index, agent) in config.agent.iter_mut().map(std::sync::Arc::make_mut).enumerate() {
             let place = ("agent", Some(index), "phone_password_file");
             self.secret(
                 place,

@@ -12,7 +12,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::ErrorBody;
 use tandem_store::Failure;
-use tandem_store::events::Audience;
 
 use self::condition::{Condition, Facts};
 use super::actions::COLLEAGUES_MAX;
@@ -199,9 +198,7 @@ impl ConversationUpdate<'_> {
         match &self.lifecycle.route {
             Some(Route { queue: None, agent: None, .. }) | None => self.finish_rules(),
             Some(_) => {
-                let audience =
-                    Audience { watching: before.into_iter().collect(), ..Audience::default() };
-                self.tx.publish(self.it.number, "changed", &audience)?;
+                self.tx.publish(self.it.number, "changed", &self.audience(before))?;
                 self.waits(false)
             }
         }

@@ -216,7 +216,7 @@ fn supervisors_are_not_notified_of_a_sale_that_nobody_has_to_dispatch() {
     let mut shop = Shop::new();
     shop.sell("+4930111", "tea", 1);
     let news = events::after(&shop.db, 0).unwrap().into_iter();
-    let told = news.filter_map(|news| news.told("sue", Role::Supervisor));
+    let told = news.filter_map(|news| news.told(&tandem_store::views::Requester::with_role("sue", Role::Supervisor)));
     let told: Vec<_> = told.map(|change| (change.what, change.asks_you)).collect();
     assert_eq!(told, [("open".to_owned(), false)]);
 }

@@ -82,7 +82,7 @@ fn each_deadline_fires_at_its_minute_and_once_and_is_told_to_those_it_concerns()
         let told = events::after(&line.from, 0)
             .unwrap()
             .into_iter()
-            .filter_map(|news| news.told(who, role));
+            .filter_map(|news| news.told(&tandem_store::views::Requester::with_role(who, role)));
         told.filter(|change| change.asks_you)
             .map(|change| change.what)
             .collect::<Vec<_>>()
