@@ -13,8 +13,8 @@ use tandem_center::{
 };
 use tandem_cluster::records::Records;
 use tandem_records::query::CdrQuery;
-use tandem_records::reports::{self, Interval};
 use tandem_records::{Row, Sink, retention};
+use tandem_reports::tabs::{self, Interval};
 use tandem_store::Reader;
 
 const CALLS: u64 = 160_000;
@@ -31,18 +31,24 @@ fn main() {
     let mut records =
         Records::open(reader.file(), Box::new(Sink::new(tandem::features::FEATURES.catalog())))
             .unwrap();
-    let day = [Record::Agreed { version: 4 }].into_iter().chain((0..CALLS).map(call));
+    let day = [Record::Agreed { version: 6 }].into_iter().chain((0..CALLS).map(call));
     let rows: Vec<_> = (1..).zip(day).map(|(at, row)| (at, vec![Row::encode(&row)])).collect();
     records.write(&rows, CALLS + 1).unwrap();
 
-    // Hours that begin a millisecond late have no sums.
-    for (what, late, times) in [("from sums", 0, 50), ("from rows", 1, 3)] {
+    // There are no sums for another threshold.
+    for (what, threshold_seconds, times) in [("from sums", None, 50), ("from rows", Some(21), 3)] {
         measure(&format!("the floor's day by hours, {what}"), times, || {
-            let file = reader.connect().unwrap();
-            for from in (0..24).map(|hour| MIDNIGHT + hour * HOUR + late) {
-                let hour = Interval { from, to: Some(from + HOUR), ..Interval::default() };
-                assert_eq!(reports::queues(&file, &hour).unwrap().len(), 20);
-            }
+            let hours = (0..24).map(|hour| MIDNIGHT + hour * HOUR);
+            let hours = hours.map(|from| Interval {
+                from,
+                to: Some(from + HOUR),
+                threshold_seconds,
+                ..Interval::default()
+            });
+            assert_eq!(
+                tabs::queues(&reader.connect().unwrap(), &Vec::from_iter(hours)).unwrap().len(),
+                24 * 20
+            );
         });
     }
     let mut latest = CdrQuery { limit: 20, ..CdrQuery::default() };

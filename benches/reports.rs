@@ -43,7 +43,8 @@ const CONTACTS: &str = "
     CREATE TEMP TABLE first AS
     WITH RECURSIVE more (n, lot) AS (SELECT 0, 1 UNION ALL SELECT n + 1, lot * 48271 % 2147483647 FROM more WHERE n + 1 < ?1),
     drawn AS (SELECT *, CASE WHEN n % 10 = 0 THEN 'conversation' WHEN n % 20 = 1 THEN 'order' ELSE 'call' END AS kind FROM more)
-    SELECT * FROM contact WHERE 0 UNION ALL
+    SELECT at_ms, source, id, kind, channel, queue, agent, outcome, result, unit, area, contacts, handled, lost, waits, wait_ms, talks, talk_ms,
+        timed, in_time, rated, rating, reviewed, score, flagged, joined_ms, is_confidential, fields FROM contact WHERE 0 UNION ALL
     SELECT ?2 + n * ?3 / ?1, kind, '', kind, kind || ':inbound', iif(kind = 'order', '', 'q' || (lot % 20)), 'a' || (lot % 300), 'answered',
         iif(kind = 'order', '', 'r' || (lot % 13)), iif(kind = 'order', 'u' || (lot / 300 % 20), ''), '',
         1, 1, 0, 1, lot % 40000, 1, lot % 400000, 1, lot % 40000 <= 20000, 0, 0, 0, 0, 0, 0, 0, json_object('brand', 'b' || (lot % 31))
@@ -74,13 +75,13 @@ struct Rows {
 }
 
 impl Rows {
-    fn without(triggers: &[&str]) -> Self {
+    fn at_version(version: u8) -> Self {
         let _folder = tempfile::tempdir().unwrap();
         let path = _folder.path().join("records.sqlite");
         let catalog = tandem::features::FEATURES.catalog();
         let mut records = Records::open(&path, Box::new(Sink::new(catalog))).unwrap();
-        records.write(&[(1, vec![Row::encode(&Record::Agreed { version: 5 })])], 1).unwrap();
-        let db = open_without(&path, triggers);
+        records.write(&[(1, vec![Row::encode(&Record::Agreed { version })])], 1).unwrap();
+        let db = open(&path);
         db.execute("INSERT INTO quality_setup VALUES (1, 1, 0, 0, '{}')", []).unwrap();
         Self { records, db, _folder }
     }
@@ -94,14 +95,9 @@ impl Rows {
     }
 }
 
-/// Drops the triggers whose names match one of these patterns.
-fn open_without(path: &Path, triggers: &[&str]) -> Connection {
+fn open(path: &Path) -> Connection {
     let db = Connection::open(path).unwrap();
-    let drops = "SELECT 'DROP TRIGGER ' || sqlite_schema.name FROM sqlite_schema, json_each(?1)
-                 WHERE sqlite_schema.type = 'trigger' AND sqlite_schema.name GLOB value";
-    let drops =
-        tandem_store::all(&db, drops, [json!(triggers).to_string()], |row| row.get::<_, String>(0));
-    db.execute_batch(&format!("PRAGMA synchronous = OFF; {}", drops.unwrap().join(";"))).unwrap();
+    db.execute_batch("PRAGMA synchronous = OFF").unwrap();
     db
 }
 
@@ -123,12 +119,14 @@ fn fill(db: &Connection, (contacts, days): (i64, i64)) {
          WITH RECURSIVE days (day) AS (SELECT 0 UNION ALL SELECT day + 1 FROM days WHERE day + 1 < {days}),
          copies AS (SELECT span_ms, at, (at + day * {DAY_MS}) / span_ms * span_ms AS target, count(*) AS times
                     FROM (SELECT DISTINCT span_ms, at FROM sums), days GROUP BY 1, 2, 3)
-         INSERT INTO contact_sum SELECT detail, span_ms, agent, target, 0, channel, queue, unit, outcome, result, kind, {multiples}
+         INSERT INTO contact_sum (detail, span_ms, agent, at_ms, joined_ms, channel, queue, unit, outcome, result, kind, {columns})
+         SELECT detail, span_ms, agent, target, 0, channel, queue, unit, outcome, result, kind, {multiples}
          FROM sums CROSS JOIN copies USING (span_ms, at) WHERE true ON CONFLICT DO UPDATE SET {added}"
     );
     db.execute_batch(&text).unwrap();
     let text = format!(
-        "INSERT INTO contact SELECT at_ms + ?1, source, at_ms + ?1, kind, channel, queue, agent, outcome, result, unit, area,
+        "INSERT INTO contact (at_ms, source, id, kind, channel, queue, agent, outcome, result, unit, area, {columns}, joined_ms, is_confidential, fields)
+         SELECT at_ms + ?1, source, at_ms + ?1, kind, channel, queue, agent, outcome, result, unit, area,
          {columns}, joined_ms, is_confidential, fields FROM first"
     );
     for day in 0..days {
@@ -233,12 +231,9 @@ fn call(number: u64) -> Record {
 
 /// Each call has 30 lines of 15 Chinese characters.
 fn calls_and_rules(calls: u64) {
-    let (mut rows, mut random) = (Rows::without(&[]), Random(1));
-    let (with, without) =
-        (rows.write_calls(calls), Rows::without(&["contact_*", "quality_*"]).write_calls(calls));
-    println!(
-        "writing a call: {with:.2?} CPU; without the triggers of reports and inspection {without:.2?}"
-    );
+    let (mut rows, mut random) = (Rows::at_version(6), Random(1));
+    let (now, before) = (rows.write_calls(calls), Rows::at_version(5).write_calls(calls));
+    println!("writing a call: {now:.2?} CPU; with the triggers of version 5 {before:.2?}");
     let db = rows.db.transaction().unwrap();
     for number in 2..calls + 2 {
         let lines = (0..30).map(|at| {
@@ -281,7 +276,7 @@ fn month(size: (i64, i64)) {
     std::fs::write(&file, NODE).unwrap();
     let mut first = Node::start(&file, http);
     first.end();
-    let db = open_without(tandem_store::Reader::of_node(&first.data).file(), &["contact_*"]);
+    let db = open(tandem_store::Reader::of_node(&first.data).file());
     fill(&db, size);
     let labels = "INSERT INTO conversation_mark SELECT id, 'label l' || (talk_ms % 7) FROM contact WHERE source = 'conversation'";
     db.execute(labels, []).unwrap();
@@ -347,7 +342,7 @@ fn beside_calls(sue: &Person, (contacts, days): (i64, i64)) {
 }
 
 fn year(size: (i64, i64)) {
-    let (rows, days) = (Rows::without(&["*"]), size.1);
+    let (rows, days) = (Rows::at_version(6), size.1);
     fill(&rows.db, size);
     let units = json!({ "dimensions": ["unit"], "filters": { "kind": ["order"] } });
     let of_team = "AND agent IN (SELECT person FROM team_member WHERE team = 't1') GROUP BY (at_ms - ?1) / 86400000, agent";

@@ -26,3 +26,40 @@ pub const FEATURES: FeatureList = FeatureList(&[
 
 #[cfg(test)]
 mod openapi;
+
+#[cfg(test)]
+mod trigger_tests {
+    use tandem_center::Record;
+    use tandem_cluster::records::RecordSink as _;
+    use tandem_records::{Row, Sink};
+
+    use super::FEATURES;
+
+    /// The names of the triggers after two starts, with the tables that they are on.
+    fn triggers(sink: &mut Sink, version: u8) -> Vec<(String, String)> {
+        let mut db = rusqlite::Connection::open_in_memory().unwrap();
+        let db = db.transaction().unwrap();
+        sink.prepare(&db).unwrap();
+        sink.write(&db, 1, &Row::encode(&Record::Agreed { version })).unwrap();
+        sink.prepare(&db).unwrap();
+        let text = "SELECT name, tbl_name FROM sqlite_schema WHERE type = 'trigger'";
+        tandem_store::all(&db, text, [], |row| row.try_into()).unwrap()
+    }
+
+    #[test]
+    fn no_feature_has_a_trigger_on_a_table_of_another_from_version_6_on() {
+        let foreign = |version| {
+            let of_core = triggers(&mut Sink::default(), version);
+            let mut all = triggers(&mut Sink::new(FEATURES.catalog()), version);
+            let schemas = FEATURES.0.iter().map(|feature| String::from_iter(feature.rules().iter().map(|rules| rules.schema)));
+            for schema in schemas {
+                let has = |name: &str| schema.contains(&format!("IF NOT EXISTS {name} "));
+                all.retain(|(name, table)| !(has(name) && has(table)));
+            }
+            all.retain(|trigger| !of_core.contains(trigger));
+            all
+        };
+        assert!(foreign(5).len() > 50);
+        assert_eq!(foreign(6), []);
+    }
+}

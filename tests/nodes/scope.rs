@@ -103,7 +103,8 @@ impl Socket {
         let (runtime, server) =
             (Runtime::new().unwrap(), Server::new(&who.at.to_string()).unwrap());
         let mut cti = runtime.block_on(server.connect()).unwrap();
-        (hello["type"], hello["version"], hello["token"]) = (json!("hello"), json!(1), json!(who.token));
+        (hello["type"], hello["version"], hello["token"]) =
+            (json!("hello"), json!(1), json!(who.token));
         runtime.block_on(cti.send_text(hello.to_string())).unwrap();
         Self(cti, runtime)
     }

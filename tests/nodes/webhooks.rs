@@ -128,10 +128,17 @@ fn an_alarm_arrives_without_a_majority_and_is_logged_afterwards() {
 /// On the tables of all features, but without a node: these events need speech models or much setting up.
 #[test]
 fn transcripts_reviews_and_results_of_campaigns_have_events() {
+    [5, 6].into_iter().for_each(rare_events_are_queued);
+}
+
+fn rare_events_are_queued(version: u8) {
+    use tandem_store::bus::Event;
     let (mut db, catalog) =
         (rusqlite::Connection::open_in_memory().unwrap(), tandem::features::FEATURES.catalog());
     let db = db.transaction().unwrap();
-    tandem_records::Sink::new(catalog.clone()).prepare(&db).unwrap();
+    let mut sink = tandem_records::Sink::new(catalog.clone());
+    sink.prepare(&db).unwrap();
+    sink.write(&db, 1, &tandem_records::Row::encode(&tandem_center::Record::Agreed { version })).unwrap();
     db.execute_batch(
         r#"INSERT INTO webhook_endpoint (secret, events) VALUES ('', '["*"]');
         INSERT INTO transcript (recording, call, state) VALUES ('r', 'c', 'waiting');
@@ -142,6 +149,9 @@ fn transcripts_reviews_and_results_of_campaigns_have_events() {
         UPDATE campaign_attempt SET result = 'sold';"#,
     )
     .unwrap();
+    let review = |what| Event::ChangePublished { subject: "quality", about: 5, what };
+    let finished = Event::TranscriptFinished { transcript: 1, call: None };
+    catalog.emit(&db, (1, 0), &[finished, review("found"), review("scored"), Event::AttemptResultSaved { call: "c", lead: 1 }]).unwrap();
     catalog.follow(&db, (1, 0), &[]).unwrap();
     let text = "SELECT concat_ws(' ', occasion, partner, body ->> '$.data.state', body ->> '$.data.score', body ->> '$.data.result')
                 FROM outbox ORDER BY number";

@@ -73,7 +73,12 @@ impl Center {
     }
 
     /// Gives each new login an epoch of its own, so that the tokens of an earlier login of that name stay invalid.
-    pub(crate) fn open_new_accounts(&mut self, turn: &mut Turn, old: &Directory, people: &[AgentId]) {
+    pub(crate) fn open_new_accounts(
+        &mut self,
+        turn: &mut Turn,
+        old: &Directory,
+        people: &[AgentId],
+    ) {
         let is_first = old.agents.is_empty() && old.numbers.is_empty();
         if self.version() < 5 || is_first {
             return;

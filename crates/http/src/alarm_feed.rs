@@ -48,7 +48,8 @@ impl AlarmFeed {
         let over: Vec<String> = self.told.iter().filter(|id| !stands(id)).cloned().collect();
         self.told.retain(|id| stands(id));
         let new = standing.iter().filter(|alarm| self.told.insert(alarm.id.clone()));
-        let raised: Vec<_> = new.map(|alarm| ServerFrame::AlarmRaised(as_seen(alarm, sees_everybody))).collect();
+        let raised: Vec<_> =
+            new.map(|alarm| ServerFrame::AlarmRaised(as_seen(alarm, sees_everybody))).collect();
         let cleared = over.into_iter().map(|id| ServerFrame::AlarmCleared(AlarmCleared { id }));
         cleared.chain(raised).collect()
     }
@@ -56,9 +57,14 @@ impl AlarmFeed {
 
 /// Call limits name the people who have reached them, who may be in other teams. An emergency call concerns everybody.
 pub(super) fn as_seen(alarm: &Alarm, sees_everybody: bool) -> Alarm {
-    let names_people = [Kind::CallLimitReached, Kind::CallLimitWarning].iter().any(|kind| kind.facts().name == alarm.name);
+    let names_people = [Kind::CallLimitReached, Kind::CallLimitWarning]
+        .iter()
+        .any(|kind| kind.facts().name == alarm.name);
     match names_people && !sees_everybody {
-        true => Alarm { detail: "an administrator can see whose limit it is".to_owned(), ..alarm.clone() },
+        true => Alarm {
+            detail: "an administrator can see whose limit it is".to_owned(),
+            ..alarm.clone()
+        },
         false => alarm.clone(),
     }
 }
@@ -85,7 +91,8 @@ mod tests {
 
     #[test]
     fn only_who_sees_everybody_reads_whose_call_limit_is_reached() {
-        let limit = Alarm { name: "call-limit-reached".into(), detail: "agent ben".into(), ..alarm("a") };
+        let limit =
+            Alarm { name: "call-limit-reached".into(), detail: "agent ben".into(), ..alarm("a") };
         assert_eq!(as_seen(&limit, true), limit);
         assert!(!as_seen(&limit, false).detail.contains("ben"));
         assert_eq!(as_seen(&alarm("b"), false), alarm("b"));

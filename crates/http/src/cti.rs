@@ -482,7 +482,11 @@ impl Conversation {
     /// Sends what happened to things in the records.
     async fn send_changes(&mut self, socket: &mut Socket) -> Result<(), End> {
         let Some(feed) = &mut self.changes else { return Ok(()) };
-        match feed.next(&self.api, &self.who).await.map_err(|_| End::Close(CloseReason::GoingAway))? {
+        match feed
+            .next(&self.api, &self.who)
+            .await
+            .map_err(|_| End::Close(CloseReason::GoingAway))?
+        {
             Some(changes) => socket.send(&self.api, &ServerFrame::Changes(changes)).await,
             None => Ok(()),
         }

@@ -162,7 +162,8 @@ impl Feed {
         self.through = new.last().map_or(through, ChangeEvent::number).max(through);
         let new = new.iter().filter(|news| news.number() > through);
         // Others are told only of what names them.
-        let by_feature = if who.role >= Role::Supervisor { requesters(api, who).await? } else { Vec::new() };
+        let by_feature =
+            if who.role >= Role::Supervisor { requesters(api, who).await? } else { Vec::new() };
         let by_role = Requester::with_role(&who.agent, who.role);
         let changes = Vec::from_iter(new.filter_map(|news| {
             let feature = self.catalog.feature_of(news.item().0);

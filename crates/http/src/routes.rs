@@ -299,8 +299,10 @@ pub(super) async fn audit(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody
 }
 
 pub(super) async fn alarms(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
-    let (standing, sees_everybody) = (api.backend.alarms().standing(), who.scope().limits().is_none());
-    let items = standing.iter().map(|alarm| crate::alarm_feed::as_seen(alarm, sees_everybody)).collect();
+    let (standing, sees_everybody) =
+        (api.backend.alarms().standing(), who.scope().limits().is_none());
+    let items =
+        standing.iter().map(|alarm| crate::alarm_feed::as_seen(alarm, sees_everybody)).collect();
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
 

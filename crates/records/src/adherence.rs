@@ -16,7 +16,9 @@ use serde::{Deserialize, Serialize};
 use tandem_center::calendar::Calendar;
 use tandem_store::sql::sql_time;
 
-use super::staffing::DAYS_MAX;
+
+/// Days of a period.
+const DAYS_MAX: i64 = 400;
 
 /// Which schedule, and in which past period.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]

@@ -4,7 +4,7 @@
 //! needs no step of the schema's version.
 
 use rusqlite::types::Type;
-use rusqlite::{Row, Transaction, params};
+use rusqlite::{Row, params};
 use tandem_center::record::Ended;
 use tandem_center::{DialFailure, FailureReason};
 
@@ -24,7 +24,7 @@ pub const COLUMNS: &str = "failure.reason, failure.sip_status, failure.q850_caus
 
 pub const JOIN: &str = "LEFT JOIN dial_failure AS failure ON failure.call = cdr.call";
 
-pub(crate) fn write(to: &Transaction<'_>, index: u64, ended: &Ended) -> rusqlite::Result<()> {
+pub(crate) fn write(to: &Connection, index: u64, ended: &Ended) -> rusqlite::Result<()> {
     let Some(failure) = ended.failure else { return Ok(()) };
     let DialFailure { reason, sip_status, q850_cause, rang } = failure;
     let (call, index) = (ended.call.to_string(), index as i64);

@@ -1,7 +1,7 @@
 //! The records of calls in SQLite, and the [`Sink`] that writes all rows from the log.
 //!
 //! [`schema`] owns the tables of calls, which are stable and documented in `docs/reference/records.md`. This file finds
-//! calls, also by a [`condition`]. [`reports`], [`numbers`], [`staffing`] and [`adherence`] compute figures, and [`export`]
+//! calls, also by a [`condition`]. [`interaction`] gives a call to reports. [`presence`], [`numbers`] and [`adherence`] compute figures, and [`export`]
 //! writes files. [`messages`] are voicemail, [`recordings`] says what became of recordings, and [`revisions`] and [`prompts`]
 //! hold what was configured. The node itself needs these tables for [`retention`] and the [`audit`], so they lie below it.
 
@@ -22,6 +22,7 @@ use crate::ways::Way;
 
 pub mod adherence;
 pub mod audit;
+mod call_rows;
 pub mod condition;
 pub mod dial_failures;
 pub mod export;
@@ -29,18 +30,18 @@ pub mod file_list;
 pub mod file_migration;
 pub mod grain;
 pub mod headings;
+pub mod interaction;
 pub mod messages;
 pub mod numbers;
 pub mod people;
+pub mod presence;
 pub mod prompts;
 pub mod query;
 pub mod recordings;
-pub mod reports;
 pub mod retention;
 pub mod revisions;
 pub mod schema;
 mod scope;
-pub mod staffing;
 mod ways;
 
 /// Rows that one query returns at most; the next page begins after the last of them.

@@ -8,6 +8,8 @@ use rusqlite::{Connection, OptionalExtension as _, Transaction};
 use tandem_center::Millis;
 use tandem_center::record::Period;
 use tandem_store::Catalog;
+use tandem_store::bus::Event;
+use tandem_store::interaction::Source;
 use tandem_store::sql::sql_time;
 
 /// Rows of one table in a period, but for more of the same moment.
@@ -140,8 +142,10 @@ pub fn expired(of: &Connection) -> rusqlite::Result<Expired> {
 pub(crate) fn delete(
     to: &Transaction<'_>,
     catalog: &Catalog,
+    index: u64,
     period: Period,
 ) -> rusqlite::Result<()> {
+    announce(to, catalog, index, period)?;
     let run = |text: String| to.execute(&text, bounds(period)).map(drop);
     let delete = |rows: String, index: &str| {
         run(format!(
@@ -179,6 +183,25 @@ pub(crate) fn delete(
     ageing(catalog).try_for_each(|rows| delete(rows.going(), rows.index))
 }
 
+fn announce(
+    to: &Connection,
+    catalog: &Catalog,
+    index: u64,
+    period: Period,
+) -> rusqlite::Result<()> {
+    let text = format!("SELECT call, arrived_ms {} ORDER BY 2, 1", CALLS.going());
+    let calls: Vec<(String, i64)> =
+        tandem_store::all(to, &text, bounds(period), |row| row.try_into())?;
+    let calls = calls.iter().map(|(id, began)| Event::InteractionExpiring {
+        source: Source::Call,
+        id,
+        began: *began,
+    });
+    let [from, before] = bounds(period);
+    let events = Vec::from_iter(calls.chain([Event::PeriodExpiring { from, before }]));
+    catalog.emit(to, (index.cast_signed(), before), &events)
+}
+
 fn bounds(period: Period) -> [i64; 2] {
     [sql_time(period.from.0), sql_time(period.before.0)]
 }
@@ -209,11 +232,11 @@ mod tests {
         let of_calls = ["cdr", "segment", "disposition", "score", "call_by", "helped"];
         let is_new = format!("WHERE call IN (SELECT call FROM cdr WHERE arrived_ms >= {before})");
         let new = of_calls.map(|table| count(&file, &format!("{table} {is_new}")));
-        let since = crate::reports::Interval { from: before, ..Default::default() };
-        let report = crate::reports::queues(&file, &since).unwrap();
+        let sums = format!("agent_sum WHERE quarter >= {before} / {QUARTER_MS}");
+        let kept_sums = count(&file, &sums);
         assert!(expire(&path, before) > 1);
         assert_eq!(of_calls.map(|table| count(&file, table)), new);
-        assert_eq!(crate::reports::queues(&file, &since).unwrap(), report);
+        assert_eq!(count(&file, &sums), kept_sums);
         assert_eq!(expired(&file).unwrap().calls, 900 - new[0]);
         assert_eq!(expire(&path, before), 0, "nothing is proposed again");
 

@@ -1,4 +1,4 @@
-//! The tables of the records, and how a record becomes their rows.
+//! The tables of the records, and the sink that hands each record to whoever writes its rows.
 //!
 //! Owns the schema's version, in the file's `user_version`. It rises where the cluster agrees on a new
 //! version in the log, not with a new program: until then a node can go back to the old one. A file of
@@ -7,18 +7,14 @@
 use std::time::{Duration, Instant};
 
 use rusqlite::{Transaction, params};
-use tandem_center::record::{
-    Disposition, Ended, Forced, Handled, Message, Score, Segment, SegmentEnd, SegmentKind, Stint,
-};
-use tandem_center::recordings::{Access, Action};
-use tandem_center::{
-    AgentState, CallId, Cdr, Center, Direction, Happened, Millis, Outcome, QueueId, Record,
-    RecordingId, WantedState,
-};
+use tandem_center::record::Forced;
+use tandem_center::{Center, Happened, Millis, Outcome, Record, WantedState};
 use tandem_cluster::records::RecordSink;
 use tandem_store::{Catalog, Handler};
 
 use super::{dial_failures, retention, revisions};
+pub use crate::call_rows::direction_name;
+use crate::call_rows::{self, Entry};
 use crate::file_list::FileList;
 use crate::file_migration::FileMigration;
 use crate::prompts::Prompts;
@@ -42,6 +38,9 @@ pub const SCHEMA: &str = include_str!("schema.sql");
 /// Sums of these rows, and what keeps them. A file of this version may lack them, and a program that does not know them writes
 /// them all the same: nodes can go back to it.
 const SUMS: &str = include_str!("sums.sql");
+
+/// What sums up calls below version 6.
+const VERSION_5_TRIGGERS: &str = include_str!("version_5.sql");
 
 /// The sums of rows that are there without them.
 const SUM: &str = include_str!("sum.sql");
@@ -155,6 +154,9 @@ impl RecordSink for Sink {
         let has_sums = is_new || transaction.table_exists(None, "queue_sum")?;
         transaction.execute_batch(SCHEMA)?;
         transaction.execute_batch(SUMS)?;
+        if tandem_store::cluster_version(transaction)? < 6 {
+            transaction.execute_batch(VERSION_5_TRIGGERS)?;
+        }
         transaction.execute_batch(dial_failures::SCHEMA)?;
         self.0.create_tables(transaction)?;
         transaction.set_prepared_statement_cache_capacity(STATEMENTS_KEPT);
@@ -178,15 +180,18 @@ impl RecordSink for Sink {
         {
             return self.0.follow(to, (index as i64, at.0 as i64), &events);
         }
+        let entry = Entry { db: to, catalog: &self.0, index };
         match Row::decode(row) {
-            Ok(Record::Cdr(cdr)) => write_cdr(to, index, &cdr),
-            Ok(Record::Disposition(disposition)) => write_disposition(to, index, &disposition),
-            Ok(Record::Timeline(ended)) => write_timeline(to, index, &ended),
-            Ok(Record::Stint(stint)) => write_stint(to, index, &stint),
-            Ok(Record::Score(score)) => write_score(to, index, &score),
-            Ok(Record::Message(message)) => write_message(to, index, &message),
-            Ok(Record::Handled(handled)) => write_handled(to, &handled),
-            Ok(Record::Access(access)) => write_access(to, index, &access),
+            Ok(Record::Cdr(cdr)) => call_rows::write_cdr(entry, &cdr),
+            Ok(Record::Disposition(disposition)) => {
+                call_rows::write_disposition(entry, &disposition)
+            }
+            Ok(Record::Timeline(ended)) => call_rows::write_timeline(entry, &ended),
+            Ok(Record::Stint(stint)) => call_rows::write_stint(entry, &stint),
+            Ok(Record::Score(score)) => call_rows::write_score(entry, &score),
+            Ok(Record::Message(message)) => call_rows::write_message(entry, &message),
+            Ok(Record::Handled(handled)) => call_rows::write_handled(to, &handled),
+            Ok(Record::Access(access)) => call_rows::write_access(entry, &access),
             Ok(Record::Entry(entered)) if tandem_store::write(to, &self.0, index, &entered)? => {
                 Ok(())
             }
@@ -196,7 +201,7 @@ impl RecordSink for Sink {
             Ok(Record::Forced(forced)) => write_forced(to, index, &forced),
             Ok(Record::Agreed { version }) => rise(to, &self.0, index, version),
             Ok(Record::ClockSet(jump)) => tandem_store::clock::follow(to, jump),
-            Ok(Record::Expired(period)) => retention::delete(to, &self.0, period),
+            Ok(Record::Expired(period)) => retention::delete(to, &self.0, index, period),
             Ok(Record::Entry(_)) | Err(_) => to
                 .prepare_cached("INSERT INTO unread VALUES (?1, ?2)")?
                 .execute(params![index as i64, row])
@@ -222,6 +227,9 @@ fn rise(to: &Transaction<'_>, catalog: &Catalog, index: u64, agreed: u8) -> rusq
             to.pragma_update(None, "user_version", next)?;
         }
     }
+    if agreed >= 6 {
+        tandem_store::bus::drop_triggers(to, VERSION_5_TRIGGERS)?;
+    }
     catalog.migrate(to, (before, agreed))?;
     to.execute("INSERT OR IGNORE INTO agreed VALUES (?1, ?2)", params![agreed, index as i64])
         .map(drop)
@@ -241,251 +249,6 @@ fn sum_up(of: &Transaction<'_>) -> rusqlite::Result<()> {
     Ok(())
 }
 
-fn write_cdr(to: &Transaction<'_>, index: u64, cdr: &Cdr) -> rusqlite::Result<()> {
-    let variables: serde_json::Map<_, _> =
-        cdr.variables.iter().map(|(name, value)| (name.clone(), value.as_str().into())).collect();
-    let whole = postcard::to_stdvec(cdr).expect("a record has a postcard form");
-    let mut insert = to.prepare_cached(
-        "INSERT OR IGNORE INTO cdr VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12,
-         ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21, ?22, ?23, ?24, ?25, ?26, ?27, ?28, ?29)",
-    )?;
-    let added = insert.execute(params![
-        cdr.call.to_string(),
-        index as i64,
-        direction_name(cdr.direction),
-        &*cdr.from.number,
-        cdr.from.name.as_deref(),
-        &*cdr.to,
-        cdr.flow.as_deref(),
-        cdr.queue.as_ref().map(ToString::to_string),
-        cdr.agent.as_ref().map(ToString::to_string),
-        cdr.arrived.0 as i64,
-        cdr.answered.map(|at| at.0 as i64),
-        cdr.ended.0 as i64,
-        cdr.wait_ms as i64,
-        cdr.segments.iter().map(|segment| ring_ms(segment, cdr)).sum::<u64>() as i64,
-        cdr.talk_ms as i64,
-        cdr.hold_ms as i64,
-        cdr.result.name(),
-        cdr.ended_by.name(),
-        cause_name(cdr),
-        cdr.status,
-        cdr.recording.as_ref().map(ToString::to_string),
-        cdr.redirects,
-        cdr.trunk.as_deref(),
-        cdr.transfers,
-        cdr.parties,
-        cdr.node.0 as i64,
-        cdr.takeovers,
-        serde_json::Value::Object(variables).to_string(),
-        &whole,
-    ])?;
-    if added == 0 {
-        // Each row of the log comes once, so this is a second end of the call: never hide it.
-        tracing::error!(call = %cdr.call, index, "a second record of a call");
-        to.prepare_cached("INSERT INTO doubles VALUES (?1, ?2, ?3)")?.execute(params![
-            index as i64,
-            cdr.call.to_string(),
-            whole
-        ])?;
-        return Ok(());
-    }
-    if let Some(recording) = &cdr.recording {
-        write_recording(to, recording, (cdr.call, cdr.ended))?;
-    }
-    write_segments(to, cdr)
-}
-
-/// A recording of a call, kept from this time on as the rules say.
-fn write_recording(
-    to: &Transaction<'_>,
-    recording: &RecordingId,
-    (call, ended): (CallId, Millis),
-) -> rusqlite::Result<()> {
-    to.prepare_cached("INSERT OR IGNORE INTO recording VALUES (?1, ?2, ?3, NULL, NULL)")?
-        .execute(params![&*recording.0, call.to_string(), ended.0 as i64])
-        .map(drop)
-}
-
-/// A deletion is also what the nodes follow, even of a recording that no record speaks of.
-fn write_access(to: &Transaction<'_>, index: u64, access: &Access) -> rusqlite::Result<()> {
-    let recording = access.recording.as_ref().map_or("", |recording| &*recording.0);
-    to.prepare_cached("INSERT OR IGNORE INTO access VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)")?
-        .execute(params![
-            index as i64,
-            recording,
-            access.at.0 as i64,
-            access.by.as_ref().map(ToString::to_string),
-            &*access.from,
-            access.action.name(),
-            access.refused,
-            &*access.detail,
-        ])?;
-    if access.action == Action::Delete && !access.refused {
-        to.prepare_cached(
-            "INSERT INTO recording VALUES (?1, '', ?2, ?2, ?3) ON CONFLICT (recording) DO UPDATE
-             SET deleted_ms = ?2, deleted_index = ?3 WHERE deleted_ms IS NULL",
-        )?
-        .execute(params![recording, access.at.0 as i64, index as i64])?;
-    }
-    Ok(())
-}
-
-/// Milliseconds of a segment in which somebody was rung.
-fn ring_ms(segment: &Segment, cdr: &Cdr) -> u64 {
-    match segment.kind {
-        SegmentKind::Ringing => segment.length_ms(cdr.ended),
-        SegmentKind::Ivr(_)
-        | SegmentKind::Queue(_)
-        | SegmentKind::Talk(_)
-        | SegmentKind::Park
-        | SegmentKind::Echo => segment.rang_ms,
-    }
-}
-
-fn write_segments(to: &Transaction<'_>, cdr: &Cdr) -> rusqlite::Result<()> {
-    let mut insert = to.prepare_cached(
-        "INSERT INTO segment VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)",
-    )?;
-    let mut before: Option<&QueueId> = None;
-    for (number, (segment, end)) in cdr.segments.iter().zip(cdr.ends()).enumerate() {
-        let (mut flow, mut queue, mut agent) = (None, None, None);
-        let kind = match &segment.kind {
-            SegmentKind::Ivr(name) => {
-                flow = Some(&**name);
-                "ivr"
-            }
-            SegmentKind::Queue(id) => {
-                before = Some(id);
-                queue = before;
-                "queue"
-            }
-            SegmentKind::Ringing => "ringing",
-            SegmentKind::Talk(with) => {
-                queue = before;
-                agent = with.as_ref();
-                "talk"
-            }
-            SegmentKind::Park => "park",
-            SegmentKind::Echo => "echo",
-        };
-        insert.execute(params![
-            cdr.call.to_string(),
-            number as i64,
-            kind,
-            flow,
-            queue.map(ToString::to_string),
-            agent.map(ToString::to_string),
-            segment.began.0 as i64,
-            segment.ended.unwrap_or(cdr.ended).0 as i64,
-            segment.held_ms as i64,
-            ring_ms(segment, cdr) as i64,
-            SegmentEnd::name(end),
-        ])?;
-    }
-    Ok(())
-}
-
-fn write_timeline(to: &Transaction<'_>, index: u64, ended: &Ended) -> rusqlite::Result<()> {
-    dial_failures::write(to, index, ended)?;
-    let notes = ended.timeline.notes();
-    let notes: Vec<_> = notes.map(|note| (note.at.0, note.index, note.what.to_string())).collect();
-    to.prepare_cached("INSERT OR IGNORE INTO timelines VALUES (?1, ?2, ?3, ?4, ?5)")?
-        .execute(params![
-            ended.call.to_string(),
-            index as i64,
-            serde_json::to_string(&notes).unwrap_or_else(|_| "[]".into()),
-            ended.timeline.dropped(),
-            postcard::to_stdvec(&(ended.call, &ended.timeline))
-                .expect("a timeline has a postcard form"),
-        ])
-        .map(drop)
-}
-
-fn write_stint(to: &Transaction<'_>, index: u64, stint: &Stint) -> rusqlite::Result<()> {
-    let (reason, call) = match &stint.state {
-        AgentState::LoggedOut { reason, .. } | AgentState::NotReady { reason, .. } => {
-            (Some(&**reason), None)
-        }
-        AgentState::Ready { .. } => (None, None),
-        AgentState::Reserved { call, .. }
-        | AgentState::Ringing { call, .. }
-        | AgentState::Talking { call, .. }
-        | AgentState::Held { call, .. }
-        | AgentState::WrapUp { call, .. } => (None, Some(call.to_string())),
-    };
-    to.prepare_cached("INSERT INTO stint VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")?
-        .execute(params![
-            index as i64,
-            stint.agent.to_string(),
-            state_name(&stint.state),
-            reason,
-            call,
-            stint.began.0 as i64,
-            stint.ended.0 as i64,
-        ])
-        .map(drop)
-}
-
-fn write_disposition(to: &Transaction<'_>, index: u64, said: &Disposition) -> rusqlite::Result<()> {
-    // Who only writes a note leaves what the call came to as it was.
-    let text = "INSERT OR REPLACE INTO disposition VALUES (?1, ?2, ?3, ?4, coalesce(nullif(?5, ''),
-         (SELECT disposition FROM disposition WHERE call = ?2 AND log_index < ?1
-          ORDER BY log_index DESC LIMIT 1), ''), ?6, ?7)";
-    to.prepare_cached(text)?
-        .execute(params![
-            index as i64,
-            said.call.to_string(),
-            said.agent.to_string(),
-            said.queue.as_ref().map(ToString::to_string),
-            &*said.disposition,
-            said.note.as_deref(),
-            said.at.0 as i64,
-        ])
-        .map(drop)
-}
-
-fn write_score(to: &Transaction<'_>, index: u64, given: &Score) -> rusqlite::Result<()> {
-    to.prepare_cached("INSERT OR REPLACE INTO score VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")?
-        .execute(params![
-            given.call.to_string(),
-            &*given.question,
-            index as i64,
-            given.queue.as_ref().map(ToString::to_string),
-            given.agent.as_ref().map(ToString::to_string),
-            given.score,
-            given.at.0 as i64,
-        ])
-        .map(drop)
-}
-
-fn write_message(to: &Transaction<'_>, index: u64, message: &Message) -> rusqlite::Result<()> {
-    to.prepare_cached(
-        "INSERT OR IGNORE INTO message VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, NULL, NULL)",
-    )?
-    .execute(params![
-        message.id.to_string(),
-        index as i64,
-        message.call.to_string(),
-        message.queue.to_string(),
-        &*message.from.number,
-        message.from.name.as_deref(),
-        message.left.0 as i64,
-        message.length_ms as i64,
-    ])?;
-    write_recording(to, &message.id, (message.call, message.left))
-}
-
-fn write_handled(to: &Transaction<'_>, handled: &Handled) -> rusqlite::Result<()> {
-    to.prepare_cached("UPDATE message SET handled_ms = ?2, handled_by = ?3 WHERE recording = ?1")?
-        .execute(params![
-            handled.message.to_string(),
-            handled.at.0 as i64,
-            handled.by.as_ref().map(ToString::to_string),
-        ])
-        .map(drop)
-}
-
 fn write_forced(to: &Transaction<'_>, index: u64, forced: &Forced) -> rusqlite::Result<()> {
     let (state, reason) = match &forced.state {
         None => ("logged-out", None),
@@ -496,39 +259,4 @@ fn write_forced(to: &Transaction<'_>, index: u64, forced: &Forced) -> rusqlite::
     to.prepare_cached("INSERT OR IGNORE INTO forced VALUES (?1, ?2, ?3, ?4, ?5, ?6)")?
         .execute(params![index as i64, forced.at.0 as i64, agent, by, state, reason])
         .map(drop)
-}
-
-/// The word of a direction in the tables.
-pub fn direction_name(direction: Direction) -> &'static str {
-    match direction {
-        Direction::Inbound => "inbound",
-        Direction::Outbound => "outbound",
-    }
-}
-
-fn state_name(state: &AgentState) -> &'static str {
-    match state {
-        AgentState::LoggedOut { .. } => "logged-out",
-        AgentState::NotReady { .. } => "not-ready",
-        AgentState::Ready { .. } => "ready",
-        AgentState::Reserved { .. } => "reserved",
-        AgentState::Ringing { .. } => "ringing",
-        AgentState::Talking { .. } => "talking",
-        AgentState::Held { .. } => "held",
-        AgentState::WrapUp { .. } => "wrap-up",
-    }
-}
-
-/// The cause in words that stay the same: the variant's name in lower case with dashes.
-fn cause_name(cdr: &Cdr) -> String {
-    let debug = format!("{:?}", cdr.cause);
-    let name = debug.split([' ', '{']).next().unwrap_or_default();
-    let mut words = String::new();
-    for (at, letter) in name.char_indices() {
-        if letter.is_uppercase() && at > 0 {
-            words.push('-');
-        }
-        words.extend(letter.to_lowercase());
-    }
-    words
 }

@@ -12,7 +12,7 @@ use tandem_store::Reader;
 use tandem_store::testing::Random;
 
 use super::condition::{Annotations, Condition};
-use super::reports::{Interval, agents, agents_by_rows, queues, queues_by_rows, summed_from};
+use super::presence::{self, summed_from};
 use super::tests::{NOON, cdr, then};
 use super::ways::{NUMBERED, TAGGED};
 use super::{CdrQuery, Row, Sink, cdrs};
@@ -94,22 +94,14 @@ fn agree(path: &Path, lot: &mut Random) {
     for _ in 0..100 {
         let begins = first + lot.below(960) * QUARTER;
         let ends = begins + (1 + lot.below(200)) * QUARTER;
-        let to = (lot.below(9) > 0).then_some(ends);
-        let over = Interval { from: lot.of(&[begins, begins, 0]), to, ..Interval::default() };
-        assert_eq!(
-            queues(&from, &over).unwrap(),
-            queues_by_rows(&from, &over).unwrap(),
-            "{over:?}"
-        );
-        assert_eq!(
-            agents(&from, &over).unwrap(),
-            agents_by_rows(&from, &over).unwrap(),
-            "{over:?}"
-        );
+        let to = if lot.below(9) > 0 { ends as i64 } else { i64::MAX };
+        let period = (lot.of(&[begins, begins, 0]) as i64, to);
+        assert_eq!(presence::of(&from, period), presence::of_states(&from, period), "{period:?}");
     }
-    let all = Interval { from: first, ..Interval::default() };
-    assert!(queues(&from, &all).unwrap().iter().all(|queue| queue.answered > 3));
-    assert!(agents(&from, &all).unwrap().iter().all(|agent| agent.talks > 3 && agent.scores > 0));
+    let all = presence::of(&from, (first as i64, i64::MAX)).unwrap();
+    assert!(
+        all.len() == 3 && all.iter().all(|agent| agent.available_ms > 0 && agent.not_ready_ms > 0)
+    );
 }
 
 #[test]
@@ -161,7 +153,8 @@ fn sum_latest(of: &Connection) {
 
 /// What sums.sql has made, the views first.
 pub(crate) fn added(of: &Connection) -> Vec<(String, String)> {
-    let made = include_str!("sums.sql").split("EXISTS ").skip(1);
+    let made =
+        concat!(include_str!("sums.sql"), include_str!("version_5.sql")).split("EXISTS ").skip(1);
     let made: BTreeSet<&str> = made.filter_map(|name| name.split([' ', ';']).next()).collect();
     let text = "SELECT type, name FROM sqlite_master ORDER BY type = 'table'";
     let mut statement = of.prepare(text).unwrap();
@@ -190,6 +183,10 @@ fn searches_find_what_they_ask_for_by_indices() {
     finds(&from, &records);
     sum_latest(&Connection::open(&path).unwrap());
     finds(&from, &records);
+
+    let (_folder, path) =
+        super::tests::kept(&[&[Record::Agreed { version: 6 }], &records[..]].concat());
+    finds(&Reader::new(&path).connect().unwrap(), &records);
 }
 
 /// Searches page by page have what is meant.

@@ -19,13 +19,11 @@ use tandem_protocol::scope::Supervised;
 use tandem_store::Reader;
 
 use super::condition::{Annotations, CONDITIONS_MAX, Condition, TooMuch};
-use super::grain::Grain;
 use super::messages::{MessageQuery, messages, queue_of};
 use super::numbers::{NumbersOf, numbers};
 use super::recordings::{
     AccessQuery, Overdue, Stop, accesses, deleted_at, deleted_behind, last_deletion, overdue,
 };
-use super::reports::{Interval, agents, queues};
 use super::*;
 
 /// 2025-11-24, 12:00 UTC.
@@ -103,7 +101,7 @@ fn stint(name: &str, state: AgentState, began: u64, seconds: u64) -> Record {
     Record::Stint(Box::new(Stint { agent: agent(name), state, began, ended }))
 }
 
-/// The example of `docs/use/reports.md`.
+/// Seven calls with their states and ratings.
 fn example() -> Vec<Record> {
     let refused = Cdr {
         result: CallResult::WaitedTooLong,
@@ -164,59 +162,6 @@ pub(crate) fn kept(records: &[Record]) -> (tempfile::TempDir, PathBuf) {
     (folder, path)
 }
 
-fn rounded(figure: Option<f64>) -> Option<String> {
-    figure.map(|figure| format!("{figure:.1}"))
-}
-
-#[test]
-fn the_report_of_queues_is_the_worked_example_and_its_sums_are_what_entered() {
-    let (_folder, path) = kept(&example());
-    let from = Reader::new(&path).connect().unwrap();
-    let report = queues(&from, &Interval::default()).unwrap();
-    let [rest, sales] = &report[..] else { panic!("{report:?}") };
-    assert_eq!((rest.offered, rest.abandoned), (1, 1));
-    for of in [rest, sales] {
-        assert_eq!(of.offered, of.answered + of.abandoned + of.flowed_out + of.refused);
-    }
-    assert_eq!((sales.offered, sales.answered, sales.abandoned), (7, 3, 2));
-    assert_eq!((sales.flowed_out, sales.refused), (1, 1));
-    assert_eq!((sales.answered_in_time, sales.abandoned_short), (2, 1));
-    let figures = [
-        rounded(sales.service_level_percent),
-        rounded(sales.abandonment_percent),
-        rounded(sales.asa_seconds),
-        rounded(sales.aht_seconds),
-        rounded(sales.score_average),
-    ];
-    let documented = ["33.3", "16.7", "20.0", "210.0", "7.7"];
-    assert_eq!(figures, documented.map(|figure| Some(figure.to_owned())));
-    assert_eq!((sales.longest_wait_ms, sales.scores, rest.scores), (60_000, 3, 0));
-    // The document says the same.
-    let text = std::fs::read_to_string("../../docs/use/reports.md").unwrap();
-    for figure in
-        ["= 33.3 %", "= 16.7 %", "= 20.0 s", "= 210.0 s", "= 82.5 %", "= 7.7 of 3", "= 6.5 of 2"]
-    {
-        assert!(text.contains(figure), "{figure}");
-    }
-    let earlier = Interval { to: Some(NOON), ..Interval::default() };
-    assert_eq!(queues(&from, &earlier).unwrap(), []);
-}
-
-#[test]
-fn parts_of_an_interval_have_the_figures_of_the_whole_between_them() {
-    let (_folder, path) = kept(&example());
-    let from = Reader::new(&path).connect().unwrap();
-    let (zone, hour) = (jiff::tz::TimeZone::UTC, 3_600_000);
-    let grain = Some(Grain::Hour);
-    let over =
-        Interval { from: NOON - hour, to: Some(NOON + 2 * hour), grain, ..Interval::default() };
-    let parts = over.parts(&zone, 0).unwrap();
-    let reports: Vec<_> = parts.iter().flat_map(|part| queues(&from, part).unwrap()).collect();
-    let sales = reports.iter().filter(|report| report.queue == "sales");
-    let sales: Vec<_> = sales.map(|report| (report.begins, report.offered)).collect();
-    assert_eq!((parts.len(), sales), (3, vec![(Some(NOON), 7)]));
-}
-
 #[test]
 fn the_report_of_numbers_counts_each_call_once() {
     let menu = Cdr { result: CallResult::IvrCompleted, ..cdr(8) };
@@ -235,21 +180,6 @@ fn the_report_of_numbers_counts_each_call_once() {
         panic!("one number was called");
     };
     assert_eq!(called.number, "4711");
-}
-
-#[test]
-fn the_report_of_agents_cuts_their_time_at_the_interval() {
-    let (_folder, path) = kept(&example());
-    let from = Reader::new(&path).connect().unwrap();
-    let report = agents(&from, &Interval::default()).unwrap();
-    let ana = report.iter().find(|row| row.agent == "ana").unwrap();
-    assert_eq!((ana.talks, ana.talk_ms, ana.wrap_up_ms), (2, 300_000, 30_000));
-    assert_eq!((ana.available_ms, ana.not_ready_ms), (70_000, 0));
-    assert_eq!(rounded(ana.occupancy_percent).unwrap(), "82.5");
-    assert_eq!((ana.scores, rounded(ana.score_average).unwrap().as_str()), (2, "6.5"));
-    let half = Interval { from: NOON + 60_000, to: Some(NOON + 120_000), ..Interval::default() };
-    let report = agents(&from, &half).unwrap();
-    assert_eq!((report[0].available_ms, report[0].talk_ms), (10_000, 50_000));
 }
 
 #[test]
@@ -457,7 +387,7 @@ async fn a_question_that_takes_too_long_is_stopped() {
 }
 
 #[test]
-fn whatever_is_recorded_every_queue_balances_in_every_interval_and_segments_fill_the_call() {
+fn whatever_is_recorded_each_entry_into_a_queue_has_one_end_and_segments_fill_the_call() {
     let mut seed = 7_u64;
     let mut below = |n: u64| {
         seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
@@ -485,22 +415,10 @@ fn whatever_is_recorded_every_queue_balances_in_every_interval_and_segments_fill
     }
     let (_folder, path) = kept(&records);
     let from = Reader::new(&path).connect().unwrap();
-    let mut offered = BTreeMap::<String, u64>::new();
-    let quarter = 900_000;
-    for number in 0..40 {
-        let begins = NOON + number * quarter;
-        let over = Interval { from: begins, to: Some(begins + quarter), ..Interval::default() };
-        for of in queues(&from, &over).unwrap() {
-            assert_eq!(
-                of.offered,
-                of.answered + of.abandoned + of.flowed_out + of.refused,
-                "{of:?}"
-            );
-            assert!(of.answered_in_time <= of.answered && of.abandoned_short <= of.abandoned);
-            *offered.entry(of.queue).or_default() += of.offered;
-        }
-    }
-    assert_eq!(offered, entered);
+    let text = "SELECT queue, count(*) FROM segment WHERE kind = 'queue' AND came_to <> 'ended' GROUP BY queue";
+    let offered =
+        tandem_store::all(&from, text, [], |row| Ok((row.get(0)?, row.get::<_, i64>(1)? as u64)));
+    assert_eq!(BTreeMap::from_iter(offered.unwrap()), entered);
     let count = |text: &str| from.query_row(text, [], |row| row.get::<_, i64>(0)).unwrap();
     assert_eq!(
         (count("SELECT count(*) FROM cdr"), count("SELECT count(*) FROM doubles")),

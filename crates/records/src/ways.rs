@@ -8,8 +8,8 @@ use rusqlite::{Connection, params};
 use tandem_store::sql::sql_time;
 
 use super::condition::Condition;
+use super::presence::summed_from;
 use super::query::CdrQuery;
-use super::reports::summed_from;
 
 /// Calls of a number that are sorted at most. Who has more is soon found among all calls.
 const SORTED_MAX: usize = 10_000;

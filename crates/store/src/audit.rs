@@ -60,7 +60,8 @@ impl Rules for AuditLog {
 
 pub(crate) fn write_origin(tx: &Transaction<'_>, origin: &Origin) -> rusqlite::Result<()> {
     let values = (tx.index, tx.at, &origin.person, &origin.key, &origin.address);
-    tx.run("INSERT OR REPLACE INTO entry_origin VALUES (?1, ?2, ?3, ?4, ?5)", values)
+    tx.run("INSERT OR REPLACE INTO entry_origin VALUES (?1, ?2, ?3, ?4, ?5)", values)?;
+    origin.key.as_deref().map_or(Ok(()), |key| tx.emit(crate::bus::Event::ApiKeyUsed { key }))
 }
 
 /// The text before [`KEY_MARK`], and the key's name.

@@ -9,6 +9,7 @@ use rusqlite::Connection;
 use tandem_center::{Center, Happened};
 
 use crate::audit::AuditLog;
+use crate::bus::{Subscriber, drop_triggers};
 use crate::deadlines::Deadlines;
 use crate::erasure::{Batch, Erasable, ErasureReport};
 use crate::files::{self, Files};
@@ -143,7 +144,10 @@ impl Catalog {
     /// Whether the feature of these rules lists this event. True for rules that belong to no feature.
     pub(crate) fn declares(&self, subject: &str, event: &str) -> bool {
         self.feature_of(subject).is_none_or(|feature| {
-            self.features[feature].events().iter().any(|kind| kind.subject == Some(subject) && kind.name == event)
+            self.features[feature]
+                .events()
+                .iter()
+                .any(|kind| kind.subject == Some(subject) && kind.name == event)
         })
     }
 
@@ -165,6 +169,11 @@ impl Catalog {
             handler.follow.map_or(Ok(()), |follow| follow(&tx, events))?;
         }
         Ok(())
+    }
+
+    /// The subscribers, each with the name of its rules.
+    pub(crate) fn subscribers(&self) -> impl Iterator<Item = (&'static str, Subscriber)> {
+        self.handlers.iter().filter_map(|handler| Some((handler.name, handler.subscriber?)))
     }
 
     /// All kinds of jobs, each with the name of its rules.
@@ -204,12 +213,19 @@ impl Catalog {
     /// Creates the tables that are missing.
     pub fn create_tables(&self, db: &Connection) -> rusqlite::Result<()> {
         db.execute_batch(SCHEMA)?;
-        self.handlers.iter().try_for_each(|handler| db.execute_batch(handler.schema))
+        self.handlers.iter().try_for_each(|handler| db.execute_batch(handler.schema))?;
+        if crate::cluster_version(db)? >= 6 {
+            return Ok(());
+        }
+        self.handlers.iter().try_for_each(|handler| db.execute_batch(handler.version_5_triggers))
     }
 
     /// Runs the migrations of the versions after `from`, up to and including `to`.
     pub fn migrate(&self, db: &Connection, (from, to): (u8, u8)) -> rusqlite::Result<()> {
         for version in from.saturating_add(1)..=to {
+            for handler in self.handlers.iter().filter(|_| version == 6) {
+                drop_triggers(db, handler.version_5_triggers)?;
+            }
             let migrations = self.handlers.iter().flat_map(|handler| handler.migrations);
             for migration in migrations.filter(|migration| migration.version == version) {
                 db.execute_batch(migration.sql)?;

@@ -11,6 +11,7 @@ use tandem_protocol::frame::Change;
 use tandem_protocol::words::Role;
 
 use super::rules::{Transaction, all, json, of_json};
+use crate::bus::Event;
 use crate::views::Requester;
 
 /// News that are kept. Who has missed more reads the things themselves.
@@ -52,7 +53,9 @@ impl Work {
 
     fn is_seen_by(&self, who: &Requester) -> bool {
         match (self, who.scope.limits()) {
-            (Self::InQueues(queues), _) => who.queues.as_ref().is_none_or(|own| !own.is_disjoint(queues)),
+            (Self::InQueues(queues), _) => {
+                who.queues.as_ref().is_none_or(|own| !own.is_disjoint(queues))
+            }
             (Self::Handled { .. }, None) => true,
             (Self::Handled { queues, people }, Some(only)) => {
                 !only.queues.is_disjoint(queues) || !only.agents.is_disjoint(people)
@@ -93,7 +96,8 @@ impl ChangeEvent {
     #[must_use]
     pub fn told(&self, who: &Requester) -> Option<Change> {
         let Audience { asked, asks_supervisors, watching, work } = &self.audience;
-        let leads = who.role >= Role::Supervisor && work.as_ref().is_none_or(|of| of.is_seen_by(who));
+        let leads =
+            who.role >= Role::Supervisor && work.as_ref().is_none_or(|of| of.is_seen_by(who));
         let asks_you = asked.contains(&who.user) || leads && *asks_supervisors;
         (asks_you || leads || watching.contains(&who.user))
             .then(|| Change { asks_you, ..self.change.clone() })
@@ -112,7 +116,8 @@ impl Transaction<'_> {
         };
         let values = (self.at, self.subject, about, what, audience);
         self.run("INSERT INTO news VALUES (NULL, ?1, ?2, ?3, ?4, ?5)", values)?;
-        self.run("DELETE FROM news WHERE number <= ?1", [self.db.last_insert_rowid() - KEPT])
+        self.run("DELETE FROM news WHERE number <= ?1", [self.db.last_insert_rowid() - KEPT])?;
+        self.emit(Event::ChangePublished { subject: self.subject, about, what })
     }
 }
 

@@ -2,10 +2,11 @@
 //!
 //! Read [`Rules`] first. A feature's rules say which commands it has and apply them to its tables, on every node alike.
 //! Through its [`Transaction`] a command sets [`deadlines`] that fire once, queues deliveries in the [`outbox`], publishes
-//! [`events`] for desks, requests routing as [`tasks`], attaches [`files`] and updates the [`search`] index. Long work is
+//! [`events`] for desks, tells other features over the [`bus`], requests routing as [`tasks`], attaches [`files`] and updates the [`search`] index. Long work is
 //! done by [`jobs`]. [`Data`] is what every feature must answer about its rows. A [`Reader`] runs queries, and [`sheets`] reads and writes spreadsheets.
 
 pub mod audit;
+pub mod bus;
 pub mod clock;
 mod data;
 pub mod deadlines;
@@ -13,6 +14,7 @@ pub mod erasure;
 pub mod events;
 pub mod files;
 pub mod integrity;
+pub mod interaction;
 pub mod jobs;
 pub mod matching;
 pub mod outbox;

@@ -16,6 +16,7 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 
 use crate::Catalog;
 use crate::audit::{Origin, write_origin};
+use crate::bus::Subscriber;
 use crate::jobs::JobKind;
 
 /// Characters of what the access log says that an entry is about.
@@ -39,6 +40,10 @@ pub trait Rules {
     /// Runs at the end of each log entry that wrote rows or moved a call on, with the events of calls. Since format version 5.
     /// Only a failing disk may be an error, so it does its work in [`Transaction::atomically`].
     const FOLLOW: Option<Follow> = None;
+    /// Handles the events of all features. Since format version 6.
+    const SUBSCRIBER: Option<Subscriber> = None;
+    /// The triggers and views that do the subscriber's work below version 6, and are dropped then.
+    const VERSION_5_TRIGGERS: &str = "";
     /// Commands are JSON, to which later versions can add. Those that carry files, or were released so, are postcard.
     const IS_BINARY: bool = false;
 
@@ -165,11 +170,14 @@ pub type Follow = fn(&Transaction<'_>, &[Happened]) -> rusqlite::Result<()>;
 pub struct Handler {
     /// See [`Rules::NAME`].
     pub name: &'static str,
-    pub(crate) schema: &'static str,
+    /// See [`Rules::SCHEMA`].
+    pub schema: &'static str,
     pub(crate) migrations: &'static [Migration],
     pub(crate) access_logs: &'static [AccessLog],
     pub(crate) jobs: &'static [JobKind],
     pub(crate) follow: Option<Follow>,
+    pub(crate) subscriber: Option<Subscriber>,
+    pub(crate) version_5_triggers: &'static str,
     write: fn(&Transaction<'_>, &[u8]) -> rusqlite::Result<bool>,
     pub(super) fire: fn(&Transaction<'_>, i64, &str) -> Step,
     pub(super) settled: fn(&Transaction<'_>, i64, &str, Option<&str>) -> Step,
@@ -186,6 +194,8 @@ impl Handler {
             access_logs: S::ACCESS_LOGS,
             jobs: S::JOBS,
             follow: S::FOLLOW,
+            subscriber: S::SUBSCRIBER,
+            version_5_triggers: S::VERSION_5_TRIGGERS,
             write: write_of::<S>,
             fire: S::fire,
             settled: S::settled,

@@ -129,7 +129,8 @@ fn a_socket_reports_only_the_conversations_in_its_scope_and_one_that_leaves_it()
         "sms = {{ url = 'http://{}/', form = ['to={{to}}', 'text={{text}}'] }}",
         gateway.local_addr().unwrap()
     );
-    let channels = ["billing", "support"].map(|id| format!("[[channel]]\nid = '{id}'\nqueue = '{id}'\n{sms}\n"));
+    let channels = ["billing", "support"]
+        .map(|id| format!("[[channel]]\nid = '{id}'\nqueue = '{id}'\n{sms}\n"));
     let (_node, _api, [lea, root]) = start("127.0.56.24", &channels.concat(), ["lea", "root"]);
     root.sees("conversations/setup", "/channels/1/id", "support");
     let writes = |channel: &str, to: &str| {

@@ -90,6 +90,9 @@ export interface AgentReport {
   talks: number;
   talk_ms: number;
   hold_ms: number;
+  /** Nodes of an earlier release send neither. */
+  other_talk_ms?: number;
+  missed_offers?: number;
   wrap_up_ms: number;
   available_ms: number;
   not_ready_ms: number;

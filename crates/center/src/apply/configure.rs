@@ -57,7 +57,12 @@ impl Center {
     }
 
     /// `keeps_rest`: only people and numbers have changed.
-    pub(super) fn replace_directory(&mut self, turn: &mut Turn, checked: Checked, keeps_rest: bool) {
+    pub(super) fn replace_directory(
+        &mut self,
+        turn: &mut Turn,
+        checked: Checked,
+        keeps_rest: bool,
+    ) {
         let Checked { directory, hash, flows } = checked;
         let old = std::mem::replace(&mut self.directory, Arc::new(directory));
         self.directory_hash = hash;

@@ -341,8 +341,6 @@ fn millis(at: Timestamp) -> Millis {
 
 #[cfg(test)]
 mod tests {
-    use tandem_records::reports::{Interval, agents, queues};
-
     use super::*;
 
     #[test]
@@ -359,18 +357,34 @@ mod tests {
         let day = 86_400_000;
         let noon = millis(now.timestamp()).0;
         for to in [noon, noon - 7 * day, noon - 364 * day] {
-            let week = Interval { from: to - 7 * day, to: Some(to), ..Interval::default() };
-            let of_queues = queues(&connection, &week).unwrap();
-            assert_eq!(of_queues.len(), 2, "{of_queues:?}");
-            assert!(of_queues.iter().all(|queue| queue.answered > 100), "{of_queues:?}");
-            let resolved = of_queues.iter().map(|queue| queue.first_contact_percent.unwrap());
-            assert!(
-                resolved.into_iter().all(|percent| (70.0..92.0).contains(&percent)),
-                "{of_queues:?}"
+            let week = |columns: &str, rows: &str| -> Vec<(i64, i64)> {
+                let text = format!("SELECT {columns} FROM {rows}")
+                    .replace("WEEK", "quarter * 900000 BETWEEN ?1 AND ?2");
+                tandem_store::all(
+                    &connection,
+                    &text,
+                    [to - 7 * day, to].map(u64::cast_signed),
+                    |row| row.try_into(),
+                )
+                .unwrap()
+            };
+            let queues = week(
+                "sum(answered), 100 * sum(helped) / sum(known)",
+                "queue_sum WHERE WEEK GROUP BY queue",
             );
-            let ana = agents(&connection, &week).unwrap();
-            let ana = ana.iter().find(|agent| agent.agent == "ana").unwrap();
-            assert!(ana.talks > 20 && ana.occupancy_percent > Some(60.0), "{ana:?}");
+            assert_eq!(queues.len(), 2, "{queues:?}");
+            assert!(
+                queues
+                    .iter()
+                    .all(|(answered, resolved)| *answered > 100 && (70..92).contains(resolved)),
+                "{queues:?}"
+            );
+            let occupancy =
+                "100 * sum(talk_ms + wrap_up_ms) / sum(talk_ms + wrap_up_ms + available_ms)";
+            let ana =
+                week(&format!("sum(talks), {occupancy}"), "agent_sum WHERE WEEK AND agent = 'ana'")
+                    [0];
+            assert!(ana.0 > 20 && ana.1 >= 60, "{ana:?}");
         }
         let count = |sql: &str| connection.query_row(sql, [], |row| row.get::<_, i64>(0)).unwrap();
         assert_eq!(count("SELECT count(*) FROM cdr WHERE from_name NOT LIKE '%(simulated)'"), 0);

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use tandem_center::entry::Care;
 use tandem_settings::config::permissions::Permission;
+use tandem_store::bus::{Event, Subscriber};
 use tandem_store::{Failure, Rules, Transaction, all, json, of_json};
 
 use crate::Access;
@@ -60,9 +61,16 @@ pub enum KeyCommand {
     Disown(Vec<i64>),
 }
 
+fn note_use(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result<()> {
+    let Event::ApiKeyUsed { key } = event else { return Ok(()) };
+    tx.run("UPDATE api_key SET last_used_ms = ?2 WHERE name = ?1", (key, tx.at))
+}
+
 impl Rules for Access {
     const NAME: &str = "api-keys";
     const SCHEMA: &str = include_str!("schema.sql");
+    const VERSION_5_TRIGGERS: &str = include_str!("version_5.sql");
+    const SUBSCRIBER: Option<Subscriber> = Some(note_use);
     type Command = KeyCommand;
     /// The number of a new key.
     type Output = i64;

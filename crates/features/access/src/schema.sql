@@ -6,8 +6,3 @@ CREATE TABLE IF NOT EXISTS api_key (
     last_used_ms  INTEGER,
     owner_removed INTEGER NOT NULL
 );
-
-CREATE TRIGGER IF NOT EXISTS api_key_used AFTER INSERT ON entry_origin WHEN new.api_key IS NOT NULL
-BEGIN
-    UPDATE api_key SET last_used_ms = new.at_ms WHERE name = new.api_key;
-END;

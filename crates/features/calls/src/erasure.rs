@@ -9,7 +9,9 @@ use tandem_center::record::Ended;
 use tandem_center::recordings::{DELETED_MAX, Doing, Use};
 use tandem_center::{Cdr, Command, Direction, Millis, RecordingId};
 use tandem_records::unpack;
+use tandem_store::bus::Event;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason, Scan};
+use tandem_store::interaction::Source;
 use tandem_store::{DataSubject, Failure, Transaction, all, json};
 
 use crate::timeline::SIDES;
@@ -137,6 +139,7 @@ fn erase_call(tx: &Transaction<'_>, call: &str, pseudonym: &str) -> rusqlite::Re
         (call, &*cdr.from.number, cdr.from.name.as_deref(), &*cdr.to, pack(&cdr)),
     )?;
     tx.run("UPDATE disposition SET note = NULL WHERE call = ?1", [call])?;
+    tx.emit(Event::InteractionErased { source: Source::Call, id: call })?;
     let Some(mut ended) = whole("timelines")?.map(|of| unpack::<Ended>(&of)).transpose()? else {
         return Ok(());
     };

@@ -3,7 +3,6 @@
 //! The tables of calls are in [`tandem_records`], because the node itself writes, audits and expires them.
 
 mod erasure;
-mod errors;
 mod events;
 mod feature;
 mod http;

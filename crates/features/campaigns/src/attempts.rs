@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use rusqlite::{OptionalExtension as _, params};
 use tandem_center::dialer::{self, AttemptEvent, AttemptOutcome, AttemptRecord};
 use tandem_center::{AgentId, Millis};
+use tandem_store::bus::Event;
+use tandem_store::interaction::{Interaction, Source};
 use tandem_store::{Failure, Rules, Transaction, all, json, of_json};
 
 use crate::flows::{ANSWER_PREFIX, OPT_OUT};
@@ -147,7 +149,30 @@ fn store_end(
             json(answers),
             record.agent.as_ref().map(AgentId::as_str), tx.index
         ],
-    )
+    )?;
+    tx.emit(Event::AttemptEnded { call: &call, lead: record.lead as i64 })?;
+    tx.emit(Event::InteractionChanged { source: Source::Call, id: &call })
+}
+
+/// Makes a call that of its campaign, if it has an attempt.
+///
+/// # Errors
+/// The rows cannot be read.
+pub fn complete(
+    db: &rusqlite::Connection,
+    call: &str,
+    interaction: &mut Interaction,
+) -> rusqlite::Result<()> {
+    let text = "SELECT campaign, abandoned IS 1, answers, result, coalesce(agent, '') FROM campaign_attempt WHERE call = ?1";
+    let found: Option<(i64, bool, String, Option<String>, String)> =
+        tandem_store::all(db, text, [call], |row| row.try_into())?.pop();
+    let Some((campaign, is_lost, answers, result, agent)) = found else { return Ok(()) };
+    (interaction.channel, interaction.is_lost, interaction.fields) =
+        (format!("campaign:{campaign}"), is_lost, answers);
+    if let Some((segment, result)) = interaction.segment_of(&agent).zip(result) {
+        segment.result = result;
+    }
+    Ok(())
 }
 
 /// An agent says that a call which has ended was answered by a mailbox. An abandoned call stays one.

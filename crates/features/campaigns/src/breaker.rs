@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use rusqlite::{Connection, OptionalExtension as _};
+use tandem_store::bus::Event;
 use tandem_store::{Transaction, all};
 
 use crate::leads::{self, LeadState};
@@ -84,6 +85,9 @@ pub(crate) fn check(tx: &Transaction<'_>, campaign: i64, call: &str) -> rusqlite
         (campaign, since, sip_status),
     )?;
     tx.run("UPDATE campaign SET state = 'paused', error = NULL WHERE number = ?1 AND state = 'running'", [campaign])?;
+    if tx.db.changes() > 0 {
+        tx.emit(Event::CampaignStateChanged { campaign })?;
+    }
     events::changed(tx, campaign)
 }
 
@@ -144,6 +148,7 @@ fn give_back(tx: &Transaction<'_>, call: &str) -> rusqlite::Result<()> {
         "UPDATE campaign_attempt SET trunk_fault = 1, handed_over = 0, counts = counts AND NOT ?2, log_index = ?3 WHERE call = ?1",
         (call, is_refunded, tx.index),
     )?;
+    tx.emit(Event::LeadGivenBack { lead })?;
     let Some(mut lead) = leads::get(tx.db, lead)? else { return Ok(()) };
     lead.attempts = lead.attempts.saturating_sub(is_refunded.into());
     let is_last = "SELECT 1 FROM campaign_attempt WHERE call = ?1 AND trunk_fault";

@@ -6,6 +6,7 @@ use rusqlite::{Connection, OptionalExtension as _, Row, params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::dialer::CAMPAIGNS_MAX;
+use tandem_store::bus::Event;
 use tandem_store::{Failure, Transaction, all, json, of_json};
 
 use crate::leads::LeadState;
@@ -167,6 +168,9 @@ pub(crate) fn change(
              WHERE number = ?1",
             params![number, tx.index, json(settings)],
         )?;
+        if campaign.state != CampaignStage::Draft {
+            tx.emit(Event::CampaignStateChanged { campaign: number })?;
+        }
         events::changed(tx, number)?;
     }
     Ok(())
@@ -197,10 +201,18 @@ pub(crate) fn set_state(
         tx.run(approve, params![number, tx.person(), tx.at])?;
     }
     events::changed(tx, number)?;
-    Ok(tx.run(
+    let is_new = !tx
+        .db
+        .prepare_cached("SELECT 1 FROM campaign WHERE number = ?1 AND state = ?2")?
+        .exists((number, word(&wanted)))?;
+    tx.run(
         "UPDATE campaign SET state = ?2, error = NULL WHERE number = ?1",
-        params![number, word(&wanted)],
-    )?)
+        (number, word(&wanted)),
+    )?;
+    if is_new {
+        tx.emit(Event::CampaignStateChanged { campaign: number })?;
+    }
+    Ok(())
 }
 
 pub(crate) fn change_list(

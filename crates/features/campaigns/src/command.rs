@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use tandem_center::dialer;
 use tandem_center::directory::Role;
 use tandem_center::entry::Care;
+use tandem_store::bus::Event;
 use tandem_store::jobs::JobKind;
 use tandem_store::{Failure, Rules, Transaction};
 
@@ -172,6 +173,7 @@ impl CampaignCommand {
                 ensure(tx.db.execute(update, [lead, campaign])? > 0, || {
                     errors::campaign_has_no_lead(lead)
                 })?;
+                tx.emit(Event::LeadStateChanged { lead, is_exhausted: false })?;
             }
             Self::DecideConsent { campaign, key, is_consent } => {
                 consent::decide(tx, campaign, key, is_consent)?;

@@ -10,6 +10,7 @@ use rusqlite::{Connection, params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::Center;
+use tandem_store::bus::Event;
 use tandem_store::{Transaction, json};
 
 use crate::campaign::Campaign;
@@ -122,9 +123,11 @@ pub fn any_outdated(db: &Connection, campaign: i64, under: i64) -> rusqlite::Res
 pub(crate) fn release(tx: &Transaction<'_>, campaign: i64, under: i64) -> rusqlite::Result<()> {
     let update = format!(
         "UPDATE campaign_lead SET state = iif(handover IS NULL, 'waiting', 'needs-agent'), hold = NULL, held_under = NULL
-         WHERE number IN ({OUTDATED} LIMIT {RELEASES_MAX})"
+         WHERE number IN ({OUTDATED} LIMIT {RELEASES_MAX}) RETURNING number"
     );
-    tx.run(&update, [campaign, under])?;
+    for lead in tandem_store::all(tx.db, &update, [campaign, under], |row| row.get(0))? {
+        tx.emit(Event::LeadStateChanged { lead, is_exhausted: false })?;
+    }
     events::progress(tx, campaign)
 }
 

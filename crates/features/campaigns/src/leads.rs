@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use rusqlite::{Connection, OptionalExtension as _, Row, params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_store::bus::Event;
 use tandem_store::{Transaction, all, json, of_json};
 
 use crate::handover::LeadHandover;
@@ -179,10 +180,25 @@ pub fn of_list(
     select(db, condition, (list, after, limit, asked.trim(), digits))
 }
 
+/// A lead needs no call any more.
+pub fn withdraw(tx: &Transaction<'_>, lead: i64) -> rusqlite::Result<()> {
+    tx.run("UPDATE campaign_lead SET state = 'done', agent = NULL, claimed_until_ms = NULL WHERE number = ?1", [lead])?;
+    tx.emit(Event::LeadStateChanged { lead, is_exhausted: false })
+}
+
+/// The campaign of a lead who was called but never reached.
+pub fn campaign_of_unreached(db: &Connection, lead: i64) -> rusqlite::Result<Option<i64>> {
+    let text = "SELECT max(campaign) FROM campaign_attempt WHERE lead = ?1
+                HAVING count(*) > 0 AND NOT total(outcome IN ('connected', 'reached'))";
+    Ok(all(db, text, [lead], |row| row.get(0))?.pop())
+}
+
 /// Writes what calls and agents change of a lead, and tells its former and its present agent.
 pub(crate) fn update(tx: &Transaction<'_>, lead: &CampaignLead) -> rusqlite::Result<()> {
-    let former = "SELECT agent FROM campaign_lead WHERE number = ?1 AND agent IS NOT NULL";
-    let former: Vec<String> = all(tx.db, former, [lead.number], |row| row.get(0))?;
+    let former = "SELECT agent, state FROM campaign_lead WHERE number = ?1";
+    let former: Option<(Option<String>, String)> =
+        all(tx.db, former, [lead.number], |row| row.try_into())?.pop();
+    let (former, state) = former.unwrap_or_default();
     tx.run(
         "UPDATE campaign_lead SET phone = ?2, state = ?3, due_ms = ?4, attempts = ?5, agent = ?6,
            claimed_until_ms = ?7, last_call = ?8, handover = ?9 WHERE number = ?1",
@@ -198,6 +214,12 @@ pub(crate) fn update(tx: &Transaction<'_>, lead: &CampaignLead) -> rusqlite::Res
             lead.handover.as_ref().map(json)
         ],
     )?;
+    if tx.db.changes() > 0 && word(&lead.state) != state && lead.state != LeadState::Calling {
+        tx.emit(Event::LeadStateChanged {
+            lead: lead.number,
+            is_exhausted: lead.state == LeadState::Exhausted,
+        })?;
+    }
     if lead.state == LeadState::Callback {
         events::remind_of_callback(tx, lead)?;
     }

@@ -9,7 +9,9 @@ use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_center::Command;
 use tandem_center::erasure::{ERASED, PSEUDONYM_PREFIX};
+use tandem_store::bus::Event;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason};
+use tandem_store::interaction::Source;
 use tandem_store::views::{TimelineItem, TimelineQuery, preview};
 use tandem_store::{DataSubject, Failure, PersonalData, Transaction, all, json, of_json};
 
@@ -208,6 +210,11 @@ pub(crate) fn erase(
         for (row, lead, phone) in &rows {
             let sql = format!("UPDATE {table} SET phone = ?2{content} WHERE rowid = ?1");
             tx.run(&sql, (row, step.pseudonym(tx.db, *lead, phone)?))?;
+            let call =
+                "SELECT call FROM campaign_attempt WHERE rowid = ?1 AND ?2 = 'campaign_attempt'";
+            for call in all(tx.db, call, (row, table), |row| row.get::<_, String>(0))? {
+                tx.emit(Event::InteractionChanged { source: Source::Call, id: &call })?;
+            }
         }
         report.count(kind, rows.len());
         room -= rows.len();
@@ -237,6 +244,7 @@ fn erase_leads(
              WHERE number = ?1",
             (number, step.pseudonym(tx.db, number, &lead.phone)?, ERASED),
         )?;
+        tx.emit(Event::LeadErased { lead: number })?;
         report.count("campaign-leads", 1);
     }
     Ok(())

@@ -8,6 +8,8 @@ use serde::{Deserialize, Serialize};
 use tandem_center::dialer::{Refusal, Taker};
 use tandem_center::{AgentId, Millis};
 use tandem_protocol::error::ErrorBody;
+use tandem_store::bus::Event;
+use tandem_store::interaction::Source;
 use tandem_store::{Failure, Transaction, all, json};
 
 use crate::campaign::{self, Campaign};
@@ -297,6 +299,8 @@ pub(crate) fn save_result(
     if kind == CampaignResultKind::Mailbox {
         attempts::mark_mailbox(tx, call)?;
     }
+    tx.emit(Event::AttemptResultSaved { call, lead })?;
+    tx.emit(Event::InteractionChanged { source: Source::Call, id: call })?;
     events::work(tx, campaign, tx.person())?;
     let Some(mut lead) = leads::get(tx.db, lead)? else { return Ok(()) };
     let is_decided = lead.last_call.as_deref() != Some(call) || lead.state == LeadState::Blocked;

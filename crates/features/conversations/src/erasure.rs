@@ -6,7 +6,9 @@
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_center::erasure::ERASED;
+use tandem_store::bus::Event;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason};
+use tandem_store::interaction::Source;
 use tandem_store::{DataSubject, Failure, Transaction, all, json};
 
 use crate::command::ConversationResult;
@@ -283,9 +285,10 @@ fn erase_conversation(mut update: ConversationUpdate<'_>) -> Result<(), Failure>
         rating: it.rating,
         ..Conversation::default()
     };
-    update.lifecycle =
-        Lifecycle { is_unserved: update.lifecycle.is_unserved, ..Lifecycle::default() };
-    update.save("changed").map(drop)
+    let Lifecycle { is_unserved, turns, .. } = std::mem::take(&mut update.lifecycle);
+    update.lifecycle = Lifecycle { is_unserved, turns, ..Lifecycle::default() };
+    let id = update.save("changed")?.number.to_string();
+    Ok(tx.emit(Event::InteractionErased { source: Source::Conversation, id: &id })?)
 }
 
 pub(crate) fn merge(tx: &Transaction<'_>, duplicate: &str, kept: &str) -> Result<bool, Failure> {

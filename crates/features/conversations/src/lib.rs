@@ -25,6 +25,7 @@ pub mod history;
 mod http;
 mod identity;
 mod incoming;
+pub mod interaction;
 mod live;
 mod mail;
 mod migration;

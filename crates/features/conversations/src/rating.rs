@@ -83,6 +83,9 @@ impl ConversationUpdate<'_> {
         let rating = read(text).filter(|_| is_expected(&self.it, &self.lifecycle, self.tx.at));
         let Some((score, rest)) = rating else { return Ok(false) };
         self.it.rating = Some(score);
+        if let Some(turn) = self.lifecycle.turns.last_mut() {
+            turn.rating = Some(score);
+        }
         self.event(format!("rated {score}"))?;
         Ok(courtesy::is_all(rest, self.it.who.name.as_deref().unwrap_or_default()))
     }

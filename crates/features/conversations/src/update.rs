@@ -14,7 +14,9 @@ use tandem_center::{AgentId, Millis, QueueId};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
 use tandem_settings::config::channels::ChannelKind;
+use tandem_store::bus::Event;
 use tandem_store::events::{Audience, Work};
+use tandem_store::interaction::Source;
 use tandem_store::{Failure, Transaction, all, files, json, of_json};
 
 use super::bot::Bot;
@@ -23,6 +25,7 @@ use super::conversation::{
     Conversation, ConversationState as State, Message, MessageFile, MessageSource, Writer,
 };
 use super::help_desk::HelpDesk;
+use super::interaction::{self, Turn};
 use super::rules::{Route, Waited};
 use super::service_level::Clock;
 use super::setup::ChannelSettings;
@@ -100,6 +103,25 @@ pub(super) struct Lifecycle {
     /// It was closed without a person, but nothing helped the customer either.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) is_unserved: bool,
+    /// Who has answered it, in order. Since version 6.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) turns: Vec<Turn>,
+}
+
+/// What events and turns need to know of a conversation's former state.
+pub(super) struct Before {
+    queue: String,
+    agent: Option<String>,
+    pub(super) is_closed: bool,
+    pub(super) result: Option<String>,
+}
+
+impl Before {
+    fn of(it: &Conversation, home: &str) -> Self {
+        let (agent, result) = (it.agent.clone(), it.result.clone());
+        let queue = it.queue.as_deref().unwrap_or(home).to_owned();
+        Self { queue, agent, is_closed: it.closed.is_some(), result }
+    }
 }
 
 /// One conversation at work.
@@ -116,8 +138,8 @@ pub(super) struct ConversationUpdate<'a> {
     pub(super) secret: Option<crate::command::SecretAnswer>,
     /// Its `merged_into` when it was read.
     was_merged_into: Option<i64>,
-    /// Its queue when it was read.
-    was_in: String,
+    /// How it was when it was read.
+    was: Before,
     /// Its rows of `conversation_mark` when it was read.
     marks: Vec<String>,
 }
@@ -155,9 +177,8 @@ impl<'a> ConversationUpdate<'a> {
         let terms = ChannelSettings::read(tx.db, &it.channel)?
             .unwrap_or_else(|| ChannelSettings { kind: it.kind, ..ChannelSettings::default() });
         let (was_merged_into, marks, called) = (it.merged_into, it.marks(), BTreeSet::new());
-        let was_in = it.queue.as_ref().or(lifecycle.home.as_ref()).unwrap_or(&terms.queue).clone();
         Ok(Self {
-            was_in,
+            was: Before::of(&it, lifecycle.home.as_ref().unwrap_or(&terms.queue)),
             tx,
             terms,
             it,
@@ -204,7 +225,7 @@ impl<'a> ConversationUpdate<'a> {
             ..Conversation::default()
         };
         Ok(Self {
-            was_in: terms.queue.clone(),
+            was: Before::of(&it, &terms.queue),
             tx,
             terms,
             it,
@@ -289,8 +310,11 @@ impl<'a> ConversationUpdate<'a> {
 
     /// These people, and the supervisors of its queue and of the one that it has left.
     pub(super) fn audience(&self, watching: impl IntoIterator<Item = String>) -> Audience {
-        let queues = [self.was_in.clone(), self.queue().to_owned()].into();
-        Audience { watching: watching.into_iter().collect(), ..Audience::of(Work::InQueues(queues)) }
+        let queues = [self.was.queue.clone(), self.queue().to_owned()].into();
+        Audience {
+            watching: watching.into_iter().collect(),
+            ..Audience::of(Work::InQueues(queues))
+        }
     }
 
     /// A chat whose visitor has left is distributed like a mail.
@@ -406,6 +430,8 @@ impl<'a> ConversationUpdate<'a> {
 
     fn forget(self) -> Step {
         let (tx, number) = (self.tx, self.it.number);
+        let (id, began) = (&*number.to_string(), self.it.began);
+        tx.emit(Event::InteractionExpiring { source: Source::Conversation, id, began })?;
         let faxes = "SELECT number FROM said WHERE conversation = ?1 AND body -> 'fax' IS NOT NULL";
         for message in all(tx.db, faxes, [number], |row| row.get(0))? {
             crate::fax::forget(tx, message)?;
@@ -445,6 +471,16 @@ impl<'a> ConversationUpdate<'a> {
         )?;
         let added = tx.db.last_insert_rowid();
         count(tx, "said", 1)?;
+        if matches!(message.by, MessageSource::Customer | MessageSource::Agent | MessageSource::Bot)
+        {
+            tx.emit(Event::MessageAdded { message: added })?;
+        }
+        if let Some(agent) = message.agent.as_ref().filter(|_| message.by == MessageSource::Agent)
+            && tx.version()? >= 6
+        {
+            let queue = self.queue().to_owned();
+            interaction::note_reply(&mut self.lifecycle.turns, (&queue, agent), tx.at);
+        }
         if !matches!(message.by, MessageSource::Event | MessageSource::Whisper) {
             let shown = message
                 .files
@@ -469,6 +505,7 @@ impl<'a> ConversationUpdate<'a> {
         if self.it.state != State::Flow && tx.version()? >= 6 {
             self.lifecycle.variables.forget_secrets();
         }
+        interaction::note_outcome(&mut self.lifecycle.turns, &self.was, &self.it);
         self.it.version += 1;
         self.it.typing.retain(|_, until| *until > tx.at);
         let (it, who) = (&self.it, &self.it.who);
@@ -485,6 +522,7 @@ impl<'a> ConversationUpdate<'a> {
                 it.due_since, it.first_answered, it.merged_into, json(it), json(&self.lifecycle)
             ],
         )?;
+        self.emit_events()?;
         let watching: BTreeSet<String> = it.agent.iter().chain(&it.colleagues).cloned().collect();
         tx.run("DELETE FROM conversation_person WHERE conversation = ?1", [number])?;
         for person in &watching {
@@ -495,7 +533,11 @@ impl<'a> ConversationUpdate<'a> {
         let audience = self.audience(watching);
         if is_late {
             let asked = it.agent.iter().cloned().collect();
-            tx.publish(number, "overdue", &Audience { asked, asks_supervisors: true, ..audience.clone() })?;
+            tx.publish(
+                number,
+                "overdue",
+                &Audience { asked, asks_supervisors: true, ..audience.clone() },
+            )?;
         }
         let asked = it
             .agent
@@ -505,6 +547,27 @@ impl<'a> ConversationUpdate<'a> {
             asked.into_iter().chain(self.called).filter(|one| tx.person() != Some(one)).collect();
         tx.publish(number, what, &Audience { asked, ..audience })?;
         Ok(ConversationResult { number, message: self.message })
+    }
+
+    fn emit_events(&self) -> rusqlite::Result<()> {
+        let (it, conversation, id) = (&self.it, self.it.number, self.it.number.to_string());
+        let (is_closed, was_answered) = (it.state == State::Closed, it.first_answered.is_some());
+        let events = [
+            (self.was.is_closed && !is_closed, Event::ConversationOpened { conversation }),
+            (
+                it.agent.is_some() && it.agent != self.was.agent,
+                Event::ConversationAssigned { conversation },
+            ),
+            (
+                !self.was.is_closed && is_closed,
+                Event::ConversationClosed { conversation, was_answered },
+            ),
+            (true, Event::InteractionChanged { source: Source::Conversation, id: &id }),
+        ];
+        events
+            .into_iter()
+            .filter(|(has_happened, _)| *has_happened)
+            .try_for_each(|(_, event)| self.tx.emit(event))
     }
 
     /// Writes a change of its lifecycle alone, which no client sees.

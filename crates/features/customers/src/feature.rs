@@ -21,8 +21,8 @@ use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Tra
 
 use crate::customer_data::CustomerData;
 use crate::erasure_job::{self, CustomerErasure};
-use crate::rows::Customers;
 use crate::numbering::{self, CustomerNumbering};
+use crate::rows::Customers;
 use crate::{erasure, http, overview};
 
 impl Data for Customers {
@@ -31,7 +31,11 @@ impl Data for Customers {
     }
 
     fn rules(&self) -> Vec<Handler> {
-        vec![Handler::of::<CustomerNumbering>(), Handler::of::<Self>(), Handler::of::<CustomerData>()]
+        vec![
+            Handler::of::<CustomerNumbering>(),
+            Handler::of::<Self>(),
+            Handler::of::<CustomerData>(),
+        ]
     }
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {

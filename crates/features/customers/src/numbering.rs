@@ -34,7 +34,8 @@ fn stored(db: &Connection) -> rusqlite::Result<Option<Numbering>> {
 /// The command that stores this rule, if the rows need it.
 pub(crate) fn setup(db: &Connection, rule: &Numbering) -> rusqlite::Result<Option<Entry>> {
     let differs = stored(db)?.map_or(!rule.country.is_empty(), |stored| stored != *rule);
-    Ok((differs && cluster_version(db)? >= 6).then(|| tandem_store::entry::<CustomerNumbering>(None, rule)))
+    Ok((differs && cluster_version(db)? >= 6)
+        .then(|| tandem_store::entry::<CustomerNumbering>(None, rule)))
 }
 
 /// All forms in which a number may be stored, its normal one first.

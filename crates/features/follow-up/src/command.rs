@@ -7,6 +7,7 @@ use tandem_center::directory::Role;
 use tandem_center::entry::Care;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
+use tandem_store::bus::Subscriber;
 use tandem_store::{Failure, Rules, Transaction, json};
 
 use crate::filling::{self, CheckedPage};
@@ -66,6 +67,8 @@ pub struct FollowUp;
 impl Rules for FollowUp {
     const NAME: &str = "follow-up";
     const SCHEMA: &str = include_str!("schema.sql");
+    const VERSION_5_TRIGGERS: &str = include_str!("version_5.sql");
+    const SUBSCRIBER: Option<Subscriber> = Some(crate::subscriber::handle);
     type Command = FollowUpCommand;
     type Output = i64;
 

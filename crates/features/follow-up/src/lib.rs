@@ -16,6 +16,7 @@ mod postgres;
 mod records;
 pub mod source;
 pub mod status;
+mod subscriber;
 pub mod withdrawal;
 pub mod worker;
 pub mod write_back;

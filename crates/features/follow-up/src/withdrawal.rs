@@ -114,7 +114,7 @@ pub(crate) fn withdraw(
     delayed: &[i64],
 ) -> rusqlite::Result<()> {
     for lead in open_leads(tx.db, &json(&leads), tx.at)? {
-        tx.run("UPDATE campaign_lead SET state = 'done', agent = NULL, claimed_until_ms = NULL WHERE number = ?1", [lead.number])?;
+        tandem_campaigns::leads::withdraw(tx, lead.number)?;
         // Its digest is forgotten, so the row is taken again if it qualifies again.
         tx.run(
             "UPDATE follow_up_row SET is_withdrawn = 1, digest = number WHERE lead = ?1",

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 use tandem_center::directory::Role;
 use tandem_center::entry::Care;
+use tandem_store::bus::Subscriber;
 use tandem_store::{Failure, Rules, Transaction};
 
 use crate::finding::{self, FindingDecision, Inspection};
@@ -45,6 +46,8 @@ pub enum QualityCommand {
 impl Rules for Quality {
     const NAME: &str = "quality";
     const SCHEMA: &str = include_str!("schema.sql");
+    const VERSION_5_TRIGGERS: &str = include_str!("version_5.sql");
+    const SUBSCRIBER: Option<Subscriber> = Some(crate::subscriber::handle);
     type Command = QualityCommand;
     /// The number of the finding or review, or the version of the settings.
     type Output = i64;

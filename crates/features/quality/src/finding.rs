@@ -248,12 +248,14 @@ pub(crate) fn store(tx: &Transaction<'_>, inspection: &Inspection) -> Result<(),
                     params![number, kind, contact, rule, agent, queue, began, name, from, to, detail, state],
                 )?;
                 if old.is_none() {
-                    let audience = Audience { asked: alerted.clone(), ..Audience::of(Work::of(queue, agent)) };
+                    let audience =
+                        Audience { asked: alerted.clone(), ..Audience::of(Work::of(queue, agent)) };
                     tx.publish(tx.db.last_insert_rowid(), "found", &audience)?;
                 }
             }
         }
     }
+    crate::verdict::changed(tx, inspection.kind, contact)?;
     inspection.sample.as_ref().map_or(Ok(()), |sample| sampling::assign(tx, inspection, sample))
 }
 
@@ -284,6 +286,7 @@ pub(crate) fn decide(
     let state = if decision.is_right { "confirmed" } else { "overruled" };
     let text = "UPDATE quality_finding SET state = ?2, decided_by = ?3, course = coalesce(?4, course) WHERE number = ?1";
     tx.run(text, (number, state, person, course))?;
+    crate::verdict::changed(tx, finding.kind, &finding.contact)?;
     let supervisors = Audience::of(Work::of(&finding.queue, &agent));
     Ok(tx.publish(number, "decided", &Audience { watching: [agent].into(), ..supervisors })?)
 }

@@ -1,6 +1,6 @@
 //! Quality inspection: rules check every call, conversation and work order, and people review a sample on score cards.
 //!
-//! [`setup`] holds the [`card`]s, [`rule`]s and sampling rules. Triggers mark a contact when it ends, and `worker` loads it as a
+//! [`setup`] holds the [`card`]s, [`rule`]s and sampling rules. `subscriber` marks a contact when it ends, and `worker` loads it as a
 //! [`contact`], has `checks` look at it, and commits the [`finding`]s. [`review`] is a review as it is stored, `reviewing` what
 //! people do with it, and `sampling` how contacts are picked for one. Findings hold times, never a customer's words.
 
@@ -21,9 +21,11 @@ mod reviewing;
 pub mod rule;
 mod sampling;
 pub mod setup;
+mod subscriber;
 #[cfg(test)]
 mod tests;
 pub mod trial;
+pub mod verdict;
 mod worker;
 
 use tandem_protocol::error::ErrorBody;

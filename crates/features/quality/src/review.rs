@@ -221,6 +221,7 @@ impl Review {
             "INSERT OR REPLACE INTO quality_review VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)",
             params![number, word(kind), contact, agent, queue, began, reviewer, word(state), is_calibration, score, json(self)],
         )?;
+        crate::verdict::changed(tx, *kind, contact)?;
         let supervisors = Audience::of(Work::of(queue, agent));
         let agent = (*state != ReviewState::Open && !is_calibration).then(|| agent.clone());
         let asked = match event {

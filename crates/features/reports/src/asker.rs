@@ -34,6 +34,11 @@ impl Asker {
         Self { scope, teams, inbox, choices, staff, zone, now }
     }
 
+    /// For sums of the whole centre that need no names and no calendar.
+    pub(crate) fn of_everything() -> Self {
+        Self::new(Scope::Everybody, Staff::default(), TimeZone::UTC, 0)
+    }
+
     /// The same for a supervisor. Their teams take the place of today's members.
     pub(crate) fn supervising(mut self, person: &str, config: &Config) -> Self {
         let fields = config.order_type.iter().flat_map(|of| &of.field);

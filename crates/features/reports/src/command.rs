@@ -5,15 +5,17 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 use tandem_center::directory::Role;
 use tandem_center::entry::Care;
+use tandem_store::bus::Subscriber;
 use tandem_store::events::Audience;
 use tandem_store::{Failure, Migration, Rules, Transaction, json};
 
 use crate::appraisal::AppraisalFormula;
 pub use crate::period::{ReportFrequency, ReportPeriod};
 pub use crate::saved::{Mailing, ReportMail, ReportSchedule, SavedReport};
+pub use crate::targets::Targets;
 pub use crate::teams::TeamChanges;
 use crate::trends::{self, Trend};
-use crate::{Reports, counting, ensure, errors, saved};
+use crate::{Reports, counting, ensure, errors, legacy, saved, subscriber, targets};
 
 pub(crate) const EVENTS: &[(&str, &str)] = &[
     ("saved", "A report was saved or deleted, or the formula of the appraisal has changed."),
@@ -26,7 +28,7 @@ pub(crate) const EVENTS: &[(&str, &str)] = &[
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ReportCommand {
-    /// Adds the next contacts that are older than the triggers.
+    /// Counts the next interactions that an earlier version has stored.
     Count,
     /// Records changes of teams and their members.
     SetTeams(TeamChanges),
@@ -40,12 +42,16 @@ pub enum ReportCommand {
     SetFormula(AppraisalFormula),
     /// Tells these people of a surge.
     Alert { trends: Vec<Trend>, asked: BTreeSet<String> },
+    /// Records new service targets, and changes of teams. Since version 6.
+    SetUp { targets: Targets, teams: Option<TeamChanges> },
 }
 
 impl Rules for Reports {
     const NAME: &str = "reports";
     const SCHEMA: &str = include_str!("schema.sql");
-    const MIGRATIONS: &[Migration] = &[counting::START];
+    const MIGRATIONS: &[Migration] = &[legacy::START, counting::START];
+    const VERSION_5_TRIGGERS: &str = include_str!("version_5.sql");
+    const SUBSCRIBER: Option<Subscriber> = Some(subscriber::handle);
     type Command = ReportCommand;
     /// The id of a report that was saved; otherwise 0.
     type Output = i64;
@@ -54,6 +60,7 @@ impl Rules for Reports {
         match command {
             ReportCommand::Count
             | ReportCommand::SetTeams(_)
+            | ReportCommand::SetUp { .. }
             | ReportCommand::Alert { .. }
             | ReportCommand::Mail(Mailing { turn: Some(_), .. }) => Care::Repeatable,
             ReportCommand::Save { .. }
@@ -67,6 +74,7 @@ impl Rules for Reports {
         let (verb, id) = match command {
             ReportCommand::Count => ("count", None),
             ReportCommand::SetTeams(_) => ("set-teams", None),
+            ReportCommand::SetUp { .. } => ("set-up", None),
             ReportCommand::Save { id, .. } => ("save", *id),
             ReportCommand::Delete(id) => ("delete", Some(*id)),
             ReportCommand::Mail(mailing) => ("mail", Some(mailing.report)),
@@ -81,6 +89,10 @@ impl Rules for Reports {
         match command {
             ReportCommand::Count => counting::step(tx)?,
             ReportCommand::SetTeams(changes) => changes.apply(tx)?,
+            ReportCommand::SetUp { targets, teams } => {
+                targets::set(tx, &targets)?;
+                teams.map_or(Ok(()), |changes| changes.apply(tx))?;
+            }
             ReportCommand::Save { id, report, next } => return saved::save(tx, id, &report, next),
             ReportCommand::Delete(id) => saved::delete(tx, id)?,
             ReportCommand::Mail(mailing) => saved::mail(tx, mailing)?,

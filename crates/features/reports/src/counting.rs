@@ -1,41 +1,44 @@
-//! Adds the contacts that were stored before the triggers worked, in many short commands.
+//! Counts the interactions that were stored before the present version, in many short commands, the newest first.
 
 use std::sync::{Arc, Weak};
 
 use rusqlite::Connection;
-use rusqlite::types::Value;
 use tandem_node::node::Node;
 use tandem_node::workers::when_due;
-use tandem_store::{Migration, Transaction, all};
+use tandem_store::interaction::Source;
+use tandem_store::{Migration, Transaction, all, cluster_version};
 
-use crate::Reports;
 use crate::command::ReportCommand;
+use crate::{Reports, legacy, subscriber};
 
-const STEP_CONTACTS: i64 = 200;
+const STEP_INTERACTIONS: i64 = 200;
 
-/// Each source with its table and key.
-const SOURCES: [(&str, &str, &str); 3] = [
-    ("call", "cdr", "call"),
-    ("conversation", "conversation", "number"),
-    ("order", "work_order", "number"),
-];
+/// Above every time and number.
+const NEWEST: i64 = 1 << 62;
 
-/// Starts the triggers. A new centre has nothing to add.
+/// A new centre has nothing to count.
 pub(crate) const START: Migration = Migration {
-    version: 5,
-    sql: "INSERT OR IGNORE INTO contact_counting VALUES (1, iif(
-            EXISTS (SELECT 1 FROM cdr UNION ALL SELECT 1 FROM conversation UNION ALL SELECT 1 FROM work_order), 'call', NULL), -1)",
+    version: 6,
+    sql: concat!(
+        include_str!("migration_6.sql"),
+        "UPDATE contact_counting SET source = NULL
+         WHERE NOT EXISTS (SELECT 1 FROM cdr UNION ALL SELECT 1 FROM conversation UNION ALL SELECT 1 FROM work_order)"
+    ),
 };
 
-/// Whether reports have all contacts.
+/// Whether reports have all interactions.
 pub(crate) fn is_done(db: &Connection) -> rusqlite::Result<bool> {
     db.prepare_cached("SELECT 1 FROM contact_counting WHERE source IS NULL")?.exists([])
 }
 
+/// Whether all calls that arrived from this time on are counted as version 6 does it.
+pub(crate) fn has_calls_from(db: &Connection, from: i64) -> rusqlite::Result<bool> {
+    let text = "SELECT 1 FROM contact_counting WHERE source IS NOT 'call' OR after <= ?1";
+    Ok(cluster_version(db)? >= 6 && db.prepare_cached(text)?.exists([from])?)
+}
+
 pub(crate) async fn run(node: Weak<Node>) {
-    let next = |db: &Connection| {
-        Ok((!is_done(db)? && tandem_store::cluster_version(db)? >= 5).then_some(0))
-    };
+    let next = |db: &Connection| Ok((!is_done(db)? && cluster_version(db)? >= 5).then_some(0));
     when_due(node, next, |node: Arc<Node>| async move {
         node.execute::<Reports>(&ReportCommand::Count).await.map(|_| true)
     })
@@ -43,21 +46,48 @@ pub(crate) async fn run(node: Weak<Node>) {
 }
 
 pub(crate) fn step(tx: &Transaction<'_>) -> rusqlite::Result<()> {
-    tx.run(START.sql, [])?;
-    let (source, after): (Option<String>, Value) =
-        tx.db.query_row("SELECT source, after FROM contact_counting", [], |row| row.try_into())?;
-    let mut sources = SOURCES.iter().skip_while(|(name, ..)| Some(*name) != source.as_deref());
-    let Some((source, table, key)) = sources.next() else { return Ok(()) };
-    let text =
-        format!("SELECT {key} FROM {table} WHERE {key} > ?1 ORDER BY 1 LIMIT {STEP_CONTACTS}");
-    let keys: Vec<Value> = all(tx.db, &text, [after], |row| row.get(0))?;
-    keys.iter()
-        .try_for_each(|key| tx.run("INSERT INTO contact_refresh VALUES (?1, ?2)", (source, key)))?;
-    match keys.last() {
-        Some(last) => tx.run("UPDATE contact_counting SET after = ?1", [last]),
+    if tx.version()? < 6 {
+        return legacy::count(tx);
+    }
+    let text = "SELECT source, after FROM contact_counting WHERE source NOT NULL";
+    let Some((name, before)): Option<(String, i64)> =
+        all(tx.db, text, [], |row| row.try_into())?.pop()
+    else {
+        return Ok(());
+    };
+    let numbered = |numbers: Vec<i64>| {
+        Vec::from_iter(numbers.into_iter().map(|number| (number.to_string(), number)))
+    };
+    let (source, found, next) = match &*name {
+        "call" => (Source::Call, calls(tx.db, before)?, Some(Source::Conversation)),
+        "conversation" => {
+            let found =
+                tandem_conversations::interaction::before(tx.db, before, STEP_INTERACTIONS)?;
+            (Source::Conversation, numbered(found), Some(Source::Order))
+        }
+        _ => (
+            Source::Order,
+            numbered(tandem_work_orders::interaction::before(tx.db, before, STEP_INTERACTIONS)?),
+            None,
+        ),
+    };
+    for (id, _) in &found {
+        // One that cannot be read is logged, and keeps the rows that it has.
+        tx.atomically(|| Ok(subscriber::count(tx, source, id)?)).map(drop)?;
+    }
+    match found.last() {
+        Some((_, last)) => tx.run("UPDATE contact_counting SET after = ?1", [last]),
         None => tx.run(
-            "UPDATE contact_counting SET source = ?1, after = -1",
-            [sources.next().map(|(name, ..)| name)],
+            "UPDATE contact_counting SET source = ?1, after = ?2",
+            (next.map(Source::name), NEWEST),
         ),
     }
+}
+
+/// The latest calls before a time, with their arrivals. Calls of the same millisecond stay together.
+fn calls(db: &Connection, before: i64) -> rusqlite::Result<Vec<(String, i64)>> {
+    let text = "SELECT call, arrived_ms FROM cdr WHERE arrived_ms < ?1 AND arrived_ms >=
+                (SELECT min(arrived_ms) FROM (SELECT arrived_ms FROM cdr WHERE arrived_ms < ?1 ORDER BY 1 DESC LIMIT ?2))
+                ORDER BY 2 DESC, 1 DESC";
+    all(db, text, [before, STEP_INTERACTIONS], |row| row.try_into())
 }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use rusqlite::Connection;
 use rusqlite::types::Value;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -10,7 +11,8 @@ use tandem_records::grain::Grain;
 use tandem_store::json;
 
 use crate::asker::Asker;
-use crate::measure::Measure;
+use crate::figures::Column;
+use crate::measure::{Measure, Once, Sum};
 use crate::{ensure, errors};
 
 const DIMENSIONS_MAX: usize = 3;
@@ -67,6 +69,18 @@ impl ReportDefinition {
         self.dimensions.iter().chain(filtered).map(String::as_str)
     }
 
+    /// A limited scope has only some parts of an interaction, so it cannot rely on any other part to count it.
+    pub(crate) fn once(&self, asker: &Asker) -> Once {
+        let by_queue = self.used().any(|name| name == "queue");
+        let by_person = self.used().any(|name| ["agent", "team", "result"].contains(&name));
+        match (by_queue, by_person, asker.scope.limits()) {
+            (false, false, None) => Once::InTotal,
+            (true, false, None) => Once::PerQueue,
+            (false, true, None) => Once::PerPerson,
+            (true, true, None) | (_, _, Some(_)) => Once::PerQueueAndPerson,
+        }
+    }
+
     pub(crate) fn check(&self) -> Result<(), ErrorBody> {
         let count = BTreeSet::from_iter(&self.measures).len();
         ensure(count > 0 && count == self.measures.len(), errors::report_measures_missing)?;
@@ -91,6 +105,9 @@ pub(crate) struct Sql {
     pub(crate) keys: Vec<String>,
     pub(crate) condition: String,
     has_labels: bool,
+    once: Once,
+    /// The tables lack the columns of version 6.
+    is_version_5: bool,
     /// The contacts whose reviews and findings count, unless all do.
     supervised: Option<String>,
     values: Vec<Value>,
@@ -100,9 +117,15 @@ pub(crate) struct Sql {
 const LABELS: &str = "conversation_mark ON its.source = 'conversation' AND conversation = CAST(its.id AS INTEGER) AND mark GLOB 'label *'";
 
 impl Sql {
-    pub(crate) fn of(report: &ReportDefinition, asker: &Asker) -> Self {
+    pub(crate) fn of(
+        db: &Connection,
+        report: &ReportDefinition,
+        asker: &Asker,
+    ) -> rusqlite::Result<Self> {
         let has_labels = report.dimensions.iter().any(|name| name == "label");
-        let mut sql = Self { has_labels, ..Self::default() };
+        let is_version_5 = tandem_store::cluster_version(db)? < 6;
+        let mut sql =
+            Self { has_labels, once: report.once(asker), is_version_5, ..Self::default() };
         sql.keys = report.dimensions.iter().map(|name| sql.expression(name, asker)).collect();
         let mut conditions = vec![sql.scope(asker)];
         for (name, values) in report.filters.iter().filter(|(_, values)| !values.is_empty()) {
@@ -114,7 +137,7 @@ impl Sql {
                 false => condition,
             });
         }
-        Self { condition: conditions.join(" AND "), ..sql }
+        Ok(Self { condition: conditions.join(" AND "), ..sql })
     }
 
     fn scope(&mut self, asker: &Asker) -> String {
@@ -163,12 +186,21 @@ impl Sql {
         }
     }
 
-    /// A column of measures, as the asker may see it.
-    pub(crate) fn column(&self, name: &str) -> String {
-        match self.supervised.as_ref().filter(|_| ["reviewed", "score", "flagged"].contains(&name))
-        {
-            Some(supervised) => format!("iif({name} AND {supervised}, {name}, 0)"),
-            None => name.to_owned(),
+    /// A sum's value in one row, as the asker may see it.
+    pub(crate) fn sum(&self, sum: Sum) -> String {
+        let terms = sum
+            .terms(self.once)
+            .into_iter()
+            .filter(|(_, column)| !self.is_version_5 || column.is_in_version_5());
+        let terms = terms.map(|(sign, column)| {
+            format!(" {} {}", if sign < 0 { '-' } else { '+' }, column.name())
+        });
+        let value = format!("(0{})", String::from_iter(terms));
+        let is_judged = matches!(sum, Sum::Of(Column::Reviewed | Column::Score | Column::Flagged));
+        match self.supervised.as_ref().filter(|_| is_judged) {
+            Some(supervised) => format!("iif({value} AND {supervised}, {value}, 0)"),
+            None if sum == Sum::Calls => format!("iif(talks, {value}, 0)"),
+            None => value,
         }
     }
 

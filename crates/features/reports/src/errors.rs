@@ -1,6 +1,7 @@
 //! The errors of reports, with their translations.
 
 tandem_protocol::errors! {
+    pub(crate) report_too_many_parts(limit): BadRequest, "these are more than {limit} parts; ask for larger ones", "分段超过 {limit} 个，请选择更大的时间粒度";
     pub(crate) report_forbidden(): WrongRole, "only supervisors change reports", "只有班长可以修改报表";
     pub(crate) report_period_invalid(): BadRequest, "the period must end after it begins", "结束时间必须晚于开始时间";
     pub(crate) report_grain_too_fine(max): BadRequest, "the period has more than {max} such intervals: choose longer ones", "该时段超过 {max} 个统计区间，请选择更粗的粒度";

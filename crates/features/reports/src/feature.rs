@@ -22,7 +22,7 @@ use tandem_store::{
 };
 
 use crate::command::{ReportCommand, TeamChanges};
-use crate::{DAY_MS, Reports, command, counting, http, mailing, saved, teams, trends};
+use crate::{DAY_MS, Reports, command, counting, http, mailing, saved, targets, teams, trends};
 
 impl Data for Reports {
     fn name(&self) -> &'static str {
@@ -128,11 +128,16 @@ impl Data for Reports {
 
 impl Service for Reports {
     fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {
-        if of.config.agent.iter().all(|person| person.team.is_none()) && !teams::has_history(db)? {
-            return Ok(None);
-        }
-        let staff = Staff::of(of.directory, Some(of.config), &Scope::Everybody);
-        let command = TeamChanges::of(db, staff, of.seen)?.map(ReportCommand::SetTeams);
+        let has_teams =
+            of.config.agent.iter().any(|person| person.team.is_some()) || teams::has_history(db)?;
+        let staff = has_teams.then(|| Staff::of(of.directory, Some(of.config), &Scope::Everybody));
+        let teams = staff.map(|staff| TeamChanges::of(db, staff, of.seen)).transpose()?.flatten();
+        let targets = targets::changes(db, of.config)?;
+        let command = if targets.is_empty() || tandem_store::cluster_version(db)? < 6 {
+            teams.map(ReportCommand::SetTeams)
+        } else {
+            Some(ReportCommand::SetUp { targets, teams })
+        };
         Ok(command.map(|command| tandem_store::entry::<Self>(None, &command)))
     }
 
@@ -158,6 +163,6 @@ impl Feature for Reports {
     }
 
     fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES]
+        &[http::ROUTES, http::calls::ROUTES]
     }
 }

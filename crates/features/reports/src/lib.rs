@@ -1,25 +1,34 @@
 //! Reports over all channels, the appraisal of staff, and trends.
 //!
-//! Triggers keep one row of `contact` for each call, conversation and work order, and sums of those (see `schema.sql`);
-//! `counting` adds the rows that are older than the triggers. A [`definition`] chooses [`measure`]s and dimensions, and [`run`]
-//! computes it from `sums`, for an [`asker`]. `teams` keeps who was in which team. `saved` keeps reports, and `mailing` sends them.
-//! [`appraisal`] and [`trends`] only read.
+//! The `subscriber` reads each call, conversation and work order as segments, `figures` says what those count for, and `cache`
+//! stores that with its sums; `counting` does the same for what an earlier version has stored. A [`definition`] chooses
+//! [`measure`]s and dimensions, and [`run`] computes it from `sums`, for an [`asker`]. The [`tabs`] of queues and agents, the
+//! `staffing` forecast and the [`appraisal`] use the same sums. `teams` and `targets` keep what held when. `saved` keeps reports,
+//! `mailing` sends them, and [`trends`] finds what is rising.
 
 pub mod appraisal;
 pub mod asker;
+mod cache;
 pub mod command;
 mod counting;
+mod coverage;
 pub mod definition;
 mod errors;
 mod feature;
+mod figures;
 mod http;
+mod legacy;
 mod mail_text;
 mod mailing;
 pub mod measure;
 mod period;
 pub mod run;
 mod saved;
+mod staffing;
+mod subscriber;
 mod sums;
+pub mod tabs;
+mod targets;
 mod teams;
 #[cfg(test)]
 mod tests;

@@ -21,13 +21,15 @@ use crate::saved::SavedReport;
 const CHARACTERS_MAX: usize = 18_000;
 
 /// The values that mean the same everywhere: the dimension, the key, and both names.
-const FIXED: [(&str, &str, &str, &str); 23] = [
+const FIXED: [(&str, &str, &str, &str); 25] = [
     ("kind", "call", "Calls", "通话"),
     ("kind", "campaign", "Campaign calls", "外呼任务"),
     ("kind", "conversation", "Conversations", "会话"),
     ("kind", "order", "Work orders", "工单"),
     ("channel", "call:inbound", "Inbound calls", "呼入"),
     ("channel", "call:outbound", "Outbound calls", "呼出"),
+    ("channel", "call:internal", "Internal calls", "内部通话"),
+    ("outcome", "left-in-flow", "Hung up in a flow", "在语音流程中挂断"),
     ("outcome", "answered", "Answered", "已答复"),
     ("outcome", "abandoned", "Abandoned", "客户放弃"),
     ("outcome", "rejected", "Rejected", "拒绝"),
@@ -152,6 +154,12 @@ fn title(measure: Measure) -> (&'static str, &'static str) {
         Measure::Reviewed => ("Reviewed", "已质检"),
         Measure::Quality => ("Quality score", "质检得分"),
         Measure::Flagged => ("With findings", "有质检问题"),
+        Measure::HandleTime => ("Average handle time", "平均处理时长"),
+        Measure::TransferShare => ("Transfer rate", "转接率"),
+        Measure::MissedOffers => ("Missed offers", "未接分配"),
+        Measure::Resolution => ("Average resolution time", "平均解决时长"),
+        Measure::SelfService => ("Self-service", "自助服务量"),
+        Measure::FirstContact => ("First contact resolution", "一次解决率"),
     }
 }
 
@@ -170,9 +178,19 @@ fn unit(measure: Measure) -> Unit {
         | Measure::Lost
         | Measure::Rated
         | Measure::Reviewed
-        | Measure::Flagged => Unit::Count,
-        Measure::HandledShare | Measure::LostShare | Measure::InTime => Unit::Share,
-        Measure::Wait | Measure::TalkTotal | Measure::Talk => Unit::Seconds,
+        | Measure::Flagged
+        | Measure::MissedOffers
+        | Measure::SelfService => Unit::Count,
+        Measure::HandledShare
+        | Measure::LostShare
+        | Measure::InTime
+        | Measure::TransferShare
+        | Measure::FirstContact => Unit::Share,
+        Measure::Wait
+        | Measure::TalkTotal
+        | Measure::Talk
+        | Measure::HandleTime
+        | Measure::Resolution => Unit::Seconds,
         Measure::Satisfaction | Measure::Quality => Unit::Score,
     }
 }

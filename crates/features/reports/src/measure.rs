@@ -1,7 +1,9 @@
-//! What reports count. Each measure is one column of `contact`, or the quotient of two.
+//! What reports show. Each measure is a sum of columns, or the quotient of two such sums.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+use crate::figures::{Column, Counts};
 
 /// A figure of a report. Shares go from 0 to 1, and times are seconds.
 #[derive(
@@ -22,11 +24,11 @@ pub enum Measure {
     LostShare,
     /// The average time until a person's first answer.
     Wait,
-    /// The total talk time.
+    /// The total time of talking with customers, without hold.
     TalkTotal,
     /// The average talk time.
     Talk,
-    /// The share that met its target: 20 s for calls, the service level for conversations, the deadline for orders.
+    /// The share that met its target: that of the queue for calls, the service level for conversations, the deadline for orders.
     InTime,
     /// Contacts that the customer rated.
     Rated,
@@ -38,64 +40,131 @@ pub enum Measure {
     Quality,
     /// Contacts with a finding that was not overruled.
     Flagged,
+    /// The average time of talk, hold and wrap-up for a call.
+    HandleTime,
+    /// The share of the handled that were handed on.
+    TransferShare,
+    /// Offers of queued calls that an agent declined or let ring.
+    MissedOffers,
+    /// The average time from the beginning of a conversation or order until it was closed with an answer.
+    Resolution,
+    /// Calls that a flow completed and conversations that the bot settled, without a person.
+    SelfService,
+    /// The share of answered callers with a known number who did not come to the queue again within 7 days.
+    FirstContact,
 }
 
-impl Measure {
-    /// Its column, the column that it is divided by, and a further divisor.
-    pub(crate) fn formula(self) -> (&'static str, Option<&'static str>, f64) {
+/// For what an interaction counts once, however many parts it has.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Once {
+    #[default]
+    InTotal,
+    PerQueue,
+    PerPerson,
+    PerQueueAndPerson,
+}
+
+/// What is added up over the parts of interactions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Sum {
+    Interactions,
+    /// Those that a person has handled.
+    Handled,
+    /// The calls among those.
+    Calls,
+    /// Talk, hold and wrap-up.
+    HandleMs,
+    Of(Column),
+}
+
+impl Sum {
+    /// Its columns, each with its sign. Calls have none of their own for repetitions, and use those of all that is handled.
+    pub(crate) fn terms(self, once: Once) -> Vec<(i64, Column)> {
+        let again = match once {
+            Once::InTotal => Some((Column::Again, Column::HandledAgain)),
+            Once::PerQueue => Some((Column::AgainQueue, Column::HandledAgainQueue)),
+            Once::PerPerson => Some((Column::AgainPerson, Column::HandledAgainPerson)),
+            Once::PerQueueAndPerson => None,
+        };
+        let (again, handled_again) = again.map(|(one, other)| ((-1, one), (-1, other))).unzip();
         match self {
-            Self::Contacts => ("contacts", None, 1.0),
-            Self::Handled => ("handled", None, 1.0),
-            Self::HandledShare => ("handled", Some("contacts"), 1.0),
-            Self::Lost => ("lost", None, 1.0),
-            Self::LostShare => ("lost", Some("contacts"), 1.0),
-            Self::Wait => ("wait_ms", Some("waits"), 1_000.0),
-            Self::TalkTotal => ("talk_ms", None, 1_000.0),
-            Self::Talk => ("talk_ms", Some("talks"), 1_000.0),
-            Self::InTime => ("in_time", Some("timed"), 1.0),
-            Self::Rated => ("rated", None, 1.0),
-            Self::Satisfaction => ("rating", Some("rated"), 1.0),
-            Self::Reviewed => ("reviewed", None, 1.0),
-            Self::Quality => ("score", Some("reviewed"), 10.0),
-            Self::Flagged => ("flagged", None, 1.0),
+            Self::Interactions => {
+                [(1, Column::Contacts), (-1, Column::Aside)].into_iter().chain(again).collect()
+            }
+            Self::Handled => [(1, Column::Handled)].into_iter().chain(handled_again).collect(),
+            Self::Calls => [(1, Column::Talks)].into_iter().chain(handled_again).collect(),
+            Self::HandleMs => vec![(1, Column::TalkMs), (1, Column::HoldMs), (1, Column::WrapUpMs)],
+            Self::Of(column) => vec![(1, column)],
         }
+    }
+
+    /// From the counts of calls.
+    pub(crate) fn of_calls(self, counts: &Counts, once: Once) -> i64 {
+        self.terms(once).into_iter().map(|(sign, column)| sign * counts[column]).sum()
     }
 }
 
-/// Some measures, and the columns that they need.
+impl Measure {
+    /// Its sum, the sum that it is divided by, and a further divisor.
+    pub(crate) fn formula(self) -> (Sum, Option<Sum>, f64) {
+        use Sum::Of;
+        match self {
+            Self::Contacts => (Sum::Interactions, None, 1.0),
+            Self::Handled => (Sum::Handled, None, 1.0),
+            Self::HandledShare => (Sum::Handled, Some(Sum::Interactions), 1.0),
+            Self::Lost => (Of(Column::Lost), None, 1.0),
+            Self::LostShare => (Of(Column::Lost), Some(Sum::Interactions), 1.0),
+            Self::Wait => (Of(Column::WaitMs), Some(Of(Column::Waits)), 1_000.0),
+            Self::TalkTotal => (Of(Column::TalkMs), None, 1_000.0),
+            Self::Talk => (Of(Column::TalkMs), Some(Sum::Calls), 1_000.0),
+            Self::InTime => (Of(Column::InTime), Some(Of(Column::Timed)), 1.0),
+            Self::Rated => (Of(Column::Rated), None, 1.0),
+            Self::Satisfaction => (Of(Column::Rating), Some(Of(Column::Rated)), 1.0),
+            Self::Reviewed => (Of(Column::Reviewed), None, 1.0),
+            Self::Quality => (Of(Column::Score), Some(Of(Column::Reviewed)), 10.0),
+            Self::Flagged => (Of(Column::Flagged), None, 1.0),
+            Self::HandleTime => (Sum::HandleMs, Some(Sum::Calls), 1_000.0),
+            Self::TransferShare => (Of(Column::Transfers), Some(Of(Column::Handled)), 1.0),
+            Self::MissedOffers => (Of(Column::Missed), None, 1.0),
+            Self::Resolution => (Of(Column::ResolutionMs), Some(Of(Column::Resolved)), 1_000.0),
+            Self::SelfService => (Of(Column::SelfService), None, 1.0),
+            Self::FirstContact => (Of(Column::Helped), Some(Of(Column::Known)), 1.0),
+        }
+    }
+
+    /// Its value from its sums, times a factor. A quotient of nothing is none.
+    pub(crate) fn value(self, factor: f64, sum: impl Fn(Sum) -> i64) -> Option<f64> {
+        let (dividend, divisor, scale) = self.formula();
+        let divisor = Some(divisor.map_or(1, &sum)).filter(|divisor| *divisor > 0)?;
+        Some(factor * sum(dividend) as f64 / (divisor as f64 * scale))
+    }
+}
+
+/// Some measures, and the sums that they need.
 #[derive(Debug)]
 pub(crate) struct Columns<'a> {
     measures: &'a [Measure],
-    /// The first is always `contacts`.
-    pub(crate) names: Vec<&'static str>,
+    /// [`Sum::Interactions`] is always among them, so that every queue or person who had any gets a row.
+    pub(crate) sums: Vec<Sum>,
 }
 
 impl<'a> Columns<'a> {
     pub(crate) fn of(measures: &'a [Measure]) -> Self {
         let formulas = measures.iter().map(|measure| measure.formula());
-        let mut names: Vec<_> =
-            formulas.flat_map(|(column, divisor, _)| divisor.into_iter().chain([column])).collect();
-        names.push("contacts");
-        names.sort_unstable_by_key(|name| (*name != "contacts", *name));
-        names.dedup();
-        Self { measures, names }
+        let needed = formulas.flat_map(|(sum, divisor, _)| divisor.into_iter().chain([sum]));
+        let sums = std::collections::BTreeSet::from_iter(needed.chain([Sum::Interactions]));
+        Self { measures, sums: sums.into_iter().collect() }
     }
 
-    /// The measures from the sums of the columns. A quotient of nothing is none.
-    pub(crate) fn values(&self, sums: &[i64]) -> Vec<Option<f64>> {
-        let sum = |name| {
-            self.names
+    /// The measures from the values of [`Self::sums`].
+    pub(crate) fn values(&self, values: &[i64]) -> Vec<Option<f64>> {
+        let sum = |wanted| {
+            self.sums
                 .iter()
-                .zip(sums)
-                .find(|(known, _)| **known == name)
-                .map_or(0.0, |(_, sum)| *sum as f64)
+                .zip(values)
+                .find(|(sum, _)| **sum == wanted)
+                .map_or(0, |(_, value)| *value)
         };
-        let value = |measure: &Measure| {
-            let (column, divisor, scale) = measure.formula();
-            Some(divisor.map_or(1.0, sum))
-                .filter(|divisor| *divisor > 0.0)
-                .map(|divisor| sum(column) / divisor / scale)
-        };
-        self.measures.iter().map(value).collect()
+        self.measures.iter().map(|measure| measure.value(1.0, sum)).collect()
     }
 }

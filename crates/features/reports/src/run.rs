@@ -10,7 +10,8 @@ use tandem_store::all;
 
 use crate::asker::Asker;
 use crate::definition::{ReportDefinition, Sql};
-use crate::measure::{Columns, Measure};
+use crate::figures::Column;
+use crate::measure::{Columns, Measure, Sum};
 use crate::sums::{self, Groups, ROWS_MAX};
 use crate::{counting, errors};
 
@@ -22,7 +23,7 @@ const TIME_MAX: i64 = 32_503_680_000_000;
 pub struct ReportResult {
     /// By time, and then by their keys.
     pub rows: Vec<ReportRow>,
-    /// All contacts, each counted once. Only with `label` can one be in several rows.
+    /// All contacts, each counted once. The rows count one for each of its labels, queues and agents.
     pub total: ReportRow,
     /// The beginning and the end of the period to compare with.
     pub compared: Option<(i64, i64)>,
@@ -68,7 +69,8 @@ impl Asker {
         let Some(parts) = self.parts(report, period) else {
             return Ok(Err(errors::report_grain_too_fine(PARTS_MAX)));
         };
-        let mut found = Vec::new();
+        let (columns, mut found) = (Columns::of(&report.measures), Vec::new());
+        let whole = ReportDefinition { dimensions: Vec::new(), ..report.clone() };
         for parts in [
             Some(parts.clone()),
             compared.map(|earlier| self.like_parts(report, &parts, earlier).unwrap_or_default()),
@@ -76,24 +78,21 @@ impl Asker {
         .into_iter()
         .flatten()
         {
-            let Some(groups) = sums::groups(db, self, report, &parts)? else {
+            let Some(groups) = sums::groups(db, self, (report, &columns.sums), &parts)? else {
                 return Ok(Err(errors::report_too_many_rows(ROWS_MAX)));
             };
-            let total = match report.dimensions.iter().any(|name| name == "label") {
-                true => total(
-                    &sums::groups(
-                        db,
-                        self,
-                        &ReportDefinition { dimensions: Vec::new(), ..report.clone() },
-                        &parts,
-                    )?
-                    .unwrap_or_default(),
-                ),
-                false => total(&groups),
+            let has_labels = report.dimensions.iter().any(|name| name == "label");
+            let total = if has_labels || whole.once(self) != report.once(self) {
+                let period = parts.first().zip(parts.last()).map(|(first, last)| (first.0, last.1));
+                total(
+                    &sums::groups(db, self, (&whole, &columns.sums), period.as_slice())?
+                        .unwrap_or_default(),
+                )
+            } else {
+                total(&groups)
             };
             found.push((groups, total));
         }
-        let columns = Columns::of(&report.measures);
         // What only the earlier period had is shown too, with nothing now.
         let keys = std::collections::BTreeSet::from_iter(
             found.iter().flat_map(|(groups, _)| groups.keys()),
@@ -159,21 +158,23 @@ impl Asker {
         limit: usize,
     ) -> rusqlite::Result<Vec<ReportContact>> {
         let report = ReportDefinition { dimensions: Vec::new(), ..report.clone() };
-        let (mut sql, measures) = (Sql::of(&report, self), [measure]);
+        let (mut sql, measures) = (Sql::of(db, &report, self)?, [measure]);
         let (columns, (column, divisor, _)) = (Columns::of(&measures), measure.formula());
         // A share of all contacts leads to those that it counts, and an average to all that it is of.
-        let counted = divisor.filter(|divisor| *divisor != "contacts").unwrap_or(column);
+        let counted = divisor
+            .filter(|divisor| ![Sum::Interactions, Sum::Of(Column::Handled)].contains(divisor))
+            .unwrap_or(column);
         let (at, key) = before.unwrap_or((period.1, String::new()));
-        let (key, counted) = (sql.bind(key), sql.column(counted));
+        let (key, counted) = (sql.bind(key), sql.sum(counted));
         let text = format!(
             "SELECT at_ms, source, id, channel, queue, agent, outcome, result, {} FROM contact AS its
              WHERE at_ms >= ?1 AND at_ms < ?2 AND {} AND {counted} > 0 AND (at_ms < {at} OR source || '.' || id < {key})
              ORDER BY at_ms DESC, source DESC, id DESC LIMIT {limit}",
-            columns.names.join(", "),
+            Vec::from_iter(columns.sums.iter().map(|sum| sql.sum(*sum))).join(", "),
             sql.condition,
         );
         all(db, &text, sql.with(period.0, period.1.min(at.saturating_add(1))), |row| {
-            let sums = (8..8 + columns.names.len())
+            let sums = (8..8 + columns.sums.len())
                 .map(|at| row.get(at))
                 .collect::<Result<Vec<i64>, _>>()?;
             Ok(ReportContact {
@@ -203,7 +204,7 @@ fn total(groups: &Groups) -> Vec<i64> {
 /// A contact behind a figure. Texts are empty where it has none.
 #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 pub(crate) struct ReportContact {
-    /// When it began, in Unix milliseconds.
+    /// When it began, or came to this queue and agent, in Unix milliseconds.
     pub(crate) at: i64,
     /// `call`, `conversation` or `order`.
     pub(crate) source: String,
@@ -211,9 +212,9 @@ pub(crate) struct ReportContact {
     pub(crate) id: String,
     /// Its value in the dimension `channel`.
     channel: String,
-    /// Its last queue.
+    /// The queue that it counts for.
     queue: String,
-    /// Its agent.
+    /// The agent whom it counts for.
     agent: String,
     /// How it ended.
     outcome: String,

@@ -12,7 +12,7 @@ use tandem_store::{all, json};
 use crate::DAY_MS;
 use crate::asker::Asker;
 use crate::definition::{ReportDefinition, Sql};
-use crate::measure::Columns;
+use crate::measure::Sum;
 
 pub(crate) const ROWS_MAX: usize = 20_000;
 
@@ -76,7 +76,7 @@ fn agents(
     let Some(((from, _), (_, to))) = parts.first().zip(parts.last()) else { return Ok(Vec::new()) };
     let mut filters = report.filters.clone();
     filters.retain(|name, _| DETAILS[1].contains(&name.as_str()));
-    let sql = Sql::of(&ReportDefinition { filters, ..ReportDefinition::default() }, asker);
+    let sql = Sql::of(db, &ReportDefinition { filters, ..ReportDefinition::default() }, asker)?;
     let span = spans(db, Some(1))?[0];
     let text = format!(
         "SELECT DISTINCT agent FROM contact_sum AS its WHERE detail = 1 AND span_ms = {span} AND at_ms >= ?1 AND at_ms < ?2 AND {}",
@@ -85,11 +85,41 @@ fn agents(
     all(db, &text, sql.with(from - 2 * span, to + span), |row| row.get(0))
 }
 
-/// None if there are more than [`ROWS_MAX`].
+/// The longest wait of a call in each queue.
+pub(crate) fn longest_waits(
+    db: &Connection,
+    (from, to): (i64, i64),
+) -> rusqlite::Result<BTreeMap<String, i64>> {
+    let of_sums = "SELECT queue, max(longest_ms) FROM contact_sum WHERE detail = 0 AND span_ms = ?3 AND agent = '' AND at_ms >= ?1 AND at_ms < ?2 GROUP BY 1";
+    let of_parts = "SELECT queue, max(longest_ms) FROM contact WHERE at_ms >= ?1 AND at_ms < ?2 AND ?3 GROUP BY 1";
+    // A maximum cannot be subtracted, so only spans within the period are used.
+    let (mut longest, mut left) = (BTreeMap::new(), vec![(from, to)]);
+    for (text, span) in
+        spans(db, Some(0))?.into_iter().map(|span| (of_sums, span)).chain([(of_parts, 1)])
+    {
+        for (from, to) in std::mem::take(&mut left).into_iter().filter(|(from, to)| from < to) {
+            let (first, last) = ((from + span - 1) / span * span, to / span * span);
+            if first >= last {
+                left.push((from, to));
+                continue;
+            }
+            left.extend([(from, first), (last, to)]);
+            for (queue, ms) in
+                all(db, text, [first, last, span], |row| <(String, i64)>::try_from(row))?
+            {
+                let known = longest.entry(queue).or_insert(ms);
+                *known = ms.max(*known);
+            }
+        }
+    }
+    Ok(longest)
+}
+
+/// These sums for a report's dimensions and filters. None if there are more than [`ROWS_MAX`] groups.
 pub(crate) fn groups(
     db: &Connection,
     asker: &Asker,
-    report: &ReportDefinition,
+    (report, wanted): (&ReportDefinition, &[Sum]),
     parts: &[(i64, i64)],
 ) -> rusqlite::Result<Option<Groups>> {
     let used = || report.used().chain(asker.scope.limits().map(|_| "agent"));
@@ -97,7 +127,7 @@ pub(crate) fn groups(
     let spans = spans(db, detail.map(|detail| detail as i64))?;
     let detail = detail.unwrap_or_default();
     let agents = if detail == 0 { json(&[""]) } else { json(&agents(db, asker, report, parts)?) };
-    let (mut sql, columns) = (Sql::of(report, asker), Columns::of(&report.measures));
+    let mut sql = Sql::of(db, report, asker)?;
     if detail > 0 && asker.scope.limits().is_some() {
         // It rules out most contacts at the edges more cheaply than the scope does.
         let list = sql.bind(agents.clone());
@@ -105,7 +135,7 @@ pub(crate) fn groups(
             .insert_str(0, &format!("+agent IN (SELECT value FROM json_each({list})) AND "));
     }
     let query = |factor: &str, rows: &str| {
-        let sums = columns.names.iter().map(|name| format!("sum({factor}{})", sql.column(name)));
+        let sums = wanted.iter().map(|sum| format!("sum({factor}{})", sql.sum(*sum)));
         let selected = Vec::from_iter(sql.keys.iter().cloned().chain(sums)).join(", ");
         let keys = Vec::from_iter((1..=sql.keys.len()).map(|at| at.to_string())).join(", ");
         let grouping = if keys.is_empty() { "HAVING count(*)" } else { "GROUP BY" };
@@ -137,7 +167,7 @@ pub(crate) fn groups(
                 let keys = (0..sql.keys.len())
                     .map(|at| row.get(at))
                     .collect::<Result<Vec<String>, _>>()?;
-                let sums = part.entry(keys).or_insert_with(|| vec![0; columns.names.len()]);
+                let sums = part.entry(keys).or_insert_with(|| vec![0; wanted.len()]);
                 for (sum, at) in sums.iter_mut().zip(sql.keys.len()..) {
                     *sum += sign * row.get::<_, i64>(at)?;
                 }
@@ -147,7 +177,7 @@ pub(crate) fn groups(
                 }
             }
         }
-        let with_contacts = part.into_iter().filter(|(_, sums)| sums[0] > 0);
+        let with_contacts = part.into_iter().filter(|(_, sums)| sums.iter().any(|sum| *sum != 0));
         groups.extend(with_contacts.map(|(keys, sums)| ((number, keys), sums)));
         if groups.len() > ROWS_MAX {
             return Ok(None);

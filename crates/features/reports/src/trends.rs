@@ -96,11 +96,21 @@ struct Counts {
     terms: BTreeMap<(TrendKind, String), Vec<(String, String)>>,
 }
 
+/// The condition for one row of each interaction in a scope.
+fn counted(db: &Connection, scope: &Scope) -> rusqlite::Result<String> {
+    let repeated = if scope.limits().is_some() { "aside" } else { "aside OR again" };
+    Ok(if tandem_store::cluster_version(db)? < 6 {
+        scope.sql()
+    } else {
+        format!("NOT ({repeated}) AND {}", scope.sql())
+    })
+}
+
 fn contacts(db: &Connection, scope: &Scope, period: (i64, i64)) -> rusqlite::Result<i64> {
     db.query_row(
         &format!(
             "SELECT count(*) FROM contact WHERE at_ms >= ?1 AND at_ms < ?2 AND {}",
-            scope.sql()
+            counted(db, scope)?
         ),
         period,
         |row| row.get(0),
@@ -127,7 +137,7 @@ impl Counts {
                             WHERE recording = contact.id AND value ->> 'speaker' = 'customer') END, 1, 300)
              FROM contact WHERE at_ms >= ?1 AND at_ms < ?2 AND at_ms % 1000003 * 7919 % 1000003 % ?3 = 0 AND {}
              ORDER BY at_ms DESC LIMIT 2 * {SAMPLE_MAX}",
-            scope.sql()
+            counted(db, scope)?
         );
         all(db, &text, (from, to, counts.step), |row| {
             let text = row

@@ -11,6 +11,7 @@ mod live;
 pub mod rules;
 mod search;
 mod second_pass;
+mod subscriber;
 mod summary;
 #[cfg(test)]
 mod tests;

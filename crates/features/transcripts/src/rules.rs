@@ -6,6 +6,7 @@ use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_center::RecordingId;
 use tandem_protocol::words::word;
+use tandem_store::bus::{Event, Subscriber};
 use tandem_store::events::{Audience, Work};
 use tandem_store::{Document, Failure, Rules, Transaction, all, json};
 
@@ -78,6 +79,8 @@ pub struct Missed {
 impl Rules for Transcripts {
     const NAME: &str = "transcripts";
     const SCHEMA: &str = include_str!("schema.sql");
+    const VERSION_5_TRIGGERS: &str = include_str!("version_5.sql");
+    const SUBSCRIBER: Option<Subscriber> = Some(crate::subscriber::handle);
     type Command = Command;
     /// The attempt that has begun or goes on.
     type Output = Option<u32>;
@@ -171,6 +174,9 @@ fn add(tx: &Transaction<'_>, live: LiveLine) -> rusqlite::Result<()> {
         return Ok(());
     }
     tx.run("UPDATE transcript SET live_lines = live_lines + 1 WHERE number = ?1", [number])?;
+    if let Some(call) = own_call(tx, number)? {
+        tx.emit(Event::TranscriptLineAdded { call: &call, is_live: !has_ended })?;
+    }
     // A call in progress is not indexed: that would index it again for every line.
     if has_ended {
         tx.reindex(number)?;
@@ -223,6 +229,9 @@ fn fail(tx: &Transaction<'_>, row: &Waiting, reason: &str) -> rusqlite::Result<(
     };
     let text = "UPDATE transcript SET state = ?2, due_ms = ?3, problem = ?4 WHERE number = ?1";
     tx.run(text, (row.number, state, due, reason))?;
+    if due.is_none() {
+        announce_finished(tx, row.number)?;
+    }
     publish(tx, row.number, "state", BTreeSet::new())
 }
 
@@ -249,7 +258,18 @@ fn finish(tx: &Transaction<'_>, row: &Waiting, result: &PassResult) -> rusqlite:
         (row.number, problem, model, json(&lines)),
     )?;
     tx.reindex(row.number)?;
+    announce_finished(tx, row.number)?;
     publish(tx, row.number, "state", BTreeSet::new())
+}
+
+/// The call of a transcript, unless it is that of a voicemail.
+fn own_call(tx: &Transaction<'_>, number: i64) -> rusqlite::Result<Option<String>> {
+    let text = "SELECT call FROM transcript WHERE number = ?1 AND recording = call";
+    Ok(all(tx.db, text, [number], |row| row.get(0))?.pop())
+}
+
+fn announce_finished(tx: &Transaction<'_>, transcript: i64) -> rusqlite::Result<()> {
+    tx.emit(Event::TranscriptFinished { transcript, call: own_call(tx, transcript)?.as_deref() })
 }
 
 /// Tells these agents, those who talked in the call if it has ended, and their supervisors. An event holds no words.
@@ -262,7 +282,9 @@ fn publish(
     let text = "SELECT iif(kind = 'talk', agent, NULL), queue FROM transcript CROSS JOIN segment USING (call)
                 WHERE transcript.number = ?1";
     let mut queues = BTreeSet::new();
-    for (agent, queue) in all(tx.db, text, [number], |row| <(Option<String>, Option<String>)>::try_from(row))? {
+    for (agent, queue) in
+        all(tx.db, text, [number], |row| <(Option<String>, Option<String>)>::try_from(row))?
+    {
         watching.extend(agent);
         queues.extend(queue);
     }

@@ -13,7 +13,7 @@ use self::Payload::{Given, Query};
 pub(crate) enum Payload {
     /// The code that emits the event gives values for these fields.
     Given(&'static [&'static str]),
-    /// The columns of this query, which gets the key and the action from `triggers.sql`. Without a row there is no event.
+    /// The columns of this query, which gets the key and the action from `subscriber`. Without a row there is no event.
     Query(&'static str),
 }
 

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use tandem_center::entry::Care;
+use tandem_store::bus::Subscriber;
 use tandem_store::{Failure, Follow, Rules, Transaction};
 
 use crate::endpoint::{self, WebhookSettings};
@@ -38,7 +39,9 @@ pub enum Change {
 
 impl Rules for Webhooks {
     const NAME: &str = "webhooks";
-    const SCHEMA: &str = concat!(include_str!("schema.sql"), include_str!("triggers.sql"));
+    const SCHEMA: &str = include_str!("schema.sql");
+    const VERSION_5_TRIGGERS: &str = include_str!("version_5.sql");
+    const SUBSCRIBER: Option<Subscriber> = Some(crate::subscriber::handle);
     const FOLLOW: Option<Follow> = Some(events::follow);
     type Command = Command;
     /// The endpoint, or 0.

@@ -15,6 +15,7 @@ mod feature;
 mod http;
 mod queue;
 mod sender;
+mod subscriber;
 #[cfg(test)]
 mod tests;
 

@@ -71,6 +71,7 @@ pub(crate) fn push(tx: &Transaction<'_>, to: i64, event: &Event) -> rusqlite::Re
         delete_oldest(tx, to, "failed")?;
     }
     tx.enqueue_unscheduled((to, &event.name), &event.item, &event.body)?;
+    recount(tx, to, ("", "waiting"))?;
     tx.run("INSERT OR IGNORE INTO webhook_due VALUES (?1, ?2, ?3)", (to, &event.item, tx.at))
 }
 
@@ -81,6 +82,13 @@ pub(crate) fn has(db: &Connection, to: i64, event: &Event) -> rusqlite::Result<b
         &event.item,
         &event.name,
     ))
+}
+
+/// A delivery has gone from one state to another. An empty state means that it does not exist.
+fn recount(tx: &Transaction<'_>, to: i64, (before, after): (&str, &str)) -> rusqlite::Result<()> {
+    let text = "UPDATE webhook_endpoint SET waiting = waiting + (?3 = 'waiting') - (?2 = 'waiting'),
+                accepted = accepted + (?3 = 'accepted') - (?2 = 'accepted'), failed = failed + (?3 = 'failed') - (?2 = 'failed') WHERE id = ?1";
+    if tx.version()? >= 6 { tx.run(text, (to, before, after)) } else { Ok(()) }
 }
 
 fn count_dropped(tx: &Transaction<'_>, to: i64) -> rusqlite::Result<()> {
@@ -96,7 +104,8 @@ fn delete_oldest(tx: &Transaction<'_>, to: i64, state: &str) -> rusqlite::Result
             "DELETE FROM outbox WHERE number = (SELECT min(number) {BY_STATE} AND state = ?2)"
         ),
         (to, state),
-    )
+    )?;
+    if tx.db.changes() > 0 { recount(tx, to, (state, "")) } else { Ok(()) }
 }
 
 /// Sets the time of an item's first waiting delivery, if it has one.
@@ -152,6 +161,7 @@ pub(crate) fn settle(tx: &Transaction<'_>, attempt: &Attempt) -> rusqlite::Resul
     let mut found: Vec<(i64, String)> =
         all(tx.db, text, (delivery, earlier, state, error), |row| row.try_into())?;
     let Some((to, item)) = found.pop() else { return Ok(()) };
+    recount(tx, to, ("waiting", state))?;
     let Some(failure) = failure else {
         let text = "UPDATE webhook_endpoint SET failures = 0, failing_ms = NULL, error = NULL WHERE id = ?1 RETURNING accepted";
         if all(tx.db, text, [to], |row| row.get(0))?.pop() > Some(DELIVERED_MAX) {
@@ -178,10 +188,13 @@ pub(crate) fn retry_now(tx: &Transaction<'_>, to: i64) -> rusqlite::Result<()> {
 
 /// Queues a delivery again. False if the endpoint has none of this number.
 pub(crate) fn replay(tx: &Transaction<'_>, to: i64, delivery: i64) -> rusqlite::Result<bool> {
-    let text = "UPDATE outbox SET state = 'waiting', tries = iif(state = 'waiting', tries, 0)
-                WHERE number = ?2 AND subject = 'webhooks' AND about = ?1 RETURNING partner";
-    let item: Option<String> = all(tx.db, text, [to, delivery], |row| row.get(0))?.pop();
-    item.map_or(Ok(false), |item| schedule(tx, to, &item, tx.at).map(|()| true))
+    let text = "SELECT partner, state FROM outbox WHERE number = ?2 AND subject = 'webhooks' AND about = ?1";
+    let found: Option<(String, String)> =
+        all(tx.db, text, [to, delivery], |row| row.try_into())?.pop();
+    let Some((item, state)) = found else { return Ok(false) };
+    tx.run("UPDATE outbox SET state = 'waiting', tries = iif(state = 'waiting', tries, 0) WHERE number = ?1", [delivery])?;
+    recount(tx, to, (&state, "waiting"))?;
+    schedule(tx, to, &item, tx.at).map(|()| true)
 }
 
 /// One step of the long work: deletes expired deliveries, or all of a deleted endpoint, and replays failed ones.
@@ -190,10 +203,11 @@ pub(crate) fn maintain(tx: &Transaction<'_>, to: i64) -> rusqlite::Result<()> {
     let before = if endpoint.is_some() { tx.at - KEPT_MS } else { i64::MAX };
     let text = "DELETE FROM outbox WHERE at_ms < ?2 AND number IN
                   (SELECT number FROM outbox INDEXED BY outbox_by_about WHERE subject = 'webhooks' AND about = ?1 ORDER BY number LIMIT ?3)
-                RETURNING partner, state = 'waiting'";
-    let deleted: Vec<(String, bool)> =
+                RETURNING partner, state";
+    let deleted: Vec<(String, String)> =
         all(tx.db, text, [to, before, STEP_ROWS], |row| row.try_into())?;
-    for (item, _) in deleted.iter().filter(|(_, was_waiting)| *was_waiting) {
+    deleted.iter().try_for_each(|(_, state)| recount(tx, to, (state, "")))?;
+    for (item, _) in deleted.iter().filter(|(_, state)| state == "waiting") {
         count_dropped(tx, to)?;
         schedule(tx, to, item, tx.at)?;
     }

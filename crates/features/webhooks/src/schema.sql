@@ -7,7 +7,7 @@ CREATE TABLE IF NOT EXISTS webhook_endpoint (
     secret       TEXT NOT NULL,
     old_secret   TEXT,
     rotated_ms   INTEGER,
-    waiting      INTEGER NOT NULL DEFAULT 0,  -- its deliveries by state, counted by triggers
+    waiting      INTEGER NOT NULL DEFAULT 0,  -- its deliveries by state
     accepted     INTEGER NOT NULL DEFAULT 0,
     failed       INTEGER NOT NULL DEFAULT 0,
     dropped      INTEGER NOT NULL DEFAULT 0,  -- events that found the queue full, or expired in it
@@ -30,15 +30,10 @@ CREATE INDEX IF NOT EXISTS webhook_due_by_time ON webhook_due (endpoint, due_ms)
 CREATE INDEX IF NOT EXISTS webhook_by_item ON outbox (about, partner, state) WHERE subject = 'webhooks';
 CREATE INDEX IF NOT EXISTS webhook_by_state ON outbox (about, state) WHERE subject = 'webhooks';
 
-CREATE TRIGGER IF NOT EXISTS webhook_queued AFTER INSERT ON outbox WHEN new.subject = 'webhooks' BEGIN
-    UPDATE webhook_endpoint SET waiting = waiting + 1 WHERE id = new.about;
-END;
-CREATE TRIGGER IF NOT EXISTS webhook_settled AFTER UPDATE OF state ON outbox WHEN new.subject = 'webhooks' BEGIN
-    UPDATE webhook_endpoint SET waiting = waiting + (new.state = 'waiting') - (old.state = 'waiting'),
-        accepted = accepted + (new.state = 'accepted') - (old.state = 'accepted'),
-        failed = failed + (new.state = 'failed') - (old.state = 'failed') WHERE id = new.about;
-END;
-CREATE TRIGGER IF NOT EXISTS webhook_removed AFTER DELETE ON outbox WHEN old.subject = 'webhooks' BEGIN
-    UPDATE webhook_endpoint SET waiting = waiting - (old.state = 'waiting'), accepted = accepted - (old.state = 'accepted'),
-        failed = failed - (old.state = 'failed') WHERE id = old.about;
-END;
+-- The events of the present log entry. Its end empties this table, and reads each payload from the finished rows.
+CREATE TABLE IF NOT EXISTS webhook_pending (
+    number       INTEGER PRIMARY KEY,
+    type         TEXT NOT NULL,
+    key          NOT NULL,                    -- of the row that the payload is read from
+    action       TEXT
+);

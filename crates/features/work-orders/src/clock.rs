@@ -1,7 +1,9 @@
 //! What happens to orders without anybody's verb: a deadline comes, a calendar is published, a unit is removed.
 
 use tandem_settings::config::orders::Occasion;
+use tandem_store::bus::Event;
 use tandem_store::events::Audience;
+use tandem_store::interaction::Source;
 use tandem_store::jobs::{self, Job as _};
 use tandem_store::{Failure, Transaction, all, json};
 
@@ -121,6 +123,8 @@ impl OrderUpdate<'_> {
             going.extend(all(tx.db, BELOW, [number], |row| row.get::<_, i64>(0))?);
             if let Some(order) = order::read(tx.db, number)? {
                 sales::notify(tx, &order, sales::EXPIRED)?;
+                let (id, began) = (&*number.to_string(), order.opened);
+                tx.emit(Event::InteractionExpiring { source: Source::Order, id, began })?;
             }
             tx.run("DELETE FROM work_order WHERE number = ?1", [number])?;
             tx.run("DELETE FROM order_step WHERE work_order = ?1", [number])?;

@@ -6,7 +6,9 @@
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_center::erasure::ERASED;
+use tandem_store::bus::Event;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason};
+use tandem_store::interaction::Source;
 use tandem_store::{DataSubject, Failure, Mentions, Transaction, all, outbox};
 
 use crate::command::OrderResult;
@@ -187,6 +189,7 @@ fn erase_order(update: &OrderUpdate<'_>, order: WorkOrder, report: &mut ErasureR
     update.step(number, "erased", "", "")?;
     tx.publish(number, "erased", &update.audience(&order, &[]))?;
     update.save(&mut WorkOrder { version: tx.index, ..emptied(order) })?;
+    tx.emit(Event::InteractionErased { source: Source::Order, id: &number.to_string() })?;
     report.count("orders", 1);
     Ok(())
 }

@@ -21,6 +21,7 @@ mod fields;
 pub mod hot_words;
 mod http;
 mod import;
+pub mod interaction;
 mod jobs;
 mod lifecycle;
 pub mod list;

@@ -15,7 +15,9 @@ use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
 use tandem_settings::config::orders::{Holds, Occasion, Office, OrderNotice, OrderType};
 use tandem_settings::config::types::Count;
+use tandem_store::bus::Event;
 use tandem_store::events::Audience;
+use tandem_store::interaction::Source;
 use tandem_store::{Failure, Transaction};
 
 use super::command::{OrderResult, PartnerMessage};
@@ -144,10 +146,19 @@ impl<'a> OrderUpdate<'a> {
         super::routing::follow(tx, (before.as_ref(), order), &terms.kind)?;
         let document =
             if tx.version()? >= 5 { WorkOrder::document } else { WorkOrder::document_in_version_4 };
+        let was_open = before.as_ref().is_none_or(|before| before.ending.is_none());
         if before.is_none_or(|before| document(&before) != document(order)) {
             tx.reindex(number)?;
         }
         self.write(order, &terms.kind)?;
+        if let Some(ending) = order.ending {
+            tx.emit(Event::OrderClosed {
+                order: number,
+                is_new: was_open,
+                is_merged: ending == order::Ending::Merged,
+            })?;
+        }
+        tx.emit(Event::InteractionChanged { source: Source::Order, id: &number.to_string() })?;
         Ok(OrderResult { number, version: order.version, taken: 1 })
     }
 

@@ -1,6 +1,6 @@
 //! Shifts and attendance over HTTP. Below a supervisor, people see only their own.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use actix_web::{HttpResponse, web};
@@ -11,18 +11,15 @@ use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
 use tandem_http::endpoint::{Area, Content, Endpoint, Permission, get, post, put};
 use tandem_http::jobs::require_version_5;
-use tandem_http::messages::heard_by;
 use tandem_http::principal::Principal;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::staff::Staff;
 use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::scope::Scope;
 
 use crate::attendance::{self, Attendance, Present};
 use crate::command::WorkforceCommand;
-use crate::coverage::{self, ShiftCoverage};
 use crate::shift::{self, Shift, ShiftChanges, ShiftsChanged, TIME_MAX};
 use crate::{DAY_MS, Workforce, errors};
 
@@ -45,12 +42,6 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<ShiftChanges>())
         .gives(CHANGED),
-    get("/api/v1/shifts/coverage", "Planned and needed agents in each half hour", || {
-        web::get().to(covered)
-    })
-    .needs(Permission::PlanShifts)
-    .asks(|schemas| schemas.subschema_for::<ShiftsQuery>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<ShiftCoverage>>())),
     put("/api/v1/shifts/grace", "Sets the tolerance for lateness", || web::put().to(set_grace))
         .needs(Permission::PlanShifts)
         .takes(|schemas| schemas.subschema_for::<ShiftGrace>())
@@ -66,7 +57,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
 /// A period of 62 days at most.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-struct ShiftsQuery {
+pub struct ShiftsQuery {
     /// Its beginning, in Unix milliseconds; now by default.
     from: Option<i64>,
     /// Its end; a week later by default.
@@ -74,7 +65,7 @@ struct ShiftsQuery {
     /// The time zone of its days; by default the centre's, or else UTC.
     zone: Option<String>,
     /// Only the people who serve this queue.
-    queue: Option<String>,
+    pub queue: Option<String>,
 }
 
 /// The tolerance for lateness.
@@ -108,7 +99,8 @@ struct AttendanceReport {
 }
 
 impl ShiftsQuery {
-    fn period(&self, api: &Api) -> Result<((i64, i64), TimeZone), ErrorBody> {
+    /// Its period and time zone.
+    pub fn period(&self, api: &Api) -> Result<((i64, i64), TimeZone), ErrorBody> {
         let from = self.from.unwrap_or(api.backend.now().0.cast_signed());
         let to = self.to.unwrap_or(from.saturating_add(7 * DAY_MS));
         if !(0..TIME_MAX).contains(&from)
@@ -160,23 +152,6 @@ async fn change(
         done::<Workforce>(&api, Some(&who), edit.0.command, &WorkforceCommand::Plan(changes))
             .await?,
     ))
-}
-
-async fn covered(
-    api: web::Data<Api>,
-    Who(who): Who,
-    query: web::Query<ShiftsQuery>,
-) -> Result<HttpResponse, ErrorBody> {
-    let ((period, zone), now) = (query.period(&api)?, api.backend.now().0.cast_signed());
-    let everybody = Staff::within(&api, &Scope::Everybody).await?;
-    let mut queues = BTreeSet::from_iter(
-        heard_by(&api, &who).await?.unwrap_or_else(|| everybody.queues.into_keys().collect()),
-    );
-    queues.retain(|queue| query.queue.as_ref().is_none_or(|only| only == queue));
-    let records = reader(&api, true).await?;
-    let slots =
-        records.ask(move |db| coverage::of(db, (&everybody.people, &queues), (period, &zone), now));
-    Ok(HttpResponse::Ok().json(slots.await?))
 }
 
 async fn set_grace(

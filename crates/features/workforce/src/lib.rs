@@ -1,11 +1,10 @@
 //! Shifts and attendance: when people are to work, and when they did.
 //!
-//! [`shift`] is the plan, and [`attendance`] holds it against the recorded states of agents. `coverage` holds it against the
-//! staffing forecast. `import` reads spreadsheets.
+//! [`shift`] is the plan, and [`attendance`] holds it against the recorded states of agents.
+//! `import` reads spreadsheets.
 
 pub mod attendance;
 pub mod command;
-mod coverage;
 mod errors;
 mod feature;
 mod http;
@@ -13,6 +12,8 @@ mod import;
 pub mod shift;
 #[cfg(test)]
 mod tests;
+
+pub use self::http::ShiftsQuery;
 
 /// The feature.
 #[derive(Debug)]

@@ -1,4 +1,4 @@
-//! Worked examples of the plan, attendance and coverage.
+//! Worked examples of the plan and attendance.
 
 use jiff::tz::TimeZone;
 use rusqlite::Connection;
@@ -7,14 +7,13 @@ use tandem_center::{AgentId, Millis, Record};
 use tandem_cluster::records::Records;
 use tandem_http::staff::StaffMember;
 use tandem_protocol::error::ErrorBody;
-use tandem_records::staffing::{self, Plan};
 use tandem_records::{Row, Sink};
 use tandem_store::{Catalog, outcome, record};
 
 use crate::attendance::{self, Present};
 use crate::command::WorkforceCommand;
 use crate::shift::{self, Shift, ShiftChanges, ShiftsChanged};
-use crate::{DAY_MS, MINUTE_MS, Workforce, coverage, errors};
+use crate::{DAY_MS, MINUTE_MS, Workforce, errors};
 
 pub(crate) fn zone() -> TimeZone {
     TimeZone::get("Asia/Shanghai").unwrap()
@@ -187,66 +186,6 @@ fn attendance_with_a_night_shift_lateness_breaks_and_unplanned_work() {
     assert_eq!(on_time(&centre), ["ana true", "ben false", "ben false", "cy true"]);
     centre.does(Role::Supervisor, &WorkforceCommand::SetGrace(12)).unwrap();
     assert_eq!(on_time(&centre), ["ana true", "ben true", "ben false", "cy true"]);
-}
-
-#[test]
-fn coverage_shows_the_half_hours_with_too_few_people() {
-    let centre = Centre::planning(&[
-        shift("ana", "11 09:20", "11 10:30"),
-        shift("ben", "11 09:00", "11 10:00"),
-        shift("cy", "11 09:00", "11 10:00"),
-    ]);
-    // 100 calls of 180 s on the only Monday so far are 10 erlangs in the half hour, which need 14 agents.
-    let calls = "WITH RECURSIVE calls (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM calls WHERE n < 100)
-                 INSERT INTO segment SELECT n, 0, 'queue', NULL, 'support', NULL, ?1 + n, ?1 + n, 0, 0, 'answered' FROM calls";
-    centre.db.execute(calls, [at("04 09:00")]).unwrap();
-    let sums =
-        "INSERT OR REPLACE INTO queue_sum (quarter, queue, since, offered, answered, handled_ms)
-                VALUES (?1 / 900000, 'support', -1, 100, 100, 100 * 180000)";
-    centre.db.execute(sums, [at("04 09:00")]).unwrap();
-    let (monday, queues) = (at("11 00:00"), ["support".to_owned()].into());
-    let slots = coverage::of(
-        &centre.db,
-        (&people(), &queues),
-        ((monday, monday + DAY_MS), &zone()),
-        monday,
-    )
-    .unwrap();
-    let slots = slots
-        .iter()
-        .map(|slot| format!("{}: {} of {}", written(slot.from), slot.planned, slot.needed));
-    assert_eq!(
-        Vec::from_iter(slots),
-        ["11 09:00: 1 of 14", "11 09:30: 2 of 0", "11 10:00: 1 of 0"]
-    );
-}
-
-#[test]
-fn the_forecast_averages_over_the_weeks_that_a_queue_was_open_and_includes_one_that_answered_nobody()
- {
-    const WEEK_MS: i64 = 7 * DAY_MS;
-    let (centre, monday) = (Centre::planning(&[]), at("04 09:10"));
-    let mut number = 0;
-    for (queue, weeks) in [("old", 6), ("new", 1)] {
-        for began in (0..weeks).flat_map(|week| [0, 1].map(|ms| monday - week * WEEK_MS + ms)) {
-            number += 1;
-            let call = "INSERT INTO segment VALUES (?1, 0, 'queue', NULL, ?2, NULL, ?3, ?3, 0, 0, 'answered')";
-            centre.db.execute(call, (number, queue, began)).unwrap();
-        }
-    }
-    let forecast = || {
-        let now = at("04 15:00").cast_unsigned();
-        let slots = staffing::plan(&centre.db, (&Plan::default(), &zone()), now).unwrap();
-        Vec::from_iter(
-            slots.into_iter().map(|of| (of.queue, of.calls, of.aht_seconds, of.aht_is_assumed)),
-        )
-    };
-    assert_eq!(forecast(), [("new".into(), 2.0, 180.0, true), ("old".into(), 2.0, 180.0, true)]);
-    let sums =
-        "INSERT OR REPLACE INTO queue_sum (quarter, queue, since, offered, answered, handled_ms)
-                VALUES (?1 / 900000, 'old', -1, 2, 2, 2 * 60000)";
-    centre.db.execute(sums, [monday]).unwrap();
-    assert_eq!(forecast(), [("new".into(), 2.0, 60.0, true), ("old".into(), 2.0, 60.0, false)]);
 }
 
 #[test]

@@ -176,7 +176,11 @@ pub(super) fn revives_nobody(current: &Current, config: &Config) -> Result<(), V
 }
 
 /// A return to the files must not undo a dismissal or a suspension.
-pub(super) fn readmits_nobody(current: &Current, rights: &Rights, files: &Config) -> Result<(), Vec<Fault>> {
+pub(super) fn readmits_nobody(
+    current: &Current,
+    rights: &Rights,
+    files: &Config,
+) -> Result<(), Vec<Fault>> {
     const NAMED_MAX: usize = 20;
     let is_barred = |id: &Name| match rights.people.get(id.as_str()) {
         Some(person) => person.is_suspended,

@@ -223,6 +223,9 @@ pub struct Queue {
     /// What is added to the penalty of an agent who does not answer, until they take a call or
     /// sign in anew. Without it such an agent is set not ready.
     pub no_answer_penalty: Option<Penalty>,
+    /// Its service target: a call that is answered within this time is in time. 20 seconds by default. A change applies to later calls.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub service_seconds: Option<WaitSeconds>,
     /// Special settings for some of its agents.
     #[serde(default)]
     pub member: Vec<Member>,

@@ -37,7 +37,8 @@ impl Agent {
 
 impl Whole<'_> {
     pub(super) fn check_logins(&mut self, config: &Config) {
-        let has_own = |of: &Agent| of.login.is_some() || of.email.is_some() || of.extension.is_some();
+        let has_own =
+            |of: &Agent| of.login.is_some() || of.email.is_some() || of.extension.is_some();
         if !config.agent.iter().any(|of| has_own(of)) {
             return;
         }
@@ -45,8 +46,9 @@ impl Whole<'_> {
         let by_id = config.agent.iter().filter(|of| of.login.is_none());
         let by_id = by_id.map(|of| (&of.id, of.display_name()));
         let services = config.service.iter().map(|of| (&of.id, of.id.as_str()));
-        let mut owners =
-            HashMap::<_, _>::from_iter(by_id.chain(services).map(|of| (of.0.as_str().to_lowercase(), of)));
+        let mut owners = HashMap::<_, _>::from_iter(
+            by_id.chain(services).map(|of| (of.0.as_str().to_lowercase(), of)),
+        );
         let faxes = config.channel.iter().filter_map(|of| Some(of.fax.as_ref()?.number.as_str()));
         let mut numbers =
             HashSet::<_>::from_iter(config.number.iter().map(|of| of.number.as_str()).chain(faxes));

@@ -22,6 +22,7 @@ const NEW_KEYS: &[(&str, &str, u8)] = &[
     ("agent", "email", 6),
     ("agent", "extension", 6),
     ("agent", "suspended", 6),
+    ("queue", "service_seconds", 6),
     ("trunk", "label", 6),
     ("calendar", "label", 6),
     ("agent", "site", 5),

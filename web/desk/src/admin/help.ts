@@ -122,6 +122,7 @@ const HELP: Record<string, [string, (string | undefined)?]> = {
   "queue.strategy": ["如何在空闲坐席中选择。", "How the queue chooses among ready agents."],
   "queue.ring_seconds": ["振铃多久后转给下一位坐席，并将未接者设为示忙。一般 15 秒。", "After this time the call goes to the next agent, and the agent who missed it is set to Not ready. 15 s is about five rings."],
   "queue.no_answer_penalty": ["未接听的坐席增加的惩罚值，接听或重新登录后清除。不填：设为示忙。", "Added to the penalty of an agent who misses a call, until they answer one or sign in again. Leave empty to set the agent to Not ready instead."],
+  "queue.service_seconds": ["在此时长内接听的来电计为及时，默认 20 秒。修改只影响之后的来电。", "A call that is answered within this time counts as in time. The default is 20 s. A change applies to later calls."],
   "queue.ring": ["等待越久，可接听的坐席越多。没有规则时，所有坐席都可接听。", "Widens the pool of agents as a caller waits longer. Without rules, all of the queue's agents are eligible."],
   "queue.member": ["对个别坐席的特殊设置。", "Routing settings for individual agents."],
   "queue.answer": ["等待时接通并播放音乐；否则客户听到回铃音，坐席接听时才接通。", "On: waiting callers are connected and hear music. Off: they hear ringing until an agent answers."],

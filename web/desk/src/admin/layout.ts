@@ -28,7 +28,7 @@ export const LAYOUTS: Record<string, Layout> = {
     usual: ["name", "+crew", "calendar", "record", "dispositions", "wrap_up_seconds"],
     more: {
       agents: ["strategy", "ring_seconds", "no_answer_penalty", "ring", "member", "during_calls"],
-      waiting: ["answer", "waiting_flow", "wait_seconds_max", "length_max", "priority", "age_seconds", "last_agent_seconds"],
+      waiting: ["answer", "waiting_flow", "service_seconds", "wait_seconds_max", "length_max", "priority", "age_seconds", "last_agent_seconds"],
       elsewhere: ["overflow", "overflow_wait", "overflow_full", "overflow_closed", "closing", "overflow_empty", "join_needs", "stay_needs"],
       after: ["disposition_required", "disposition_seconds", "wrap_up_extension_seconds", "after_flow"],
       callBack: ["call_back_retry_minutes", "call_back_tries", "call_back_minutes_max"],

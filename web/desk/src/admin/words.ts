@@ -56,6 +56,7 @@ const WORDS: Record<string, [string, string]> = {
   failover: ["Fail over on SIP status", "切换中继的状态码"], fallback: ["Fallback number", "备用号码"], first: ["First number", "起始编号"], flow: ["Flow", "流程"],
   hours: ["Hours", "时段"], id: ["API name", "API 名称"], join_needs: ["Condition to join", "入队条件"], keep_days: ["Retention period", "保留天数"],
   last_agent_seconds: ["Wait for the last agent", "等待上次坐席"], length_max: ["Maximum queue size", "最大排队数"], may: ["Permissions", "权限"],
+  service_seconds: ["Service target", "服务目标时长"],
   member: ["Agent overrides", "成员设置"], name: ["Display name", "名称"], no_answer_penalty: ["Missed call penalty", "未接惩罚值"], number: ["Number", "号码"],
   open: ["During business hours", "营业时间内"], overflow: ["Overflow number", "溢出到"], overflow_closed: ["Overflow when closed", "非营业时间转到"],
   overflow_empty: ["Overflow without agents", "无坐席时转到"], overflow_full: ["Overflow when full", "队列满时转到"], overflow_wait: ["Overflow after maximum wait", "等待超时转到"],

@@ -170,14 +170,16 @@ const total = <R>(all: R[], of: (one: R) => number) => all.reduce((sum, one) => 
 /** The figures of agents. */
 export const AGENT_MEASURES = {
   talks: { of: (all) => total(all, (one) => one.talks), kind: "count" },
-  talkTotal: { of: (all) => total(all, (one) => one.talk_ms) / 1000, kind: "seconds" },
+  talkTotal: { of: (all) => total(all, (one) => one.talk_ms - one.hold_ms) / 1000, kind: "seconds" },
   holdTotal: { of: (all) => total(all, (one) => one.hold_ms) / 1000, kind: "seconds" },
+  otherTalk: { of: (all) => total(all, (one) => one.other_talk_ms ?? 0) / 1000, kind: "seconds" },
+  missedOffers: { of: (all) => total(all, (one) => one.missed_offers ?? 0), kind: "count", good: "less" },
   wrapTotal: { of: (all) => total(all, (one) => one.wrap_up_ms) / 1000, kind: "seconds" },
   availableTotal: { of: (all) => total(all, (one) => one.available_ms) / 1000, kind: "seconds" },
   notReadyTotal: { of: (all) => total(all, (one) => one.not_ready_ms) / 1000, kind: "seconds" },
   occupancy: {
     of: (all) => {
-      const handling = total(all, (one) => one.talk_ms + one.wrap_up_ms);
+      const handling = total(all, (one) => one.talk_ms + (one.other_talk_ms ?? 0) + one.wrap_up_ms);
       return ratio(handling, handling + total(all, (one) => one.available_ms));
     },
     kind: "percent",

@@ -38,10 +38,10 @@ const QUEUES: Figures<Sums, keyof typeof MEASURES> = {
 const AGENTS: Figures<AgentReport[], keyof typeof AGENT_MEASURES> = {
   measures: AGENT_MEASURES,
   titles: {
-    talks: "calls", talkTotal: "talkTime", holdTotal: "s_held", wrapTotal: "s_wrapUp", availableTotal: "available", notReadyTotal: "s_notReady", occupancy: "occupancy", score: "score",
+    talks: "calls", talkTotal: "talkTime", holdTotal: "s_held", otherTalk: "otherTalk", missedOffers: "missedOffers", wrapTotal: "s_wrapUp", availableTotal: "available", notReadyTotal: "s_notReady", occupancy: "occupancy", score: "score",
   },
   helps: {
-    talks: "talksHelp", talkTotal: "talkTotalHelp", holdTotal: "holdTotalHelp", wrapTotal: "wrapTotalHelp", availableTotal: "availableHelp", notReadyTotal: "notReadyHelp",
+    talks: "talksHelp", talkTotal: "talkTotalHelp", holdTotal: "holdTotalHelp", otherTalk: "otherTalkHelp", missedOffers: "missedOffersHelp", wrapTotal: "wrapTotalHelp", availableTotal: "availableHelp", notReadyTotal: "notReadyHelp",
     occupancy: "occupancyHelp", score: "scoreHelp",
   },
 };

@@ -9,8 +9,6 @@ use tandem_http::page::Page;
 use tandem_records::Callback;
 use tandem_records::adherence::{Adherence, Schedule};
 use tandem_records::numbers::NumberReport;
-use tandem_records::reports::{AgentReport, Interval, QueueReport};
-use tandem_records::staffing::{Plan, Slot};
 
 use self::export::{CallbacksQuery, ExportQuery};
 use self::reports::NumbersQuery;
@@ -31,20 +29,6 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .needs(Permission::ReadOwnCalls)
     .asks(|schemas| schemas.subschema_for::<CallbacksQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Callback>>())),
-    get("/api/v1/reports/queues", "The figures of queues over an interval", || {
-        web::get().to(reports::queues)
-    })
-    .named("getQueueReport")
-    .needs(Permission::ReadReports)
-    .asks(|schemas| schemas.subschema_for::<Interval>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<QueueReport>>())),
-    get("/api/v1/reports/agents", "The figures of agents over an interval", || {
-        web::get().to(reports::agents)
-    })
-    .named("getAgentReport")
-    .needs(Permission::ReadReports)
-    .asks(|schemas| schemas.subschema_for::<Interval>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<AgentReport>>())),
     get("/api/v1/reports/numbers", "The figures of numbers that called or were called", || {
         web::get().to(reports::numbers)
     })
@@ -52,15 +36,6 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .needs(Permission::ReadReports)
     .asks(|schemas| schemas.subschema_for::<NumbersQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<NumberReport>>())),
-    get(
-        "/api/v1/reports/staffing",
-        "How many agents queues need in each half hour of a week",
-        || web::get().to(reports::staffing),
-    )
-    .named("getStaffingReport")
-    .needs(Permission::ReadReports)
-    .asks(|schemas| schemas.subschema_for::<Plan>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Slot>>())),
     get(
         "/api/v1/reports/adherence",
         "How far agents worked in their planned hours, which a calendar gives",

@@ -114,7 +114,9 @@ async fn outlasts_a_crash(mut server: Server, mut office: Office, list: i64) {
     assert_eq!(rows(&client).await[0], "Ann done reached 1800000000 9 f");
 
     // An erased person is still in the table, but is not added again.
+    let lead = office.lead("Bo");
     office.run("UPDATE campaign_lead SET phone = 'erased-1', phones = '[]', name = '', reference = NULL, state = 'blocked' WHERE name = 'Bo'");
+    office.emits(tandem_store::bus::Event::LeadErased { lead });
     assert_eq!((office.serves(list).await.writes.unwrap().pending, office.leads().len()), (0, 5));
 
     // Somebody who has paid and owes again is called.

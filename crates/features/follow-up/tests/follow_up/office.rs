@@ -23,6 +23,7 @@ use tandem_protocol::error::ErrorBody;
 use tandem_records::{Row, Sink};
 use tandem_sales::Sales;
 use tandem_settings::config::Config;
+use tandem_store::bus::Event;
 use tandem_store::{Catalog, Handler, Rules, all, outcome, record};
 use tandem_work_orders::Orders;
 use tandem_work_orders::command::OrderCommand;
@@ -85,11 +86,27 @@ impl Log for Office {
 
 impl Office {
     pub(crate) fn new() -> Self {
+        Self::at_version(6)
+    }
+
+    fn catalog() -> Catalog {
+        Catalog::of(&[&Customers, &Orders, &Conversations, &Campaigns, &Sales, &FollowUp]).with(Handler::of::<crate::Eraser>())
+    }
+
+    /// Says what a test has done to the campaigns' rows.
+    pub(crate) fn emits(&self, event: Event<'_>) {
+        Self::catalog().emit(&self.files.lock().unwrap().db, (0, self.context.now), &[event]).unwrap();
+    }
+
+    /// The number of the newest lead of this name.
+    pub(crate) fn lead(&self, name: &str) -> i64 {
+        self.texts(&format!("SELECT '' || max(number) FROM campaign_lead WHERE name = '{name}'")).concat().parse().unwrap()
+    }
+
+    fn at_version(version: u8) -> Self {
         let _folder = tempfile::tempdir().unwrap();
         let path = _folder.path().join("records.sqlite");
-        let catalog =
-            Catalog::of(&[&Customers, &Orders, &Conversations, &Campaigns, &Sales, &FollowUp])
-                .with(Handler::of::<crate::Eraser>());
+        let catalog = Self::catalog();
         let records =
             tandem_cluster::records::Records::open(&path, Box::new(Sink::new(catalog))).unwrap();
         let files = Mutex::new(Files { db: Connection::open(&path).unwrap(), records, index: 0 });
@@ -103,7 +120,7 @@ impl Office {
         };
         let office = Self { context, files, _folder };
         office.write(&Record::Agreed { version: 4 });
-        office.write(&Record::Agreed { version: 5 });
+        office.write(&Record::Agreed { version });
         let directory = config.directory(BTreeMap::new());
         let setup = Box::new(tandem_conversations::setup::Setup::of(&config, &directory));
         let set_up = ConversationCommand::SetUp { setup, seen: 0, key: "key".into() };
@@ -199,10 +216,7 @@ impl Office {
 
     /// A call to the newest lead of this name, after which that is in this state.
     pub(crate) fn calls(&self, name: &str, (outcome, answers): (&str, Value), state: &str) {
-        let (now, lead) = (
-            self.context.now,
-            format!("(SELECT max(number) FROM campaign_lead WHERE name = '{name}')"),
-        );
+        let (now, lead) = (self.context.now, self.lead(name));
         self.run(&format!(
             "INSERT INTO campaign_attempt (call, campaign, list, lead, revision, phone, caller_id, started_ms)
                SELECT 'c' || (SELECT count(*) FROM campaign_attempt), 1, list, number, 1, phone, '555000', {now}
@@ -211,12 +225,14 @@ impl Office {
              UPDATE campaign_attempt SET outcome = '{outcome}', answers = '{answers}' WHERE outcome IS NULL;
              UPDATE campaign_lead SET state = '{state}' WHERE number = {lead}"
         ));
+        self.emits(Event::AttemptEnded { call: "", lead });
+        self.emits(Event::LeadStateChanged { lead, is_exhausted: state == "exhausted" });
     }
 }
 
 #[tokio::test]
 async fn a_list_rests_while_its_leads_cannot_be_checked() {
-    let office = Office::new();
+    let office = Office::at_version(5);
     let list = office.adds(json!({ "kind": "missed-calls" })).await;
     let after = async |fails: bool| {
         let error =

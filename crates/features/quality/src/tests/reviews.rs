@@ -4,6 +4,8 @@ use serde_json::{Value, json};
 use tandem_center::Cdr;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::scope::Scope;
+use tandem_store::bus::Event;
+use tandem_store::interaction::Source;
 
 use super::{Centre, START, call, name, rule, talk};
 use crate::card::ScoreCard;
@@ -183,9 +185,10 @@ fn a_finding_or_a_review_assigns_a_course_if_it_exists() {
 
 #[test]
 fn comments_are_erased_with_their_contact_and_scores_stay() {
+    let (source, id) = (Source::Call, &*call(1, "ana").call.to_string());
     let erasures = [
-        ("UPDATE cdr SET from_number = 'erased-1'", vec!["transfers"]),
-        ("DELETE FROM cdr", vec![]),
+        (Event::InteractionErased { source, id }, vec!["transfers"]),
+        (Event::InteractionExpiring { source, id, began: START }, vec![]),
     ];
     for (erasure, findings) in erasures {
         let mut centre =
@@ -203,7 +206,7 @@ fn comments_are_erased_with_their_contact_and_scores_stay() {
         centre
             .steps("sue", 1, json!({ "do": "submit", "answers": ["yes", "yes", "yes"] }))
             .unwrap();
-        centre.db.execute(erasure, []).unwrap();
+        Centre::catalog().emit(&centre.db, (0, START), &[erasure]).unwrap();
         assert_eq!(centre.texts("SELECT text FROM quality_comment"), ["[erased]"]);
         assert_eq!(centre.texts("SELECT name FROM quality_finding"), findings);
         assert_eq!(centre.shows("ana", false), [(1, Some(100.0))]);

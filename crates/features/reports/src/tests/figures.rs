@@ -4,6 +4,8 @@ use serde_json::{Value, json};
 use tandem_center::{CallId, CallResult, Cdr, Direction};
 use tandem_conversations::Conversations;
 use tandem_protocol::scope::Scope;
+use tandem_store::bus::Event;
+use tandem_store::interaction::Source;
 use tandem_work_orders::Orders;
 
 use super::{Centre, MONDAY, asker, call, definition, disposed, ended, lead, ms, rated};
@@ -55,7 +57,7 @@ fn add_calls(centre: &mut Centre) {
     for (score, is_calibration) in [(90.0, false), (81.0, false), (0.0, true)] {
         centre.reviews(("call", &first), "ana", score, is_calibration);
     }
-    let text = "INSERT INTO quality_finding VALUES (NULL, 'call', ?1, 1, '', '', 0, '', 0, 0, '', 'open', NULL, NULL)";
+    let text = "INSERT INTO quality_finding VALUES (NULL, 'call', ?1, 1, 'cy', '', 0, '', 0, 0, '', 'open', NULL, NULL)";
     for number in [1, 2] {
         centre.db.execute(text, [CallId(number).to_string()]).unwrap();
     }
@@ -63,6 +65,7 @@ fn add_calls(centre: &mut Centre) {
         .db
         .execute("UPDATE quality_finding SET state = 'overruled' WHERE number = 1", [])
         .unwrap();
+    (1..=7).for_each(|number| centre.recounts(Source::Call, &CallId(number).to_string()));
 }
 
 fn add_written(centre: &mut Centre) {
@@ -122,6 +125,10 @@ fn each_measure_of_each_kind_of_contact() {
         "reviewed": [1.0, 0.0, 0.0, 0.0, 1.0],
         "quality": [85.5, null, null, null, 85.5],
         "flagged": [1.0, 0.0, 0.0, 0.0, 1.0],
+        "handle-time": [90.0, 60.0, null, null, 80.0],
+        "resolution": [null, null, 40.0, null, 40.0],
+        "self-service": [1.0, 0.0, 0.0, 0.0, 1.0],
+        "first-contact": [1.0, null, null, null, 1.0],
     });
     for (measure, values) in expected.as_object().unwrap() {
         let result = centre.report(json!({ "measures": [measure], "dimensions": ["kind"] }));
@@ -178,12 +185,23 @@ fn a_confidential_order_shows_its_choices_but_no_free_text() {
 
 #[test]
 fn erased_variables_and_answers_leave_no_copy() {
-    for of_attempts in
-        ["UPDATE campaign_attempt SET answers = '{}'", "DELETE FROM campaign_attempt"]
-    {
+    for is_expired in [false, true] {
         let centre = monday();
         centre.db.execute("UPDATE cdr SET variables = '{}'", []).unwrap();
+        let of_attempts = if is_expired {
+            "DELETE FROM campaign_attempt"
+        } else {
+            "UPDATE campaign_attempt SET answers = '{}'"
+        };
         centre.db.execute(of_attempts, []).unwrap();
+        let [first, sixth] = [1, 6].map(|number| CallId(number).to_string());
+        let erased = |id| Event::InteractionErased { source: Source::Call, id };
+        let campaign = if is_expired {
+            Event::PeriodExpiring { from: 0, before: MONDAY + DAY_MS }
+        } else {
+            erased(&sixth)
+        };
+        Centre::catalog().emit(&centre.db, (0, 0), &[erased(&first), campaign]).unwrap();
         assert_eq!(
             centre.lines("SELECT DISTINCT fields FROM contact WHERE source = 'call'"),
             ["{}"]

@@ -1,5 +1,7 @@
 //! One node's records without a cluster, and the contacts that the tests put into them.
 
+mod calls;
+mod days;
 mod figures;
 mod mailing;
 mod people_and_trends;
@@ -8,10 +10,10 @@ mod sums;
 use rusqlite::Connection;
 use serde_json::{Value, json};
 use tandem_center::directory::Role;
-use tandem_center::record::{Disposition, Score};
+use tandem_center::record::{Disposition, Score, Segment, SegmentKind, Stint};
 use tandem_center::{
-    AgentId, CallId, CallResult, Cause, Cdr, Direction, Millis, NodeId, Party, QueueId, Record,
-    Side,
+    AgentId, AgentState, CallId, CallResult, Cause, Cdr, Direction, Millis, NodeId, Party, QueueId,
+    Record, Side,
 };
 use tandem_cluster::records::Records;
 use tandem_conversations::Conversations;
@@ -21,6 +23,8 @@ use tandem_protocol::error::ErrorBody;
 use tandem_protocol::scope::{Scope, Supervised};
 use tandem_records::{Row, Sink};
 use tandem_settings::config::Config;
+use tandem_store::bus::Event;
+use tandem_store::interaction::Source;
 use tandem_store::{Catalog, Rules, all, outcome, record};
 use tandem_work_orders::Orders;
 
@@ -90,8 +94,31 @@ fn call(number: u64, at: i64, queue: &str, agent: &str) -> Cdr {
     }
 }
 
-fn ended(cdr: Cdr) -> Record {
+/// A call without segments gets those that its times imply.
+fn ended(mut cdr: Cdr) -> Record {
+    if cdr.segments.is_empty() {
+        let wait = cdr.queue.clone().map(|queue| (SegmentKind::Queue(queue), cdr.wait_ms));
+        let talk = cdr.agent.clone().map(|agent| (SegmentKind::Talk(Some(agent)), cdr.talk_ms));
+        cdr.ended = cdr.arrived;
+        wait.into_iter().chain(talk).for_each(|(kind, ms)| goes_on(&mut cdr, kind, ms));
+    }
     Record::Cdr(Box::new(cdr))
+}
+
+/// Adds a segment to a call.
+fn goes_on(cdr: &mut Cdr, kind: SegmentKind, ms: u64) {
+    let began = cdr.ended;
+    cdr.ended = began.plus_ms(ms);
+    cdr.segments.push(Segment { kind, began, ended: Some(cdr.ended), held_ms: 0, rang_ms: 0 });
+}
+
+fn stint(agent: &str, state: AgentState, began: Millis, ms: u64) -> Record {
+    Record::Stint(Box::new(Stint {
+        agent: AgentId::parse(agent).unwrap(),
+        state,
+        began,
+        ended: began.plus_ms(ms),
+    }))
 }
 
 fn disposed(call: u64, result: &str) -> Record {
@@ -150,11 +177,11 @@ struct Centre {
 
 impl Centre {
     fn new() -> Self {
-        Self::at_version(5)
+        Self::at_version(6)
     }
 
-    fn at_version(version: u8) -> Self {
-        let catalog = Catalog::of(&[
+    fn catalog() -> Catalog {
+        Catalog::of(&[
             &tandem_customers::rows::Customers,
             &Orders,
             &Conversations,
@@ -164,7 +191,18 @@ impl Centre {
             &tandem_quality::Quality,
             &tandem_workforce::Workforce,
             &Reports,
-        ]);
+        ])
+    }
+
+    /// For rows that a test has written past their feature.
+    fn recounts(&self, source: Source, id: &str) {
+        Self::catalog()
+            .emit(&self.db, (0, self.now), &[Event::InteractionChanged { source, id }])
+            .unwrap();
+    }
+
+    fn at_version(version: u8) -> Self {
+        let catalog = Self::catalog();
         let _folder = tempfile::tempdir().unwrap();
         let path = _folder.path().join("records.sqlite");
         let records = Records::open(&path, Box::new(Sink::new(catalog))).unwrap();
@@ -233,6 +271,7 @@ impl Centre {
     ) {
         let text = "INSERT INTO quality_review VALUES (NULL, ?1, ?2, ?3, '', ?4, 'sue', 'scored', ?5, ?6, '{}')";
         self.db.execute(text, (kind, contact, agent, self.now, is_calibration, score)).unwrap();
+        self.recounts(if kind == "call" { Source::Call } else { Source::Conversation }, contact);
     }
 
     /// Each row as its values with spaces between them.

@@ -5,10 +5,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::json;
-use tandem_center::{CallId, Cdr, Record};
+use tandem_center::record::Period;
+use tandem_center::{CallId, Cdr, Millis, Record};
 use tandem_protocol::scope::{Scope, Supervised};
 use tandem_records::grain::Grain;
 use tandem_store::Data as _;
+use tandem_store::bus::Event;
+use tandem_store::interaction::Source;
 use tandem_store::testing::Random;
 
 use super::{Centre, MONDAY, asker, call, definition, disposed, ended, ms, rated};
@@ -96,8 +99,12 @@ fn fill(centre: &mut Centre, random: &mut Random, middle: i64, first: u64) -> Ve
     centre.write(records);
     for _ in 0..20 {
         let number = first + random.below(120);
-        known.remove(&number);
-        centre.db.execute("DELETE FROM cdr WHERE call = ?1", [CallId(number).to_string()]).unwrap();
+        let (Some(its), id) = (known.remove(&number), &*CallId(number).to_string()) else {
+            continue;
+        };
+        let expiring = Event::InteractionExpiring { source: Source::Call, id, began: its.at };
+        Centre::catalog().emit(&centre.db, (0, 0), &[expiring]).unwrap();
+        centre.db.execute("DELETE FROM cdr WHERE call = ?1", [id]).unwrap();
     }
     known.into_values().collect()
 }
@@ -185,14 +192,14 @@ fn rows_and_totals_equal_an_independent_count() {
 }
 
 #[test]
-fn deleted_contacts_leave_no_sums() {
-    let centre = super::figures::monday();
-    centre
-        .db
-        .execute_batch("DELETE FROM cdr; DELETE FROM conversation; DELETE FROM work_order")
-        .unwrap();
-    let left = "SELECT id FROM contact UNION ALL SELECT kind FROM contact_sum UNION ALL SELECT kind FROM quality_finding";
-    assert_eq!(centre.lines(left), [""; 0]);
+fn expired_calls_leave_no_sums() {
+    let mut centre = super::figures::monday();
+    centre.write([Record::Expired(Period {
+        from: Millis(0),
+        before: Millis((MONDAY + DAY_MS) as u64),
+    })]);
+    let left = "SELECT kind FROM contact UNION SELECT kind FROM contact_sum UNION SELECT kind FROM quality_finding ORDER BY 1";
+    assert_eq!(centre.lines(left), ["conversation", "order"]);
 }
 
 #[test]
@@ -233,4 +240,6 @@ fn version_4_writes_nothing_and_the_upgrade_adds_the_same_rows_as_the_triggers()
     for query in ["SELECT * FROM contact", "SELECT * FROM contact_sum"] {
         assert_eq!(old.lines(query), new.lines(query));
     }
+    let measures = json!({ "measures": ["contacts", "handled", "talk", "handle-time", "missed-offers"], "dimensions": ["kind"] });
+    assert_eq!(new.report(measures).rows.len(), 3, "version 5 answers without the new columns");
 }

@@ -216,7 +216,25 @@ fn supervisors_are_not_notified_of_a_sale_that_nobody_has_to_dispatch() {
     let mut shop = Shop::new();
     shop.sell("+4930111", "tea", 1);
     let news = events::after(&shop.db, 0).unwrap().into_iter();
-    let told = news.filter_map(|news| news.told(&tandem_store::views::Requester::with_role("sue", Role::Supervisor)));
+    let told = news.filter_map(|news| {
+        news.told(&tandem_store::views::Requester::with_role("sue", Role::Supervisor))
+    });
     let told: Vec<_> = told.map(|change| (change.what, change.asks_you)).collect();
     assert_eq!(told, [("open".to_owned(), false)]);
+}
+
+#[test]
+fn a_buyer_who_was_stored_before_the_country_was_set_is_found() {
+    use tandem_customers::numbering::CustomerNumbering;
+    let mut shop = Shop::new();
+    shop.write(&tandem_center::Record::Agreed { version: 6 });
+    let first = shop.sell("030111", "tea", 1);
+    let (country, national, international) = ("49".into(), "0".into(), "00".into());
+    shop.run::<CustomerNumbering>(
+        "",
+        &tandem_center::numbering::Numbering { country, national, international, digits: 0 },
+    )
+    .unwrap();
+    let second = shop.sell("+4930111", "tea", 1);
+    assert_eq!(shop.buyer(second), shop.buyer(first));
 }

@@ -30,6 +30,12 @@ export const MEASURES: Record<Http.ReportMeasure, { title: Key; help: Key; kind:
   reviewed: { title: "rbReviewed", help: "rbReviewedHelp", kind: "count" },
   quality: { title: "rbQuality", help: "rbQualityHelp", kind: "score" },
   flagged: { title: "rbFlagged", help: "rbFlaggedHelp", kind: "count" },
+  "handle-time": { title: "rbHandleTime", help: "ahtHelp", kind: "seconds" },
+  "transfer-share": { title: "rbTransferShare", help: "rbTransferShareHelp", kind: "percent" },
+  "missed-offers": { title: "missedOffers", help: "missedOffersHelp", kind: "count" },
+  resolution: { title: "rbResolution", help: "rbResolutionHelp", kind: "seconds" },
+  "self-service": { title: "rbSelfService", help: "rbSelfServiceHelp", kind: "count" },
+  "first-contact": { title: "rbFirstContact", help: "rbFirstContactHelp", kind: "percent" },
 };
 
 const DIMENSIONS: Record<string, Key> = {

@@ -63,7 +63,7 @@ export function Contacts({
             {data?.pages
               .flatMap(({ items }) => items)
               .map(({ at, source, id, channel, queue, agent, outcome, result, value }) => (
-                <tr key={`${source} ${id}`}>
+                <tr key={`${at} ${source} ${id}`}>
                   <th scope="row">
                     <a href={link(source, id)}>
                       <When at={at} />

@@ -214,7 +214,12 @@ impl Office {
         let events = tandem_store::events::after(&self.db, 0).unwrap();
         events
             .iter()
-            .filter_map(|event| event.told(&tandem_store::views::Requester::with_role(who, if who == "sue" { Supervisor } else { Agent })))
+            .filter_map(|event| {
+                event.told(&tandem_store::views::Requester::with_role(
+                    who,
+                    if who == "sue" { Supervisor } else { Agent },
+                ))
+            })
             .collect()
     }
 

@@ -8,11 +8,12 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_http::staff::StaffMember;
-use tandem_records::staffing::{self, Plan, Unplanned};
+use tandem_workforce::shift;
 
-use crate::{MINUTE_MS, shift};
+use crate::HOUR_MS;
+use crate::staffing::{self, Plan, Unplanned};
 
-const SLOT_MS: i64 = 30 * MINUTE_MS;
+const SLOT_MS: i64 = HOUR_MS / 2;
 
 /// Half an hour in which somebody is planned or needed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]

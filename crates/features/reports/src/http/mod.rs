@@ -1,5 +1,7 @@
 //! Reports, appraisals and trends over HTTP. Every figure is of the sender's scope.
 
+pub(crate) mod calls;
+
 use std::collections::BTreeMap;
 
 use actix_web::{HttpResponse, web};

@@ -14,7 +14,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_store::sql::sql_time;
 
-use super::reports::{self, Interval};
+use crate::tabs::{self, Interval};
 
 /// Minutes for which the number of agents stays the same.
 const SLOT_MINUTES: i32 = 30;
@@ -24,7 +24,7 @@ const SLOT_MS: u64 = SLOT_MINUTES as u64 * 60_000;
 const AHT_SECONDS_DEFAULT: f64 = 180.0;
 
 /// Days of a period that are looked at. A longer one has another year's seasons in it.
-pub const DAYS_MAX: i64 = 400;
+pub(crate) const DAYS_MAX: i64 = 400;
 
 /// The most agents that are computed. Who needs more needs no formula.
 const AGENTS_MAX: u32 = 10_000;
@@ -32,17 +32,17 @@ const AGENTS_MAX: u32 = 10_000;
 /// The past period to plan from, and the target.
 #[derive(Clone, Debug, PartialEq, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub struct Plan {
+pub(crate) struct Plan {
     /// The beginning, in Unix milliseconds; four weeks before `to` by default.
-    pub from: Option<u64>,
+    pub(crate) from: Option<u64>,
     /// The end, in Unix milliseconds; now by default.
-    pub to: Option<u64>,
+    pub(crate) to: Option<u64>,
     /// The time zone by its name in the tz database; UTC by default.
-    pub zone: Option<String>,
+    pub(crate) zone: Option<String>,
     /// The percentage of callers to answer within the threshold; 80 by default.
-    pub target_percent: u8,
+    pub(crate) target_percent: u8,
     /// The threshold in seconds; 20 by default.
-    pub threshold_seconds: u32,
+    pub(crate) threshold_seconds: u32,
 }
 
 impl Default for Plan {
@@ -53,29 +53,29 @@ impl Default for Plan {
 
 /// Half an hour of the week in a queue.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-pub struct Slot {
+pub(crate) struct Slot {
     /// The queue.
-    pub queue: String,
+    pub(crate) queue: String,
     /// The day of the week, from 1, Monday, to 7.
-    pub weekday: i8,
+    pub(crate) weekday: i8,
     /// When it begins, in minutes from midnight.
-    pub minute: i32,
+    pub(crate) minute: i32,
     /// Calls that came in it, on average.
-    pub calls: f64,
+    pub(crate) calls: f64,
     /// Average handle time of the queue in the whole period, in seconds.
-    pub aht_seconds: f64,
+    pub(crate) aht_seconds: f64,
     /// Whether the queue has answered nobody, so that the handle time is that of the other queues, or else 180 seconds.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub aht_is_assumed: bool,
+    pub(crate) aht_is_assumed: bool,
     /// The least number of agents who reach the target.
-    pub agents: u32,
+    pub(crate) agents: u32,
     /// The percentage of callers whom they answer within the threshold.
-    pub service_level_percent: f64,
+    pub(crate) service_level_percent: f64,
 }
 
 /// Why nothing is planned.
 #[derive(Debug, thiserror::Error)]
-pub enum Unplanned {
+pub(crate) enum Unplanned {
     /// The period is empty, or too long.
     #[error("the period has to be longer than nothing, and {DAYS_MAX} days at most")]
     Period,
@@ -91,7 +91,7 @@ pub enum Unplanned {
 ///
 /// # Errors
 /// The period or the target is none, or the records cannot be read.
-pub fn plan(
+pub(crate) fn plan(
     of: &Connection,
     (plan, zone): (&Plan, &TimeZone),
     now: u64,
@@ -106,7 +106,7 @@ pub fn plan(
         return Err(Unplanned::Target);
     }
     let over = Interval { from, to: Some(to), ..Interval::default() };
-    let handled = reports::queues(of, &over)?.into_iter();
+    let handled = tabs::queues(of, &[over])?.into_iter();
     let handled = BTreeMap::from_iter(
         handled.filter_map(|of| Some((of.queue, (of.aht_seconds?, of.answered as f64)))),
     );

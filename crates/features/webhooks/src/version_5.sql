@@ -1,11 +1,19 @@
--- Triggers note events, so other features need not know of webhooks. The end of the same log entry empties this table, and reads
--- each payload from the finished rows.
-CREATE TABLE IF NOT EXISTS webhook_pending (
-    number       INTEGER PRIMARY KEY,
-    type         TEXT NOT NULL,
-    key          NOT NULL,                    -- of the row that the payload is read from
-    action       TEXT
-);
+-- Frozen: how version 5 did what is now done by `subscriber.rs` and `queue.rs`. A cluster has these triggers until it reaches version 6.
+
+CREATE TRIGGER IF NOT EXISTS webhook_queued AFTER INSERT ON outbox WHEN new.subject = 'webhooks' BEGIN
+    UPDATE webhook_endpoint SET waiting = waiting + 1 WHERE id = new.about;
+END;
+
+CREATE TRIGGER IF NOT EXISTS webhook_settled AFTER UPDATE OF state ON outbox WHEN new.subject = 'webhooks' BEGIN
+    UPDATE webhook_endpoint SET waiting = waiting + (new.state = 'waiting') - (old.state = 'waiting'),
+        accepted = accepted + (new.state = 'accepted') - (old.state = 'accepted'),
+        failed = failed + (new.state = 'failed') - (old.state = 'failed') WHERE id = new.about;
+END;
+
+CREATE TRIGGER IF NOT EXISTS webhook_removed AFTER DELETE ON outbox WHEN old.subject = 'webhooks' BEGIN
+    UPDATE webhook_endpoint SET waiting = waiting - (old.state = 'waiting'), accepted = accepted - (old.state = 'accepted'),
+        failed = failed - (old.state = 'failed') WHERE id = old.about;
+END;
 
 CREATE TRIGGER IF NOT EXISTS webhook_call_ended AFTER INSERT ON cdr
 WHEN EXISTS (SELECT 1 FROM webhook_endpoint) BEGIN

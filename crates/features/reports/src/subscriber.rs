@@ -1,0 +1,60 @@
+//! Counts an interaction again whenever its feature says that it has changed.
+
+use rusqlite::Connection;
+use tandem_quality::verdict;
+use tandem_records::interaction::{REPEAT_MS, of_call};
+use tandem_store::Transaction;
+use tandem_store::bus::Event;
+use tandem_store::interaction::{Interaction, Source};
+
+use crate::figures::{self, Limits, SHORT_MS};
+use crate::{cache, targets};
+
+#[expect(clippy::wildcard_enum_match_arm, reason = "a subscriber picks its events")]
+pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result<()> {
+    match event {
+        Event::InteractionChanged { source, id } | Event::InteractionErased { source, id } => count(tx, source, id),
+        Event::InteractionExpiring { source, id, began } => {
+            cache::store(tx, (source, id), &Interaction { began, ..Interaction::default() }, Vec::new())
+        }
+        // The answers go with their attempts, even if a recording keeps the call.
+        Event::PeriodExpiring { from, before } => {
+            tx.run("UPDATE contact SET fields = '{}' WHERE at_ms >= ?1 AND at_ms < ?2 AND kind = 'campaign'", [from, before])
+        }
+        _ => Ok(()),
+    }
+}
+
+/// A call, with what its campaign knows of it.
+pub(crate) fn call(
+    db: &Connection,
+    id: &str,
+    repeat_ms: i64,
+) -> rusqlite::Result<Option<Interaction>> {
+    let Some(mut call) = of_call(db, id, repeat_ms)? else { return Ok(None) };
+    tandem_campaigns::attempts::complete(db, id, &mut call)?;
+    Ok(Some(call))
+}
+
+pub(crate) fn count(tx: &Transaction<'_>, source: Source, id: &str) -> rusqlite::Result<()> {
+    let (db, number) = (tx.db, id.parse().unwrap_or_default());
+    let found = match source {
+        Source::Call => call(db, id, REPEAT_MS)?,
+        Source::Conversation => tandem_conversations::interaction::of(db, number)?,
+        Source::Order => tandem_work_orders::interaction::of(db, number)?,
+    };
+    let Some(mut interaction) = found else { return Ok(()) };
+    if interaction.channel == "call:outbound" {
+        // Its attempt may have expired.
+        let known = cache::channel_of(db, (source, id), interaction.began)?;
+        if let Some(channel) = known.filter(|channel| channel.starts_with("campaign:")) {
+            (interaction.channel, interaction.fields) = (channel, "{}".to_owned());
+        }
+    }
+    let targets =
+        targets::History::of(db, interaction.segments.iter().map(|segment| &*segment.queue))?;
+    let limits = Limits { target_ms: &|queue, at| targets.ms(queue, at), short_ms: SHORT_MS };
+    let verdicts =
+        if interaction.segments.is_empty() { Vec::new() } else { verdict::of(db, source, id)? };
+    cache::store(tx, (source, id), &interaction, figures::parts(&interaction, &verdicts, limits))
+}

@@ -1,0 +1,52 @@
+//! Notes the features' events that webhooks announce. `events` turns them into deliveries at the end of the log entry.
+
+use rusqlite::types::Value;
+use tandem_store::Transaction;
+use tandem_store::bus::Event;
+
+#[expect(clippy::wildcard_enum_match_arm, reason = "a subscriber picks its events")]
+pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result<()> {
+    let text = |key: &str| Value::from(key.to_owned());
+    let (name, key, action) = match event {
+        Event::CallEnded { call, .. } => ("call.ended", text(call), None),
+        Event::DispositionSaved { .. } => ("call.wrapped_up", tx.index.into(), None),
+        Event::VoicemailLeft { recording } => ("call.voicemail_left", text(recording), None),
+        Event::RecordingEnded { recording } => ("recording.ended", text(recording), None),
+        Event::RecordingDeleted { recording, had_ended: true } => {
+            ("recording.deleted", text(recording), None)
+        }
+        Event::TranscriptFinished { transcript, .. } => {
+            ("transcript.finished", transcript.into(), None)
+        }
+        Event::ConversationOpened { conversation } => {
+            ("conversation.opened", conversation.into(), None)
+        }
+        Event::ConversationAssigned { conversation } => {
+            ("conversation.assigned", conversation.into(), None)
+        }
+        Event::ConversationClosed { conversation, .. } => {
+            ("conversation.closed", conversation.into(), None)
+        }
+        Event::MessageAdded { message } => ("conversation.message", message.into(), None),
+        Event::OrderClosed { order, is_new: true, .. } => ("order.closed", order.into(), None),
+        Event::CampaignStateChanged { campaign } => {
+            ("campaign.state_changed", campaign.into(), None)
+        }
+        Event::AttemptEnded { call, .. } => ("campaign.attempt_ended", text(call), None),
+        Event::AttemptResultSaved { call, .. } => ("campaign.result_saved", text(call), None),
+        Event::ChangePublished { subject, about, what } => match (subject, what) {
+            ("orders", "open") => ("order.opened", about.into(), None),
+            ("orders", action) => ("order.updated", about.into(), Some(action)),
+            ("quality", "assigned") => ("review.assigned", about.into(), None),
+            ("quality", "scored") => ("review.scored", about.into(), None),
+            ("quality", "appealed") => ("review.appealed", about.into(), None),
+            ("quality", "resolved") => ("review.resolved", about.into(), None),
+            _ => return Ok(()),
+        },
+        _ => return Ok(()),
+    };
+    tx.run(
+        "INSERT INTO webhook_pending SELECT NULL, ?1, ?2, ?3 FROM webhook_endpoint LIMIT 1",
+        (name, key, action),
+    )
+}

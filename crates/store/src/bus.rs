@@ -1,0 +1,100 @@
+//! How features hear of each other: the owner of some rows emits a typed event, and the subscribers handle it in the same
+//! transaction, in the order of the features. An event comes after the rows are written, unless it says otherwise.
+//!
+//! Below version 6 nothing is emitted, and each feature's [`crate::Rules::VERSION_5_TRIGGERS`] do the same work.
+
+use rusqlite::Connection;
+
+use crate::interaction::Source;
+use crate::{Catalog, Transaction};
+
+/// Something that has happened to a feature's rows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Event<'a> {
+    /// A call has its record.
+    CallEnded { call: &'a str, recording: Option<&'a str>, has_talk: bool },
+    /// An agent has saved a disposition or a note, at this log index.
+    DispositionSaved { call: &'a str },
+    /// A caller has left a voicemail.
+    VoicemailLeft { recording: &'a str },
+    /// A recording is complete.
+    RecordingEnded { recording: &'a str },
+    /// A recording was deleted. One that had not ended yet was not announced.
+    RecordingDeleted { recording: &'a str, had_ended: bool },
+    /// A line was added to the transcript of a call's own recording.
+    TranscriptLineAdded { call: &'a str, is_live: bool },
+    /// A transcript is final, partial or has failed. That of a voicemail has no call.
+    TranscriptFinished { transcript: i64, call: Option<&'a str> },
+    /// A conversation was opened or reopened.
+    ConversationOpened { conversation: i64 },
+    /// A conversation has a new agent.
+    ConversationAssigned { conversation: i64 },
+    /// The customer, an agent or the bot has written.
+    MessageAdded { message: i64 },
+    /// A conversation was closed.
+    ConversationClosed { conversation: i64, was_answered: bool },
+    /// An order was saved with an ending. `is_new`: it had none before.
+    OrderClosed { order: i64, is_new: bool, is_merged: bool },
+    /// A campaign has a new state.
+    CampaignStateChanged { campaign: i64 },
+    /// A call to a lead has its outcome.
+    AttemptEnded { call: &'a str, lead: i64 },
+    /// An agent has saved the result of such a call.
+    AttemptResultSaved { call: &'a str, lead: i64 },
+    /// A lead is no longer in its former state, and is not being called.
+    LeadStateChanged { lead: i64, is_exhausted: bool },
+    /// An attempt that the trunk had refused was undone, so the lead may still be reached.
+    LeadGivenBack { lead: i64 },
+    /// A lead's personal data was erased.
+    LeadErased { lead: i64 },
+    /// Something has changed that may change an interaction's figures: its segments, rating, result, reviews or findings.
+    InteractionChanged { source: Source, id: &'a str },
+    /// An interaction's personal data was erased.
+    InteractionErased { source: Source, id: &'a str },
+    /// An interaction that began at this time is about to be deleted.
+    InteractionExpiring { source: Source, id: &'a str, began: i64 },
+    /// The records of this period are about to expire, apart from calls that still have a recording.
+    PeriodExpiring { from: i64, before: i64 },
+    /// Desks were told of a change. See [`Transaction::publish`].
+    ChangePublished { subject: &'a str, about: i64, what: &'a str },
+    /// A request came with this API key.
+    ApiKeyUsed { key: &'a str },
+}
+
+/// See [`crate::Rules::SUBSCRIBER`].
+pub type Subscriber = fn(&Transaction<'_>, Event<'_>) -> rusqlite::Result<()>;
+
+impl Transaction<'_> {
+    /// Hands an event to all subscribers. If one of them fails, so does the command.
+    pub fn emit(&self, event: Event<'_>) -> rusqlite::Result<()> {
+        if self.version()? < 6 {
+            return Ok(());
+        }
+        let mut subscribers = self.catalog.subscribers();
+        subscribers.try_for_each(|(name, handle)| handle(&self.of_feature(name), event))
+    }
+}
+
+impl Catalog {
+    /// Emits events about rows that no command has written. Those rows stay if a subscriber fails, which is logged.
+    pub fn emit(
+        &self,
+        db: &Connection,
+        (index, at): (i64, i64),
+        events: &[Event<'_>],
+    ) -> rusqlite::Result<()> {
+        let tx = Transaction { db, index, at, by: None, catalog: self, subject: "records" };
+        tx.atomically(|| Ok(events.iter().try_for_each(|event| tx.emit(*event))?)).map(drop)
+    }
+}
+
+/// Drops the triggers and views that this SQL creates.
+pub fn drop_triggers(db: &Connection, sql: &str) -> rusqlite::Result<()> {
+    for line in sql.lines().filter_map(|line| line.strip_prefix("CREATE ")) {
+        let mut words = line.split(' ').filter(|word| !["IF", "NOT", "EXISTS"].contains(word));
+        if let (Some(kind @ ("TRIGGER" | "VIEW")), Some(name)) = (words.next(), words.next()) {
+            db.execute_batch(&format!("DROP {kind} IF EXISTS {name}"))?;
+        }
+    }
+    Ok(())
+}
