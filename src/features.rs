@@ -51,7 +51,10 @@ mod trigger_tests {
         let foreign = |version| {
             let of_core = triggers(&mut Sink::default(), version);
             let mut all = triggers(&mut Sink::new(FEATURES.catalog()), version);
-            let schemas = FEATURES.0.iter().map(|feature| String::from_iter(feature.rules().iter().map(|rules| rules.schema)));
+            let schemas = FEATURES
+                .0
+                .iter()
+                .map(|feature| String::from_iter(feature.rules().iter().map(|rules| rules.schema)));
             for schema in schemas {
                 let has = |name: &str| schema.contains(&format!("IF NOT EXISTS {name} "));
                 all.retain(|(name, table)| !(has(name) && has(table)));

@@ -138,7 +138,8 @@ fn rare_events_are_queued(version: u8) {
     let db = db.transaction().unwrap();
     let mut sink = tandem_records::Sink::new(catalog.clone());
     sink.prepare(&db).unwrap();
-    sink.write(&db, 1, &tandem_records::Row::encode(&tandem_center::Record::Agreed { version })).unwrap();
+    sink.write(&db, 1, &tandem_records::Row::encode(&tandem_center::Record::Agreed { version }))
+        .unwrap();
     db.execute_batch(
         r#"INSERT INTO webhook_endpoint (secret, events) VALUES ('', '["*"]');
         INSERT INTO transcript (recording, call, state) VALUES ('r', 'c', 'waiting');
@@ -151,7 +152,18 @@ fn rare_events_are_queued(version: u8) {
     .unwrap();
     let review = |what| Event::ChangePublished { subject: "quality", about: 5, what };
     let finished = Event::TranscriptFinished { transcript: 1, call: None };
-    catalog.emit(&db, (1, 0), &[finished, review("found"), review("scored"), Event::AttemptResultSaved { call: "c", lead: 1 }]).unwrap();
+    catalog
+        .emit(
+            &db,
+            (1, 0),
+            &[
+                finished,
+                review("found"),
+                review("scored"),
+                Event::AttemptResultSaved { call: "c", lead: 1 },
+            ],
+        )
+        .unwrap();
     catalog.follow(&db, (1, 0), &[]).unwrap();
     let text = "SELECT concat_ws(' ', occasion, partner, body ->> '$.data.state', body ->> '$.data.score', body ->> '$.data.result')
                 FROM outbox ORDER BY number";

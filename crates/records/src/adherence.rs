@@ -16,7 +16,6 @@ use serde::{Deserialize, Serialize};
 use tandem_center::calendar::Calendar;
 use tandem_store::sql::sql_time;
 
-
 /// Days of a period.
 const DAYS_MAX: i64 = 400;
 

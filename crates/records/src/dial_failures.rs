@@ -4,7 +4,7 @@
 //! needs no step of the schema's version.
 
 use rusqlite::types::Type;
-use rusqlite::{Row, params};
+use rusqlite::{Connection, Row, params};
 use tandem_center::record::Ended;
 use tandem_center::{DialFailure, FailureReason};
 

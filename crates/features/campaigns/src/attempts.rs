@@ -86,9 +86,11 @@ fn end(tx: &Transaction<'_>, record: &AttemptRecord) -> rusqlite::Result<()> {
     };
     let settings =
         campaign::get(tx.db, campaign)?.map(|campaign| campaign.settings).unwrap_or_default();
-    let lead = leads::get(tx.db, lead)?;
+    let (ended, lead) = (Event::AttemptEnded { call: &call, lead }, leads::get(tx.db, lead)?);
     answers.extend(flow_answers(record, &settings, lead.as_ref()));
     store_end(tx, record, &answers)?;
+    tx.emit(ended)?;
+    tx.emit(Event::InteractionChanged { source: Source::Call, id: &call })?;
     events::work(tx, campaign, record.agent.as_ref().map(AgentId::as_str))?;
     if result.and_then(|code| settings.result_kind(&code)) == Some(CampaignResultKind::Mailbox) {
         mark_mailbox(tx, &call)?;
@@ -149,9 +151,7 @@ fn store_end(
             json(answers),
             record.agent.as_ref().map(AgentId::as_str), tx.index
         ],
-    )?;
-    tx.emit(Event::AttemptEnded { call: &call, lead: record.lead as i64 })?;
-    tx.emit(Event::InteractionChanged { source: Source::Call, id: &call })
+    )
 }
 
 /// Makes a call that of its campaign, if it has an attempt.
@@ -165,7 +165,7 @@ pub fn complete(
 ) -> rusqlite::Result<()> {
     let text = "SELECT campaign, abandoned IS 1, answers, result, coalesce(agent, '') FROM campaign_attempt WHERE call = ?1";
     let found: Option<(i64, bool, String, Option<String>, String)> =
-        tandem_store::all(db, text, [call], |row| row.try_into())?.pop();
+        all(db, text, [call], |row| row.try_into())?.pop();
     let Some((campaign, is_lost, answers, result, agent)) = found else { return Ok(()) };
     (interaction.channel, interaction.is_lost, interaction.fields) =
         (format!("campaign:{campaign}"), is_lost, answers);

@@ -247,7 +247,7 @@ fn add_segment(counts: &mut Counts, segment: &Segment, limits: Limits<'_>) {
             counts[Column::LongestMs] = counts[Column::LongestMs].max(ms);
         }
         SegmentKind::Wait { is_answered, is_in_time } => {
-            add_wait(counts, ms, is_answered, is_in_time)
+            add_wait(counts, ms, is_answered, is_in_time);
         }
         SegmentKind::Talk { held_ms, is_transferred } => {
             (counts[Column::Handled], counts[Column::Talks]) = (1, 1);

@@ -85,7 +85,7 @@ impl Names {
         let pick = |id: &dyn ToString, en: &Option<String>, zh: &Option<String>| {
             zh.clone().filter(|_| is_chinese).or(en.clone()).unwrap_or_else(|| id.to_string())
         };
-        if let Some(InForce { config, directory, .. }) = in_force {
+        if let Some(InForce { config, .. }) = in_force {
             config.channel.iter().for_each(|of| {
                 add("channel", format!("conversation:{}", of.id), pick(&of.id, &of.name, &None));
             });
@@ -100,8 +100,8 @@ impl Names {
             fields.for_each(|of| {
                 add("field", of.id.to_string(), pick(&of.id, &of.name, &of.name_zh));
             });
-            let results = directory.queues.values().flat_map(|queue| &queue.dispositions);
-            results.for_each(|(code, name)| add("result", code.to_string(), name.to_string()));
+            let results = config.queue.iter().flat_map(|queue| &queue.dispositions);
+            results.for_each(|(code, name)| add("result", code.to_string(), name.clone()));
         }
         Ok(Self { by_dimension, is_chinese })
     }

@@ -114,7 +114,12 @@ impl Owner {
         }
         let owner = read(&*api.backend, Freshness::Local, move |center| {
             let password = center.password_of(&id).cloned().unwrap_or_default();
-            Ok(Self { account: Credentials::of(center, &id)?, id, person, password })
+            Ok(Self {
+                account: Credentials::of(center, &id)?,
+                id,
+                person: Agent::clone(&person),
+                password,
+            })
         });
         owner.await?
     }

@@ -53,7 +53,11 @@ impl Profile {
     }
 
     pub(crate) fn person<'a>(&self, config: &'a Config) -> Option<&'a Agent> {
-        config.agent.iter().find(|person| person.identity.as_ref() == Some(&self.identity))
+        config
+            .agent
+            .iter()
+            .map(AsRef::as_ref)
+            .find(|person: &&Agent| person.identity.as_ref() == Some(&self.identity))
     }
 
     /// The person's login. A new one ends with a hash of the identity, because people can often choose their name at the

@@ -90,17 +90,23 @@ impl Office {
     }
 
     fn catalog() -> Catalog {
-        Catalog::of(&[&Customers, &Orders, &Conversations, &Campaigns, &Sales, &FollowUp]).with(Handler::of::<crate::Eraser>())
+        Catalog::of(&[&Customers, &Orders, &Conversations, &Campaigns, &Sales, &FollowUp])
+            .with(Handler::of::<crate::Eraser>())
     }
 
     /// Says what a test has done to the campaigns' rows.
     pub(crate) fn emits(&self, event: Event<'_>) {
-        Self::catalog().emit(&self.files.lock().unwrap().db, (0, self.context.now), &[event]).unwrap();
+        Self::catalog()
+            .emit(&self.files.lock().unwrap().db, (0, self.context.now), &[event])
+            .unwrap();
     }
 
     /// The number of the newest lead of this name.
     pub(crate) fn lead(&self, name: &str) -> i64 {
-        self.texts(&format!("SELECT '' || max(number) FROM campaign_lead WHERE name = '{name}'")).concat().parse().unwrap()
+        self.texts(&format!("SELECT '' || max(number) FROM campaign_lead WHERE name = '{name}'"))
+            .concat()
+            .parse()
+            .unwrap()
     }
 
     fn at_version(version: u8) -> Self {

@@ -133,9 +133,13 @@ impl Script<'_> {
         ["contacts", "handled", "calls"]
             .into_iter()
             .for_each(|what| self.truth.once((queue, agent), what));
-        for (what, amount) in
-            [("talk", ms - held), ("with hold", ms), ("hold", held), ("wrap-up", wrap_up), ("handle", ms + wrap_up)]
-        {
+        for (what, amount) in [
+            ("talk", ms - held),
+            ("with hold", ms),
+            ("hold", held),
+            ("wrap-up", wrap_up),
+            ("handle", ms + wrap_up),
+        ] {
             self.truth.add((queue, agent), what, amount);
         }
         self.talks.push((queue, agent));
