@@ -257,6 +257,7 @@ test("the appraisal, the overview and a mailed report show the score", async () 
     const row = sue.getByTestId("appraisal").getByRole("row", { name });
     await expect(row.locator("[data-part=quality]")).toHaveText("87.587.5 ÷ 1");
     await expect(row.locator("[data-part=attendance]")).toHaveText("0.00 ÷ 1");
+    await expect(row).toContainText("under 4 h worked");
   }
   await looksWell(sue, "appraisal");
 

@@ -15,13 +15,16 @@ use tandem_workforce::attendance::{Present, punctuality};
 use crate::asker::Asker;
 use crate::definition::ReportDefinition;
 use crate::measure::Measure;
+use crate::months::{self, Closing};
 use crate::teams::{self, History};
 use crate::{HOUR_MS, ensure, errors};
 
 const QUARTER_MS: i64 = HOUR_MS / 4;
 
+const MINIMUM_HOURS_DEFAULT: u16 = 4;
+
 /// The two numbers of each part, by person and team.
-type Numbers = BTreeMap<(String, String), [(f64, f64); 5]>;
+pub(crate) type Numbers = BTreeMap<(String, String), [(f64, f64); 5]>;
 
 /// One value for each part of an appraisal.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -58,12 +61,16 @@ pub struct AppraisalFormula {
     pub weights: Parts<u8>,
     /// The contacts for each hour worked that give 100 in efficiency.
     pub hourly_target: u16,
+    /// Somebody who has worked fewer hours in the period gets no score for efficiency, and no overall score. 4 by default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub minimum_hours: Option<u16>,
 }
 
 impl AppraisalFormula {
     const DEFAULT: Self = Self {
         weights: Parts { satisfaction: 25, efficiency: 20, quality: 30, exams: 10, attendance: 15 },
         hourly_target: 10,
+        minimum_hours: None,
     };
 
     pub(crate) fn check(&self) -> Result<(), ErrorBody> {
@@ -76,7 +83,9 @@ impl AppraisalFormula {
 
     fn row(&self, id: String, numbers: [(f64, f64); 5]) -> AppraisalRow {
         let factors = [1.0, 100.0 / f64::from(self.hourly_target), 1.0, 1.0, 100.0];
-        let parts: [AppraisalPart; 5] = std::array::from_fn(|at| {
+        let lacks_hours =
+            numbers[1].1 < f64::from(self.minimum_hours.unwrap_or(MINIMUM_HOURS_DEFAULT));
+        let mut parts: [AppraisalPart; 5] = std::array::from_fn(|at| {
             let (sum, count) = numbers[at];
             AppraisalPart {
                 sum,
@@ -84,6 +93,7 @@ impl AppraisalFormula {
                 score: (count > 0.0).then(|| (factors[at] * sum / count).min(100.0)),
             }
         });
+        parts[1].score.take_if(|_| lacks_hours);
         let known = parts
             .iter()
             .zip(self.weights.each())
@@ -94,7 +104,8 @@ impl AppraisalFormula {
         AppraisalRow {
             id,
             parts: Parts::of(parts),
-            score: (weights > 0.0).then(|| earned / weights),
+            score: (weights > 0.0 && !lacks_hours).then(|| earned / weights),
+            lacks_hours,
         }
     }
 }
@@ -119,6 +130,8 @@ pub struct AppraisalRow {
     pub parts: Parts<AppraisalPart>,
     /// Their weighted average.
     pub score: Option<f64>,
+    /// Too few hours were worked for an overall score.
+    pub lacks_hours: bool,
 }
 
 /// The appraisal of a period.
@@ -130,10 +143,12 @@ pub struct Appraisal {
     pub people: Vec<AppraisalRow>,
     /// The teams that they were in at the time.
     pub teams: Vec<AppraisalRow>,
-    /// The names of those people, by login name.
+    /// The names of those people and of whoever closed the month, by id.
     pub names: BTreeMap<String, String>,
     /// The names of the teams, by id.
     pub team_names: BTreeMap<String, String>,
+    /// Set if the period is a month that was closed. The figures are then those of that moment.
+    pub closed: Option<Closing>,
 }
 
 /// The appraisal of everybody in the asker's scope, or why there is none.
@@ -143,10 +158,36 @@ pub struct Appraisal {
 pub fn of(
     db: &Connection,
     asker: &Asker,
-    (from, to): (i64, i64),
+    period: (i64, i64),
     present: &Present,
 ) -> rusqlite::Result<Result<Appraisal, ErrorBody>> {
     let _snapshot = tandem_store::snapshot(db)?;
+    if let Err(error) = crate::run::check_period(period) {
+        return Ok(Err(error));
+    }
+    let names = teams::names(db, &asker.staff)?;
+    if let Some((month, closing)) = months::closed(db, period)? {
+        let closer = names[0].get(&closing.by).cloned();
+        let mut appraisal = rank(asker, month.formula, month.numbers.into_iter().collect(), names);
+        appraisal.names.extend(closer.map(|name| (closing.by.clone(), name)));
+        return Ok(Ok(Appraisal { closed: Some(closing), ..appraisal }));
+    }
+    let formula = formula(db)?;
+    Ok(numbers(db, asker, period, present)?.map(|numbers| rank(asker, formula, numbers, names)))
+}
+
+pub(crate) fn formula(db: &Connection) -> rusqlite::Result<AppraisalFormula> {
+    let stored = all(db, "SELECT body FROM appraisal_formula", [], |row| of_json(row, 0))?.pop();
+    Ok(stored.unwrap_or(AppraisalFormula::DEFAULT))
+}
+
+/// What the records say now.
+pub(crate) fn numbers(
+    db: &Connection,
+    asker: &Asker,
+    (from, to): (i64, i64),
+    present: &Present,
+) -> rusqlite::Result<Result<Numbers, ErrorBody>> {
     let report = ReportDefinition {
         measures: vec![Measure::Satisfaction, Measure::Rated, Measure::Handled],
         dimensions: vec!["agent".to_owned(), "team".to_owned()],
@@ -192,10 +233,7 @@ pub fn of(
     for (shift, is_on_time) in punctuality(db, (from, to), present)? {
         add(4, (shift.person, shift.from, is_on_time.into(), 1.0));
     }
-    let formula = all(db, "SELECT body FROM appraisal_formula", [], |row| of_json(row, 0))?
-        .pop()
-        .unwrap_or(AppraisalFormula::DEFAULT);
-    Ok(Ok(rank(asker, formula, numbers, teams::names(db, &asker.staff)?)))
+    Ok(Ok(numbers))
 }
 
 fn rank(
@@ -224,5 +262,5 @@ fn rank(
         });
         rows
     });
-    Appraisal { formula, people, teams, names, team_names }
+    Appraisal { formula, people, teams, names, team_names, closed: None }
 }

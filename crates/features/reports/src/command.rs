@@ -10,15 +10,19 @@ use tandem_store::events::Audience;
 use tandem_store::{Failure, Migration, Rules, Transaction, json};
 
 use crate::appraisal::AppraisalFormula;
+pub use crate::months::{Closing, Month};
 pub use crate::period::{ReportFrequency, ReportPeriod};
 pub use crate::saved::{Mailing, ReportMail, ReportSchedule, SavedReport};
 pub use crate::targets::Targets;
 pub use crate::teams::TeamChanges;
 use crate::trends::{self, Trend};
-use crate::{Reports, counting, ensure, errors, legacy, saved, subscriber, targets};
+use crate::{Reports, counting, ensure, errors, legacy, months, saved, subscriber, targets};
 
 pub(crate) const EVENTS: &[(&str, &str)] = &[
-    ("saved", "A report was saved or deleted, or the formula of the appraisal has changed."),
+    (
+        "saved",
+        "A report was saved or deleted, the formula of the appraisal has changed, or a month was closed or reopened.",
+    ),
     ("mailed", "A saved report was handed to its mail channel."),
     ("not-mailed", "A saved report could not be mailed."),
     ("surge", "Many contacts of the last hour have the same topic, place or word."),
@@ -44,6 +48,10 @@ pub enum ReportCommand {
     Alert { trends: Vec<Trend>, asked: BTreeSet<String> },
     /// Records new service targets, and changes of teams. Since version 6.
     SetUp { targets: Targets, teams: Option<TeamChanges> },
+    /// Makes a month's appraisal final. Since version 6.
+    CloseMonth(Month),
+    /// Undoes that.
+    ReopenMonth(i64, i64),
 }
 
 impl Rules for Reports {
@@ -66,6 +74,8 @@ impl Rules for Reports {
             ReportCommand::Save { .. }
             | ReportCommand::Delete(_)
             | ReportCommand::Mail(_)
+            | ReportCommand::CloseMonth(_)
+            | ReportCommand::ReopenMonth(..)
             | ReportCommand::SetFormula(_) => Care::Once,
         }
     }
@@ -75,6 +85,8 @@ impl Rules for Reports {
             ReportCommand::Count => ("count", None),
             ReportCommand::SetTeams(_) => ("set-teams", None),
             ReportCommand::SetUp { .. } => ("set-up", None),
+            ReportCommand::CloseMonth(month) => ("close-month", Some(month.period.0)),
+            ReportCommand::ReopenMonth(from, _) => ("reopen-month", Some(*from)),
             ReportCommand::Save { id, .. } => ("save", *id),
             ReportCommand::Delete(id) => ("delete", Some(*id)),
             ReportCommand::Mail(mailing) => ("mail", Some(mailing.report)),
@@ -94,6 +106,8 @@ impl Rules for Reports {
                 teams.map_or(Ok(()), |changes| changes.apply(tx))?;
             }
             ReportCommand::Save { id, report, next } => return saved::save(tx, id, &report, next),
+            ReportCommand::CloseMonth(month) => months::close(tx, &month)?,
+            ReportCommand::ReopenMonth(from, to) => months::reopen(tx, (from, to))?,
             ReportCommand::Delete(id) => saved::delete(tx, id)?,
             ReportCommand::Mail(mailing) => saved::mail(tx, mailing)?,
             ReportCommand::SetFormula(formula) => {

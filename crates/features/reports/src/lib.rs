@@ -21,6 +21,7 @@ mod legacy;
 mod mail_text;
 mod mailing;
 pub mod measure;
+mod months;
 mod period;
 pub mod run;
 mod saved;

@@ -112,3 +112,11 @@ CREATE TABLE IF NOT EXISTS service_target ( -- a row holds until the queue's nex
     seconds      INTEGER NOT NULL,
     PRIMARY KEY (queue, since_ms)
 ) WITHOUT ROWID;
+
+CREATE TABLE IF NOT EXISTS appraisal_month ( -- months whose appraisal is final
+    from_ms      INTEGER PRIMARY KEY,
+    to_ms        INTEGER NOT NULL,
+    closed_by    TEXT NOT NULL,
+    closed_ms    INTEGER NOT NULL,
+    body         TEXT NOT NULL              -- JSON: the formula, and everybody's numbers
+);

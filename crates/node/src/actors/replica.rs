@@ -14,6 +14,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
 use ractor::{Actor, ActorProcessingErr, ActorRef};
+use tandem_center::objects::PERSON;
 use tandem_center::version::{self, OLDEST};
 use tandem_center::{
     Call, CallId, Center, Command, DecodeError, Event, Files, Happened, Millis, NodeId, Outcome,
@@ -104,8 +105,11 @@ impl CenterMachine {
         if !touched.homes.is_empty() || !touched.nodes.is_empty() {
             node.actors.tell_homes(homes::Message::Look);
         }
-        if touched.directory || !touched.objects.is_empty() {
+        if touched.directory || touched.objects.iter().any(|key| &*key.kind != PERSON) {
             node.actors.tell_replica(Message::LookAtAll);
+        } else if !touched.objects.is_empty() {
+            node.actors
+                .tell_replica(Message::PeopleChanged(touched.people.iter().cloned().collect()));
         }
         for id in &touched.queues {
             node.actors.tell_queue(id, queue::Message::Changed);
@@ -345,6 +349,8 @@ pub enum Message {
     LookAtRoleSoon,
     /// The state was replaced, or this actor is new: look at every value.
     LookAtAll,
+    /// A change set has changed only people. These have another entry in the directory, or none any more.
+    PeopleChanged(Vec<tandem_center::AgentId>),
     /// It is time to see whether the replicated directory is still what it should be: the changes of
     /// clocks that it knows run out after some years.
     LookAtDirectory,
@@ -436,6 +442,7 @@ impl Actor for ReplicaActor {
                 drop(me.send_after(PROPOSE_AGAIN, move || Message::RoleChanged(role)));
             }
             Message::LookAtAll => state.look_at_all(),
+            Message::PeopleChanged(people) => state.look_at_people(people),
             Message::LookAtDirectory => {
                 if state.node.replica.status().role.leading {
                     state.node.configure();

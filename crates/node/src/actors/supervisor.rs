@@ -267,6 +267,15 @@ impl Actors {
         new_agents.into_iter().for_each(|id| self.start(node, Serves::Agent(id)));
     }
 
+    /// The same for one person.
+    pub fn follow_person(&self, node: &Arc<Node>, id: AgentId, exists: bool) {
+        if !exists {
+            self.running().agents.remove(&id).inspect(|actor| actor.stop(None));
+        } else if !self.running().agents.contains_key(&id) {
+            self.start(node, Serves::Agent(id));
+        }
+    }
+
     fn forget(&self, id: ActorId) -> Option<Serves> {
         self.running().serves.remove(&id)
     }

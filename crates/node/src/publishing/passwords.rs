@@ -2,7 +2,7 @@
 
 use std::cell::{LazyCell, RefCell};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::thread;
 
 use rustix::process::setpriority_process;
@@ -50,19 +50,24 @@ fn behind_calls<T: Send>(work: impl FnOnce() -> T + Send) -> std::io::Result<T> 
 /// What is known of passwords when some are given.
 pub(super) struct Passwords<'a> {
     current: &'a Current,
+    node: &'a Node,
     /// Those in this node's file, with the hashes that were made of them when it started.
-    in_file: BTreeMap<AgentId, (Secret, PasswordHash)>,
+    in_file: OnceLock<BTreeMap<AgentId, (Secret, PasswordHash)>>,
 }
 
 impl<'a> Passwords<'a> {
-    pub(super) fn new(node: &Node, current: &'a Current) -> Self {
-        let own = LazyCell::new(|| node.own_files().directory);
-        let in_file = node.config.agent.iter().filter_map(|agent| {
+    pub(super) fn new(node: &'a Node, current: &'a Current) -> Self {
+        Self { current, node, in_file: OnceLock::new() }
+    }
+
+    fn read_file(&self) -> BTreeMap<AgentId, (Secret, PasswordHash)> {
+        let own = LazyCell::new(|| self.node.own_files().directory);
+        let in_file = self.node.config.agent.iter().filter_map(|agent| {
             let (password, id) = (agent.password.clone()?, AgentId::parse(agent.id.as_str()).ok()?);
             let hash = own.agents.get(&id)?.password.clone();
             Some((id, (password, hash)))
         });
-        Self { current, in_file: in_file.collect() }
+        in_file.collect()
     }
 
     /// Replaces each password by its hash, in the objects and in all that is made of them.
@@ -102,7 +107,8 @@ impl<'a> Passwords<'a> {
     /// Whether so many are hashed, and the text with the hashes is published.
     pub(super) fn check(&self, config: &Config, bytes: usize) -> Result<(), Vec<Fault>> {
         let given = config.agent.iter().filter_map(|agent| {
-            Some((AgentId::parse(agent.id.as_str()).ok()?, agent.password.as_ref()?))
+            let password = agent.password.as_ref()?;
+            Some((AgentId::parse(agent.id.as_str()).ok()?, password))
         });
         let (known, new): (Vec<_>, Vec<_>) =
             given.partition(|(id, password)| self.known(id, password).is_some());
@@ -119,7 +125,7 @@ impl<'a> Passwords<'a> {
 
     /// The hash that holds, if it is known without work that it is of this password.
     fn known(&self, id: &AgentId, password: &Secret) -> Option<&PasswordHash> {
-        let (in_file, hash) = self.in_file.get(id)?;
+        let (in_file, hash) = self.in_file.get_or_init(|| self.read_file()).get(id)?;
         let holds = self.current.directory.agents.get(id)?.password == *hash && !self.is_reset(id);
         (holds && in_file == password).then_some(hash)
     }

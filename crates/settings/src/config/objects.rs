@@ -155,7 +155,7 @@ fn in_order<'a>(
     kind: &'a str,
 ) -> impl Iterator<Item = (&'a ObjectKey, &'a Object)> {
     let mut all = Vec::from_iter(of_kind(objects, kind));
-    all.sort_by_key(|(_, object)| object.position);
+    all.sort_by_cached_key(|(_, object)| object.position);
     all.into_iter()
 }
 

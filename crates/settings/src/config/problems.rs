@@ -3,8 +3,6 @@
 //!
 //! Says the entry, the key and why. Knows no lines: [`super::check`] finds those.
 
-use std::collections::BTreeSet;
-
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::directory::TRUNKS_OF_PREFIX_MAX;
 use tandem_center::emergency::{ROUTES_BYTES_MAX, encoded_bytes};
@@ -20,7 +18,8 @@ impl Config {
     /// What is wrong with numbers and their rules: the number of the entry, the key in it, and what
     /// is wrong there.
     pub(super) fn number_problems(&self) -> Vec<(usize, String, Diagnostic)> {
-        let people = self.known_people();
+        let known = self.known_people();
+        let people = |name: &Name| known.contains(name);
         let mut problems = Vec::new();
         for (index, entry) in self.number.iter().enumerate() {
             let mut note = |key: String, message| problems.push((index, key, message));
@@ -58,7 +57,7 @@ impl Config {
 
     fn check_answers(
         &self,
-        people: &BTreeSet<Name>,
+        is_person: &dyn Fn(&Name) -> bool,
         answers: &Answers<'_>,
         what: &str,
         note: &mut dyn FnMut(Option<&str>, Diagnostic),
@@ -70,7 +69,7 @@ impl Config {
             1 => (),
             _ => note(None, messages::number_answered_twice(what, keys(), given.join(" and "))),
         }
-        if let Some(agent) = answers.agent.filter(|agent| !people.contains(*agent)) {
+        if let Some(agent) = answers.agent.filter(|agent| !is_person(agent)) {
             note(Some("agent"), messages::config_agent_unknown(agent));
         }
         let known = |queue: &&Name| self.queue.iter().any(|known| known.id == **queue);

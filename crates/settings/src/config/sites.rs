@@ -44,7 +44,8 @@ impl Config {
     #[must_use]
     pub fn site_assignments(&self) -> Assignments {
         let agents = self.people().filter_map(|agent| {
-            Some((AgentId::parse(agent.id.as_str()).ok()?, agent.site.as_ref()?.as_str().into()))
+            let site = agent.site.as_ref()?.as_str().into();
+            Some((AgentId::parse(agent.id.as_str()).ok()?, site))
         });
         let trunks = self.trunk.iter().filter_map(|trunk| {
             Some((trunk.name.as_str().into(), trunk.site.as_ref()?.as_str().into()))

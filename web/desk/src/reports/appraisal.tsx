@@ -3,7 +3,7 @@
 import "../staff.css";
 import "./reports.css";
 
-import { Button, Spin } from "antd";
+import { Alert, Button, Spin } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
@@ -16,11 +16,14 @@ import { isAtLeast } from "../rights";
 import { SaveDialog } from "../sales/parts";
 import { useSendTo } from "../send";
 import type { Key } from "../text";
-import type { Period } from "./figures";
+import { zone } from "../workforce/week";
+import { type Period, periodOf } from "./figures";
 import { written } from "./table";
 import { save, workbook } from "./workbook";
 
 const PATH = "/api/v1/reports/appraisal";
+
+const MINIMUM_HOURS = 4;
 
 type Part = keyof Http.AppraisalRow["parts"];
 
@@ -34,14 +37,22 @@ const PARTS: [Part, title: Key, help: Key][] = [
 
 const short = (value: number): string => String(Math.round(value * 100) / 100);
 
+function isPastMonth({ from, to }: Period): boolean {
+  const month = periodOf("thisMonth", from);
+  return month.from === from && month.to === to && to <= Date.now();
+}
+
 export function Appraisal({ span: { period } }: { span: { period: Period } }): ReactElement {
-  const { t } = useText();
+  const { t, language } = useText();
   const send = useSendTo(PATH);
-  const mayEdit = isAtLeast(useDesk().person, "supervisor", "reports");
+  const { person } = useDesk();
+  const mayEdit = isAtLeast(person, "supervisor", "reports");
+  const [step, setStep] = useState<"close" | "reopen">();
   const [form, setForm] = useState<Http.AppraisalFormula>();
   const { answer, error } = useGet<Http.Appraisal>(`${PATH}?from=${period.from}&to=${period.to}`);
   if (!answer) return error ? <Wrong error={error} /> : <Spin />;
-  const { formula, people, teams, names, team_names } = answer;
+  const { formula, people, teams, names, team_names, closed } = answer;
+  const hours = formula.minimum_hours ?? MINIMUM_HOURS;
   const tables = [
     { title: t("agent"), rows: people, names },
     { title: t("team"), rows: teams, names: team_names },
@@ -65,7 +76,13 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
   }
   const extra = (
     <>
-      {mayEdit && <Button onClick={() => setForm(formula)}>{t("appraisalWeights")}</Button>}
+      {mayEdit && !closed && <Button onClick={() => setForm(formula)}>{t("appraisalWeights")}</Button>}
+      {mayEdit && !closed && isPastMonth(period) && (
+        <Button onClick={() => setStep("close")}>{t("appraisalClose")}</Button>
+      )}
+      {closed && isAtLeast(person, "administrator", "system") && (
+        <Button onClick={() => setStep("reopen")}>{t("appraisalReopen")}</Button>
+      )}
       <Button disabled={tables.length === 0} onClick={() => void excel()}>
         {t("excel")}
       </Button>
@@ -74,6 +91,13 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
   return (
     <Sheet title={t("appraisal")} extra={extra} data-testid="appraisal">
       <div className="stack staff-page">
+        {closed && (
+          <Alert
+            type="info"
+            showIcon
+            title={t("appraisalClosed", { by: names[closed.by] ?? closed.by, on: new Date(closed.at).toLocaleDateString(language) })}
+          />
+        )}
         {tables.length === 0 && <Vacant title={t("rbNothing")} hint={t("noCallsHint")} />}
         {tables.map(({ title, rows, names }) => (
           // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard has to scroll it
@@ -92,11 +116,12 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
                 </tr>
               </thead>
               <tbody>
-                {rows.map(({ id, score, parts }) => (
+                {rows.map(({ id, score, parts, lacks_hours }) => (
                   <tr key={id}>
                     <th scope="row">{names[id] ?? id}</th>
                     <td className="number">
                       <b>{written(score ?? undefined, "score")}</b>
+                      {lacks_hours && <div className="soft small">{t("appraisalLacksHours", { hours })}</div>}
                     </td>
                     {PARTS.map(([part]) => (
                       <td key={part} className="number" data-part={part}>
@@ -121,6 +146,15 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
           ))}
         </dl>
       </div>
+      {step && (
+        <SaveDialog
+          title={t(step === "close" ? "appraisalClose" : "appraisalReopen")}
+          close={() => setStep(undefined)}
+          save={() => send("POST", `/${step}`, { from: period.from, to: period.to, zone: zone() })}
+        >
+          <p>{t(step === "close" ? "appraisalCloseHint" : "appraisalReopenHint")}</p>
+        </SaveDialog>
+      )}
       {form && (
         <SaveDialog title={t("appraisalWeights")} close={() => setForm(undefined)} save={() => send("PUT", "", form)}>
           <div className="staff-form">
@@ -140,6 +174,13 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
               max={1_000}
               value={form.hourly_target || null}
               change={(target) => setForm({ ...form, hourly_target: target ?? 0 })}
+            />
+            <NumberField
+              label={t("appraisalMinimum")}
+              min={0}
+              max={1_000}
+              value={form.minimum_hours ?? MINIMUM_HOURS}
+              change={(minimum) => setForm({ ...form, minimum_hours: minimum ?? 0 })}
             />
           </div>
         </SaveDialog>

@@ -33,7 +33,7 @@ use crate::mailing::{self, REPORT_TIMEOUT};
 use crate::run::{ReportContact, ReportResult, check_period};
 use crate::saved::{self, Mailing, SavedReport, StoredReport};
 use crate::trends::{self, Trends};
-use crate::{DAY_MS, Reports, ensure, errors};
+use crate::{DAY_MS, Reports, ensure, errors, months};
 
 const BODY: (usize, &str) = (64 << 10, "a report");
 const TREND_HOURS_MAX: i64 = 31 * 24;
@@ -116,6 +116,24 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .takes(|schemas| schemas.subschema_for::<AppraisalFormula>())
     .gives(ID),
+    post("/api/v1/reports/appraisal/close", "Makes the appraisal of a past month final", || {
+        web::post().to(close_month)
+    })
+    .named("closeAppraisalMonth")
+    .needs(Permission::ReadReports)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .takes(|schemas| schemas.subschema_for::<AppraisalMonth>())
+    .gives(ID),
+    post(
+        "/api/v1/reports/appraisal/reopen",
+        "Lets a closed month follow the records again",
+        || web::post().to(reopen_month),
+    )
+    .named("reopenAppraisalMonth")
+    .needs(Permission::Administer)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .takes(|schemas| schemas.subschema_for::<AppraisalMonth>())
+    .gives(ID),
     get("/api/v1/reports/trends", "Topics, places and words that are rising", || {
         web::get().to(rising)
     })
@@ -181,6 +199,18 @@ struct AppraisalQuery {
     from: Option<i64>,
     /// Its end; now by default.
     to: Option<i64>,
+}
+
+/// A calendar month.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct AppraisalMonth {
+    /// Its first moment, in Unix milliseconds.
+    from: i64,
+    /// The first moment of the next one.
+    to: i64,
+    /// Its time zone; by default the centre's, or else UTC.
+    zone: Option<String>,
 }
 
 /// Which trends.
@@ -378,7 +408,46 @@ async fn set_formula(
     edit: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    command(&api, &who, edit.0, ReportCommand::SetFormula(json(&who, payload, BODY).await?)).await
+    let formula: AppraisalFormula = json(&who, payload, BODY).await?;
+    if formula.minimum_hours.is_some() {
+        require_version_6(&api).await?;
+    }
+    command(&api, &who, edit.0, ReportCommand::SetFormula(formula)).await
+}
+
+async fn require_version_6(api: &Api) -> Result<(), ErrorBody> {
+    let version = read(&*api.backend, Freshness::Local, tandem_center::Center::version).await?;
+    ensure(version >= 6, errors::appraisal_needs_upgrade)
+}
+
+async fn close_month(
+    api: web::Data<Api>,
+    Who(who): Who,
+    edit: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let AppraisalMonth { from, to, zone } = json(&who, payload, BODY).await?;
+    require_version_6(&api).await?;
+    let asker = asker(&api, &who, zone.as_deref()).await?;
+    let (now, records) = (asker.now, reader(&api, true).await?);
+    let present =
+        read(&*api.backend, Freshness::Local, move |center| Present::of(center, now)).await?;
+    let month = records
+        .ask_within(REPORT_TIMEOUT, move |db| months::read(db, &asker, (from, to), &present))
+        .await??;
+    command(&api, &who, edit.0, ReportCommand::CloseMonth(month)).await
+}
+
+async fn reopen_month(
+    api: web::Data<Api>,
+    Who(who): Who,
+    edit: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let AppraisalMonth { from, to, .. } = json(&who, payload, BODY).await?;
+    check_period((from, to))?;
+    require_version_6(&api).await?;
+    command(&api, &who, edit.0, ReportCommand::ReopenMonth(from, to)).await
 }
 
 async fn rising(

@@ -204,9 +204,9 @@ fn play_call(centre: &mut Centre, random: &mut Random, truth: &mut Truth, number
         talks: Vec::new(),
     };
     if script.random.below(10) == 0 {
-        script.internal()
+        script.internal();
     } else {
-        script.inbound()
+        script.inbound();
     }
     let Script { cdr, timeline, mut records, talks, .. } = script;
     let last_part = |agent: &str| *talks.iter().rfind(|(_, of)| *of == agent).unwrap();

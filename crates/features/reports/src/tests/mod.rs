@@ -236,7 +236,11 @@ impl Centre {
 
     /// Without a name, a node does. Sue and Sam are supervisors.
     fn does<S: Rules>(&mut self, who: &str, command: Value) -> Result<S::Output, ErrorBody> {
-        let role = if who.starts_with('s') { Role::Supervisor } else { Role::Agent };
+        let role = match who {
+            "root" => Role::Administrator,
+            "sue" | "sam" => Role::Supervisor,
+            _ => Role::Agent,
+        };
         let by = AgentId::parse(who).ok().map(|id| (id, role));
         let command = serde_json::from_value(command).unwrap();
         self.write([record::<S>(Millis(self.now as u64), by, &command)]);

@@ -6,11 +6,11 @@ use tandem_workforce::Workforce;
 use tandem_workforce::attendance::Present;
 
 use super::{Centre, MONDAY, asker, call, definition, ended, lead, rated};
-use crate::appraisal::{self, AppraisalRow};
+use crate::appraisal::{self, AppraisalFormula, AppraisalRow};
 use crate::asker::Asker;
 use crate::teams::TeamChanges;
 use crate::trends::{self, TrendKind};
-use crate::{DAY_MS, HOUR_MS, Reports, errors};
+use crate::{DAY_MS, HOUR_MS, Reports, errors, months};
 
 /// Ana handles eight calls in an hour, and Ben comes ten minutes late and handles two in half an hour.
 fn worked_day() -> Centre {
@@ -33,7 +33,78 @@ fn worked_day() -> Centre {
     let shifts = ["ana", "ben"]
         .map(|person| json!({ "person": person, "from": nine, "to": nine + 8 * HOUR_MS }));
     centre.does::<Workforce>("sue", json!({ "plan": { "add": shifts } })).unwrap();
+    needs_hours(&mut centre, Some(0));
     centre
+}
+
+fn needs_hours(centre: &mut Centre, minimum_hours: Option<u16>) {
+    let formula = AppraisalFormula { minimum_hours, ..appraisal::formula(&centre.db).unwrap() };
+    centre.does::<Reports>("sue", json!({ "set-formula": formula })).unwrap();
+}
+
+#[test]
+fn too_few_hours_give_no_overall_score() {
+    let (mut centre, day) = (worked_day(), (MONDAY, MONDAY + DAY_MS));
+    let mut scores = |minimum| {
+        needs_hours(&mut centre, minimum);
+        let people = appraisal::of(&centre.db, &asker("UTC"), day, &Present::nobody(day.1))
+            .unwrap()
+            .unwrap()
+            .people;
+        Vec::from_iter(
+            people.iter().map(|row| (row.score, row.parts.efficiency.score, row.lacks_hours)),
+        )
+    };
+    assert_eq!(scores(None), [(None, None, true); 2]);
+    assert_eq!(scores(Some(1)), [(Some(86.0), Some(80.0), false), (None, None, true)]);
+}
+
+#[test]
+fn a_closed_month_keeps_its_appraisal_until_an_administrator_reopens_it() {
+    let (mut centre, march) =
+        (worked_day(), (super::ms("2026-03-01T00:00Z"), super::ms("2026-04-01T00:00Z")));
+    let present = Present::nobody(march.1);
+    let read = |centre: &Centre, asker: &Asker, period| {
+        months::read(&centre.db, asker, period, &present).unwrap()
+    };
+    let appraised = |centre: &Centre, asker: &Asker, period| {
+        appraisal::of(&centre.db, asker, period, &present).unwrap().unwrap()
+    };
+    let (everybody, running) = (asker("UTC"), Asker { now: march.1 - 1, ..asker("UTC") });
+    assert_eq!(
+        read(&centre, &lead(asker("UTC")), march).unwrap_err(),
+        errors::appraisal_close_forbidden()
+    );
+    for (asker, period) in
+        [(&running, march), (&everybody, (MONDAY, march.1)), (&asker("Asia/Shanghai"), march)]
+    {
+        assert_eq!(read(&centre, asker, period).unwrap_err(), errors::appraisal_month_invalid());
+    }
+    let (before, close) = (
+        appraised(&centre, &everybody, march),
+        json!({ "close-month": read(&centre, &everybody, march).unwrap() }),
+    );
+    centre.does::<Reports>("sue", close.clone()).unwrap();
+    assert_eq!(centre.does::<Reports>("sam", close), Err(errors::appraisal_month_closed()));
+
+    centre.write([rated(3, "polite", 0)]);
+    needs_hours(&mut centre, Some(100));
+    let in_shanghai = (march.0 - 8 * HOUR_MS, march.1 - 8 * HOUR_MS);
+    for period in [march, in_shanghai] {
+        let closed = appraised(&centre, &everybody, period);
+        assert_eq!(
+            (&closed.people, closed.formula, &*closed.closed.unwrap().by),
+            (&before.people, before.formula, "sue")
+        );
+    }
+    let own = appraised(&centre, &Asker { scope: Scope::own("ben"), ..asker("UTC") }, march);
+    assert_eq!(own.people, before.people[1..]);
+    assert_eq!(appraised(&centre, &everybody, (march.0, march.1 - DAY_MS)).closed, None);
+
+    let reopen = json!({ "reopen-month": march });
+    assert_eq!(centre.does::<Reports>("sue", reopen.clone()), Err(errors::report_forbidden()));
+    centre.does::<Reports>("root", reopen).unwrap();
+    assert!(appraised(&centre, &everybody, march).people.iter().all(|row| row.lacks_hours));
 }
 
 #[test]
@@ -43,7 +114,7 @@ fn an_appraisal_weighs_the_parts_that_have_data() {
         let (asker, day) = (Asker { scope, ..asker("UTC") }, (MONDAY, MONDAY + DAY_MS));
         let found =
             appraisal::of(&centre.db, &asker, day, &Present::nobody(day.1)).unwrap().unwrap();
-        let line = |AppraisalRow { id, parts: of, score }: &AppraisalRow| {
+        let line = |AppraisalRow { id, parts: of, score, .. }: &AppraisalRow| {
             let parts = [of.satisfaction, of.efficiency, of.quality, of.exams, of.attendance];
             let parts =
                 parts.map(|part| part.score.map_or("-".to_owned(), |score| format!("{score:.1}")));
@@ -60,7 +131,7 @@ fn an_appraisal_weighs_the_parts_that_have_data() {
     assert_eq!(rows(&centre, Scope::Everybody), expected);
     let formula = |efficiency: u8| {
         let weights = json!({ "satisfaction": 0, "efficiency": efficiency, "quality": 0, "exams": 0, "attendance": 0 });
-        json!({ "set-formula": { "weights": weights, "hourly_target": 2 } })
+        json!({ "set-formula": { "weights": weights, "hourly_target": 2, "minimum_hours": 0 } })
     };
     assert_eq!(centre.does::<Reports>("sue", formula(0)), Err(errors::appraisal_formula_invalid()));
     centre.does::<Reports>("sue", formula(1)).unwrap();

@@ -24,9 +24,7 @@ fn live_lines_are_stored_once_in_the_order_of_speech_and_only_their_agents_are_t
     let news = events::after(&centre.db, 0).unwrap();
     let told = |agent| {
         news.iter()
-            .filter_map(|event| {
-                event.told(&tandem_store::views::Requester::with_role(agent, Role::Agent))
-            })
+            .filter_map(|event| event.told(&Requester::with_role(agent, Role::Agent)))
             .count()
     };
     assert_eq!((told("ana"), told("ben")), (2, 0));

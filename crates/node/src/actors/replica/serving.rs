@@ -80,6 +80,15 @@ impl State {
         }
     }
 
+    pub(super) fn look_at_people(&self, people: Vec<tandem_center::AgentId>) {
+        self.node.follow_published();
+        for id in people {
+            let exists =
+                self.node.replica.read_local(|machine| machine.center().agent(&id).is_some());
+            self.node.actors.follow_person(&self.node, id, exists);
+        }
+    }
+
     pub(super) fn look_at_all(&self) {
         // Before the first lease, `serve` starts no call.
         let restores_calls = self.node.lease.has_held();

@@ -1,5 +1,7 @@
 //! Objects describe the same configuration as the text that they came from.
 
+use std::collections::BTreeMap;
+
 use tandem_center::directory::differences;
 
 use super::*;
