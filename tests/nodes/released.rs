@@ -98,8 +98,15 @@ fn is_whole(data: &Path, (before, like): &(Tables, Connection)) {
     let after = records(data, Some(like));
     // What is summed up of the rows changes as the calls that were in progress end.
     let is_sum = |table: &str| table.ends_with("_sum") || table == "helped";
+    // Version 6 counts all interactions again. Each keeps its row, whose first columns identify it.
+    let kept = |table: &str, row: &String| match table {
+        "contact" => row.split(" kind=").next().unwrap().to_owned(),
+        "contact_counting" => String::new(),
+        _ => row.clone(),
+    };
     for (table, rows) in before.iter().filter(|(table, _)| !is_sum(table)) {
-        let missing: Vec<_> = rows.difference(&after[table]).collect();
+        let [rows, now] = [rows, &after[table]].map(|rows| BTreeSet::from_iter(rows.iter().map(|row| kept(table, row))));
+        let missing: Vec<_> = rows.difference(&now).collect();
         assert!(missing.is_empty(), "gone from {table}: {missing:#?}");
     }
 }

@@ -137,7 +137,7 @@ fn a_socket_reports_only_the_conversations_in_its_scope_and_one_that_leaves_it()
         let message = json!({ "channel": channel, "to": to, "text": "Hello" });
         root.posts("conversations", &message)["number"].as_i64().unwrap()
     };
-    let about = |number: i64| format!("\"subject\":\"conversations\",\"about\":{number},");
+    let about = |number: i64| format!("\"subject\":\"conversation\",\"about\":{number},");
     let mut socket = Socket::following_changes(&lea);
     let (other, own) = (writes("billing", "+12025550123"), writes("support", "+12025550124"));
     socket.next(&about(own), &about(other));

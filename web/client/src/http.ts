@@ -174,29 +174,41 @@ export type AgentReport = {
    */
   hold_ms: number;
   /**
+   * Offers of queued calls that they declined or let ring.
+   */
+  missed_offers?: number;
+  /**
    * Milliseconds not ready.
    */
   not_ready_ms: number;
   /**
-   * 100 × (talk + wrap-up) ÷ (talk + wrap-up + available).
+   * 100 × (talk + other talk + wrap-up) ÷ (the same + available).
    */
   occupancy_percent?: number | null;
   /**
-   * Sum of these scores ÷ scores. From 0 to 10.
+   * Milliseconds in consultations, in other agents' conferences and in internal calls.
+   */
+  other_talk_ms?: number;
+  /**
+   * Their average rating, from 0 to 10.
    */
   score_average?: number | null;
   /**
-   * Scores that callers gave in it after talking with the agent last.
+   * Calls that their callers rated after talking with this agent last.
    */
   scores: number;
   /**
-   * Milliseconds in conversation, hold included.
+   * Milliseconds of talking with customers, hold included.
    */
   talk_ms: number;
   /**
-   * Calls in which they began to talk with a customer in it.
+   * Calls in which they talked with a customer.
    */
   talks: number;
+  /**
+   * Calls that they transferred.
+   */
+  transfers?: number;
   /**
    * Milliseconds in wrap-up.
    */
@@ -301,11 +313,15 @@ export type ApiKeyView = {
  */
 export type Appraisal = {
   /**
+   * Set if the period is a month that was closed. The figures are then those of that moment.
+   */
+  closed?: AppraisalClosing | null;
+  /**
    * How it was computed.
    */
   formula: AppraisalFormula;
   /**
-   * The names of those people, by login name.
+   * The names of those people and of whoever closed the month, by id.
    */
   names: Record<string, string>;
   /**
@@ -323,6 +339,20 @@ export type Appraisal = {
 };
 
 /**
+ * Who has closed a month, and when.
+ */
+export type AppraisalClosing = {
+  /**
+   * In Unix milliseconds.
+   */
+  at: number;
+  /**
+   * The id of the person.
+   */
+  by: string;
+};
+
+/**
  * How an appraisal is computed.
  */
 export type AppraisalFormula = {
@@ -330,6 +360,10 @@ export type AppraisalFormula = {
    * The contacts for each hour worked that give 100 in efficiency.
    */
   hourly_target: number;
+  /**
+   * Somebody who has worked fewer hours in the period gets no score for efficiency, and no overall score. 4 by default.
+   */
+  minimum_hours?: number | null;
   /**
    * From 0 to 100 each. A part without data is left out, and the others share its weight.
    */
@@ -355,6 +389,24 @@ export type AppraisalFormula = {
      */
     satisfaction: number;
   };
+};
+
+/**
+ * A calendar month.
+ */
+export type AppraisalMonth = {
+  /**
+   * Its first moment, in Unix milliseconds.
+   */
+  from: number;
+  /**
+   * The first moment of the next one.
+   */
+  to: number;
+  /**
+   * Its time zone; by default the centre's, or else UTC.
+   */
+  zone?: string | null;
 };
 
 /**
@@ -397,6 +449,10 @@ export type AppraisalRow = {
    * The login name, or the team's id.
    */
   id: string;
+  /**
+   * Too few hours were worked for an overall score.
+   */
+  lacks_hours: boolean;
   /**
    * Its parts.
    */
@@ -6733,9 +6789,9 @@ export type Interval = {
    */
   short_seconds?: number;
   /**
-   * The longest wait in seconds that counts as answered in time; 20 by default.
+   * The longest wait in seconds that counts as answered in time; by default each queue's `service_seconds`, or else 20.
    */
-  threshold_seconds?: number;
+  threshold_seconds?: number | null;
   /**
    * The end, in Unix milliseconds.
    */
@@ -11684,6 +11740,10 @@ export type QueueEntry = {
    */
   ring_seconds?: number;
   /**
+   * Its service target: a call that is answered within this time is in time. 20 seconds by default. A change applies to later calls.
+   */
+  service_seconds?: number | null;
+  /**
    * Callers can enter and stay only while at least one agent is in this state; when the last one
    * leaves it, they go to `overflow_empty`.
    */
@@ -11844,6 +11904,10 @@ export type QueueEntryChange = {
    */
   ring_seconds?: number;
   /**
+   * Its service target: a call that is answered within this time is in time. 20 seconds by default. A change applies to later calls.
+   */
+  service_seconds?: number | null;
+  /**
    * Callers can enter and stay only while at least one agent is in this state; when the last one
    * leaves it, they go to `overflow_empty`.
    */
@@ -11921,7 +11985,7 @@ export type QueueReport = {
    */
   abandonment_percent?: number | null;
   /**
-   * Average handle time: (talk with hold + wrap-up) of the answered ÷ answered, in seconds.
+   * Average handle time: (talk with hold + wrap-up) ÷ calls that were handled, in seconds.
    */
   aht_seconds?: number | null;
   /**
@@ -11974,11 +12038,11 @@ export type QueueReport = {
    */
   refused: number;
   /**
-   * Sum of these scores ÷ scores. From 0 to 10.
+   * Their average rating, from 0 to 10. A call's rating is the average of its answers.
    */
   score_average?: number | null;
   /**
-   * Scores that callers gave to the answered.
+   * Calls that their callers have rated.
    */
   scores: number;
   /**
@@ -12327,11 +12391,11 @@ export type ReportComparison = "before" | "year";
  */
 export type ReportContact = {
   /**
-   * Its agent.
+   * The agent whom it counts for.
    */
   agent: string;
   /**
-   * When it began, in Unix milliseconds.
+   * When it began, or came to this queue and agent, in Unix milliseconds.
    */
   at: number;
   /**
@@ -12347,7 +12411,7 @@ export type ReportContact = {
    */
   outcome: string;
   /**
-   * Its last queue.
+   * The queue that it counts for.
    */
   queue: string;
   /**
@@ -12413,7 +12477,7 @@ export type ReportFrequency = "daily" | "weekly" | "monthly";
 /**
  * A figure of a report. Shares go from 0 to 1, and times are seconds.
  */
-export type ReportMeasure = "contacts" | "handled" | "handled-share" | "lost" | "lost-share" | "wait" | "talk-total" | "talk" | "in-time" | "rated" | "satisfaction" | "reviewed" | "quality" | "flagged";
+export type ReportMeasure = "contacts" | "handled" | "handled-share" | "lost" | "lost-share" | "wait" | "talk-total" | "talk" | "in-time" | "rated" | "satisfaction" | "reviewed" | "quality" | "flagged" | "handle-time" | "transfer-share" | "missed-offers" | "resolution" | "self-service" | "first-contact";
 
 /**
  * A period that moves with the calendar. Weeks begin on Monday.
@@ -12459,7 +12523,7 @@ export type ReportResult = {
    */
   rows: Array<ReportRow>;
   /**
-   * All contacts, each counted once. Only with `label` can one be in several rows.
+   * All contacts, each counted once. The rows count one for each of its labels, queues and agents.
    */
   total: ReportRow;
 };

@@ -248,6 +248,24 @@ test("the rule finds a call, which is scored, appealed and decided", async () =>
   await ana.getByText("before the appeal: 75").waitFor();
 });
 
+test("an administrator closes a month and reopens it, and a lead can do neither", async () => {
+  const admin = await desk("admin");
+  async function confirms(page: Page, step: string): Promise<void> {
+    await open(page, "reports/appraisal?period=lastMonth");
+    await page.getByRole("button", { name: step }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Save" }).click();
+  }
+  await confirms(sue, "Close month");
+  await expect(sue.getByRole("dialog")).toContainText("needs a scope with everybody");
+  await sue.getByRole("dialog").getByRole("button", { name: "Cancel" }).click();
+  await confirms(admin, "Close month");
+  await expect(sue.getByTestId("appraisal").getByRole("alert")).toContainText("admin closed this month");
+  await expect(sue.getByRole("button", { name: /Weights|Close month|Reopen month/ })).toHaveCount(0);
+  await confirms(admin, "Reopen month");
+  await expect(sue.getByRole("button", { name: "Weights" })).toBeVisible();
+  await admin.context().close();
+});
+
 test("the appraisal, the overview and a mailed report show the score", async () => {
   // Yesterday is included, in case midnight has passed.
   const days = [-1, 1].map((days) => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10));

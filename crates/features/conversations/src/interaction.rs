@@ -9,7 +9,8 @@ use tandem_store::interaction::{Interaction, Segment, SegmentKind, rating_of_fiv
 use tandem_store::{all, json};
 
 use crate::conversation::{Conversation, ConversationState};
-use crate::update::{self, Before};
+use crate::changes::Before;
+use crate::update;
 
 /// Turns of one conversation. Later replies count for the last one.
 const TURNS_MAX: usize = 100;

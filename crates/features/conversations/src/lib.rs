@@ -8,6 +8,7 @@
 mod actions;
 pub mod audit;
 mod bot;
+mod changes;
 pub mod channel_status;
 pub mod command;
 pub mod conversation;

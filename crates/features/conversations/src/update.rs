@@ -20,6 +20,7 @@ use tandem_store::interaction::Source;
 use tandem_store::{Failure, Transaction, all, files, json, of_json};
 
 use super::bot::Bot;
+use super::changes::Before;
 use super::command::ConversationResult;
 use super::conversation::{
     Conversation, ConversationState as State, Message, MessageFile, MessageSource, Writer,
@@ -108,22 +109,6 @@ pub(super) struct Lifecycle {
     pub(super) turns: Vec<Turn>,
 }
 
-/// What events and turns need to know of a conversation's former state.
-pub(super) struct Before {
-    queue: String,
-    agent: Option<String>,
-    pub(super) is_closed: bool,
-    pub(super) result: Option<String>,
-}
-
-impl Before {
-    fn of(it: &Conversation, home: &str) -> Self {
-        let (agent, result) = (it.agent.clone(), it.result.clone());
-        let queue = it.queue.as_deref().unwrap_or(home).to_owned();
-        Self { queue, agent, is_closed: it.closed.is_some(), result }
-    }
-}
-
 /// One conversation at work.
 pub(super) struct ConversationUpdate<'a> {
     pub(super) tx: &'a Transaction<'a>,
@@ -139,7 +124,7 @@ pub(super) struct ConversationUpdate<'a> {
     /// Its `merged_into` when it was read.
     was_merged_into: Option<i64>,
     /// How it was when it was read.
-    was: Before,
+    pub(super) was: Before,
     /// Its rows of `conversation_mark` when it was read.
     marks: Vec<String>,
 }
@@ -547,27 +532,6 @@ impl<'a> ConversationUpdate<'a> {
             asked.into_iter().chain(self.called).filter(|one| tx.person() != Some(one)).collect();
         tx.publish(number, what, &Audience { asked, ..audience })?;
         Ok(ConversationResult { number, message: self.message })
-    }
-
-    fn emit_events(&self) -> rusqlite::Result<()> {
-        let (it, conversation, id) = (&self.it, self.it.number, self.it.number.to_string());
-        let (is_closed, was_answered) = (it.state == State::Closed, it.first_answered.is_some());
-        let events = [
-            (self.was.is_closed && !is_closed, Event::ConversationOpened { conversation }),
-            (
-                it.agent.is_some() && it.agent != self.was.agent,
-                Event::ConversationAssigned { conversation },
-            ),
-            (
-                !self.was.is_closed && is_closed,
-                Event::ConversationClosed { conversation, was_answered },
-            ),
-            (true, Event::InteractionChanged { source: Source::Conversation, id: &id }),
-        ];
-        events
-            .into_iter()
-            .filter(|(has_happened, _)| *has_happened)
-            .try_for_each(|(_, event)| self.tx.emit(event))
     }
 
     /// Writes a change of its lifecycle alone, which no client sees.

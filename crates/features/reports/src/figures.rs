@@ -173,7 +173,8 @@ pub(crate) fn parts(
             part.result.clone_from(&segment.result);
         }
     }
-    if let Some(last) = parts.iter_mut().rfind(|part| part.counts[Column::Aside] == 0) {
+    if let Some(end) = interaction.segments.iter().rfind(|segment| segment.counts()) {
+        let last = part_for(&mut parts, (&end.queue, &end.person), end.from);
         last.counts[Column::Lost] = interaction.is_lost.into();
         last.counts[Column::SelfService] = interaction.is_self_service.into();
         last.counts[Column::Resolved] = interaction.resolved.is_some().into();

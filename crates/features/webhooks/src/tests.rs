@@ -17,6 +17,7 @@ struct Rows(Connection, Catalog);
 impl Rows {
     fn new() -> Self {
         let rows = Self(Connection::open_in_memory().unwrap(), Catalog::default());
+        rows.0.execute_batch("CREATE TABLE agreed AS SELECT 6 AS version").unwrap();
         rows.1.create_tables(&rows.0).unwrap();
         rows.0.execute_batch(include_str!("schema.sql")).unwrap();
         let settings =

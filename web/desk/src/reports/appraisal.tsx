@@ -95,7 +95,10 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
           <Alert
             type="info"
             showIcon
-            title={t("appraisalClosed", { by: names[closed.by] ?? closed.by, on: new Date(closed.at).toLocaleDateString(language) })}
+            title={t("appraisalClosed", {
+              by: names[closed.by] ?? closed.by,
+              on: new Date(closed.at).toLocaleDateString(language),
+            })}
           />
         )}
         {tables.length === 0 && <Vacant title={t("rbNothing")} hint={t("noCallsHint")} />}

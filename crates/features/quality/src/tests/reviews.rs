@@ -153,7 +153,8 @@ fn sampling_keeps_its_share_and_limit_and_spreads_reviews_over_those_who_may() {
             ["ana sam 1", "ana sue 1", "cy - 43"],
             "the lot draws 43 of 200"
         );
-        centre.db.execute("INSERT INTO quality_changed SELECT 'call', call FROM cdr", []).unwrap();
+        let again = "INSERT INTO quality_pending SELECT NULL, 'call', call, 0, 0 FROM cdr";
+        centre.db.execute(again, []).unwrap();
     }
 }
 

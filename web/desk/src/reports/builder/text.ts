@@ -49,7 +49,10 @@ export const reportBuilder = {
   rbQualityHelp: ["The average score of reviewed contacts", "已质检记录的平均得分"],
   rbHandleTime: ["Average handle time", "平均处理时长"],
   rbTransferShare: ["Transfer rate", "转接率"],
-  rbTransferShareHelp: ["Handed on to another agent or queue ÷ handled by an agent", "转给其他坐席或队列的次数 ÷ 坐席处理次数"],
+  rbTransferShareHelp: [
+    "Handed on to another agent or queue ÷ handled by an agent",
+    "转给其他坐席或队列的次数 ÷ 坐席处理次数",
+  ],
   rbResolution: ["Average resolution time", "平均解决时长"],
   rbResolutionHelp: [
     "From the beginning of a conversation or order until it was closed with an answer",
