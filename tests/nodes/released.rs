@@ -105,7 +105,8 @@ fn is_whole(data: &Path, (before, like): &(Tables, Connection)) {
         _ => row.clone(),
     };
     for (table, rows) in before.iter().filter(|(table, _)| !is_sum(table)) {
-        let [rows, now] = [rows, &after[table]].map(|rows| BTreeSet::from_iter(rows.iter().map(|row| kept(table, row))));
+        let [rows, now] = [rows, &after[table]]
+            .map(|rows| BTreeSet::from_iter(rows.iter().map(|row| kept(table, row))));
         let missing: Vec<_> = rows.difference(&now).collect();
         assert!(missing.is_empty(), "gone from {table}: {missing:#?}");
     }

@@ -239,8 +239,14 @@ fn add_states(db: &Connection, call: &str, segments: &mut Vec<Segment>) -> rusql
     for (agent, is_wrap_up, from, to) in
         all(db, text, [call], |row| <(String, bool, i64, i64)>::try_from(row))?
     {
-        let talks = segments.iter().filter(|of| matches!(of.kind, SegmentKind::Talk { .. }) && of.person == agent);
-        let queue = talks.clone().rfind(|of| of.from < from).or(talks.clone().next()).map_or("", |of| &of.queue);
+        let talks = segments
+            .iter()
+            .filter(|of| matches!(of.kind, SegmentKind::Talk { .. }) && of.person == agent);
+        let queue = talks
+            .clone()
+            .rfind(|of| of.from < from)
+            .or(talks.clone().next())
+            .map_or("", |of| &of.queue);
         let talked: i64 = talks.map(|of| (of.to.min(to) - of.from.max(from)).max(0)).sum();
         let segment = match is_wrap_up {
             true => Segment::new(SegmentKind::WrapUp, (from, to), queue, &agent),

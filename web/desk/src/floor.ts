@@ -173,7 +173,9 @@ function happened(floor: Floor, event: EventView, at: number): Floor {
     case "offered": {
       const pop = ofPop(event.call, at, floor.calls[event.call.id]);
       const offeredTo = [...pop.offeredTo.filter((agent) => agent !== event.agent), event.agent];
-      const told = withCall(floor, { ...pop, phase: "offered", offeredTo });
+      // A customer does not wait again because their agent consults somebody else.
+      const isAside = event.asked_by != null && event.agent !== floor.me;
+      const told = withCall(floor, { ...pop, phase: isAside ? pop.phase : "offered", offeredTo });
       if (event.agent !== floor.me) return told;
       const { at_phone: atPhone, until, known, asked_by: askedBy } = event;
       return { ...told, offer: { call: pop.id, atPhone, since: at, until, known: known ?? undefined, askedBy: askedBy ?? undefined } };

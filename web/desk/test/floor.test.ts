@@ -63,6 +63,14 @@ test("an offer that ends goes back to the queue, for a supervisor who sees it", 
   expect(floor.calls).toEqual({});
 });
 
+test("a call stays answered for a supervisor while its agent consults", () => {
+  const asked: EventView = { event: "offered", agent: "cyd", call: pop, at_phone: true, until: 9_000, asked_by: "ben" };
+  let floor = see(begin([agent("ana"), agent("ben"), agent("cyd")]), { event: "established", agent: "ben", call: pop }, asked);
+  expect(floor.calls["c1"]).toMatchObject({ phase: "bridged", offeredTo: ["cyd"] });
+  floor = see(floor, { event: "offer-ended", agent: "cyd", call: "c1", why: "no-answer" });
+  expect(floor.calls["c1"]).toMatchObject({ phase: "bridged", offeredTo: [] });
+});
+
 test("a colleague is asked, and all talk", () => {
   let floor = see(begin([agent("ana")]), { event: "established", agent: "ana", call: pop }, state("ana", "talking", "c1"));
   floor = see(floor, { event: "consulting", agent: "ana", call: "c1", to: "ben" });

@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 use tandem_store::interaction::{Interaction, Segment, SegmentKind, rating_of_five};
 use tandem_store::{all, json};
 
-use crate::conversation::{Conversation, ConversationState};
 use crate::changes::Before;
+use crate::conversation::{Conversation, ConversationState};
 use crate::update;
 
 /// Turns of one conversation. Later replies count for the last one.

@@ -255,7 +255,8 @@ fn rank(
     }
     names.retain(|person, _| totals[0].contains_key(person));
     let [people, teams] = totals.map(|totals| {
-        let known = totals.into_iter().filter(|(_, own)| own.iter().any(|(_, count)| *count > 0.0));
+        let known =
+            totals.into_iter().filter(|(_, own)| own.iter().any(|(sum, count)| sum + count > 0.0));
         let mut rows = Vec::from_iter(known.map(|(id, own)| formula.row(id, own)));
         rows.sort_by(|one, other| {
             other.score.unwrap_or(-1.0).total_cmp(&one.score.unwrap_or(-1.0))

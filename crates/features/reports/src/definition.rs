@@ -11,8 +11,8 @@ use tandem_records::grain::Grain;
 use tandem_store::json;
 
 use crate::asker::Asker;
-use crate::figures::Column;
-use crate::measure::{Measure, Once, Sum};
+use crate::figures::{Column, Once};
+use crate::measure::{Measure, Sum};
 use crate::{ensure, errors};
 
 const DIMENSIONS_MAX: usize = 3;
@@ -69,15 +69,22 @@ impl ReportDefinition {
         self.dimensions.iter().chain(filtered).map(String::as_str)
     }
 
-    /// A limited scope has only some parts of an interaction, so it cannot rely on any other part to count it.
+    /// A limited scope has only some parts of an interaction, and another part must not be the one that counts it.
     pub(crate) fn once(&self, asker: &Asker) -> Once {
-        let by_queue = self.used().any(|name| name == "queue");
-        let by_person = self.used().any(|name| ["agent", "team", "result"].contains(&name));
-        match (by_queue, by_person, asker.scope.limits()) {
-            (false, false, None) => Once::InTotal,
-            (true, false, None) => Once::PerQueue,
-            (false, true, None) => Once::PerPerson,
-            (true, true, None) | (_, _, Some(_)) => Once::PerQueueAndPerson,
+        let uses = |names: &[&str]| self.used().any(|name| names.contains(&name));
+        let (limits, by_queue) = (asker.scope.limits(), uses(&["queue"]));
+        let by_person = uses(&["agent", "result"]) || limits.is_some() && asker.teams.is_empty();
+        let by_team = uses(&["team"]) || limits.is_some();
+        if limits.is_some_and(|only| !only.queues.is_empty()) {
+            return Once::PerQueueAndPerson;
+        }
+        match (by_queue, by_person, by_team) {
+            (false, false, false) => Once::InTotal,
+            (true, false, false) => Once::PerQueue,
+            (false, true, _) => Once::PerPerson,
+            (true, true, _) => Once::PerQueueAndPerson,
+            (false, false, true) => Once::PerTeam,
+            (true, false, true) => Once::PerQueueAndTeam,
         }
     }
 

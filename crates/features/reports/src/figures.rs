@@ -3,6 +3,7 @@
 //! An interaction has one part for each queue and person that had to do with it. A part's columns follow from its segments
 //! alone. `cache` stores the parts and their sums, and [`crate::measure`] divides those.
 
+use std::collections::BTreeSet;
 use std::ops::{Index, IndexMut};
 
 use tandem_quality::verdict::Verdict;
@@ -61,12 +62,20 @@ columns! {
     AgainQueue "again_queue",
     /// An earlier row counts it for this person.
     AgainPerson "again_person",
+    /// An earlier row counts it for this person's team.
+    AgainTeam "again_team",
+    /// An earlier row counts it for that team in this queue.
+    AgainQueueTeam "again_queue_team",
     /// This row and an earlier one are handled.
     HandledAgain "handled_again",
     /// The same, in this queue.
     HandledAgainQueue "handled_again_queue",
     /// The same, by this person.
     HandledAgainPerson "handled_again_person",
+    /// The same, by their team.
+    HandledAgainTeam "handled_again_team",
+    /// The same, by that team in this queue.
+    HandledAgainQueueTeam "handled_again_queue_team",
     /// Entries of a call into the queue.
     Offered "offered",
     /// Those in which the caller hung up.
@@ -159,7 +168,7 @@ pub(crate) struct Limits<'a> {
     pub(crate) short_ms: i64,
 }
 
-/// The parts of an interaction, by time.
+/// The parts of an interaction, by time. They still need [`mark_repetitions`].
 pub(crate) fn parts(
     interaction: &Interaction,
     verdicts: &[Verdict],
@@ -192,7 +201,6 @@ pub(crate) fn parts(
         counts[Column::Score] = score.map_or(0, |score| (10.0 * score).round() as i64);
         counts[Column::Flagged] = (*is_flagged).into();
     }
-    mark_repetitions(&mut parts);
     if let Some((first, others)) = parts.split_first_mut() {
         first.at = interaction.began;
         others.sort_by_key(|part| part.at);
@@ -273,28 +281,70 @@ fn add_wait(counts: &mut Counts, ms: i64, is_answered: bool, is_in_time: Option<
     counts[Column::InTime] += i64::from(is_in_time == Some(true));
 }
 
-/// Sums can then count an interaction once in total, once for each queue, or once for each person.
-fn mark_repetitions(parts: &mut [Part]) {
-    use Column::{
-        Again, AgainPerson, AgainQueue, HandledAgain, HandledAgainPerson, HandledAgainQueue,
-    };
-    type Counted = fn(&Part) -> bool;
-    let kinds: [(Counted, _); 2] = [
-        (|part| part.counts[Column::Aside] == 0, [Again, AgainQueue, AgainPerson]),
-        (
-            |part| part.counts[Column::Handled] == 1,
-            [HandledAgain, HandledAgainQueue, HandledAgainPerson],
-        ),
-    ];
-    for (place, (is_counted, [at_all, in_queue, by_person])) in
-        (1..parts.len()).flat_map(|place| kinds.map(|kind| (place, kind)))
-    {
-        let (earlier, [part, ..]) = parts.split_at_mut(place) else { continue };
-        if is_counted(part) {
-            let earlier = || earlier.iter().filter(|of| is_counted(of));
-            part.counts[at_all] = earlier().next().is_some().into();
-            part.counts[in_queue] = earlier().any(|of| of.queue == part.queue).into();
-            part.counts[by_person] = earlier().any(|of| of.person == part.person).into();
+/// For what an interaction counts once, however many parts it has.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Once {
+    #[default]
+    InTotal,
+    PerQueue,
+    PerPerson,
+    PerTeam,
+    PerQueueAndTeam,
+    PerQueueAndPerson,
+}
+
+impl Once {
+    /// The columns that mark a part as a repetition: among all parts, and among the handled ones.
+    pub(crate) fn columns(self) -> Option<[Column; 2]> {
+        match self {
+            Self::InTotal => Some([Column::Again, Column::HandledAgain]),
+            Self::PerQueue => Some([Column::AgainQueue, Column::HandledAgainQueue]),
+            Self::PerPerson => Some([Column::AgainPerson, Column::HandledAgainPerson]),
+            Self::PerTeam => Some([Column::AgainTeam, Column::HandledAgainTeam]),
+            Self::PerQueueAndTeam => Some([Column::AgainQueueTeam, Column::HandledAgainQueueTeam]),
+            Self::PerQueueAndPerson => None,
         }
     }
+
+    /// Its queue, and its person or team.
+    fn key<'a>(self, part: &'a Part, team: &'a str) -> (Option<&'a str>, Option<&'a str>) {
+        let (queue, person) = (Some(&*part.queue), Some(&*part.person));
+        match self {
+            Self::InTotal => (None, None),
+            Self::PerQueue => (queue, None),
+            Self::PerPerson => (None, person),
+            Self::PerTeam => (None, Some(team)),
+            Self::PerQueueAndTeam => (queue, Some(team)),
+            Self::PerQueueAndPerson => (queue, person),
+        }
+    }
+}
+
+/// Lets sums count an interaction [`Once`]. `teams` has that of each part's person.
+pub(crate) fn mark_repetitions(parts: &mut [Part], teams: &[String]) {
+    let is_counted = |part: &Part| part.counts[Column::Aside] == 0;
+    let has_person = parts.iter().any(|part| is_counted(part) && !part.person.is_empty());
+    let mut marks = Vec::new();
+    for once in
+        [Once::InTotal, Once::PerQueue, Once::PerPerson, Once::PerTeam, Once::PerQueueAndTeam]
+    {
+        let (Some([again, handled_again]), mut counted, mut handled) =
+            (once.columns(), BTreeSet::new(), BTreeSet::new())
+        else {
+            continue;
+        };
+        for (place, (part, team)) in
+            parts.iter().zip(teams).enumerate().filter(|(_, (part, _))| is_counted(part))
+        {
+            let key = once.key(part, team);
+            // A call that somebody answered after an overflow is not also nobody's.
+            let is_nobodys = has_person && part.person.is_empty() && matches!(key, (None, Some(_)));
+            marks.extend((is_nobodys || !counted.insert(key)).then_some((place, again)));
+            marks.extend(
+                (part.counts[Column::Handled] == 1 && !handled.insert(key))
+                    .then_some((place, handled_again)),
+            );
+        }
+    }
+    marks.into_iter().for_each(|(place, column)| parts[place].counts[column] = 1);
 }

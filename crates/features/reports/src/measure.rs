@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::figures::{Column, Counts};
+use crate::figures::{Column, Counts, Once};
 
 /// A figure of a report. Shares go from 0 to 1, and times are seconds.
 #[derive(
@@ -54,16 +54,6 @@ pub enum Measure {
     FirstContact,
 }
 
-/// For what an interaction counts once, however many parts it has.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Once {
-    #[default]
-    InTotal,
-    PerQueue,
-    PerPerson,
-    PerQueueAndPerson,
-}
-
 /// What is added up over the parts of interactions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Sum {
@@ -80,13 +70,10 @@ pub(crate) enum Sum {
 impl Sum {
     /// Its columns, each with its sign. Calls have none of their own for repetitions, and use those of all that is handled.
     pub(crate) fn terms(self, once: Once) -> Vec<(i64, Column)> {
-        let again = match once {
-            Once::InTotal => Some((Column::Again, Column::HandledAgain)),
-            Once::PerQueue => Some((Column::AgainQueue, Column::HandledAgainQueue)),
-            Once::PerPerson => Some((Column::AgainPerson, Column::HandledAgainPerson)),
-            Once::PerQueueAndPerson => None,
-        };
-        let (again, handled_again) = again.map(|(one, other)| ((-1, one), (-1, other))).unzip();
+        // The average of all calls is then the average of their queues' rows.
+        let once = if self == Self::Calls && once == Once::InTotal { Once::PerQueue } else { once };
+        let (again, handled_again) =
+            once.columns().map(|[one, other]| ((-1, one), (-1, other))).unzip();
         match self {
             Self::Interactions => {
                 [(1, Column::Contacts), (-1, Column::Aside)].into_iter().chain(again).collect()

@@ -8,7 +8,7 @@ use tandem_store::bus::Event;
 use tandem_store::interaction::{Interaction, Source};
 
 use crate::figures::{self, Limits, SHORT_MS};
-use crate::{cache, targets};
+use crate::{cache, targets, teams};
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "a subscriber picks its events")]
 pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result<()> {
@@ -56,5 +56,13 @@ pub(crate) fn count(tx: &Transaction<'_>, source: Source, id: &str) -> rusqlite:
     let limits = Limits { target_ms: &|queue, at| targets.ms(queue, at), short_ms: SHORT_MS };
     let verdicts =
         if interaction.segments.is_empty() { Vec::new() } else { verdict::of(db, source, id)? };
-    cache::store(tx, (source, id), &interaction, figures::parts(&interaction, &verdicts, limits))
+    let mut parts = figures::parts(&interaction, &verdicts, limits);
+    if parts.len() > 1 {
+        let teams = parts
+            .iter()
+            .map(|part| teams::team_at(db, &part.person, part.at))
+            .collect::<Result<Vec<_>, _>>()?;
+        figures::mark_repetitions(&mut parts, &teams);
+    }
+    cache::store(tx, (source, id), &interaction, parts)
 }

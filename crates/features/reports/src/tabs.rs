@@ -17,8 +17,8 @@ use tandem_store::sql::sql_time;
 
 use crate::asker::Asker;
 use crate::definition::ReportDefinition;
-use crate::figures::{self, Column, Counts, Limits, SHORT_MS};
-use crate::measure::{Measure, Once, Sum};
+use crate::figures::{self, Column, Counts, Limits, Once, SHORT_MS};
+use crate::measure::{Measure, Sum};
 use crate::targets::{DEFAULT_SECONDS, History};
 use crate::{DAY_MS, counting, legacy, subscriber, sums};
 
@@ -425,7 +425,10 @@ fn from_calls(
         "SELECT call FROM cdr WHERE arrived_ms >= ?1 - ?3 AND arrived_ms < ?2 AND ended_ms >= ?1";
     for id in all(db, text, [over.times().0, to, DAY_MS], |row| row.get::<_, String>(0))? {
         let call = subscriber::call(db, &id, over.repeat_ms())?;
-        for part in call.iter().flat_map(|call| figures::parts(call, &[], limits)) {
+        let mut found = call.map(|call| figures::parts(&call, &[], limits)).unwrap_or_default();
+        let no_teams = vec![String::new(); found.len()];
+        figures::mark_repetitions(&mut found, &no_teams);
+        for part in found {
             let place = parts.partition_point(|interval| interval.times().1 <= part.at);
             if parts.get(place).is_some_and(|interval| interval.has(part.at.cast_unsigned())) {
                 let key = if by_queue { part.queue } else { part.person };

@@ -46,6 +46,12 @@ impl History {
     }
 }
 
+/// One person's team at a time; empty if they were in none.
+pub(crate) fn team_at(db: &Connection, person: &str, at: i64) -> rusqlite::Result<String> {
+    let text = "SELECT team FROM team_member WHERE person = ?1 AND since_ms <= ?2 ORDER BY since_ms DESC LIMIT 1";
+    Ok(all(db, text, (person, at), |row| row.get(0))?.pop().unwrap_or_default())
+}
+
 /// Whether anybody has ever been in a team.
 pub(crate) fn has_history(db: &Connection) -> rusqlite::Result<bool> {
     db.prepare_cached("SELECT 1 FROM staff_name WHERE dimension = 'agent'")?.exists([])

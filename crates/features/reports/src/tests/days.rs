@@ -27,8 +27,18 @@ struct Truth {
 }
 
 impl Truth {
-    fn keys(queue: &str, agent: &str) -> [String; 3] {
-        [format!("queue {queue}"), format!("agent {agent}"), "all".to_owned()]
+    fn keys(queue: &str, agent: &str) -> [String; 4] {
+        let team = match agent {
+            "ana" | "ben" => "day",
+            "cy" => "night",
+            _ => "",
+        };
+        [
+            format!("queue {queue}"),
+            format!("agent {agent}"),
+            format!("team {team}"),
+            "all".to_owned(),
+        ]
     }
 
     fn add(&mut self, (queue, agent): (&str, &str), what: &'static str, amount: u64) {
@@ -41,12 +51,19 @@ impl Truth {
             .for_each(|key| *self.sums.entry((key, what)).or_default() -= amount);
     }
 
+    /// In the total, averages of time divide by the calls of each queue. A call is nobody's only if nobody has talked.
     fn once(&mut self, (queue, agent): (&str, &str), what: &'static str) {
-        for key in Self::keys(queue, agent)
-            .into_iter()
-            .filter(|key| self.counted.insert((key.clone(), what)))
-        {
-            *self.sums.entry((key, what)).or_default() += 1;
+        for key in Self::keys(queue, agent) {
+            let seen = if key == "all" && what == "calls" {
+                format!("all of {queue}")
+            } else {
+                key.clone()
+            };
+            let is_nobodys =
+                agent.is_empty() && !queue.is_empty() && !key.starts_with("queue") && key != "all";
+            if !is_nobodys && self.counted.insert((seen, what)) {
+                *self.sums.entry((key, what)).or_default() += 1;
+            }
         }
     }
 
@@ -209,6 +226,11 @@ fn play_call(centre: &mut Centre, random: &mut Random, truth: &mut Truth, number
         script.inbound();
     }
     let Script { cdr, timeline, mut records, talks, .. } = script;
+    if talks.is_empty() && cdr.direction == Direction::Inbound && cdr.queue.is_some() {
+        ["agent ", "team "]
+            .into_iter()
+            .for_each(|key| *truth.sums.entry((key.to_owned(), "contacts")).or_default() += 1);
+    }
     let last_part = |agent: &str| *talks.iter().rfind(|(_, of)| *of == agent).unwrap();
     if let Some((_, agent)) = talks.last().filter(|_| random.below(2) == 0) {
         let score = random.below(11);
@@ -257,10 +279,11 @@ fn day(version: u8, seed: u64) -> (Centre, Truth) {
 
 #[track_caller]
 fn assert_near(found: &[Option<f64>], expected: &[Option<f64>], what: &str) {
-    let rounded = |values: &[Option<f64>]| {
-        Vec::from_iter(values.iter().map(|value| value.map(|value| format!("{value:.4}"))))
+    let is_near = |(one, other): (&Option<f64>, &Option<f64>)| {
+        one.zip(*other).map_or(one == other, |(one, other)| (one - other).abs() < 1e-9)
     };
-    assert_eq!(rounded(found), rounded(expected), "{what}");
+    let are_near = found.len() == expected.len() && found.iter().zip(expected).all(is_near);
+    assert!(are_near, "{what}: {found:?}, not {expected:?}");
 }
 
 fn check_builder(centre: &Centre, truth: &Truth, seed: u64) {
@@ -294,7 +317,9 @@ fn check_builder(centre: &Centre, truth: &Truth, seed: u64) {
             share("rating", "rated", 1.0),
         ]
     };
-    for (dimension, count) in [("queue", QUEUES.len() + 1), ("agent", AGENTS.len() + 1)] {
+    for (dimension, count) in
+        [("queue", QUEUES.len() + 1), ("agent", AGENTS.len() + 1), ("team", 3)]
+    {
         let result = centre.report(json!({ "measures": measures, "dimensions": [dimension] }));
         assert_eq!(result.rows.len(), count, "seed {seed}");
         for row in &result.rows {
@@ -307,6 +332,12 @@ fn check_builder(centre: &Centre, truth: &Truth, seed: u64) {
             &format!("the total by {dimension}, seed {seed}"),
         );
     }
+    let report = super::definition(json!({ "measures": measures }));
+    let of_lead = super::lead(asker("UTC"))
+        .run(&centre.db, &report, (MONDAY, MONDAY + DAY_MS))
+        .unwrap()
+        .unwrap();
+    assert_near(&of_lead.total.values, &expected("team day"), "a lead's total");
     for agent in AGENTS {
         let (key, result) = (format!("agent {agent}"), format!("by-{agent}"));
         let reviews = centre.report(
