@@ -49,7 +49,9 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
   const mayEdit = isAtLeast(person, "supervisor", "reports");
   const [step, setStep] = useState<"close" | "reopen">();
   const [form, setForm] = useState<Http.AppraisalFormula>();
-  const { answer, error } = useGet<Http.Appraisal>(`${PATH}?from=${period.from}&to=${period.to}`);
+  const { answer, error } = useGet<Http.Appraisal>(`${PATH}?from=${period.from}&to=${period.to}`, {
+    after: ({ subject, what }) => subject === "reports" && what === "saved",
+  });
   if (!answer) return error ? <Wrong error={error} /> : <Spin />;
   const { formula, people, teams, names, team_names, closed } = answer;
   const hours = formula.minimum_hours ?? MINIMUM_HOURS;
@@ -153,7 +155,7 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
         <SaveDialog
           title={t(step === "close" ? "appraisalClose" : "appraisalReopen")}
           close={() => setStep(undefined)}
-          save={() => send("POST", `/${step}`, { from: period.from, to: period.to, zone: zone() })}
+          save={() => send("POST", step, { from: period.from, to: period.to, zone: zone() })}
         >
           <p>{t(step === "close" ? "appraisalCloseHint" : "appraisalReopenHint")}</p>
         </SaveDialog>
