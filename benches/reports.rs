@@ -1,6 +1,6 @@
 //! Reports and inspection at size, on one node's rows without HTTP, beside a plain `GROUP BY`. The contacts are made up.
 //!
-//! `TANDEM_CALLS` (10,000) calls with transcripts are written through the triggers, and rules are tried on them.
+//! `TANDEM_CALLS` (10,000) calls with transcripts are written as the log writes them, and rules are tried on them.
 //! `TANDEM_MONTH` (1,000,000) and `TANDEM_YEAR` (10,000,000) contacts are written directly, as copies of one day and its sums.
 //! A real node then answers calls while it computes the month's slowest report over and over.
 

@@ -1,6 +1,6 @@
 //! The SMS or mail for people whom a campaign could not reach.
 //!
-//! A trigger notes a lead when it is exhausted without anybody having answered. One command then checks the do-not-call
+//! The subscriber notes a lead when it is exhausted without anybody having answered. One command then checks the do-not-call
 //! list, queues the message and marks the lead, so nobody gets it twice.
 
 use std::collections::BTreeMap;

@@ -68,7 +68,7 @@ impl Data for Quality {
         Ok(Audit::default())
     }
 
-    /// Triggers erase the comments on a contact together with it.
+    /// The subscriber erases the comments on a contact together with it.
     fn erasable(&self, _: &Connection, _: &DataSubject, _: i64) -> rusqlite::Result<Erasable> {
         Ok(Erasable::default())
     }

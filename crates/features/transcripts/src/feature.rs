@@ -88,7 +88,7 @@ impl Data for Transcripts {
         Ok(())
     }
 
-    /// The feature `calls` deletes the person's recordings, unless they are on hold, and triggers delete their transcripts.
+    /// The feature `calls` deletes the person's recordings, unless they are on hold, and the subscriber deletes their transcripts.
     fn erasable(&self, _: &Connection, _: &DataSubject, _: i64) -> rusqlite::Result<Erasable> {
         Ok(Erasable::default())
     }

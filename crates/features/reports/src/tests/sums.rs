@@ -1,4 +1,4 @@
-//! The sums that triggers keep are those of the contacts: after random changes, and after an upgrade.
+//! The stored sums are those of the contacts: after random changes, and after an upgrade.
 //!
 //! `TANDEM_SEEDS` sets the number of random runs.
 
