@@ -339,7 +339,7 @@ export type Appraisal = {
 };
 
 /**
- * Who has closed a month, and when.
+ * The person who closed the month, and the time.
  */
 export type AppraisalClosing = {
   /**

@@ -31,7 +31,7 @@ pub struct Month {
     pub(crate) numbers: Vec<Row>,
 }
 
-/// Who has closed a month, and when.
+/// The person who closed the month, and the time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(rename = "AppraisalClosing")]
 pub struct Closing {
