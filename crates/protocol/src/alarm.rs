@@ -76,6 +76,8 @@ pub enum Kind {
     HolidaysUnknown,
     /// An open work order was dated by a clock that was ahead.
     OrdersMisdated,
+    /// A feature has failed on a stored record, which may be missing from its reports.
+    RecordUnprocessed,
     /// A job has failed, or makes no progress.
     JobFailing,
     /// Events do not reach a webhook endpoint.
@@ -127,7 +129,7 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 45] = [
+    pub const ALL: [Self; 46] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodesFlapping,
@@ -157,6 +159,7 @@ impl Kind {
         Self::HistoryStopped,
         Self::HolidaysUnknown,
         Self::OrdersMisdated,
+        Self::RecordUnprocessed,
         Self::JobFailing,
         Self::EndpointFailing,
         Self::ErasurePending,
@@ -469,6 +472,14 @@ impl Kind {
                 0,
                 "It was opened while the clock was ahead, so it is due too late. Deal with it now, or open \
                  it again and merge it into the new order.",
+            ),
+            Self::RecordUnprocessed => (
+                "record-unprocessed",
+                ticket,
+                false,
+                0,
+                "The record is stored, but reports, inspection or webhooks may lack it. Find the error in \
+                 the node's log by the log index, and report it as a bug.",
             ),
             Self::JobFailing => (
                 "job-failing",

@@ -57,9 +57,17 @@ pub enum Event<'a> {
     PeriodExpiring { from: i64, before: i64 },
     /// Desks were told of a change. See [`Transaction::publish`].
     ChangePublished { subject: &'a str, about: i64, what: &'a str },
+    /// A number or address is about to leave a customer, or to be shared with another. `owner` has only the customer's id and
+    /// that contact. What belongs to them only through it must be linked to their id now, so that it stays theirs.
+    ContactChanging { owner: &'a crate::DataSubject },
     /// A request came with this API key.
     ApiKeyUsed { key: &'a str },
 }
+
+/// What the owner of an item tells other programs about it: a query whose columns are the fields, by the item's key as `?1`
+/// and perhaps the action as `?2`. Without a row nothing is told. Webhooks store the result, so a change needs a format version.
+#[derive(Clone, Copy, Debug)]
+pub struct Payload(pub &'static str);
 
 /// See [`crate::Rules::SUBSCRIBER`].
 pub type Subscriber = fn(&Transaction<'_>, Event<'_>) -> rusqlite::Result<()>;
@@ -76,7 +84,7 @@ impl Transaction<'_> {
 }
 
 impl Catalog {
-    /// Emits events about rows that no command has written. Those rows stay if a subscriber fails, which is logged.
+    /// Emits events about rows that no command has written. Those rows stay if a subscriber fails, which raises an alarm.
     pub fn emit(
         &self,
         db: &Connection,
@@ -84,7 +92,14 @@ impl Catalog {
         events: &[Event<'_>],
     ) -> rusqlite::Result<()> {
         let tx = Transaction { db, index, at, by: None, catalog: self, subject: "records" };
-        tx.atomically(|| Ok(events.iter().try_for_each(|event| tx.emit(*event))?)).map(drop)
+        if tx.atomically(|| Ok(events.iter().try_for_each(|event| tx.emit(*event))?))?.is_ok() {
+            return Ok(());
+        }
+        // One by one, so that the other subscribers still do their work.
+        events.iter().try_for_each(|event| {
+            self.subscribers()
+                .try_for_each(|(name, handle)| tx.of_feature(name).process(*event, handle))
+        })
     }
 }
 

@@ -29,6 +29,7 @@ pub mod sql;
 mod subject;
 pub mod tasks;
 pub mod testing;
+pub mod unprocessed;
 pub mod views;
 pub mod words;
 

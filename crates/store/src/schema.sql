@@ -92,6 +92,14 @@ CREATE TABLE IF NOT EXISTS news (           -- what desks were told lately
     audience     TEXT NOT NULL              -- JSON
 );
 
+CREATE TABLE IF NOT EXISTS unprocessed (    -- records on which a feature has failed; since version 6
+    feature      TEXT NOT NULL,
+    record       TEXT NOT NULL,
+    log_index    INTEGER NOT NULL,
+    at_ms        INTEGER NOT NULL,
+    PRIMARY KEY (feature, record)
+) WITHOUT ROWID;
+
 CREATE TABLE IF NOT EXISTS purge (          -- erasures whose traces each node removes from its disk
     log_index    INTEGER NOT NULL,
     file         TEXT NOT NULL,             -- the hash of an erased file, or empty

@@ -54,6 +54,8 @@ async fn check(node: &Node) -> anyhow::Result<()> {
             found.extend(service.problems(db, now)?);
         }
         found.extend(outbox::stuck(db)?.map(|why| (Kind::PartnerUnreached, why)));
+        let unprocessed = tandem_store::unprocessed::alarm(db, now)?;
+        found.extend(unprocessed.map(|why| (Kind::RecordUnprocessed, why)));
         found.extend(jobs::trouble(db, now)?.map(|why| (Kind::JobFailing, why)));
         Ok(found)
     };

@@ -212,6 +212,13 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
       "该工单创建时系统时钟偏快，办理期限因此偏晚。请立即处理。",
     ],
   ],
+  "record-unprocessed": [
+    ["A record could not be processed", "有记录未能处理"],
+    [
+      "It is stored, but reports, inspection or webhooks may lack it. Tell an administrator.",
+      "记录已保存，但报表、质检或 Webhook 中可能缺少它。请告知管理员。",
+    ],
+  ],
   "endpoint-failing": [
     ["A webhook endpoint is failing", "Webhook 端点投递失败"],
     [
