@@ -178,7 +178,7 @@ groups:
           runbook_url: "docs/operate/runbook.md#{{ $labels.name }}"
 
       - alert: TandemAlarmSoon
-        expr: max by (cluster, instance, name) (max_over_time(tandem_alarm{name=~"node-stopped|nodes-flapping|node-lagging|taken-over|clock-off|copies-waiting|object-store-failing|backup-overdue|api-key-expiring|certificate-expires|files-differ|history-stopped|holidays-unknown|orders-misdated|job-failing|endpoint-failing|erasure-pending|call-limit-warning|partner-unreached|channel-failing|campaign-stalled|campaign-abandons|list-source-failing|database-failing|speech-engine-failed"}[2m])) > 0
+        expr: max by (cluster, instance, name) (max_over_time(tandem_alarm{name=~"node-stopped|nodes-flapping|node-lagging|taken-over|clock-off|copies-waiting|object-store-failing|backup-overdue|api-key-expiring|certificate-expires|files-differ|history-stopped|holidays-unknown|orders-misdated|record-unprocessed|job-failing|endpoint-failing|erasure-pending|call-limit-warning|partner-unreached|channel-failing|campaign-stalled|campaign-abandons|list-source-failing|database-failing|speech-engine-failed"}[2m])) > 0
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }}: alarm {{ $labels.name }}"
@@ -306,12 +306,12 @@ groups:
 
       - alert: TandemCallersAbandon
         expr: >-
-          max by (cluster, queue) (delta(tandem_queue_abandoned[15m]))
-          / (max by (cluster, queue) (delta(tandem_queue_entered[15m])) > 20) > 0.2
+          max by (cluster, queue) (tandem_report_ratio{kind="call",measure="abandoned-share"}) > 0.2
+          and max by (cluster, queue) (tandem_report_contacts{kind="call",measure="offered"}) > 20
         labels: { severity: ticket }
         annotations:
           summary: "Callers of {{ $labels.queue }} hang up"
-          description: "{{ $value | humanizePercentage }} of the callers of the last quarter of an hour left before anybody answered."
+          description: "{{ $value | humanizePercentage }} of the callers of the last hour left before anybody answered."
           action: "Call more agents to the queue, or let it overflow earlier ([[queue]] wait_seconds_max)."
           runbook_url: "docs/operate/runbook.md#callers-wait"
 

@@ -278,11 +278,11 @@ tests:
     interval: 15s
     input_series:
       - { series: 'tandem_queue_longest_wait_seconds{instance="a",queue="sales"}', values: "0+15x80" }
-      - { series: 'tandem_queue_entered{instance="a",queue="support"}', values: "0+1x80" }
-      - { series: 'tandem_queue_abandoned{instance="a",queue="support"}', values: "0+0.5x80" }
+      - { series: 'tandem_report_contacts{instance="a",queue="support",kind="call",measure="offered"}', values: "0+1x80" }
+      - { series: 'tandem_report_ratio{instance="a",queue="support",kind="call",measure="abandoned-share"}', values: "0.5x80" }
       # One of two, at night.
-      - { series: 'tandem_queue_entered{instance="a",queue="night"}', values: "0x40 2x40" }
-      - { series: 'tandem_queue_abandoned{instance="a",queue="night"}', values: "0x40 1x40" }
+      - { series: 'tandem_report_contacts{instance="a",queue="night",kind="call",measure="offered"}', values: "0x40 2x40" }
+      - { series: 'tandem_report_ratio{instance="a",queue="night",kind="call",measure="abandoned-share"}', values: "0.5x80" }
       - { series: 'tandem_ivr_http_requests_total{instance="a",result="failed"}', values: "0+1x80" }
       - { series: 'tandem_ivr_http_requests_total{instance="a",result="ok"}', values: "0+4x80" }
       # One request, which failed.

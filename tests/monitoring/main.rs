@@ -38,6 +38,8 @@ fn every_panel_shows_the_calls_of_a_node() {
     prometheus
         .waits_for("sum(tandem_call_results_total) == 25", "all calls ended and were scraped");
     prometheus.waits_for("rate(tandem_talk_seconds_count[10s]) > 0", "a rate of calls");
+    let offered = r#"tandem_report_contacts{queue="queue",measure="offered"} == 10"#;
+    prometheus.waits_for(offered, "the reports' measures");
     panels_have_data(&prometheus);
     figures_moved(&prometheus);
     rules_are_evaluated(&prometheus);
@@ -91,6 +93,8 @@ fn figures_moved(prometheus: &Prometheus) {
         "tandem_talk_seconds_count == 20",
         r#"tandem_queue_wait_seconds_count{queue="queue"} == 10"#,
         r#"tandem_queue_answered{queue="queue"} == 10"#,
+        r#"tandem_report_ratio{queue="queue",measure="service-level"} == 1"#,
+        r#"tandem_queue_service_target_seconds{queue="queue"} == 20"#,
         r#"tandem_agents{state="ready"} >= 1"#,
         r#"tandem_sip_requests_total{direction="in",method="INVITE"} >= 25"#,
         r#"tandem_sip_requests_total{direction="out",method="INVITE"} >= 20"#,

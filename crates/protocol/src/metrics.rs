@@ -200,6 +200,14 @@ metrics! {
         "Callers who left the queue", ["queue"];
     queue_overflowed: IntGaugeVec, "tandem_queue_overflowed",
         "Calls that overflowed or were ended by the queue", ["queue"];
+    queue_service_target_seconds: GaugeVec, "tandem_queue_service_target_seconds",
+        "The longest wait of a call that counts as answered in time", ["queue"];
+    report_contacts: GaugeVec, "tandem_report_contacts",
+        "The reports' counts over the last 60 to 75 minutes", ["queue", "kind", "measure"];
+    report_ratio: GaugeVec, "tandem_report_ratio",
+        "The reports' shares over the last 60 to 75 minutes", ["queue", "kind", "measure"];
+    report_seconds: GaugeVec, "tandem_report_seconds",
+        "The reports' average times over the last 60 to 75 minutes", ["queue", "kind", "measure"];
     queue_wait_seconds: HistogramVec, "tandem_queue_wait_seconds",
         "How long callers waited, by queue", ["queue"];
     agents: IntGaugeVec, "tandem_agents",

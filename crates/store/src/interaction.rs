@@ -48,6 +48,8 @@ pub struct Interaction {
     pub is_lost: bool,
     /// A flow or the bot has served the customer without a person.
     pub is_self_service: bool,
+    /// Whether a conversation got its first answer within its target. None while that is open, and for other sources.
+    pub is_answered_in_time: Option<bool>,
     /// Those that count for it in the order of time, and then the others.
     pub segments: Vec<Segment>,
 }

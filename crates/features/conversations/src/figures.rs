@@ -1,4 +1,6 @@
 //! The reports of conversations. Spam is left out.
+//!
+//! The reports feature serves the figures of channels. From version 6 on it takes only the counts of messages from here.
 
 use rusqlite::Connection;
 use schemars::JsonSchema;
@@ -10,12 +12,22 @@ use super::command::VisibleQueues;
 /// Rows of the report of labels and results.
 const TOPICS_MAX: usize = 500;
 
+/// A period.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ChannelFiguresQuery {
+    /// Its first moment, in Unix milliseconds.
+    pub from: i64,
+    /// The first one after it.
+    pub to: i64,
+}
+
 /// The conversations of a channel that began in a period.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ChannelFigures {
     /// Its id.
     pub channel: String,
-    /// Those in which a customer wrote.
+    /// Those in which the customer or an agent wrote, unless they were merged into another.
     pub conversations: i64,
     /// Of them: the flow or the bot helped the customer, without a person.
     pub by_bot: i64,
@@ -25,6 +37,9 @@ pub struct ChannelFigures {
     pub open: i64,
     /// The mean time from the beginning to a person's first answer.
     pub first_answer_ms: Option<i64>,
+    /// The number of first answers in that mean.
+    #[serde(default)]
+    pub first_answers: i64,
     /// Customers' messages.
     pub received: i64,
     /// Ours.
@@ -66,7 +81,10 @@ pub fn figures(db: &Connection, period: (i64, i64)) -> rusqlite::Result<Vec<Chan
 }
 
 /// The same for the conversations of these queues.
-pub(crate) fn figures_of(
+///
+/// # Errors
+/// The file cannot be read.
+pub fn figures_of(
     db: &Connection,
     queues: &VisibleQueues,
     (from, to): (i64, i64),
@@ -92,6 +110,7 @@ pub(crate) fn figures_of(
             answered: row.get(3)?,
             open: row.get(4)?,
             first_answer_ms: row.get(5)?,
+            first_answers: row.get(3)?,
             received: row.get(6)?,
             sent: row.get(7)?,
             failed: row.get(8)?,

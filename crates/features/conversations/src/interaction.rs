@@ -10,7 +10,7 @@ use tandem_store::{all, json};
 
 use crate::changes::Before;
 use crate::conversation::{Conversation, ConversationState};
-use crate::update;
+use crate::{live, update};
 
 /// Turns of one conversation. Later replies count for the last one.
 const TURNS_MAX: usize = 100;
@@ -55,9 +55,10 @@ pub(crate) fn note_outcome(turns: &mut [Turn], was: &Before, it: &Conversation) 
 /// # Errors
 /// The rows cannot be read.
 pub fn of(db: &Connection, number: i64) -> rusqlite::Result<Option<Interaction>> {
-    let has_words = "SELECT 1 FROM said WHERE conversation = ?1 AND who IN ('customer', 'agent')";
     let Some((it, lifecycle)) = update::read(db, number)? else { return Ok(None) };
-    if it.is_spam || it.merged_into.is_some() || !db.prepare_cached(has_words)?.exists([number])? {
+    let text = "SELECT who = 'customer' FROM said WHERE conversation = ?1 AND who IN ('customer', 'agent') ORDER BY number LIMIT 1";
+    let is_customer_first: Option<bool> = all(db, text, [number], |row| row.get(0))?.pop();
+    if it.is_spam || it.merged_into.is_some() || is_customer_first.is_none() {
         return Ok(Some(Interaction { began: it.began, ..Interaction::default() }));
     }
     let (is_closed, is_answered) =
@@ -75,7 +76,8 @@ pub fn of(db: &Connection, number: i64) -> rusqlite::Result<Option<Interaction>>
         if is_answered && !lifecycle.turns.is_empty() { lifecycle.turns } else { vec![present] };
     let is_late = it.service.as_ref().map(|of| of.is_answer_late || of.is_resolution_late);
     let wait = SegmentKind::Wait {
-        is_answered,
+        // Nobody has waited for an agent who writes first.
+        is_answered: is_answered && is_customer_first == Some(true),
         is_in_time: is_late.filter(|is_late| *is_late || is_closed).map(|is_late| !is_late),
     };
     let mut segments = vec![Segment::new(
@@ -99,6 +101,9 @@ pub fn of(db: &Connection, number: i64) -> rusqlite::Result<Option<Interaction>>
             )
         });
     }
+    let is_overdue = it.service.is_some_and(|service| service.is_answer_late);
+    let known_until = if is_overdue { i64::MAX } else { it.began };
+    let has_bot = "SELECT 1 FROM said WHERE conversation = ?1 AND who = 'bot'";
     Ok(Some(Interaction {
         channel: format!("conversation:{}", it.channel),
         began: it.began,
@@ -106,7 +111,12 @@ pub fn of(db: &Connection, number: i64) -> rusqlite::Result<Option<Interaction>>
         outcome: if is_closed { "closed" } else { "open" }.to_owned(),
         fields: json(&it.data),
         is_lost: is_closed && !is_answered && it.queue.is_some(),
-        is_self_service: is_closed && !is_answered && it.queue.is_none() && !lifecycle.is_unserved,
+        is_self_service: is_closed
+            && !is_answered
+            && it.queue.is_none()
+            && !lifecycle.is_unserved
+            && db.prepare_cached(has_bot)?.exists([number])?,
+        is_answered_in_time: live::is_in_time(db, number, known_until)?,
         segments,
         ..Interaction::default()
     }))

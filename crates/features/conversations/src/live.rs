@@ -19,7 +19,7 @@ const VISIBLE: &str = "(?1 = 'null' OR queue IN (SELECT value FROM json_each(?1)
 
 /// The conversations of the queues that you supervise.
 #[derive(Debug, Serialize, JsonSchema)]
-pub(crate) struct LiveConversations {
+pub struct LiveConversations {
     /// For each queue and kind that had conversations in the period.
     pub(crate) service: Vec<ConversationService>,
     /// Those that wait for an agent's answer.
@@ -50,25 +50,42 @@ pub(crate) struct HeldConversation {
     conversation: i64,
 }
 
-/// The service level counts conversations that a customer began at or after `from`. One that was closed within the target
-/// without an answer, such as spam, is not counted.
-pub(crate) fn live(
+/// The queue, the kind and `is_in_time` of the conversations that count for the service level, at the time `?3`.
+///
+/// Those are the ones that a customer began. One that was closed within the target without an answer is neither in time nor late.
+fn first_answers(rows: &str) -> String {
+    format!(
+        "SELECT queue, kind, CASE WHEN took > target THEN 0 WHEN is_answered THEN 1 END AS is_in_time
+         FROM (SELECT coalesce(course ->> '$.turns[0].queue', queue) AS queue, iif({IS_MAIL}, 'mail', 'chat') AS kind,
+                      coalesce(body ->> '$.service.answer_by' - began_ms,
+                               iif({IS_MAIL}, {MAIL_TARGET_MS}, {CHAT_TARGET_MS})) AS target,
+                      answered_ms IS NOT NULL AS is_answered, coalesce(answered_ms, body ->> 'closed', ?3) - began_ms AS took
+               FROM conversation AS its {rows} AND queue IS NOT NULL AND merged_into IS NULL AND body ->> 'is_spam' IS NULL
+                 AND (SELECT who FROM said WHERE conversation = its.number AND who IN ('customer', 'agent', 'notice')
+                      ORDER BY number LIMIT 1) = 'customer')
+         WHERE {VISIBLE}"
+    )
+}
+
+/// How one conversation counts for the service level at a time.
+pub(crate) fn is_in_time(db: &Connection, number: i64, at: i64) -> rusqlite::Result<Option<bool>> {
+    let text = first_answers("WHERE number = ?2");
+    Ok(all(db, &text, ("null", number, at), |row| row.get(2))?.pop().flatten())
+}
+
+/// The service level counts conversations that began at or after `from`.
+///
+/// # Errors
+/// The rows cannot be read.
+pub fn live(
     db: &Connection,
     queues: &VisibleQueues,
     from: i64,
     now: i64,
 ) -> rusqlite::Result<LiveConversations> {
     let text = format!(
-        "SELECT queue, kind, count(*) FILTER (WHERE is_answered AND took <= target), count(*) FILTER (WHERE took > target)
-         FROM (SELECT queue, iif({IS_MAIL}, 'mail', 'chat') AS kind,
-                      coalesce(body ->> '$.service.answer_by' - began_ms,
-                               iif({IS_MAIL}, {MAIL_TARGET_MS}, {CHAT_TARGET_MS})) AS target,
-                      answered_ms IS NOT NULL AS is_answered, coalesce(answered_ms, body ->> 'closed', ?3) - began_ms AS took
-               FROM conversation AS its INDEXED BY conversation_by_beginning
-               WHERE began_ms >= ?2 AND queue IS NOT NULL AND merged_into IS NULL AND body ->> 'is_spam' IS NULL AND {VISIBLE}
-                 AND (SELECT who FROM said WHERE conversation = its.number AND who IN ('customer', 'agent', 'notice')
-                      ORDER BY number LIMIT 1) = 'customer')
-         GROUP BY queue, kind"
+        "SELECT queue, kind, sum(is_in_time IS 1), sum(is_in_time IS 0) FROM ({}) GROUP BY queue, kind",
+        first_answers("INDEXED BY conversation_by_beginning WHERE began_ms >= ?2")
     );
     let service = all(db, &text, (json(queues), from.max(now - PERIOD_MAX_MS), now), |row| {
         let (queue, kind, in_time, late) = row.try_into()?;

@@ -2,6 +2,7 @@
 //!
 //! Both clocks start when a conversation first waits for a person. That of the resolution stops while it is the customer's turn.
 
+use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::Millis;
@@ -9,10 +10,10 @@ use tandem_center::calendar::{Calendar, Wall, Zone};
 use tandem_protocol::error::ErrorBody;
 use tandem_store::Failure;
 
-use super::conversation::{ConversationState as State, ServiceStatus};
+use super::conversation::{Conversation, ConversationState as State, ServiceStatus};
 use super::help_desk::{HelpDesk, check_minutes};
 use super::setup;
-use super::update::{ConversationUpdate, Step};
+use super::update::{self, ConversationUpdate, Step};
 
 /// Days of a calendar that are looked through. Beyond them, all hours count.
 const DAYS_MAX: i64 = 1_000;
@@ -68,8 +69,9 @@ fn least(one: Option<i64>, other: Option<i64>) -> Option<i64> {
     one.into_iter().chain(other).min()
 }
 
-/// None: all hours.
-struct WorkingHours(Option<(Calendar, Zone)>);
+/// The open hours of a calendar. None: all hours.
+#[derive(Debug)]
+pub struct WorkingHours(pub Option<(Calendar, Zone)>);
 
 impl WorkingHours {
     /// The open periods from a time on, in order. The last one has no end.
@@ -101,7 +103,9 @@ impl WorkingHours {
         i64::MAX
     }
 
-    fn between(&self, from: i64, until: i64) -> i64 {
+    /// The open time between two moments, in milliseconds.
+    #[must_use]
+    pub fn between(&self, from: i64, until: i64) -> i64 {
         let passed = self.periods(from).take_while(|(start, _)| *start < until);
         passed.map(|(start, end)| end.min(until) - start).sum()
     }
@@ -192,15 +196,31 @@ impl ConversationUpdate<'_> {
         &self,
         settings: &'a HelpDesk,
     ) -> Result<(Option<&'a ServiceLevel>, WorkingHours), Failure> {
-        let level = settings.service_levels.iter().find(|level| self.is_under(level));
+        let level = level_of(settings, &self.it, self.queue());
         let calendar = level.and_then(|level| level.calendar.as_ref());
         let calendar = calendar.map(|name| setup::calendar(self.tx.db, name)).transpose()?;
         Ok((level, WorkingHours(calendar.flatten())))
     }
+}
 
-    fn is_under(&self, level: &ServiceLevel) -> bool {
-        level.queue.as_ref().is_none_or(|queue| queue == self.queue())
-            && level.channel.as_ref().is_none_or(|channel| *channel == self.it.channel)
-            && level.label.as_ref().is_none_or(|label| self.it.labels.contains(label))
-    }
+fn level_of<'a>(
+    settings: &'a HelpDesk,
+    it: &Conversation,
+    queue: &str,
+) -> Option<&'a ServiceLevel> {
+    settings.service_levels.iter().find(|level| {
+        level.queue.as_ref().is_none_or(|only| only == queue)
+            && level.channel.as_ref().is_none_or(|channel| *channel == it.channel)
+            && level.label.as_ref().is_none_or(|label| it.labels.contains(label))
+    })
+}
+
+/// The calendar of a conversation's service level.
+///
+/// # Errors
+/// The rows cannot be read.
+pub fn calendar_of(db: &Connection, number: i64) -> rusqlite::Result<Option<String>> {
+    let Some((it, _)) = update::read(db, number)? else { return Ok(None) };
+    let (settings, queue) = (HelpDesk::read(db)?, it.queue.as_deref().unwrap_or_default());
+    Ok(level_of(&settings, &it, queue).and_then(|level| level.calendar.clone()))
 }

@@ -10,13 +10,14 @@ use tandem_store::events::Audience;
 use tandem_store::{Failure, Migration, Rules, Transaction, json};
 
 use crate::appraisal::AppraisalFormula;
+pub use crate::business_hours::Calendars;
 pub use crate::months::{Closing, Month};
 pub use crate::period::{ReportFrequency, ReportPeriod};
 pub use crate::saved::{Mailing, ReportMail, ReportSchedule, SavedReport};
 pub use crate::targets::Targets;
 pub use crate::teams::TeamChanges;
 use crate::trends::{self, Trend};
-use crate::{Reports, counting, ensure, errors, legacy, months, saved, subscriber, targets};
+use crate::{Reports, counting, ensure, errors, months, saved, subscriber, targets, version_5};
 
 pub(crate) const EVENTS: &[(&str, &str)] = &[
     (
@@ -46,8 +47,13 @@ pub enum ReportCommand {
     SetFormula(AppraisalFormula),
     /// Tells these people of a surge.
     Alert { trends: Vec<Trend>, asked: BTreeSet<String> },
-    /// Records new service targets, and changes of teams. Since version 6.
-    SetUp { targets: Targets, teams: Option<TeamChanges> },
+    /// Records new service targets and calendars, and changes of teams. Since version 6.
+    SetUp {
+        targets: Targets,
+        teams: Option<TeamChanges>,
+        #[serde(default)]
+        calendars: Calendars,
+    },
     /// Makes a month's appraisal final. Since version 6.
     CloseMonth(Month),
     /// Undoes that.
@@ -57,7 +63,8 @@ pub enum ReportCommand {
 impl Rules for Reports {
     const NAME: &str = "reports";
     const SCHEMA: &str = include_str!("schema.sql");
-    const MIGRATIONS: &[Migration] = &[legacy::START, counting::START];
+    const MIGRATIONS: &[Migration] = &[version_5::START, counting::START];
+    const ACCESS_LOGS: &[tandem_store::AccessLog] = &[crate::copy::REMOVED];
     const VERSION_5_TRIGGERS: &str = include_str!("version_5.sql");
     const SUBSCRIBER: Option<Subscriber> = Some(subscriber::handle);
     type Command = ReportCommand;
@@ -101,7 +108,8 @@ impl Rules for Reports {
         match command {
             ReportCommand::Count => counting::step(tx)?,
             ReportCommand::SetTeams(changes) => changes.apply(tx)?,
-            ReportCommand::SetUp { targets, teams } => {
+            ReportCommand::SetUp { targets, teams, calendars } => {
+                calendars.store(tx)?;
                 targets::set(tx, &targets)?;
                 teams.map_or(Ok(()), |changes| changes.apply(tx))?;
             }

@@ -5,26 +5,19 @@ use std::sync::{Arc, Weak};
 use rusqlite::Connection;
 use tandem_node::node::Node;
 use tandem_node::workers::when_due;
+use tandem_store::bus::Event;
 use tandem_store::interaction::Source;
 use tandem_store::{Migration, Transaction, all, cluster_version};
 
 use crate::command::ReportCommand;
-use crate::{Reports, legacy, subscriber};
+use crate::{Reports, subscriber, version_5};
 
 const STEP_INTERACTIONS: i64 = 200;
 
 /// Above every time and number.
 const NEWEST: i64 = 1 << 62;
 
-/// A new centre has nothing to count.
-pub(crate) const START: Migration = Migration {
-    version: 6,
-    sql: concat!(
-        include_str!("migration_6.sql"),
-        "UPDATE contact_counting SET source = NULL
-         WHERE NOT EXISTS (SELECT 1 FROM cdr UNION ALL SELECT 1 FROM conversation UNION ALL SELECT 1 FROM work_order)"
-    ),
-};
+pub(crate) const START: Migration = Migration { version: 6, sql: include_str!("migration_6.sql") };
 
 /// Whether reports have all interactions.
 pub(crate) fn is_done(db: &Connection) -> rusqlite::Result<bool> {
@@ -37,6 +30,13 @@ pub(crate) fn has_calls_from(db: &Connection, from: i64) -> rusqlite::Result<boo
     Ok(cluster_version(db)? >= 6 && db.prepare_cached(text)?.exists([from])?)
 }
 
+/// Has all conversations and orders counted again, unless that is still to come.
+pub(crate) fn repeat_written(tx: &Transaction<'_>) -> rusqlite::Result<()> {
+    let text = "UPDATE contact_counting SET source = 'conversation', after = ?1
+                WHERE source IS NOT 'call' AND EXISTS (SELECT 1 FROM contact)";
+    tx.run(text, [NEWEST])
+}
+
 pub(crate) async fn run(node: Weak<Node>) {
     let next = |db: &Connection| Ok((!is_done(db)? && cluster_version(db)? >= 5).then_some(0));
     when_due(node, next, |node: Arc<Node>| async move {
@@ -47,7 +47,7 @@ pub(crate) async fn run(node: Weak<Node>) {
 
 pub(crate) fn step(tx: &Transaction<'_>) -> rusqlite::Result<()> {
     if tx.version()? < 6 {
-        return legacy::count(tx);
+        return version_5::count(tx);
     }
     let text = "SELECT source, after FROM contact_counting WHERE source NOT NULL";
     let Some((name, before)): Option<(String, i64)> =
@@ -72,8 +72,8 @@ pub(crate) fn step(tx: &Transaction<'_>) -> rusqlite::Result<()> {
         ),
     };
     for (id, _) in &found {
-        // One that cannot be read is logged, and keeps the rows that it has.
-        tx.atomically(|| Ok(subscriber::count(tx, source, id)?)).map(drop)?;
+        // One that cannot be read raises an alarm, and keeps the rows that it has.
+        tx.process(Event::InteractionChanged { source, id }, subscriber::handle)?;
     }
     match found.last() {
         Some((_, last)) => tx.run("UPDATE contact_counting SET after = ?1", [last]),

@@ -6,13 +6,16 @@ use rusqlite::Connection;
 use rusqlite::types::Value;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_conversations::report_labels;
 use tandem_protocol::error::ErrorBody;
 use tandem_records::grain::Grain;
+use tandem_store::interaction::Source;
 use tandem_store::json;
 
 use crate::asker::Asker;
 use crate::figures::{Column, Once};
 use crate::measure::{Measure, Sum};
+use crate::numbers::NumbersOf;
 use crate::{ensure, errors};
 
 const DIMENSIONS_MAX: usize = 3;
@@ -36,6 +39,7 @@ pub struct ReportDefinition {
     /// `label`, or `field:` and the name of an order's field, a flow's variable or a campaign's question.
     pub dimensions: Vec<String>,
     /// For each dimension here, only contacts with one of these values. An empty text means none.
+    /// `dialled`, `callers` and `called` filter calls by a telephone number, as in `/reports/numbers`.
     pub filters: BTreeMap<String, Vec<String>>,
     /// Splits the period.
     pub grain: Option<Grain>,
@@ -96,7 +100,8 @@ impl ReportDefinition {
             && self.filters.len() <= FILTERS_MAX
             && values <= FILTER_VALUES_MAX;
         ensure(fits, || errors::report_too_complex(DIMENSIONS_MAX, FILTER_VALUES_MAX))?;
-        self.dimensions.iter().chain(self.filters.keys()).try_for_each(|name| {
+        let filters = self.filters.keys().filter(|name| NumbersOf::named(name).is_none());
+        self.dimensions.iter().chain(filters).try_for_each(|name| {
             let is_known = COLUMNS.contains(&&**name)
                 || ["team", "label"].contains(&&**name)
                 || field(name).is_some();
@@ -120,8 +125,9 @@ pub(crate) struct Sql {
     values: Vec<Value>,
 }
 
-/// A conversation's labels. `mark` begins with `label `.
-const LABELS: &str = "conversation_mark ON its.source = 'conversation' AND conversation = CAST(its.id AS INTEGER) AND mark GLOB 'label *'";
+fn join_labels() -> String {
+    report_labels::join("iif(its.source = 'conversation', CAST(its.id AS INTEGER), NULL)")
+}
 
 impl Sql {
     pub(crate) fn of(
@@ -138,9 +144,9 @@ impl Sql {
         for (name, values) in report.filters.iter().filter(|(_, values)| !values.is_empty()) {
             let condition = format!("+{} IN {}", sql.expression(name, asker), sql.list(values));
             conditions.push(match name == "label" && !has_labels {
-                true => format!(
-                    "EXISTS (SELECT 1 FROM (SELECT 1) LEFT JOIN {LABELS} WHERE {condition})"
-                ),
+                true => {
+                    format!("EXISTS (SELECT 1 FROM (SELECT 1) {} WHERE {condition})", join_labels())
+                }
                 false => condition,
             });
         }
@@ -184,12 +190,18 @@ impl Sql {
                 "iif(is_confidential AND {value} <> '' AND {value} NOT IN {choices}, '{CONFIDENTIAL}', {value})"
             );
         }
+        if let Some(numbers) = NumbersOf::named(dimension) {
+            let (column, direction) = numbers.column_and_direction();
+            return format!(
+                "(SELECT {column} FROM cdr WHERE its.source = 'call' AND call = its.id AND +direction = '{direction}')"
+            );
+        }
         match COLUMNS.iter().find(|column| **column == dimension) {
             Some(column) => format!("its.{column}"),
             None if dimension == "team" => {
                 "coalesce((SELECT team FROM team_member WHERE person = agent AND since_ms = joined_ms), '')".to_owned()
             }
-            None => "coalesce(substr(mark, 7), '')".to_owned(),
+            None => format!("coalesce({}, '')", report_labels::NAME),
         }
     }
 
@@ -214,10 +226,24 @@ impl Sql {
     /// The single contacts, each once for each of its labels if those are a dimension.
     pub(crate) fn contacts(&self) -> String {
         if self.has_labels {
-            format!("contact AS its LEFT JOIN {LABELS}")
+            format!("contact AS its {}", join_labels())
         } else {
             "contact AS its".to_owned()
         }
+    }
+
+    /// One row for each interaction from `?1` to `?2`, with these sums as `sum_0` and so on. It counts once in any scope.
+    pub(crate) fn interactions(&self, source: Source, sums: &[Sum]) -> String {
+        let sums = sums.iter().enumerate();
+        format!(
+            "SELECT id, channel, outcome AS came_to, max({}) AS counts, max({}) AS is_handled {} FROM contact AS its
+             WHERE at_ms >= ?1 AND at_ms < ?2 AND source = '{}' AND {} GROUP BY id",
+            self.sum(Sum::Interactions),
+            self.sum(Sum::Handled),
+            String::from_iter(sums.map(|(at, sum)| format!(", sum({}) AS sum_{at}", self.sum(*sum)))),
+            source.name(),
+            self.condition,
+        )
     }
 
     /// The values of a query, with `?1` and `?2`.

@@ -6,6 +6,7 @@ use tandem_center::entry::Entry;
 use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_http::staff::Staff;
+use tandem_node::features::declaration::Declaration;
 use tandem_node::features::{Configured, Service};
 use tandem_node::workers::{Place, Worker};
 use tandem_protocol::scope::Scope;
@@ -21,8 +22,10 @@ use tandem_store::{
     Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction,
 };
 
-use crate::command::{ReportCommand, TeamChanges};
-use crate::{DAY_MS, Reports, command, counting, http, mailing, saved, targets, teams, trends};
+use crate::command::{Calendars, ReportCommand, TeamChanges};
+use crate::{
+    DAY_MS, Reports, command, counting, http, mailing, metrics, saved, targets, teams, trends,
+};
 
 impl Data for Reports {
     fn name(&self) -> &'static str {
@@ -127,16 +130,22 @@ impl Data for Reports {
 }
 
 impl Service for Reports {
+    fn copied(&self) -> Option<Declaration> {
+        Some(*crate::copy::COPY)
+    }
+
     fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {
         let has_teams =
             of.config.agent.iter().any(|person| person.team.is_some()) || teams::has_history(db)?;
         let staff = has_teams.then(|| Staff::of(of.directory, Some(of.config), &Scope::Everybody));
         let teams = staff.map(|staff| TeamChanges::of(db, staff, of.seen)).transpose()?.flatten();
         let targets = targets::changes(db, of.config)?;
-        let command = if targets.is_empty() || tandem_store::cluster_version(db)? < 6 {
+        let calendars = Calendars::changed(db, of.directory)?;
+        let is_known = targets.is_empty() && calendars.is_empty();
+        let command = if is_known || tandem_store::cluster_version(db)? < 6 {
             teams.map(ReportCommand::SetTeams)
         } else {
-            Some(ReportCommand::SetUp { targets, teams })
+            Some(ReportCommand::SetUp { targets, teams, calendars })
         };
         Ok(command.map(|command| tandem_store::entry::<Self>(None, &command)))
     }
@@ -152,6 +161,7 @@ impl Service for Reports {
         vec![
             Worker::new("contact-counting", Place::Serving, |node| Box::pin(counting::run(node))),
             Worker::new("report-mails", Place::Outbound, |node| Box::pin(mailing::run(node))),
+            Worker::new("report-metrics", Place::Serving, |node| Box::pin(metrics::run(node))),
             Worker::new("trends", Place::Serving, |node| Box::pin(trends::watch(node))),
         ]
     }
@@ -163,6 +173,6 @@ impl Feature for Reports {
     }
 
     fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES, http::calls::ROUTES]
+        &[http::ROUTES, http::calls::ROUTES, http::forecast::ROUTES, http::tabs::ROUTES]
     }
 }

@@ -12,16 +12,22 @@ use tandem_store::interaction::{Interaction, QueueEnd, Segment, SegmentKind};
 /// Callers who hang up within this time have dialled a wrong number.
 pub(crate) const SHORT_MS: i64 = 5_000;
 
+/// The lowest rating of a satisfied customer, which is 4 out of 5.
+const SATISFIED_MIN: i64 = 75;
+
 macro_rules! columns {
-    ($($(#[$doc:meta])* $column:ident $name:literal,)*) => {
+    ($($(#[doc = $doc:literal])* $column:ident $name:literal,)*) => {
         /// A number in `contact` and `contact_sum`.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub(crate) enum Column {
-            $($(#[$doc])* $column,)*
+            $($(#[doc = $doc])* $column,)*
         }
 
         /// The names of the columns, in their order.
         pub(crate) const NAMES: &[&str] = &[$($name,)*];
+
+        /// What they mean.
+        pub(crate) const DESCRIPTIONS: &[&str] = &[$(concat!($($doc),*),)*];
     };
 }
 
@@ -40,7 +46,7 @@ columns! {
     Talks "talks",
     /// That time, without hold.
     TalkMs "talk_ms",
-    /// Waits that count for the service level.
+    /// Waits that have a target or deadlines.
     Timed "timed",
     /// Those that met their target.
     InTime "in_time",
@@ -108,6 +114,16 @@ columns! {
     SelfService "self_service",
     /// The longest wait in the queue. Sums keep the maximum of it.
     LongestMs "longest_ms",
+    /// The rating is that of a satisfied customer.
+    Satisfied "satisfied",
+    /// Waits of calls and conversations that count for the service level.
+    AnswerTimed "answer_timed",
+    /// Those that were answered within their target.
+    AnswerInTime "answer_in_time",
+    /// The part of `wait_ms` outside business hours.
+    ClosedWaitMs "closed_wait_ms",
+    /// The same of `resolution_ms`.
+    ClosedResolutionMs "closed_resolution_ms",
 }
 
 impl Column {
@@ -166,6 +182,8 @@ pub(crate) struct Limits<'a> {
     /// The longest wait that is in time, for a queue at a time.
     pub(crate) target_ms: &'a dyn Fn(&str, i64) -> i64,
     pub(crate) short_ms: i64,
+    /// See [`crate::business_hours::closed_ms`].
+    pub(crate) closed_ms: [i64; 2],
 }
 
 /// The parts of an interaction, by time. They still need [`mark_repetitions`].
@@ -178,6 +196,10 @@ pub(crate) fn parts(
     for segment in &interaction.segments {
         let part = part_for(&mut parts, (&segment.queue, &segment.person), segment.from);
         add_segment(&mut part.counts, segment, limits);
+        if matches!(segment.kind, SegmentKind::Wait { .. }) {
+            add_answer(&mut part.counts, interaction.is_answered_in_time);
+            part.counts[Column::ClosedWaitMs] = limits.closed_ms[0];
+        }
         if !segment.result.is_empty() {
             part.result.clone_from(&segment.result);
         }
@@ -189,6 +211,7 @@ pub(crate) fn parts(
         last.counts[Column::Resolved] = interaction.resolved.is_some().into();
         last.counts[Column::ResolutionMs] =
             interaction.resolved.map_or(0, |at| at - interaction.began);
+        last.counts[Column::ClosedResolutionMs] = limits.closed_ms[1];
     }
     for Verdict { person, score, is_flagged } in verdicts {
         let own = parts.iter().filter(|part| part.person == *person);
@@ -238,6 +261,7 @@ fn add_segment(counts: &mut Counts, segment: &Segment, limits: Limits<'_>) {
     }
     if let Some(rating) = segment.rating {
         (counts[Column::Rated], counts[Column::Rating]) = (1, rating);
+        counts[Column::Satisfied] = (rating >= SATISFIED_MIN).into();
     }
     match segment.kind {
         SegmentKind::Unattended => (),
@@ -246,6 +270,7 @@ fn add_segment(counts: &mut Counts, segment: &Segment, limits: Limits<'_>) {
                 (end == QueueEnd::Answered, end == QueueEnd::Abandoned && ms < limits.short_ms);
             let is_in_time = is_answered && ms <= (limits.target_ms)(&segment.queue, segment.from);
             add_wait(counts, ms, is_answered, (!is_short).then_some(is_in_time));
+            add_answer(counts, (!is_short).then_some(is_in_time));
             counts[Column::Offered] += 1;
             counts[Column::Abandoned] += i64::from(end == QueueEnd::Abandoned);
             counts[Column::Short] += i64::from(is_short);
@@ -272,6 +297,11 @@ fn add_segment(counts: &mut Counts, segment: &Segment, limits: Limits<'_>) {
         SegmentKind::Consultation => counts[Column::OtherMs] += ms,
         SegmentKind::WrapUp => counts[Column::WrapUpMs] += ms,
     }
+}
+
+fn add_answer(counts: &mut Counts, is_in_time: Option<bool>) {
+    counts[Column::AnswerTimed] += i64::from(is_in_time.is_some());
+    counts[Column::AnswerInTime] += i64::from(is_in_time == Some(true));
 }
 
 fn add_wait(counts: &mut Counts, ms: i64, is_answered: bool, is_in_time: Option<bool>) {

@@ -52,6 +52,36 @@ pub enum Measure {
     SelfService,
     /// The share of answered callers with a known number who did not come to the queue again within 7 days.
     FirstContact,
+    /// The share of calls and conversations that a person first answered within the target.
+    ServiceLevel,
+    /// As `wait`, but conversations and orders count only business hours.
+    BusinessWait,
+    /// As `resolution`, in business hours.
+    BusinessResolution,
+    /// Entries of calls into queues.
+    Offered,
+    /// Waits that a person ended by answering.
+    Answered,
+    /// Entries into queues in which the caller hung up.
+    Abandoned,
+    /// Their share, without those who hung up within 5 seconds.
+    AbandonedShare,
+    /// Entries from which the call went on elsewhere.
+    Overflowed,
+    /// Entries that the system ended.
+    Rejected,
+    /// The total time for which customers were held.
+    HoldTotal,
+    /// The total time in wrap-up.
+    WrapUpTotal,
+    /// The total time in consultations, other agents' conferences and internal calls.
+    OtherTalkTotal,
+    /// The number behind `in-time`.
+    TargetMet,
+    /// Those that missed their target.
+    TargetMissed,
+    /// Ratings of at least 75, which is 4 out of 5.
+    Satisfied,
 }
 
 /// What is added up over the parts of interactions.
@@ -65,6 +95,8 @@ pub(crate) enum Sum {
     /// Talk, hold and wrap-up.
     HandleMs,
     Of(Column),
+    /// The first without the second.
+    Minus(Column, Column),
 }
 
 impl Sum {
@@ -82,6 +114,7 @@ impl Sum {
             Self::Calls => [(1, Column::Talks)].into_iter().chain(handled_again).collect(),
             Self::HandleMs => vec![(1, Column::TalkMs), (1, Column::HoldMs), (1, Column::WrapUpMs)],
             Self::Of(column) => vec![(1, column)],
+            Self::Minus(whole, part) => vec![(1, whole), (-1, part)],
         }
     }
 
@@ -116,6 +149,31 @@ impl Measure {
             Self::Resolution => (Of(Column::ResolutionMs), Some(Of(Column::Resolved)), 1_000.0),
             Self::SelfService => (Of(Column::SelfService), None, 1.0),
             Self::FirstContact => (Of(Column::Helped), Some(Of(Column::Known)), 1.0),
+            Self::ServiceLevel => (Of(Column::AnswerInTime), Some(Of(Column::AnswerTimed)), 1.0),
+            Self::BusinessWait => {
+                (Sum::Minus(Column::WaitMs, Column::ClosedWaitMs), Some(Of(Column::Waits)), 1_000.0)
+            }
+            Self::BusinessResolution => (
+                Sum::Minus(Column::ResolutionMs, Column::ClosedResolutionMs),
+                Some(Of(Column::Resolved)),
+                1_000.0,
+            ),
+            Self::Offered => (Of(Column::Offered), None, 1.0),
+            Self::Answered => (Of(Column::Waits), None, 1.0),
+            Self::Abandoned => (Of(Column::Abandoned), None, 1.0),
+            Self::AbandonedShare => (
+                Sum::Minus(Column::Abandoned, Column::Short),
+                Some(Sum::Minus(Column::Offered, Column::Short)),
+                1.0,
+            ),
+            Self::Overflowed => (Of(Column::FlowedOut), None, 1.0),
+            Self::Rejected => (Of(Column::Refused), None, 1.0),
+            Self::HoldTotal => (Of(Column::HoldMs), None, 1_000.0),
+            Self::WrapUpTotal => (Of(Column::WrapUpMs), None, 1_000.0),
+            Self::OtherTalkTotal => (Of(Column::OtherMs), None, 1_000.0),
+            Self::TargetMet => (Of(Column::InTime), None, 1.0),
+            Self::TargetMissed => (Sum::Minus(Column::Timed, Column::InTime), None, 1.0),
+            Self::Satisfied => (Of(Column::Satisfied), None, 1.0),
         }
     }
 
@@ -145,13 +203,14 @@ impl<'a> Columns<'a> {
 
     /// The measures from the values of [`Self::sums`].
     pub(crate) fn values(&self, values: &[i64]) -> Vec<Option<f64>> {
-        let sum = |wanted| {
-            self.sums
-                .iter()
-                .zip(values)
-                .find(|(sum, _)| **sum == wanted)
-                .map_or(0, |(_, value)| *value)
-        };
-        self.measures.iter().map(|measure| measure.value(1.0, sum)).collect()
+        self.measures
+            .iter()
+            .map(|measure| measure.value(1.0, |sum| self.sum(values, sum)))
+            .collect()
+    }
+
+    /// One of those values.
+    pub(crate) fn sum(&self, values: &[i64], wanted: Sum) -> i64 {
+        self.sums.iter().zip(values).find(|(sum, _)| **sum == wanted).map_or(0, |(_, value)| *value)
     }
 }

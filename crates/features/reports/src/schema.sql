@@ -106,11 +106,28 @@ CREATE TABLE IF NOT EXISTS contact_part (   -- the rows of `contact` that an int
     PRIMARY KEY (source, id, at_ms)
 ) WITHOUT ROWID;
 
+CREATE TABLE IF NOT EXISTS contact_removed ( -- rows of `contact` that the PostgreSQL copy must delete too
+    log_index    INTEGER NOT NULL,
+    source       TEXT NOT NULL,
+    id           TEXT NOT NULL,
+    at_ms        INTEGER NOT NULL,
+    removed_ms   INTEGER NOT NULL,
+    PRIMARY KEY (log_index, source, id, at_ms)
+) WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS contact_removed_by_time ON contact_removed (removed_ms);
+
 CREATE TABLE IF NOT EXISTS service_target ( -- a row holds until the queue's next one
     queue        TEXT NOT NULL,
     since_ms     INTEGER NOT NULL,
     seconds      INTEGER NOT NULL,
     PRIMARY KEY (queue, since_ms)
+) WITHOUT ROWID;
+
+CREATE TABLE IF NOT EXISTS business_hours ( -- a row holds until the calendar's next one
+    calendar     TEXT NOT NULL,
+    since_ms     INTEGER NOT NULL,          -- 0 in a calendar's first row
+    body         TEXT NOT NULL,             -- JSON
+    PRIMARY KEY (calendar, since_ms)
 ) WITHOUT ROWID;
 
 CREATE TABLE IF NOT EXISTS appraisal_month ( -- months whose appraisal is final

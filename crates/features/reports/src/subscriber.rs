@@ -8,14 +8,14 @@ use tandem_store::bus::Event;
 use tandem_store::interaction::{Interaction, Source};
 
 use crate::figures::{self, Limits, SHORT_MS};
-use crate::{cache, targets, teams};
+use crate::{business_hours, cache, targets, teams};
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "a subscriber picks its events")]
 pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result<()> {
     match event {
         Event::InteractionChanged { source, id } | Event::InteractionErased { source, id } => count(tx, source, id),
         Event::InteractionExpiring { source, id, began } => {
-            cache::store(tx, (source, id), &Interaction { began, ..Interaction::default() }, Vec::new())
+            cache::store(tx, (source, id), &Interaction { began, ..Interaction::default() }, Vec::new()).map(drop)
         }
         // The answers go with their attempts, even if a recording keeps the call.
         Event::PeriodExpiring { from, before } => {
@@ -53,16 +53,19 @@ pub(crate) fn count(tx: &Transaction<'_>, source: Source, id: &str) -> rusqlite:
     }
     let targets =
         targets::History::of(db, interaction.segments.iter().map(|segment| &*segment.queue))?;
-    let limits = Limits { target_ms: &|queue, at| targets.ms(queue, at), short_ms: SHORT_MS };
+    let closed_ms = business_hours::closed_ms(db, (source, number), &interaction)?;
+    let limits =
+        Limits { target_ms: &|queue, at| targets.ms(queue, at), short_ms: SHORT_MS, closed_ms };
     let verdicts =
         if interaction.segments.is_empty() { Vec::new() } else { verdict::of(db, source, id)? };
     let mut parts = figures::parts(&interaction, &verdicts, limits);
     if parts.len() > 1 {
-        let teams = parts
-            .iter()
-            .map(|part| teams::team_at(db, &part.person, part.at))
-            .collect::<Result<Vec<_>, _>>()?;
+        let history = teams::History::of(db, parts.iter().map(|part| &*part.person))?;
+        let teams = Vec::from_iter(
+            parts.iter().map(|part| history.team_at(&part.person, part.at).to_owned()),
+        );
         figures::mark_repetitions(&mut parts, &teams);
     }
-    cache::store(tx, (source, id), &interaction, parts)
+    let removed = cache::store(tx, (source, id), &interaction, parts)?;
+    crate::copy::note_removed(tx, (source, id), &removed)
 }

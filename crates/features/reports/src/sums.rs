@@ -88,12 +88,12 @@ fn agents(
 /// The longest wait of a call in each queue.
 pub(crate) fn longest_waits(
     db: &Connection,
-    (from, to): (i64, i64),
+    period: (i64, i64),
 ) -> rusqlite::Result<BTreeMap<String, i64>> {
     let of_sums = "SELECT queue, max(longest_ms) FROM contact_sum WHERE detail = 0 AND span_ms = ?3 AND agent = '' AND at_ms >= ?1 AND at_ms < ?2 GROUP BY 1";
     let of_parts = "SELECT queue, max(longest_ms) FROM contact WHERE at_ms >= ?1 AND at_ms < ?2 AND ?3 GROUP BY 1";
     // A maximum cannot be subtracted, so only spans within the period are used.
-    let (mut longest, mut left) = (BTreeMap::new(), vec![(from, to)]);
+    let (mut longest, mut left) = (BTreeMap::new(), Vec::from_iter(stored_part(db, period)?));
     for (text, span) in
         spans(db, Some(0))?.into_iter().map(|span| (of_sums, span)).chain([(of_parts, 1)])
     {
@@ -119,8 +119,39 @@ pub(crate) fn longest_waits(
 pub(crate) fn groups(
     db: &Connection,
     asker: &Asker,
+    wanted: (&ReportDefinition, &[Sum]),
+    parts: &[(i64, i64)],
+) -> rusqlite::Result<Option<Groups>> {
+    groups_within(db, asker, wanted, parts, ROWS_MAX)
+}
+
+/// The same for one period, which may be open. It is for dimensions that the configuration limits: queues, people and channels.
+pub(crate) fn all_groups(
+    db: &Connection,
+    asker: &Asker,
+    wanted: (&ReportDefinition, &[Sum]),
+    period: (i64, i64),
+) -> rusqlite::Result<Groups> {
+    let found = groups_within(db, asker, wanted, stored_part(db, period)?.as_slice(), usize::MAX)?;
+    Ok(found.expect("no number of groups exceeds that limit"))
+}
+
+/// A period without the days before the first contact and after the last, so that an open one needs no single rows at its edges.
+fn stored_part(db: &Connection, (from, to): (i64, i64)) -> rusqlite::Result<Option<(i64, i64)>> {
+    let text = "SELECT coalesce((SELECT min(at_ms) FROM contact), 0), coalesce((SELECT max(at_ms) FROM contact), 0)";
+    let (oldest, newest): (i64, i64) =
+        db.prepare_cached(text)?.query_row([], |row| row.try_into())?;
+    let (from, to) =
+        (from.max(oldest - oldest % DAY_MS), to.min(newest - newest % DAY_MS + DAY_MS));
+    Ok((from < to).then_some((from, to)))
+}
+
+fn groups_within(
+    db: &Connection,
+    asker: &Asker,
     (report, wanted): (&ReportDefinition, &[Sum]),
     parts: &[(i64, i64)],
+    rows_max: usize,
 ) -> rusqlite::Result<Option<Groups>> {
     let used = || report.used().chain(asker.scope.limits().map(|_| "agent"));
     let detail = DETAILS.iter().position(|has| used().all(|name| has.contains(&name)));
@@ -172,14 +203,14 @@ pub(crate) fn groups(
                     *sum += sign * row.get::<_, i64>(at)?;
                 }
                 // Some of them may yet be subtracted.
-                if part.len() > 4 * ROWS_MAX {
+                if part.len() / 4 > rows_max {
                     return Ok(None);
                 }
             }
         }
         let with_contacts = part.into_iter().filter(|(_, sums)| sums.iter().any(|sum| *sum != 0));
         groups.extend(with_contacts.map(|(keys, sums)| ((number, keys), sums)));
-        if groups.len() > ROWS_MAX {
+        if groups.len() > rows_max {
             return Ok(None);
         }
     }

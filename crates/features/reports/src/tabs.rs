@@ -3,6 +3,7 @@
 //! They are the [`Measure`]s of all other reports. `docs/use/reports.md` has an example, which a test computes.
 
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 
 use jiff::tz::TimeZone;
 use rusqlite::Connection;
@@ -20,7 +21,7 @@ use crate::definition::ReportDefinition;
 use crate::figures::{self, Column, Counts, Limits, Once, SHORT_MS};
 use crate::measure::{Measure, Sum};
 use crate::targets::{DEFAULT_SECONDS, History};
-use crate::{DAY_MS, counting, legacy, subscriber, sums};
+use crate::{DAY_MS, counting, subscriber, sums, teams, version_5};
 
 /// What the two reports read from the sums.
 const QUEUE_COLUMNS: &[Column] = &[
@@ -126,12 +127,6 @@ impl Interval {
         self.grain.map(|_| self.from)
     }
 
-    /// How much of the time between these two moments is in it, in milliseconds.
-    #[must_use]
-    pub fn share(&self, (since, now): (u64, u64)) -> u64 {
-        self.to.map_or(now, |to| to.min(now)).saturating_sub(since.max(self.from))
-    }
-
     /// Whether something that happened then is in it.
     #[must_use]
     pub fn has(&self, at: u64) -> bool {
@@ -174,6 +169,9 @@ pub struct QueueReport {
     pub asa_seconds: Option<f64>,
     /// Average handle time: (talk with hold + wrap-up) ÷ calls that were handled, in seconds.
     pub aht_seconds: Option<f64>,
+    /// The calls that its agents handled, which is the divisor of that.
+    #[serde(default)]
+    pub handled: u64,
     /// The longest wait of all, in milliseconds.
     pub longest_wait_ms: u64,
     /// Calls that their callers have rated.
@@ -238,7 +236,7 @@ impl AgentReport {
     }
 
     /// Adds so much time in the state in which the agent still is.
-    pub fn add(&mut self, state: &AgentState, ms: u64) {
+    fn add(&mut self, state: &AgentState, ms: u64) {
         match state {
             AgentState::LoggedOut { .. } => {}
             AgentState::NotReady { .. } => self.not_ready_ms += ms,
@@ -252,7 +250,6 @@ impl AgentReport {
             }
             AgentState::WrapUp { .. } => self.wrap_up_ms += ms,
         }
-        self.occupancy_percent = self.occupancy();
     }
 
     fn occupancy(&self) -> Option<f64> {
@@ -267,7 +264,7 @@ impl AgentReport {
 /// The records cannot be read.
 pub fn queues(db: &Connection, parts: &[Interval]) -> rusqlite::Result<Vec<QueueReport>> {
     let _snapshot = tandem_store::snapshot(db)?;
-    let groups = groups(db, parts, Once::PerQueue)?.into_iter();
+    let groups = groups(db, &Asker::of_everything(), parts, Once::PerQueue)?.into_iter();
     let reports =
         groups.filter(|(_, counts)| counts[Column::Offered] > 0).map(|((part, queue), counts)| {
             let count = |column| counts[column].cast_unsigned();
@@ -285,14 +282,12 @@ pub fn queues(db: &Connection, parts: &[Interval]) -> rusqlite::Result<Vec<Queue
                 answered_in_time: count(Column::InTime),
                 abandoned_short: count(Column::Short),
                 service_level_percent: value(Measure::InTime, 100.0),
-                abandonment_percent: ratio(
-                    100 * (count(Column::Abandoned) - count(Column::Short)),
-                    count(Column::Timed),
-                ),
+                abandonment_percent: value(Measure::AbandonedShare, 100.0),
                 known_callers: count(Column::Known),
                 first_contact_percent: value(Measure::FirstContact, 100.0),
                 asa_seconds: value(Measure::Wait, 1.0),
                 aht_seconds: value(Measure::HandleTime, 1.0),
+                handled: Sum::Calls.of_calls(&counts, Once::PerQueue).cast_unsigned(),
                 longest_wait_ms: count(Column::LongestMs),
                 scores: count(Column::Rated),
                 score_average: value(Measure::Satisfaction, 1.0).map(|rating| rating / 10.0),
@@ -304,14 +299,27 @@ pub fn queues(db: &Connection, parts: &[Interval]) -> rusqlite::Result<Vec<Queue
 
 /// The agents who were signed in or had calls, by part and name. The parts follow each other.
 ///
+/// A lead gets what people did while they were in the team. `states` are those that still go on, each with the time from which it counts.
+///
 /// # Errors
 /// The records cannot be read.
-pub fn agents(db: &Connection, parts: &[Interval]) -> rusqlite::Result<Vec<AgentReport>> {
+pub fn agents(
+    db: &Connection,
+    asker: &Asker,
+    parts: &[Interval],
+    states: &[(String, AgentState, u64)],
+) -> rusqlite::Result<Vec<AgentReport>> {
     let _snapshot = tandem_store::snapshot(db)?;
     let mut reports = BTreeMap::new();
-    for ((part, agent), counts) in
-        groups(db, parts, Once::PerPerson)?.into_iter().filter(|((_, agent), _)| !agent.is_empty())
-    {
+    let history = teams::History::read(db)?;
+    let visible = |agent: &str, part: &Interval| match asker.scope.has_person(agent) {
+        true => vec![part.times()],
+        false => history.periods_in(agent, &asker.teams, part.times()),
+    };
+    for ((part, agent), counts) in groups(db, asker, parts, Once::PerPerson)? {
+        if agent.is_empty() || visible(&agent, &parts[part]).is_empty() {
+            continue;
+        }
         let (count, sum) = (
             |column| counts[column].cast_unsigned(),
             |sum: Sum| sum.of_calls(&counts, Once::PerPerson),
@@ -331,12 +339,34 @@ pub fn agents(db: &Connection, parts: &[Interval]) -> rusqlite::Result<Vec<Agent
         reports.insert((part, agent), report);
     }
     for (place, part) in parts.iter().enumerate() {
-        for time in presence::of(db, part.times())? {
-            let report = reports
-                .entry((place, time.agent.clone()))
-                .or_insert_with(|| AgentReport::of_living(&time.agent, part));
-            (report.available_ms, report.not_ready_ms) =
-                (time.available_ms.cast_unsigned(), time.not_ready_ms.cast_unsigned());
+        let everybody = presence::of(db, part.times())?;
+        let mut by_period = BTreeMap::from([(part.times(), everybody.clone())]);
+        for agent in everybody.iter().map(|time| &time.agent) {
+            for period in visible(agent, part) {
+                let times = match by_period.entry(period) {
+                    Entry::Occupied(known) => known.into_mut(),
+                    Entry::Vacant(new) => new.insert(presence::of(db, period)?),
+                };
+                let Ok(at) = times.binary_search_by_key(&agent, |time| &time.agent) else {
+                    continue;
+                };
+                let report = reports
+                    .entry((place, agent.clone()))
+                    .or_insert_with(|| AgentReport::of_living(agent, part));
+                report.available_ms += times[at].available_ms.cast_unsigned();
+                report.not_ready_ms += times[at].not_ready_ms.cast_unsigned();
+            }
+        }
+        for (agent, state, entered) in states {
+            let since = sql_time(*entered);
+            let overlap = |(from, to): (i64, i64)| (to.min(asker.now) - from.max(since)).max(0);
+            let ms: i64 = visible(agent, part).into_iter().map(overlap).sum();
+            if ms > 0 {
+                let report = reports
+                    .entry((place, agent.clone()))
+                    .or_insert_with(|| AgentReport::of_living(agent, part));
+                report.add(state, ms.cast_unsigned());
+            }
         }
     }
     Ok(reports
@@ -346,12 +376,17 @@ pub fn agents(db: &Connection, parts: &[Interval]) -> rusqlite::Result<Vec<Agent
 }
 
 /// `by` is [`Once::PerQueue`] or [`Once::PerPerson`].
-fn groups(db: &Connection, parts: &[Interval], by: Once) -> rusqlite::Result<Groups> {
+fn groups(
+    db: &Connection,
+    asker: &Asker,
+    parts: &[Interval],
+    by: Once,
+) -> rusqlite::Result<Groups> {
     let Some(first) = parts.first() else { return Ok(Groups::new()) };
     let (targets, by_queue) = (History::all(db)?, by == Once::PerQueue);
     let is_usual = !by_queue || first.is_usual(&targets);
     if is_usual && counting::has_calls_from(db, first.times().0)? {
-        return from_sums(db, parts, by_queue);
+        return from_sums(db, asker, parts, by_queue);
     }
     let quarters = parts
         .iter()
@@ -360,12 +395,12 @@ fn groups(db: &Connection, parts: &[Interval], by: Once) -> rusqlite::Result<Gro
     let Some(quarters) = quarters
         .filter(|_| is_usual && tandem_store::cluster_version(db).is_ok_and(|version| version < 6))
     else {
-        return from_calls(db, parts, by_queue, &targets);
+        return from_calls(db, asker, parts, by_queue, &targets);
     };
     let mut groups = Groups::new();
     for (part, quarters) in quarters.into_iter().enumerate() {
         groups.extend(
-            legacy::sums(db, by_queue, quarters)?
+            version_5::sums(db, by_queue, quarters)?
                 .into_iter()
                 .map(|(key, counts)| ((part, key), counts)),
         );
@@ -373,10 +408,12 @@ fn groups(db: &Connection, parts: &[Interval], by: Once) -> rusqlite::Result<Gro
     Ok(groups)
 }
 
-fn from_sums(db: &Connection, parts: &[Interval], by_queue: bool) -> rusqlite::Result<Groups> {
-    let text = "SELECT coalesce((SELECT min(at_ms) FROM contact), 0), coalesce((SELECT max(at_ms) FROM contact), 0)";
-    let (oldest, newest): (i64, i64) =
-        db.prepare_cached(text)?.query_row([], |row| row.try_into())?;
+fn from_sums(
+    db: &Connection,
+    asker: &Asker,
+    parts: &[Interval],
+    by_queue: bool,
+) -> rusqlite::Result<Groups> {
     let (dimension, columns) =
         if by_queue { ("queue", QUEUE_COLUMNS) } else { ("agent", AGENT_COLUMNS) };
     let report = ReportDefinition {
@@ -384,19 +421,11 @@ fn from_sums(db: &Connection, parts: &[Interval], by_queue: bool) -> rusqlite::R
         filters: [("kind".to_owned(), vec!["call".to_owned(), "campaign".to_owned()])].into(),
         ..ReportDefinition::default()
     };
-    let (asker, wanted) =
-        (Asker::of_everything(), Vec::from_iter(columns.iter().copied().map(Sum::Of)));
+    let wanted = Vec::from_iter(columns.iter().copied().map(Sum::Of));
     let mut groups = Groups::new();
-    for (place, (from, to)) in parts.iter().map(Interval::times).enumerate() {
-        // Whole days, so that an open period needs no single rows at its edges.
-        let period =
-            (from.max(oldest - oldest % DAY_MS), to.min(newest - newest % DAY_MS + DAY_MS));
-        if period.0 >= period.1 {
-            continue;
-        }
+    for (place, period) in parts.iter().map(Interval::times).enumerate() {
         let longest = if by_queue { sums::longest_waits(db, period)? } else { BTreeMap::new() };
-        let found = sums::groups(db, &asker, (&report, &wanted), &[period])?;
-        for ((_, mut keys), values) in found.ok_or(rusqlite::Error::QueryReturnedMoreThanOneRow)? {
+        for ((_, mut keys), values) in sums::all_groups(db, asker, (&report, &wanted), period)? {
             let (key, mut counts) = (keys.remove(0), Counts::NONE);
             columns.iter().zip(values).for_each(|(column, value)| counts[*column] = value);
             counts[Column::LongestMs] = longest.get(&key).copied().unwrap_or_default();
@@ -409,6 +438,7 @@ fn from_sums(db: &Connection, parts: &[Interval], by_queue: bool) -> rusqlite::R
 /// Reads every call, for other limits than those of the sums, or while those are incomplete.
 fn from_calls(
     db: &Connection,
+    asker: &Asker,
     parts: &[Interval],
     by_queue: bool,
     targets: &History,
@@ -418,8 +448,11 @@ fn from_calls(
         over.threshold_seconds
             .map_or_else(|| targets.ms(queue, at), |seconds| i64::from(seconds) * 1_000)
     };
-    let (limits, mut groups) =
-        (Limits { target_ms: &target_ms, short_ms: over.short_ms() }, Groups::new());
+    let (limits, mut groups) = (
+        Limits { target_ms: &target_ms, short_ms: over.short_ms(), closed_ms: [0; 2] },
+        Groups::new(),
+    );
+    let history = teams::History::read(db)?;
     // No call lasts a day.
     let text =
         "SELECT call FROM cdr WHERE arrived_ms >= ?1 - ?3 AND arrived_ms < ?2 AND ended_ms >= ?1";
@@ -428,6 +461,10 @@ fn from_calls(
         let mut found = call.map(|call| figures::parts(&call, &[], limits)).unwrap_or_default();
         let no_teams = vec![String::new(); found.len()];
         figures::mark_repetitions(&mut found, &no_teams);
+        found.retain(|part| {
+            asker.scope.has(&part.queue, &part.person)
+                || asker.teams.contains(history.team_at(&part.person, part.at))
+        });
         for part in found {
             let place = parts.partition_point(|interval| interval.times().1 <= part.at);
             if parts.get(place).is_some_and(|interval| interval.has(part.at.cast_unsigned())) {

@@ -3,7 +3,7 @@
 //! Nothing is kept until there is a team. A person's first entry also holds for their earlier contacts, so a centre that introduces
 //! teams gets reports of their past.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
@@ -38,18 +38,37 @@ impl History {
         Ok(Self(people))
     }
 
+    /// Only of these people.
+    pub(crate) fn of<'a>(
+        db: &Connection,
+        people: impl Iterator<Item = &'a str>,
+    ) -> rusqlite::Result<Self> {
+        let text = "SELECT since_ms, team FROM team_member WHERE person = ?1 ORDER BY 1";
+        let teams = people
+            .map(|person| Ok((person.to_owned(), all(db, text, [person], |row| row.try_into())?)));
+        teams.collect::<Result<_, _>>().map(Self)
+    }
+
+    /// The parts of a period in which a person was in one of these teams.
+    pub(crate) fn periods_in(
+        &self,
+        person: &str,
+        teams: &BTreeSet<String>,
+        (from, to): (i64, i64),
+    ) -> Vec<(i64, i64)> {
+        let joined = self.0.get(person).map_or(&[][..], Vec::as_slice);
+        let ends = joined.iter().skip(1).map(|(since, _)| *since).chain([i64::MAX]);
+        let periods = joined.iter().zip(ends).filter(|((_, team), _)| teams.contains(team));
+        let periods = periods.map(|((since, _), end)| (from.max(*since), to.min(end)));
+        periods.filter(|(from, to)| from < to).collect()
+    }
+
     /// Empty if they were in none.
     pub(crate) fn team_at(&self, person: &str, at: i64) -> &str {
         let found =
             self.0.get(person).and_then(|teams| teams.iter().rfind(|(since, _)| *since <= at));
         found.map_or("", |(_, team)| team)
     }
-}
-
-/// One person's team at a time; empty if they were in none.
-pub(crate) fn team_at(db: &Connection, person: &str, at: i64) -> rusqlite::Result<String> {
-    let text = "SELECT team FROM team_member WHERE person = ?1 AND since_ms <= ?2 ORDER BY since_ms DESC LIMIT 1";
-    Ok(all(db, text, (person, at), |row| row.get(0))?.pop().unwrap_or_default())
 }
 
 /// Whether anybody has ever been in a team.

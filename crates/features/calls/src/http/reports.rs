@@ -1,9 +1,7 @@
-//! The reports of numbers and of adherence over HTTP. The figures are computed in [`tandem_records`].
+//! The report of adherence over HTTP. The figures are computed in [`tandem_records`].
 
 use actix_web::{HttpResponse, web};
-use schemars::JsonSchema;
-use serde::Deserialize;
-use tandem_center::{Center, Millis};
+use tandem_center::Center;
 use tandem_http::backend::{Freshness, read};
 use tandem_http::page::Page;
 use tandem_http::records::reader;
@@ -11,33 +9,6 @@ use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_records::adherence::{self, Schedule};
-use tandem_records::numbers::{self, NumbersOf};
-use tandem_records::query::CdrQuery;
-
-/// Which numbers, between which times.
-#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub(super) struct NumbersQuery {
-    /// Which numbers; `dialled` by default.
-    of: NumbersOf,
-    /// Arrived at or after, in Unix milliseconds.
-    from: Option<u64>,
-    /// Arrived before, in Unix milliseconds.
-    to: Option<u64>,
-}
-
-pub(super) async fn numbers(
-    api: web::Data<Api>,
-    who: Who,
-    query: web::Query<NumbersQuery>,
-) -> Result<HttpResponse, ErrorBody> {
-    let NumbersQuery { of, from, to } = query.into_inner();
-    let (from, to) = (from.map(Millis), to.map(Millis));
-    let mut wanted = CdrQuery { from, to, ..CdrQuery::default() };
-    wanted.only(who.0.visible_calls());
-    let items = reader(&api).await?.ask(move |from| numbers::numbers(from, wanted, of)).await?;
-    Ok(HttpResponse::Ok().json(Page { items, next: None }))
-}
 
 pub(super) async fn adherence(
     api: web::Data<Api>,

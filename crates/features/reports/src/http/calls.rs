@@ -1,27 +1,21 @@
-//! The reports of queues and agents, and the staffing forecast, over HTTP. Records are of what is over, so this adds what goes on.
+//! The reports of queues and agents over HTTP. Records are of what is over, so this adds what goes on.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use actix_web::{HttpResponse, web};
 use tandem_center::record::SegmentKind;
 use tandem_center::{AgentState, Center, Millis};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::endpoint::{Content, Endpoint, Permission, get};
-use tandem_http::messages::heard_by;
 use tandem_http::page::Page;
 use tandem_http::records::reader;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
-use tandem_http::staff::Staff;
-use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
-use tandem_protocol::scope::Scope;
+use tandem_protocol::error::ErrorBody;
 use tandem_records::grain::PARTS_MAX;
-use tandem_workforce::ShiftsQuery;
 
-use crate::coverage::{self, ShiftCoverage};
 use crate::errors;
 use crate::mailing::REPORT_TIMEOUT;
-use crate::staffing::{self, Plan, Slot, Unplanned};
 use crate::tabs::{self, AgentReport, Interval, QueueReport};
 
 pub(crate) const ROUTES: &[Endpoint] = &[
@@ -39,21 +33,6 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .needs(Permission::ReadReports)
     .asks(|schemas| schemas.subschema_for::<Interval>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<AgentReport>>())),
-    get(
-        "/api/v1/reports/staffing",
-        "How many agents queues need in each half hour of a week",
-        || web::get().to(staffing),
-    )
-    .named("getStaffingReport")
-    .needs(Permission::ReadReports)
-    .asks(|schemas| schemas.subschema_for::<Plan>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Slot>>())),
-    get("/api/v1/shifts/coverage", "Planned and needed agents in each half hour", || {
-        web::get().to(covered)
-    })
-    .needs(Permission::PlanShifts)
-    .asks(|schemas| schemas.subschema_for::<ShiftsQuery>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<ShiftCoverage>>())),
 ];
 
 /// The parts of an interval for which figures are asked.
@@ -107,66 +86,18 @@ async fn agents(
     who: Who,
     query: web::Query<Interval>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (parts, now) = (parts(&api, query.into_inner())?, api.backend.now().0);
-    let asked = parts.clone();
+    let (parts, asker) =
+        (parts(&api, query.into_inner())?, super::asker(&api, &who.0, None).await?);
     let records = reader(&api).await?;
-    let over =
-        records.ask_within(REPORT_TIMEOUT, move |db| tabs::agents(db, &asked)).await?.into_iter();
-    let mut all: BTreeMap<_, _> =
-        over.map(|report| ((report.begins, report.agent.clone()), report)).collect();
     let states = read(&*api.backend, Freshness::Local, |center| {
         let here =
             center.agents().filter(|agent| !matches!(agent.state, AgentState::LoggedOut { .. }));
-        here.map(|agent| (agent.id.to_string(), agent.state.clone())).collect::<Vec<_>>()
+        here.map(|agent| (agent.id.to_string(), agent.state.clone(), agent.entered.0))
+            .collect::<Vec<_>>()
     });
-    for (agent, state) in states.await? {
-        for part in &parts {
-            let ms = part.share((state.since().0, now));
-            if ms > 0 {
-                let report = all.entry((part.begins(), agent.clone()));
-                report.or_insert_with(|| AgentReport::of_living(&agent, part)).add(&state, ms);
-            }
-        }
-    }
-    let mut items: Vec<AgentReport> = all.into_values().collect();
-    let scope = who.0.scope();
-    items.retain(|report| scope.has_person(&report.agent));
+    let states = states.await?;
+    let items = records
+        .ask_within(REPORT_TIMEOUT, move |db| tabs::agents(db, &asker, &parts, &states))
+        .await?;
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
-}
-
-async fn staffing(
-    api: web::Data<Api>,
-    who: Who,
-    query: web::Query<Plan>,
-) -> Result<HttpResponse, ErrorBody> {
-    let (plan, now) = (query.into_inner(), api.backend.now().0);
-    let zone = api.time_zone(plan.zone.as_deref())?;
-    let records = reader(&api).await?;
-    let planned = records.ask(move |from| Ok(staffing::plan(from, (&plan, &zone), now))).await?;
-    let mut items = planned.map_err(|error| match error {
-        Unplanned::Period | Unplanned::Target => {
-            ErrorBody::new(ErrorCode::BadRequest, error.to_string())
-        }
-        Unplanned::Records(_) => ErrorBody::from(Unavailable::Store),
-    })?;
-    let scope = who.0.scope();
-    items.retain(|slot| scope.shows_queue(&slot.queue));
-    Ok(HttpResponse::Ok().json(Page { items, next: None }))
-}
-
-async fn covered(
-    api: web::Data<Api>,
-    Who(who): Who,
-    query: web::Query<ShiftsQuery>,
-) -> Result<HttpResponse, ErrorBody> {
-    let ((period, zone), now) = (query.period(&api)?, api.backend.now().0.cast_signed());
-    let everybody = Staff::within(&api, &Scope::Everybody).await?;
-    let mut queues = BTreeSet::from_iter(
-        heard_by(&api, &who).await?.unwrap_or_else(|| everybody.queues.into_keys().collect()),
-    );
-    queues.retain(|queue| query.queue.as_ref().is_none_or(|only| only == queue));
-    let records = tandem_http::submit::reader(&api, true).await?;
-    let slots =
-        records.ask(move |db| coverage::of(db, (&everybody.people, &queues), (period, &zone), now));
-    Ok(HttpResponse::Ok().json(slots.await?))
 }

@@ -1,6 +1,8 @@
 //! Reports, appraisals and trends over HTTP. Every figure is of the sender's scope.
 
 pub(crate) mod calls;
+pub(crate) mod forecast;
+pub(crate) mod tabs;
 
 use std::collections::BTreeMap;
 
@@ -21,7 +23,6 @@ use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::scope::Scope;
 use tandem_protocol::words::Role;
 use tandem_settings::config::channels::ChannelKind;
-use tandem_store::all;
 use tandem_workforce::attendance::Present;
 
 use crate::appraisal::{self, Appraisal, AppraisalFormula};
@@ -30,6 +31,8 @@ use crate::command::ReportCommand;
 use crate::definition::ReportDefinition;
 use crate::mail_text::Names;
 use crate::mailing::{self, REPORT_TIMEOUT};
+use crate::measure::Measure;
+use crate::numbers::NumbersOf;
 use crate::run::{ReportContact, ReportResult, check_period};
 use crate::saved::{self, Mailing, SavedReport, StoredReport};
 use crate::trends::{self, Trends};
@@ -297,12 +300,15 @@ async fn choices(
         api.backend.running().map(|node| node.in_force()),
     );
     let is_chinese = query.language.as_deref() == Some("zh");
-    let names = reader(&api, false).await?.ask(move |db| {
-        let mut names = Names::read(db, &staff, in_force.as_deref(), is_chinese)?.by_dimension;
-        let text = "SELECT DISTINCT substr(mark, 7) FROM conversation_mark WHERE mark GLOB 'label *' LIMIT 500";
-        names.insert("label", all(db, text, [], |row| Ok((row.get(0)?, row.get(0)?)))?.into_iter().collect());
-        Ok(names)
-    }).await?;
+    let names = reader(&api, false)
+        .await?
+        .ask(move |db| {
+            let mut names = Names::read(db, &staff, in_force.as_deref(), is_chinese)?.by_dimension;
+            let labels = tandem_conversations::report_labels::in_use(db)?.into_iter();
+            names.insert("label", labels.map(|label| (label.clone(), label)).collect());
+            Ok(names)
+        })
+        .await?;
     Ok(HttpResponse::Ok().json(ReportChoices { names, mailboxes: mailboxes(&api) }))
 }
 
@@ -324,6 +330,13 @@ async fn save(
 ) -> Result<HttpResponse, ErrorBody> {
     let report: Box<SavedReport> = json(who, payload, BODY).await?;
     report.check()?;
+    // Erasing a customer would not find their number there.
+    let has_number = report.report.filters.keys().any(|name| NumbersOf::named(name).is_some());
+    ensure(!has_number, errors::report_number_not_saved)?;
+    if report.report.measures.iter().any(|measure| *measure > Measure::Flagged) {
+        let version = read(&*api.backend, Freshness::Local, tandem_center::Center::version).await?;
+        ensure(version >= 6, errors::report_needs_upgrade)?;
+    }
     if let Some(channel) = report.schedule.as_ref().map(|schedule| &schedule.channel) {
         ensure(mailboxes(api).contains(channel), || {
             errors::report_mailbox_unknown(format_args!("{channel:.64}"))

@@ -6,6 +6,7 @@ use tandem_center::{AgentId, AgentState, CallId, CallResult, Cdr, Millis, QueueI
 use tandem_records::grain::Grain;
 use tandem_workforce::Workforce;
 
+use super::staff::without_holidays;
 use super::{Centre, MONDAY, asker, call, ended, goes_on, stint};
 use crate::staffing::{self, Plan};
 use crate::tabs::{Interval, agents, queues};
@@ -58,6 +59,7 @@ fn example(version: u8) -> Centre {
             agent,
             question: question.into(),
             score,
+            scale: None,
             at: later,
         })
     }));
@@ -119,7 +121,7 @@ fn the_parts_of_an_interval_have_the_calls_that_began_in_them() {
 #[test]
 fn the_report_of_agents_is_the_documented_example_and_cuts_states_at_the_interval() {
     let centre = example(6);
-    let ana = agents(&centre.db, &[Interval::default()]).unwrap().remove(0);
+    let ana = agents(&centre.db, &asker("UTC"), &[Interval::default()], &[]).unwrap().remove(0);
     assert_eq!(
         [ana.talks, ana.talk_ms, ana.wrap_up_ms, ana.available_ms, ana.scores],
         [2, 300_000, 30_000, 70_000, 1]
@@ -130,7 +132,7 @@ fn the_report_of_agents_is_the_documented_example_and_cuts_states_at_the_interva
         to: Some(NOON as u64 + 120_000),
         ..Interval::default()
     };
-    let ana = agents(&centre.db, &[minute]).unwrap().remove(0);
+    let ana = agents(&centre.db, &asker("UTC"), &[minute], &[]).unwrap().remove(0);
     assert_eq!([ana.available_ms, ana.talks, ana.talk_ms], [10_000, 1, 100_000]);
 }
 
@@ -168,11 +170,11 @@ fn coverage_shows_the_half_hours_with_too_few_people() {
             ..call(number, MONDAY + 9 * HOUR_MS + number as i64, "support", "ana")
         })
     }));
-    let (queues, zone) = (["support".to_owned()].into(), asker("UTC").zone);
+    let queues = ["support".to_owned()].into();
     let slots = coverage::of(
         &centre.db,
         (&staff.people, &queues),
-        ((monday, monday + DAY_MS), &zone),
+        ((monday, monday + DAY_MS), &without_holidays()),
         monday,
     )
     .unwrap();
@@ -192,7 +194,7 @@ fn the_forecast_averages_over_the_weeks_that_a_queue_was_open_and_includes_one_t
     let forecast = |centre: &Centre| {
         let slots = staffing::plan(
             &centre.db,
-            (&Plan::default(), &asker("UTC").zone),
+            (&Plan::default(), &without_holidays()),
             (NOON + 3 * HOUR_MS) as u64,
         )
         .unwrap();

@@ -1,284 +1,25 @@
 //! Random days of calls and chats. The script counts the truth as it plays, and every report must equal that.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use calamine::{DataType as _, Reader as _, Xlsx};
 use serde_json::json;
-use tandem_center::record::{Disposition, Ended, Score, SegmentKind};
-use tandem_center::timeline::{Returned, Timeline, What};
-use tandem_center::{AgentId, AgentState, CallResult, Cdr, Direction, Millis, QueueId, Record};
+use tandem_center::{AgentState, CallId, Cdr, Direction, Millis, Record};
 use tandem_conversations::Conversations;
-use tandem_store::Data as _;
-use tandem_store::testing::Random;
+use tandem_protocol::metrics::Metrics;
+use tandem_store::{Data as _, unprocessed};
 use tandem_workforce::attendance::Present;
 
-use super::{Centre, MONDAY, asker, call, ended, goes_on, stint};
+use super::days_script::{AGENTS, QUEUES, TEAMS_CHANGE, Truth, day};
+use super::{Centre, MONDAY, asker, call, days_of_chats, definition, ended, lead, stint};
+use crate::asker::Asker;
+use crate::mail_text::{self, Names};
+use crate::numbers::{self, NumbersOf};
 use crate::tabs::{self, Interval};
-use crate::{DAY_MS, HOUR_MS, Reports, appraisal, counting};
+use crate::{DAY_MS, HOUR_MS, Reports, appraisal, counting, metrics};
 
-const QUEUES: [&str; 3] = ["support", "billing", "nobody"];
-const AGENTS: [&str; 4] = ["ana", "ben", "cy", "di"];
-
-/// Sums by `queue sales`, `agent ana` or `all`, and by what is counted.
-#[derive(Default)]
-struct Truth {
-    sums: BTreeMap<(String, &'static str), i64>,
-    /// What the present interaction has been counted for.
-    counted: BTreeSet<(String, &'static str)>,
-}
-
-impl Truth {
-    fn keys(queue: &str, agent: &str) -> [String; 4] {
-        let team = match agent {
-            "ana" | "ben" => "day",
-            "cy" => "night",
-            _ => "",
-        };
-        [
-            format!("queue {queue}"),
-            format!("agent {agent}"),
-            format!("team {team}"),
-            "all".to_owned(),
-        ]
-    }
-
-    fn add(&mut self, (queue, agent): (&str, &str), what: &'static str, amount: u64) {
-        self.take((queue, agent), what, -(amount as i64));
-    }
-
-    fn take(&mut self, (queue, agent): (&str, &str), what: &'static str, amount: i64) {
-        Self::keys(queue, agent)
-            .into_iter()
-            .for_each(|key| *self.sums.entry((key, what)).or_default() -= amount);
-    }
-
-    /// In the total, averages of time divide by the calls of each queue. A call is nobody's only if nobody has talked.
-    fn once(&mut self, (queue, agent): (&str, &str), what: &'static str) {
-        for key in Self::keys(queue, agent) {
-            let seen = if key == "all" && what == "calls" {
-                format!("all of {queue}")
-            } else {
-                key.clone()
-            };
-            let is_nobodys =
-                agent.is_empty() && !queue.is_empty() && !key.starts_with("queue") && key != "all";
-            if !is_nobodys && self.counted.insert((seen, what)) {
-                *self.sums.entry((key, what)).or_default() += 1;
-            }
-        }
-    }
-
-    fn of(&self, key: &str, what: &'static str) -> f64 {
-        self.sums.get(&(key.to_owned(), what)).copied().unwrap_or_default() as f64
-    }
-
-    fn share(&self, key: &str, what: &'static str, of: &'static str, factor: f64) -> Option<f64> {
-        (self.of(key, of) > 0.0).then(|| factor * self.of(key, what) / self.of(key, of))
-    }
-}
-
-fn id(agent: &str) -> AgentId {
-    AgentId::parse(agent).unwrap()
-}
-
-/// One call as it is played.
-struct Script<'a> {
-    random: &'a mut Random,
-    truth: &'a mut Truth,
-    cdr: Cdr,
-    timeline: Timeline,
-    records: Vec<Record>,
-    /// The queue and the agent of each talk.
-    talks: Vec<(&'static str, &'static str)>,
-}
-
-impl Script<'_> {
-    /// The call waits in a queue. Returns who answers.
-    fn waits(&mut self, queue: &'static str) -> Option<&'static str> {
-        let (ms, other) =
-            (self.random.of(&[3_000, 12_000, 20_000, 20_001, 90_000]), self.random.of(&AGENTS));
-        if self.random.below(4) == 0 {
-            self.timeline.note(
-                self.cdr.ended.plus_ms(1),
-                What::OfferReturned { agent: id(other), why: Returned::NoAnswer },
-            );
-            self.cdr.redirects += 1;
-            self.truth.add((queue, other), "missed", 1);
-        }
-        goes_on(&mut self.cdr, SegmentKind::Queue(QueueId::parse(queue).unwrap()), ms);
-        self.cdr.queue = QueueId::parse(queue).ok();
-        let agent =
-            Some(self.random.of(&AGENTS)).filter(|_| queue != "nobody" && self.random.below(4) > 0);
-        let part = (queue, agent.unwrap_or_default());
-        self.truth.once(part, "contacts");
-        for (what, amount) in [
-            ("offered", 1),
-            ("timed", 1),
-            ("answered", agent.is_some().into()),
-            ("in time", (agent.is_some() && ms <= 20_000).into()),
-        ] {
-            self.truth.add(part, what, amount);
-        }
-        self.truth.add(part, "wait", if agent.is_some() { ms } else { 0 });
-        agent
-    }
-
-    /// An agent talks, perhaps holds and consults a colleague, and wraps up.
-    fn talks(&mut self, queue: &'static str, agent: &'static str) {
-        let (since, call, ms) =
-            (self.cdr.ended, self.cdr.call, 10_000 + self.random.below(200_000));
-        let (held, wrap_up) = (self.random.of(&[0, 4_000]), self.random.below(30_000) + 1);
-        goes_on(&mut self.cdr, SegmentKind::Talk(Some(id(agent))), ms);
-        self.cdr.segments.last_mut().unwrap().held_ms = held;
-        (self.cdr.agent, self.cdr.result, self.cdr.talk_ms) =
-            (Some(id(agent)), CallResult::Answered, self.cdr.talk_ms + ms - held);
-        self.records.push(stint(agent, AgentState::Talking { since, call }, since, ms));
-        self.records.push(stint(
-            agent,
-            AgentState::WrapUp { since, until: since, call },
-            self.cdr.ended,
-            wrap_up,
-        ));
-        if held > 0 {
-            self.records.push(stint(
-                "expert",
-                AgentState::Talking { since, call },
-                since.plus_ms(1_000),
-                held,
-            ));
-            self.truth.add(("", "expert"), "other", held);
-        }
-        ["contacts", "handled", "calls"]
-            .into_iter()
-            .for_each(|what| self.truth.once((queue, agent), what));
-        for (what, amount) in [
-            ("talk", ms - held),
-            ("with hold", ms),
-            ("hold", held),
-            ("wrap-up", wrap_up),
-            ("handle", ms + wrap_up),
-        ] {
-            self.truth.add((queue, agent), what, amount);
-        }
-        self.talks.push((queue, agent));
-    }
-
-    /// A flow, and then up to three queues with transfers and overflow between them.
-    fn inbound(&mut self) {
-        goes_on(&mut self.cdr, SegmentKind::Ivr("menu".into()), 7_000);
-        let visits = self.random.below(4);
-        if visits == 0 {
-            return self.truth.once(("", ""), "contacts");
-        }
-        for visit in 1..=visits {
-            let queue = self.random.of(&QUEUES);
-            match self.waits(queue) {
-                Some(agent) => {
-                    self.talks(queue, agent);
-                    self.cdr.transfers += u16::from(visit < visits);
-                    if self.random.below(4) == 0 {
-                        self.cdr.transfers += 1;
-                        let next = self.random.of(&AGENTS);
-                        self.talks(queue, next);
-                    }
-                }
-                None if visit == visits => {
-                    self.cdr.result = CallResult::Abandoned;
-                    let is_short =
-                        self.cdr.segments.last().unwrap().length_ms(self.cdr.ended) < 5_000;
-                    self.truth.take((queue, ""), "timed", is_short.into());
-                    ["abandoned", "lost"]
-                        .into_iter()
-                        .for_each(|what| self.truth.add((queue, ""), what, 1));
-                }
-                None => self.truth.add((queue, ""), "flowed out", 1),
-            }
-        }
-    }
-
-    /// An agent calls a colleague.
-    fn internal(&mut self) {
-        let (since, call) = (self.cdr.ended, self.cdr.call);
-        self.cdr.direction = Direction::Outbound;
-        self.timeline.note(since, What::Dialled { agent: id("ana") });
-        goes_on(&mut self.cdr, SegmentKind::Talk(Some(id("ben"))), 10_000);
-        for agent in ["ana", "ben"] {
-            self.records.push(stint(agent, AgentState::Talking { since, call }, since, 10_000));
-            self.truth.add(("", agent), "other", 10_000);
-        }
-    }
-}
-
-/// Plays one call. Its records come in any order, and its first agent may be reviewed.
-fn play_call(centre: &mut Centre, random: &mut Random, truth: &mut Truth, number: u64) {
-    let at = MONDAY + random.below(20 * HOUR_MS as u64) as i64;
-    let cdr = Cdr { ended: Millis(at as u64), ..call(number, at, "", "") };
-    let mut script = Script {
-        random,
-        truth,
-        cdr,
-        timeline: Timeline::default(),
-        records: Vec::new(),
-        talks: Vec::new(),
-    };
-    if script.random.below(10) == 0 {
-        script.internal();
-    } else {
-        script.inbound();
-    }
-    let Script { cdr, timeline, mut records, talks, .. } = script;
-    if talks.is_empty() && cdr.direction == Direction::Inbound && cdr.queue.is_some() {
-        ["agent ", "team "]
-            .into_iter()
-            .for_each(|key| *truth.sums.entry((key.to_owned(), "contacts")).or_default() += 1);
-    }
-    let last_part = |agent: &str| *talks.iter().rfind(|(_, of)| *of == agent).unwrap();
-    if let Some((_, agent)) = talks.last().filter(|_| random.below(2) == 0) {
-        let score = random.below(11);
-        records.push(Record::Score(Score {
-            call: cdr.call,
-            queue: None,
-            agent: Some(id(agent)),
-            question: "solved".into(),
-            score: score as u8,
-            at: cdr.ended,
-        }));
-        truth.add(last_part(agent), "rated", 1);
-        truth.add(last_part(agent), "rating", 10 * score);
-    }
-    for agent in BTreeSet::from_iter(talks.iter().map(|(_, agent)| *agent)) {
-        let disposition = format!("by-{agent}").into();
-        records.push(Record::Disposition(Disposition {
-            call: cdr.call,
-            agent: id(agent),
-            queue: None,
-            disposition,
-            note: None,
-            at: cdr.ended,
-        }));
-    }
-    let call = cdr.call;
-    records.push(Record::Timeline(Box::new(Ended { call, timeline, failure: None })));
-    records.insert(random.below(records.len() as u64 + 1) as usize, ended(cdr));
-    centre.write(records);
-    if let Some((_, agent)) = talks.first().filter(|_| random.below(3) == 0) {
-        let score = random.below(101);
-        centre.now = at;
-        centre.reviews(("call", &call.to_string()), agent, score as f64, false);
-        truth.add(("", agent), "reviewed", 1);
-        truth.add(("", agent), "score", score);
-    }
-    truth.counted.clear();
-}
-
-fn day(version: u8, seed: u64) -> (Centre, Truth) {
-    let (mut centre, mut random, mut truth) =
-        (Centre::at_version(version), Random(seed), Truth::default());
-    (1..=150).for_each(|number| play_call(&mut centre, &mut random, &mut truth, number));
-    (centre, truth)
-}
+pub(super) const DAY: (i64, i64) = (MONDAY, MONDAY + DAY_MS);
 
 #[track_caller]
-fn assert_near(found: &[Option<f64>], expected: &[Option<f64>], what: &str) {
+pub(super) fn assert_near(found: &[Option<f64>], expected: &[Option<f64>], what: &str) {
     let is_near = |(one, other): (&Option<f64>, &Option<f64>)| {
         one.zip(*other).map_or(one == other, |(one, other)| (one - other).abs() < 1e-9)
     };
@@ -298,6 +39,10 @@ fn check_builder(centre: &Centre, truth: &Truth, seed: u64) {
         "handle-time",
         "missed-offers",
         "satisfaction",
+        "service-level",
+        "abandoned-share",
+        "rejected",
+        "self-service",
     ];
     let expected = |key: &str| {
         let (of, share) = (
@@ -315,6 +60,10 @@ fn check_builder(centre: &Centre, truth: &Truth, seed: u64) {
             share("handle", "calls", 0.001),
             of("missed"),
             share("rating", "rated", 1.0),
+            share("in time", "timed", 1.0),
+            share("gave up", "timed", 1.0),
+            of("refused"),
+            of("self-service"),
         ]
     };
     for (dimension, count) in
@@ -332,12 +81,14 @@ fn check_builder(centre: &Centre, truth: &Truth, seed: u64) {
             &format!("the total by {dimension}, seed {seed}"),
         );
     }
-    let report = super::definition(json!({ "measures": measures }));
-    let of_lead = super::lead(asker("UTC"))
-        .run(&centre.db, &report, (MONDAY, MONDAY + DAY_MS))
-        .unwrap()
-        .unwrap();
+    let report = definition(json!({ "measures": measures }));
+    let of_lead =
+        lead(asker("UTC")).run(&centre.db, &report, (MONDAY, MONDAY + DAY_MS)).unwrap().unwrap();
     assert_near(&of_lead.total.values, &expected("team day"), "a lead's total");
+    check_reviews_and_results(centre, truth);
+}
+
+fn check_reviews_and_results(centre: &Centre, truth: &Truth) {
     for agent in AGENTS {
         let (key, result) = (format!("agent {agent}"), format!("by-{agent}"));
         let reviews = centre.report(
@@ -362,11 +113,19 @@ fn check_tabs(centre: &Centre, truth: &Truth, over: &Interval) {
     assert_eq!(queues.len(), QUEUES.len());
     for of in queues {
         let key = format!("queue {}", of.queue);
-        let counts = [of.offered, of.answered, of.abandoned, of.flowed_out, of.answered_in_time]
-            .map(|count| count as f64);
+        let counts = [
+            of.offered,
+            of.answered,
+            of.abandoned,
+            of.flowed_out,
+            of.refused,
+            of.handled,
+            of.answered_in_time,
+        ]
+        .map(|count| count as f64);
         assert_eq!(
             counts,
-            ["offered", "answered", "abandoned", "flowed out", "in time"]
+            ["offered", "answered", "abandoned", "flowed out", "refused", "calls", "in time"]
                 .map(|what| truth.of(&key, what)),
             "{key}"
         );
@@ -382,12 +141,16 @@ fn check_tabs(centre: &Centre, truth: &Truth, over: &Interval) {
             &expected.map(|(what, of, factor)| truth.share(&key, what, of, factor)),
             &key,
         );
-        assert_eq!(of.longest_wait_ms, 90_000);
+        assert_eq!(of.longest_wait_ms as f64, truth.of(&key, "longest"));
     }
-    let agents = tabs::agents(&centre.db, std::slice::from_ref(over)).unwrap();
+    let agents = tabs::agents(&centre.db, &asker("UTC"), std::slice::from_ref(over), &[]).unwrap();
     assert_eq!(agents.len(), AGENTS.len() + 1);
-    for of in agents {
-        let key = format!("agent {}", of.agent);
+    let of_lead =
+        tabs::agents(&centre.db, &lead(asker("UTC")), std::slice::from_ref(over), &[]).unwrap();
+    assert_eq!(Vec::from_iter(of_lead.iter().map(|row| &*row.agent)), ["ana", "ben", "di"]);
+    let agents = agents.into_iter().map(|row| (row, ""));
+    for (of, team) in agents.chain(of_lead.into_iter().map(|row| (row, " in day"))) {
+        let key = format!("agent {}{team}", of.agent);
         let found = [
             of.talks,
             of.talk_ms,
@@ -404,6 +167,116 @@ fn check_tabs(centre: &Centre, truth: &Truth, over: &Interval) {
                 .map(|what| truth.of(&key, what)),
             "{key}"
         );
+    }
+}
+
+/// The sum of the values of the contacts that a figure opens.
+fn behind(centre: &Centre, measure: &str, filters: serde_json::Value) -> f64 {
+    let mut report = json!({ "measures": [measure] });
+    report["filters"] = filters;
+    let report = definition(report);
+    report.check().unwrap();
+    let found =
+        asker("UTC").contacts(&centre.db, (&report, report.measures[0]), (DAY, None), 1_000);
+    found.unwrap().iter().filter_map(|contact| contact.value).sum()
+}
+
+fn check_contacts(centre: &Centre, truth: &Truth) {
+    for (dimension, value) in
+        QUEUES.map(|queue| ("queue", queue)).into_iter().chain(AGENTS.map(|agent| ("agent", agent)))
+    {
+        for (measure, what, unit) in [
+            ("offered", "offered", 1.0),
+            ("answered", "answered", 1.0),
+            ("abandoned", "abandoned", 1.0),
+            ("overflowed", "flowed out", 1.0),
+            ("handled", "calls", 1.0),
+            ("hold-total", "hold", 1_000.0),
+            ("wrap-up-total", "wrap-up", 1_000.0),
+        ] {
+            let found = (unit * behind(centre, measure, json!({ dimension: [value] }))).round();
+            assert_eq!(found, truth.of(&format!("{dimension} {value}"), what), "{measure} {value}");
+        }
+    }
+}
+
+fn check_numbers(centre: &Centre, truth: &Truth) {
+    let report = |which| numbers::of(&centre.db, &asker("UTC"), which, (0, i64::MAX)).unwrap();
+    assert_eq!(report(NumbersOf::Callers).len() as f64, truth.of("all", "contacts"));
+    assert_eq!(report(NumbersOf::Called), [], "internal calls do not count");
+    assert_eq!(report(NumbersOf::Dialled).len(), 2);
+    for row in report(NumbersOf::Dialled) {
+        let key = format!("all to {}", row.number);
+        let found = [
+            row.calls,
+            row.answered,
+            row.abandoned,
+            row.served,
+            row.left_in_flow,
+            row.unserved - row.left_in_flow,
+        ];
+        let expected =
+            ["contacts", "connected", "abandoned", "self-service", "left in flow", "refused"];
+        assert_eq!(found.map(|count| count as f64), expected.map(|what| truth.of(&key, what)));
+        let times = [("wait", "answered"), ("talk", "calls")]
+            .map(|(what, by)| truth.share(&key, what, by, 0.001));
+        assert_near(&[row.asa_seconds, row.agent_talk_seconds], &times, &key);
+        let filters = json!({ "dialled": [row.number], "outcome": ["abandoned"] });
+        assert_eq!(behind(centre, "contacts", filters), truth.of(&key, "abandoned"));
+    }
+}
+
+fn check_metrics(centre: &Centre, truth: &Truth) {
+    let gauges = Metrics::new();
+    for hour in (0..20).step_by(2) {
+        metrics::set(&centre.db, &gauges, &[], MONDAY + (hour + 1) * HOUR_MS).unwrap();
+        let text = String::from_utf8(gauges.render()).unwrap();
+        for queue in QUEUES {
+            let key = format!("queue {queue} at {hour}");
+            let found = ["offered", "service-level", "abandoned-share", "wait", "handle-time"].map(
+                |measure| {
+                    let labels = format!(r#"{{kind="call",measure="{measure}",queue="{queue}"}} "#);
+                    text.lines().find_map(|line| line.split_once(&labels)?.1.parse().ok())
+                },
+            );
+            let expected = [
+                Some(truth.of(&key, "offered")).filter(|count| *count > 0.0),
+                truth.share(&key, "in time", "timed", 1.0),
+                truth.share(&key, "gave up", "timed", 1.0),
+                truth.share(&key, "wait", "answered", 0.001),
+                truth.share(&key, "handle", "calls", 0.001),
+            ];
+            assert_near(&found, &expected, &key);
+        }
+    }
+}
+
+fn check_export(centre: &Centre, truth: &Truth) {
+    let report = json!({ "measures": ["contacts", "service-level", "wait"], "dimensions": ["queue"], "filters": { "queue": QUEUES } });
+    let (result, zone) = (centre.report(report.clone()), asker("UTC").zone);
+    let file = mail_text::workbook(
+        &definition(report),
+        &result,
+        &Names::default(),
+        &zone,
+        &std::env::temp_dir(),
+    );
+    let sheet = Xlsx::new(std::io::Cursor::new(file.unwrap().1))
+        .unwrap()
+        .worksheet_range("Report")
+        .unwrap();
+    for queue in QUEUES {
+        let (key, row) =
+            (format!("queue {queue}"), sheet.rows().find(|row| row[1] == queue).unwrap());
+        let expected = [
+            Some(truth.of(&key, "contacts")),
+            truth.share(&key, "in time", "timed", 100.0),
+            truth.share(&key, "wait", "answered", 0.001),
+        ];
+        for (cell, value) in row[2..].iter().zip(expected) {
+            let difference = cell.as_f64().unwrap_or(-1.0) - value.unwrap_or(-1.0);
+            assert!(difference.abs() < 0.0051, "{key}: {cell}, not {value:?}");
+        }
     }
 }
 
@@ -434,13 +307,24 @@ fn check_appraisal(centre: &Centre, truth: &Truth) {
 #[test]
 fn every_report_equals_what_happened() {
     for seed in 1..=std::env::var("TANDEM_SEEDS").map_or(2, |seeds| seeds.parse().unwrap()) {
-        let (centre, truth) = day(6, seed);
+        let (mut centre, mut truth) = day(6, seed);
+        for what in ["refused", "flowed out", "left in flow", "self-service"] {
+            assert!(truth.of("all", what) > 0.0, "seed {seed} has no {what}");
+        }
         assert_eq!(truth.share("queue nobody", "in time", "timed", 1.0), Some(0.0));
         check_builder(&centre, &truth, seed);
-        check_appraisal(&centre, &truth);
+        check_contacts(&centre, &truth);
         check_tabs(&centre, &truth, &Interval::default());
         // With another limit, every call is read.
         check_tabs(&centre, &truth, &Interval { repeat_days: 3, ..Interval::default() });
+        let chats = days_of_chats::play(&mut centre, seed);
+        days_of_chats::check(&centre, &chats);
+        check_numbers(&centre, &truth);
+        check_metrics(&centre, &truth);
+        truth.merge(chats);
+        check_appraisal(&centre, &truth);
+        check_export(&centre, &truth);
+        assert_eq!(unprocessed::alarm(&centre.db, MONDAY).unwrap(), None);
         assert_eq!(Reports.audit(&centre.db).unwrap().findings, [""; 0]);
     }
 }
@@ -455,10 +339,63 @@ fn the_upgrade_corrects_the_figures_of_stored_calls() {
         old.does::<Reports>("", json!("count")).unwrap();
     }
     check_builder(&old, &truth, 1);
+    for centre in [&old, &new] {
+        // The same rows were written at different places in the log.
+        assert_eq!(centre.lines("SELECT id FROM contact WHERE log_index = 0"), [""; 0]);
+        centre.db.execute_batch("UPDATE contact SET log_index = 1").unwrap();
+    }
     for query in ["SELECT * FROM contact", "SELECT * FROM contact_part"] {
         assert_eq!(old.lines(query), new.lines(query));
     }
     assert_eq!(Reports.audit(&old.db).unwrap().findings, [""; 0]);
+}
+
+#[test]
+fn a_lead_sees_agents_states_only_while_they_were_in_the_team() {
+    let (mut centre, _) = day(6, 1);
+    let since = Millis((TEAMS_CHANGE - HOUR_MS) as u64);
+    let ready = AgentState::Ready { since };
+    centre.write([stint("ben", ready.clone(), since, 3 * HOUR_MS as u64)]);
+    let sue = Asker { now: TEAMS_CHANGE + 2 * HOUR_MS, ..lead(asker("UTC")) };
+    let states = ["cy", "di"].map(|agent| (agent.to_owned(), ready.clone(), since.0));
+    let rows = tabs::agents(&centre.db, &sue, &[Interval::default()], &states).unwrap();
+    let found = rows.iter().map(|row| (&*row.agent, row.available_ms as i64));
+    assert_eq!(Vec::from_iter(found), [("ana", 0), ("ben", HOUR_MS), ("di", 2 * HOUR_MS)]);
+}
+
+#[test]
+fn called_numbers_are_those_of_outbound_calls() {
+    let mut centre = Centre::new();
+    let outbound =
+        Cdr { direction: Direction::Outbound, to: "4711".into(), ..call(1, MONDAY, "", "ana") };
+    centre.write([outbound, call(2, MONDAY, "support", "ana")].map(ended));
+    let rows = numbers::of(&centre.db, &asker("UTC"), NumbersOf::Called, DAY).unwrap();
+    let found =
+        rows.iter().map(|row| (&*row.number, row.calls, row.wait_seconds, row.talk_seconds));
+    assert_eq!(Vec::from_iter(found), [("4711", 1, 10.0, Some(60.0))]);
+}
+
+#[test]
+fn a_call_that_cannot_be_counted_keeps_its_record_and_raises_an_alarm() {
+    for version in [5, 6] {
+        let mut centre = Centre::at_version(version);
+        centre
+            .db
+            .execute("INSERT INTO service_target VALUES ('billing', 0, 'damaged')", [])
+            .unwrap();
+        centre.write(
+            [call(1, MONDAY, "billing", "ana"), call(2, MONDAY, "support", "ana")].map(ended),
+        );
+        centre.write((version == 5).then_some(Record::Agreed { version: 6 }));
+        while !counting::is_done(&centre.db).unwrap() {
+            centre.does::<Reports>("", json!("count")).unwrap();
+        }
+        assert_eq!(centre.lines("SELECT count(*) FROM cdr"), ["2"]);
+        assert_eq!(centre.report(json!({ "measures": ["offered"] })).total.values, [Some(1.0)]);
+        let alarm = |days| unprocessed::alarm(&centre.db, MONDAY + days * DAY_MS).unwrap();
+        assert!(alarm(1).unwrap().starts_with(&format!("reports failed on call {} ", CallId(1))));
+        assert_eq!(alarm(8), None);
+    }
 }
 
 #[test]

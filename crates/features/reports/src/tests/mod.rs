@@ -1,10 +1,14 @@
 //! One node's records without a cluster, and the contacts that the tests put into them.
 
 mod calls;
+mod copy;
 mod days;
+mod days_of_chats;
+mod days_script;
 mod figures;
 mod mailing;
 mod people_and_trends;
+mod staff;
 mod sums;
 
 use rusqlite::Connection;
@@ -38,8 +42,9 @@ const CENTRE: &str = r#"
 queue = [{ id = "support" }, { id = "billing" }]
 team = [{ id = "day", lead = "sue" }]
 agent = [{ id = "sue", role = "supervisor", password = "sue" }]
+calendar = [{ name = "late", zone = "Asia/Shanghai", hours = { mon-sun = ["16:15-22:15"] } }]
 order_type = [
-  { id = "repair", counted_in = "days", field = [{ id = "brand" }, { id = "area" }] },
+  { id = "repair", counted_in = "days", calendar = "late", field = [{ id = "brand" }, { id = "area" }] },
   { id = "complaint", counted_in = "days", confidential = true, field = [{ id = "brand" }, { id = "topic", holds = "choice", values = ["Fares"] }] },
 ]
 [[channel]]
@@ -136,7 +141,15 @@ fn disposed(call: u64, result: &str) -> Record {
 
 fn rated(call: u64, question: &str, score: u8) -> Record {
     let (call, question) = (CallId(call), question.into());
-    Record::Score(Score { call, queue: None, agent: None, question, score, at: Millis(1) })
+    Record::Score(Score {
+        call,
+        queue: None,
+        agent: None,
+        question,
+        score,
+        at: Millis(1),
+        scale: None,
+    })
 }
 
 /// Somebody who sees everything. Ana and Ben are in the team `day`, Cy is in `night`, and Di is in none.
@@ -197,7 +210,7 @@ impl Centre {
     /// For rows that a test has written past their feature.
     fn recounts(&self, source: Source, id: &str) {
         Self::catalog()
-            .emit(&self.db, (0, self.now), &[Event::InteractionChanged { source, id }])
+            .emit(&self.db, (self.index as i64, self.now), &[Event::InteractionChanged { source, id }])
             .unwrap();
     }
 
