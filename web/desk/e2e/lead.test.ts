@@ -117,6 +117,11 @@ test("a supervisor helps those who wait, listens, and reads what came of it", as
   expect(readFileSync(await file.path()).subarray(0, 2).toString()).toBe("PK");
   expect(await serious(sue)).toEqual([]);
 
+  // A figure opens the calls behind it.
+  await sue.getByRole("row", { name: /^Sales / }).getByRole("button").first().click();
+  await expect(sue.getByTestId("report-contacts").getByRole("link")).toHaveCount(2);
+  await sue.getByRole("dialog").getByRole("button", { name: "Close" }).click();
+
   // The report, its period and its grouping are in the address.
   await sue.getByRole("combobox", { name: "Period" }).click();
   await sue.locator(".ant-select-dropdown:visible").getByTitle("Custom range").click();
@@ -126,6 +131,9 @@ test("a supervisor helps those who wait, listens, and reads what came of it", as
   await sue.reload();
   await expect(sue.getByRole("link", { name: "4722" })).toHaveAttribute("href", "#/customers/number/4722");
   await expect(sue.getByLabel("Start date")).toHaveValue(firstDay);
+  await sue.getByRole("row", { name: /^4722 / }).getByRole("button").first().click();
+  await expect(sue.getByTestId("report-contacts").getByRole("link")).toHaveCount(1);
+  await sue.getByRole("dialog").getByRole("button", { name: "Close" }).click();
   await sue.goBack();
   await sue.goBack();
   await expect.poll(() => sue.getByRole("rowheader").getByRole("link", { name: "Sales" }).getAttribute("href")).toContain(`#/calls?queue=sales&period=days&from=${firstDay}&to=`);

@@ -78,6 +78,8 @@ export interface QueueReport {
   abandoned_short: number;
   asa_seconds?: number | null;
   aht_seconds?: number | null;
+  /** Nodes of an earlier release do not send it. */
+  handled?: number;
   longest_wait_ms: number;
   known_callers: number;
   first_contact_percent?: number | null;
@@ -108,8 +110,11 @@ export interface NumberReport {
   abandoned: number;
   served: number;
   unserved: number;
-  wait_seconds: number;
-  talk_seconds?: number | null;
+  left_in_flow: number;
+  answered_waits: number;
+  asa_seconds?: number | null;
+  agent_talks: number;
+  agent_talk_seconds?: number | null;
   latest: number;
 }
 
@@ -119,6 +124,7 @@ export interface Slot {
   weekday: number;
   minute: number;
   calls: number;
+  conversations: number;
   aht_seconds: number;
   aht_is_assumed?: boolean;
   agents: number;

@@ -8,10 +8,12 @@ import { useAsked } from "../orders/asking";
 import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Sheet, Vacant } from "../parts";
+import { Drill, type Source } from "../reports/drill";
 import { earlier, type Period } from "../reports/figures";
 import type { Span } from "../reports/page";
 import { written } from "../reports/table";
 import { save, workbook } from "../reports/workbook";
+import type { Key } from "../text";
 import { useInboxSetup } from "./asking";
 import { Topics } from "./topics";
 import { COUNTS } from "./words";
@@ -20,14 +22,22 @@ type Count = keyof typeof COUNTS;
 const COLUMNS = Object.keys(COUNTS) as Count[];
 const kindOf = (count: Count) => (count === "first_answer_ms" ? "seconds" : "count");
 
+/** Each column's formula, and the conversations behind it. */
+const MEANINGS: Record<Count, [Key, Source?]> = {
+  conversations: ["rbContactsHelp", ["contacts"]], by_bot: ["rbSelfServiceHelp", ["self-service"]], answered: ["rbHandledHelp", ["handled"]], open: ["rbOpenHelp", ["contacts", "open"]],
+  first_answer_ms: ["rbWaitHelp", ["wait"]], received: ["rbReceivedHelp"], sent: ["rbSentHelp"], failed: ["rbFailedHelp"], unknown: ["rbUnknownHelp"],
+  in_time: ["rbTargetMetHelp", ["target-met"]], late: ["rbTargetMissedHelp", ["target-missed"]], rated: ["rbRatedHelp", ["rated"]], satisfied: ["rbSatisfiedHelp", ["satisfied"]],
+};
+
 const useFigures = (of: Period | undefined) => useAsked<Http.ChannelFigures[]>(of && `/api/v1/reports/conversations?from=${of.from}&to=${of.to}`, 0);
 
 /** Of several channels: the sum, or the mean over all that were answered. */
 function figure(of: Http.ChannelFigures[], count: Count): number | undefined {
   const sum = (value: (one: Http.ChannelFigures) => number) => of.reduce((sum, one) => sum + value(one), 0);
   if (count !== "first_answer_ms") return sum((one) => one[count]);
-  const answered = sum((one) => one.answered);
-  return answered > 0 ? sum((one) => (one.first_answer_ms ?? 0) * one.answered) / answered / 1_000 : undefined;
+  const answers = (one: Http.ChannelFigures) => one.first_answers ?? one.answered;
+  const answered = sum(answers);
+  return answered > 0 ? sum((one) => (one.first_answer_ms ?? 0) * answers(one)) / answered / 1_000 : undefined;
 }
 
 export function ChannelFigures({ span: { period, compare } }: { span: Span }) {
@@ -49,14 +59,17 @@ export function ChannelFigures({ span: { period, compare } }: { span: Span }) {
       {!now?.length ? now && <Vacant title={t("inboxNone")} /> : (
         <div className="wide" tabIndex={0}>
           <table className="list">
-            <thead><tr><th>{t("inboxChannel")}</th>{COLUMNS.map((count) => <th key={count} className="number">{say(COUNTS[count])}</th>)}</tr></thead>
+            <thead><tr><th>{t("inboxChannel")}</th>{COLUMNS.map((count) => <th key={count} className="number" title={t(MEANINGS[count][0])}>{say(COUNTS[count])}</th>)}</tr></thead>
             <tbody>
               {rows.map(({ name, link, now, before }, place) => (
                 <tr key={place}>
                   <th scope="row">{link ? <a href={link}>{name}</a> : name}</th>
                   {COLUMNS.map((count) => (
                     <td key={count} className="number">
-                      {written(figure(now, count), kindOf(count))}
+                      <Drill
+                        title={`${say(COUNTS[count])}${t("colon")}${name}`} source={MEANINGS[count][1]} period={period} text={written(figure(now, count), kindOf(count))}
+                        filters={{ channel: now.map(({ channel }) => `conversation:${channel}`) }}
+                      />
                       {before && before.length > 0 && <div className="soft small">{t("was", { value: written(figure(before, count), kindOf(count)) })}</div>}
                     </td>
                   ))}
@@ -66,6 +79,10 @@ export function ChannelFigures({ span: { period, compare } }: { span: Span }) {
           </table>
         </div>
       )}
+      <details className="soft">
+        <summary>{t("formulas")}</summary>
+        <dl className="formulas">{COLUMNS.map((count) => <div key={count}><dt>{say(COUNTS[count])}</dt><dd>{t(MEANINGS[count][0])}</dd></div>)}</dl>
+      </details>
     </Sheet>
   );
   return <div className="stack">{channels}<Topics period={period} /></div>;

@@ -40,7 +40,7 @@ export const EVENTS: Record<string, Pair> = {
 };
 
 /** The figures of a channel. */
-export const COUNTS: Record<Exclude<keyof Http.ChannelFigures, "channel">, Pair> = {
+export const COUNTS: Record<Exclude<keyof Http.ChannelFigures, "channel" | "first_answers">, Pair> = {
   conversations: ["Conversations", "会话数"], by_bot: ["Resolved by the bot", "机器人解决"], answered: ["Answered by an agent", "人工回复"],
   open: ["Still open", "未结束"], first_answer_ms: ["Average first response", "平均首次响应"], received: ["Messages received", "收到消息"],
   sent: ["Messages sent", "发出消息"], failed: ["Not delivered", "发送失败"], unknown: ["Delivery unknown", "送达状态未知"],

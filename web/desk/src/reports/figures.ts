@@ -104,6 +104,7 @@ export interface Sums {
   short: number;
   waited: number;
   handled: number;
+  handledCalls: number;
   longest: number;
   known: number;
   solved: number;
@@ -112,7 +113,7 @@ export interface Sums {
 }
 
 const NOTHING: Sums = {
-  offered: 0, answered: 0, abandoned: 0, flowedOut: 0, refused: 0, goingOn: 0, inTime: 0, short: 0, waited: 0, handled: 0,
+  offered: 0, answered: 0, abandoned: 0, flowedOut: 0, refused: 0, goingOn: 0, inTime: 0, short: 0, waited: 0, handled: 0, handledCalls: 0,
   longest: 0, known: 0, solved: 0, scores: 0, scored: 0,
 };
 
@@ -127,7 +128,8 @@ export function sum(reports: QueueReport[]): Sums {
     inTime: sums.inTime + of.answered_in_time,
     short: sums.short + of.abandoned_short,
     waited: sums.waited + (of.asa_seconds ?? 0) * of.answered,
-    handled: sums.handled + (of.aht_seconds ?? 0) * of.answered,
+    handled: sums.handled + (of.aht_seconds ?? 0) * (of.handled ?? of.answered),
+    handledCalls: sums.handledCalls + (of.handled ?? of.answered),
     longest: Math.max(sums.longest, of.longest_wait_ms / 1000),
     known: sums.known + of.known_callers,
     solved: sums.solved + ((of.first_contact_percent ?? 0) * of.known_callers) / 100,
@@ -160,7 +162,7 @@ export const MEASURES = {
   abandonment: { of: (sums) => ratio(sums.abandoned - sums.short, counted(sums)), kind: "percent", good: "less" },
   asa: { of: (sums) => ratio(sums.waited, sums.answered), kind: "seconds", good: "less" },
   longest: { of: (sums) => (sums.offered > sums.goingOn ? sums.longest : undefined), kind: "seconds", good: "less" },
-  aht: { of: (sums) => ratio(sums.handled, sums.answered), kind: "seconds" },
+  aht: { of: (sums) => ratio(sums.handled, sums.handledCalls), kind: "seconds" },
   firstContact: { of: (sums) => ratio(sums.solved, sums.known), kind: "percent", good: "more" },
   score: { of: (sums) => ratio(sums.scored, sums.scores), kind: "score", good: "more" },
 } satisfies Record<string, Measure<Sums>>;
@@ -193,7 +195,8 @@ export const NUMBER_MEASURES = {
   answered: { of: (all) => total(all, (one) => one.answered), kind: "count" },
   abandoned: { of: (all) => total(all, (one) => one.abandoned), kind: "count", good: "less" },
   served: { of: (all) => total(all, (one) => one.served), kind: "count" },
-  unserved: { of: (all) => total(all, (one) => one.unserved), kind: "count", good: "less" },
-  waitMean: { of: (all) => ratio(total(all, (one) => one.wait_seconds * one.calls), total(all, (one) => one.calls)), kind: "seconds", good: "less" },
-  talkMean: { of: (all) => ratio(total(all, (one) => (one.talk_seconds ?? 0) * one.answered), total(all, (one) => one.answered)), kind: "seconds" },
+  leftInFlow: { of: (all) => total(all, (one) => one.left_in_flow), kind: "count" },
+  unserved: { of: (all) => total(all, (one) => one.unserved - one.left_in_flow), kind: "count", good: "less" },
+  waitMean: { of: (all) => ratio(total(all, (one) => (one.asa_seconds ?? 0) * one.answered_waits), total(all, (one) => one.answered_waits)), kind: "seconds", good: "less" },
+  talkMean: { of: (all) => ratio(total(all, (one) => (one.agent_talk_seconds ?? 0) * one.agent_talks), total(all, (one) => one.agent_talks)), kind: "seconds" },
 } satisfies Record<string, Measure<NumberReport[]>>;

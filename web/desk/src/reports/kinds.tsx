@@ -11,7 +11,9 @@ import { Hint, Sheet, Vacant } from "../parts";
 import { useGet } from "../query";
 import type { AgentReport, NumberReport, Page, QueueReport } from "../records";
 import type { Key } from "../text";
+import { useNames } from "./builder/api";
 import { Chart, type Series } from "./chart";
+import { Drill, type Filters, type Source } from "./drill";
 import { AGENT_MEASURES, begins, earlier, MEASURES, NUMBER_MEASURES, sum, type Grain, type Period, type Sums } from "./figures";
 import type { Span } from "./page";
 import { filtersOfDays } from "./period-address";
@@ -48,10 +50,27 @@ const AGENTS: Figures<AgentReport[], keyof typeof AGENT_MEASURES> = {
 
 const NUMBERS: Figures<NumberReport[], keyof typeof NUMBER_MEASURES> = {
   measures: NUMBER_MEASURES,
-  titles: { callsAll: "calls", answered: "answered", abandoned: "abandoned", served: "served", unserved: "unserved", waitMean: "waitMean", talkMean: "talkMean" },
+  titles: { callsAll: "calls", answered: "answered", abandoned: "abandoned", served: "served", leftInFlow: "leftInFlow", unserved: "unserved", waitMean: "asa", talkMean: "talkMean" },
   helps: {
-    callsAll: "callsAllHelp", answered: "answeredAllHelp", abandoned: "abandonedAllHelp", served: "servedHelp", unserved: "unservedHelp", waitMean: "waitMeanHelp", talkMean: "talkMeanHelp",
+    callsAll: "callsAllHelp", answered: "answeredAllHelp", abandoned: "abandonedAllHelp", served: "servedHelp", leftInFlow: "leftInFlowHelp", unserved: "unservedHelp", waitMean: "asaHelp", talkMean: "talkMeanHelp",
   },
+};
+
+type Sources<M extends string> = Record<M, Source | undefined>;
+
+const QUEUE_SOURCES: Sources<keyof typeof MEASURES> = {
+  offered: ["offered"], answered: ["answered"], abandoned: ["abandoned"], flowedOut: ["overflowed"], refused: ["rejected"], goingOn: undefined,
+  serviceLevel: ["service-level"], abandonment: ["abandoned-share"], asa: ["wait"], longest: ["offered"], aht: ["handle-time"], firstContact: ["first-contact"], score: ["satisfaction"],
+};
+
+const AGENT_SOURCES: Sources<keyof typeof AGENT_MEASURES> = {
+  talks: ["handled"], talkTotal: ["talk-total"], holdTotal: ["hold-total"], otherTalk: ["other-talk-total"], missedOffers: ["missed-offers"], wrapTotal: ["wrap-up-total"],
+  availableTotal: undefined, notReadyTotal: undefined, occupancy: undefined, score: ["satisfaction"],
+};
+
+const NUMBER_SOURCES: Sources<keyof typeof NUMBER_MEASURES> = {
+  callsAll: ["contacts"], answered: ["contacts", "answered"], abandoned: ["contacts", "abandoned"], served: ["contacts", "ivr-completed", "left-message"], leftInFlow: ["contacts", "left-in-flow"],
+  unserved: ["contacts", "rejected", "busy", "no-answer", "waited-too-long", "queue-full", "failed", "closed", "not-reached"], waitMean: ["wait"], talkMean: ["talk"],
 };
 
 function useReport<R>(path: string, period: Period | undefined) {
@@ -72,6 +91,11 @@ interface ReportProps<R, S, M extends string> {
   by: (row: R) => string;
   nameOf: (key: string) => string;
   linkOf: (key: string) => string | undefined;
+  sources: Sources<M>;
+  /** The builder's filter that selects a row. */
+  dimension: string;
+  /** The filters that select all rows. */
+  whole?: (keys: string[]) => Filters;
   /** The figures above. */
   first: M[];
   controls?: ReactNode;
@@ -82,7 +106,7 @@ interface ReportProps<R, S, M extends string> {
 }
 
 /** What all reports have: totals, a drawing, a table, and the same as a file. */
-function Report<R, S, M extends string>({ of, title, span, path, sums, by: keyOf, nameOf, linkOf, first, controls, only = () => true, draws, more }: ReportProps<R, S, M>) {
+function Report<R, S, M extends string>({ of, title, span, path, sums, by: keyOf, nameOf, linkOf, sources, dimension, whole, first, controls, only = () => true, draws, more }: ReportProps<R, S, M>) {
   const { t } = useText();
   const [filters, setFilters] = useFilters();
   const measure = first.find((name) => name === filters["measure"]) ?? first[0]!;
@@ -95,6 +119,13 @@ function Report<R, S, M extends string>({ of, title, span, path, sums, by: keyOf
   if (!rows) return <Spin />;
   const lines = [...new Set(rows.map(keyOf))].map((key): Line<S> => ({ key, name: nameOf(key), link: linkOf(key), sums: sums(rows.filter((row) => keyOf(row) === key)) }));
   const names = Object.keys(of.measures) as M[];
+
+  const cell = (text: string, name: M, line?: Line<S>) => (
+    <Drill
+      title={`${t(of.titles[name])}${t("colon")}${line?.name ?? t("whole")}`} source={sources[name]} period={span.period} text={text}
+      filters={{ kind: ["call", "campaign"], ...(line ? { [dimension]: [line.key] } : whole?.(lines.map(({ key }) => key))) }}
+    />
+  );
 
   async function toExcel() {
     const columns = [{ title, kind: "text" as const }, ...names.map((name) => ({ title: t(of.titles[name]), kind: of.measures[name].kind }))];
@@ -119,7 +150,7 @@ function Report<R, S, M extends string>({ of, title, span, path, sums, by: keyOf
         {answer.answer?.next && <Hint>{t("reportCut", { count: answer.answer.items.length })}</Hint>}
         {rows.length > 0 && (draws ? draws(rows, earlierRows, measure) : <Bars of={of} lines={lines} measure={measure} before={(key) => earlierRows && sums(earlierRows.filter((row) => keyOf(row) === key))} />)}
       </Sheet>
-      {rows.length > 0 && <Sheet><FiguresTable of={of} title={title} lines={lines} whole={sums(rows)} /><Formulas of={of} /></Sheet>}
+      {rows.length > 0 && <Sheet><FiguresTable of={of} title={title} lines={lines} whole={sums(rows)} cell={cell} /><Formulas of={of} /></Sheet>}
     </div>
   );
 }
@@ -194,6 +225,7 @@ export function Queues({ span }: { span: Span }) {
   return (
     <Report<QueueReport, Sums, keyof typeof MEASURES>
       of={QUEUES} title={t("queue")} span={span} path={`/api/v1/reports/queues?grain=${grain}&zone=${zone()}&`} sums={sum} by={(row) => row.queue} nameOf={nameOf} linkOf={(queue) => callsOf(span, { queue })}
+      sources={QUEUE_SOURCES} dimension="queue" whole={(queue) => ({ queue })}
       first={["offered", "answered", "abandonment", "serviceLevel", "asa", "aht"]} only={({ queue }) => only.length === 0 || only.includes(queue)} draws={course} more={parts}
       controls={
         <Select
@@ -210,11 +242,13 @@ const all = <R,>(rows: R[]) => rows;
 export function Agents({ span }: { span: Span }) {
   const { t } = useText();
   const { agents } = useNamedFloor();
+  const names = useNames();
   return (
     <Report<AgentReport, AgentReport[], keyof typeof AGENT_MEASURES>
-      of={AGENTS} title={t("agent")} span={span} path="/api/v1/reports/agents?" sums={all} by={(row) => row.agent} nameOf={(agent) => agents[agent]?.name ?? agent} linkOf={(agent) => callsOf(span, { agent })}
+      of={AGENTS} title={t("agent")} span={span} path="/api/v1/reports/agents?" sums={all} by={(row) => row.agent} nameOf={(agent) => agents[agent]?.name ?? names.value("agent", agent)} linkOf={(agent) => callsOf(span, { agent })}
       // Supervisors are signed in, too, and serve nobody.
       only={({ agent, talks }) => talks > 0 || (agents[agent]?.role ?? "agent") === "agent"}
+      sources={AGENT_SOURCES} dimension="agent"
       first={["talks", "talkTotal", "wrapTotal", "availableTotal", "notReadyTotal", "occupancy"]}
     />
   );
@@ -224,10 +258,12 @@ export function Numbers({ span }: { span: Span }) {
   const { t } = useText();
   const [filters, setFilters] = useFilters();
   const of = ["callers", "called"].find((of) => of === filters["of"]) ?? "dialled";
+  const campaigns = useNames().values("channel").map(({ value }) => value).filter((value) => value.startsWith("campaign:"));
   const linkOf = (number: string) => (!isTraceable(number) ? undefined : of === "dialled" ? callsOf(span, { number }) : linkToCaller(number));
   return (
     <Report<NumberReport, NumberReport[], keyof typeof NUMBER_MEASURES>
       of={NUMBERS} title={t("number")} span={span} path={`/api/v1/reports/numbers?of=${of}&`} sums={all} by={(row) => row.number} nameOf={(number) => number || t("hidden")} linkOf={linkOf}
+      sources={NUMBER_SOURCES} dimension={of} whole={() => ({ channel: of === "called" ? ["call:outbound", ...campaigns] : ["call:inbound"] })}
       first={["callsAll", "answered", "abandoned", "served", "unserved", "waitMean"]}
       controls={<Segmented aria-label={t("numbers")} value={of} onChange={(of) => setFilters({ of })} options={[{ value: "dialled", label: t("ofDialled") }, { value: "callers", label: t("ofCallers") }, { value: "called", label: t("ofCalled") }]} />}
     />

@@ -1,6 +1,7 @@
 // Figures of any report: the totals to choose from, a table of who or what has them, and the same as a workbook.
 
 import { Button, Tooltip } from "antd";
+import type { ReactNode } from "react";
 
 import { useFilters } from "../address";
 import { useText } from "../context";
@@ -50,7 +51,7 @@ export function Totals<S, M extends string>({ of, names, now, before, chosen, ch
         const rises = value !== undefined && earlier !== undefined && hasPast && written(value, measure.kind) !== written(earlier, measure.kind) ? value > earlier : undefined;
         const isGood = rises === undefined || !measure.good ? undefined : rises === (measure.good === "more");
         return (
-          <button key={name} type="button" className="figure" aria-pressed={chosen === name} onClick={() => choose(name)}>
+          <button key={name} type="button" className="figure" title={t(of.helps[name])} aria-pressed={chosen === name} onClick={() => choose(name)}>
             <span>{t(of.titles[name])}</span>
             <b>{written(value, measure.kind)}</b>
             {before && (
@@ -77,10 +78,12 @@ interface TableProps<S, M extends string> {
   title: string;
   lines: Line<S>[];
   whole: S;
+  /** Wraps the text of a figure. The total has no line. */
+  cell?: (text: string, name: M, line?: Line<S>) => ReactNode;
 }
 
 /** Who or what has which figures. A click on a heading puts the highest first. */
-export function FiguresTable<S, M extends string>({ of, title, lines, whole }: TableProps<S, M>) {
+export function FiguresTable<S, M extends string>({ of, title, lines, whole, cell = (text) => text }: TableProps<S, M>) {
   const { t } = useText();
   const [filters, setFilters] = useFilters();
   const names = Object.keys(of.measures) as M[];
@@ -106,7 +109,7 @@ export function FiguresTable<S, M extends string>({ of, title, lines, whole }: T
           {sorted.map((line) => (
             <tr key={line.key}>
               <th scope="row">{line.link ? <a href={line.link}>{line.name}</a> : line.name}</th>
-              {names.map((name) => <td key={name} className="number">{written(of.measures[name].of(line.sums), of.measures[name].kind)}</td>)}
+              {names.map((name) => <td key={name} className="number">{cell(written(of.measures[name].of(line.sums), of.measures[name].kind), name, line)}</td>)}
             </tr>
           ))}
         </tbody>
@@ -114,7 +117,7 @@ export function FiguresTable<S, M extends string>({ of, title, lines, whole }: T
           <tfoot>
             <tr>
               <th scope="row">{t("whole")}</th>
-              {names.map((name) => <td key={name} className="number">{written(of.measures[name].of(whole), of.measures[name].kind)}</td>)}
+              {names.map((name) => <td key={name} className="number">{cell(written(of.measures[name].of(whole), of.measures[name].kind), name)}</td>)}
             </tr>
           </tfoot>
         )}

@@ -13,7 +13,7 @@ import type { Key } from "../text";
 import { backlogsOf, type Scope, type Sources } from "./backlog";
 
 /** Time alone makes an order overdue and a conversation late, and no change announces that. */
-const EVERY_MS = 15_000;
+export const EVERY_MS = 15_000;
 /** Both routes count rows, so a busy call centre does not ask for them after every message. */
 const TOTALS_THROTTLE_MS = 1_500;
 const SERVICE_THROTTLE_MS = 3_000;

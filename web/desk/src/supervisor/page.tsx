@@ -9,12 +9,13 @@ import { RunningCampaigns } from "../campaigns/floor/running";
 import { useText } from "../context";
 import { Head, Sheet } from "../parts";
 import type { QueueReport } from "../records";
+import { useReport } from "../reports/builder/api";
 import { Chart, type Series } from "../reports/chart";
 import { begins, periodOf, sum } from "../reports/figures";
 import { Agents } from "./agents";
 import { Figures } from "./figures";
 import "./floor.css";
-import { MEDIUM_NAMES, useLive } from "./live";
+import { EVERY_MS, MEDIUM_NAMES, useLive } from "./live";
 import { Queues } from "./queues";
 import { Troubles } from "./troubles";
 import { ordered } from "./view";
@@ -60,19 +61,23 @@ function Live() {
   );
 }
 
-/** The calls of the day, hour by hour. */
+/** The inbound calls of the day, hour by hour. Those that have ended count once, however many queues they entered. */
 function Day({ today, queue }: { today: QueueReport[]; queue: string | undefined }) {
   const { t } = useText();
+  const filters = { channel: ["call:inbound"], queue: queue ? [queue] : [] };
+  const { answer, error } = useReport({ measures: ["contacts", "handled"], filters, grain: "hour" }, periodOf("today"), EVERY_MS);
   const [places, series] = useMemo(() => {
     const hours = begins(periodOf("today"), "hour").filter((begin) => begin <= Date.now());
     const sums = hours.map((begin) => sum(today.filter((report) => report.begins === begin && (!queue || report.queue === queue))));
+    const calls = (hour: number, measure: number) => answer?.result.rows.find(({ from }) => from === hours[hour])?.values[measure] ?? 0;
     const series: Series[] = [
-      { name: t("answered"), tone: "free", stacks: true, values: sums.map(({ answered }) => answered) },
+      { name: t("answered"), tone: "free", stacks: true, values: sums.map((_, hour) => calls(hour, 1)) },
       { name: t("abandoned"), tone: "talks", stacks: true, values: sums.map(({ abandoned }) => abandoned) },
-      { name: t("otherEnds"), tone: "away", stacks: true, values: sums.map(({ flowedOut, refused }) => flowedOut + refused) },
+      { name: t("otherEnds"), tone: "away", stacks: true, values: sums.map(({ abandoned }, hour) => Math.max(0, calls(hour, 0) - calls(hour, 1) - abandoned)) },
       { name: t("goingOn"), tone: "rings", stacks: true, values: sums.map(({ goingOn }) => goingOn) },
     ];
     return [hours.map((begin) => `${new Date(begin).getHours()}:00`), series];
-  }, [today, queue, t]);
+  }, [today, answer, queue, t]);
+  if (!answer) return error ?? "–";
   return <Chart label={t("day")} places={places} series={series} height="100%" written={String} counts />;
 }

@@ -36,6 +36,21 @@ export const MEASURES: Record<Http.ReportMeasure, { title: Key; help: Key; kind:
   resolution: { title: "rbResolution", help: "rbResolutionHelp", kind: "seconds" },
   "self-service": { title: "rbSelfService", help: "rbSelfServiceHelp", kind: "count" },
   "first-contact": { title: "rbFirstContact", help: "rbFirstContactHelp", kind: "percent" },
+  "service-level": { title: "serviceLevel", help: "rbServiceLevelHelp", kind: "percent" },
+  "business-wait": { title: "rbBusinessWait", help: "rbBusinessWaitHelp", kind: "seconds" },
+  "business-resolution": { title: "rbBusinessResolution", help: "rbBusinessResolutionHelp", kind: "seconds" },
+  offered: { title: "rbOffered", help: "rbOfferedHelp", kind: "count" },
+  answered: { title: "rbAnswered", help: "rbAnsweredHelp", kind: "count" },
+  abandoned: { title: "abandoned", help: "abandonedHelp", kind: "count" },
+  "abandoned-share": { title: "abandonment", help: "abandonmentHelp", kind: "percent" },
+  overflowed: { title: "flowedOut", help: "flowedOutHelp", kind: "count" },
+  rejected: { title: "refused", help: "refusedHelp", kind: "count" },
+  "hold-total": { title: "rbHoldTotal", help: "holdTotalHelp", kind: "seconds" },
+  "wrap-up-total": { title: "rbWrapUpTotal", help: "wrapTotalHelp", kind: "seconds" },
+  "other-talk-total": { title: "otherTalk", help: "otherTalkHelp", kind: "seconds" },
+  "target-met": { title: "rbTargetMet", help: "rbTargetMetHelp", kind: "count" },
+  "target-missed": { title: "rbTargetMissed", help: "rbTargetMissedHelp", kind: "count" },
+  satisfied: { title: "rbSatisfied", help: "rbSatisfiedHelp", kind: "count" },
 };
 
 const DIMENSIONS: Record<string, Key> = {

@@ -79,6 +79,7 @@ export function Contacts({
           </tbody>
         </table>
       </div>
+      <p className="soft small">{t("rbContactsInScope")}</p>
       {hasNextPage && <Button onClick={() => void fetchNextPage()}>{t("next")}</Button>}
     </Drawer>
   );
