@@ -12,10 +12,11 @@ use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 use tokio_postgres::Client;
 
-use crate::database::{self, Error, REMOVED, Standing, Target};
+use crate::database::{self, Error, Standing, Target};
+use crate::declaration::{Declaration, Removals, Table};
 use crate::erasure::{self, Erasure, Position};
 use crate::rows::{self, Mark, Records};
-use crate::tables::{TABLES, Table};
+use crate::tables::RECORDS;
 
 /// Between two looks for new rows.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
@@ -29,19 +30,6 @@ const STEP_MAX: Duration = Duration::from_secs(180);
 
 /// After so long within a round, the turn is kept by a word.
 const KEEP_EVERY: Duration = Duration::from_secs(2);
-
-/// Tables whose rows are replaced or removed in the records, too: the last copied one may be gone. A node that was upgraded
-/// later than another lacks the first entries.
-const CHANGING: [&str; 8] = [
-    "score",
-    "customer",
-    "entry",
-    "work_order",
-    "order_step",
-    "conversation",
-    "said",
-    "campaign_attempt",
-];
 
 /// How far the copy is, as this node knows.
 #[derive(Clone, Debug)]
@@ -75,6 +63,7 @@ impl Progress {
 #[derive(Debug)]
 pub struct Copier {
     task: JoinHandle<()>,
+    declared: Arc<[Declaration]>,
     target: Target,
     progress: Arc<Mutex<Progress>>,
 }
@@ -88,7 +77,8 @@ impl Drop for Copier {
 impl Copier {
     /// Starts it, within a Tokio runtime. `node` tells the nodes of a cluster apart.
     #[must_use]
-    pub fn start(node: u64, records: &Path, target: Target) -> Self {
+    pub fn start(node: u64, records: &Path, target: Target, features: &[Declaration]) -> Self {
+        let declared: Arc<[Declaration]> = [&[RECORDS][..], features].concat().into();
         let progress = Arc::new(Mutex::new(Progress {
             behind: Duration::ZERO,
             still: Duration::ZERO,
@@ -102,9 +92,11 @@ impl Copier {
             records: Records::new(records),
             target: target.clone(),
             progress: Arc::clone(&progress),
+            declared: Arc::clone(&declared),
+            version: 0,
             removals_seen: -1,
         };
-        Self { task: tokio::spawn(work.run()), target, progress }
+        Self { task: tokio::spawn(work.run()), declared, target, progress }
     }
 
     /// Takes one step of erasing a person in the database, whichever node copies. Returns the next position, if any.
@@ -118,7 +110,7 @@ impl Copier {
         is_mentioned_in: impl Fn(&str, bool) -> bool,
         position: Position,
     ) -> Result<Option<Position>, Error> {
-        erasure::step(&self.target, erasure, is_mentioned_in, position).await
+        erasure::step(&self.target, &self.declared, erasure, is_mentioned_in, position).await
     }
 
     /// How far it is.
@@ -133,11 +125,19 @@ struct Work {
     records: Records,
     target: Target,
     progress: Arc<Mutex<Progress>>,
-    /// Up to where removals of customers were looked for.
+    declared: Arc<[Declaration]>,
+    /// The cluster's format version.
+    version: u8,
+    /// Up to where removals were looked for.
     removals_seen: i64,
 }
 
 impl Work {
+    /// What is copied at the cluster's version.
+    fn parts(&self) -> Vec<Declaration> {
+        self.declared.iter().filter(|part| part.since <= self.version).copied().collect()
+    }
+
     async fn run(mut self) {
         let mut pause = PAUSE;
         loop {
@@ -166,7 +166,7 @@ impl Work {
     /// On one connection, until something fails.
     async fn follow(&mut self) -> Result<std::convert::Infallible, Error> {
         let mut client = step(database::connect(&self.target)).await?;
-        step(database::prepare(&mut client)).await?;
+        step(database::prepare(&mut client, &self.declared)).await?;
         let (mut had_turn, mut repair_seen) = (false, 0);
         loop {
             if self.records.is_quarantined() {
@@ -178,6 +178,8 @@ impl Work {
             }
             let applied = self.records.ask(rows::applied).await?;
             let standing = step(database::turn(&client, self.node, applied)).await?;
+            let version = self.records.ask(rows::version).await?;
+            had_turn &= std::mem::replace(&mut self.version, version) == version;
             let repaired = self.records.ask(repaired_at).await?;
             if repaired != repair_seen && standing.index <= applied {
                 // This node may have copied wrong rows, or missed some, before its repair.
@@ -187,7 +189,8 @@ impl Work {
             }
             if standing.is_ours && !had_turn {
                 self.removals_seen = -1;
-                self.records.index().await?;
+                let indexes = self.parts().iter().map(|part| part.indexes).collect();
+                self.records.index(indexes).await?;
                 self.compare(&client).await?;
                 tracing::info!(from = standing.copied, "this node copies the records");
             }
@@ -223,7 +226,9 @@ impl Work {
 
     /// Whether the database has the past of this call centre.
     async fn compare(&self, client: &Client) -> Result<(), Error> {
-        for table in TABLES.iter().filter(|table| !CHANGING.contains(&table.name)) {
+        let mut tables = Vec::from_iter(self.parts().iter().flat_map(|part| part.tables));
+        tables.retain(|table| !table.changes);
+        for table in tables {
             let mark = step(database::mark(client, table.name)).await?;
             if mark == Mark::START {
                 continue;
@@ -241,13 +246,20 @@ impl Work {
 
     /// Everything that is new.
     async fn round(&mut self, client: &mut Client, applied: i64) -> Result<(), Error> {
-        for table in &TABLES {
-            if !self.table(client, table).await? {
+        for part in self.parts() {
+            for table in part.tables {
+                if !self.table(client, table).await? {
+                    return Ok(());
+                }
+            }
+            if let Some(removals) = part.removals
+                && !self.removals(client, removals).await?
+            {
                 return Ok(());
             }
         }
+        self.removals_seen = applied;
         self.messages(client).await?;
-        self.removals(client, applied).await?;
         step(database::whole(client, self.node, applied)).await
     }
 
@@ -294,20 +306,19 @@ impl Work {
         step(database::handled(client, &Value::Array(handled).to_string())).await
     }
 
-    /// Customers whose data must not be kept there either.
-    async fn removals(&mut self, client: &mut Client, applied: i64) -> Result<(), Error> {
+    /// Deletes what was removed here. False if another node copies.
+    async fn removals(&self, client: &mut Client, removals: Removals) -> Result<bool, Error> {
         loop {
-            let from = step(database::mark(client, REMOVED)).await?;
+            let from = step(database::mark(client, removals.name)).await?;
             let index = from.index.max(self.removals_seen);
             let (gone, last) =
-                self.records.ask(move |records| rows::removed(records, index)).await?;
+                self.records.ask(move |records| rows::removed(records, removals, index)).await?;
             if last == index {
-                self.removals_seen = applied.max(index);
-                return Ok(());
+                return Ok(true);
             }
             let mark = Mark { index: last, place: String::new() };
-            if !step(database::remove(client, &gone, (&from, &mark))).await? {
-                return Ok(());
+            if !step(database::remove(client, removals, &gone, (&from, &mark))).await? {
+                return Ok(false);
             }
         }
     }

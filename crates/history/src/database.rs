@@ -5,6 +5,7 @@
 
 use std::error::Error as _;
 use std::fmt::Write as _;
+use std::hash::{DefaultHasher, Hasher as _};
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -14,12 +15,9 @@ use tokio_postgres::{Client, Transaction};
 use tokio_postgres_rustls::MakeRustlsConnect;
 
 use crate::address::{Address, Verify};
+use crate::declaration::{Declaration, LAYOUT, Removals, Table};
 use crate::rows::{Batch, Mark};
-use crate::tables::{LAYOUT, TABLES, Table, VIEWS};
 use crate::tls;
-
-/// The row of `tandem.mark` for customers who were removed.
-pub(crate) const REMOVED: &str = "customer removed";
 
 /// How long who copies keeps the turn without a word.
 const TURN_SECONDS: i32 = 8;
@@ -139,7 +137,7 @@ pub(crate) async fn begin(client: &mut Client) -> Result<Transaction<'_>, Error>
 }
 
 /// Makes the tables, or brings those of an older version to this one.
-pub(crate) async fn prepare(client: &mut Client) -> Result<(), Error> {
+pub(crate) async fn prepare(client: &mut Client, declared: &[Declaration]) -> Result<(), Error> {
     let row = client.query_typed_one("SHOW server_encoding", &[]).await?;
     let encoding: String = row.get(0);
     if !["UTF8", "UTF-8"].contains(&encoding.to_uppercase().as_str()) {
@@ -151,7 +149,10 @@ pub(crate) async fn prepare(client: &mut Client) -> Result<(), Error> {
                       WHERE table_schema = 'tandem' AND table_name = 'copy')";
     let row = client.query_typed_one(has_schema, &[]).await?;
     let (has_schema, has_tables): (bool, bool) = (row.get(0), row.get(1));
-    if has_tables && layout(client).await? >= LAYOUT {
+    let mut hasher = DefaultHasher::new();
+    hasher.write(format!("{LAYOUT} {declared:?}").as_bytes());
+    let digest = hasher.finish().to_string();
+    if has_tables && (layout(client).await? > LAYOUT || is_declared(client, &digest).await?) {
         return Ok(());
     }
     let transaction = begin(client).await?;
@@ -161,17 +162,29 @@ pub(crate) async fn prepare(client: &mut Client) -> Result<(), Error> {
         transaction.batch_execute("CREATE SCHEMA IF NOT EXISTS tandem").await?;
     }
     transaction.batch_execute(OWN).await?;
-    for table in &TABLES {
-        make(&transaction, table).await?;
+    for part in declared {
+        for table in part.tables {
+            make(&transaction, table).await?;
+        }
+        transaction.batch_execute(part.views).await?;
+        if let Some(Removals { name, .. }) = &part.removals {
+            let mark = "INSERT INTO tandem.mark VALUES ($1, -1, '', now()) ON CONFLICT DO NOTHING";
+            transaction.execute_typed(mark, &[(name, Type::TEXT)]).await?;
+        }
     }
-    transaction.batch_execute(VIEWS).await?;
-    let mark = "INSERT INTO tandem.mark VALUES ($1, -1, '', now()) ON CONFLICT DO NOTHING";
-    transaction.execute_typed(mark, &[(&REMOVED, Type::TEXT)]).await?;
+    let mark = "INSERT INTO tandem.mark VALUES ('declared', -1, $1, now()) ON CONFLICT (name) DO UPDATE SET place = $1";
+    transaction.execute_typed(mark, &[(&digest, Type::TEXT)]).await?;
     let done = "UPDATE tandem.copy SET layout = $1 WHERE layout < $1";
     transaction.execute_typed(done, &[(&LAYOUT, Type::INT4)]).await?;
     transaction.commit().await?;
     tracing::info!(layout = LAYOUT, "the tables of the copy are there");
     Ok(())
+}
+
+/// Whether the tables and views were made from the declarations with this digest.
+async fn is_declared(client: &Client, digest: &str) -> Result<bool, Error> {
+    let text = "SELECT 1 FROM tandem.mark WHERE name = 'declared' AND place = $1";
+    Ok(!client.query_typed(text, &[(&digest, Type::TEXT)]).await?.is_empty())
 }
 
 async fn layout(client: &Client) -> Result<i32, Error> {
@@ -273,7 +286,7 @@ pub(crate) async fn copy_again(client: &Client, repaired: u64) -> Result<(), Err
                   INSERT INTO tandem.mark VALUES ('repaired', -1, $1, now()) ON CONFLICT (name)
                   DO UPDATE SET place = $1 WHERE mark.place::bigint < $1::bigint RETURNING 1)
                 UPDATE tandem.mark SET log_index = -1, place = ''
-                WHERE name <> 'repaired' AND EXISTS (SELECT 1 FROM new)";
+                WHERE name NOT IN ('repaired', 'declared') AND EXISTS (SELECT 1 FROM new)";
     client.execute_typed(text, &[(&repaired.to_string(), Type::TEXT)]).await?;
     Ok(())
 }
@@ -350,18 +363,18 @@ pub(crate) async fn handled(client: &Client, messages: &str) -> Result<(), Error
     Ok(())
 }
 
-/// Removes customers who were removed at the centre. False as for [`write`].
+/// Deletes rows that were removed at the centre. False as for [`write`].
 pub(crate) async fn remove(
     client: &mut Client,
+    removals: Removals,
     gone: &[String],
     (from, mark): (&Mark, &Mark),
 ) -> Result<bool, Error> {
     let transaction = begin(client).await?;
-    if !move_mark(&transaction, REMOVED, from, mark).await? {
+    if !move_mark(&transaction, removals.name, from, mark).await? {
         return Ok(false);
     }
-    let text = "DELETE FROM tandem.customer WHERE id = ANY($1)";
-    transaction.execute_typed(text, &[(&gone, Type::TEXT_ARRAY)]).await?;
+    transaction.execute_typed(removals.delete, &[(&gone, Type::TEXT_ARRAY)]).await?;
     transaction.commit().await?;
     Ok(true)
 }

@@ -6,12 +6,14 @@
 //! that brings the rows. So nothing is lost or doubled, whoever dies, and two that both believe that it
 //! is their turn spoil nothing.
 //!
-//! [`tables`] owns what is copied and how it is called there, [`rows`] reads the records, [`database`]
+//! Each feature gives a [`declaration`] of what is copied, and [`tables`] is that of the records.
+//! [`rows`] reads the records, [`database`]
 //! writes, [`erasure`] removes a person. Changes nothing in the records, and no call ever waits for the copy.
 
 pub mod address;
 pub mod copier;
 pub mod database;
+pub mod declaration;
 pub mod erasure;
 pub mod rows;
 pub mod tables;

@@ -12,24 +12,13 @@ use rusqlite::types::ValueRef;
 use rusqlite::{Connection, OpenFlags, OptionalExtension as _, params};
 use serde_json::{Map, Value};
 
-use crate::tables::{Column, Kind, Table};
+use crate::declaration::{Column, Kind, Removals, Table};
 
 /// Rows of a batch at most.
 pub const ROWS_MAX: usize = 1_000;
 
 /// Bytes of a batch, about: rows with long texts come in smaller ones.
 const BYTES_MAX: usize = 4 << 20;
-
-/// Only a node that copies needs them, and they cost a little of each call.
-const INDEXES: &str = "
-    CREATE INDEX IF NOT EXISTS cdr_by_log ON cdr (log_index);
-    CREATE INDEX IF NOT EXISTS dial_failure_by_log ON dial_failure (log_index);
-    CREATE INDEX IF NOT EXISTS stint_by_log ON stint (log_index);
-    CREATE INDEX IF NOT EXISTS score_by_log ON score (log_index);
-    CREATE INDEX IF NOT EXISTS message_by_log ON message (log_index);
-    CREATE INDEX IF NOT EXISTS timelines_by_log ON timelines (log_index);
-    CREATE INDEX IF NOT EXISTS campaign_attempt_by_log ON campaign_attempt (log_index);
-    CREATE INDEX IF NOT EXISTS customer_by_log ON customer (version);";
 
 /// How long a question waits for who moves the file. Writers hold it for milliseconds.
 const BUSY_WAIT: Duration = Duration::from_secs(2);
@@ -78,8 +67,9 @@ impl Records {
     }
 
     /// Makes the indexes that the questions go by.
-    pub(crate) async fn index(&self) -> rusqlite::Result<()> {
-        self.on(OpenFlags::SQLITE_OPEN_READ_WRITE, |records| records.execute_batch(INDEXES)).await
+    pub(crate) async fn index(&self, indexes: String) -> rusqlite::Result<()> {
+        self.on(OpenFlags::SQLITE_OPEN_READ_WRITE, move |records| records.execute_batch(&indexes))
+            .await
     }
 
     /// Asks on a thread that may block.
@@ -110,6 +100,14 @@ impl Records {
 /// Up to which place in the log the records are written.
 pub(crate) fn applied(records: &Connection) -> rusqlite::Result<i64> {
     records.query_row("SELECT applied FROM tandem_mark", [], |row| row.get(0))
+}
+
+/// The format version that the cluster has agreed on; 0 if it is older than that table.
+pub(crate) fn version(records: &Connection) -> rusqlite::Result<u8> {
+    if !records.table_exists(None, "agreed")? {
+        return Ok(0);
+    }
+    records.query_row("SELECT max(version) FROM agreed", [], |row| row.get(0))
 }
 
 /// The rows of a table behind a mark; nothing if there are none.
@@ -218,22 +216,23 @@ pub(crate) fn handled(records: &Connection, waiting: &[String]) -> rusqlite::Res
     Ok(all)
 }
 
-/// Customers who were removed behind a place in the log and are not here again, and the last place
-/// that was looked at.
-pub(crate) fn removed(records: &Connection, index: i64) -> rusqlite::Result<(Vec<String>, i64)> {
-    let mut statement = records.prepare(&format!(
-        "SELECT log_index, customer, EXISTS (SELECT 1 FROM customer_current WHERE id = customer)
-         FROM customer_access
-         WHERE log_index > ?1 AND what = 'removed' AND came_to = 'done'
-         ORDER BY log_index LIMIT {ROWS_MAX}"
-    ))?;
+/// The keys of rows that were removed after a log index, and the last index that was read. Those of one index stay together.
+pub(crate) fn removed(
+    records: &Connection,
+    Removals { find, .. }: Removals,
+    index: i64,
+) -> rusqlite::Result<(Vec<String>, i64)> {
+    let mut statement = records
+        .prepare(&format!("SELECT log_index, key FROM ({find}) WHERE log_index > ?1 ORDER BY 1"))?;
     let (mut gone, mut last) = (Vec::new(), index);
     let mut rows = statement.query([index])?;
     while let Some(row) = rows.next()? {
-        last = row.get(0)?;
-        if !row.get::<_, bool>(2)? {
-            gone.push(row.get(1)?);
+        let index = row.get(0)?;
+        if index != last && gone.len() >= ROWS_MAX {
+            break;
         }
+        last = index;
+        gone.extend(row.get::<_, Option<String>>(1)?);
     }
     Ok((gone, last))
 }

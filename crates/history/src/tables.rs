@@ -1,79 +1,9 @@
-//! What is copied: the tables with their columns, and where each is found in the records.
+//! What is copied of the records that belong to no feature.
 //!
-//! A table that is added here is copied from its first row on, and one that gets another column is
-//! copied anew, over the rows that are there: raise [`LAYOUT`] for both. Nothing is ever removed or
-//! renamed. Left out is what follows from other tables, what only nodes can read, and uploaded prompts.
+//! Left out is what follows from other tables, what only nodes can read, and uploaded prompts.
 
-/// Version of these tables. A node copies into older and equal ones.
-pub const LAYOUT: i32 = 4;
-
-/// What a column holds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
-    /// Words.
-    Text,
-    /// A number, or a duration in milliseconds.
-    Number,
-    /// Yes or no, 1 or 0 in the records.
-    Truth,
-    /// A time, Unix milliseconds in the records.
-    Time,
-    /// JSON.
-    Json,
-}
-
-impl Kind {
-    /// Its type in the database.
-    pub(crate) fn name(self) -> &'static str {
-        match self {
-            Self::Text => "text",
-            Self::Number => "bigint",
-            Self::Truth => "boolean",
-            Self::Time => "timestamptz",
-            Self::Json => "jsonb",
-        }
-    }
-}
-
-/// A column.
-#[derive(Clone, Copy, Debug)]
-pub struct Column {
-    /// Its name in the database.
-    pub name: &'static str,
-    /// What it holds.
-    pub kind: Kind,
-    /// The expression that gives it in the records.
-    pub from: &'static str,
-    /// What it means, for people who see the database only.
-    pub says: &'static str,
-}
-
-/// A table.
-#[derive(Clone, Copy, Debug)]
-pub struct Table {
-    /// Its name, the same on both sides.
-    pub name: &'static str,
-    /// What a row is.
-    pub says: &'static str,
-    /// Where the rows are in the records.
-    pub from: &'static str,
-    /// Where in the log a row was written last.
-    pub index: &'static str,
-    /// What tells rows of one place in the log apart, as a text.
-    pub place: &'static str,
-    /// The columns by which a row is replaced.
-    pub key: &'static str,
-    /// The columns of the index for questions about a time.
-    pub by_time: &'static str,
-    /// The columns, without `log_index`, which all have.
-    pub columns: &'static [Column],
-}
-
-const fn is(name: &'static str, kind: Kind, from: &'static str, says: &'static str) -> Column {
-    Column { name, kind, from, says }
-}
-
-use Kind::{Json, Number, Text, Time, Truth};
+use crate::declaration::Kind::{Json, Number, Text, Time, Truth};
+use crate::declaration::{Declaration, LoggedText, Table, is};
 
 const CDR: Table = Table {
     name: "cdr",
@@ -83,6 +13,7 @@ const CDR: Table = Table {
     place: "call",
     key: "call",
     by_time: "arrived_at",
+    changes: false,
     columns: &[
         is("call", Text, "call", "The id of the call"),
         is("direction", Text, "direction", "inbound or outbound"),
@@ -122,6 +53,7 @@ const DIAL_FAILURE: Table = Table {
     place: "call",
     key: "call",
     by_time: "at",
+    changes: false,
     columns: &[
         is("call", Text, "call", "The id of the call"),
         is("at", Time, "cdr.ended_ms", "When the call ended"),
@@ -145,6 +77,7 @@ const SEGMENT: Table = Table {
     place: "printf('%s %03d', segment.call, segment.number)",
     key: "call, number",
     by_time: "began_at",
+    changes: false,
     columns: &[
         is("call", Text, "segment.call", "The id of the call"),
         is("number", Number, "segment.number", "The place in the call, from 0"),
@@ -168,6 +101,7 @@ const TIMELINES: Table = Table {
     place: "call",
     key: "call",
     by_time: "log_index",
+    changes: false,
     columns: &[
         is("call", Text, "call", "The id of the call"),
         is(
@@ -188,6 +122,7 @@ const STINT: Table = Table {
     place: "agent",
     key: "log_index, agent",
     by_time: "began_at",
+    changes: false,
     columns: &[
         is("agent", Text, "agent", "Who"),
         is("state", Text, "state", "ready, not-ready, reserved, ringing, talking, held or wrap-up"),
@@ -206,6 +141,7 @@ const DISPOSITION: Table = Table {
     place: "''",
     key: "log_index",
     by_time: "at",
+    changes: false,
     columns: &[
         is("call", Text, "call", "The id of the call"),
         is("agent", Text, "agent", "Who said it"),
@@ -224,6 +160,7 @@ const SCORE: Table = Table {
     place: "printf('%s %s', call, question)",
     key: "call, question",
     by_time: "at",
+    changes: true,
     columns: &[
         is("call", Text, "call", "The id of the call"),
         is("question", Text, "question", "The question"),
@@ -243,6 +180,7 @@ const MESSAGE: Table = Table {
     place: "recording",
     key: "recording",
     by_time: "left_at",
+    changes: false,
     columns: &[
         is("recording", Text, "recording", "The name of the recording"),
         is("call", Text, "call", "The id of the call"),
@@ -264,6 +202,7 @@ const ACCESS: Table = Table {
     place: "recording",
     key: "log_index, recording",
     by_time: "at",
+    changes: false,
     columns: &[
         is("recording", Text, "recording", "The name of the recording; empty for a list"),
         is("at", Time, "at_ms", "When"),
@@ -283,61 +222,13 @@ const FORCED: Table = Table {
     place: "''",
     key: "log_index",
     by_time: "at",
+    changes: false,
     columns: &[
         is("at", Time, "at_ms", "When"),
         is("agent", Text, "agent", "Whose state"),
         is("by_agent", Text, "by_agent", "Who set it"),
         is("state", Text, "state", "ready, not-ready or logged-out"),
         is("reason", Text, "reason", "Why they are not ready"),
-    ],
-};
-
-const CUSTOMER: Table = Table {
-    name: "customer",
-    says: "Customers as they are now; who is removed at the centre is removed here",
-    from: "customer_current AS customer",
-    index: "version",
-    place: "id",
-    key: "id",
-    by_time: "changed_at",
-    columns: &[
-        is("id", Text, "id", "The id"),
-        is("account", Text, "account", "The account number"),
-        is("name", Text, "name", "The name"),
-        is("address", Text, "address", "The postal address, in lines"),
-        is("class", Text, "class", "The class"),
-        is("fields", Json, "fields", "Other data"),
-        is("note", Text, "note", "A note"),
-        is("changed_at", Time, "changed_ms", "The last edit"),
-        is("changed_by", Text, "changed_by", "Who made it"),
-        is(
-            "contacts",
-            Json,
-            "(SELECT json_group_array(json_object('channel', channel, 'address', address))
-              FROM (SELECT channel, its.address, place FROM customer_contact_current AS its
-                    WHERE customer = customer.number ORDER BY place))",
-            "Numbers and addresses, the preferred one first",
-        ),
-    ],
-};
-
-const CUSTOMER_ACCESS: Table = Table {
-    name: "customer_access",
-    says: "Who did what with which customers",
-    from: "customer_access",
-    index: "log_index",
-    place: "''",
-    key: "log_index",
-    by_time: "at",
-    columns: &[
-        is("at", Time, "at_ms", "When"),
-        is("agent", Text, "agent", "Who"),
-        is("what", Text, "what", "put, removed, imported, searched, looked or exported"),
-        is("customer", Text, "customer", "The id of the customer"),
-        is("question", Text, "question", "What was searched for"),
-        is("came_to", Text, "came_to", "done, changed-meanwhile, account-taken or incomplete"),
-        is("added", Number, "added", "New customers"),
-        is("changed", Number, "changed", "Changed customers"),
     ],
 };
 
@@ -349,6 +240,7 @@ const REVISION: Table = Table {
     place: "''",
     key: "log_index",
     by_time: "at",
+    changes: false,
     columns: &[
         is("at", Time, "at_ms", "When"),
         is("agent", Text, "agent", "Who"),
@@ -371,6 +263,7 @@ const ENTRY: Table = Table {
     place: "''",
     key: "log_index",
     by_time: "at",
+    changes: true,
     columns: &[
         is("at", Time, "at_ms", "When"),
         is("agent", Text, "agent", "Who; null for a caller, a partner or the clock"),
@@ -382,142 +275,7 @@ const ENTRY: Table = Table {
     ],
 };
 
-const WORK_ORDER: Table = Table {
-    name: "work_order",
-    says: "Work orders as they are now",
-    from: "work_order",
-    index: "log_index",
-    place: "printf('%012d', number)",
-    key: "number",
-    by_time: "opened_at",
-    columns: &[
-        is("number", Number, "number", "Its number"),
-        is("type", Text, "type", "Its type"),
-        is("unit", Text, "unit", "The unit that has it, or had it at its end"),
-        is("ending", Text, "ending", "answered, refused, merged or finished; null while open"),
-        is("opened_at", Time, "opened_ms", "When it was opened"),
-        is("due_at", Time, "due_ms", "When the caller is to have an answer"),
-        is("answered_at", Time, "answered_ms", "When they had one"),
-        is("body", Json, "body", "All of it, as the API gives it"),
-    ],
-};
-
-const CONVERSATION: Table = Table {
-    name: "conversation",
-    says: "Conversations as they are now",
-    from: "conversation",
-    index: "log_index",
-    place: "printf('%012d', number)",
-    key: "number",
-    by_time: "began_at",
-    columns: &[
-        is("number", Number, "number", "Its number"),
-        is("channel", Text, "channel", "Its channel"),
-        is("state", Text, "state", "flow, waiting, given, open, answered, snoozed or closed"),
-        is("began_at", Time, "began_ms", "When it began"),
-        is("answered_at", Time, "answered_ms", "When a person first answered"),
-        is("body", Json, "body", "All of it, as the API gives it"),
-    ],
-};
-
-const SAID: Table = Table {
-    name: "said",
-    says: "The messages of conversations, without their fates and the contents of their files",
-    from: "said",
-    index: "log_index",
-    place: "printf('%012d', number)",
-    key: "number",
-    by_time: "at",
-    columns: &[
-        is("number", Number, "number", "Its number"),
-        is("conversation", Number, "conversation", "Its conversation"),
-        is("at", Time, "at_ms", "When"),
-        is("who", Text, "who", "customer, agent, bot, notice, whisper or event"),
-        is("body", Json, "body", "Its text and the rest"),
-    ],
-};
-
-const ORDER_STEP: Table = Table {
-    name: "order_step",
-    says: "The history of work orders",
-    from: "order_step",
-    index: "log_index",
-    place: "printf('%012d', number)",
-    key: "number",
-    by_time: "at",
-    columns: &[
-        is("number", Number, "number", "Its place among all steps"),
-        is("work_order", Number, "work_order", "The number of the order"),
-        is("at", Time, "at_ms", "When"),
-        is("agent", Text, "agent", "Who; null for a caller, a partner or the clock"),
-        is("what", Text, "what", "A verb, or a deadline"),
-        is("detail", Text, "detail", "The unit, stage, other order, score or clock"),
-        is("text", Text, "text", "In their words"),
-    ],
-};
-
-const CAMPAIGN_ATTEMPT: Table = Table {
-    name: "campaign_attempt",
-    says: "The calls of campaigns as they are now, with their results",
-    from: "campaign_attempt",
-    index: "log_index",
-    place: "call",
-    key: "call",
-    by_time: "started_at",
-    columns: &[
-        is("call", Text, "call", "The id of the call"),
-        is("campaign", Number, "campaign", "The campaign's number"),
-        is(
-            "campaign_name",
-            Text,
-            "(SELECT settings ->> 'name' FROM campaign WHERE number = campaign_attempt.campaign)",
-            "Its name when the row was copied",
-        ),
-        is("list", Number, "list", "The number of the list"),
-        is("lead", Number, "lead", "The number of the lead"),
-        is("phone", Text, "phone", "What was dialled"),
-        is("caller_id", Text, "caller_id", "The number that was shown"),
-        is("agent", Text, "agent", "Who talked, or was on the line"),
-        is("started_at", Time, "started_ms", "When it was dialled"),
-        is("answered_at", Time, "answered_ms", "When it was answered"),
-        is("connected_at", Time, "connected_ms", "When an agent was connected"),
-        is("ended_at", Time, "ended_ms", "When it ended; null while it lasts"),
-        is("talk_ms", Number, "talk_ms", "Milliseconds of conversation with agents"),
-        is("outcome", Text, "outcome", "connected, reached, abandoned, no-answer, busy and others"),
-        is("abandoned", Truth, "abandoned", "Whether a person answered and no agent came in time"),
-        is("result", Text, "result", "The code that the agent chose"),
-        is("is_sale", Truth, "is_sale", "Whether that is a sale"),
-        is("amount", Number, "amount", "Its value in hundredths"),
-        is("answers", Json, "answers", "The answers to the questions or the form"),
-        is("note", Text, "note", "The note of the agent"),
-    ],
-};
-
-/// All tables, in the order in which they are copied.
-pub const TABLES: [Table; 19] = [
-    CDR,
-    SEGMENT,
-    DIAL_FAILURE,
-    TIMELINES,
-    STINT,
-    DISPOSITION,
-    SCORE,
-    MESSAGE,
-    ACCESS,
-    FORCED,
-    CUSTOMER,
-    CUSTOMER_ACCESS,
-    REVISION,
-    ENTRY,
-    WORK_ORDER,
-    ORDER_STEP,
-    CONVERSATION,
-    SAID,
-    CAMPAIGN_ATTEMPT,
-];
-
-/// What follows from the tables, as people look for it.
-pub(crate) const VIEWS: &str = "
+const VIEWS: &str = "
 CREATE OR REPLACE VIEW tandem.recording AS
 SELECT its.recording, its.call, its.ended_at, gone.at AS deleted_at
 FROM (SELECT recording, call, ended_at FROM tandem.cdr WHERE recording IS NOT NULL
@@ -525,9 +283,43 @@ FROM (SELECT recording, call, ended_at FROM tandem.cdr WHERE recording IS NOT NU
 LEFT JOIN (SELECT recording, min(at) AS at FROM tandem.access
            WHERE action = 'delete' AND NOT refused GROUP BY recording) AS gone USING (recording);
 COMMENT ON VIEW tandem.recording IS 'Recordings; deleted_at is null if it exists';
-CREATE OR REPLACE VIEW tandem.customer_contact AS
-SELECT customer.id AS customer, place - 1 AS place, contact ->> 'channel' AS channel,
-       contact ->> 'address' AS address
-FROM tandem.customer, jsonb_array_elements(contacts) WITH ORDINALITY AS its (contact, place);
-COMMENT ON VIEW tandem.customer_contact IS 'Numbers and addresses of customers; place 0 is preferred';
 ";
+
+/// Every copy begins with these.
+pub const RECORDS: Declaration = Declaration {
+    tables: &[
+        CDR,
+        SEGMENT,
+        DIAL_FAILURE,
+        TIMELINES,
+        STINT,
+        DISPOSITION,
+        SCORE,
+        MESSAGE,
+        ACCESS,
+        FORCED,
+        REVISION,
+        ENTRY,
+    ],
+    indexes: "CREATE INDEX IF NOT EXISTS cdr_by_log ON cdr (log_index);
+              CREATE INDEX IF NOT EXISTS dial_failure_by_log ON dial_failure (log_index);
+              CREATE INDEX IF NOT EXISTS stint_by_log ON stint (log_index);
+              CREATE INDEX IF NOT EXISTS score_by_log ON score (log_index);
+              CREATE INDEX IF NOT EXISTS message_by_log ON message (log_index);
+              CREATE INDEX IF NOT EXISTS timelines_by_log ON timelines (log_index);",
+    views: VIEWS,
+    texts: &[
+        LoggedText {
+            table: "entry",
+            text: "about, verb = 'searched'",
+            erased: "about = '[erased]'",
+        },
+        LoggedText {
+            table: "entry",
+            text: "CASE WHEN refused THEN came_to ->> 'message' END, false",
+            erased: "came_to = jsonb_build_object('code', came_to -> 'code', 'message', '[erased]')",
+        },
+        LoggedText { table: "access", text: "detail, false", erased: "detail = '[erased]'" },
+    ],
+    ..Declaration::EMPTY
+};

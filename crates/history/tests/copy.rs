@@ -11,10 +11,24 @@ use rusqlite::Connection;
 use rusqlite::types::ValueRef;
 use support::past::Past;
 use support::server::Server;
+use tandem_center::{CallId, Record};
+use tandem_history::declaration::{Column, Declaration, Kind, Table};
 use tandem_history::erasure::Erasure;
-use tandem_history::tables::{Kind, TABLES, Table};
+use tandem_history::tables::RECORDS;
 use tandem_history::{Copier, Target};
 use tokio_postgres::Client;
+
+const FEATURES: [Declaration; 5] = [
+    tandem_calls::copy::COPY,
+    tandem_customers::copy::COPY,
+    tandem_work_orders::copy::COPY,
+    tandem_conversations::copy::COPY,
+    tandem_campaigns::copy::COPY,
+];
+
+fn start_copier(node: u64, records: &Path, target: Target) -> Copier {
+    Copier::start(node, records, target, &FEATURES)
+}
 
 fn target(address: String) -> Target {
     Target { address, password: None, authority: None }
@@ -43,7 +57,7 @@ fn kept(records: &Connection, table: &Table) -> Vec<String> {
 }
 
 async fn copied(client: &Client, table: &Table) -> Vec<String> {
-    let column = |column: &tandem_history::tables::Column| match column.kind {
+    let column = |column: &Column| match column.kind {
         Kind::Time => format!("(extract(epoch FROM {}) * 1000)::bigint::text", column.name),
         Kind::Truth => format!("{}::int::text", column.name),
         Kind::Text | Kind::Number | Kind::Json => format!("{}::text", column.name),
@@ -81,7 +95,9 @@ fn shown(text: &str, kind: Kind) -> String {
 
 async fn compare(server: &Server, file: &Path) {
     let (records, client) = (Connection::open(file).unwrap(), server.ask().await);
-    for table in &TABLES {
+    let tables = FEATURES.iter().chain([&RECORDS]).flat_map(|part| part.tables);
+    // This past has no links and no merges. They have a test of their own.
+    for table in tables.filter(|table| !["call_customer", "customer_alias"].contains(&table.name)) {
         let here = kept(&records, table);
         let there = copied(&client, table).await;
         let counted = format!("SELECT count(*) FROM {}", table.name);
@@ -117,8 +133,7 @@ async fn every_row_is_copied_once_over_crashes_of_the_database_and_changes_of_th
     past.go_on(3_000);
     let files = past.files.clone();
     let mut server = Server::start(&[]).await;
-    let start =
-        |node: u64| Copier::start(node, &files[node as usize - 1], target(server.address()));
+    let start = |node: u64| start_copier(node, &files[node as usize - 1], target(server.address()));
     // What was there before the copy was configured comes first; the database dies in the middle.
     let first = start(1);
     until("some is copied", &[&first], || first.progress().is_ours).await;
@@ -156,7 +171,7 @@ async fn a_quarantined_node_copies_nothing_and_its_wrong_rows_are_corrected_afte
     let (file, server) = (past.files[0].clone(), Server::start(&[]).await);
     let wrong = "UPDATE cdr SET from_number = 'wrong'; DELETE FROM stint WHERE log_index < 500";
     Connection::open(&file).unwrap().execute_batch(wrong).unwrap();
-    let copier = Copier::start(1, &file, target(server.address()));
+    let copier = start_copier(1, &file, target(server.address()));
     until("the wrong rows are copied", &[&copier], || is_whole(&copier, &file)).await;
     quarantine::begin(&file, "outvoted").unwrap();
     until("it gives up its turn", &[&copier], || !copier.progress().is_ours).await;
@@ -181,7 +196,7 @@ async fn a_server_is_believed_as_the_address_says_and_a_refusal_names_its_cause(
     server.set(format!("ssl_cert_file={}", certificate.display()));
     server.set(format!("ssl_key_file={}", key.display()));
     server.go_on().await;
-    let start = |node, target| Copier::start(node, &past.files[0], target);
+    let start = |node, target| start_copier(node, &past.files[0], target);
     let trouble = |copier: &Copier| copier.progress().trouble.unwrap_or_default();
 
     // Encrypted, since the server can.
@@ -227,7 +242,7 @@ async fn a_server_is_believed_as_the_address_says_and_a_refusal_names_its_cause(
     let mut restored = Past::new(elsewhere.path(), 1);
     restored.go_on(10);
     drop((copier, believed));
-    let behind = Copier::start(5, &restored.files[0], target(server.address()));
+    let behind = start_copier(5, &restored.files[0], target(server.address()));
     until("it is not believed", &[&behind], || {
         trouble(&behind).contains("the database is at place")
     })
@@ -238,7 +253,7 @@ async fn a_server_is_believed_as_the_address_says_and_a_refusal_names_its_cause(
     Connection::open(&past.files[0]).unwrap().execute(change, []).unwrap();
     let other = start(6, target(server.address()));
     until("another past is seen", &[&other], || trouble(&other).contains("another history")).await;
-    assert!(!copied(&client, &TABLES[3]).await.iter().any(|row| row.contains("eve")));
+    assert!(!copied(&client, &RECORDS.tables[3]).await.iter().any(|row| row.contains("eve")));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -248,7 +263,7 @@ async fn what_has_expired_here_stays_there_and_the_copy_goes_on() {
     let (file, server) = (past.files[0].clone(), Server::start(&[]).await);
     for calls in [50, 100] {
         past.go_on(50);
-        let copier = Copier::start(1, &file, target(server.address()));
+        let copier = start_copier(1, &file, target(server.address()));
         until("all is copied", &[&copier], || is_whole(&copier, &file)).await;
         past.expire();
         let there = server.ask().await.query_one("SELECT count(*) FROM tandem.cdr", &[]).await;
@@ -262,7 +277,7 @@ async fn a_person_is_erased_there_also_in_rows_that_have_expired_here() {
     let mut past = Past::new(folder.path(), 1);
     let (file, server) = (past.files[0].clone(), Server::start(&[]).await);
     past.go_on(20);
-    let copier = Copier::start(1, &file, target(server.address()));
+    let copier = start_copier(1, &file, target(server.address()));
     until("all is copied", &[&copier], || is_whole(&copier, &file)).await;
     past.expire();
     let client = server.ask().await;
@@ -300,6 +315,67 @@ async fn a_person_is_erased_there_also_in_rows_that_have_expired_here() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn calls_are_erased_by_their_link_and_by_number_only_without_one() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut past = Past::new(folder.path(), 1);
+    let (file, server) = (past.files[0].clone(), Server::start(&[]).await);
+    past.go_on(10);
+    let copier = start_copier(1, &file, target(server.address()));
+    until("all is copied", &[&copier], || is_whole(&copier, &file)).await;
+    past.write(&[Record::Agreed { version: 6 }]);
+    let (records, zoe) = (Connection::open(&file).unwrap(), "000000000000000a");
+    let merge = "INSERT INTO customer_alias VALUES ('duplicate', 'Z', NULL, ?1)";
+    records.execute(merge, [zoe]).unwrap();
+    records.execute("UPDATE customer SET version = ?1", [applied(&file) as i64]).unwrap();
+    // The second round corrects two links. Call 10 has a voicemail and a campaign's attempt.
+    for links in [
+        &[(1, zoe), (2, zoe), (3, ""), (5, "former"), (6, "duplicate"), (10, "former")][..],
+        &[(2, "former"), (5, zoe)],
+    ] {
+        let index = applied(&file) as i64;
+        let rows = links.iter().map(|(call, customer)| {
+            format!("('{}', '{customer}', 'agent', 1, 'ana', {index})", CallId(*call))
+        });
+        let rows = Vec::from_iter(rows).join(", ");
+        records
+            .execute_batch(&format!("INSERT OR REPLACE INTO call_customer VALUES {rows}"))
+            .unwrap();
+        past.go_on(1);
+        until("the links are copied", &[&copier], || is_whole(&copier, &file)).await;
+    }
+    let client = server.ask().await;
+    let table = &tandem_calls::copy::COPY.tables[0];
+    assert_eq!(copied(&client, table).await, kept(&records, table));
+    let number = |call| {
+        let text = "SELECT from_number FROM cdr WHERE call = ?1";
+        records.query_row(text, [CallId(call).to_string()], |row| row.get(0)).unwrap()
+    };
+    let pseudonyms = [1, 2, 3, 4, 10].map(|call| (number(call), format!("erased-{call}"))).into();
+    let erasure = Erasure { customer: zoe.into(), pseudonyms, addresses: Vec::new(), through: 0 };
+    for _repetition in 0..2 {
+        copier.erase(&erasure, |_, _| false, (0, 0)).await.unwrap();
+        for (rows, calls) in [
+            ("cdr WHERE from_number LIKE 'erased-%' AND from_name IS NULL", &[1, 4, 5, 6][..]),
+            ("disposition WHERE note IS NULL", &[1, 4, 5, 6]),
+            ("call_customer WHERE how = 'erased'", &[1, 5, 6]),
+            ("campaign_attempt WHERE phone NOT LIKE 'erased-%'", &[10]),
+            ("message WHERE number NOT LIKE 'erased-%'", &[10]),
+        ] {
+            let found = client
+                .query(&format!("SELECT call FROM tandem.{rows} ORDER BY 1"), &[])
+                .await
+                .unwrap();
+            let found = Vec::from_iter(found.iter().map(|row| row.get::<_, String>(0)));
+            assert_eq!(
+                found,
+                Vec::from_iter(calls.iter().map(|call| CallId(*call).to_string())),
+                "{rows}"
+            );
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn of_several_hosts_the_one_that_takes_writes_gets_the_copy() {
     let folder = tempfile::tempdir().unwrap();
     let mut past = Past::new(folder.path(), 1);
@@ -307,9 +383,9 @@ async fn of_several_hosts_the_one_that_takes_writes_gets_the_copy() {
     let standby = Server::start(&["default_transaction_read_only=on"]).await;
     let primary = Server::start(&[]).await;
     let hosts = format!("@localhost:1,localhost:{},", standby.port);
-    let copier = Copier::start(1, &past.files[0], target(primary.address().replace('@', &hosts)));
+    let copier = start_copier(1, &past.files[0], target(primary.address().replace('@', &hosts)));
     until("all is copied", &[&copier], || is_whole(&copier, &past.files[0])).await;
-    assert_eq!(copied(&primary.ask().await, &TABLES[0]).await.len(), 10);
+    assert_eq!(copied(&primary.ask().await, &RECORDS.tables[0]).await.len(), 10);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -319,7 +395,7 @@ async fn behind_pgbouncer_no_timeout_is_left_for_the_next_program() {
     past.go_on(10);
     let mut server = Server::start(&[]).await;
     let address = server.start_pooler().await;
-    let copier = Copier::start(1, &past.files[0], target(address.clone()));
+    let copier = start_copier(1, &past.files[0], target(address.clone()));
     until("all is copied", &[&copier], || is_whole(&copier, &past.files[0])).await;
     let (report, connection) =
         tokio_postgres::connect(&address, tokio_postgres::NoTls).await.unwrap();

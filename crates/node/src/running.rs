@@ -124,7 +124,7 @@ impl Running {
             file_store,
             object_store,
             recordings,
-            history: copier(&config),
+            history: copier(&config, &features),
             music: sounds::music(&config)?,
             ringback: sounds::ringback(&config)?,
             alarms: Default::default(),
@@ -341,7 +341,7 @@ fn replica_config(
 }
 
 /// Copies the records, if there is somewhere to.
-fn copier(config: &Config) -> Option<Copier> {
+fn copier(config: &Config, features: &Features) -> Option<Copier> {
     let history = &config.history;
     let target = Target {
         address: history.address.as_ref()?.reveal().to_owned(),
@@ -349,7 +349,8 @@ fn copier(config: &Config) -> Option<Copier> {
         authority: history.authority.as_ref().map(|path| config.input(path)),
     };
     let records = Reader::of_node(&config.node.data);
-    Some(Copier::start(config.node.id.get().into(), records.file(), target))
+    let declared = Vec::from_iter(features.services.iter().filter_map(|service| service.copied()));
+    Some(Copier::start(config.node.id.get().into(), records.file(), target, &declared))
 }
 
 fn data_directory(config: &Config) -> anyhow::Result<PathBuf> {

@@ -52,7 +52,7 @@ static SQL: LazyLock<Statements> = LazyLock::new(|| {
             "SELECT {columns} FROM (SELECT ?3 AS at UNION SELECT at_ms FROM contact_part WHERE source = ?1 AND id = ?2)
              CROSS JOIN contact ON at_ms = at AND source = ?1 AND id = ?2 ORDER BY at"
         ),
-        write: format!("INSERT OR REPLACE INTO contact ({columns}, source, id) VALUES ({}{marks})", "?, ".repeat(14)),
+        write: format!("INSERT OR REPLACE INTO contact ({columns}, source, id, log_index) VALUES ({}{marks})", "?, ".repeat(15)),
         add: format!(
             "INSERT INTO contact_sum ({SUM_KEY}, kind, {names}) SELECT {TIERS}, ?3, {marks} FROM contact_tier WHERE true
              ON CONFLICT DO UPDATE SET {}",
@@ -110,12 +110,13 @@ pub(crate) fn channel_of(
 }
 
 /// Replaces the rows of an interaction by these parts. Without any, only its `began` is used.
+/// Returns the times at which it no longer has a row.
 pub(crate) fn store(
     tx: &Transaction<'_>,
     (source, id): (Source, &str),
     interaction: &Interaction,
     parts: Vec<Part>,
-) -> rusqlite::Result<()> {
+) -> rusqlite::Result<Vec<Value>> {
     let (source, began) = (source.name(), Value::from(interaction.began));
     let old = all(tx.db, &SQL.read, (source, id, &began), Row::read)?;
     let new = parts
@@ -140,7 +141,10 @@ pub(crate) fn store(
         tx.run(&SQL.add, params_from_iter(row.values(&counts)))?;
         let rest =
             row.details.iter().cloned().chain([source, id].map(|text| text.to_owned().into()));
-        tx.run(&SQL.write, params_from_iter(row.values(&row.counts).chain(rest)))?;
+        tx.run(
+            &SQL.write,
+            params_from_iter(row.values(&row.counts).chain(rest).chain([tx.index.into()])),
+        )?;
         if row.key[0] != began {
             tx.run(
                 "INSERT OR IGNORE INTO contact_part VALUES (?1, ?2, ?3)",
@@ -148,5 +152,11 @@ pub(crate) fn store(
             )?;
         }
     }
-    Ok(())
+    // A row that version 5 had counted correctly is still new to the PostgreSQL copy.
+    for row in new.iter().filter(|new| old.contains(new)) {
+        let text = "UPDATE contact SET log_index = ?4 WHERE at_ms = ?1 AND source = ?2 AND id = ?3 AND log_index = 0";
+        tx.run(text, (&row.key[0], source, id, tx.index))?;
+    }
+    let times = old.iter().map(|old| old.key[0].clone());
+    Ok(times.filter(|at| new.iter().all(|new| new.key[0] != *at)).collect())
 }

@@ -95,7 +95,7 @@ impl Past {
         self.write(&[Record::Agreed { version: 4 }, Record::Expired(all)]);
     }
 
-    fn write(&mut self, records: &[Record]) {
+    pub(crate) fn write(&mut self, records: &[Record]) {
         self.at += 1;
         let index = self.at * 10;
         let rows = [(index, records.iter().map(Row::encode).collect::<Vec<_>>())];
@@ -204,7 +204,7 @@ fn now_and_then(number: u64, at: Millis, who: &AgentId, from: Party) -> Vec<Reco
     let call = CallId(number);
     let score = |call, score| {
         let question = "friendly".into();
-        Record::Score(Score { call, queue: None, agent: None, question, score, at })
+        Record::Score(Score { call, queue: None, agent: None, question, score, at, scale: None })
     };
     let customer = Customer {
         id: CustomerId(number),

@@ -10,8 +10,10 @@ use rusqlite::Connection;
 use tandem_center::Directory;
 use tandem_center::entry::Entry;
 use tandem_center::task::Roster;
+pub use tandem_history::declaration;
 use tandem_protocol::alarm::{Alarm, Kind};
 use tandem_settings::config::Config;
+use tandem_store::clock::FutureRows;
 use tandem_store::jobs::JobRow;
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, OutboundDelivery};
 use tandem_store::{Catalog, Data};
@@ -89,6 +91,21 @@ pub trait Service: Data {
         Ok(())
     }
 
+    /// What the copy in PostgreSQL has of its rows.
+    fn copied(&self) -> Option<declaration::Declaration> {
+        None
+    }
+
+    /// Adds its rows that are dated after this time, in Unix milliseconds.
+    fn count_future(
+        &self,
+        _db: &Connection,
+        _now: i64,
+        _rows: &mut FutureRows,
+    ) -> rusqlite::Result<()> {
+        Ok(())
+    }
+
     /// Alarms about its rows at this time, in Unix milliseconds. The job leader asks every ten seconds.
     fn problems(&self, _db: &Connection, _now: i64) -> rusqlite::Result<Vec<(Kind, String)>> {
         Ok(Vec::new())
@@ -138,6 +155,17 @@ impl Features {
             problems: Mutex::default(),
             preparation: watch::Sender::new(Preparation::Done),
         }
+    }
+
+    /// Counts the rows that are dated after `now`, in Unix milliseconds.
+    pub fn future_rows(&self, db: &Connection, now: i64) -> rusqlite::Result<FutureRows> {
+        let calls =
+            db.query_row("SELECT count(*) FROM cdr WHERE arrived_ms > ?1", [now], |row| {
+                row.get(0)
+            })?;
+        let mut rows = FutureRows { calls, ..FutureRows::default() };
+        self.services.iter().try_for_each(|service| service.count_future(db, now, &mut rows))?;
+        Ok(rows)
     }
 
     /// What a feature's [`Service::state`] has made.
