@@ -9,12 +9,31 @@ use tandem_center::Center;
 use tandem_center::directory::DialPlan;
 use tandem_center::numbering::is_number;
 use tandem_center::task::Medium;
+use tandem_protocol::customer::LinkSource;
 use tandem_protocol::dial_failure::DialFailure;
 use tandem_protocol::scope::Scope;
 use tandem_protocol::words::{Role, word};
 
 use crate::DataSubject;
 use crate::search::Search;
+
+/// Declares the API's form of a stored type, and the conversion to it. A stored field is shown only if it is listed here.
+/// Stored types have no `JsonSchema`, so no route can declare them as its answer.
+#[macro_export]
+macro_rules! api_view {
+    ($(#[$outer:meta])* pub struct $view:ident from $stored:ident { $($(#[$inner:meta])* pub $field:ident: $kind:ty,)* }) => {
+        $(#[$outer])*
+        pub struct $view {
+            $($(#[$inner])* pub $field: $kind,)*
+        }
+
+        impl From<$stored> for $view {
+            fn from(stored: $stored) -> Self {
+                Self { $($field: stored.$field,)* }
+            }
+        }
+    };
+}
 
 /// Characters of the text of a timeline item or a search hit.
 const PREVIEW_CHARACTERS_MAX: usize = 200;
@@ -71,6 +90,7 @@ impl TimelineQuery<'_> {
         for attempt in items.iter_mut().filter(|item| item.kind == ATTEMPT) {
             let Some(call) = calls.remove(&attempt.id) else { continue };
             (attempt.recordings, attempt.failure) = (call.recordings, call.failure);
+            (attempt.link, attempt.note) = (call.link, call.note);
             attempt.disposition = attempt.disposition.take().or(call.disposition);
             if !call.text.is_empty() {
                 attempt.text = preview(&format!("{}; {}", attempt.text, call.text));
@@ -121,6 +141,15 @@ pub struct TimelineItem {
     /// Why a dialled call was not answered.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<DialFailure>,
+    /// How a call was linked to the customer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub link: Option<LinkSource>,
+    /// The whole note of a call, if `text` has only its beginning.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
+    /// The state of an order even if it is closed, which is what `/history` has in `contacts`.
+    #[serde(skip)]
+    pub order_state: Option<String>,
 }
 
 impl TimelineItem {

@@ -4,9 +4,8 @@ use std::time::Duration;
 
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tandem_conversations::conversation::{
-    ChatView, Conversation, ConversationState, MessageSource,
-};
+use tandem_conversations::conversation::{ChatView, ConversationState, MessageSource};
+use tandem_conversations::view::ConversationView;
 use tandem_http::page::Page;
 use tokio::sync::watch;
 
@@ -141,7 +140,7 @@ impl Chats {
         let now = jiff::Timestamp::now().as_millisecond();
         for colleague in self.cast.colleagues {
             let desk = self.desks.of(colleague.id).await?;
-            for it in desk.get::<Page<Conversation>>("/api/v1/conversations").await?.items {
+            for it in desk.get::<Page<ConversationView>>("/api/v1/conversations").await?.items {
                 let sample = self
                     .samples
                     .iter()

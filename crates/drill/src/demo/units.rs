@@ -11,8 +11,9 @@ use serde::Deserialize;
 use tandem_http::page::Page;
 use tandem_settings::config::orders::Verb;
 use tandem_work_orders::command::{NewOrder, OrderAct, OrderResult};
-use tandem_work_orders::order::{Reporter, WorkOrder};
+use tandem_work_orders::order::Reporter;
 use tandem_work_orders::query::{OrderDetail, OrderSetup};
+use tandem_work_orders::view::OrderView;
 use tokio::sync::mpsc;
 
 use super::desks::Desks;
@@ -107,7 +108,7 @@ impl Units {
             setup.units.iter().flat_map(|unit| vec![unit.members().next(); 1 + unit.offices.len()]);
         let people: Vec<&str> = people.flatten().chain([self.cast.colleagues[0].id]).collect();
         let person = people[turn % people.len()];
-        let inbox: Page<WorkOrder> =
+        let inbox: Page<OrderView> =
             self.desks.of(person).await?.get("/api/v1/orders?tray=inbox&limit=6").await?;
         let Some(order) = inbox.items.choose(&mut rand::rng()) else { return Ok(()) };
         let (desk, path) =

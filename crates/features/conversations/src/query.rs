@@ -303,7 +303,13 @@ impl Viewer<'_> {
                     own.map(|it| it.address).filter(|from| *from != conversation.address);
             }
         }
-        Ok(Some(ConversationDetail { conversation, messages, has_more, position: None }))
+        let messages = messages.into_iter().map(Into::into).collect();
+        Ok(Some(ConversationDetail {
+            conversation: conversation.into(),
+            messages,
+            has_more,
+            position: None,
+        }))
     }
 
     /// A file of one.
@@ -375,7 +381,7 @@ pub fn of_visitor(
         typing_ms: typing.max().unwrap_or_default().max(0),
         read: lifecycle.agent_read,
         has_more: keep_last(&mut messages, MESSAGES_MAX / 2),
-        messages,
+        messages: messages.into_iter().map(Into::into).collect(),
         ..ChatView::default()
     }))
 }

@@ -110,7 +110,7 @@ pub struct ArticleItem {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ArticleDetail {
     /// The article.
-    pub article: Article,
+    pub article: crate::view::ArticleView,
     /// The revision that is shown.
     pub revision: ArticleRevision,
     /// What that says.
@@ -443,7 +443,7 @@ impl<'a> Viewer<'a> {
         }
         let plain = tandem_documents::plain(&content.body);
         Ok(Some(ArticleDetail {
-            article,
+            article: article.into(),
             revision,
             content,
             plain,

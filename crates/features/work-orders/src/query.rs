@@ -19,6 +19,7 @@ use super::order::{self, Reporter, SUBJECT, WorkOrder};
 use super::replies::{self, OrderReply};
 use super::rights::{Person, fits, next_stages};
 use super::setup::Setup;
+use super::view::OrderView;
 
 /// Steps of a history that are shown: the latest.
 const STEPS_MAX: i64 = 1_000;
@@ -47,7 +48,7 @@ pub struct OrderStep {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct OrderDetail {
     /// The order.
-    pub order: WorkOrder,
+    pub order: OrderView,
     /// Its type, as it goes by it.
     #[serde(rename = "type")]
     pub kind: OrderType,
@@ -72,9 +73,9 @@ pub struct OrderDetail {
     /// Its history, the latest 1,000 steps.
     pub steps: Vec<OrderStep>,
     /// Its parts, and what was merged into it.
-    pub family: Vec<WorkOrder>,
+    pub family: Vec<OrderView>,
     /// For who may merge it: open orders of the same caller, plate or place, or with much the same words.
-    pub duplicates: Vec<WorkOrder>,
+    pub duplicates: Vec<OrderView>,
     /// What was sent to partners about it.
     pub letters: Vec<DeliveryView>,
     /// What reporters have replied to its notices, the latest 100. Only for those who may know the reporter.
@@ -220,18 +221,18 @@ impl<'a> Viewer<'a> {
         Ok(Some(OrderDetail {
             need_words: verbs.iter().copied().filter(|verb| needs_words(*verb, &order)).collect(),
             on_duty: self.setup.on_duty(&order).map(|unit| unit.id.to_string()),
-            family: self.family(number)?,
+            family: self.family(number)?.into_iter().map(Into::into).collect(),
             customer: if hidden.has_reporter { None } else { self.customer_of(&order.reporter)? },
             replies: replies::of_order(from, &person, number, &hidden.mask)?,
             masked_text: crate::confidential::masked_text(from, &order)?,
-            order: hidden.apply(order),
+            order: hidden.apply(order).into(),
             can_reopen,
             names: BTreeMap::new(),
             kind,
             verbs,
             stages,
             steps,
-            duplicates,
+            duplicates: duplicates.into_iter().map(Into::into).collect(),
             letters,
         }))
     }

@@ -35,13 +35,12 @@ use crate::command::{
     ConversationAct, ConversationCommand, ConversationResult, ConversationVerb, ConversationsQuery,
     NewConversation, NewNotice, VisibleQueues,
 };
-use crate::conversation::{
-    CALLER, Conversation, ConversationDetail, CustomerHistory, InboxSetup, Writer,
-};
+use crate::conversation::{CALLER, ConversationDetail, CustomerHistory, InboxSetup, Writer};
 use crate::errors;
-use crate::figures::{ChannelFigures, TopicFigures, figures_of, topics};
+use crate::figures::{ChannelFiguresQuery, TopicFigures, topics};
 use crate::live::{LiveConversations, live};
 use crate::query::{Viewer, place};
+use crate::view::ConversationView;
 use crate::{Conversations, setup};
 
 /// Bytes of a request: the longest text in Chinese, with all its characters escaped.
@@ -53,7 +52,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     })
     .needs(Permission::AnswerConversations)
     .asks(|schemas| schemas.subschema_for::<ConversationsQuery>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Conversation>>())),
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<ConversationView>>())),
     post("/api/v1/conversations", "Writes to a customer first", || web::post().to(begin))
         .needs(Permission::AnswerConversations)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
@@ -109,11 +108,6 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .needs(Permission::AnswerConversations)
     .asks(|schemas| schemas.subschema_for::<HistoryQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<CustomerHistory>())),
-    get("/api/v1/reports/conversations", "The figures of each channel", || web::get().to(report))
-        .named("getConversationReport")
-        .needs(Permission::ReadReports)
-        .asks(|schemas| schemas.subschema_for::<ChannelFiguresQuery>())
-        .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<ChannelFigures>>())),
     get(
         "/api/v1/reports/conversation-topics",
         "How many conversations have each label and result",
@@ -143,16 +137,6 @@ struct HistoryQuery {
     customer: Option<String>,
     /// Of who has this telephone number, in any notation.
     phone: Option<String>,
-}
-
-/// A period.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-struct ChannelFiguresQuery {
-    /// Its first moment, in Unix milliseconds.
-    from: i64,
-    /// The first one after it.
-    to: i64,
 }
 
 /// Since when the service level is counted.
@@ -223,7 +207,9 @@ async fn list(
     let most = limit + usize::from(query.q.is_none());
     let found =
         ask((&api, &who), records, move |viewer, search| viewer.list(search, &query, most)).await?;
-    Ok(HttpResponse::Ok().json(Page::of(found.into_iter(), limit, place)))
+    let Page { items, next } = Page::of(found.into_iter(), limit, place);
+    let items = items.into_iter().map(ConversationView::from).collect();
+    Ok(HttpResponse::Ok().json(Page { items, next }))
 }
 
 async fn of_inbox(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
@@ -402,14 +388,17 @@ async fn history(
         ));
     };
     let records = noted(&api, &who, "history", about).await?;
-    let plan = tandem_http::records::dial_plan(&api).await?;
+    let timelines = tandem_customers::timeline::Timelines::of(&api, &who).await?;
     let found = ask((&api, &who), records, move |viewer, _| {
         let given = (Writer { customer, phone, ..Writer::default() }, String::new(), String::new());
         let whose = conversation.map_or(Ok(Some(given)), |number| viewer.writer(number))?;
-        whose.map(|whose| viewer.history(whose, (&plan, dialled.as_deref()))).transpose()
+        whose.map(|whose| viewer.history(whose, &timelines, dialled.as_deref())).transpose()
     });
-    Ok(HttpResponse::Ok()
-        .json(found.await?.ok_or_else(|| missing(conversation.unwrap_or_default()))?))
+    let mut history = found.await?.ok_or_else(|| missing(conversation.unwrap_or_default()))?;
+    if !who.may(Permission::EditCustomers) {
+        history.hide_details();
+    }
+    Ok(HttpResponse::Ok().json(history))
 }
 
 async fn on_floor(
@@ -420,16 +409,6 @@ async fn on_floor(
     let (queues, from, now) = (reach(&api, &who).await?, query.from, api.backend.now().0 as i64);
     Ok(HttpResponse::Ok()
         .json(reader(&api, false).await?.ask(move |db| live(db, &queues, from, now)).await?))
-}
-
-async fn report(
-    api: web::Data<Api>,
-    Who(who): Who,
-    query: web::Query<ChannelFiguresQuery>,
-) -> Result<HttpResponse, ErrorBody> {
-    let (queues, period) = (reach(&api, &who).await?, (query.from, query.to));
-    Ok(HttpResponse::Ok()
-        .json(reader(&api, false).await?.ask(move |from| figures_of(from, &queues, period)).await?))
 }
 
 async fn topic_report(

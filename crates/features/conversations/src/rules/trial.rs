@@ -9,6 +9,7 @@ use super::{Rule, Trigger};
 use crate::conversation::Conversation;
 use crate::query::{Viewer, messages, with_first_text};
 use crate::setup::ChannelSettings;
+use crate::view::ConversationView;
 
 /// The latest conversations that are tried.
 const TRIED_MAX: i64 = 500;
@@ -25,7 +26,7 @@ pub(crate) struct Trial {
     /// How many of them it applies to.
     pub(crate) matched: usize,
     /// The latest 20 of these.
-    pub(crate) examples: Vec<Conversation>,
+    pub(crate) examples: Vec<ConversationView>,
 }
 
 impl Viewer<'_> {
@@ -57,7 +58,7 @@ impl Viewer<'_> {
             trial.tried += 1;
             trial.matched += usize::from(applies);
             if applies && trial.examples.len() < LISTED_MAX {
-                trial.examples.push(with_first_text(db, it)?);
+                trial.examples.push(with_first_text(db, it)?.into());
             }
         }
         Ok(trial)

@@ -21,7 +21,7 @@ use tandem_work_orders::Orders;
 use tandem_work_orders::command::OrderCommand;
 
 use crate::command::{ConversationCommand, ConversationResult, Found, VisibleQueues};
-use crate::conversation::{ChatView, Conversation, ConversationDetail, MessageSource};
+use crate::conversation::{ChatView, ConversationDetail, MessageSource};
 use crate::delivery::{OutboxTask, outgoing, task_of};
 use crate::query::{Viewer, of_visitor};
 use crate::setup::Setup;
@@ -351,7 +351,7 @@ impl Shop {
         self.asks("sue", |viewer| viewer.detail(number, None)).unwrap()
     }
 
-    pub(super) fn it(&self, number: i64) -> Conversation {
+    pub(super) fn it(&self, number: i64) -> crate::view::ConversationView {
         self.detail(number).conversation
     }
 

@@ -33,9 +33,10 @@ use crate::Orders;
 use crate::command::{NewOrder, OrderAct, OrderCommand, OrderResult, PartnerMessage};
 use crate::jobs::OrderImport;
 use crate::list::COUNTED_MAX;
-use crate::order::{Reporter, WorkOrder};
+use crate::order::Reporter;
 use crate::query::{OrderDetail, OrderSetup, OrdersQuery, Tray, Viewer, listed, place};
 use crate::reports::{FiguresQuery, OrderFigures, figures};
+use crate::view::OrderView;
 
 /// Bytes of a request: the longest text in Chinese, with all its characters escaped.
 const BODY: (usize, &str) = (256 << 10, "an order");
@@ -46,7 +47,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     })
     .for_any_person(Area::WorkOrders)
     .asks(|schemas| schemas.subschema_for::<OrdersQuery>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<WorkOrder>>())),
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<OrderView>>())),
     post("/api/v1/orders", "Opens a work order", || web::post().to(open))
         .for_any_person(Area::WorkOrders)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
@@ -187,7 +188,9 @@ async fn list(
         Ok(found)
     })
     .await?;
-    Ok(HttpResponse::Ok().json(Page::of(found.into_iter().map(listed), limit, place)))
+    let Page { items, next } = Page::of(found.into_iter().map(listed), limit, place);
+    let items = items.into_iter().map(OrderView::from).collect();
+    Ok(HttpResponse::Ok().json(Page { items, next }))
 }
 
 async fn setup(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
