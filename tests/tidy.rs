@@ -73,6 +73,76 @@ fn no_crate_has_more_than_a_fifth_of_the_code() {
     assert!(crates.is_empty(), "of {all} lines: {crates:#?}");
 }
 
+/// Tests and the frozen rules of version 5 may. So may the drill that damages a table on purpose.
+#[test]
+fn no_crate_names_a_table_of_another_feature() {
+    let mut files = Vec::new();
+    ["src", "crates"]
+        .iter()
+        .for_each(|folder| collect(&root().join(folder), &["rs", "sql"], &mut files));
+    let exempt =
+        ["/tests/", "tests.rs", "/version_5.", "records/src/older/", "drill/src/damage.rs"];
+    files.retain(|(name, _)| !exempt.iter().any(|part| name.contains(part)));
+    let found = foreign_tables(&files);
+    assert!(found.is_empty(), "ask the owner through its `shared` module: {found:#?}");
+
+    for code in
+        ["\"SELECT 1 FROM\n said\"", "\"FROM cdr, customer_current\"", "count(\"order_step\")"]
+    {
+        files.push(("crates/node/src/planted.rs".to_owned(), code.to_owned()));
+    }
+    assert_eq!(foreign_tables(&files).len(), 3, "the check finds what it is for");
+}
+
+/// Where code names a table or view that another feature creates. Names of one word are common, and count only after a keyword.
+fn foreign_tables(files: &[(String, String)]) -> Vec<String> {
+    let folder = |name: &str| name.split("/src/").next().unwrap().to_owned();
+    let words = Vec::from_iter(files.iter().map(|(name, text)| (name, sql_words(name, text))));
+    let mut owners = BTreeMap::new();
+    for (name, words) in words.iter().filter(|(name, _)| name.starts_with("crates/features/")) {
+        for words in words.windows(3) {
+            if words[0] == "CREATE" && ["TABLE", "VIEW"].contains(&&*words[1]) {
+                owners.insert(&words[2], folder(name));
+            }
+        }
+    }
+    let mut found = Vec::new();
+    for (name, words) in &words {
+        for pair in words.windows(2) {
+            // These are also a column of the audit, a key in flows and a type of work order.
+            let is_distinct = pair[1].contains('_')
+                && !["api_key", "do_not_call", "sales_order"].contains(&&*pair[1]);
+            let is_table =
+                is_distinct || ["FROM", "JOIN", "INTO", "UPDATE", "TABLE"].contains(&&*pair[0]);
+            if is_table && owners.get(&pair[1]).is_some_and(|owner| *owner != folder(name)) {
+                found.push(format!("{name}: {}", pair[1]));
+            }
+        }
+    }
+    found
+}
+
+/// The words of an SQL file, or of a Rust file's strings before its tests. A qualified name is one word.
+fn sql_words(name: &str, text: &str) -> Vec<String> {
+    let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap();
+    let lines = code.lines().filter(|line| !line.trim_start().starts_with("//"));
+    let sql = if name.ends_with(".sql") {
+        Vec::from_iter(lines.map(|line| line.split("--").next().unwrap())).join(" ")
+    } else {
+        let code = Vec::from_iter(lines)
+            .join(" ")
+            .replace("\\\\", "")
+            .replace("\\\"", "")
+            .replace("'\"'", "");
+        code.split('"').skip(1).step_by(2).flat_map(|string| [" _ ", string]).collect()
+    };
+    let words = sql.split(|c: char| !c.is_ascii_alphanumeric() && c != '_' && c != '.');
+    words
+        .filter(|word| !["", "VIRTUAL", "IF", "NOT", "EXISTS"].contains(word))
+        .map(str::to_owned)
+        .collect()
+}
+
 /// Many crates enable it by default. It takes longer to compile than any other dependency, and ring does the same.
 #[test]
 fn aws_lc_is_not_built() {

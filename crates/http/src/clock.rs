@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use tandem_node::clock::SetClockError;
 use tandem_node::node::Node;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
-use tandem_store::clock::{FutureRows, future_rows};
+use tandem_store::clock::FutureRows;
 
 use super::endpoint::{Content, Endpoint, Permission, get, post};
 use super::of_node::unavailable;
@@ -83,6 +83,7 @@ async fn set(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
     tracing::info!(by = who.0.agent, "an administrator has set the cluster's time");
     // What was written since the step is not in the future.
     let now = jump.to.plus_seconds(60).0.cast_signed();
-    let future = node.records.ask(move |from| future_rows(from, now)).await.ok();
+    let records = node.records.clone();
+    let future = records.ask(move |from| node.features.future_rows(from, now)).await.ok();
     Ok(HttpResponse::Ok().json(ClockSet { from: jump.from.0, to: jump.to.0, future }))
 }

@@ -22,23 +22,3 @@ pub struct FutureRows {
     /// Work orders. Their due dates are late by as much.
     pub orders: u32,
 }
-
-/// Counts the rows that are dated after `now`, in Unix milliseconds.
-///
-/// # Errors
-/// The file cannot be read.
-pub fn future_rows(from: &Connection, now: i64) -> rusqlite::Result<FutureRows> {
-    let count = "SELECT (SELECT count(*) FROM cdr WHERE arrived_ms > ?1),
-                        (SELECT count(*) FROM work_order WHERE opened_ms > ?1)";
-    from.query_row(count, [now], |row| Ok(FutureRows { calls: row.get(0)?, orders: row.get(1)? }))
-}
-
-/// The first open work order that is dated after `now`, in Unix milliseconds.
-///
-/// # Errors
-/// The file cannot be read.
-pub fn misdated_order(from: &Connection, now: i64) -> rusqlite::Result<Option<i64>> {
-    let first = "SELECT min(number) FROM work_order INDEXED BY order_open
-                 WHERE holder IS NOT NULL AND next_due_ms > ?1 AND opened_ms > ?1";
-    from.query_row(first, [now], |row| row.get(0))
-}

@@ -8,6 +8,7 @@ use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_node::alarms::Condition;
 use tandem_node::features::Service;
+use tandem_node::features::declaration::Declaration;
 use tandem_node::node::Node;
 use tandem_node::workers::{Place, Worker};
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
@@ -107,6 +108,10 @@ impl Data for Campaigns {
 }
 
 impl Service for Campaigns {
+    fn copied(&self) -> Option<Declaration> {
+        Some(crate::copy::COPY)
+    }
+
     fn state(&self) -> Option<Box<dyn Any + Send + Sync>> {
         Some(Box::new(watch::Alarms::default()))
     }

@@ -18,6 +18,7 @@ use tandem_node::fax::FaxCall;
 use tandem_node::features::Configured;
 use tandem_node::features::Service;
 use tandem_node::features::StepResult;
+use tandem_node::features::declaration::Declaration;
 use tandem_node::features::{Later, Step};
 use tandem_node::node::Node;
 use tandem_node::workers::{Place, Worker};
@@ -118,6 +119,10 @@ impl Data for Conversations {
 }
 
 impl Service for Conversations {
+    fn copied(&self) -> Option<Declaration> {
+        Some(crate::copy::COPY)
+    }
+
     fn state(&self) -> Option<Box<dyn Any + Send + Sync>> {
         Some(Box::<State>::default())
     }

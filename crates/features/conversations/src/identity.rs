@@ -4,8 +4,9 @@
 //! about one conversation passes to another because of the sender's address alone.
 
 use rusqlite::Connection;
+pub use tandem_customers::shared::owners;
+pub(crate) use tandem_customers::shared::{contacts, name_of};
 use tandem_settings::config::channels::ChannelKind;
-use tandem_store::all;
 
 use super::command::Received;
 use super::conversation::{Conversation, Message, MessageSource, Writer};
@@ -14,25 +15,6 @@ use super::{errors, fax, is_mail_address};
 
 /// The first word of the event that records a new recipient.
 pub(crate) const REDIRECTED: &str = "redirected";
-
-/// The ids of the customers who have any of these addresses, two at most.
-pub fn owners(from: &Connection, addresses: &[&String]) -> rusqlite::Result<Vec<String>> {
-    let text = "SELECT id FROM customer_current WHERE number IN
-                (SELECT customer FROM customer_contact_current WHERE address IN (SELECT value FROM json_each(?1))) LIMIT 2";
-    all(from, text, [tandem_store::json(&addresses)], |row| row.get(0))
-}
-
-/// A customer's name; none if the customer was deleted.
-pub(crate) fn name_of(from: &Connection, id: &str) -> rusqlite::Result<Option<String>> {
-    Ok(all(from, "SELECT name FROM customer_current WHERE id = ?1", [id], |row| row.get(0))?.pop())
-}
-
-/// A customer's addresses with their kinds, the preferred one first.
-pub(crate) fn contacts(from: &Connection, id: &str) -> rusqlite::Result<Vec<(String, String)>> {
-    let text = "SELECT channel, address, place FROM customer_contact_current
-                WHERE customer = (SELECT number FROM customer_current WHERE id = ?1) ORDER BY place";
-    all(from, text, [id], |row| row.try_into())
-}
 
 /// Whether a conversation is about the person who owns its address, as far as anybody can tell.
 pub(crate) fn is_about_sender(

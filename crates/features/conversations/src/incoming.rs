@@ -2,6 +2,7 @@
 //!
 //! Nothing that a service brings is refused for what it is, or it would come again for ever: what is too long is cut.
 
+use tandem_customers::shared::{by_account, name_of, owners};
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::words::squeezed;
 use tandem_store::{Failure, Transaction, all};
@@ -242,13 +243,7 @@ impl ConversationUpdate<'_> {
             it.budget = Some(ConversationBudget { left: new.messages, until: new.until });
         }
         if let Some(account) = &message.account {
-            let found = all(
-                self.tx.db,
-                "SELECT id FROM customer_current WHERE account = ?1",
-                [account],
-                |row| row.get(0),
-            )?
-            .pop();
+            let found = by_account(self.tx.db, account)?;
             it.who.customer = found.or(it.who.customer.take());
             self.lifecycle.variables.set(tandem_center::flow::OF_CONVERSATIONS[3], account);
         }
@@ -282,21 +277,12 @@ impl ConversationUpdate<'_> {
                 .into_iter()
                 .flatten()
         {
-            let text = "SELECT id FROM customer_current WHERE number IN
-                        (SELECT customer FROM customer_contact_current WHERE address = ?1) LIMIT 2";
-            if let (None, [id]) = (
-                &who.customer,
-                &all(self.tx.db, text, [address], |row| row.get::<_, String>(0))?[..],
-            ) {
+            if let (None, [id]) = (&who.customer, &owners(self.tx.db, &[&address])?[..]) {
                 who.customer = Some(id.clone());
             }
         }
         if let (None, Some(id)) = (&who.name, &who.customer) {
-            who.name =
-                all(self.tx.db, "SELECT name FROM customer_current WHERE id = ?1", [id], |row| {
-                    row.get(0)
-                })?
-                .pop();
+            who.name = name_of(self.tx.db, id)?;
         }
         Ok(())
     }

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use tandem_campaigns::events;
 use tandem_campaigns::lists::job::require_open;
+use tandem_campaigns::shared::{add_list, resume_checked, suspend_unchecked};
 use tandem_center::directory::Role;
 use tandem_center::entry::Care;
 use tandem_protocol::error::ErrorBody;
@@ -132,14 +133,13 @@ fn report(
     error: Option<ErrorBody>,
 ) -> rusqlite::Result<()> {
     if duty == SourceDuty::Check && tx.version()? >= 6 {
-        let sql = if error.is_some() {
+        let has_failed = "SELECT 1 FROM follow_up_error WHERE list = ?1 AND duty = 'check'";
+        if error.is_none() {
+            resume_checked(tx, list)?;
+        } else if !tx.db.prepare_cached(has_failed)?.exists([list])? {
             // Only at the first failure, so that a planner can resume the list anyway.
-            "UPDATE campaign_list SET state = 'unchecked' WHERE number = ?1 AND state = 'active'
-             AND NOT EXISTS (SELECT 1 FROM follow_up_error WHERE list = ?1 AND duty = 'check')"
-        } else {
-            "UPDATE campaign_list SET state = 'active' WHERE number = ?1 AND state = 'unchecked'"
-        };
-        tx.run(sql, [list])?;
+            suspend_unchecked(tx, list)?;
+        }
     }
     match error {
         Some(error) => tx.run(
@@ -166,10 +166,7 @@ fn add_source(
     stopped: bool,
 ) -> Result<i64, Failure> {
     require_open(tx.db, campaign)?;
-    let sql =
-        "INSERT INTO campaign_list (campaign, name, weight, state) VALUES (?1, ?2, ?3, 'active')";
-    tx.run(sql, (campaign, name, weight))?;
-    let list = tx.db.last_insert_rowid();
+    let list = add_list(tx, campaign, name, weight)?;
     let sql = "INSERT INTO follow_up_source (list, campaign, definition, state, is_stopped) VALUES (?1, ?2, ?3, 'reading', ?4)";
     tx.run(sql, (list, campaign, json(source), stopped))?;
     require_room(tx, campaign)?;

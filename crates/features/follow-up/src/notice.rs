@@ -9,7 +9,7 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_campaigns::leads::{self, CampaignLead, LeadState};
-use tandem_campaigns::{campaign, do_not_call};
+use tandem_campaigns::{campaign, do_not_call, shared};
 use tandem_conversations::command::NewNotice;
 use tandem_conversations::notices::{self, NoticeOutcome};
 use tandem_conversations::setup::of_inbox;
@@ -30,7 +30,7 @@ const TEXT_CHARACTERS_MAX: usize = 2_000;
 const LEADS_MAX: usize = 10;
 
 /// Failures that are named.
-const FAILURES_MAX: i64 = 20;
+const FAILURES_MAX: usize = 20;
 
 /// What people get who were not reached.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -100,12 +100,14 @@ pub fn status(db: &Connection, campaign: i64) -> rusqlite::Result<UnreachedNotic
         FROM follow_up_unreached AS own LEFT JOIN outbox ON outbox.number = letter WHERE campaign = ?1";
     let sql = format!("SELECT fate, count(*) FROM ({fates}) GROUP BY fate");
     let counts = all(db, &sql, [campaign], |row| Ok((of_word(row, 0)?, row.get(1)?)))?;
-    let sql = format!(
-        "SELECT lead, phone, error FROM ({fates}) CROSS JOIN campaign_lead ON number = lead WHERE fate = 'failed' ORDER BY lead DESC LIMIT ?2"
-    );
-    let failures = all(db, &sql, [campaign, FAILURES_MAX], |row| {
-        Ok(UnreachedFailure { lead: row.get(0)?, phone: row.get(1)?, error: row.get(2)? })
+    let sql = format!("SELECT lead, error FROM ({fates}) WHERE fate = 'failed' ORDER BY lead DESC");
+    let mut statement = db.prepare_cached(&sql)?;
+    let failures = statement.query_map([campaign], |row| {
+        let (lead, error) = row.try_into()?;
+        Ok(leads::get(db, lead)?.map(|found| UnreachedFailure { lead, phone: found.phone, error }))
     })?;
+    let failures =
+        failures.filter_map(Result::transpose).take(FAILURES_MAX).collect::<Result<_, _>>()?;
     Ok(UnreachedNoticeStatus {
         notice: get(db, campaign)?,
         counts: counts.into_iter().collect(),
@@ -142,17 +144,25 @@ pub(crate) fn set(
     )?)
 }
 
+/// The leads for the next command of [`send_due`].
+fn due(db: &Connection) -> rusqlite::Result<Vec<i64>> {
+    let sql = "SELECT lead, 1 FROM follow_up_unreached WHERE state = 'waiting'
+        UNION ALL SELECT lead, 0 FROM outbox INDEXED BY outbox_by_next CROSS JOIN follow_up_unreached AS own ON letter = outbox.number
+        WHERE next_ms IS NOT NULL AND outbox.state = 'waiting' AND own.state = 'sent'";
+    let mut statement = db.prepare_cached(sql)?;
+    let due = statement.query_map([], |row| {
+        let (number, is_unsent): (i64, bool) = row.try_into()?;
+        let is_due = is_unsent
+            || leads::get(db, number)?.map_or(Ok(false), |lead| is_forbidden(db, &lead))?;
+        Ok(is_due.then_some(number))
+    })?;
+    due.filter_map(Result::transpose).take(LEADS_MAX).collect()
+}
+
 /// Sends the notices that are due, and cancels those that still wait in the outbox but are forbidden by now.
 pub async fn send_due(log: &impl Log) -> Result<(), ErrorBody> {
-    let sql = "SELECT lead FROM follow_up_unreached WHERE state = 'waiting'
-        UNION ALL SELECT lead FROM outbox INDEXED BY outbox_by_next CROSS JOIN follow_up_unreached AS own ON letter = outbox.number
-          CROSS JOIN campaign_lead ON campaign_lead.number = lead
-        WHERE next_ms IS NOT NULL AND outbox.state = 'waiting' AND own.state = 'sent' AND (campaign_lead.state = 'blocked'
-          OR EXISTS (SELECT 1 FROM json_each(phones) CROSS JOIN do_not_call ON do_not_call.phone = value))
-        LIMIT ?1";
     loop {
-        let leads: Vec<i64> =
-            log.query(move |db| all(db, sql, [LEADS_MAX as i64], |row| row.get(0))).await?;
+        let leads = log.query(due).await?;
         let is_last = leads.len() < LEADS_MAX;
         if !leads.is_empty() {
             log.commit(FollowUpCommand::Notify { leads }).await?;
@@ -216,8 +226,7 @@ fn write(
         Ok(names) => names,
         Err(error) => return Ok(NoticeOutcome::Refused(error.message)),
     };
-    let last = "SELECT caller_id FROM campaign_attempt WHERE lead = ?1 ORDER BY rowid DESC LIMIT 1";
-    let caller_id: Option<String> = all(tx.db, last, [lead.number], |row| row.get(0))?.pop();
+    let caller_id = shared::last_caller_id(tx.db, lead.number)?;
     let campaign = campaign::get(tx.db, lead.campaign)?.map(|campaign| campaign.settings.name);
     let phone = lead.phones.first();
     // A provider may get the values, so only those are given that the text needs.

@@ -163,10 +163,9 @@ pub(crate) fn work_orders(
 
 /// An order whose reporter was revealed to one unit is still confidential for all others.
 fn is_confidential(db: &Connection, setup: &Setup, order: &WorkOrder) -> rusqlite::Result<bool> {
-    let revealed = "SELECT 1 FROM order_step WHERE work_order = ?1 AND what = 'reveal'";
     Ok(order.concealed
         || setup.types.iter().any(|kind| kind.confidential && kind.id.as_str() == order.kind)
-        || db.prepare_cached(revealed)?.exists([order.number])?)
+        || tandem_work_orders::shared::was_revealed(db, order.number)?)
 }
 
 /// Agents of the campaign may have no right to the order, so the lead has nothing of its content.

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use tandem_campaigns::lists::job::Repeats;
 use tandem_campaigns::lists::report::ListCounts;
 use tandem_campaigns::settings::CampaignSettings;
+use tandem_campaigns::shared::zone_and_is_open;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::{all, of_json};
 
@@ -359,33 +360,33 @@ impl Source {
     }
 }
 
-/// The sources for which a condition holds. It may name columns of `source` and `campaign`.
+/// The sources for which a condition holds. It may name columns of `source`.
 pub(crate) fn select(
     db: &Connection,
     condition: &'static str,
     values: impl Params,
 ) -> rusqlite::Result<Vec<Source>> {
     let sql = format!(
-        "SELECT list, source.campaign, definition,
-           CASE WHEN campaign.state = 'finished' OR source.state = 'done' THEN 'done' WHEN is_stopped THEN 'stopped' ELSE source.state END,
-           turn, coalesce(cursor, 'null'), read_ms, counts, settings ->> 'time_zone', campaign.state != 'finished', requests
-         FROM follow_up_source AS source CROSS JOIN campaign ON campaign.number = source.campaign WHERE {condition} ORDER BY list"
+        "SELECT list, campaign, definition, iif(is_stopped AND state != 'done', 'stopped', state),
+           turn, coalesce(cursor, 'null'), read_ms, counts, requests FROM follow_up_source AS source WHERE {condition} ORDER BY list"
     );
-    all(db, &sql, values, |row| {
-        Ok(Source {
+    let sources = all(db, &sql, values, |row| {
+        let Some((zone, is_open)) = zone_and_is_open(db, row.get(1)?)? else { return Ok(None) };
+        Ok(Some(Source {
             list: row.get(0)?,
             campaign: row.get(1)?,
             definition: of_json(row, 2)?,
-            state: of_word(row, 3)?,
+            state: if is_open { of_word(row, 3)? } else { SourceState::Done },
             turn: row.get(4)?,
             cursor: of_json::<Option<_>>(row, 5)?.unwrap_or_default(),
             read_ms: row.get(6)?,
             counts: of_json(row, 7)?,
-            zone: row.get(8)?,
-            is_open: row.get(9)?,
-            requests: row.get(10)?,
-        })
-    })
+            zone,
+            is_open,
+            requests: row.get(8)?,
+        }))
+    })?;
+    Ok(sources.into_iter().flatten().collect())
 }
 
 /// The source of a list.

@@ -5,6 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_campaigns::campaign::Campaign;
 use tandem_campaigns::lists::report::{ListCounts, RowSkipReason};
+use tandem_campaigns::shared::list_name;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::{all, of_json};
 
@@ -127,8 +128,9 @@ fn of_source(
     source: Source,
 ) -> rusqlite::Result<ListSourceStatus> {
     let Source { list, definition, state, read_ms, counts, .. } = source;
-    let sql = "SELECT name, withdrawn, written FROM follow_up_source CROSS JOIN campaign_list ON number = list WHERE list = ?1";
-    let (name, withdrawn, written) = db.query_row(sql, [list], |row| row.try_into())?;
+    let sql = "SELECT withdrawn, written FROM follow_up_source WHERE list = ?1";
+    let name = list_name(db, list)?;
+    let (withdrawn, written) = db.query_row(sql, [list], |row| row.try_into())?;
     let sql = "SELECT key, skipped FROM follow_up_row INDEXED BY follow_up_row_skipped
                WHERE list = ?1 AND skipped IS NOT NULL ORDER BY number DESC LIMIT ?2";
     let skipped = all(db, sql, [list, NAMED_MAX], |row| {
@@ -156,11 +158,12 @@ fn writes(db: &Connection, list: i64, written: i64) -> rusqlite::Result<WriteBac
     let sql = "SELECT count(*) - count(error), count(error) FROM follow_up_row INDEXED BY follow_up_row_pending
                WHERE list = ?1 AND changes > written";
     let (pending, failed) = db.query_row(sql, [list], |row| row.try_into())?;
-    let sql = "SELECT coalesce(key, reference), error, retry_ms
-        FROM follow_up_row AS own INDEXED BY follow_up_row_failed LEFT JOIN campaign_lead ON campaign_lead.number = lead
+    let sql = "SELECT key, error, retry_ms, lead
+        FROM follow_up_row AS own INDEXED BY follow_up_row_failed
         WHERE own.list = ?1 AND error IS NOT NULL ORDER BY own.number DESC LIMIT ?2";
     let failures = all(db, sql, [list, NAMED_MAX], |row| {
-        Ok(WriteBackFailure { key: row.get(0)?, error: of_json(row, 1)?, retry_ms: row.get(2)? })
+        let (key, _) = crate::write_back::key_and_lead(db, row.get(0)?, row.get(3)?)?;
+        Ok(WriteBackFailure { key, error: of_json(row, 1)?, retry_ms: row.get(2)? })
     })?;
     Ok(WriteBackStatus { written, pending, failed, failures })
 }

@@ -61,9 +61,9 @@ pub(crate) async fn run(node: Weak<Node>) {
 
 /// The sources that may have something to do.
 fn active(db: &Connection) -> rusqlite::Result<Vec<Source>> {
-    let condition = "campaign.state != 'finished' OR list IN (SELECT list FROM follow_up_error)
+    let condition = "campaign IN (SELECT value FROM json_each(?1)) OR list IN (SELECT list FROM follow_up_error)
         OR EXISTS (SELECT 1 FROM follow_up_row AS own WHERE own.list = source.list AND changes > written AND retry_ms >= 0)";
-    source::select(db, condition, [])
+    source::select(db, condition, [tandem_store::json(&tandem_campaigns::shared::unfinished(db)?)])
 }
 
 impl Schedule {

@@ -2,12 +2,13 @@
 //!
 //! A write sets a row to the lead's present values, so repeating it after a failover does no harm.
 
-use std::collections::BTreeMap;
-
 use rusqlite::{Connection, params};
 use serde::{Deserialize, Serialize};
+use tandem_campaigns::leads::{self, CampaignLead};
+use tandem_campaigns::shared::{LeadResults, results};
 use tandem_protocol::error::ErrorBody;
-use tandem_store::{Transaction, all, json, of_json};
+use tandem_protocol::words::word;
+use tandem_store::{Transaction, all, json};
 use tandem_work_orders::satisfaction;
 
 use crate::command::FollowUpCommand;
@@ -37,7 +38,7 @@ pub struct WriteReport {
 }
 
 /// The present values of a row.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 struct Pending {
     row: i64,
     changes: i64,
@@ -45,80 +46,62 @@ struct Pending {
     key: Option<String>,
     is_skipped: bool,
     state: String,
-    attempts: Option<i64>,
-    outcome: Option<String>,
-    called_ms: Option<i64>,
-    agent: Option<String>,
-    result: Option<String>,
-    amount: Option<i64>,
-    note: Option<String>,
-    answers: BTreeMap<String, String>,
+    attempts: Option<u32>,
+    last: LeadResults,
 }
 
 impl Pending {
     fn value(&self, to: &WrittenColumn) -> Option<String> {
         match to.value {
             WrittenValue::State => Some(self.state.clone()),
-            WrittenValue::Outcome => self.outcome.clone(),
-            WrittenValue::CalledAt => {
-                jiff::Timestamp::from_millisecond(self.called_ms?).ok().map(|at| at.to_string())
-            }
+            WrittenValue::Outcome => self.last.outcome.clone(),
+            WrittenValue::CalledAt => jiff::Timestamp::from_millisecond(self.last.called_ms?)
+                .ok()
+                .map(|at| at.to_string()),
             WrittenValue::Attempts => self.attempts.map(|attempts| attempts.to_string()),
-            WrittenValue::Result => self.result.clone(),
-            WrittenValue::Amount => self.amount.map(|amount| {
+            WrittenValue::Result => self.last.result.clone(),
+            WrittenValue::Amount => self.last.amount.map(|amount| {
                 let (sign, amount) = (if amount < 0 { "-" } else { "" }, amount.unsigned_abs());
                 format!("{sign}{}.{:02}", amount / 100, amount % 100)
             }),
-            WrittenValue::Note => self.note.clone(),
-            WrittenValue::Agent => self.agent.clone(),
+            WrittenValue::Note => self.last.note.clone(),
+            WrittenValue::Agent => self.last.agent.clone(),
             WrittenValue::NeedsPerson => Some((self.state == "needs-agent").to_string()),
             WrittenValue::Answer => self.answer(to.question.as_ref()).cloned(),
         }
     }
 
     fn answer(&self, question: Option<&String>) -> Option<&String> {
-        self.answers.get(question?).filter(|answer| !answer.is_empty())
+        self.last.answers.get(question?).filter(|answer| !answer.is_empty())
     }
+}
 
-    /// Takes in the lead's attempts, the oldest first.
-    fn add_attempts(&mut self, db: &Connection, lead: Option<i64>) -> rusqlite::Result<()> {
-        let sql =
-            "SELECT outcome, started_ms, agent, result, amount, note, answers FROM campaign_attempt
-                   WHERE lead = ?1 AND outcome IS NOT 'not-dialed' ORDER BY rowid";
-        let read = all(db, sql, [lead], |row| {
-            if let Some(outcome) = row.get(0)? {
-                (self.outcome, self.called_ms, self.agent) =
-                    (Some(outcome), row.get(1)?, row.get(2)?);
-            }
-            if let Some(result) = row.get(3)? {
-                (self.result, self.amount, self.note) = (Some(result), row.get(4)?, row.get(5)?);
-            }
-            let answers: BTreeMap<String, String> = of_json(row, 6)?;
-            self.answers.extend(answers.into_iter().filter(|(_, answer)| !answer.is_empty()));
-            Ok(())
-        });
-        read.map(drop)
-    }
+/// A row's key in its source, which its lead has unless the row was skipped, and that lead.
+pub(crate) fn key_and_lead(
+    db: &Connection,
+    key: Option<String>,
+    lead: Option<i64>,
+) -> rusqlite::Result<(Option<String>, Option<CampaignLead>)> {
+    let lead = lead.map_or(Ok(None), |number| leads::get(db, number))?;
+    Ok((key.or_else(|| lead.as_ref()?.reference.clone()), lead))
 }
 
 fn pending(db: &Connection, list: i64, now: i64) -> rusqlite::Result<Vec<Pending>> {
     let _snapshot = tandem_store::snapshot(db)?;
-    let sql = "SELECT own.number, changes, coalesce(key, reference), skipped IS NOT NULL,
-          coalesce(skipped, iif(is_withdrawn, 'withdrawn', state), ''), attempts, lead
-        FROM follow_up_row AS own LEFT JOIN campaign_lead ON campaign_lead.number = lead
-        WHERE own.list = ?1 AND changes > written AND retry_ms <= ?2 ORDER BY retry_ms, own.number LIMIT ?3";
+    let sql = "SELECT number, changes, key, lead, skipped IS NOT NULL, coalesce(skipped, iif(is_withdrawn, 'withdrawn', NULL))
+        FROM follow_up_row WHERE list = ?1 AND changes > written AND retry_ms <= ?2 ORDER BY retry_ms, number LIMIT ?3";
     all(db, sql, [list, now, ROWS_MAX], |row| {
-        let mut pending = Pending {
+        let (number, state): (Option<i64>, Option<String>) = (row.get(3)?, row.get(5)?);
+        let (key, lead) = key_and_lead(db, row.get(2)?, number)?;
+        Ok(Pending {
             row: row.get(0)?,
             changes: row.get(1)?,
-            key: row.get(2)?,
-            is_skipped: row.get(3)?,
-            state: row.get(4)?,
-            attempts: row.get(5)?,
-            ..Pending::default()
-        };
-        pending.add_attempts(db, row.get(6)?)?;
-        Ok(pending)
+            key,
+            is_skipped: row.get(4)?,
+            state: state.or_else(|| Some(word(&lead.as_ref()?.state))).unwrap_or_default(),
+            attempts: lead.map(|lead| lead.attempts),
+            last: number.map(|lead| results(db, lead)).transpose()?.unwrap_or_default(),
+        })
     })
 }
 

@@ -28,6 +28,7 @@ mod synonyms;
 mod terms;
 #[cfg(test)]
 mod tests;
+pub mod view;
 
 use rusqlite::{Connection, OptionalExtension as _};
 use tandem_center::entry::Care;
@@ -44,6 +45,7 @@ pub struct Knowledge;
 impl Rules for Knowledge {
     const NAME: &str = "article";
     const SCHEMA: &str = include_str!("schema.sql");
+    const SUBSCRIBER: Option<tandem_store::bus::Subscriber> = Some(erasure::forget_caller);
     const JOBS: &[JobKind] =
         &[JobKind::of::<jobs::ArticleImport>(), JobKind::of::<jobs::FolderMove>()];
     type Command = KnowledgeCommand;

@@ -4,6 +4,7 @@ use std::cell::OnceCell;
 
 use rusqlite::Connection;
 use tandem_transcripts::transcript::{Line, Speaker};
+use tandem_work_orders::shared::was_opened_for;
 
 use crate::activity::Activity;
 use crate::contact::{Contact, ContactKind};
@@ -179,9 +180,7 @@ impl<'a> Examined<'a> {
         if !matches!(promised, Verdict::Found(_)) {
             return Ok(promised);
         }
-        let text = "SELECT 1 FROM work_order INDEXED BY order_figures
-                    WHERE opened_ms BETWEEN ?1 AND ?2 AND body ->> '$.reporter.call' = ?3";
-        Ok(match db.prepare_cached(text)?.exists((self.contact.began, due, &self.contact.id))? {
+        Ok(match was_opened_for(db, &self.contact.id, (self.contact.began, due))? {
             true => Verdict::Passed,
             false if now < due => Verdict::Later(due),
             false => promised,

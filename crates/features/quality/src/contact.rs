@@ -3,9 +3,11 @@
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::erasure::{ERASED, PSEUDONYM_PREFIX};
+use tandem_center::erasure::PSEUDONYM_PREFIX;
+use tandem_conversations::shared::{WrittenLine, dialogue};
 use tandem_store::{all, of_json};
 use tandem_transcripts::transcript::{Line, Speaker, Transcript, TranscriptState};
+use tandem_work_orders::shared::handling;
 
 use crate::activity::Activity;
 
@@ -210,42 +212,27 @@ impl Contact {
     }
 
     fn of_conversation(mut self, db: &Connection) -> rusqlite::Result<Option<Self>> {
-        let text = "SELECT coalesce(queue, ''), began_ms, iif(state = 'closed', body ->> 'closed', NULL) FROM conversation
-                    WHERE number = ?1 AND address <> ?2 AND body ->> 'is_spam' IS NULL";
-        let Some(found) = all(db, text, (&self.id, ERASED), |row| row.try_into())?.pop() else {
-            return Ok(None);
-        };
-        (self.queue, self.began, self.ended) = found;
-        let text = "SELECT at_ms, iif(who = 'agent', body ->> 'agent', NULL), body ->> 'text' FROM said
-                    WHERE conversation = ?1 AND who IN ('customer', 'agent') AND body ->> 'is_forward' IS NULL ORDER BY number LIMIT ?2";
-        self.set_lines(all(db, text, (&self.id, LINES_MAX as i64 + 1), written)?);
+        let Some(found) = dialogue(db, &self.id, LINES_MAX + 1)? else { return Ok(None) };
+        (self.queue, self.began, self.ended) = (found.queue, found.began, found.closed);
+        self.set_lines(found.lines.into_iter().map(written).collect());
         Ok(Some(self))
     }
 
     /// Of a confidential order, only the order's own page shows the texts.
     fn of_order(mut self, db: &Connection) -> rusqlite::Result<Option<Self>> {
-        let text = "SELECT opened_ms, body ->> 'closed', body ->> 'opened_by', handler, body ->> 'concealed' FROM work_order
-                    WHERE number = ?1 AND body ->> 'text' <> ?2";
-        let found: Option<(_, _, Option<String>, Option<String>, bool)> =
-            all(db, text, (&self.id, ERASED), |row| row.try_into())?.pop();
-        let Some((began, ended, opener, handler, is_concealed)) = found else { return Ok(None) };
-        (self.began, self.ended, self.has_gaps) = (began, ended, is_concealed);
-        let text = "SELECT opened_ms, NULL, body ->> 'text', 0 FROM work_order WHERE number = ?1 UNION ALL
-                    SELECT at_ms, agent, text, number FROM order_step
-                    WHERE work_order = ?1 AND agent NOT NULL AND text <> '' AND what IN ('answer', 'reply', 'refuse', 'accept', 'close')
-                    ORDER BY 4 LIMIT ?2";
-        if !is_concealed {
-            self.set_lines(all(db, text, (&self.id, LINES_MAX as i64 + 1), written)?);
+        let Some(found) = handling(db, &self.id, LINES_MAX + 1)? else { return Ok(None) };
+        (self.began, self.ended, self.has_gaps) =
+            (found.opened, found.closed, found.lines.is_none());
+        if let Some(lines) = found.lines {
+            self.set_lines(lines.into_iter().map(written).collect());
         }
         self.agents.clear();
-        opener.into_iter().chain(handler).for_each(|agent| self.add_agent(agent));
+        found.agents.into_iter().for_each(|agent| self.add_agent(agent));
         Ok(Some(self))
     }
 }
 
-/// A line of a time, an agent or none, and a text.
-fn written(row: &rusqlite::Row<'_>) -> rusqlite::Result<Line> {
-    let (at, agent): (i64, Option<String>) = (row.get(0)?, row.get(1)?);
+fn written(WrittenLine { at, agent, text }: WrittenLine) -> Line {
     let speaker = if agent.is_some() { Speaker::Agent } else { Speaker::Customer };
-    Ok(Line { from: at, to: at, speaker, agent, text: row.get(2)?, gap: None })
+    Line { from: at, to: at, speaker, agent, text, gap: None }
 }

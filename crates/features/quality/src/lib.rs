@@ -9,6 +9,7 @@ pub mod card;
 mod checks;
 pub mod command;
 pub mod contact;
+pub mod correction;
 mod errors;
 mod feature;
 pub mod finding;
@@ -20,7 +21,9 @@ pub mod review;
 mod reviewing;
 pub mod rule;
 mod sampling;
+pub mod scores;
 pub mod setup;
+pub mod shared;
 mod subscriber;
 #[cfg(test)]
 mod tests;

@@ -69,22 +69,21 @@ fn latest(
     kind: ContactKind,
     (rule, scope): (&InspectionRule, &Scope),
 ) -> rusqlite::Result<Vec<String>> {
-    let rows = match kind {
-        ContactKind::Call => "SELECT call AS id, queue, agent FROM cdr WHERE agent NOT NULL AND talk_ms > 0 ORDER BY arrived_ms DESC",
+    let queues = Vec::from_iter(&rule.queues);
+    match kind {
+        ContactKind::Call => {
+            let text = format!(
+                "SELECT call FROM cdr WHERE +agent NOT NULL AND talk_ms > 0 AND {}
+                 AND (?1 = '[]' OR +queue IN (SELECT value FROM json_each(?1))) ORDER BY arrived_ms DESC LIMIT {CONTACTS_MAX}",
+                scope.sql()
+            );
+            all(db, &text, [json(&queues)], |row| row.get(0))
+        }
         ContactKind::Conversation => {
-            "SELECT CAST(number AS TEXT) AS id, queue, agent FROM conversation
-             WHERE +state = 'closed' AND answered_ms NOT NULL ORDER BY number DESC"
+            tandem_conversations::shared::latest_closed(db, scope, &queues, CONTACTS_MAX)
         }
-        ContactKind::Order => {
-            "SELECT CAST(number AS TEXT) AS id, '' AS queue, coalesce(handler, body ->> 'opened_by') AS agent FROM work_order
-             WHERE ending <> 'merged' ORDER BY number DESC"
-        }
-    };
-    let text = format!(
-        "SELECT id FROM ({rows}) WHERE {} AND (?1 = '[]' OR ?2 OR +queue IN (SELECT value FROM json_each(?1))) LIMIT {CONTACTS_MAX}",
-        scope.sql()
-    );
-    all(db, &text, (json(&rule.queues), kind == ContactKind::Order), |row| row.get(0))
+        ContactKind::Order => tandem_work_orders::shared::latest_closed(db, scope, CONTACTS_MAX),
+    }
 }
 
 /// Calls `visit` with each such contact, the latest first, for as long as it returns true.

@@ -8,7 +8,6 @@ use rusqlite::Connection;
 use tandem_http::staff::Staff;
 use tandem_node::in_force::InForce;
 use tandem_records::grain::Grain;
-use tandem_store::all;
 use tandem_store::sheets::workbook::with_numbers;
 
 use crate::definition::{CONFIDENTIAL, ReportDefinition};
@@ -75,13 +74,9 @@ impl Names {
         FIXED.into_iter().for_each(|(dimension, key, en, zh)| {
             add(dimension, key.to_owned(), if is_chinese { zh } else { en }.to_owned());
         });
-        let campaigns = all(
-            db,
-            "SELECT 'campaign:' || number, settings ->> 'name' FROM campaign",
-            [],
-            |row| row.try_into(),
-        )?;
-        campaigns.into_iter().for_each(|(key, name)| add("channel", key, name));
+        for (number, name) in tandem_campaigns::shared::names(db)? {
+            add("channel", format!("campaign:{number}"), name);
+        }
         let pick = |id: &dyn ToString, en: &Option<String>, zh: &Option<String>| {
             zh.clone().filter(|_| is_chinese).or(en.clone()).unwrap_or_else(|| id.to_string())
         };
@@ -160,6 +155,21 @@ fn title(measure: Measure) -> (&'static str, &'static str) {
         Measure::Resolution => ("Average resolution time", "平均解决时长"),
         Measure::SelfService => ("Self-service", "自助服务量"),
         Measure::FirstContact => ("First contact resolution", "一次解决率"),
+        Measure::ServiceLevel => ("Service level", "服务水平"),
+        Measure::BusinessWait => ("Time to answer in business hours", "工作时间内响应时长"),
+        Measure::BusinessResolution => ("Resolution time in business hours", "工作时间内解决时长"),
+        Measure::Offered => ("Queue entries", "进入队列次数"),
+        Measure::Answered => ("Answered waits", "等待后应答量"),
+        Measure::Abandoned => ("Abandoned", "客户放弃"),
+        Measure::AbandonedShare => ("Abandonment rate", "放弃率"),
+        Measure::Overflowed => ("Overflowed", "溢出"),
+        Measure::Rejected => ("Rejected", "系统挂断"),
+        Measure::HoldTotal => ("Total hold time", "保持总时长"),
+        Measure::WrapUpTotal => ("Total wrap-up time", "话后处理总时长"),
+        Measure::OtherTalkTotal => ("Other talk time", "其他通话时长"),
+        Measure::TargetMet => ("Target met", "达标量"),
+        Measure::TargetMissed => ("Target missed", "未达标量"),
+        Measure::Satisfied => ("Satisfied", "满意量"),
     }
 }
 
@@ -180,17 +190,32 @@ fn unit(measure: Measure) -> Unit {
         | Measure::Reviewed
         | Measure::Flagged
         | Measure::MissedOffers
-        | Measure::SelfService => Unit::Count,
+        | Measure::SelfService
+        | Measure::Offered
+        | Measure::Answered
+        | Measure::Abandoned
+        | Measure::Overflowed
+        | Measure::Rejected
+        | Measure::TargetMet
+        | Measure::TargetMissed
+        | Measure::Satisfied => Unit::Count,
         Measure::HandledShare
         | Measure::LostShare
         | Measure::InTime
         | Measure::TransferShare
-        | Measure::FirstContact => Unit::Share,
+        | Measure::FirstContact
+        | Measure::ServiceLevel
+        | Measure::AbandonedShare => Unit::Share,
         Measure::Wait
         | Measure::TalkTotal
         | Measure::Talk
         | Measure::HandleTime
-        | Measure::Resolution => Unit::Seconds,
+        | Measure::Resolution
+        | Measure::BusinessWait
+        | Measure::BusinessResolution
+        | Measure::HoldTotal
+        | Measure::WrapUpTotal
+        | Measure::OtherTalkTotal => Unit::Seconds,
         Measure::Satisfaction | Measure::Quality => Unit::Score,
     }
 }

@@ -10,6 +10,7 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::erasure::ERASED;
+use tandem_conversations::shared::{labels_of, opening_text};
 use tandem_http::endpoint::Permission;
 use tandem_http::staff::scopes_of_holders;
 use tandem_node::node::Node;
@@ -17,7 +18,9 @@ use tandem_protocol::scope::Scope;
 use tandem_settings::clock::unix_ms;
 use tandem_store::events::Audience;
 use tandem_store::{Transaction, all, json, of_json};
+use tandem_transcripts::shared::customer_text;
 use tandem_work_orders::hot_words;
+use tandem_work_orders::shared::place_and_text;
 
 use crate::command::ReportCommand;
 use crate::{DAY_MS, HOUR_MS, Reports};
@@ -117,6 +120,9 @@ fn contacts(db: &Connection, scope: &Scope, period: (i64, i64)) -> rusqlite::Res
     )
 }
 
+/// Words are taken from this much of a contact's text.
+const TEXT_CHARACTERS_MAX: usize = 300;
+
 impl Counts {
     fn read(db: &Connection, scope: &Scope, (from, to): (i64, i64)) -> rusqlite::Result<Self> {
         let mut counts = Self {
@@ -124,40 +130,33 @@ impl Counts {
             ..Self::default()
         };
         let text = format!(
-            "SELECT source, id, iif(source = 'order', channel, ''), result,
-                    (SELECT json_group_array(substr(mark, 7)) FROM conversation_mark
-                     WHERE source = 'conversation' AND conversation = CAST(id AS INTEGER) AND mark GLOB 'label *'),
-                    coalesce(iif(source = 'order', (SELECT place FROM work_order
-                                                    WHERE number = CAST(id AS INTEGER) AND NOT is_confidential), NULL), area),
-                    substr(CASE source
-                      WHEN 'order' THEN (SELECT body ->> 'text' FROM work_order WHERE number = CAST(id AS INTEGER) AND NOT is_confidential)
-                      WHEN 'conversation' THEN (SELECT group_concat(text, ' ') FROM (SELECT body ->> 'text' AS text FROM said
-                                                WHERE conversation = CAST(id AS INTEGER) AND who = 'customer' ORDER BY number LIMIT 3))
-                      ELSE (SELECT group_concat(value ->> 'text', ' ') FROM transcript, json_each(lines)
-                            WHERE recording = contact.id AND value ->> 'speaker' = 'customer') END, 1, 300)
+            "SELECT source, id, iif(source = 'order', channel, ''), result, area, is_confidential
              FROM contact WHERE at_ms >= ?1 AND at_ms < ?2 AND at_ms % 1000003 * 7919 % 1000003 % ?3 = 0 AND {}
              ORDER BY at_ms DESC LIMIT 2 * {SAMPLE_MAX}",
             counted(db, scope)?
         );
         all(db, &text, (from, to, counts.step), |row| {
-            let text = row
-                .get::<_, Option<String>>(6)?
-                .filter(|text| !text.contains(ERASED))
-                .unwrap_or_default();
+            let contact: (String, String) = (row.get(0)?, row.get(1)?);
+            let number = contact.1.parse().unwrap_or_default();
+            let (labels, (place, text)) = match &*contact.0 {
+                "order" if row.get(5)? => Default::default(),
+                "order" => (Vec::new(), place_and_text(db, number)?),
+                "conversation" => (labels_of(db, number)?, (None, opening_text(db, number)?)),
+                _ => (Vec::new(), (None, customer_text(db, &contact.1)?)),
+            };
+            let text = String::from_iter(text.chars().take(TEXT_CHARACTERS_MAX));
+            let text = if text.contains(ERASED) { "" } else { &text };
             let mut terms = BTreeSet::from([
                 (TrendKind::OrderType, row.get(2)?),
                 (TrendKind::Result, row.get(3)?),
-                (TrendKind::Place, row.get(5)?),
+                (TrendKind::Place, place.unwrap_or(row.get(4)?)),
             ]);
-            terms.extend(
-                of_json::<Vec<String>>(row, 4)?.into_iter().map(|label| (TrendKind::Label, label)),
-            );
-            terms.extend(hot_words::of(&text).into_iter().map(|word| (TrendKind::Word, word)));
+            terms.extend(labels.into_iter().map(|label| (TrendKind::Label, label)));
+            terms.extend(hot_words::of(text).into_iter().map(|word| (TrendKind::Word, word)));
             terms.retain(|(_, term)| !term.is_empty());
             for kind in BTreeSet::from_iter(terms.iter().map(|(kind, _)| *kind)) {
                 *counts.totals.entry(kind).or_default() += 1;
             }
-            let contact: (String, String) = (row.get(0)?, row.get(1)?);
             terms
                 .into_iter()
                 .for_each(|term| counts.terms.entry(term).or_default().push(contact.clone()));

@@ -2,6 +2,7 @@
 
 use rusqlite::Connection;
 use tandem_store::{Audit, all};
+use tandem_work_orders::shared::{is_closed, of_sales};
 
 /// Findings of one kind that are named.
 const NAMED_MAX: usize = 100;
@@ -11,20 +12,8 @@ const KEPT: &str = "WITH kept AS (
     SELECT customer, value ->> 'product' AS product, (value ->> 'quantity') - (value ->> 'returned') AS quantity,
            value ->> 'price' AS price FROM sales_order, json_each(body, '$.lines') WHERE counts AND quantity > 0)";
 
-/// Each fault, with the query for what has it. An order with a deadline is about to follow its work order.
-/// A partner's feedback may close a work order before the delivery is recorded, which is no fault.
-const FAULTS: [(&str, &str); 5] = [
-    (
-        "sales order {} has no work order, or has ended without closing it",
-        "SELECT number FROM sales_order LEFT JOIN work_order USING (number)
-         WHERE (type IS NULL OR ending IS NULL AND state NOT IN ('open', 'shipped'))
-         AND NOT EXISTS (SELECT 1 FROM deadline WHERE subject = 'sales' AND about = number)",
-    ),
-    (
-        "work order {} has no sales order",
-        "SELECT number FROM work_order WHERE type = 'sales_order' AND body ->> 'source' = 'sales'
-         AND number NOT IN (SELECT number FROM sales_order)",
-    ),
+/// Each fault, with the query for what has it.
+const FAULTS: [(&str, &str); 3] = [
     (
         "the value of customer {} differs from their orders",
         ", sums AS (SELECT customer, max(at_ms), count(*), sum(net) FROM sales_order
@@ -47,11 +36,36 @@ const FAULTS: [(&str, &str); 5] = [
     ),
 ];
 
+/// Sales orders and work orders that do not match. An order with a deadline is about to follow its work order.
+/// A partner's feedback may close a work order before the delivery is recorded, which is no fault.
+fn unmatched(db: &Connection) -> rusqlite::Result<Vec<String>> {
+    let _snapshot = tandem_store::snapshot(db)?;
+    let text = "SELECT number, state NOT IN ('open', 'shipped') FROM sales_order
+                WHERE NOT EXISTS (SELECT 1 FROM deadline WHERE subject = 'sales' AND about = number)";
+    let (mut sales, mut orders) = (Vec::new(), Vec::new());
+    for (number, has_ended) in all(db, text, [], |row| <(i64, bool)>::try_from(row))? {
+        if sales.len() < NAMED_MAX
+            && is_closed(db, number)?.is_none_or(|closed| has_ended && !closed)
+        {
+            sales.push(format!(
+                "sales order {number} has no work order, or has ended without closing it"
+            ));
+        }
+    }
+    let mut sale = db.prepare("SELECT 1 FROM sales_order WHERE number = ?1")?;
+    for number in of_sales(db)? {
+        if orders.len() < NAMED_MAX && !sale.exists([number])? {
+            orders.push(format!("work order {number} has no sales order"));
+        }
+    }
+    Ok([sales, orders].concat())
+}
+
 pub(crate) fn audit(db: &Connection) -> rusqlite::Result<Audit> {
     if !db.table_exists(None, "sales_order")? {
         return Ok(Audit::default());
     }
-    let mut findings = Vec::new();
+    let mut findings = unmatched(db)?;
     for (fault, query) in FAULTS {
         let text = format!(
             "WITH wrong (id) AS ({KEPT} {query}) SELECT CAST(id AS TEXT) FROM wrong LIMIT {NAMED_MAX}"

@@ -253,12 +253,14 @@ fn scan(
     let mut statement = db.prepare_cached(
         "SELECT customer, last_ms, orders, money,
            iif(?2, (SELECT group_concat(product, ' ') FROM sales_item WHERE customer = buyer.customer), NULL)
-         FROM sales_value AS buyer WHERE customer > ?1
-         AND (EXISTS (SELECT 1 FROM customer WHERE id = buyer.customer)
-              OR EXISTS (SELECT 1 FROM customer_pending WHERE id = buyer.customer)) ORDER BY customer",
+         FROM sales_value AS buyer WHERE customer > ?1 ORDER BY customer",
     )?;
+    let mut exists = tandem_customers::shared::existence(db)?;
     let mut rows = statement.query((after, needs_items))?;
     while let Some(row) = rows.next()? {
+        if !exists(row.get_ref(0)?.as_str()?)? {
+            continue;
+        }
         let value = thresholds.value((row.get(1)?, row.get(2)?, row.get(3)?), now);
         let ids = row.get_ref(4)?.as_str_or_null()?.unwrap_or_default().split_whitespace();
         let items: Vec<Item<'_>> =

@@ -20,7 +20,9 @@ mod overview;
 pub mod paper;
 pub mod question;
 pub mod samples;
+pub mod scores;
 pub mod setup;
+pub mod shared;
 pub mod sheets;
 #[cfg(test)]
 mod tests;

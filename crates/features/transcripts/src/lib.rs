@@ -11,6 +11,7 @@ mod live;
 pub mod rules;
 mod search;
 mod second_pass;
+pub mod shared;
 mod subscriber;
 mod summary;
 #[cfg(test)]

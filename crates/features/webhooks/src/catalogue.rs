@@ -31,20 +31,13 @@ const VOICEMAIL: Payload = Query(
     "SELECT call, recording, queue, number AS [from], name AS from_name, length_ms FROM message WHERE recording = ?1",
 );
 const RECORDING: Payload = Query("SELECT call, recording FROM recording WHERE recording = ?1");
-const TRANSCRIPT: Payload =
-    Query("SELECT call, recording, state FROM transcript WHERE number = ?1");
-const CONVERSATION: Payload = Query(
-    "SELECT number AS conversation, channel, state, queue, agent, customer FROM conversation WHERE number = ?1",
-);
-const MESSAGE: Payload =
-    Query("SELECT conversation, number AS message, who AS [by] FROM said WHERE number = ?1");
-const ORDER: Payload = Query("SELECT number AS [order], ?2 AS action, type, body ->> 'state' AS state, body ->> 'stage' AS stage, ending,
-     unit, due_ms AS due, rating FROM work_order WHERE number = ?1 AND body ->> 'concealed' IS NOT TRUE");
-const CAMPAIGN: Payload = Query("SELECT number AS campaign, state FROM campaign WHERE number = ?1");
-const ATTEMPT: Payload = Query("SELECT call, campaign, lead, (SELECT reference FROM campaign_lead WHERE number = lead) AS reference, phone AS
-     [to], agent, outcome, result, amount FROM campaign_attempt WHERE call = ?1");
-const REVIEW: Payload = Query("SELECT number AS review, kind, contact, agent, reviewer, state, score FROM quality_review WHERE number = ?1 AND
-     NOT is_calibration");
+const TRANSCRIPT: Payload = Query(tandem_transcripts::shared::TRANSCRIPT.0);
+const CONVERSATION: Payload = Query(tandem_conversations::shared::CONVERSATION.0);
+const MESSAGE: Payload = Query(tandem_conversations::shared::MESSAGE.0);
+const ORDER: Payload = Query(tandem_work_orders::shared::ORDER.0);
+const CAMPAIGN: Payload = Query(tandem_campaigns::shared::CAMPAIGN.0);
+const ATTEMPT: Payload = Query(tandem_campaigns::shared::ATTEMPT.0);
+const REVIEW: Payload = Query(tandem_quality::shared::REVIEW.0);
 
 /// Each type with its payload, and its description in English and Chinese.
 #[rustfmt::skip]
@@ -78,6 +71,7 @@ pub(crate) const TYPES: &[(&str, Payload, &str, &str)] = &[
     ("review.scored", REVIEW, "A review has its score.", "质检已评分。"),
     ("review.appealed", REVIEW, "The agent has appealed.", "坐席提出申诉。"),
     ("review.resolved", REVIEW, "An appeal was decided.", "申诉已处理。"),
+    ("review.corrected", REVIEW, "A review was corrected or withdrawn.", "质检单已更正或撤销。"),
     ("alarm.raised", ALARM, "An alarm was raised.", "告警产生。"),
     ("alarm.cleared", ALARM, "An alarm has ended.", "告警解除。"),
     ("webhook.test", Given(&["endpoint"]), "Somebody has sent a test event. It passes every filter.", "测试事件，不受筛选条件限制。"),

@@ -13,12 +13,13 @@ use tandem_http::shared::Api;
 use tandem_node::features::Configured;
 use tandem_node::features::Service;
 use tandem_node::features::StepResult;
+use tandem_node::features::declaration::Declaration;
 use tandem_node::features::{Later, Step};
 use tandem_node::node::Node;
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::Config;
-use tandem_store::clock::misdated_order;
+use tandem_store::clock::FutureRows;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
@@ -109,6 +110,10 @@ impl Data for Orders {
 }
 
 impl Service for Orders {
+    fn copied(&self) -> Option<Declaration> {
+        Some(crate::copy::COPY)
+    }
+
     fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, StepResult>> {
         matches!(
             step.request.operation,
@@ -130,12 +135,22 @@ impl Service for Orders {
             .expect("a setup has a postcard form")
     }
 
+    fn count_future(
+        &self,
+        db: &Connection,
+        now: i64,
+        rows: &mut FutureRows,
+    ) -> rusqlite::Result<()> {
+        rows.orders = crate::shared::count_after(db, now)?;
+        Ok(())
+    }
+
     fn problems(&self, db: &Connection, now: i64) -> rusqlite::Result<Vec<(Kind, String)>> {
         let unknown = query::provisional(db)?.map(|order| {
             (Kind::HolidaysUnknown, format!("order {order} is due in a year without holidays"))
         });
         // An hour is more than a query waits.
-        let misdated = misdated_order(db, now + 3_600_000)?
+        let misdated = crate::shared::first_open_after(db, now + 3_600_000)?
             .map(|order| (Kind::OrdersMisdated, format!("order {order} is dated in the future")));
         Ok(unknown.into_iter().chain(misdated).collect())
     }

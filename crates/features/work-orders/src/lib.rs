@@ -12,6 +12,7 @@ pub mod audit;
 mod clock;
 pub mod command;
 mod confidential;
+pub mod copy;
 pub mod due;
 mod erasure;
 mod errors;
@@ -31,6 +32,7 @@ mod opening;
 pub mod order;
 mod overview;
 mod partners;
+mod past;
 pub mod query;
 pub mod replies;
 pub mod reports;
@@ -40,12 +42,15 @@ pub mod sales;
 pub mod satisfaction;
 pub mod saved_views;
 pub mod setup;
+pub mod shared;
 pub mod sheets;
 mod step;
+mod subscriber;
 #[cfg(test)]
 mod tests;
 mod timeline;
 mod update;
+pub mod view;
 
 use rusqlite::Connection;
 use tandem_center::entry::Care;
@@ -66,6 +71,7 @@ impl Rules for Orders {
     const NAME: &str = order::SUBJECT;
     const SCHEMA: &str = include_str!("schema.sql");
     const MIGRATIONS: &[tandem_store::Migration] = &[migration::START];
+    const SUBSCRIBER: Option<tandem_store::bus::Subscriber> = Some(subscriber::handle);
     const JOBS: &[JobKind] = &[
         JobKind::of::<migration::ProtectReporters>(),
         JobKind::of::<jobs::OrderImport>(),

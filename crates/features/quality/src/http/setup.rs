@@ -14,7 +14,7 @@ use tandem_http::staff::Staff;
 use tandem_http::submit::{EditQuery, reader};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::scope::Scope;
-use tandem_store::all;
+use tandem_training::shared::course_titles;
 
 use super::{BODY, QualityResult, reviewers, run};
 use crate::command::QualityCommand;
@@ -142,10 +142,7 @@ async fn choices(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, Err
     if let Scope::Only(only) = &mut scope {
         only.agents.extend(reviewers.iter().cloned());
     }
-    let text =
-        "SELECT CAST(number AS TEXT), body ->> 'title' FROM learning_thing WHERE kind = 'course'";
-    let courses =
-        reader(&api, false).await?.ask(|db| all(db, text, [], |row| row.try_into())).await?;
+    let courses = reader(&api, false).await?.ask(course_titles).await?;
     let transcribes = |node: std::sync::Arc<tandem_node::node::Node>| {
         node.config.speech.transcribe
             && node.speech.current().is_some_and(|of| of.status.live_model.is_some())
@@ -153,7 +150,7 @@ async fn choices(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, Err
     Ok(HttpResponse::Ok().json(QualityChoices {
         staff: Staff::within(&api, &scope).await?,
         reviewers,
-        courses: BTreeMap::from_iter(courses),
+        courses,
         has_model: has_model(&api),
         has_transcripts: api.backend.running().is_some_and(transcribes),
     }))
