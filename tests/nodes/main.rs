@@ -27,6 +27,7 @@ mod codec_changes;
 mod commands;
 mod control;
 mod conversation;
+mod customer_links;
 mod customers;
 mod database;
 mod demo;

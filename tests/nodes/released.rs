@@ -104,12 +104,24 @@ fn is_whole(data: &Path, (before, like): &(Tables, Connection)) {
         "contact_counting" => String::new(),
         _ => row.clone(),
     };
-    for (table, rows) in before.iter().filter(|(table, _)| !is_sum(table)) {
+    // The upgrade's jobs take new ids, so a counter may rise. It must never fall.
+    let [counted, now] = [before, &after].map(counters);
+    assert!(counted.iter().all(|(table, last)| now[table] >= *last), "{counted:?} became {now:?}");
+    for (table, rows) in
+        before.iter().filter(|(table, _)| !is_sum(table) && *table != "sqlite_sequence")
+    {
         let [rows, now] = [rows, &after[table]]
             .map(|rows| BTreeSet::from_iter(rows.iter().map(|row| kept(table, row))));
         let missing: Vec<_> = rows.difference(&now).collect();
         assert!(missing.is_empty(), "gone from {table}: {missing:#?}");
     }
+}
+
+/// The last id that each table has given out.
+fn counters(tables: &Tables) -> BTreeMap<&str, i64> {
+    let rows = tables.get("sqlite_sequence").into_iter().flatten();
+    let rows = rows.map(|row| row.trim_end_matches(')').split_once(" seq=Integer(").unwrap());
+    rows.map(|(table, last)| (table, last.parse().unwrap())).collect()
 }
 
 /// How many files the migration has taken out of the rows, once it has ended.

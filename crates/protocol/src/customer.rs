@@ -90,14 +90,34 @@ pub enum Channel {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct KnownCaller {
     /// The customer with this number, if there is exactly one; otherwise the one with the account
-    /// number that the flow collected as `account`.
+    /// number that the flow collected as `account`. An agent's choice for the call comes before both.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub customer: Option<CustomerView>,
     /// The customers with this number, if there are several; ten at most.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub candidates: Vec<CustomerView>,
-    /// The latest calls from and to the number, the newest first.
+    /// The customer's latest calls, or else those with the number that belong to no customer. The newest first.
     pub history: Vec<PastCall>,
+}
+
+/// How the customer of a call was determined.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum LinkSource {
+    /// Only this customer had the number at the time of the call.
+    Number,
+    /// The caller entered the customer's account number.
+    Account,
+    /// A campaign called the customer.
+    Campaign,
+    /// A person chose the customer, or said that the call belongs to none.
+    Agent,
+    /// The customer had the number at some time after the call.
+    Inferred,
+    /// Several customers had the number, and nobody has chosen one.
+    Shared,
+    /// The customer was erased.
+    Erased,
 }
 
 /// A call that has ended.

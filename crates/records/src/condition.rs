@@ -100,6 +100,15 @@ pub enum TooMuch {
 }
 
 impl Condition {
+    /// Which call records somebody may open; `None` means all.
+    #[must_use]
+    pub fn readable_by(requester: &tandem_store::views::Requester) -> Option<Self> {
+        if requester.role < tandem_protocol::words::Role::Supervisor {
+            return Some(Self::Agent(requester.user.clone()));
+        }
+        requester.scope.limits().cloned().map(Self::Of)
+    }
+
     /// The same of calls with these numbers in any writing.
     #[must_use]
     #[expect(clippy::wildcard_enum_match_arm, reason = "the others have no numbers")]

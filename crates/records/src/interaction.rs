@@ -37,7 +37,9 @@ struct Stretch {
 }
 
 pub(crate) fn is_known_caller(direction: &str, number: &str) -> bool {
-    direction == "inbound" && !["", "anonymous"].contains(&number)
+    direction == "inbound"
+        && !["", "anonymous"].contains(&number)
+        && !crate::customer_links::was_withheld(number)
 }
 
 /// Whether a call's segments depend on this note of its timeline.
@@ -63,6 +65,7 @@ pub fn of_call(db: &Connection, id: &str, repeat_ms: i64) -> rusqlite::Result<Op
         if is_internal { Vec::new() } else { call.segments(db, &stretches, repeat_ms)? };
     segments.extend(notes.iter().filter_map(|(at, note)| missed_offer(&stretches, *at, note)));
     add_states(db, id, &mut segments)?;
+    crate::presence::remove_outages(db, id, &mut segments)?;
 
     let (is_inbound, last) = (call.direction == "inbound", stretches.last());
     let is_in_flow = stretches.iter().all(|of| of.kind == "ivr");
@@ -268,8 +271,7 @@ fn add_results_and_ratings(
             segment.result = result;
         }
     }
-    let text = "SELECT coalesce(+agent, ''), 10 * sum(score) / count(*) FROM score WHERE call = ?1 GROUP BY 1 ORDER BY 1";
-    for (agent, rating) in all(db, text, [call], |row| <(String, i64)>::try_from(row))? {
+    for (agent, rating) in crate::ratings::of_call(db, call)? {
         if let Some(segment) = interaction.segment_of(&agent) {
             segment.rating = Some(rating);
         }

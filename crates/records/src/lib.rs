@@ -1,11 +1,9 @@
 //! The records of calls in SQLite, and the [`Sink`] that writes all rows from the log.
 //!
 //! [`schema`] owns the tables of calls, which are stable and documented in `docs/reference/records.md`. This file finds
-//! calls, also by a [`condition`]. [`interaction`] gives a call to reports. [`presence`], [`numbers`] and [`adherence`] compute figures, and [`export`]
+//! calls, also by a [`condition`]. [`interaction`] gives a call to reports. [`presence`] and [`adherence`] compute figures, and [`export`]
 //! writes files. [`messages`] are voicemail, [`recordings`] says what became of recordings, and [`revisions`] and [`prompts`]
 //! hold what was configured. The node itself needs these tables for [`retention`] and the [`audit`], so they lie below it.
-
-use std::collections::BTreeSet;
 
 use rusqlite::types::Value;
 use rusqlite::{Connection, OptionalExtension as _, params_from_iter};
@@ -21,9 +19,11 @@ use crate::query::{CdrQuery, CdrRow};
 use crate::ways::Way;
 
 pub mod adherence;
+pub mod arrivals;
 pub mod audit;
 mod call_rows;
 pub mod condition;
+pub mod customer_links;
 pub mod dial_failures;
 pub mod export;
 pub mod file_list;
@@ -32,11 +32,11 @@ pub mod grain;
 pub mod headings;
 pub mod interaction;
 pub mod messages;
-pub mod numbers;
 pub mod people;
 pub mod presence;
 pub mod prompts;
 pub mod query;
+mod ratings;
 pub mod recordings;
 pub mod retention;
 pub mod revisions;
@@ -150,34 +150,13 @@ pub fn has_calls(connection: &Connection) -> rusqlite::Result<bool> {
     connection.query_row("SELECT EXISTS (SELECT 1 FROM cdr)", [], |row| row.get(0))
 }
 
-/// The latest calls from or to a number, given in all its writings, the newest first. Blocks on the
-/// disk.
+/// The record of a call, if it has ended. Blocks on the disk.
 ///
 /// # Errors
 /// The file cannot be read.
-pub fn calls_with(
-    connection: &Connection,
-    writings: &[String],
-    limit: usize,
-) -> rusqlite::Result<Vec<CdrRow>> {
-    let mut latest: BTreeSet<(i64, String)> = BTreeSet::new();
-    // One look at an index for each writing: a number with many calls costs no more than others.
-    for side in ["from_number", "to_number"] {
-        let mut statement = connection.prepare(&format!(
-            "SELECT arrived_ms, call FROM cdr WHERE {side} = ?1 ORDER BY arrived_ms DESC LIMIT ?2"
-        ))?;
-        for writing in writings {
-            let rows = statement
-                .query_map((writing, limit as i64), |row| Ok((row.get(0)?, row.get(1)?)))?;
-            for row in rows {
-                latest.insert(row?);
-            }
-        }
-    }
-    let calls = latest.into_iter().rev().take(limit).map(|(_, call)| CallId::parse(&call).ok());
-    let query = |call| CdrQuery { call, limit: 1, ..CdrQuery::default() };
-    let rows = calls.flatten().map(|call| cdrs(connection, &query(Some(call))));
-    rows.collect::<rusqlite::Result<Vec<_>>>().map(|rows| rows.into_iter().flatten().collect())
+pub fn cdr(connection: &Connection, call: &str) -> rusqlite::Result<Option<CdrRow>> {
+    let Ok(call) = CallId::parse(call) else { return Ok(None) };
+    Ok(cdrs(connection, &CdrQuery { call: Some(call), limit: 1, ..CdrQuery::default() })?.pop())
 }
 
 /// A caller who left a queue unserved, to be called back.

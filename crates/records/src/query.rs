@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use tandem_center::{AgentId, CallId, CallResult, Cdr, DialFailure, Millis, QueueId};
+use tandem_center::{AgentId, CallId, CallResult, Cdr, DialFailure, Direction, Millis, QueueId};
 
 use super::condition::{Annotations, Condition};
 
@@ -45,6 +45,17 @@ pub struct CdrRow {
     pub scores: BTreeMap<String, u8>,
     /// Why the dialled number was not reached.
     pub failure: Option<DialFailure>,
+}
+
+impl CdrRow {
+    /// The number of the party outside: the caller's, or the one that was dialled.
+    #[must_use]
+    pub fn customer_number(&self) -> &str {
+        match self.cdr.direction {
+            Direction::Inbound => &self.cdr.from.number,
+            Direction::Outbound => &self.cdr.to,
+        }
+    }
 }
 
 impl CdrQuery {

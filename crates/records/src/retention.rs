@@ -177,6 +177,7 @@ pub(crate) fn delete(
          (SELECT queue, from_number, old.ended_ms, call FROM old CROSS JOIN segment USING (call))"
     ))?;
     run(format!("DELETE FROM segment WHERE call IN (SELECT call {calls})"))?;
+    run(format!("DELETE FROM call_customer WHERE call IN (SELECT call {calls})"))?;
     for table in OF_CALLS {
         delete(format!("FROM {table} WHERE call IN (SELECT call {calls})"), "log_index")?;
     }

@@ -158,6 +158,7 @@ impl RecordSink for Sink {
             transaction.execute_batch(VERSION_5_TRIGGERS)?;
         }
         transaction.execute_batch(dial_failures::SCHEMA)?;
+        transaction.execute_batch(crate::customer_links::SCHEMA)?;
         self.0.create_tables(transaction)?;
         transaction.set_prepared_statement_cache_capacity(STATEMENTS_KEPT);
         // Else many of them are planned anew for each of their values.
@@ -229,6 +230,9 @@ fn rise(to: &Transaction<'_>, catalog: &Catalog, index: u64, agreed: u8) -> rusq
     }
     if agreed >= 6 {
         tandem_store::bus::drop_triggers(to, VERSION_5_TRIGGERS)?;
+    }
+    if before < 6 && agreed >= 6 {
+        to.execute_batch(crate::ratings::SCALE_COLUMNS)?;
     }
     catalog.migrate(to, (before, agreed))?;
     to.execute("INSERT OR IGNORE INTO agreed VALUES (?1, ?2)", params![agreed, index as i64])

@@ -134,6 +134,18 @@ impl From<rusqlite::Error> for Failure {
     }
 }
 
+/// For subscribers, which cannot refuse an event.
+impl From<Failure> for rusqlite::Error {
+    fn from(failure: Failure) -> Self {
+        match failure {
+            Failure::Store(error) => error,
+            Failure::Refused(why) | Failure::Noted(why) => {
+                Self::ToSqlConversionFailure(why.message.into())
+            }
+        }
+    }
+}
+
 impl From<ErrorBody> for Failure {
     fn from(error: ErrorBody) -> Self {
         Self::Refused(error)

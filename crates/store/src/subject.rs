@@ -21,7 +21,7 @@ const EXPORT_BYTES_MAX: usize = 64 << 20;
 /// A customer, and what leads to their rows in any feature.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DataSubject {
-    /// The customer's id.
+    /// The customer's id; empty for somebody who is not a customer.
     pub customer: String,
     /// Their name.
     pub name: String,
@@ -61,8 +61,12 @@ impl DataSubject {
 
     /// Each number with the pseudonym that replaces it. Repeated calls stay recognisable as such, so reports do not change.
     pub fn pseudonyms(&self) -> impl Iterator<Item = (&str, String)> {
-        let pseudonym = |place| format!("{PSEUDONYM_PREFIX}{:08x}-{place}", self.salt);
-        self.numbers.iter().enumerate().map(move |(place, number)| (&**number, pseudonym(place)))
+        self.numbers.iter().enumerate().map(|(place, number)| (&**number, self.pseudonym(place)))
+    }
+
+    /// A pseudonym of this erasure. All of them begin alike.
+    pub fn pseudonym(&self, suffix: impl std::fmt::Display) -> String {
+        format!("{PSEUDONYM_PREFIX}{:08x}-{suffix}", self.salt)
     }
 }
 

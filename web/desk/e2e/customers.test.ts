@@ -152,6 +152,24 @@ test("a voicemail and a call lead to their customer in one click, and the timeli
   await page.getByTestId("history").getByText("The gate is stuck").waitFor();
 });
 
+test("a call is moved to another customer and back", async () => {
+  for (const [from, name] of [
+    [ZOE, "Noah Nophone"],
+    [NOAH, "Zoë Müller-Lüdenscheidt"],
+  ] as const) {
+    await visit(`customers/${from}`);
+    await link("Inbound call").click();
+    await button("Wrong customer?").click();
+    await page.getByRole("searchbox", { name: "Find the customer" }).fill(name);
+    await page.keyboard.press("Enter");
+    await button(`Choose ${name}`).click();
+    await expect(link(`${name} (0305551601)`)).toBeVisible();
+    await expect(page.getByTestId("call-link")).toContainText("Linked by admin");
+    const { items } = await api<{ items: Http.TimelineItem[] }>(`customers/${from}/timeline`);
+    expect(items.map(({ kind }) => kind)).toEqual(["order"]);
+  }
+});
+
 test("the filters of calls and the search for customers survive a reload and Back", async () => {
   await visit("calls?outcome=busy&period=thisYear");
   await link("Clear filters").click();

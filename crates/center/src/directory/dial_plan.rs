@@ -5,6 +5,8 @@
 
 use std::collections::BTreeSet;
 
+use serde::{Deserialize, Serialize};
+
 use super::{Directory, Outside};
 use crate::numbering::{DIGITS_MIN, Numbering, digits};
 
@@ -13,14 +15,17 @@ use crate::numbering::{DIGITS_MIN, Numbering, digits};
 const PREFIXES_MAX: usize = 8;
 
 /// See the file.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DialPlan {
-    numbering: Numbering,
+    /// The country's notation.
+    #[serde(flatten)]
+    pub numbering: Numbering,
+    #[serde(default)]
     prefixes: BTreeSet<Prefix>,
 }
 
 /// What a trunk removes from the front of a dialled number, and what it puts there instead.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Prefix {
     removed: String,
     added: String,

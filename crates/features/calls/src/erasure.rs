@@ -8,19 +8,23 @@ use tandem_center::erasure::{ERASED, FORGOTTEN_NUMBERS_MAX};
 use tandem_center::record::Ended;
 use tandem_center::recordings::{DELETED_MAX, Doing, Use};
 use tandem_center::{Cdr, Command, Direction, Millis, RecordingId};
+use tandem_records::customer_links::{self, Selection, WITHHELD};
 use tandem_records::unpack;
 use tandem_store::bus::Event;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason, Scan};
 use tandem_store::interaction::Source;
 use tandem_store::{DataSubject, Failure, Transaction, all, json};
 
-use crate::timeline::SIDES;
-
 /// Calls that one command erases. Each has about five rows.
 const CALLS_MAX: usize = 50;
 
 const LEGAL_HOLD: Reason =
     ("legal-hold", "These recordings are on legal hold. Delete them after the hold is released.");
+
+const OTHER_CALLER: Reason = (
+    "other-caller",
+    "These calls have one of the person's numbers, but are linked to another customer or to none. They were kept.",
+);
 
 tandem_protocol::errors! {
     /// The job tries again by itself.
@@ -34,6 +38,9 @@ struct Rows {
     /// The same. A voicemail may outlive the record of its call.
     voicemail: Vec<(String, String)>,
     accesses: Vec<i64>,
+    /// The latest calls that stay although they have one of the person's numbers.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    of_others: Vec<String>,
 }
 
 pub(crate) fn find(
@@ -42,18 +49,22 @@ pub(crate) fn find(
     after: i64,
 ) -> rusqlite::Result<Erasable> {
     let mut rows = Rows::default();
-    let text = "SELECT recording, number FROM message WHERE number IN (SELECT value FROM json_each(?1)) LIMIT ?2";
-    let voicemail: Vec<(String, String)> =
-        all(db, text, (json(&subject.numbers), ROWS_MAX as i64), |row| row.try_into())?;
-    for (number, pseudonym) in subject.pseudonyms() {
-        let theirs = voicemail.iter().filter(|(_, from)| from == number);
-        rows.voicemail.extend(theirs.map(|(id, _)| (id.clone(), pseudonym.clone())));
-        for side in SIDES {
-            let values = (number, (CALLS_MAX - rows.calls.len()) as i64);
-            let text = format!("SELECT call FROM {side} LIMIT ?2");
-            rows.calls.extend(all(db, &text, values, |row| Ok((row.get(0)?, pseudonym.clone())))?);
-        }
+    let mut calls =
+        customer_links::calls_of(db, subject, Selection { limit: CALLS_MAX, ..Selection::ALL })?;
+    if calls.is_empty() {
+        calls = customer_links::expired_calls_of(db, subject)?;
+        calls.truncate(CALLS_MAX);
     }
+    let with_pseudonyms = |columns: &str| {
+        let text = format!("SELECT {columns} WHERE call IN (SELECT value FROM json_each(?1))");
+        all(db, &text, [json(&calls)], |row| {
+            let (id, call, number): (String, String, String) = row.try_into()?;
+            Ok((id, pseudonym(subject, &call, &number)))
+        })
+    };
+    rows.calls =
+        with_pseudonyms("call, call, iif(direction = 'inbound', from_number, to_number) FROM cdr")?;
+    rows.voicemail = with_pseudonyms("recording, call, number FROM message")?;
     let numbers: Vec<_> = subject.numbers.iter().map(|number| number.as_str().into()).collect();
     let mut commands = Vec::new();
     if after == 0 {
@@ -70,7 +81,19 @@ pub(crate) fn find(
     let scan = Scan::of(db, subject, ("access", "detail, 0"), after)?;
     let is_done = rows.calls.is_empty() && rows.voicemail.is_empty() && scan.is_complete;
     rows.accesses = scan.found;
+    if is_done {
+        rows.of_others = customer_links::calls_of_others(db, subject, ROWS_MAX)?;
+    }
     Ok(Erasable { batch: Batch::of(&rows), commands, next: (!is_done).then_some(scan.through) })
+}
+
+/// A call from a borrowed, shared or former number gets a pseudonym of its own.
+fn pseudonym(subject: &DataSubject, call: &str, number: &str) -> String {
+    match subject.pseudonyms().find(|(own, _)| *own == number) {
+        Some((_, pseudonym)) => pseudonym,
+        None if matches!(number, "" | "anonymous") => subject.pseudonym(WITHHELD),
+        None => subject.pseudonym(call),
+    }
 }
 
 /// The recordings of these rows that are not deleted.
@@ -109,6 +132,7 @@ pub(crate) fn erase(
     for index in &rows.accesses {
         tx.run("UPDATE access SET detail = ?2 WHERE log_index = ?1", (index, ERASED))?;
     }
+    rows.of_others.into_iter().for_each(|call| report.keep(OTHER_CALLER, Some(call)));
     report.count("calls", rows.calls.len());
     report.count("voicemail", rows.voicemail.len());
     report.count("access-log-texts", rows.accesses.len());
@@ -139,6 +163,7 @@ fn erase_call(tx: &Transaction<'_>, call: &str, pseudonym: &str) -> rusqlite::Re
         (call, &*cdr.from.number, cdr.from.name.as_deref(), &*cdr.to, pack(&cdr)),
     )?;
     tx.run("UPDATE disposition SET note = NULL WHERE call = ?1", [call])?;
+    customer_links::erase(tx, call)?;
     tx.emit(Event::InteractionErased { source: Source::Call, id: call })?;
     let Some(mut ended) = whole("timelines")?.map(|of| unpack::<Ended>(&of)).transpose()? else {
         return Ok(());

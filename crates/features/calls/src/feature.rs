@@ -6,6 +6,7 @@ use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_node::diagnostics::audio_quality::AudioQuality;
 use tandem_node::features::Service;
+use tandem_node::features::declaration::Declaration;
 use tandem_node::subscriptions::StoredSubscriptions;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
@@ -68,9 +69,8 @@ impl Data for Calls {
         erasure::erase(tx, batch, report)
     }
 
-    /// Calls are linked by telephone number, and the customer who stays gets all numbers.
-    fn merge(&self, _: &Transaction<'_>, _: &str, _: &str) -> Result<bool, Failure> {
-        Ok(true)
+    fn merge(&self, tx: &Transaction<'_>, duplicate: &str, kept: &str) -> Result<bool, Failure> {
+        Ok(tandem_records::customer_links::merge(tx, duplicate, kept)?)
     }
 
     fn search(&self, db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
@@ -94,7 +94,11 @@ impl Data for Calls {
     }
 }
 
-impl Service for Calls {}
+impl Service for Calls {
+    fn copied(&self) -> Option<Declaration> {
+        Some(crate::copy::COPY)
+    }
+}
 
 impl Feature for Calls {
     fn area(&self) -> Area {

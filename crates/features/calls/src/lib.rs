@@ -2,6 +2,7 @@
 //!
 //! The tables of calls are in [`tandem_records`], because the node itself writes, audits and expires them.
 
+pub mod copy;
 mod erasure;
 mod events;
 mod feature;

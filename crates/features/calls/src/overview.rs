@@ -8,8 +8,6 @@ use tandem_records::condition::Condition;
 use tandem_records::query::{CdrQuery, CdrRow};
 use tandem_store::views::{self, SearchHit, SearchQuery, Totals, WaitingItems};
 
-use crate::timeline::readable;
-
 /// Finds ended calls by their id and by a whole number, among those whose records the requester may open.
 pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
     let (call, phone) = (CallId::parse(query.text).ok(), query.phone());
@@ -19,7 +17,7 @@ pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Resu
     let mut wanted = CdrQuery {
         call,
         limit: query.limit,
-        condition: readable(query.requester),
+        condition: Condition::readable_by(query.requester),
         ..CdrQuery::default()
     };
     if let Some(phone) = phone.filter(|_| call.is_none()) {

@@ -1,44 +1,32 @@
-//! A customer's calls: those from their numbers, and those that were dialled to them.
+//! A customer's calls, in their timeline and in the export of their data.
 
 use rusqlite::Connection;
-use tandem_center::CallId;
+use tandem_center::numbering::is_number;
 use tandem_http::cdr_view::CdrView;
-use tandem_protocol::words::{Role, word};
-use tandem_records::cdrs;
+use tandem_protocol::customer::LinkSource;
+use tandem_protocol::words::word;
+use tandem_records::cdr;
 use tandem_records::condition::{Annotations, Condition};
-use tandem_records::query::{CdrQuery, CdrRow};
-use tandem_store::views::{Requester, TimelineItem, TimelineQuery, preview};
+use tandem_records::customer_links::{self, Selection};
+use tandem_records::query::CdrRow;
+use tandem_store::views::{TimelineItem, TimelineQuery, preview};
 use tandem_store::{DataSubject, PersonalData, all, json};
-
-/// The calls with the number `?1`. The other side of each is one of the centre's own numbers.
-pub(crate) const SIDES: [&str; 2] = [
-    "cdr INDEXED BY cdr_by_caller WHERE from_number = ?1 AND direction = 'inbound'",
-    "cdr INDEXED BY cdr_by_called WHERE to_number = ?1 AND direction = 'outbound'",
-];
-
-/// A fax is in the timeline as a conversation, so its calls are left out.
-const NOT_A_FAX: &str = "coalesce(flow, '') NOT GLOB 'fax:*'";
-
-/// Which call records somebody may open; `None` means all.
-pub(crate) fn readable(requester: &Requester) -> Option<Condition> {
-    if requester.role < Role::Supervisor {
-        return Some(Condition::Agent(requester.user.clone()));
-    }
-    requester.scope.limits().cloned().map(Condition::Of)
-}
 
 /// Every agent sees a caller's calls and notes, as when the phone rings. Recordings are named only to those who may open the call.
 pub(crate) fn page(
     db: &Connection,
     query: &TimelineQuery<'_>,
 ) -> rusqlite::Result<Vec<TimelineItem>> {
-    let (mut items, readable) = (Vec::new(), readable(query.requester));
-    for call in latest(db, query.subject, query.before, query.limit as i64, NOT_A_FAX)? {
-        let Some(row) = record(db, &call)? else { continue };
+    let (mut items, readable) = (Vec::new(), Condition::readable_by(query.requester));
+    // A fax is in the timeline as a conversation.
+    let selection = Selection { before: query.before, limit: query.limit, with_faxes: false };
+    for call in customer_links::calls_of(db, query.subject, selection)? {
+        let Some(row) = cdr(db, &call)? else { continue };
         let may_open =
             readable.as_ref().is_none_or(|of| of.holds(&row.cdr, Annotations::default()));
         let kept = "SELECT recording FROM recording WHERE call = ?1 AND deleted_ms IS NULL AND ?2 ORDER BY 1";
         let call = CdrView::of(&row);
+        let text = preview(call.note.as_deref().unwrap_or_default());
         items.push(TimelineItem {
             kind: "call",
             recordings: all(db, kept, (&call.call, may_open), |row| row.get(0))?,
@@ -50,7 +38,10 @@ pub(crate) fn page(
             agent: call.agent,
             disposition: call.disposition,
             failure: call.failure,
-            text: preview(&call.note.unwrap_or_default()),
+            link: link(db, query.subject, &row)?,
+            note: call.note.filter(|note| *note != text),
+            text,
+            order_state: None,
         });
     }
     Ok(items)
@@ -67,46 +58,33 @@ pub(crate) fn export(
                       WHERE call = ?1 AND deleted_ms IS NULL ORDER BY recording";
     let voicemail = "SELECT json_object('call', call, 'recording', recording, 'queue', queue, 'number', number, 'name', name,
                        'left', left_ms, 'length_ms', length_ms)
-                     FROM message WHERE number IN (SELECT value FROM json_each(?1)) ORDER BY left_ms";
+                     FROM message WHERE call IN (SELECT value FROM json_each(?1)) ORDER BY left_ms";
     let add = |data: &mut PersonalData, section, query, key: &str| {
         let records: Vec<serde_json::Value> =
             all(db, query, [key], |row| tandem_store::of_json(row, 0))?;
         records.iter().for_each(|record| data.add(section, record));
         Ok::<_, rusqlite::Error>(())
     };
-    for call in latest(db, subject, (i64::MAX, ""), i64::MAX, "true")? {
-        record(db, &call)?.iter().for_each(|row| data.add("calls", &CdrView::of(row)));
-        add(data, "call-notes", notes, &call)?;
-        add(data, "recordings", recordings, &call)?;
+    let calls = customer_links::all_calls_of(db, subject)?;
+    for call in &calls {
+        if let Some(row) = cdr(db, call)? {
+            let mut record = serde_json::json!(CdrView::of(&row));
+            record["link"] = serde_json::json!(link(db, subject, &row)?);
+            data.add("calls", &record);
+        }
+        add(data, "call-notes", notes, call)?;
+        add(data, "recordings", recordings, call)?;
     }
-    add(data, "voicemail", voicemail, &json(&subject.numbers))
+    add(data, "voicemail", voicemail, &json(&calls))
 }
 
-/// One look at an index for each notation and direction, so a number with many calls costs no more than others.
-fn latest(
+/// A call from a web chat needs no link, because it belongs to the chat's customer.
+fn link(
     db: &Connection,
     subject: &DataSubject,
-    (at, key): (i64, &str),
-    limit: i64,
-    condition: &str,
-) -> rusqlite::Result<Vec<String>> {
-    let mut found: Vec<(i64, String)> = Vec::new();
-    for side in SIDES {
-        let text = format!(
-            "SELECT arrived_ms, call FROM {side} AND {condition} AND arrived_ms <= ?2 AND (arrived_ms < ?2 OR 'call.' || call < ?3)
-             ORDER BY arrived_ms DESC, call DESC LIMIT ?4"
-        );
-        for number in &subject.numbers {
-            found.extend(all(db, &text, (number, at, key, limit), |row| {
-                Ok((row.get(0)?, row.get(1)?))
-            })?);
-        }
-    }
-    found.sort_unstable();
-    Ok(found.into_iter().rev().take(limit as usize).map(|(_, call)| call).collect())
-}
-
-fn record(db: &Connection, call: &str) -> rusqlite::Result<Option<CdrRow>> {
-    let Ok(call) = CallId::parse(call) else { return Ok(None) };
-    Ok(cdrs(db, &CdrQuery { call: Some(call), limit: 1, ..CdrQuery::default() })?.pop())
+    row: &CdrRow,
+) -> rusqlite::Result<Option<LinkSource>> {
+    let stored = customer_links::read(db, &row.cdr.call.to_string())?.map(|link| link.source);
+    let is_inferred = !subject.customer.is_empty() && is_number(row.customer_number());
+    Ok(stored.or(is_inferred.then_some(LinkSource::Inferred)))
 }

@@ -89,6 +89,14 @@ fn end(tx: &Transaction<'_>, record: &AttemptRecord) -> rusqlite::Result<()> {
     let (ended, lead) = (Event::AttemptEnded { call: &call, lead }, leads::get(tx.db, lead)?);
     answers.extend(flow_answers(record, &settings, lead.as_ref()));
     store_end(tx, record, &answers)?;
+    if let Some(lead) = &lead {
+        tandem_customers::links::link_lead(
+            tx,
+            &call,
+            (&lead.name, lead.reference.as_deref()),
+            &lead.phones,
+        )?;
+    }
     tx.emit(ended)?;
     tx.emit(Event::InteractionChanged { source: Source::Call, id: &call })?;
     events::work(tx, campaign, record.agent.as_ref().map(AgentId::as_str))?;

@@ -1,6 +1,7 @@
 //! What campaigns know of one person: the items of their timeline, their export and their erasure.
 //!
-//! A person's leads are those with one of their numbers. Erased rows stay under pseudonyms, so that results, the
+//! A lead belongs to the customer of its first call, or else to whoever has one of its numbers.
+//! Erased rows stay under pseudonyms, so that results, the
 //! compliance report and the audit do not change.
 
 use std::collections::BTreeMap;
@@ -17,9 +18,16 @@ use tandem_store::{DataSubject, Failure, PersonalData, Transaction, all, json, o
 
 use crate::{do_not_call, leads};
 
-/// The leads with one of the numbers in the JSON array `?1`.
-const LEADS: &str =
-    "SELECT lead FROM campaign_lead_phone WHERE phone IN (SELECT value FROM json_each(?1))";
+/// The numbers of the person `?1`; see [`person`].
+const NUMBERS: &str = "SELECT value FROM json_each(?1, '$.numbers')";
+
+/// The attempts whose calls are linked to that person.
+const LINKED: &str = "call_customer CROSS JOIN campaign_attempt AS linked USING (call)
+    WHERE customer = nullif(?1 ->> 'customer', '') AND phone NOT GLOB 'erased-*'";
+
+/// The customer of `item.lead`. An agent's choice says who answered, not who was meant.
+const OWNER: &str = "(SELECT customer FROM campaign_attempt AS first CROSS JOIN call_customer AS link USING (call)
+    WHERE first.lead = item.lead AND customer <> '' AND link.agent IS NULL ORDER BY first.rowid LIMIT 1)";
 
 /// Leads that one command erases. Each has rows in several tables and indexes.
 const LEADS_MAX: i64 = 50;
@@ -43,11 +51,33 @@ tandem_protocol::errors! {
     erasure_waits_for_call(call): Unavailable, "the erasure waits for the end of the campaign's call {call}", "须等待外呼任务的通话 {call} 结束后才能删除";
 }
 
-/// SQL for the rows of attempts or refusals that have one of the numbers `?1`, or belong to a lead that has one.
-fn theirs(table: &str) -> String {
+/// The parameter `?1` of the queries here.
+fn person<'a>(customer: &str, numbers: impl IntoIterator<Item = &'a String>) -> String {
+    json(&serde_json::json!({ "customer": customer, "numbers": Vec::from_iter(numbers) }))
+}
+
+/// SQL for the person's leads that are not erased.
+fn their_leads() -> String {
     format!(
-        "SELECT rowid FROM {table} WHERE phone IN (SELECT value FROM json_each(?1))
-         UNION SELECT rowid FROM {table} WHERE lead IN ({LEADS})"
+        "SELECT lead FROM campaign_lead_phone AS item WHERE phone IN ({NUMBERS}) AND coalesce({OWNER} = ?1 ->> 'customer', true)
+         UNION SELECT lead FROM call_customer CROSS JOIN campaign_attempt AS item USING (call) CROSS JOIN campaign_lead ON number = lead
+         WHERE customer = nullif(?1 ->> 'customer', '') AND phones <> '[]' AND {OWNER} = customer"
+    )
+}
+
+/// SQL for the rows of the person's attempts or refusals.
+fn theirs(table: &str) -> String {
+    let by_number = format!(
+        "SELECT rowid FROM {table} AS item WHERE rowid IN
+         (SELECT rowid FROM {table} WHERE phone IN ({NUMBERS}) UNION SELECT rowid FROM {table} WHERE lead IN ({}))",
+        their_leads()
+    );
+    if table == "campaign_refusal" {
+        return format!("{by_number} AND coalesce({OWNER} = ?1 ->> 'customer', true)");
+    }
+    format!(
+        "{by_number} AND NOT EXISTS (SELECT 1 FROM call_customer WHERE call = item.call AND customer <> ?1 ->> 'customer')
+         UNION SELECT linked.rowid FROM {LINKED}"
     )
 }
 
@@ -59,27 +89,32 @@ pub(crate) fn timeline(
     let kinds = [
         (
             "campaign-attempt",
-            "SELECT call AS id, started_ms AS at, outcome AS state, agent, result, note, campaign, phone
+            "SELECT call AS id, started_ms AS at, outcome AS state, agent, result, note, campaign, rowid AS row
              FROM campaign_attempt WHERE outcome IS NOT NULL",
         ),
         (
             "campaign-refusal",
             "SELECT lead || '-' || at_ms || '-' || rule AS id, at_ms AS at, rule AS state, NULL AS agent, NULL AS result,
-               NULL AS note, campaign, phone FROM campaign_refusal",
+               NULL AS note, campaign, rowid AS row FROM campaign_refusal",
         ),
     ];
     let mut items = Vec::new();
     for (kind, rows) in kinds {
+        let theirs = theirs(&kind.replace('-', "_"));
         let sql = format!(
             "SELECT DISTINCT id, at, item.state, agent,
                coalesce((SELECT value ->> 'label' FROM json_each(settings, '$.results') WHERE value ->> 'code' = result), result),
                note, settings ->> 'name', settings ->> 'queue'
              FROM ({rows}) AS item LEFT JOIN campaign ON number = item.campaign
-             WHERE phone IN (SELECT value FROM json_each(?1)) AND (at, '{kind}.' || id) < (?2, ?3)
+             WHERE item.row IN ({theirs}) AND (at, '{kind}.' || id) < (?2, ?3)
              ORDER BY at DESC, id DESC LIMIT ?4"
         );
-        let values =
-            (json(&query.subject.numbers), query.before.0, query.before.1, query.limit as i64);
+        let values = (
+            person(&query.subject.customer, &query.subject.numbers),
+            query.before.0,
+            query.before.1,
+            query.limit as i64,
+        );
         items.extend(all(db, &sql, values, |row| {
             let (note, name): (Option<String>, Option<String>) = (row.get(5)?, row.get(6)?);
             let text: Vec<&str> = name
@@ -110,8 +145,8 @@ pub(crate) fn export(
     subject: &DataSubject,
     data: &mut PersonalData,
 ) -> rusqlite::Result<()> {
-    let numbers = json(&subject.numbers);
-    for number in all(db, &format!("{LEADS} GROUP BY lead"), [&numbers], |row| row.get(0))? {
+    let person = person(&subject.customer, &subject.numbers);
+    for number in all(db, &their_leads(), [&person], |row| row.get(0))? {
         leads::get(db, number)?.iter().for_each(|lead| data.add("campaign-leads", lead));
     }
     let name = "(SELECT settings ->> 'name' FROM campaign WHERE number = item.campaign)";
@@ -126,7 +161,7 @@ pub(crate) fn export(
              FROM {table} AS item WHERE rowid IN ({}) ORDER BY rowid",
             theirs(table)
         );
-        let records: Vec<serde_json::Value> = all(db, &sql, [&numbers], |row| of_json(row, 0))?;
+        let records: Vec<serde_json::Value> = all(db, &sql, [&person], |row| of_json(row, 0))?;
         records.iter().for_each(|record| data.add(section, record));
     }
     for number in &subject.numbers {
@@ -141,6 +176,8 @@ struct Step {
     /// The person's numbers, each with its pseudonym.
     pseudonyms: BTreeMap<String, String>,
     salt: u32,
+    #[serde(default)]
+    customer: String,
 }
 
 /// When no rows are left, the centre voids the tickets that were read before, and one more step erases what they started.
@@ -150,13 +187,19 @@ pub(crate) fn erasable(
     after: i64,
 ) -> rusqlite::Result<Erasable> {
     let sql = format!(
-        "{LEADS} UNION ALL SELECT 1 FROM ({}) UNION ALL SELECT 1 FROM ({})",
+        "{} UNION ALL SELECT 1 FROM ({}) UNION ALL SELECT 1 FROM ({})",
+        their_leads(),
         theirs("campaign_attempt"),
         theirs("campaign_refusal")
     );
-    let has_rows = db.prepare_cached(&sql)?.exists([json(&subject.numbers)])?;
+    let has_rows =
+        db.prepare_cached(&sql)?.exists([person(&subject.customer, &subject.numbers)])?;
     let pseudonyms = subject.pseudonyms().map(|(number, pseudonym)| (number.to_owned(), pseudonym));
-    let step = Step { pseudonyms: pseudonyms.collect(), salt: subject.salt };
+    let step = Step {
+        pseudonyms: pseudonyms.collect(),
+        salt: subject.salt,
+        customer: subject.customer.clone(),
+    };
     let (commands, next) = match (has_rows, after) {
         (true, _) => (Vec::new(), Some(AFTER_ROWS)),
         (false, AFTER_ROWS) => {
@@ -174,13 +217,13 @@ pub(crate) fn erase(
     report: &mut ErasureReport,
 ) -> Result<(), Failure> {
     let step: Step = batch.read()?;
-    let numbers = json(&step.pseudonyms.keys().collect::<Vec<_>>());
+    let person = person(&step.customer, step.pseudonyms.keys());
     // The end of a call would write its answers.
     let sql = format!(
         "SELECT call FROM campaign_attempt WHERE rowid IN ({}) AND outcome IS NULL",
         theirs("campaign_attempt")
     );
-    if let Some(call) = all(tx.db, &sql, [&numbers], |row| row.get::<_, String>(0))?.pop() {
+    if let Some(call) = all(tx.db, &sql, [&person], |row| row.get::<_, String>(0))?.pop() {
         return Err(erasure_waits_for_call(call).into());
     }
     for number in step.pseudonyms.keys() {
@@ -206,7 +249,7 @@ pub(crate) fn erase(
             theirs(table)
         );
         let rows: Vec<(i64, i64, String)> =
-            all(tx.db, &sql, (&numbers, room as i64), |row| row.try_into())?;
+            all(tx.db, &sql, (&person, room as i64), |row| row.try_into())?;
         for (row, lead, phone) in &rows {
             let sql = format!("UPDATE {table} SET phone = ?2{content} WHERE rowid = ?1");
             tx.run(&sql, (row, step.pseudonym(tx.db, *lead, phone)?))?;
@@ -220,7 +263,7 @@ pub(crate) fn erase(
         room -= rows.len();
     }
     if room > 0 {
-        erase_leads(tx, &step, &numbers, report)?;
+        erase_leads(tx, &step, &person, report)?;
     }
     Ok(())
 }
@@ -228,11 +271,11 @@ pub(crate) fn erase(
 fn erase_leads(
     tx: &Transaction<'_>,
     step: &Step,
-    numbers: &str,
+    person: &str,
     report: &mut ErasureReport,
 ) -> rusqlite::Result<()> {
-    let sql = format!("{LEADS} GROUP BY lead ORDER BY lead LIMIT ?2");
-    for number in all(tx.db, &sql, (numbers, LEADS_MAX), |row| row.get(0))? {
+    let sql = format!("{} ORDER BY 1 LIMIT ?2", their_leads());
+    for number in all(tx.db, &sql, (person, LEADS_MAX), |row| row.get(0))? {
         let Some(lead) = leads::get(tx.db, number)? else { continue };
         if lead.phones.iter().any(|phone| !step.pseudonyms.contains_key(phone)) {
             report.keep(OTHER_NUMBER, Some(number.to_string()));

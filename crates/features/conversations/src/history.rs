@@ -1,19 +1,19 @@
-//! Everything of one customer, whatever the channel. Only reads.
+//! The history beside a conversation or a number: finds who it is, and reads their timeline.
 //!
-//! A customer's record, and conversations that have two addresses, lead from one address to another. The address of a sender
-//! who wrote for somebody else leads nowhere, and no history has two customers. Of conversations in other queues, and of
-//! work orders, the viewer only learns that they exist.
+//! For somebody who is not a customer, conversations that have two addresses lead from one to the other. The address of a
+//! sender who wrote for somebody else leads nowhere, and no history has two customers.
 
 use std::collections::BTreeSet;
 
-use tandem_center::directory::DialPlan;
 use tandem_center::numbering::is_number;
-use tandem_protocol::words::word;
-use tandem_records::dial_failures;
+use tandem_customers::timeline::Timelines;
 use tandem_settings::config::channels::ChannelKind;
-use tandem_store::{all, json, of_json};
+use tandem_store::views::TimelineItem;
+use tandem_store::{DataSubject, all, json, of_json};
 
-use super::conversation::{CALLER, Conversation, CustomerContact, CustomerHistory, Writer};
+use super::conversation::{
+    CALLER, Conversation, CustomerContact, CustomerHistory, SUBJECT, Writer,
+};
 use super::identity::{contacts, is_about_sender, name_of, owners};
 use super::query::Viewer;
 use super::update::{self, Lifecycle};
@@ -61,8 +61,10 @@ impl Viewer<'_> {
     pub fn history(
         &self,
         (mut who, channel, address): (Writer, String, String),
-        (plan, dialled): (&DialPlan, Option<&str>),
+        timelines: &Timelines,
+        dialled: Option<&str>,
     ) -> rusqlite::Result<CustomerHistory> {
+        let plan = &timelines.plan;
         let mut known: BTreeSet<String> =
             [&who.customer, &who.phone, &who.email].into_iter().flatten().cloned().collect();
         known.extend(
@@ -75,27 +77,31 @@ impl Viewer<'_> {
             more.retain(|address| !known.contains(address));
             known.extend(more.into_iter().take(ADDRESSES_MAX.saturating_sub(known.len())));
         }
-        let numbers = known.iter().filter(|of| is_number(of)).flat_map(|of| plan.as_recorded(of));
-        let from_chats = written.iter().map(|it| format!("{CALLER}{}", it.number));
-        let mut contacts = self.calls_and_orders(&numbers.chain(from_chats).collect())?;
-        for it in written {
-            let text = if it.subject.is_empty() { &it.last_text } else { &it.subject };
-            let text = if self.may_read(&it)? { text.clone() } else { String::new() };
-            let (kind, state) = (word(&it.kind), word(&it.state));
-            contacts.push(CustomerContact {
-                kind,
-                id: it.number.to_string(),
-                at: it.began,
-                state,
-                queue: it.queue,
-                agent: it.agent,
-                failure: None,
-                text,
-            });
+        let id = who.customer.clone().unwrap_or_default();
+        let customer = timelines.customer(self.from, &id)?;
+        let is_customer = customer.is_some();
+        let subject = customer.unwrap_or_else(|| {
+            let numbers = known
+                .iter()
+                .filter(|address| is_number(address))
+                .flat_map(|number| plan.as_recorded(number));
+            let numbers = numbers
+                .chain(written.iter().map(|chat| format!("{CALLER}{}", chat.number)))
+                .collect();
+            DataSubject { customer: id, numbers, addresses: known, ..DataSubject::default() }
+        });
+        let query = timelines.query(&subject, (i64::MAX, ""), CONTACTS_MAX);
+        let mut items = timelines.items(self.from, &query)?;
+        if !is_customer {
+            items.retain(|item| item.kind != SUBJECT);
+            for conversation in written {
+                items.push(self.timeline_item(conversation)?);
+            }
         }
-        contacts.sort_by_key(|contact| -contact.at);
-        contacts.truncate(CONTACTS_MAX);
-        Ok(CustomerHistory { who, contacts })
+        items.sort_by_cached_key(|item| std::cmp::Reverse(item.position()));
+        let contacts = items.iter().cloned().filter_map(contact).take(CONTACTS_MAX).collect();
+        let items = query.merge(items).into_iter().take(CONTACTS_MAX).collect();
+        Ok(CustomerHistory { who, contacts, items })
     }
 
     /// The conversations that the known addresses lead to. Adds to `who`, and gives the addresses that they lead to in turn.
@@ -107,6 +113,10 @@ impl Viewer<'_> {
     ) -> rusqlite::Result<(Vec<Conversation>, Vec<String>)> {
         let (owners, mut more) = (owners(self.from, &Vec::from_iter(known))?, Vec::new());
         let mut found = self.conversations(known, sender)?;
+        // A number that has left a customer's record no longer leads to them.
+        if sender.0.is_empty() && who.customer.is_none() {
+            found.retain(|found| found.customer.is_none());
+        }
         let named: BTreeSet<&String> = found.iter().filter_map(|of| of.customer.as_ref()).collect();
         let candidates = if owners.is_empty() { named } else { owners.iter().collect() };
         if who.customer.is_none() && candidates.len() == 1 {
@@ -162,45 +172,35 @@ impl Viewer<'_> {
         }
         Ok(found)
     }
+}
 
-    fn calls_and_orders(
-        &self,
-        numbers: &BTreeSet<String>,
-    ) -> rusqlite::Result<Vec<CustomerContact>> {
-        let calls = |column| {
-            format!(
-                "SELECT 'call', cdr.call, arrived_ms, outcome, queue, agent, {} FROM cdr {} WHERE {column} = ?1",
-                dial_failures::COLUMNS,
-                dial_failures::JOIN
-            )
-        };
-        let orders = "SELECT 'order', CAST(number AS TEXT), opened_ms, body ->> 'state', NULL, NULL, NULL FROM work_order
-                      WHERE phone = ?1 AND body ->> 'concealed' IS NOT 1
-                      AND NOT EXISTS (SELECT 1 FROM order_step WHERE work_order = work_order.number AND what = 'reveal')";
-        let mut contacts = Vec::new();
-        for text in
-            [calls("from_number"), calls("direction = 'outbound' AND to_number"), orders.to_owned()]
-        {
-            for number in numbers {
-                contacts.extend(all(
-                    self.from,
-                    &format!("{text} ORDER BY 3 DESC LIMIT {CONTACTS_MAX}"),
-                    [number],
-                    |row| {
-                        Ok(CustomerContact {
-                            kind: row.get(0)?,
-                            id: row.get(1)?,
-                            at: row.get(2)?,
-                            state: row.get(3)?,
-                            queue: row.get(4)?,
-                            agent: row.get(5)?,
-                            failure: dial_failures::read(row, 6)?.map(Into::into),
-                            text: String::new(),
-                        })
-                    },
-                )?);
-            }
+impl CustomerHistory {
+    /// Of calls and orders, leaves only that they exist. Removes all other items but conversations.
+    pub(crate) fn hide_details(&mut self) {
+        self.items.retain(|item| [SUBJECT, "call", "order"].contains(&item.kind));
+        for item in self.items.iter_mut().filter(|item| item.kind != SUBJECT) {
+            (item.text, item.note, item.disposition, item.recordings) = Default::default();
         }
-        Ok(contacts)
     }
+}
+
+/// A timeline item in the shorter form of `contacts`.
+fn contact(item: TimelineItem) -> Option<CustomerContact> {
+    let TimelineItem { id, at, queue, agent, failure, .. } = item;
+    let (kind, text, queue, agent) = match item.kind {
+        SUBJECT => (item.category, item.text, queue, agent),
+        "call" => (item.kind.to_owned(), String::new(), queue, agent),
+        "order" => (item.kind.to_owned(), String::new(), None, None),
+        _ => return None,
+    };
+    Some(CustomerContact {
+        kind,
+        id,
+        at,
+        state: item.order_state.unwrap_or(item.state),
+        queue,
+        agent,
+        text,
+        failure,
+    })
 }

@@ -82,21 +82,24 @@ pub(crate) fn page(
     let viewer = Viewer { from: db, person: &query.requester.user, reach: &query.requester.queues };
     let numbers = query.in_order(SUBJECT, candidates(db, query.subject)?);
     let found = numbers.filter_map(|number| theirs(db, query.subject, number).transpose());
-    let item = |it: Conversation| {
-        let it = with_first_text(db, it)?;
+    found.take(query.limit).map(|it| viewer.timeline_item(it?)).collect()
+}
+
+impl Viewer<'_> {
+    pub(crate) fn timeline_item(&self, it: Conversation) -> rusqlite::Result<TimelineItem> {
+        let it = with_first_text(self.from, it)?;
         Ok(TimelineItem {
             kind: SUBJECT,
             id: it.number.to_string(),
             at: it.began,
             category: word(&it.kind),
             state: word(&it.state),
-            text: if viewer.may_read(&it)? { title(&it) } else { String::new() },
+            text: if self.may_read(&it)? { title(&it) } else { String::new() },
             queue: it.queue,
             agent: it.agent,
             ..TimelineItem::default()
         })
-    };
-    found.take(query.limit).map(|it| item(it?)).collect()
+    }
 }
 
 pub(crate) fn title(it: &Conversation) -> String {

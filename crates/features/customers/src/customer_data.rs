@@ -10,6 +10,7 @@ use tandem_store::{DataSubject, Failure, Rules, Transaction};
 
 use crate::command::Customer;
 use crate::erasure_job::{self, CustomerErasure};
+use crate::links::handover;
 use crate::rows::{self, Refusal, StoredCustomer};
 use crate::{aliases, erasure, subject};
 
@@ -98,8 +99,9 @@ fn merge(
         return Err(merge_not_allowed().into());
     }
     customer.check().map_err(ErrorBody::from)?;
-    unchanged(tx, (customer.id, version))?;
+    let kept = unchanged(tx, (customer.id, version))?;
     let (duplicate, mut is_moved) = (unchanged(tx, duplicate)?, true);
+    handover::before_change(tx, Some(duplicate.number), &[])?;
     for feature in tx.catalog.features() {
         is_moved &=
             feature.merge(tx, &duplicate.customer.id.to_string(), &customer.id.to_string())?;
@@ -111,5 +113,6 @@ fn merge(
     // First, because an account number belongs to one customer.
     erasure::remove(tx, &duplicate)?;
     rows::put(tx, customer, version)?.map_err(ErrorBody::from)?;
+    handover::after_merge(tx, &kept.customer, &duplicate.customer)?;
     Ok(Outcome::Merged)
 }

@@ -9,6 +9,7 @@ use tandem_center::entry::Entry;
 use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_http::shared::Api;
+use tandem_node::features::declaration::Declaration;
 use tandem_node::features::{Configured, Later, Service};
 use tandem_node::node::Node;
 use tandem_protocol::happened::EventView;
@@ -21,6 +22,8 @@ use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Tra
 
 use crate::customer_data::CustomerData;
 use crate::erasure_job::{self, CustomerErasure};
+use crate::links::CallLinks;
+use crate::links::job::{self as link_job, LinkCalls};
 use crate::numbering::{self, CustomerNumbering};
 use crate::rows::Customers;
 use crate::{erasure, http, overview};
@@ -35,6 +38,7 @@ impl Data for Customers {
             Handler::of::<CustomerNumbering>(),
             Handler::of::<Self>(),
             Handler::of::<CustomerData>(),
+            Handler::of::<CallLinks>(),
         ]
     }
 
@@ -110,8 +114,12 @@ impl Data for Customers {
 }
 
 impl Service for Customers {
+    fn copied(&self) -> Option<Declaration> {
+        Some(crate::copy::COPY)
+    }
+
     fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {
-        numbering::setup(db, &of.config.numbering().rule())
+        numbering::setup(db, &of.directory.dial_plan(of.config.numbering().rule()))
     }
 
     fn prepare_step(
@@ -119,6 +127,9 @@ impl Service for Customers {
         node: &Arc<Node>,
         job: &JobRow,
     ) -> Option<Later<'static, anyhow::Result<Vec<u8>>>> {
+        if job.cursor::<LinkCalls>().is_some() {
+            return Some(Box::pin(std::future::ready(link_job::prepare(node))));
+        }
         let cursor = job.cursor::<CustomerErasure>()?;
         Some(Box::pin(erasure_job::prepare(Arc::clone(node), cursor)))
     }
@@ -130,7 +141,12 @@ impl Feature for Customers {
     }
 
     fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES, http::views::ROUTES, http::customer_data::ROUTES]
+        &[
+            http::ROUTES,
+            http::views::ROUTES,
+            http::customer_data::ROUTES,
+            http::call_customer::ROUTES,
+        ]
     }
 
     fn introduce<'a>(

@@ -163,8 +163,8 @@ fn named(id: u64, name: &str) -> Customer {
     Customer { id: CustomerId(id), name: name.to_owned(), ..Customer::default() }
 }
 
-struct Node {
-    db: Connection,
+pub(crate) struct Node {
+    pub(crate) db: Connection,
     records: Records,
     index: Index,
     _folder: tempfile::TempDir,
@@ -172,7 +172,7 @@ struct Node {
 
 impl Node {
     /// Her version is 3, and the import gives her another name and number.
-    fn with_alice() -> Self {
+    pub(crate) fn with_alice() -> Self {
         let _folder = tempfile::tempdir().unwrap();
         let path = _folder.path().join("records.sqlite");
         let records =
@@ -186,18 +186,18 @@ impl Node {
         node
     }
 
-    fn appends(&mut self, record: &Record) {
+    pub(crate) fn appends(&mut self, record: &Record) {
         self.index += 1;
         self.records.write(&[(self.index, vec![Row::encode(record)])], self.index).unwrap();
     }
 
-    fn sends<R: Rules>(&mut self, command: &R::Command) -> Result<R::Output, ErrorBody> {
+    pub(crate) fn sends<R: Rules>(&mut self, command: &R::Command) -> Result<R::Output, ErrorBody> {
         let sue = (AgentId::parse("sue").unwrap(), Role::Supervisor);
         self.appends(&record::<R>(Millis(self.index), Some(sue), command));
         outcome::<R>(&self.db, self.index).unwrap().unwrap()
     }
 
-    fn imports(&mut self) -> i64 {
+    pub(crate) fn imports(&mut self) -> i64 {
         let rows: String = (0..COUNT).map(|n| format!("K{n},Person {n},+493055{n:04}\n")).collect();
         let (file, mut ids) = (format!("account,name,phone\n{rows}"), (1_000..).map(CustomerId));
         let file = &mut Import::of(&file);
@@ -210,7 +210,7 @@ impl Node {
         commands.iter().map(|command| self.sends::<Jobs>(command).unwrap()).fold(0, i64::max)
     }
 
-    fn steps(&mut self, count: usize) {
+    pub(crate) fn steps(&mut self, count: usize) {
         for _ in 0..count {
             let Some(step) = jobs::next_step(&self.db).unwrap() else { return };
             self.sends::<Jobs>(&step).unwrap();

@@ -8,6 +8,7 @@ use tandem_center::{CustomerId, Index};
 use tandem_store::{Transaction, all, json, of_json};
 
 use crate::command::Customer;
+use crate::links::handover;
 use crate::rows::{self, Refusal};
 use crate::words;
 
@@ -35,6 +36,7 @@ pub(crate) fn add(
         if let Some(other) = rows::who_has(tx.db, customer)? {
             return Ok(Err(Refusal::AccountTaken(other)));
         }
+        handover::before_change(tx, present.map(|(number, _)| number), &customer.contacts)?;
         let number = present.map_or(next, |(number, _)| number);
         next += i64::from(present.is_none());
         let Customer { account, name, address, class, fields, note, contacts, .. } = customer;

@@ -18,6 +18,7 @@ use tandem_store::{Failure, Rules, Transaction};
 
 use super::command::{Channel, Contact, Customer, Edit, Reading};
 use super::import_job::CustomerImport;
+use super::links::handover;
 use super::pending::{self, NEXT_NUMBER};
 use super::{aliases, words};
 
@@ -215,6 +216,11 @@ pub(crate) fn put(
         return Ok(Err(Refusal::AccountTaken(other)));
     }
     pending::after_edit(tx, customer.id, customer.account.as_deref())?;
+    handover::before_change(
+        tx,
+        present.as_ref().map(|(_, number, _)| *number),
+        &customer.contacts,
+    )?;
     let fields: serde_json::Map<_, _> =
         customer.fields.iter().map(|(name, value)| (name.clone(), value.as_str().into())).collect();
     let number: i64 = to
@@ -285,10 +291,12 @@ pub(crate) fn remove(
     let to = tx.db;
     pending::before_edit(tx, id, None)?;
     let number: Option<i64> = to
-        .prepare_cached("DELETE FROM customer WHERE id = ?1 AND version = ?2 RETURNING number")?
+        .prepare_cached("SELECT number FROM customer WHERE id = ?1 AND version = ?2")?
         .query_row(params![id.to_string(), over as i64], |row| row.get(0))
         .optional()?;
     let Some(number) = number else { return Ok(Err(Refusal::ChangedMeanwhile(id))) };
+    handover::before_change(tx, Some(number), &[])?;
+    tx.run("DELETE FROM customer WHERE number = ?1", [number])?;
     pending::after_edit(tx, id, None)?;
     put_contacts(to, number, &[])?;
     aliases::remove_all(tx, id)?;
@@ -475,7 +483,7 @@ fn read(row: &rusqlite::Row<'_>) -> rusqlite::Result<StoredCustomer> {
     })
 }
 
-fn contacts(connection: &Connection, number: i64) -> rusqlite::Result<Vec<Contact>> {
+pub(crate) fn contacts(connection: &Connection, number: i64) -> rusqlite::Result<Vec<Contact>> {
     let mut statement = connection.prepare_cached(
         "SELECT channel, address, place FROM customer_contact_current WHERE customer = ?1 ORDER BY place",
     )?;

@@ -44,6 +44,18 @@ pub(crate) fn take_shared(
     Ok(shared)
 }
 
+pub(crate) fn add_contact(
+    subject: &mut DataSubject,
+    plan: &DialPlan,
+    Contact { channel, address }: Contact,
+) {
+    match channel {
+        Channel::Phone | Channel::Fax => subject.numbers.extend(plan.as_recorded(&address)),
+        Channel::Email => subject.addresses.extend([address.to_lowercase()]),
+        Channel::Wechat => subject.addresses.extend([address]),
+    }
+}
+
 pub(crate) fn of(
     db: &Connection,
     catalog: &Catalog,
@@ -59,13 +71,7 @@ pub(crate) fn of(
         salt: rand::random(),
         ..DataSubject::default()
     };
-    for Contact { channel, address } in customer.contacts {
-        match channel {
-            Channel::Phone | Channel::Fax => subject.numbers.extend(plan.as_recorded(&address)),
-            Channel::Email => subject.addresses.extend([address.to_lowercase()]),
-            Channel::Wechat => subject.addresses.extend([address]),
-        }
-    }
+    customer.contacts.into_iter().for_each(|contact| add_contact(&mut subject, plan, contact));
     for feature in catalog.features() {
         let ids = feature.caller_ids(db, &subject)?;
         subject.numbers.extend(ids);

@@ -4,6 +4,7 @@
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_center::erasure::ERASED;
+use tandem_store::bus::Event;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX};
 use tandem_store::{DataSubject, Failure, Mentions, PersonalData, Rules as _, Transaction, all};
 
@@ -49,6 +50,13 @@ fn mentions(db: &Connection, subject: &DataSubject) -> rusqlite::Result<Vec<Ment
         found.extend(theirs.map(|(key, text)| make(key, text)));
     }
     Ok(found)
+}
+
+/// Forgets which articles were opened for a number when it changes hands.
+pub(crate) fn forget_caller(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result<()> {
+    let Event::ContactChanging { owner } = event else { return Ok(()) };
+    let sql = "DELETE FROM article_context WHERE context = 'caller ' || ?1";
+    owner.numbers.iter().try_for_each(|number| tx.run(sql, [number]))
 }
 
 /// Only what was noted under their number. A text with their name may be about a namesake.

@@ -32,21 +32,20 @@ fn reviews_of(
     if !db.prepare_cached("SELECT 1 FROM quality_review")?.exists([])? {
         return Ok(Vec::new());
     }
+    let calls = tandem_records::customer_links::all_calls_of(db, subject)?;
     let conversations = tandem_conversations::conversations_of(db, subject)?;
     let orders = Vec::from_iter(
         tandem_work_orders::reported_by(db, subject)?.into_iter().map(|(_, number)| number),
     );
     // A review of a confidential order would tell whose it is.
+    let orders = tandem_work_orders::shared::not_concealed(db, &orders)?;
     let theirs = "number IN (
-        WITH numbers AS (SELECT value FROM json_each(?1)), theirs (kind, contact) AS (
-            SELECT 'call', call FROM cdr WHERE from_number IN numbers AND direction = 'inbound'
-            UNION SELECT 'call', call FROM cdr WHERE to_number IN numbers AND direction = 'outbound'
+        WITH theirs (kind, contact) AS (
+            SELECT 'call', value FROM json_each(?1)
             UNION SELECT 'conversation', CAST(value AS TEXT) FROM json_each(?2)
-            UNION SELECT 'order', CAST(value AS TEXT) FROM json_each(?3) CROSS JOIN work_order ON number = value
-                  WHERE NOT body ->> 'concealed')
+            UNION SELECT 'order', CAST(value AS TEXT) FROM json_each(?3))
         SELECT number FROM theirs CROSS JOIN quality_review USING (kind, contact)) AND state <> 'open' AND NOT is_calibration";
-    let values =
-        [json!(subject.numbers), json!(conversations), json!(orders)].map(|list| list.to_string());
+    let values = [json!(calls), json!(conversations), json!(orders)].map(|list| list.to_string());
     Viewer::of(requester).reviews(db, theirs, values)
 }
 

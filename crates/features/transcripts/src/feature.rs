@@ -71,14 +71,9 @@ impl Data for Transcripts {
         _: &Requester,
         data: &mut PersonalData,
     ) -> rusqlite::Result<()> {
-        let text = "WITH theirs AS (SELECT value FROM json_each(?1))
-                    SELECT recording, call FROM transcript WHERE call IN (
-                      SELECT call FROM cdr WHERE from_number IN theirs AND direction = 'inbound'
-                      UNION SELECT call FROM cdr WHERE to_number IN theirs AND direction = 'outbound'
-                      UNION SELECT call FROM message WHERE number IN theirs) ORDER BY number";
-        let numbers = tandem_store::json(&subject.numbers);
-        for (recording, call) in all(db, text, [numbers], |row| <(String, String)>::try_from(row))?
-        {
+        let text = "SELECT recording, call FROM transcript WHERE call IN (SELECT value FROM json_each(?1)) ORDER BY number";
+        let calls = tandem_store::json(&tandem_records::customer_links::all_calls_of(db, subject)?);
+        for (recording, call) in all(db, text, [calls], |row| <(String, String)>::try_from(row))? {
             let lines = Transcript::read(db, &recording)?.lines;
             data.add(
                 "transcripts",

@@ -30,9 +30,12 @@ pub(crate) fn find(
          WHERE number > ?1 AND subject = 'webhooks' ORDER BY number",
     )?;
     let (mut rows, mentions) = (statement.query([after])?, Mentions::of(subject));
-    let numbers: Vec<_> =
-        subject.pseudonyms().flat_map(|(own, other)| [own.to_owned(), other]).collect();
-    let is_theirs = |number: Option<&str>| numbers.iter().any(|own| Some(&**own) == number);
+    let pseudonyms = subject.pseudonym("");
+    let is_theirs = |number: Option<&str>| {
+        number.is_some_and(|number| {
+            subject.numbers.contains(number) || number.starts_with(&pseudonyms)
+        })
+    };
     let (mut found, mut read, mut next) = (Vec::<i64>::new(), 0, None);
     while let Some(row) = rows.next()? {
         let data: Value = of_json(row, 1)?;

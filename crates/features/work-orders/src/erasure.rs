@@ -30,6 +30,11 @@ const OPEN_ORDER: Reason = (
     "These orders have lost their content but are still open, because other work may depend on them. Close them.",
 );
 
+const OTHER_REQUESTER: Reason = (
+    "other-requester",
+    "These orders have one of the person's numbers or addresses, but belong to another customer. They were kept.",
+);
+
 const SAME_NAME: Reason = (
     "same-name",
     "The reporters of these orders have the person's name, but no number or address. Delete those that are the person's.",
@@ -47,6 +52,9 @@ struct Rows {
     corrected: Vec<(i64, usize)>,
     /// Orders whose reporter is known only by the same name.
     same_name: Vec<i64>,
+    /// Orders of other customers with one of their contacts. Since version 6.
+    #[serde(default)]
+    of_others: Vec<i64>,
     /// The owners and names of saved views that search for the person.
     #[serde(default)]
     views: Vec<(String, String)>,
@@ -94,10 +102,13 @@ pub(crate) fn find(
         .filter(|(.., text)| mentions.are_in(text, false))
         .map(|(owner, name, _)| (owner, name))
         .collect();
+    let of_others =
+        if after == 0 { crate::timeline::with_contact(db, subject, false)? } else { Vec::new() };
+    let of_others = of_others.into_iter().map(|(_, number)| number).take(ROWS_MAX).collect();
     let has_more =
         db.prepare_cached("SELECT 1 FROM work_order WHERE number > ?1")?.exists([through])?;
     Ok(Erasable {
-        batch: Batch::of(&Rows { orders, corrected, same_name, views }),
+        batch: Batch::of(&Rows { orders, corrected, same_name, of_others, views }),
         commands: Vec::new(),
         next: has_more.then_some(through),
     })
@@ -110,7 +121,10 @@ pub(crate) fn erase(
 ) -> Result<(), Failure> {
     let tx = tx.of_feature(SUBJECT);
     let update = OrderUpdate::of(&tx)?;
-    let Rows { orders, corrected, same_name, views } = batch.read()?;
+    let Rows { orders, corrected, same_name, of_others, views } = batch.read()?;
+    if tx.version()? >= 6 {
+        of_others.iter().for_each(|number| report.keep(OTHER_REQUESTER, Some(number.to_string())));
+    }
     same_name.iter().for_each(|number| report.keep(SAME_NAME, Some(number.to_string())));
     for (number, place) in corrected {
         erase_former_reporter(&update, number, place)?;

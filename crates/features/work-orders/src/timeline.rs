@@ -1,5 +1,5 @@
-//! A customer's work orders: those whose reporter has their id, or one of their numbers or mail addresses. An order with none
-//! of these belongs to the customer of the conversation that it was made from.
+//! A customer's work orders: those whose reporter has their id, or has no id and one of their numbers or mail addresses.
+//! An order with none of these belongs to the customer of the conversation that it was made from.
 //!
 //! An order here tells who reported it, so it is left out for anybody who may not know that.
 
@@ -16,16 +16,27 @@ use crate::setup::Setup;
 
 /// When the person's orders were opened, and their numbers, by number.
 pub fn reported_by(db: &Connection, subject: &DataSubject) -> rusqlite::Result<Vec<(i64, i64)>> {
-    let text = "SELECT opened_ms, number FROM work_order INDEXED BY order_by_phone WHERE phone IN (SELECT value FROM json_each(?1))
+    with_contact(db, subject, true)
+}
+
+/// The orders that lead to the person in any way: either their own, or those that name another customer.
+pub(crate) fn with_contact(
+    db: &Connection,
+    subject: &DataSubject,
+    own: bool,
+) -> rusqlite::Result<Vec<(i64, i64)>> {
+    let text = "SELECT found.* FROM (
+                SELECT opened_ms, number FROM work_order INDEXED BY order_by_phone WHERE phone IN (SELECT value FROM json_each(?1))
           UNION SELECT opened_ms, number FROM work_order INDEXED BY order_by_email
                 WHERE lower(body ->> '$.reporter.email') IN (SELECT value FROM json_each(?2))
           UNION SELECT opened_ms, number FROM work_order INDEXED BY order_by_customer WHERE body ->> '$.reporter.customer' = ?3
           UNION SELECT opened_ms, number FROM work_order INDEXED BY order_by_conversation
                 WHERE body ->> '$.reporter.conversation' IN (SELECT value FROM json_each(?4))
-                AND coalesce(phone, body ->> '$.reporter.email', body ->> '$.reporter.customer') IS NULL ORDER BY 2";
+                AND coalesce(phone, body ->> '$.reporter.email', body ->> '$.reporter.customer') IS NULL
+        ) AS found CROSS JOIN work_order USING (number) WHERE coalesce(body ->> '$.reporter.customer' = ?3, true) = ?5 ORDER BY 2";
     let conversations = json(&tandem_conversations::conversations_of(db, subject)?);
     let values =
-        (json(&subject.numbers), json(&subject.addresses), &subject.customer, conversations);
+        (json(&subject.numbers), json(&subject.addresses), &subject.customer, conversations, own);
     all(db, text, values, |row| row.try_into())
 }
 
@@ -62,6 +73,7 @@ pub(crate) fn page(
             at: order.opened,
             category: order.kind,
             state: status,
+            order_state: Some(word(&order.state)),
             queue: order.unit,
             agent: order.handler,
             text: preview(&order.text),

@@ -1,13 +1,15 @@
 // Who it is: the customer, what the menu learned, and their history.
 
-import { Button } from "antd";
-import type { CustomerView, KnownCaller } from "tandem-client";
+import { App, Button } from "antd";
+import type { CustomerView, Http, KnownCaller } from "tandem-client";
 
 import { linkTo } from "../address";
 import { useIsCampaignCall } from "../campaigns/agent/work";
 import { useText } from "../context";
+import { CallLink, useLinkCall } from "../customers/call-link";
 import { History } from "../customers/history";
 import { isTraceable } from "../customers/links";
+import { wrong } from "../desk";
 import { customerOf, type Call } from "../floor";
 import { Mark, Sheet } from "../parts";
 import { Dialogue, OF_SPEECH } from "../transcripts/dialogue";
@@ -17,13 +19,15 @@ import { editCustomer } from "./customer-drafts";
 /** Variables of flows that say what the page says elsewhere. */
 export const OF_EVERY_FLOW = ["channel", "message", "written_in", "signed_in_as", "caller_number", "caller_name", "caller_verstat", "called_number", "queue", "agent", "queue_position", "queue_wait_minutes", "handover_note", "handover_by", ...OF_SPEECH];
 
-export function Customer({ call, known, learn }: { call: Call; known: KnownCaller | undefined; learn: (known: KnownCaller) => void }) {
+export function Customer({ call, known, learn }: { call: Call; known: Http.CallCustomer | undefined; learn: (known: KnownCaller) => void }) {
   const { t } = useText();
   const { number, name } = customerOf(call);
   const customer = known?.customer ?? undefined;
   // Who calls from a web chat has its conversation for a number.
   const chat = /^chat-(\d+)$/.exec(number)?.[1];
-  const is = (customer: CustomerView) => learn({ history: [], ...known, candidates: [], customer });
+  const { message } = App.useApp();
+  const link = useLinkCall(call.id, learn);
+  const is = (chosen: CustomerView) => chosen.id === customer?.id ? learn({ history: [], ...known, customer: chosen }) : void link(chosen.id).catch((error: unknown) => message.error(wrong(error)));
   const variables = useIsCampaignCall(call.id) ? {} : call.variables;
   const facts = Object.entries({ ...customer?.fields, ...variables }).filter(([key, value]) => value && !OF_EVERY_FLOW.includes(key));
   return (
@@ -40,6 +44,7 @@ export function Customer({ call, known, learn }: { call: Call; known: KnownCalle
           {known.candidates.map((one) => <Button key={one.id} size="small" onClick={() => is(one)}>{one.name}</Button>)}
         </div>
       ) : null}
+      <CallLink number={number} known={known} link={link} />
       <dl className="desk-facts">
         {(customer?.contacts ?? [{ channel: "phone", address: number }]).map(({ channel, address }) => (
           <div key={address} style={{ display: "contents" }}><dt>{t(channel === "phone" ? "number" : "contact")}</dt><dd>{channel === "phone" ? <Callable number={address} name={customer?.name} /> : address}</dd></div>
@@ -49,7 +54,7 @@ export function Customer({ call, known, learn }: { call: Call; known: KnownCalle
       <Dialogue variables={call.variables} />
       {customer?.note && <p className="note-of">{customer.note}</p>}
       {chat && <p><Button href={`#/inbox/${chat}`}>{t("inboxConversation")} {chat}</Button></p>}
-      <History of={chat ? { conversation: chat } : customer ? { customer: customer.id } : number && number !== "anonymous" ? { phone: number } : undefined} calls={known?.history} />
+      <History of={customer ? { customer: customer.id } : chat ? { conversation: chat } : isTraceable(number) && known?.link !== "agent" ? { phone: number } : undefined} />
     </Sheet>
   );
 }

@@ -4,7 +4,8 @@ import { useEffect } from "react";
 import type { KnownCaller } from "tandem-client";
 
 import { useDesk } from "../context";
-import { customerOf, type Call } from "../floor";
+import { callCustomerPath } from "../customers/links";
+import type { Call } from "../floor";
 import { Shown, useShown } from "../shown";
 
 /** By call: the present one, and the one before, whose notes stay on the screen while the next rings. */
@@ -21,15 +22,15 @@ export function useKnown(call: Call | undefined): [KnownCaller | undefined, (kno
 /** The phone bar looks the caller up for all pages, unless the offer has `told` who it is. */
 export function useCallerLookup(call: Call | undefined, told: KnownCaller | undefined): void {
   const { api } = useDesk();
-  const [id, number] = call ? [call.id, customerOf(call).number] : [];
+  const id = call?.id;
 
   useEffect(() => {
+    // A call that comes back may have been linked to somebody else meanwhile.
+    if (id && told) return learnCaller(id, told);
     if (!id || callers.get().some(([known]) => known === id)) return;
-    if (told) return learnCaller(id, told);
-    if (!number || number === "anonymous") return;
-    api.ask<KnownCaller>(`/api/v1/callers/${encodeURIComponent(number)}`).then(
+    api.ask<KnownCaller>(callCustomerPath(id)).then(
       (known) => learnCaller(id, known),
       () => undefined, // The call can be served without.
     );
-  }, [api, told, id, number]);
+  }, [api, told, id]);
 }

@@ -7,12 +7,12 @@ import { useText } from "../context";
 import { isTraceable, linkToCaller } from "../customers/links";
 import { Who } from "../parts";
 
-export function CallerLink({ caller }: { caller: Caller }): ReactElement {
+export function CallerLink({ caller, call }: { caller: Caller; call?: string }): ReactElement {
   const { t } = useText();
   if (caller.number.startsWith("erased-")) return <span className="soft">{t("customerErased")}</span>;
   if (!isTraceable(caller.number)) return <Who caller={caller} />;
   return (
-    <a className="caller-link" href={linkToCaller(caller.number)} title={t("customerOpen")}>
+    <a className="caller-link" href={linkToCaller(caller.number, call)} title={t("customerOpen")}>
       <Who caller={caller} />
     </a>
   );

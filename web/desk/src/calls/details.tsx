@@ -1,13 +1,14 @@
 // One call that is over: what it came to, how it sounded, where its time went, and what was said before.
 
 import type { CSSProperties, RefObject } from "react";
-import type { Caller, KnownCaller, Outcome } from "tandem-client";
+import type { Caller, Http, Outcome } from "tandem-client";
 
 import { linkTo } from "../address";
 import { useDesk, useText } from "../context";
 import { useNamedFloor } from "../named-floor";
+import { CallLink, useLinkCall } from "../customers/call-link";
 import { History } from "../customers/history";
-import { isTraceable } from "../customers/links";
+import { callCustomerPath, isTraceable } from "../customers/links";
 import { CallAudioQuality } from "../diagnostics/audio-quality";
 import { SipTrace } from "../diagnostics/sip-trace";
 import { Verstat } from "../diagnostics/verstat";
@@ -44,15 +45,18 @@ export function Details({ call, tellsAll, remote }: { call: Cdr; tellsAll: boole
   const { t } = useText();
   const { queues, agents } = useNamedFloor();
   const { number } = customer(call);
-  const knowsCaller = isAtLeast(useDesk().person, "agent", "customers") && isTraceable(number);
+  const knowsCaller = isAtLeast(useDesk().person, "agent", "customers") && !number.startsWith("erased-");
   const { answer: story } = useGet<Story>(tellsAll ? `/api/v1/calls/${call.call}/story` : undefined);
-  const known = useGet<KnownCaller>(knowsCaller ? `/api/v1/callers/${encodeURIComponent(number)}?limit=1` : undefined).answer?.customer;
+  const linked = useGet<Http.CallCustomer>(knowsCaller ? callCustomerPath(call.call) : undefined).answer;
+  const known = linked?.customer;
+  const link = useLinkCall(call.call);
 
   const result = queues[call.queue ?? ""]?.dispositions[call.disposition ?? ""] ?? call.disposition;
   const hint = call.failure && failureHint(call.failure);
   return (
     <div className="details">
-      <h2>{known ? <a className="caller-link" href={linkTo.customer(known.id)}>{known.name} ({number})</a> : <CallerLink caller={customer(call)} />}</h2>
+      <h2>{known ? <a className="caller-link" href={linkTo.customer(known.id)}>{known.name} ({isTraceable(number) ? number : t("hidden")})</a> : <CallerLink caller={customer(call)} call={call.call} />}</h2>
+      {linked && !remote && <CallLink number={number} known={linked} link={link} />}
       <div className="row">
         <Mark tone={toneOf(call.outcome)}>{t(outcomeKey(call))}</Mark>
         {call.failure && <span className="soft">{failureCodes(call.failure)}</span>}
@@ -93,7 +97,7 @@ export function Details({ call, tellsAll, remote }: { call: Cdr; tellsAll: boole
         {!remote && <CallAudioQuality call={call} />}
         <SipTrace key={call.call} call={call.call} />
       </section>
-      {knowsCaller && !remote && <History of={{ phone: number }} besideCall={call.call} />}
+      {linked && !remote && (known || (isTraceable(number) && (linked.link ?? "shared") === "shared")) && <History of={known ? { customer: known.id } : { phone: number }} besideCall={call.call} />}
     </div>
   );
 }

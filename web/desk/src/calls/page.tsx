@@ -107,7 +107,7 @@ function Ended({ where }: { where: string }): ReactElement {
           </a>
         </td>
         <th scope="row">
-          <CallerLink caller={customer(call)} />
+          <CallerLink caller={customer(call)} call={call.call} />
           <div className="soft small">
             {call.direction === "inbound" ? t("dialledTo", { to: call.to }) : t("outbound")}
           </div>

@@ -63,8 +63,9 @@ export function Entry({ item }: { item: Item }): ReactElement {
       <div className="soft small">
         <When at={item.at} />
         {handlers.map((name) => (name ? ` · ${name}` : "")).join("")}
+        {item.link === "inferred" && ` · ${t("linkInferred")}`}
       </div>
-      {item.text && <p>{content(item.text)}</p>}
+      {item.text && <p>{content(item.note ?? item.text)}</p>}
       {item.recordings.map((recording) => (
         <Recording key={recording} id={recording} />
       ))}

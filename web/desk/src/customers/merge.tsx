@@ -1,7 +1,7 @@
 // Merges a duplicate into a customer: find it, compare the two, confirm.
 
-import { App, Button, Input, Modal } from "antd";
-import { type ReactElement, useState } from "react";
+import { App, Button, Modal } from "antd";
+import type { ReactElement } from "react";
 import { useNavigate } from "react-router";
 import type { CustomerView } from "tandem-client";
 
@@ -9,11 +9,11 @@ import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
 import { codeOf, useWork } from "../orders/asking";
 import { Wrong } from "../orders/parts";
-import { usePages } from "../paging";
-import { Hint } from "../parts";
 import { refresh, useGet } from "../query";
 import { CUSTOMERS, customerPath, mergePath, refusalOf } from "./links";
-import { More } from "./more";
+import { CustomerPicker } from "./picker";
+
+const WORDS = { search: "mergeFind", choose: "mergeCompare", nobody: "mergeNobody" } as const;
 
 export function Merge({ customer, close }: { customer: CustomerView; close: () => void }): ReactElement {
   const { api } = useDesk();
@@ -65,47 +65,15 @@ export function Merge({ customer, close }: { customer: CustomerView; close: () =
             </div>
           </>
         ) : (
-          (!id || !fetched.isFetching) && <Candidates customer={customer} choose={choose} />
+          (!id || !fetched.isFetching) && (
+            <CustomerPicker initial={customer.name} except={customer.id} words={WORDS} choose={choose} />
+          )
         )}
         <Wrong
           error={error ?? (id && refusalOf(customerPath(id))?.code === "not-found" ? t("customerGone") : fetched.error)}
         />
       </div>
     </Modal>
-  );
-}
-
-function Candidates({ customer, choose }: { customer: CustomerView; choose: (id: string) => void }): ReactElement {
-  const { t } = useText();
-  const [q, setQ] = useState(customer.name);
-  const found = usePages<CustomerView>(q ? `${CUSTOMERS}?${new URLSearchParams({ q, limit: "8" })}` : undefined);
-  const others = found.items?.filter(({ id }) => id !== customer.id);
-  return (
-    <div>
-      <Input.Search
-        aria-label={t("mergeFind")}
-        placeholder={t("customerSearch")}
-        defaultValue={q}
-        onSearch={(text) => setQ(text.trim())}
-      />
-      <ul className="customer-lines" style={{ marginBlock: 8 }}>
-        {others?.map(({ id, name, account, contacts }) => (
-          <li key={id}>
-            <div>
-              <b>{name}</b>
-              <div className="soft">
-                {[account, ...contacts.map(({ address }) => address)].filter(Boolean).join(" · ")}
-              </div>
-            </div>
-            <Button aria-label={`${t("mergeCompare")} ${name}`} onClick={() => choose(id)}>
-              {t("mergeCompare")}
-            </Button>
-          </li>
-        ))}
-      </ul>
-      {others?.length === 0 && <Hint>{t("mergeNobody", { text: q })}</Hint>}
-      <More of={found} />
-    </div>
   );
 }
 

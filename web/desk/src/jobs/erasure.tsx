@@ -28,6 +28,8 @@ const KEPT: Record<string, { text: Key; link?: (id: string) => string; item?: Ke
   "other-customer": { text: "keptOtherCustomer", link: linkTo.conversation },
   partner: { text: "keptPartner" },
   webhook: { text: "keptWebhook" },
+  "other-caller": { text: "keptOtherCaller", link: linkTo.call },
+  "other-requester": { text: "keptOtherRequester", link: linkTo.order },
   "same-name": { text: "keptSameName", link: linkTo.order },
   "same-visitor": { text: "keptSameVisitor", link: linkTo.conversation },
   "shared-contact": { text: "keptSharedContact", link: linkTo.customer, item: "customer" },

@@ -11,10 +11,12 @@ export const KINDS: Record<string, Key> = {
   "do-not-call-import": "jobDoNotCallImport",
   "file-migration": "jobFileMigration",
   "folder-move": "jobFolderMove",
+  "link-calls": "jobLinkCalls",
   "order-import": "jobOrderImport",
   "order-recount": "jobOrderRecount",
   "protect-reporters": "jobProtectReporters",
   "unlink-copied-customers": "jobUnlinkCustomers",
+  "sales-import": "jobSalesImport",
   "question-import": "jobQuestionImport",
 };
 

@@ -42,7 +42,17 @@ export const jobs = {
   jobFileMigration: ["Attachment migration", "将附件迁移到文件存储"],
   jobFolderMove: ["Knowledge folder move", "移动知识库文件夹"],
   jobOrderImport: ["Import of work orders", "导入工单"],
+  jobSalesImport: ["Import of sales orders", "导入销售订单"],
   jobProtectReporters: ["Protection of confidential reporters", "保护保密工单的来电人"],
+  jobLinkCalls: ["Linking earlier calls to customers", "将历史通话关联到客户"],
+  keptOtherCaller: [
+    "Calls with one of the person's numbers that are linked to another customer or to none",
+    "使用此人号码、但关联到其他客户或未关联客户的通话",
+  ],
+  keptOtherRequester: [
+    "Work orders with one of the person's numbers or addresses that belong to another customer",
+    "使用此人号码或地址、但属于其他客户的工单",
+  ],
   jobUnlinkCustomers: ["Removal of copied customer details", "移除复制的客户信息"],
   jobOrderRecount: ["Update of open work orders", "更新未办结工单"],
   jobListImport: ["Import of a campaign list", "导入外呼名单"],

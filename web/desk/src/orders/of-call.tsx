@@ -78,7 +78,7 @@ export default function OrdersOfCall({ call, written, known }: { call: Call | un
 
   if (!setup?.types.length || (!call && !draft && others.length === 0)) return null;
   // All that the caller still waits for, and the latest of the others.
-  const orders = (theirs.answer?.items ?? []).filter((order, place) => place < 2 || !order.answered || !order.closed);
+  const orders = (theirs.answer?.items ?? []).filter(({ reporter }) => !reporter.customer || !known || reporter.customer === known.customer?.id).filter((order, place) => place < 2 || !order.answered || !order.closed);
   const mayBegin = call && (!draft || owner !== ownerOf(call)) && setup.may_open.length > 0;
   return (
     <>

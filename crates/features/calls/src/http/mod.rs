@@ -8,10 +8,8 @@ use tandem_http::endpoint::{Content, Endpoint, Permission, get};
 use tandem_http::page::Page;
 use tandem_records::Callback;
 use tandem_records::adherence::{Adherence, Schedule};
-use tandem_records::numbers::NumberReport;
 
 use self::export::{CallbacksQuery, ExportQuery};
-use self::reports::NumbersQuery;
 
 pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/cdrs/export", "Call-detail records as a CSV file or an Excel workbook", || {
@@ -29,13 +27,6 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .needs(Permission::ReadOwnCalls)
     .asks(|schemas| schemas.subschema_for::<CallbacksQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Callback>>())),
-    get("/api/v1/reports/numbers", "The figures of numbers that called or were called", || {
-        web::get().to(reports::numbers)
-    })
-    .named("getNumberReport")
-    .needs(Permission::ReadReports)
-    .asks(|schemas| schemas.subschema_for::<NumbersQuery>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<NumberReport>>())),
     get(
         "/api/v1/reports/adherence",
         "How far agents worked in their planned hours, which a calendar gives",

@@ -57,6 +57,7 @@ impl Rows {
         let rows =
             Self { db: Connection::open_in_memory().unwrap(), catalog: Catalog::of(&[&Campaigns]) };
         rows.catalog.create_tables(&rows.db).unwrap();
+        rows.db.execute_batch(tandem_records::customer_links::SCHEMA).unwrap();
         let settings = json!({
             "name": "Winter offer", "queue": "sales", "time_zone": "Europe/Berlin", "rules": { "as_of": "2026-12-01" },
             "form": [{ "name": "colour", "label": "Which colour?" }],
@@ -448,6 +449,24 @@ fn the_timeline_has_attempts_and_refusals_in_pages() {
         ["campaign-attempt", "connected", "sale", "Winter offer: secret"],
     ]);
     assert_eq!(json!(seen), expected);
+}
+
+#[test]
+fn a_lead_and_its_attempts_stay_with_their_customer_when_the_number_is_reassigned() {
+    let rows = Rows::with_a_day();
+    let mut hers = rows.export(&person(1));
+    let of_number = json!({ "do-not-call": hers.as_object_mut().unwrap().remove("do-not-call") });
+    rows.run("INSERT INTO call_customer SELECT call, 'alice', 'campaign', started_ms, NULL, 1 FROM campaign_attempt WHERE lead = 1");
+    let bob = DataSubject { customer: "bob".into(), ..person(1) };
+    let alice = DataSubject { customer: "alice".into(), ..DataSubject::default() };
+    assert_eq!(rows.export(&bob), of_number);
+    assert_eq!(rows.erase(&bob).unwrap()["erased"], json!({}));
+    assert_eq!(rows.export(&alice), hers);
+    assert_eq!(
+        rows.erase(&alice).unwrap()["erased"],
+        json!({ "campaign-leads": 1, "campaign-attempts": 1, "campaign-refusals": 2 })
+    );
+    assert_eq!(rows.export(&alice), json!({}));
 }
 
 #[test]

@@ -1,7 +1,6 @@
 //! What agents and supervisors do.
 
 use serde_json::json;
-use tandem_center::directory::DialPlan;
 use tandem_center::task::TaskId;
 use tandem_protocol::error::ErrorCode;
 use tandem_work_orders::Orders;
@@ -171,7 +170,7 @@ fn a_customer_who_changes_the_channel_has_one_history() {
         String::new(),
         String::new(),
     );
-    let history = shop.asks("ana", |viewer| viewer.history(by_phone, (&DialPlan::default(), None)));
+    let history = shop.asks("ana", |viewer| viewer.history(by_phone, &super::timelines(), None));
     let seen: Vec<_> = history.contacts.iter().map(|of| (&*of.kind, of.text.is_empty())).collect();
     assert_eq!(
         seen,

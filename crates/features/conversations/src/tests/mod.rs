@@ -14,6 +14,16 @@ mod secret_input;
 mod shop;
 mod stress;
 
+use tandem_customers::timeline::Timelines;
+use tandem_protocol::words::Role;
+use tandem_store::views::Requester;
+
+/// The features that add to a history.
+fn timelines() -> Timelines {
+    let requesters = vec![Requester::with_role("ana", Role::Agent); catalog().features().len()];
+    Timelines { catalog: catalog(), requesters, plan: Default::default() }
+}
+
 /// This feature, and those that it reads.
 pub(crate) fn catalog() -> tandem_store::Catalog {
     tandem_store::Catalog::of(&[

@@ -1,7 +1,6 @@
 //! One person's data stays away from another. Each changed rule is shown at version 4 and at version 5.
 
 use serde_json::{Value, json};
-use tandem_center::directory::DialPlan;
 use tandem_store::DataSubject;
 use tandem_store::outbox::DeliveryStatus::{Accepted, Refused};
 use tandem_store::testing::{erase, transaction};
@@ -36,7 +35,7 @@ impl Shop {
 
     fn history(&self, number: i64) -> CustomerHistory {
         self.asks("ana", |viewer| {
-            viewer.history(viewer.writer(number)?.unwrap(), (&DialPlan::default(), None))
+            viewer.history(viewer.writer(number)?.unwrap(), &super::timelines(), None)
         })
     }
 

@@ -10,42 +10,57 @@ use std::time::Duration;
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_center::CallId;
+use tandem_center::{Call, CallId, CustomerId, Direction};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::cdr_view::given;
 use tandem_http::records::dial_plan;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
-use tandem_protocol::customer::{CustomerView, KnownCaller, PastCall};
+use tandem_protocol::customer::{KnownCaller, PastCall};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::happened::EventView;
 use tandem_protocol::words::CallDirection;
 use tandem_records as records;
+use tandem_records::customer_links::{self, Link, Selection};
 use tandem_records::query::CdrRow;
+use tandem_store::DataSubject;
 use tokio::time::timeout;
 
 use super::note;
 use crate::command::Reading;
-use crate::rows;
-use crate::rows::Lookup;
+use crate::links::{self, ACCOUNT};
+use crate::subject;
 
 /// Calls that are shown with one that rings.
-const LATEST: usize = 5;
+pub(super) const LATEST: usize = 5;
 
 /// Calls that are answered to who asks, if nothing is said, and at most.
 const CALLS: usize = 20;
 const CALLS_MAX: usize = 100;
 
-/// Customers with the same number that are shown. More is a switchboard.
-const CANDIDATES_MAX: usize = 10;
-
 /// How long a call that rings waits for what is known. A look-up takes a millisecond; a disk that
 /// is busy with something else may take longer.
 const TIMEOUT: Duration = Duration::from_millis(100);
 
-/// What a flow calls the account number that a caller typed.
-const ACCOUNT: &str = "account";
+/// What identifies the outside party of a call.
+#[derive(Debug, Default)]
+pub(super) struct Party {
+    /// Empty if only a number is looked up.
+    pub(super) call: String,
+    pub(super) number: String,
+    /// The account number that the caller entered.
+    pub(super) account: Option<String>,
+}
+
+impl Party {
+    pub(super) fn of(call: &Call) -> Self {
+        let number =
+            if call.direction == Direction::Inbound { &call.caller.number } else { &call.called };
+        let account = call.variables.get(ACCOUNT).map(ToString::to_string);
+        Self { call: call.id.to_string(), number: number.to_string(), account }
+    }
+}
 
 fn past(row: &CdrRow) -> PastCall {
     let CdrRow { cdr, disposition, failure, .. } = row;
@@ -80,7 +95,8 @@ pub(super) async fn caller(
 ) -> Result<HttpResponse, ErrorBody> {
     let latest = query.limit.unwrap_or(CALLS).clamp(1, CALLS_MAX);
     note(&api, &who.0, Reading::Search, &api.numbering().normal(&number)).await?;
-    let known = known(&api, &number, None, (latest, tandem_store::QUERY_TIME_MAX)).await?;
+    let party = Party { number: number.into_inner(), ..Party::default() };
+    let (known, _) = known(&api, party, (latest, tandem_store::QUERY_TIME_MAX)).await?;
     Ok(HttpResponse::Ok().json(known))
 }
 
@@ -101,8 +117,13 @@ pub(crate) async fn introduce(api: &Api, agent: &str, events: &mut [EventView]) 
             CallDirection::Outbound => &call.called,
         };
         let account = call.variables.get(ACCOUNT).cloned();
-        let look = known(api, number, account, (LATEST, TIMEOUT));
-        *shown = timeout(TIMEOUT, look).await.ok().and_then(Result::ok).map(Box::new);
+        let party = Party { call: call.id.clone(), number: number.clone(), account };
+        let look = known(api, party, (LATEST, TIMEOUT));
+        *shown = timeout(TIMEOUT, look)
+            .await
+            .ok()
+            .and_then(Result::ok)
+            .map(|(known, _)| Box::new(known));
     }
 }
 
@@ -117,37 +138,41 @@ async fn asks(api: &Api, call: &str) -> Option<String> {
     asks.await.ok().flatten()
 }
 
-async fn known(
+/// The party's customer and latest calls, with the link that the call has or would get now.
+pub(super) async fn known(
     api: &Api,
-    number: &str,
-    account: Option<String>,
-    (latest, patience): (usize, Duration),
-) -> Result<KnownCaller, Unavailable> {
+    Party { call, number, account }: Party,
+    (limit, timeout): (usize, Duration),
+) -> Result<(KnownCaller, Option<Link>), Unavailable> {
     let reader = api.backend.records().ok_or(Unavailable::Store)?;
     let plan = dial_plan(api).await?;
-    let (numbering, mut meanings) = (api.numbering(), plan.meanings(number));
-    meanings.retain(|number| !["", "anonymous"].contains(&number.as_str()));
-    let writings: Vec<String> = meanings.iter().flat_map(|of| plan.as_recorded(of)).collect();
-    reader
-        .ask_within(patience, move |from| {
-            let mut found = Vec::new();
-            for number in meanings {
-                if found.is_empty() {
-                    found = rows::find(
-                        from,
-                        &Lookup::number(&numbering, &number),
-                        (0, CANDIDATES_MAX),
-                    )?;
-                }
+    let known = reader.ask_within(timeout, move |db| {
+        let owners = links::owners(db, &plan, &number)?;
+        let link = match customer_links::read(db, &call)? {
+            None => links::look_up(db, &owners, account)?,
+            stored => stored,
+        };
+        let id = link.as_ref().and_then(|link| CustomerId::parse(link.customer.as_ref()?).ok());
+        let (mut known, mut person) = (KnownCaller::default(), DataSubject::default());
+        if let Some(stored) = id.map_or(Ok(None), |id| subject::customer(db, id))? {
+            // A ringing call cannot wait for the other features, so unlinked calls from web chats are left out.
+            person.customer = stored.customer.id.to_string();
+            for contact in &stored.customer.contacts {
+                subject::add_contact(&mut person, &plan, contact.clone());
             }
-            if let Some(account) = account.filter(|_| found.is_empty()) {
-                found = rows::find(from, &Lookup::Account(account), (0, 1))?;
-            }
-            let mut candidates: Vec<CustomerView> = found.into_iter().map(Into::into).collect();
-            let customer = if candidates.len() == 1 { candidates.pop() } else { None };
-            let history = records::calls_with(from, &writings, latest)?;
-            let history = history.iter().map(past).collect();
-            Ok(KnownCaller { customer, candidates, history })
-        })
-        .await
+            known.customer = Some(stored.into());
+        } else if !matches!(&*number, "" | "anonymous") {
+            person
+                .numbers
+                .extend(plan.meanings(&number).iter().flat_map(|number| plan.as_recorded(number)));
+        }
+        for id in owners.iter().filter(|_| owners.len() > 1) {
+            known.candidates.extend(subject::customer(db, *id)?.map(Into::into));
+        }
+        for call in customer_links::calls_of(db, &person, Selection { limit, ..Selection::ALL })? {
+            known.history.extend(records::cdr(db, &call)?.as_ref().map(past));
+        }
+        Ok((known, link))
+    });
+    known.await
 }

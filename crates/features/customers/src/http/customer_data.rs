@@ -3,7 +3,7 @@
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_center::{Center, CustomerId, Direction};
+use tandem_center::{Center, CustomerId};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::endpoint::{Content, Endpoint, Permission, post};
 use tandem_http::jobs::{answer, are_available};
@@ -13,10 +13,12 @@ use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader};
 use tandem_protocol::customer::CustomerView;
 use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_records::customer_links;
 use tandem_store::erasure::ErasureReport;
 use tandem_store::jobs::errors::jobs_need_upgrade;
 
 use super::by_id;
+use super::callers::Party;
 use super::views::customer_not_found;
 use crate::customer_data::{CustomerData, CustomerDataCommand, Outcome};
 use crate::erasure_job::CustomerErasure;
@@ -129,19 +131,26 @@ async fn erase(
         Ok(Some((subject::of(db, &catalog, &plan, stored.customer)?, shared_with)))
     });
     let (subject, shared_with) = found.await?.ok_or_else(|| customer_not_found(id))?;
-    let numbers = subject.numbers.clone();
-    let in_call = move |center: &Center| {
-        let theirs = center.calls().filter(|call| !call.has_ended()).find(|call| {
-            let number = if call.direction == Direction::Inbound {
-                &call.caller.number
-            } else {
-                &call.called
-            };
-            numbers.contains(&**number)
-        });
-        theirs.map(|call| call.id)
+    let live = |center: &Center| {
+        Vec::from_iter(center.calls().filter(|call| !call.has_ended()).map(|call| Party::of(call)))
     };
-    if let Some(call) = read(&*api.backend, Freshness::Local, in_call).await? {
+    let (parties, person) = (read(&*api.backend, Freshness::Local, live).await?, subject.clone());
+    let in_call = records.ask(move |db| {
+        for Party { call, number, account } in parties {
+            let is_theirs = match customer_links::read(db, &call)? {
+                Some(link) => link.customer.as_ref() == Some(&person.customer),
+                None => {
+                    person.numbers.contains(&number)
+                        || account.is_some() && account == person.account
+                }
+            };
+            if is_theirs {
+                return Ok(Some(call));
+            }
+        }
+        Ok(None)
+    });
+    if let Some(call) = in_call.await? {
         return Err(customer_in_call(call));
     }
     let command = CustomerDataCommand::Erase {

@@ -2,6 +2,7 @@
 //!
 //! Owns who may do what. Who reads is written down before they are answered; when nobody leads, nothing is given.
 
+pub(crate) mod call_customer;
 mod callers;
 pub(crate) mod customer_data;
 mod files;

@@ -15,11 +15,12 @@ use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::PersonalData;
-use tandem_store::views::{SearchHit, SearchQuery, TimelineItem, TimelineQuery};
+use tandem_store::views::{SearchHit, SearchQuery, TimelineItem};
 
 use super::note;
 use crate::command::Reading;
 use crate::subject;
+use crate::timeline::Timelines;
 
 /// Hits of each feature, by default and at most.
 const HITS: usize = 5;
@@ -115,26 +116,13 @@ async fn timeline(
     let before = query.after.as_deref().map_or(Some((i64::MAX, String::new())), cursor);
     let (at, key) = before.ok_or_else(timeline_cursor_invalid)?;
     note(&api, &who, Reading::Look, &id.to_string()).await?;
-    let (requesters, plan) = (requesters(&api, &who).await?, dial_plan(&api).await?);
-    let catalog = api.config.features.catalog();
+    let timelines = Timelines::of(&api, &who).await?;
     let items = reader(&api)
         .await?
         .ask(move |db| {
-            let Some(stored) = subject::customer(db, id)? else { return Ok(None) };
-            let subject = subject::of(db, &catalog, &plan, stored.customer)?;
-            // One more tells whether there is a next page, and the merge may drop another.
-            let query = |requester| TimelineQuery {
-                subject: &subject,
-                requester,
-                before: (at, &key),
-                limit: limit + 2,
-            };
-            let pages = catalog
-                .features()
-                .iter()
-                .zip(&requesters)
-                .map(|(of, who)| of.timeline(db, &query(who)));
-            Ok(Some(query(&requesters[0]).merge(pages.collect::<Result<Vec<_>, _>>()?.concat())))
+            let Some(subject) = timelines.customer(db, &id.to_string())? else { return Ok(None) };
+            let query = timelines.query(&subject, (at, &key), limit);
+            Ok(Some(query.merge(timelines.items(db, &query)?)))
         })
         .await?;
     let items = items.ok_or_else(|| customer_not_found(id))?;

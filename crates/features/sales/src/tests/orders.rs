@@ -232,7 +232,9 @@ fn a_buyer_who_was_stored_before_the_country_was_set_is_found() {
     let (country, national, international) = ("49".into(), "0".into(), "00".into());
     shop.run::<CustomerNumbering>(
         "",
-        &tandem_center::numbering::Numbering { country, national, international, digits: 0 },
+        &tandem_center::directory::Directory::default().dial_plan(
+            tandem_center::numbering::Numbering { country, national, international, digits: 0 },
+        ),
     )
     .unwrap();
     let second = shop.sell("+4930111", "tea", 1);

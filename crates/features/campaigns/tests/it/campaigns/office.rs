@@ -119,7 +119,8 @@ impl Office {
     pub(crate) fn of_version(version: u8) -> Self {
         let _folder = tempfile::tempdir().unwrap();
         let path = _folder.path().join("records.sqlite");
-        let catalog = Catalog::of(&[&Campaigns]).with(Handler::of::<Loader>());
+        let catalog = Catalog::of(&[&tandem_customers::rows::Customers, &Campaigns])
+            .with(Handler::of::<Loader>());
         let records = Records::open(&path, Box::new(Sink::new(catalog))).unwrap();
         let db = Connection::open(&path).unwrap();
         let mut office =

@@ -1,0 +1,138 @@
+//! The routes that show and correct the customer of a call, during it and afterwards.
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_center::record::SegmentKind;
+use tandem_center::{AgentId, CallId, Center, CustomerId};
+use tandem_http::backend::{Freshness, read};
+use tandem_http::endpoint::{Area, Content, Endpoint, Permission, get, put};
+use tandem_http::overview::requester;
+use tandem_http::principal::Principal;
+use tandem_http::records::reader;
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
+use tandem_http::submit::{EditQuery, done};
+use tandem_protocol::customer::{KnownCaller, LinkSource};
+use tandem_protocol::error::ErrorBody;
+use tandem_records::condition::{Annotations, Condition};
+use tandem_records::customer_links;
+use tandem_store::jobs::errors::jobs_need_upgrade;
+
+use super::callers::{LATEST, Party, known};
+use super::note;
+use crate::command::Reading;
+use crate::errors::call_link_not_found;
+use crate::links::{CallLinks, Choice};
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get("/api/v1/calls/{id}/customer", "The customer of a call", || web::get().to(show))
+        .named("getCallCustomer")
+        .tagged("customers")
+        .needs(Permission::EditCustomers)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<CallCustomer>())),
+    put("/api/v1/calls/{id}/customer", "Links a call to a customer, or to none", || {
+        web::put().to(choose)
+    })
+    .named("setCallCustomer")
+    .tagged("customers")
+    .needs(Permission::EditCustomers)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .takes(|schemas| schemas.subschema_for::<CallCustomerChoice>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<CallCustomer>())),
+];
+
+/// Whose call it is.
+#[derive(Debug, Serialize, JsonSchema)]
+struct CallCustomer {
+    #[serde(flatten)]
+    known: KnownCaller,
+    /// How the customer was determined. Absent if nothing leads to one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    link: Option<LinkSource>,
+    /// The person who chose the customer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    chosen_by: Option<String>,
+}
+
+/// The customer that a call belongs to.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CallCustomerChoice {
+    /// Their id, or null if the call belongs to no customer.
+    customer: Option<String>,
+}
+
+async fn show(
+    api: web::Data<Api>,
+    Who(who): Who,
+    id: web::Path<String>,
+) -> Result<HttpResponse, ErrorBody> {
+    answer(&api, &who, CallId::parse(&id)?).await
+}
+
+async fn choose(
+    api: web::Data<Api>,
+    Who(who): Who,
+    id: web::Path<String>,
+    query: web::Query<EditQuery>,
+    body: web::Json<CallCustomerChoice>,
+) -> Result<HttpResponse, ErrorBody> {
+    let (id, customer) =
+        (CallId::parse(&id)?, body.customer.as_deref().map(CustomerId::parse).transpose()?);
+    let (Party { call, .. }, _) = party(&api, &who, id).await?;
+    if read(&*api.backend, Freshness::Local, Center::version).await? < 6 {
+        return Err(jobs_need_upgrade());
+    }
+    done::<CallLinks>(&api, Some(&who), query.into_inner().command, &Choice { call, customer })
+        .await?;
+    answer(&api, &who, id).await
+}
+
+async fn answer(api: &Api, who: &Principal, id: CallId) -> Result<HttpResponse, ErrorBody> {
+    let (party, ended_unlinked) = party(api, who, id).await?;
+    let (known, link) = known(api, party, (LATEST, tandem_store::QUERY_TIME_MAX)).await?;
+    for customer in known.customer.iter().chain(&known.candidates) {
+        note(api, who, Reading::Look, &customer.id).await?;
+    }
+    let (source, chosen_by) = link.map_or((None, None), |link| (Some(link.source), link.agent));
+    let link = if ended_unlinked && known.customer.is_some() {
+        Some(LinkSource::Inferred)
+    } else {
+        source
+    };
+    Ok(HttpResponse::Ok().json(CallCustomer { known, link, chosen_by }))
+}
+
+/// The outside party of a call that this user takes part in or may open, and whether the call has ended without a link.
+async fn party(api: &Api, who: &Principal, id: CallId) -> Result<(Party, bool), ErrorBody> {
+    let user = requester(api, &who.in_area(Area::Calls)).await?;
+    let (readable, agent) = (Condition::readable_by(&user), AgentId::parse(&user.user).ok());
+    let sees_all = readable.is_none();
+    let live = move |center: &Center| {
+        let call = center.call(id)?;
+        let takes_part = agent.is_some_and(|agent| {
+            let talk = SegmentKind::Talk(Some(agent.clone()));
+            call.leg_of(&agent).is_some()
+                || call.offer_to(&agent).is_some()
+                || call.segments.iter().any(|segment| segment.kind == talk)
+        });
+        ((sees_all || takes_part) && !call.has_ended()).then(|| Party::of(call))
+    };
+    let live = read(&*api.backend, Freshness::Local, live).await?;
+    // After that, so that the rows have a call that has just ended.
+    let records = reader(api).await?;
+    if let Some(party) = live {
+        return Ok((party, false));
+    }
+    let ended = records.ask(move |db| {
+        let call = id.to_string();
+        let row = tandem_records::cdr(db, &call)?
+            .filter(|row| readable.is_none_or(|rule| rule.holds(&row.cdr, Annotations::default())));
+        let is_unlinked = customer_links::read(db, &call)?.is_none();
+        Ok(row.map(|row| {
+            (Party { call, number: row.customer_number().to_owned(), account: None }, is_unlinked)
+        }))
+    });
+    ended.await?.ok_or_else(|| call_link_not_found(id))
+}

@@ -1,0 +1,120 @@
+//! Links through an upgrade, an import, a campaign and retention. `tests/nodes/customer_links.rs` has real calls and the routes.
+
+use tandem_center::record::Period;
+use tandem_center::{
+    CallId, CallResult, Cause, Cdr, Direction, Millis, NodeId, Party, Record, Side,
+};
+use tandem_store::jobs::{self, JobCommand, Jobs};
+use tandem_store::{Catalog, json, testing};
+
+use super::*;
+use crate::command::{Customer, Edit};
+use crate::import_tests::Node;
+use crate::rows::Customers;
+use crate::tests::phone;
+
+const ALICE: &str = "+4930123456";
+
+#[test]
+fn version_5_stores_no_link_and_the_upgrade_infers_them() {
+    let mut node = Node::with_alice();
+    node.adds(2, "Bob", "+4930777777");
+    node.adds(3, "Bea", "+4930777777");
+    (0..501).for_each(|call| node.is_called(call, "004930123456"));
+    node.is_called(501, "+4930777777");
+    node.is_called(502, "anonymous");
+    assert_eq!(node.links(), [""; 0]);
+    node.appends(&Record::Agreed { version: 6 });
+    node.is_called(503, ALICE);
+    for _ in 0..2 {
+        let mut step = jobs::next_step(&node.db).unwrap().unwrap();
+        let JobCommand::Step { prepared, .. } = &mut step else { panic!("{step:?}") };
+        *prepared = json(&DialPlan::default()).into_bytes().into();
+        node.sends::<Jobs>(&step).unwrap();
+    }
+    assert!(jobs::next_step(&node.db).unwrap().is_none());
+    assert_eq!(node.links(), [vec!["inferred 1"; 501], vec!["shared ", "number 1"]].concat());
+    node.appends(&Record::Expired(Period { from: Millis(0), before: Millis(503) }));
+    assert_eq!(node.links(), ["number 1"]);
+}
+
+#[test]
+fn an_import_that_gives_a_number_to_somebody_else_leaves_its_calls_with_the_owner() {
+    let mut node = Node::with_alice();
+    node.appends(&Record::Agreed { version: 6 });
+    node.is_called(1, "+4930550007");
+    node.adds(2, "Bob", "+4930550007");
+    node.imports();
+    node.steps(100);
+    node.is_called(2, "+4930550007");
+    assert_eq!(node.links(), ["inferred 2", "shared "]);
+}
+
+#[test]
+fn a_lead_says_who_is_meant_at_a_shared_number_unless_an_agent_has_chosen() {
+    let mut node = Node::with_alice();
+    node.appends(&Record::Agreed { version: 6 });
+    node.adds(2, "Bob", ALICE);
+    node.sends::<CallLinks>(&Choice { call: CallId(4).to_string(), customer: Some(CustomerId(1)) })
+        .unwrap();
+    let (catalog, bob) = (Catalog::default(), CustomerId(2).to_string());
+    for (call, lead) in
+        (0..).zip([("", Some(&*bob)), ("Bob", None), ("", Some("K0")), ("Cy", None), ("Bob", None)])
+    {
+        let tx = testing::transaction(&node.db, &catalog, 0);
+        link_lead(&tx, &CallId(call).to_string(), lead, &[ALICE.to_owned()]).unwrap();
+        node.is_called(call, ALICE);
+    }
+    assert_eq!(node.links(), ["campaign 2", "campaign 2", "campaign 1", "shared ", "agent 1"]);
+}
+
+impl Node {
+    fn adds(&mut self, id: u64, name: &str, number: &str) {
+        let customer = Customer {
+            id: CustomerId(id),
+            name: name.into(),
+            account: Some(format!("B{id}")),
+            contacts: vec![phone(number)],
+            ..Customer::default()
+        };
+        self.sends::<Customers>(&Edit::Put { customer, over: 0 }).unwrap();
+    }
+
+    fn links(&self) -> Vec<String> {
+        let sql =
+            "SELECT how || ' ' || ltrim(customer, '0') FROM call_customer ORDER BY arrived_ms";
+        all(&self.db, sql, [], |row| row.get(0)).unwrap()
+    }
+
+    fn is_called(&mut self, call: u64, from: &str) {
+        self.appends(&Record::Cdr(Box::new(Cdr {
+            call: CallId(call),
+            direction: Direction::Inbound,
+            from: Party { number: from.into(), name: None },
+            to: "sales".into(),
+            arrived: Millis(call),
+            answered: None,
+            ended: Millis(call),
+            result: CallResult::Abandoned,
+            ended_by: Side::Caller,
+            cause: Cause::HungUp,
+            flow: None,
+            queue: None,
+            agent: None,
+            wait_ms: 0,
+            talk_ms: 0,
+            hold_ms: 0,
+            status: None,
+            variables: Vec::new(),
+            recording: None,
+            redirects: 0,
+            node: NodeId(1),
+            takeovers: 0,
+            trunk: None,
+            transfers: 0,
+            parties: 0,
+            segments: Vec::new(),
+            supervisors: Vec::new(),
+        })));
+    }
+}

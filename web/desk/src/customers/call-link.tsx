@@ -1,0 +1,54 @@
+// Shows how a call's customer was determined, and lets the user correct it.
+
+import { Button } from "antd";
+import { type ReactElement, useState } from "react";
+import type { Http } from "tandem-client";
+
+import { useDesk, useText } from "../context";
+import { useShown } from "../desk";
+import { Guarded, preloaded } from "../frame/guarded";
+import { nameIn } from "../house";
+import { refresh } from "../query";
+import { useSendTo } from "../send";
+import { CUSTOMERS, callCustomerPath, LINK_SOURCES } from "./links";
+
+const Dialog = preloaded(() => import("./call-link-dialog"));
+
+type Link = (customer: string | null) => Promise<void>;
+
+/** Stores the customer of a call, and fetches the histories on the screen again. */
+export function useLinkCall(call: string, onLinked?: (known: Http.CallCustomer) => void): Link {
+  const send = useSendTo(callCustomerPath(call));
+  return async (customer) => {
+    const known = await send<Http.CallCustomer>("PUT", "", { customer });
+    onLinked?.(known);
+    void refresh(`${CUSTOMERS}/`);
+  };
+}
+
+interface Props {
+  number: string;
+  known: Http.CallCustomer | undefined;
+  link: Link;
+}
+
+export function CallLink({ number, known, link }: Props): ReactElement {
+  const { t } = useText();
+  const house = useShown(useDesk().directory.house);
+  const [isOpen, setOpen] = useState(false);
+  const current = known?.customer?.id;
+  const source = known?.link && (current || known.link === "shared" ? LINK_SOURCES[known.link] : "linkNone");
+  return (
+    <div className="row" data-testid="call-link">
+      {source && <span className="soft">{t(source, { name: nameIn(house, known?.chosen_by ?? "") })}</span>}
+      <Button size="small" onClick={() => setOpen(true)}>
+        {t(current ? "linkCorrect" : "linkOpen")}
+      </Button>
+      {isOpen && (
+        <Guarded>
+          <Dialog number={number} current={current} link={link} close={() => setOpen(false)} />
+        </Guarded>
+      )}
+    </div>
+  );
+}
