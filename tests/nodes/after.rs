@@ -38,6 +38,8 @@ on_failure = "end"
 do = "rate"
 question = "friendliness"
 value = "{digit}"
+worst = 1
+best = 5
 next = "end"
 on_failure = "end"
 [steps.end]
@@ -82,7 +84,7 @@ fn the_agent_hangs_up_and_the_customer_presses_five() {
     let talked = segments[1]["ended"].as_u64().unwrap() - segments[1]["began"].as_u64().unwrap();
     assert_eq!(cdr["talk_ms"], talked, "without what followed");
     let report = json(http, "/api/v1/reports/queues", &token)["items"][0].clone();
-    assert_eq!((&report["scores"], &report["score_average"]), (&json!(1), &json!(5.0)));
+    assert_eq!((&report["scores"], &report["score_average"]), (&json!(1), &json!(10.0)));
 }
 
 #[test]

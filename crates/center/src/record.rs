@@ -96,6 +96,9 @@ pub struct Score {
     pub score: u8,
     /// When it was given.
     pub at: Millis,
+    /// The scale of the question, from version 6 on.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub scale: Option<crate::flow::Scale>,
 }
 
 /// What a caller said for the agents of a queue.

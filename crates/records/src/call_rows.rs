@@ -280,9 +280,10 @@ pub(crate) fn write_stint(entry: Entry<'_>, stint: &Stint) -> rusqlite::Result<(
         AgentState::Talking { .. } | AgentState::Held { .. } | AgentState::WrapUp { .. }
     );
     let Some(call) = call.filter(|_| is_work) else { return Ok(()) };
-    // Time that the call's own segments have is counted already.
+    // Time that the call's own segments have is counted already, unless an outage has left a gap before it.
     let is_new = "SELECT 1 FROM cdr WHERE call = ?1 AND NOT EXISTS
-                  (SELECT 1 FROM segment WHERE call = ?1 AND +agent = ?2 AND +began_ms <= ?3 AND ended_ms >= ?4)";
+                  (SELECT 1 FROM segment WHERE call = ?1 AND +agent = ?2 AND +began_ms <= ?3 AND ended_ms >= ?4
+                     AND (began_ms = ?3 OR EXISTS (SELECT 1 FROM stint WHERE call = ?1 AND +agent = ?2 AND +ended_ms = ?3)))";
     match to.prepare_cached(is_new)?.exists((
         &call,
         stint.agent.as_str(),
@@ -315,7 +316,7 @@ pub(crate) fn write_disposition(entry: Entry<'_>, said: &Disposition) -> rusqlit
 
 pub(crate) fn write_score(entry: Entry<'_>, given: &Score) -> rusqlite::Result<()> {
     let Entry { db: to, index, .. } = entry;
-    to.prepare_cached("INSERT OR REPLACE INTO score VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")?
+    to.prepare_cached("INSERT OR REPLACE INTO score (call, question, log_index, queue, agent, score, at_ms) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")?
         .execute(params![
             given.call.to_string(),
             &*given.question,
@@ -325,6 +326,7 @@ pub(crate) fn write_score(entry: Entry<'_>, given: &Score) -> rusqlite::Result<(
             given.score,
             given.at.0 as i64,
         ])?;
+    crate::ratings::write_scale(to, given)?;
     entry.emit(given.at, &[changed(&given.call.to_string())])
 }
 

@@ -58,7 +58,15 @@ pub(crate) fn call(lot: &mut Random, number: u64) -> Vec<Record> {
         let (queue, agent) = (Some(lot.of(&queues)), Some(lot.of(&people)));
         let (question, score) = (lot.of(&["solved", "friendly"]).into(), lot.below(11) as u8);
         let at = Millis(since.0 + lot.below(2 * QUARTER));
-        records.push(Record::Score(Score { call: id, queue, agent, question, score, at }));
+        records.push(Record::Score(Score {
+            call: id,
+            queue,
+            agent,
+            question,
+            score,
+            at,
+            scale: None,
+        }));
     }
     for _ in 0..lot.below(3) {
         let (agent, disposition) = (lot.of(&people), lot.of(&["sold", "", "dispute"]).into());

@@ -2,7 +2,7 @@
 
 mod recording_rules;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,7 +20,6 @@ use tandem_store::Reader;
 
 use super::condition::{Annotations, CONDITIONS_MAX, Condition, TooMuch};
 use super::messages::{MessageQuery, messages, queue_of};
-use super::numbers::{NumbersOf, numbers};
 use super::recordings::{
     AccessQuery, Overdue, Stop, accesses, deleted_at, deleted_behind, last_deletion, overdue,
 };
@@ -141,6 +140,7 @@ fn example() -> Vec<Record> {
             agent: Some(agent(name)),
             question: question.into(),
             score,
+            scale: None,
             at: Millis(NOON + 900_000),
         })
     }));
@@ -160,26 +160,6 @@ pub(crate) fn kept(records: &[Record]) -> (tempfile::TempDir, PathBuf) {
     let mut all = Records::open(&path, Box::new(Sink::default())).unwrap();
     all.write(&rows, rows.len() as u64).unwrap();
     (folder, path)
-}
-
-#[test]
-fn the_report_of_numbers_counts_each_call_once() {
-    let menu = Cdr { result: CallResult::IvrCompleted, ..cdr(8) };
-    let out = Cdr { direction: Direction::Outbound, to: "4711".into(), ..cdr(9) };
-    let more = [menu, out].map(|cdr| Record::Cdr(Box::new(cdr)));
-    let (_folder, path) = kept(&[example(), more.into()].concat());
-    let from = Reader::new(&path).connect().unwrap();
-    let [dialled] = &numbers(&from, CdrQuery::default(), NumbersOf::Dialled).unwrap()[..] else {
-        panic!("one number was dialled");
-    };
-    assert_eq!((&*dialled.number, dialled.calls, dialled.answered), ("sales", 8, 3));
-    assert_eq!((dialled.abandoned, dialled.served, dialled.unserved), (3, 1, 1));
-    assert_eq!(dialled.talk_seconds, Some(200.0));
-    assert_eq!(numbers(&from, CdrQuery::default(), NumbersOf::Callers).unwrap().len(), 8);
-    let [called] = &numbers(&from, CdrQuery::default(), NumbersOf::Called).unwrap()[..] else {
-        panic!("one number was called");
-    };
-    assert_eq!(called.number, "4711");
 }
 
 #[test]

@@ -113,11 +113,12 @@ impl Center {
 
     /// Records what the caller thinks of the call.
     fn keep_scores(&mut self, turn: &mut Turn, id: CallId, rated: Vec<Rated>) {
-        for Rated { question, score } in rated {
+        for Rated { question, score, scale } in rated {
             self.note(turn, id, What::Rated { question: question.clone(), score });
             let Some(call) = self.calls.get(&id) else { return };
             let (queue, agent, at) = (call.queue.clone(), call.agent.clone(), turn.at);
-            let score = Score { call: id, queue, agent, question, score, at };
+            let scale = (self.version() >= 6).then_some(scale);
+            let score = Score { call: id, queue, agent, question, score, at, scale };
             turn.outcome.records.push(Record::Score(score));
         }
     }

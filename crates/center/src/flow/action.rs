@@ -53,6 +53,8 @@ pub struct Rated {
     pub question: Arc<str>,
     /// From 0 to [`SCORE_MAX`].
     pub score: u8,
+    /// The scale of the question.
+    pub scale: super::Scale,
 }
 
 /// Why a menu or a collection is asked again, or who says what is done instead.

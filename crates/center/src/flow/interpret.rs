@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     Action, Again, Collect, DIGITS_MAX, Digits, FaxStep, FeatureStep, Flow, HangUpCause, HttpStep,
-    IvrResult, Listen, Menu, MessageStep, Next, Position, Rate, Rated, SCORE_MAX, Step, StepName,
+    IvrResult, Listen, Menu, MessageStep, Next, Position, Rate, Rated, Scale, Step, StepName,
     StreamStep, Template, Variables, When,
     fax::AFTER_PROMPT,
     render::{dialable, passes, request, said},
@@ -469,12 +469,15 @@ impl<'a> Walk<'a> {
     }
 
     /// Keeps a score, or says where to go without one.
-    fn rate(&mut self, Rate { question, value, next, on_failure }: &Rate) -> StepName {
+    fn rate(&mut self, rate: &Rate) -> StepName {
+        let Rate { question, value, next, on_failure, scale } = rate;
         let score: Option<u8> = value.render(self.variables).trim().parse().ok();
-        let Some(score) = score.filter(|score| *score <= SCORE_MAX) else {
+        let Some(score) = score.filter(|score| scale.unwrap_or(Scale::FULL).contains(*score))
+        else {
             return on_failure.clone();
         };
-        self.context.rated.push(Rated { question: question.clone(), score });
+        let scale = scale.unwrap_or_else(|| Scale::implied(self.flow, rate, score));
+        self.context.rated.push(Rated { question: question.clone(), score, scale });
         next.clone()
     }
 

@@ -141,8 +141,10 @@ pub struct Rate {
     /// The score, most often a variable that a collection filled.
     pub value: Template,
     pub next: StepName,
-    /// Where the call goes when the value is no whole number from 0 to [`super::SCORE_MAX`].
+    /// Where the call goes when the value is no whole number on the scale.
     pub on_failure: StepName,
+    /// The scale, if the step names one.
+    pub scale: Option<super::Scale>,
 }
 
 /// A message that a caller leaves.
@@ -241,10 +243,15 @@ impl Flow {
             || self.steps.values().any(|step| matches!(step, Step::Stream(_)))
     }
 
-    /// Whether it has the key `secret_input`, which version 5 cannot read.
+    /// Whether it has `secret_input` or the scale of a rating, which version 5 cannot read.
     #[must_use]
-    pub fn has_secret_keys(&self) -> bool {
-        !self.secrets.is_empty() || !self.not_secret.is_empty()
+    pub fn needs_version_6(&self) -> bool {
+        !self.secrets.is_empty()
+            || !self.not_secret.is_empty()
+            || self
+                .steps
+                .values()
+                .any(|step| matches!(step, Step::Rate(Rate { scale: Some(_), .. })))
     }
 
     /// The ids of all queues that it leads to.

@@ -373,12 +373,38 @@ do = "hang_up"
 "##;
 
 #[test]
+fn a_score_keeps_the_scale_of_its_question() {
+    let survey = |keys: &str| {
+        let one_key = SURVEY.replace("digits_max = 2", "digits_max = 1");
+        one_key.replace("question =", &format!("{keys}\nquestion ="))
+    };
+    for (keys, digit, scale) in [
+        ("", "9", Some((0, 9))),
+        ("worst = 1\nbest = 5", "5", Some((1, 5))),
+        ("worst = 1\nbest = 5", "0", None),
+        ("worst = 3\nbest = 1", "1", Some((3, 1))),
+        ("worst = 3\nbest = 1", "4", None),
+    ] {
+        let mut call = Script::calls(&survey(keys));
+        call.presses(digit);
+        assert_eq!(call.rated.first().map(|rated| (rated.scale.worst, rated.scale.best)), scale);
+        assert_eq!(call.flow.needs_version_6(), !keys.is_empty());
+    }
+    for keys in ["worst = 1", "best = 5", "worst = 2\nbest = 2", "worst = 1\nbest = 11"] {
+        assert!(Flow::parse("survey", &survey(keys)).is_err(), "{keys}");
+    }
+}
+
+#[test]
 fn a_score_is_a_whole_number_up_to_ten_and_anything_else_goes_elsewhere() {
     for (digits, score) in [("0#", Some(0)), ("07", Some(7)), ("10", Some(10)), ("11", None)] {
         let mut call = Script::calls(SURVEY);
         call.presses(digits.trim_end_matches('#'));
         let question = "friendliness".into();
-        assert_eq!(call.rated, Vec::from_iter(score.map(|score| Rated { question, score })));
+        assert_eq!(
+            call.rated,
+            Vec::from_iter(score.map(|score| Rated { question, score, scale: Scale::FULL }))
+        );
         let Next::Act(position, _) = &call.next else { panic!("{:?}", call.next) };
         assert_eq!(&*position.step, if score.is_some() { "say" } else { "ask" }, "{digits}");
     }

@@ -8,7 +8,7 @@ use crate::Command;
 /// Each of these recognises commands that came with version 6.
 const IS_NEW: &[fn(&Command) -> bool] = &[
     |command| matches!(command, Command::SetEmergencyRoutes(_)),
-    has_secret_input,
+    has_new_flow_keys,
     |command| matches!(command, Command::Revoke(_) | Command::NoteSignIn(..)),
     |command| matches!(command, Command::ChangeObjects(_)),
 ];
@@ -18,7 +18,7 @@ pub(super) fn has(command: &Command) -> bool {
     !IS_NEW.iter().any(|is_new| is_new(command))
 }
 
-fn has_secret_input(command: &Command) -> bool {
+fn has_new_flow_keys(command: &Command) -> bool {
     let directory = super::version_4::directory(command);
-    directory.into_iter().flat_map(super::version_4::flows).any(|flow| flow.has_secret_keys())
+    directory.into_iter().flat_map(super::version_4::flows).any(|flow| flow.needs_version_6())
 }

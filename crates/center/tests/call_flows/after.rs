@@ -110,7 +110,9 @@ fn the_customer_whom_the_agent_leaves_says_how_it_was() {
     presses(&mut script, call, "5");
     let (at, question) = (script.now, "friendliness".into());
     let (queue, agent) = (Some(queue("sales")), Some(agent("ana")));
-    assert_eq!(scores(&script), [Score { call, queue, agent, question, score: 5, at }]);
+    let scale =
+        (script.center.version() >= 6).then_some(tandem_center::flow::Scale { worst: 0, best: 9 });
+    assert_eq!(scores(&script), [Score { call, queue, agent, question, score: 5, at, scale }]);
     script.now = script.now.plus_seconds(5);
     script.caller_hangs_up(call);
     let cdr = script.cdr();

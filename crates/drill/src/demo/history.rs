@@ -245,7 +245,15 @@ impl Past<'_> {
         if self.lot.lot.random_ratio(1, 5) {
             let (score, question) = (self.lot.lot.random_range(5..=10), "service".into());
             let (agent, queue) = (Some(agent.clone()), queue.clone());
-            self.put(&Record::Score(Score { call, question, queue, agent, score, at }))?;
+            self.put(&Record::Score(Score {
+                call,
+                question,
+                queue,
+                agent,
+                score,
+                at,
+                scale: None,
+            }))?;
         }
         let said = Disposition { call, agent, queue, disposition, note: None, at: end };
         self.put(&Record::Disposition(said))?;

@@ -48,7 +48,7 @@ impl ConversationUpdate<'_> {
         let text: Option<String> = setup::read(self.tx.db, "flow", name)?;
         let is_upgraded = self.tx.version()? >= 6;
         let flow = text.and_then(|text| Flow::parse(name, &text).ok());
-        Ok(flow.filter(|flow| is_upgraded || !flow.has_secret_keys()))
+        Ok(flow.filter(|flow| is_upgraded || !flow.needs_version_6()))
     }
 
     /// Begins the flow of this name with what the customer wrote, or goes on with it.

@@ -423,6 +423,7 @@ const HELP: Record<string, [string, (string | undefined)?]> = {
   "do:ask.variable": ["保存客户的回答。", "Stores the customer's answer."],
   "do:ask.secret_input": ["用于密码。回答不会显示，只能发给 HTTP 请求或数据库查询。", "For a password. The answer is never shown, and only an HTTP request or a database query can use it."],
   "do:collect.secret_input": ["用于密码。输入不会显示或复述，只能发给 HTTP 请求、数据库查询或外部语音机器人。", "For a PIN. It is never shown or read back, and only an HTTP request, a database query or an external voice bot can use it."],
+  "do:rate.worst": ["与最佳分值一起填写。都不填时，单个按键按 0 至 9 分计，其他按 0 至 10 分计。", "Set it together with the best score. Without them, a single key counts from 0 to 9, and anything else from 0 to 10."],
   "do:menu.phrases": ["左边填选项的按键，右边填来电者可以说的词，用逗号分隔。", "An option's key, and the phrases that choose it, separated by commas."],
   "do:menu.spoken_prompts": ["语音识别可用时，代替上面的提示音播放。", "Played instead of the prompts above while speech recognition works."],
   "do:menu.confirm": ["说出这些按键的关键词后，先复述确认，例如挂机。", "Keys whose phrases are read back first, such as the one that hangs up."],

@@ -123,6 +123,7 @@ const WORDS: Record<string, [string, string]> = {
   "do:database": ["Database query", "查询数据库"], database: ["Database", "数据库"], query: ["SQL query", "查询语句"],
   "do:database.save": ["Save from the first row", "保存第一条记录"], "do:database.on_failure": ["If there is no row", "没有记录时"],
   secret_input: ["Secret input", "保密输入"],
+  worst: ["Worst score", "最差分值"], best: ["Best score", "最佳分值"],
   "do:fax": ["Receive a fax", "接收传真"], detect: ["Detect fax machines", "自动识别传真机"],
   "do:stream": ["External voice bot", "外部语音机器人"], parameters: ["Parameters", "参数"], "group:speech": ["Speech input", "语音输入"],
   phrases: ["Phrases", "关键词"], spoken_prompts: ["Prompts for speech", "语音输入提示音"], confirm: ["Ask to confirm", "需要确认的选项"],

@@ -14,6 +14,8 @@ const number = (minimum: number, maximum: number, value: number, unit = ""): Sch
   type: "integer", minimum, maximum, default: value, "x-unit": unit,
 });
 
+const SCORE: Schema = { type: "integer", minimum: 0, maximum: 10, default: null };
+
 /** Where a step leads is the name of another one. */
 export const TARGETS = ["next", "on_failure", "on_unavailable", "on_ok", "on_error", "otherwise"];
 
@@ -58,7 +60,7 @@ const KINDS: Record<string, Record<string, Schema>> = {
   },
   enqueue: { queue: TEXT, priority: number(0, 9, 0), data: PAIRS },
   transfer: { number: TEXT },
-  rate: { question: TEXT, value: TEXT, next: TEXT, on_failure: TEXT },
+  rate: { question: TEXT, value: TEXT, worst: SCORE, best: SCORE, next: TEXT, on_failure: TEXT },
   record: {
     queue: TEXT, seconds_max: number(1, 600, 180, "seconds"), silence_seconds: number(1, 60, 5, "seconds"), terminator: TEXT, variable: TEXT,
     next: TEXT, on_failure: TEXT,

@@ -9,8 +9,8 @@ use super::reader::{Fields, Notes, Value};
 use super::{feature, query, secret, speech};
 use crate::flow::{
     Case, Collect, Comparison, DIGITS_MAX, Digits, FaxStep, HangUpCause, HttpMethod, HttpStep,
-    Listen, Menu, MessageStep, Rate, Say, Spoken, Step, StepName, Template, Test, When,
-    interpret::is_key,
+    Listen, Menu, MessageStep, Rate, SCORE_MAX, Say, Scale, Spoken, Step, StepName, Template, Test,
+    When, interpret::is_key,
 };
 use crate::ids::ServiceId;
 
@@ -356,7 +356,32 @@ impl<'a> Reading<'a> {
         });
         let value = self.fields.required("value").and_then(|value| value.template());
         let (next, on_failure) = (self.target("next"), self.target("on_failure"));
-        Some(Rate { question: question?, value: value?, next: next?, on_failure: on_failure? })
+        let scale = self.scale()?;
+        Some(Rate {
+            question: question?,
+            value: value?,
+            next: next?,
+            on_failure: on_failure?,
+            scale,
+        })
+    }
+
+    fn scale(&self) -> Option<Option<Scale>> {
+        let score = |value: &Value<'_>| u8::try_from(value.number(0..=SCORE_MAX.into())?).ok();
+        match (self.fields.optional("worst"), self.fields.optional("best")) {
+            (None, None) => Some(None),
+            (Some(worst), Some(best)) => {
+                let scale = Scale { worst: score(&worst)?, best: score(&best)? };
+                if scale.worst == scale.best {
+                    return best.must_be("different from `worst`");
+                }
+                Some(Some(scale))
+            }
+            (worst, _) => {
+                self.fields.missing(if worst.is_some() { "best" } else { "worst" });
+                None
+            }
+        }
     }
 
     fn record(&self) -> Option<MessageStep> {
