@@ -27,7 +27,7 @@ const QUALIFIERS: &str = "number no nr num nummer value address adresse e busine
     private personal primary main other company alt alternative second secondary \
     direct day evening car radio contact customer geschäftlich privat firma weiteres \
     dienstlich 联系 电子 办公 家庭 公司 备用 客户 固定 移动 单位 住宅 其他 号码 号 地址 本人 caller reporter \
-    complainant s 联系人 来电 来电人 投诉人 举报人 诉求人 反映人 市民";
+    complainant requester requestor s 联系人 来电 来电人 投诉人 举报人 诉求人 反映人 市民";
 
 /// What an address book says about a number.
 const LABELS: &str = "type label flags speeddial locale display typ angezeigter name";

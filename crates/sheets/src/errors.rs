@@ -31,6 +31,11 @@ tandem_protocol::errors! {
     pub(crate) row_is_total(): BadRequest, "it is a total", "是合计行";
     pub(crate) row_too_many_cells(cells, headings): BadRequest, "it has more cells ({cells}) than there are headings ({headings}); put text with a separator in quotes", "该行有 {cells} 个单元格，但只有 {headings} 个表头；含分隔符的文本请加引号";
     pub(crate) cell_has_error(error): BadRequest, "the cell has the error {error}", "单元格含有错误 {error}";
+    pub(crate) sheet_answers_invalid(): BadRequest, "`answers` must be a JSON object of texts, by the keys in `file.questions`", "`answers` 须为 JSON 对象，键取自 `file.questions`，值为文本";
+    pub(crate) cell_word_unknown(text): BadRequest, "{text:?} is unknown: choose its meaning in the preview", "无法识别“{text}”，请在预览中选择其含义";
+    pub(crate) cell_date_invalid(text): BadRequest, "{text:?} is not a date such as 2026-12-24 or 2026-12-24 17:30", "“{text}”不是日期（例如 2026-12-24 或 2026-12-24 17:30）";
+    pub(crate) cell_date_order(text): BadRequest, "choose an order of day, month and year in the preview that fits {text:?}", "请在预览中选择与“{text}”相符的年月日顺序";
+    pub(crate) cell_date_not_past(text): BadRequest, "{text:?} is not between 1980 and now: check the date and the time zone", "“{text}”不在 1980 年至今之间，请检查日期和时区";
     pub(crate) cell_garbled(): BadRequest, "the cell has lost characters through a wrong encoding", "单元格因编码错误而含有乱码";
     pub(crate) cell_digits_lost(text): BadRequest, "{text:?} has lost digits: format the column as text, and enter the number again", "“{text}”已丢失部分数字，请将该列设为文本格式后重新输入";
     pub(crate) cell_numbers_joined(text): BadRequest, "{text:?} seems to be several numbers: write each in full, with 15 digits at most, and separate them by a semicolon", "“{text}”像是多个号码，请写全每个号码（最多 15 位）并用分号分隔";

@@ -71,6 +71,13 @@ pub enum Meaning {
     End,
     Hours,
     Day,
+    Opened,
+    Closed,
+    Rating,
+    SalesOrder,
+    Product,
+    Quantity,
+    Price,
     Field,
     Nothing,
 }
@@ -115,7 +122,7 @@ const WORDS: &[(Meaning, &str)] = &[
     (Meaning::Name, "name 姓名 客户名称 客户姓名 fullname displayname customername contactname kundenname 名字 名称 \
         联系人 联系人姓名 客户 customer"),
     (Meaning::Reporter, "name 姓名 caller 来电人 callername reporter reportername complainant 来电人姓名 投诉人 \
-        投诉人姓名 举报人 举报人姓名 诉求人 诉求人姓名 反映人 市民姓名"),
+        投诉人姓名 举报人 举报人姓名 诉求人 诉求人姓名 反映人 市民姓名 requester requestername requestor"),
     (Meaning::GivenName, "firstname givenname fname vorname 名"),
     (Meaning::MiddleName, "middlename middleinitial additionalname weiterevornamen"),
     (Meaning::FamilyName, "lastname familyname surname lname nachname familienname 姓"),
@@ -134,6 +141,15 @@ const WORDS: &[(Meaning, &str)] = &[
         问题描述 描述 problem"),
     (Meaning::State, "state status 状态 办理状态 处理状态 工单状态"),
     (Meaning::Answer, "answer result 答复 办理结果 处理结果 答复内容 回复内容"),
+    (Meaning::Opened, "opened openedat opendate dateopened created createdat createdon createddate createdtime \
+        datecreated creationdate orderdate 受理时间 受理日期 创建时间 创建日期 登记时间 来电时间 下单时间 订单日期"),
+    (Meaning::Closed, "solvedat solveddate resolvedat resolvedon resolveddate resolvedtime resolutiondate closedat \
+        closedon closeddate closedtime dateclosed 办结时间 办结日期 解决时间 完成时间 关闭时间"),
+    (Meaning::Rating, "rating satisfaction satisfactionscore satisfactionrating csat 满意度"),
+    (Meaning::SalesOrder, "order ordernumber orderno orderid 订单号 订单编号 reference"),
+    (Meaning::Product, "sku lineitemsku productid 商品编号 product productname item 商品 商品名称 产品"),
+    (Meaning::Quantity, "quantity qty lineitemquantity 数量"),
+    (Meaning::Price, "unitprice price lineitemprice 单价 价格"),
     (Meaning::ReporterDetail, "idcard idnumber homeaddress 身份证 身份证号 身份证号码 证件号码 住址 家庭住址 \
         联系地址 通讯地址"),
     (Meaning::QuestionId, "tandemid"),

@@ -1,10 +1,13 @@
 //! The path that every import takes: open the file, map its columns, hand each row to the feature, and keep the account.
 
+use std::sync::Arc;
+
 use tandem_protocol::error::ErrorBody;
 use tandem_store::Failure;
 
 use crate::csv::Rows;
 use crate::options::{Mapping, SheetChoice};
+use crate::questions::Questions;
 use crate::report::{RowReport, SheetReport};
 use crate::table::FIRST_ROWS;
 use crate::workbook::{self, Cell, Sheet, SheetRow};
@@ -97,14 +100,12 @@ impl<'a> Import<'a> {
         mut take: impl FnMut(&Table, &Row, Result<(), Fault>) -> Result<Outcome, E>,
     ) -> Result<(), E> {
         self.report.meanings = [L::MEANINGS, &[Meaning::Nothing]].concat();
-        let (decoded, mut guess) = (self.decode()?, None);
+        let decoded = self.decode()?;
+        let guessed = decoded.as_ref().filter(|text| text.is_guessed);
+        let guess = guessed.map(|text| errors::sheet_encoding_guessed(text.encoding));
+        self.report.encoding = decoded.as_ref().map(|text| text.encoding.to_owned());
         let mut sheets = match &decoded {
-            Some(decoded) => {
-                self.report.encoding = Some(decoded.encoding.to_owned());
-                guess =
-                    decoded.is_guessed.then(|| errors::sheet_encoding_guessed(decoded.encoding));
-                vec![of_text(layout, &decoded.text)?]
-            }
+            Some(decoded) => vec![of_text(layout, &decoded.text)?],
             None => of_workbook(layout, self.bytes)?,
         };
         let mappings = self.map(layout, &mut sheets, guess)?;
@@ -132,7 +133,7 @@ impl<'a> Import<'a> {
                     None if is_typed && row.line < table.line => {
                         Outcome::Skipped(errors::row_above_headings())
                     }
-                    None if is_typed && row.cells == table.headings => {
+                    None if is_typed && !L::HAS_BLOCKS && row.cells == table.headings => {
                         Outcome::Skipped(errors::row_of_headings())
                     }
                     None if is_total
@@ -163,6 +164,7 @@ impl<'a> Import<'a> {
                 enter(report, row.line, outcome);
             }
             report.check_columns(&table, &mapping, L::MEANINGS.contains(&Meaning::Phone));
+            self.report.questions = table.questions.asked().clone();
         }
         Ok(())
     }
@@ -245,11 +247,13 @@ impl<'a> Import<'a> {
         let widths = Vec::from_iter(sheets.iter().map(|(table, _)| table.headings.len()));
         let mappings = self.options.mappings(&widths, &self.report.meanings)?;
         let (mut found, mut checked, text_file) = (Vec::new(), Ok(()), Sheet::default());
+        let questions = Arc::new(Questions::with(self.options.answers.as_deref())?);
         // A replaced column may hold a reporter's name.
         let is_private = L::MEANINGS.contains(&Meaning::ReporterDetail);
         let other = if is_private { Meaning::ReporterDetail } else { headings::other(L::MEANINGS) };
         for ((table, source), mapping) in sheets.iter_mut().zip(&mappings) {
             table.apply(mapping, other);
+            table.questions = Arc::clone(&questions);
             let sheet = if let Source::Workbook(sheet) = source { &*sheet } else { &text_file };
             let mut report =
                 SheetReport::of(&sheet.name, table, |at| sheet.hidden_columns.contains(&at));

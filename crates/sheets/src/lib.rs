@@ -7,10 +7,12 @@
 pub mod cells;
 mod contacts;
 pub mod csv;
+mod dates;
 mod errors;
 pub mod headings;
 mod import;
 mod options;
+pub mod questions;
 mod rejects;
 pub mod report;
 mod table;
@@ -19,6 +21,7 @@ mod tests;
 pub mod text;
 pub mod workbook;
 
+pub use self::dates::Clock;
 pub use self::headings::Meaning;
 pub use self::import::{Fault, Import, Outcome};
 pub use self::options::FileOptions;

@@ -20,6 +20,8 @@ pub struct FileOptions {
     /// number. `2:skip` leaves the second sheet out, `2:read` reads it even if it is hidden, and `2:visible` reads
     /// only its visible rows.
     pub mapping: Option<String>,
+    /// The answers to `file.questions` of the preview, as a JSON object: `{"state:parked":"open","date-order":"day-first"}`.
+    pub answers: Option<String>,
     /// Changes nothing, and describes the file even if it would be refused: `file.error` then says why.
     #[serde(deserialize_with = "flag")]
     #[schemars(with = "bool")]

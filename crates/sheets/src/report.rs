@@ -23,6 +23,9 @@ pub struct FileReport {
     pub meanings: Vec<Meaning>,
     /// All sheets, in order. A text file has one without a name.
     pub sheets: Vec<SheetReport>,
+    /// What the import does not guess. A row is refused until its words are answered.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub questions: Vec<crate::questions::ImportQuestion>,
     /// In a preview: why the file would be refused.
     pub error: Option<ErrorBody>,
 }

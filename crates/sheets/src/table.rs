@@ -1,12 +1,14 @@
 //! Finds the headings in the first rows of a sheet, and decides what each column means.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use tandem_protocol::error::ErrorBody;
 use tandem_store::words::squeezed;
 
 use crate::cells::{self, is_among};
 use crate::options::Mapping;
+use crate::questions::Questions;
 use crate::workbook::column_name;
 use crate::{COLUMNS_MAX, Fault, Meaning, errors, headings};
 
@@ -27,6 +29,8 @@ pub trait Layout {
     const PREFILLED: &[Meaning] = &[];
     /// Whether cells are taken as they are displayed, with units and rounding.
     const AS_SHOWN: bool = false;
+    /// Whether tables may stand below each other, so that it needs the rows that repeat the headings.
+    const HAS_BLOCKS: bool = false;
     /// The headings that it needs, in both languages, for an error message.
     const NEEDS: &str;
 
@@ -62,10 +66,14 @@ pub struct Table {
     pub sheet: String,
     /// The line of the headings; 0 if they are implied.
     pub line: usize,
+    /// The rows above the headings.
+    pub titles: Vec<Row>,
     pub headings: Vec<String>,
     pub meanings: Vec<Meaning>,
     /// The first rows below the headings.
     pub first_rows: Vec<Row>,
+    /// Shared by all sheets of the file.
+    pub questions: Arc<Questions>,
 }
 
 impl Table {
@@ -78,7 +86,7 @@ impl Table {
         for (at, row) in rows.iter().enumerate().take(TITLES_MAX) {
             let table = Self::under(layout, row, &rows[at + 1..]);
             if table.score(layout) > best.score(layout) {
-                best = table;
+                best = Self { titles: rows[..at].to_vec(), ..table };
             }
             // No later row can do better.
             if layout.is_complete(&best)
@@ -101,9 +109,11 @@ impl Table {
         let mut table = Self {
             sheet: String::new(),
             line: head.line,
+            titles: Vec::new(),
             headings,
             meanings,
             first_rows: rows.to_vec(),
+            questions: Arc::default(),
         };
         layout.refine(&mut table);
         table

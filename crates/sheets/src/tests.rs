@@ -20,7 +20,8 @@ impl Layout for People {
 }
 
 fn preview(file: impl AsRef<[u8]>, mapping: &str) -> (Vec<String>, FileReport) {
-    let options = FileOptions { mapping: Some(mapping.to_owned()), preview: true, encoding: None };
+    let options =
+        FileOptions { mapping: Some(mapping.to_owned()), preview: true, ..FileOptions::default() };
     let (mut import, mut rows) = (Import::new(file.as_ref(), options), Vec::new());
     let result = import.read_all(&People, |table, row| {
         rows.push(Vec::from_iter(table.cells(row).map(|(.., cell)| cell)).join("|"));

@@ -119,3 +119,14 @@ test("the form asks which customer buys if several share the number", async () =
   await click("Place order");
   await shows("order", "Bob Smith");
 });
+
+test("an import of past orders asks for the order of dates", async () => {
+  await sue.goto(`http://${SERVER}/#/sales/orders`);
+  await shows("sales-orders", "Green tea");
+  const buffer = Buffer.from("Order,Date,Phone,Product,Quantity,Price\nS1,03/01/2025,+12125550123,Green tea,7,11\n");
+  await sue.locator("input[type=file]").setInputFiles({ name: "shop.csv", mimeType: "text/csv", buffer });
+  await sue.getByLabel("Dates such as: 03/01/2025").click();
+  await sue.getByTitle("Month, day, year").click();
+  await click("Import now (1)");
+  await expect(sue.getByRole("row", { name: /7 × Green tea/ })).toContainText(/Delivered.*77\.00/);
+});

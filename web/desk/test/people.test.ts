@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 
-import { merge } from "../src/admin/people";
+import { merge, questionsOf } from "../src/admin/people";
 
 const entries = {
   agent: [{ id: "ana", name: "Ana", password_hash: "(unchanged)", custom_role: "qa", queues: ["sales"] }],
@@ -34,6 +34,17 @@ test("an empty cell changes nothing, names find their ids, and a team is made on
     changed: 1,
     teams: 1,
     withoutPassword: 1,
+  });
+});
+
+test("an unknown role is asked about once, and the answer holds for all its rows", () => {
+  const rows = [
+    { ...blank, id: "bo", role: "Rep", email: "bo@example.org" },
+    { ...blank, id: "cy", role: "rep", suspended: true },
+  ];
+  expect(questionsOf(entries, rows)).toMatchObject([{ words: [{ key: "role:rep" }] }]);
+  expect(merge(entries, rows, {}, { "role:rep": "agent" })).toMatchObject({
+    edits: [{ value: { role: "agent", email: "bo@example.org" } }, { value: { role: "agent", suspended: true } }],
   });
 });
 

@@ -21,6 +21,12 @@ tandem_protocol::errors! {
     pub(crate) sales_payment_invalid(due): BadRequest, "a payment is above 0 and at most the {due} that is due", "收款金额须大于 0，且不超过应收的 {due}";
     pub(crate) sales_refund_invalid(due): BadRequest, "a refund is above 0 and at most the {due} that is owed to the customer", "退款金额须大于 0，且不超过应退的 {due}";
     pub(crate) sales_return_too_large(product, left): BadRequest, "at most {left} of {product} can be returned", "{product} 最多可退 {left} 件";
+    pub(crate) sales_row_known(number): BadRequest, "it was imported before, as order {number}", "此前已导入，对应订单 {number}";
+    pub(crate) sales_row_not_delivered(): BadRequest, "its status is not that of a completed sale", "其状态不是已完成的销售";
+    pub(crate) sales_row_incomplete(): BadRequest, "the first row of an order needs its number, a date and a phone number", "订单的第一行需要订单号、日期和电话号码";
+    pub(crate) sales_row_differs(): BadRequest, "an earlier row of this order has another date or phone number", "此订单前面的行有不同的日期或电话号码";
+    pub(crate) sales_row_number(text): BadRequest, "{text:?} is unclear: write a quantity like 1200, and a price like 1200.50", "无法识别“{text}”：数量请写成 1200，单价请写成 1200.50";
+    pub(crate) sales_import_stopped(order, cause): BadRequest, "the import stopped at order {order}: {cause}. Correct it and import the file again", "导入在订单 {order} 处停止：{cause}。请修改后重新导入该文件";
     pub(crate) sales_reason_missing(): BadRequest, "give a reason", "请填写原因";
     pub(crate) sales_thresholds_invalid(): BadRequest, "thresholds are above 0 and get stricter from score 2 to score 5: fewer days, more orders, more money", "阈值须大于 0，且从 2 分到 5 分逐级提高：天数递减，订单数和金额递增";
     pub(crate) sales_scores_invalid(): BadRequest, "a range of scores lies within 1 to 5, with the lower score first", "分数范围须在 1 至 5 之间，且下限不大于上限";

@@ -107,6 +107,6 @@ impl Feature for Sales {
     }
 
     fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES]
+        &[http::ROUTES, crate::import::ROUTES]
     }
 }

@@ -10,6 +10,7 @@ mod errors;
 mod feature;
 mod fulfilment;
 mod http;
+mod import;
 pub mod order;
 mod personal_data;
 mod placing;
@@ -22,6 +23,7 @@ pub mod value;
 
 use tandem_center::directory::Role;
 use tandem_center::entry::Care;
+use tandem_store::jobs::JobKind;
 use tandem_store::{Failure, Rules, Transaction};
 
 use self::command::SalesCommand;
@@ -33,6 +35,7 @@ pub struct Sales;
 impl Rules for Sales {
     const NAME: &str = tandem_work_orders::sales::SOURCE;
     const SCHEMA: &str = include_str!("schema.sql");
+    const JOBS: &[JobKind] = &[JobKind::of::<import::SalesImport>()];
     type Command = SalesCommand;
     /// The number of the order, if the command is about one.
     type Output = Option<i64>;
@@ -61,7 +64,7 @@ impl Rules for Sales {
         }
         match command {
             SalesCommand::Place { order, new_customer } => {
-                return placing::place(tx, *order, new_customer).map(Some);
+                return placing::place(tx, *order, new_customer, tx.person()).map(Some);
             }
             SalesCommand::Act { number, action } => {
                 return fulfilment::act(tx, number, action).map(|()| Some(number));

@@ -1,5 +1,6 @@
 //! Placing an order: its lines at today's prices, its buyer, and its work order.
 
+use rusqlite::Connection;
 use tandem_center::CustomerId;
 use tandem_customers::command::{Channel, Contact, Customer, Edit};
 use tandem_customers::rows::{self, Customers, Lookup};
@@ -33,8 +34,9 @@ pub(crate) fn place(
     tx: &Transaction<'_>,
     new: NewSalesOrder,
     new_customer: CustomerId,
+    seller: Option<&str>,
 ) -> Result<i64, Failure> {
-    if let Some(number) = work_order::by_reference(tx, new.reference.as_deref())? {
+    if let Some(number) = work_order::by_reference(tx.db, new.reference.as_deref())? {
         return Ok(number);
     }
     if new.at.is_some_and(|at| !(EARLIEST_MS..=tx.at).contains(&at)) {
@@ -73,7 +75,7 @@ pub(crate) fn place(
         at: new.at.unwrap_or(tx.at),
         customer: opening.reporter.customer,
         call: new.call,
-        sold_by: tx.person().map(str::to_owned),
+        sold_by: seller.map(str::to_owned),
         lines,
         total,
         ..SalesOrder::default()
@@ -118,6 +120,22 @@ fn priced_lines(tx: &Transaction<'_>, new: &NewSalesOrder) -> Result<Vec<SalesLi
     Ok(lines)
 }
 
+/// The customer with this number. The name chooses among several.
+pub(crate) fn find_buyer(
+    db: &Connection,
+    phone: &str,
+    name: Option<&str>,
+) -> Result<Option<Customer>, Failure> {
+    let mut found = rows::find(db, &Lookup::Number(phone.to_owned()), (0, SHARERS_MAX))?;
+    if found.len() > 1 {
+        found.retain(|stored| squeezed(&stored.customer.name) == squeezed(name.unwrap_or(phone)));
+        if found.len() != 1 {
+            return Err(errors::sales_buyer_ambiguous().into());
+        }
+    }
+    Ok(found.pop().map(|stored| stored.customer))
+}
+
 /// Every order has a customer, so that merging, erasure and the timeline need no second kind of buyer.
 fn buyer(
     tx: &Transaction<'_>,
@@ -131,15 +149,8 @@ fn buyer(
     }
     let phone = new.phone.as_ref().ok_or_else(errors::sales_buyer_missing)?;
     let name = given(new.name.as_deref()).unwrap_or(phone);
-    let mut found = rows::find(tx.db, &Lookup::Number(phone.clone()), (0, SHARERS_MAX))?;
-    if found.len() > 1 {
-        found.retain(|stored| squeezed(&stored.customer.name) == squeezed(name));
-        if found.len() != 1 {
-            return Err(errors::sales_buyer_ambiguous().into());
-        }
-    }
-    if let Some(stored) = found.pop() {
-        return Ok(stored.customer);
+    if let Some(customer) = find_buyer(tx.db, phone, Some(name))? {
+        return Ok(customer);
     }
     let customer = Customer {
         id: new_customer,

@@ -129,6 +129,7 @@ impl OrderUpdate<'_> {
             tx.run("DELETE FROM work_order WHERE number = ?1", [number])?;
             tx.run("DELETE FROM order_step WHERE work_order = ?1", [number])?;
             tx.run("DELETE FROM order_notice WHERE work_order = ?1", [number])?;
+            crate::past::unmark(tx, number)?;
             tx.run("UPDATE order_count SET forgotten = forgotten + 1", [])?;
             tx.forget(number)?;
         }

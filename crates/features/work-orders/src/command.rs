@@ -22,7 +22,7 @@ pub enum OrderCommand {
     Act { number: i64, act: Box<OrderAct> },
     /// A partner says something.
     Receive { partner: String, message: Box<PartnerMessage> },
-    /// All the [`Line`]s in an uploaded file are taken, or none.
+    /// All the lines in an uploaded file are taken, or none.
     Import { partner: Option<String>, file: String },
     /// Nothing: somebody reads orders, which is written down before they get them.
     Read { how: String, about: String },
@@ -32,8 +32,13 @@ pub enum OrderCommand {
     SaveView { view: Box<SavedView>, deletes: bool },
 }
 
-/// What a line of a file says, with its number.
-pub type Line = (usize, PartnerMessage);
+/// What a line of a file says, with its number and, since version 6, the order's past.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Line(
+    pub(crate) usize,
+    pub(crate) PartnerMessage,
+    #[serde(default, skip_serializing_if = "Option::is_none")] pub(crate) Option<crate::past::Past>,
+);
 
 /// A work order that is to be opened.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

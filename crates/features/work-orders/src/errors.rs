@@ -35,6 +35,9 @@ tandem_protocol::errors! {
     pub(crate) order_row_repeated(first): BadRequest, "it repeats line {first}", "与第 {first} 行重复";
     pub(crate) order_row_known(number): BadRequest, "it was imported before, for order {number}", "此前已导入，对应工单 {number}";
     pub(crate) order_row_differs(number): BadRequest, "order {number} has this reference, but other content; a new order needs a new reference", "工单 {number} 已使用此编号，但内容不同；新工单请使用新的编号";
+    pub(crate) order_row_closed_early(): BadRequest, "it was closed before it was opened", "办结时间早于受理时间";
+    pub(crate) order_row_expired(days): BadRequest, "its type deletes orders {days} days after they are closed", "此类工单办结 {days} 天后即删除";
+    pub(crate) order_row_needs_upgrade(): WrongVersion, "dates can be imported once the upgrade is finalised; until then, leave their columns out", "完成升级后才能导入日期，在此之前请不要导入日期列";
     pub(crate) order_row_unanswered(): BadRequest, "it has no final answer yet", "尚无最终答复";
     pub(crate) order_row_state_unknown(state): BadRequest, "the state {state:?} is unknown: write answered, refused or in progress", "无法识别状态“{state}”，请填写已办结、退回或办理中";
     pub(crate) order_row_not_handed(partner, reference): BadRequest, "{partner} was handed no order {reference:?}", "没有向 {partner} 派发过工单“{reference}”";

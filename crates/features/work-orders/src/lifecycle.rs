@@ -160,6 +160,7 @@ impl OrderUpdate<'_> {
         {
             return Err(errors::order_parent_moved_on(parent).into());
         }
+        crate::past::unmark(self.tx, order.number)?;
         (order.ending, order.closed, order.rating, order.reply) = (None, None, None, None);
         if let Some(unit) = self.setup.unit(order.unit.as_deref()) {
             return self.assign(order, unit, why);

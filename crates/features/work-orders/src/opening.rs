@@ -16,6 +16,7 @@ use super::fields::{
 };
 use super::lifecycle::sender;
 use super::order::{self, Attachment, Ending, OrderState, Reporter, WorkOrder};
+use super::past::Past;
 use super::rights::offices;
 use super::setup::is_called;
 use super::update::{OrderUpdate, Step};
@@ -30,17 +31,34 @@ const CONTEXT_MAX: usize = 100;
 
 impl OrderUpdate<'_> {
     pub(super) fn open(&self, source: &str, new: NewOrder) -> Result<OrderResult, Failure> {
+        self.open_with(source, new, None)
+    }
+
+    pub(super) fn open_with(
+        &self,
+        source: &str,
+        new: NewOrder,
+        past: Option<Past>,
+    ) -> Result<OrderResult, Failure> {
         let reference = short("the reference", new.reference.as_deref())?;
         if let Some(known) = self.known_as(source, reference.as_deref())? {
             return Ok(OrderResult { number: known.number, version: known.version, taken: 0 });
         }
         let mut order = WorkOrder { source: source.to_owned(), reference, ..self.blank()? };
+        if let Some(past) = past {
+            (order.opened, order.opened_by) =
+                (past.opened.or(past.closed).unwrap_or(order.opened), None);
+        }
+        let ended = past.and_then(|past| Some((past, past.ending?)));
         self.classify(&mut order, &new.kind)?;
         self.allow(Verb::Open, &order)?;
         let answer =
             tidy("the answer", new.answer.as_deref().unwrap_or_default(), TEXT_CHARACTERS_MAX)?;
-        let is_complete = self.fill(&mut order, new, answer.is_empty())?;
+        let is_complete = self.fill(&mut order, new, answer.is_empty() && ended.is_none())?;
         self.step(order.number, "open", source, "")?;
+        if let Some(ended) = ended {
+            return self.close_past(order, answer, ended);
+        }
         if answer.is_empty() {
             if sender(&order).is_none() {
                 self.notify_caller(&order, Occasion::Opened)?;

@@ -178,10 +178,13 @@ impl OrderUpdate<'_> {
         lines: Vec<Line>,
         progress: &mut Progress,
     ) -> Step {
-        for (line, message) in lines {
+        for Line(line, message, past) in lines {
             let taken = self.tx.atomically(|| match (partner, message) {
                 (Some(partner), message) => self.receive(partner, message),
-                (None, PartnerMessage::Order { order }) => self.open("file", *order),
+                (None, PartnerMessage::Order { order }) => match past {
+                    Some(past) => self.open_past(*order, past),
+                    None => self.open("file", *order),
+                },
                 (None, _) => {
                     refuse(ErrorCode::BadRequest, "feedback comes from a partner: name it")
                 }

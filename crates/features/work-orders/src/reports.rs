@@ -146,7 +146,8 @@ pub fn figures(
     };
     let within = within(scope);
     let mut rows = from.prepare(&format!(
-        "SELECT ending, due_ms, answered_ms, redone, rating, {column}, opened_ms
+        "SELECT ending, due_ms, answered_ms, redone, rating, {column}, opened_ms,
+                number IN (SELECT work_order FROM order_past WHERE known_times < 2)
          FROM work_order INDEXED BY order_figures WHERE {within}"
     ))?;
     let mut groups: BTreeMap<String, [OrderCounts; 3]> = BTreeMap::new();
@@ -190,7 +191,7 @@ pub fn figures(
 
 /// The condition for the orders of a period. An order is in the scope of whoever opened it, or else of its handler.
 fn within(scope: &Scope) -> String {
-    let period = "opened_ms >= ?1 AND opened_ms < ?2";
+    let period = "opened_ms >= ?1 AND opened_ms < ?2 AND number NOT IN (SELECT work_order FROM order_past WHERE known_times = 0)";
     let owner = "SELECT '' AS queue, coalesce(body ->> 'opened_by', handler) AS agent";
     match scope {
         Scope::Everybody => period.to_owned(),
@@ -226,7 +227,8 @@ impl OrderCounts {
             Some(_) => &mut self.finished,
             None => &mut self.open,
         } += 1;
-        self.in_time += u32::from(answered.is_some_and(|at| at <= due));
+        let is_untimed: bool = row.get(7)?;
+        self.in_time += u32::from(!is_untimed && answered.is_some_and(|at| at <= due));
         self.overdue += u32::from(answered.unwrap_or(now) > due);
         self.redone += u32::from(redone > 0);
         self.rated += u32::from(rating.is_some());

@@ -76,9 +76,10 @@ pub struct Progress {
 }
 
 /// The number of the sales order that has this reference.
-pub fn by_reference(tx: &Transaction<'_>, reference: Option<&str>) -> Result<Option<i64>, Failure> {
+pub fn by_reference(db: &Connection, reference: Option<&str>) -> Result<Option<i64>, Failure> {
     let reference = short("the reference", reference)?;
-    Ok(OrderUpdate::of(tx)?.known_as(SOURCE, reference.as_deref())?.map(|order| order.number))
+    let reference = reference.map(|reference| format!("{SOURCE} {reference}"));
+    Ok(order::those(db, "reference = ?1", [reference])?.pop().map(|order| order.number))
 }
 
 /// Opens the work order of a sale.
@@ -101,6 +102,10 @@ pub fn open(tx: &Transaction<'_>, new: &Opening) -> Result<OrderResult, Failure>
     (order.concealed, order.due) = (terms.kind.confidential, terms.due(at, terms.kind.due.get()));
     update.step(order.number, "open", SOURCE, "")?;
     if new.past.is_some() {
+        if tx.version()? >= 6 {
+            update.is_quiet.set(true);
+            crate::past::mark(&tx, order.number, 1)?;
+        }
         update.close(&mut order, Ending::Finished);
         (order.answered, order.closed, order.version) = (Some(at), Some(at), tx.index);
         return update.save(&mut order);

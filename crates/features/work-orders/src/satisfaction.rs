@@ -9,7 +9,7 @@ use crate::order::{self, SUBJECT, WorkOrder};
 use crate::rights::fits;
 use crate::update::OrderUpdate;
 
-/// Orders that were answered and closed, and whose reporter has a number and has not rated them.
+/// Orders that were answered and closed here, and whose reporter has a number and has not rated them.
 ///
 /// Each comes with the log index at which it was last written, in the order of that index and its number, starting behind
 /// `after`. An order that is written again comes again.
@@ -20,7 +20,8 @@ pub fn closed_after(
 ) -> rusqlite::Result<Vec<(i64, WorkOrder)>> {
     let text = "SELECT log_index, body FROM work_order INDEXED BY order_by_log
                 WHERE log_index >= ?1 AND (log_index > ?1 OR number > ?2) AND ending IN ('answered', 'finished')
-                AND rating IS NULL AND parent IS NULL AND phone IS NOT NULL ORDER BY log_index, number LIMIT ?3";
+                AND rating IS NULL AND parent IS NULL AND phone IS NOT NULL
+                AND number NOT IN (SELECT work_order FROM order_past) ORDER BY log_index, number LIMIT ?3";
     all(db, text, [index, number, limit as i64], |row| Ok((row.get(0)?, of_json(row, 1)?)))
 }
 

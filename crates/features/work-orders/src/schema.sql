@@ -79,3 +79,8 @@ CREATE TABLE IF NOT EXISTS order_view (     -- saved filters of the list
     filters      TEXT NOT NULL,             -- JSON object
     PRIMARY KEY (owner, name)
 ) WITHOUT ROWID;
+
+CREATE TABLE IF NOT EXISTS order_past (     -- orders that were already closed when they were imported; since version 6
+    work_order   INTEGER PRIMARY KEY NOT NULL,
+    known_times  INTEGER NOT NULL           -- 2: opening and closing; 1: one of them, which stands for both; 0: neither
+);

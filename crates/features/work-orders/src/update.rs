@@ -3,7 +3,7 @@
 //! Deadlines are never set or cleared one by one. Whenever an order is saved they are derived from it, less those that its
 //! history has: so none outlives its reason, and none fires twice. Decides nothing about states.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -37,6 +37,8 @@ pub(super) struct OrderUpdate<'a> {
     pub(super) tx: &'a Transaction<'a>,
     pub(super) setup: Setup,
     pub(super) version: i64,
+    /// While an old order is imported: no notices, no reminders of missed deadlines, and no event of its closing.
+    pub(super) is_quiet: Cell<bool>,
     terms: RefCell<BTreeMap<(i64, String), Rc<Terms>>>,
 }
 
@@ -91,7 +93,7 @@ impl Terms {
 impl<'a> OrderUpdate<'a> {
     pub(super) fn of(tx: &'a Transaction<'a>) -> rusqlite::Result<Self> {
         let (version, setup) = Setup::latest(tx.db)?;
-        Ok(Self { tx, setup, version, terms: RefCell::default() })
+        Ok(Self { tx, setup, version, is_quiet: Cell::new(false), terms: RefCell::default() })
     }
 
     /// Who makes the entry, unless a node does.
@@ -137,7 +139,9 @@ impl<'a> OrderUpdate<'a> {
         let mut deadlines = Vec::new();
         for (kind, at) in terms.deadlines(order) {
             let (what, clock) = kind.split_once(' ').unwrap_or((&kind, ""));
-            if !self.has_step(number, what, clock)? {
+            if self.is_quiet.get() && at <= tx.at && kind != FORGET {
+                self.step(number, what, clock, "")?;
+            } else if !self.has_step(number, what, clock)? {
                 deadlines.push((kind, at));
             }
         }
@@ -151,7 +155,7 @@ impl<'a> OrderUpdate<'a> {
             tx.reindex(number)?;
         }
         self.write(order, &terms.kind)?;
-        if let Some(ending) = order.ending {
+        if let Some(ending) = order.ending.filter(|_| !self.is_quiet.get()) {
             tx.emit(Event::OrderClosed {
                 order: number,
                 is_new: was_open,
@@ -267,7 +271,9 @@ impl<'a> OrderUpdate<'a> {
 
     fn notices(&self, order: &WorkOrder, on: Occasion, to: &serde_json::Value) -> Step {
         let terms = self.terms(order)?;
-        for notice in terms.kind.notice.iter().filter(|notice| notice.on == on) {
+        for notice in
+            terms.kind.notice.iter().filter(|notice| notice.on == on && !self.is_quiet.get())
+        {
             let Some(name) = &notice.partner else {
                 self.by_channel(order, notice, &terms)?;
                 continue;

@@ -8,16 +8,16 @@ import { ImportButton } from "../imports/button";
 import { useDraft } from "./bar";
 import type { Draft } from "./drafts";
 import { taken } from "./fresh";
-import { merge } from "./people";
+import { merge, questionsOf } from "./people";
 
 export function PeopleImport({ draft }: { draft: Draft }): ReactElement {
   const { t } = useText();
   const { drafts } = useDraft();
   const [result, setResult] = useState("");
 
-  async function take({ people }: Http.PeopleFile): Promise<void> {
+  async function take({ people }: Http.PeopleFile, answers: Record<string, string>): Promise<void> {
     setResult("");
-    const merged = merge(draft.entries, people, { agent: taken(draft, "agent"), team: taken(draft, "team") });
+    const merged = merge(draft.entries, people, { agent: taken(draft, "agent"), team: taken(draft, "team") }, answers);
     if ("line" in merged) throw new Error(t("peopleUnknown", merged));
     const { edits, withoutPassword, ...counts } = merged;
     await drafts.edit(edits);
@@ -33,7 +33,8 @@ export function PeopleImport({ draft }: { draft: Draft }): ReactElement {
         label={t("peopleImport")}
         route="/api/v1/configuration/people"
         limitMib={8}
-        run={(_path, _file, preview) => take(preview)}
+        ask={({ people }) => questionsOf(draft.entries, people)}
+        run={(_path, _file, preview, answers) => take(preview, answers)}
       />
       <span role="status" className={result ? "" : "soft small"}>
         {result || t("peopleImportHint")}

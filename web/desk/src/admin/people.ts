@@ -29,11 +29,41 @@ function find(entries: Entry[], text: string): string | undefined {
     | undefined;
 }
 
-/** Teams that do not exist are made. An unknown role or queue gives its line instead. */
+function presetOf(role: string): string | undefined {
+  return Object.keys(PRESETS).find((preset) => [preset, ...(PRESETS[preset] ?? [])].includes(role.toLowerCase()));
+}
+
+/** Words that one question lists, as on the node. */
+const WORDS_MAX = 100;
+
+const keyOf = (topic: string, word: string): string => `${topic}:${word.toLowerCase()}`;
+
+/** Asks once about each role and queue that the draft does not have. */
+export function questionsOf(entries: Entries, rows: Http.PersonRow[]): Http.ImportQuestion[] {
+  function question(topic: string, section: string, written: string[], presets: string[]): Http.ImportQuestion {
+    const known = listOf(entries, section);
+    const words = [...new Map(written.map((text) => [keyOf(topic, text), text]))].filter(
+      ([, text]) => !find(known, text),
+    );
+    return {
+      topic,
+      choices: [...presets, ...idsOf(entries, section)],
+      words: words.slice(0, WORDS_MAX).map(([key, text]) => ({ key, text })),
+    };
+  }
+  const roles = rows.map(({ role }) => role).filter((role) => role && !presetOf(role));
+  const queues = rows.flatMap((row) => row.queues);
+  return [question("role", "custom_role", roles, Object.keys(PRESETS)), question("queues", "queue", queues, [])].filter(
+    ({ words }) => words.length > 0,
+  );
+}
+
+/** Teams that do not exist are made. An unknown role or queue without an answer gives its line instead. */
 export function merge(
   entries: Entries,
   rows: Http.PersonRow[],
   removed: Archived = {},
+  answers: Record<string, string> = {},
 ): Merged | { line: number; name: string } {
   const [people, teams] = [listOf(entries, "agent"), [...listOf(entries, "team")]];
   const places = new Map(people.map((person, place) => [loginOf(person), place]));
@@ -43,23 +73,28 @@ export function merge(
   const spelling = (id: string): string => id.toLowerCase().replace(/^0+(?=\d+$)/, "");
   const spellings = new Map([...places.keys()].map((id) => [spelling(String(id)), String(id)]));
   for (const { id } of rows) if (/^0\d+$/.test(id)) spellings.delete(spelling(id));
-  for (const { line, id: login, name, password, role, team, queues } of rows) {
+  for (const { line, id: login, name, password, team, queues, email, suspended, ...row } of rows) {
+    const role = answers[keyOf("role", row.role)] ?? row.role;
     const place = places.get(login) ?? places.get(spellings.get(login.toLowerCase()) ?? login);
     const base = people[place ?? -1] ?? withLogin({ id: idForLogin(login, taken) }, login);
     const id = String(base["id"]);
     taken.push(id);
-    const person: Entry = { ...base, ...(name && { name }), ...(password && { password }) };
+    const person: Entry = {
+      ...base,
+      ...(name && { name }),
+      ...(password && { password }),
+      ...(email && { email }),
+      ...(suspended && { suspended }),
+    };
     if (password) delete person["password_hash"];
     if (role) {
       const custom = find(listOf(entries, "custom_role"), role);
-      const preset = Object.keys(PRESETS).find((preset) =>
-        [preset, ...(PRESETS[preset] ?? [])].includes(role.toLowerCase()),
-      );
+      const preset = presetOf(role);
       if (!custom && !preset) return { line, name: role };
       delete person["custom_role"];
       person[custom ? "custom_role" : "role"] = custom ?? preset;
     }
-    const known = queues.map((queue) => find(listOf(entries, "queue"), queue));
+    const known = queues.map((queue) => find(listOf(entries, "queue"), answers[keyOf("queues", queue)] ?? queue));
     const missing = queues.find((_, at) => !known[at]);
     if (missing) return { line, name: missing };
     if (known.length > 0) person["queues"] = [...new Set(known)];

@@ -1,7 +1,8 @@
 // A button that asks for a spreadsheet, shows its preview in a drawer, and imports it once that is confirmed.
 
 import { Button, Drawer } from "antd";
-import type { ReactElement } from "react";
+import type { ReactElement, ReactNode } from "react";
+import type { Http } from "tandem-client";
 
 import { useText } from "../context";
 import type { Job } from "../jobs/follow";
@@ -16,12 +17,15 @@ interface Props<R> {
   route: string;
   limitMib: number;
   /** Imports the file. `path` is the route with the user's choices. */
-  run: (path: string, file: File, preview: R) => Promise<unknown>;
+  run: (path: string, file: File, preview: R, answers: Record<string, string>) => Promise<unknown>;
+  ask?: (preview: R) => Http.ImportQuestion[];
+  /** What the feature has to ask before the import. `again` repeats the preview. */
+  question?: (preview: R, again: () => void) => ReactNode;
   job?: Job | undefined;
 }
 
 export function ImportButton<R extends Previewed>(props: Props<R>): ReactElement {
-  const sheet = useSpreadsheet<R>(props.route, props.limitMib);
+  const sheet = useSpreadsheet<R>(props.route, props.limitMib, props.ask);
   return (
     <>
       <Pick label={props.label} isBusy={false} take={sheet.choose} />
@@ -34,6 +38,7 @@ function Confirmation<R extends Previewed>({
   label,
   run,
   job,
+  question,
   sheet,
   file,
 }: Props<R> & { sheet: Spreadsheet<R>; file: File }): ReactElement {
@@ -42,12 +47,13 @@ function Confirmation<R extends Previewed>({
   const { report, path } = sheet;
   const close = (): void => sheet.choose(undefined);
   const count = (report?.file?.sheets ?? []).reduce((sum, { accepted }) => sum + accepted, 0);
-  const confirm = report && (
+  const asked = sheet.preview && question?.(sheet.preview, sheet.again);
+  const confirm = report && !asked && (
     <Button
       type="primary"
       loading={isBusy}
       disabled={count === 0}
-      onClick={() => does(() => run(path, file, report).then(close))}
+      onClick={() => does(() => run(path, file, report, sheet.answers).then(close))}
     >
       {count > 0 ? t("importNow", { count }) : t("importNothing")}
     </Button>
@@ -59,6 +65,7 @@ function Confirmation<R extends Previewed>({
         <b>{file.name}</b>
         {job && <JobProgress job={job} />}
         <Wrong error={error} />
+        {asked}
         <FilePreview of={sheet} isLocked={isBusy} />
       </div>
     </Drawer>

@@ -8,6 +8,7 @@ import { useText } from "../context";
 import { wrong } from "../desk";
 import { errorText, sentence } from "../errors";
 import { Sheet } from "../parts";
+import { Questions } from "./questions";
 import type { Spreadsheet } from "./spreadsheet";
 import { MEANINGS } from "./words";
 import "./style.css";
@@ -34,7 +35,11 @@ export function FilePreview({ of, isLocked }: Props): ReactElement {
           <Spin size="small" /> {t("fileChecking")}
         </div>
       )}
-      {error || refusal ? <Alert type="error" showIcon title={error ? wrong(error) : refusal} /> : null}
+      {of.hasOpenQuestions && <Alert type="warning" showIcon title={t("fileUnanswered")} />}
+      {error || (refusal && !of.hasOpenQuestions) ? (
+        <Alert type="error" showIcon title={error ? wrong(error) : refusal} />
+      ) : null}
+      <Questions of={of} isLocked={isLocked} />
       {isText && (
         <div className="row">
           {t("fileEncoding")}

@@ -23,6 +23,11 @@ export interface Spreadsheet<R> {
   /** By sheet (`2`), by column (`2.C`), and `encoding`. */
   choices: Record<string, string>;
   change: (key: string, value: string) => void;
+  questions: Http.ImportQuestion[];
+  /** By the keys of the questions' words. */
+  answers: Record<string, string>;
+  answer: (key: string, value: string) => void;
+  hasOpenQuestions: boolean;
   /** Repeats the preview, after a change on the node. */
   again: () => void;
   /** The route with all choices. */
@@ -30,23 +35,33 @@ export interface Spreadsheet<R> {
   isChecking: boolean;
   /** The preview for the present choices, unless the file would be refused. */
   report: R | undefined;
+  /** The same, even if it would be refused. */
+  preview: R | undefined;
   /** The latest account of the file, which stays while the next is fetched. */
   account: Http.ImportReport | undefined;
   error: unknown;
 }
 
-export function useSpreadsheet<R extends Previewed>(route: string, limitMib: number): Spreadsheet<R> {
+/** `ask` adds the questions that only the page can know. */
+export function useSpreadsheet<R extends Previewed>(
+  route: string,
+  limitMib: number,
+  ask?: (preview: R) => Http.ImportQuestion[],
+): Spreadsheet<R> {
   const { api } = useDesk();
   const { t } = useText();
   const [file, setFile] = useState<File>();
   const [choices, setChoices] = useState<Record<string, string>>({});
   const [answer, setAnswer] = useState<{ path: string; report?: R; error?: unknown }>();
+  const [answers, setAnswers] = useState<Record<string, string>>({});
   const [round, setRound] = useState(0);
   const { encoding, ...places } = choices;
   const mapping = Object.entries(places)
     .map((pair) => pair.join(":"))
     .join(",");
-  const path = `${route}${route.includes("?") ? "&" : "?"}${new URLSearchParams({ mapping, ...(encoding && { encoding }) })}`;
+  const query = new URLSearchParams({ mapping, ...(encoding && { encoding }) });
+  if (Object.keys(answers).length > 0) query.set("answers", JSON.stringify(answers));
+  const path = `${route}${route.includes("?") ? "&" : "?"}${query}`;
   const isTooLarge = (file?.size ?? 0) > limitMib * 2 ** 20;
 
   // biome-ignore lint/correctness/useExhaustiveDependencies: a new round repeats the same request.
@@ -70,10 +85,13 @@ export function useSpreadsheet<R extends Previewed>(route: string, limitMib: num
   function choose(chosen: File | undefined): void {
     setFile(chosen);
     setChoices({});
+    setAnswers({});
     setAnswer(undefined);
   }
   const current = answer?.path === path ? answer : undefined;
   const account = answer?.report?.file;
+  const questions = [...(account?.questions ?? []), ...((answer?.report && ask?.(answer.report)) ?? [])];
+  const hasOpenQuestions = questions.some(({ words }) => words.some(({ key }) => !answers[key]));
   return {
     file,
     choose,
@@ -81,9 +99,14 @@ export function useSpreadsheet<R extends Previewed>(route: string, limitMib: num
     path,
     account,
     change: (key, value) => setChoices({ ...choices, [key]: value }),
+    questions,
+    answers,
+    hasOpenQuestions,
+    answer: (key, value) => setAnswers({ ...answers, [key]: value }),
     again: () => setRound((before) => before + 1),
     isChecking: Boolean(file) && !isTooLarge && !current,
-    report: account?.error ? undefined : current?.report,
+    preview: current?.report,
+    report: account?.error || hasOpenQuestions ? undefined : current?.report,
     error: isTooLarge ? t("fileTooLarge", { limit: limitMib }) : current?.error,
   };
 }

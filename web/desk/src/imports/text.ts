@@ -8,6 +8,8 @@ export const imports = {
     "Nothing can be imported until the rows with errors are corrected.",
     "请先修改有错误的行，否则无法导入。",
   ],
+  fileQuestions: ["What do these mean?", "请选择以下内容的含义"],
+  fileUnanswered: ["Answer the questions below, or correct the file.", "请回答下面的问题，或修改文件。"],
   fileSheet: ["Sheet {name}", "工作表 {name}"],
   fileAllRows: ["Import all rows", "导入所有行"],
   fileVisibleRows: ["Import visible rows", "只导入可见的行"],

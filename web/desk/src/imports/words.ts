@@ -1,4 +1,4 @@
-// What a column can be imported as, in English and Chinese.
+// What a column can be imported as, and what an import asks, in English and Chinese.
 
 import type { Http } from "tandem-client";
 
@@ -50,6 +50,39 @@ export const MEANINGS: Record<Http.ColumnMeaning, readonly [string, string]> = {
   end: ["End", "结束"],
   hours: ["Start and end", "起止时间"],
   day: ["Shifts of this date", "该日期的班次"],
+  opened: ["Opened at", "受理时间"],
+  closed: ["Closed at", "办结时间"],
+  rating: ["Rating", "满意度"],
+  "sales-order": ["Order number", "订单号"],
+  product: ["Product", "商品"],
+  quantity: ["Quantity", "数量"],
+  price: ["Unit price", "单价"],
   field: ["Custom field", "自定义字段"],
   nothing: ["Do not import", "不导入"],
+};
+
+export const TOPICS: Record<string, readonly [string, string]> = {
+  ...MEANINGS,
+  "date-order": ["Dates such as", "日期格式"],
+};
+
+/** By topic and choice. Any other choice is shown as the centre has named it. */
+export const CHOICES: Record<string, readonly [string, string]> = {
+  "date-order:day-first": ["Day, month, year", "日、月、年"],
+  "date-order:month-first": ["Month, day, year", "月、日、年"],
+  "date-order:year-first": ["Year, month, day", "年、月、日"],
+  "state:open": ["Open", "办理中"],
+  "state:closed": ["Closed", "已办结"],
+  "state:refused": ["Refused", "不予受理"],
+  "state:active": ["Active", "在职"],
+  "state:suspended": ["Suspended", "停用"],
+  "state:delivered": ["Delivered and paid", "已送达并付款"],
+  "state:skip": ["Do not import", "不导入"],
+  "rating:5": ["5 (best)", "5（最好）"],
+  "rating:1": ["1 (worst)", "1（最差）"],
+  "rating:unrated": ["No rating", "未评价"],
+  "role:handler": ["Handler", "承办人"],
+  "role:agent": ["Agent", "坐席"],
+  "role:supervisor": ["Supervisor", "班长"],
+  "role:administrator": ["Administrator", "管理员"],
 };

@@ -45,7 +45,7 @@ export function Exchange({ setup, query }: { setup: Http.OrderSetup; query: URLS
           {partner
             ? <Checkbox checked={feedback} onChange={(event) => setFeedback(event.target.checked)}>{t("orderFeedback")}</Checkbox>
             : <Select allowClear aria-label={t("orderType")} placeholder={t("orderType")} style={{ width: 200 }} onChange={setType} options={setup.types.map((type) => ({ value: type.id, label: name(type) }))} />}
-          <ImportButton label={t("orderImport")} route={`${ORDERS}/import?${how}`} limitMib={16} run={take} job={job} />
+          <ImportButton label={t("orderImport")} route={`${ORDERS}/import?${how}&zone=${zone}`} limitMib={16} run={take} job={job} />
         </div>
         <div className="soft small">{t("orderImportHint")}</div>
         {count !== undefined && <div role="status">{t("orderImported", { count })}</div>}

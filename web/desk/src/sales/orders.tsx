@@ -7,8 +7,13 @@ import type { Http } from "tandem-client";
 import { linkTo, useFilters, useNavigateIfShown } from "../address";
 import { useText } from "../context";
 import { More } from "../customers/more";
+import { ImportButton } from "../imports/button";
+import { IMPORT_WITHIN_MS } from "../imports/spreadsheet";
+import { useJob } from "../jobs/follow";
 import { usePages } from "../paging";
 import { Sheet, Vacant, When } from "../parts";
+import { refresh } from "../query";
+import { zone } from "../workforce/week";
 import { SALES, useCatalogue } from "./api";
 import { money } from "./money";
 import { NewSalesOrderDialog } from "./new-order";
@@ -16,7 +21,8 @@ import { BalanceMark, Headings, STATES, StateMark } from "./parts";
 
 const REFRESH_MS = 10_000;
 
-export function Orders(): ReactElement {
+export function Orders({ mayImport }: { mayImport: boolean }): ReactElement {
+  const { job, run } = useJob();
   const { t } = useText();
   const navigate = useNavigateIfShown();
   const [{ show = "", dialog }, setFilters] = useFilters();
@@ -38,6 +44,15 @@ export function Orders(): ReactElement {
         options={options}
         onChange={(show) => setFilters({ show })}
       />
+      {mayImport && (
+        <ImportButton
+          label={t("salesImport")}
+          route={`${SALES}/import?${new URLSearchParams({ zone: zone() })}`}
+          limitMib={8}
+          job={job}
+          run={(path, file) => run(path, file, IMPORT_WITHIN_MS).finally(() => refresh(SALES))}
+        />
+      )}
       <Button className="sales-end" type="primary" disabled={!isOnSale} onClick={() => setFilters({ dialog: "new" })}>
         {t("salesNewOrder")}
       </Button>

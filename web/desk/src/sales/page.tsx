@@ -18,7 +18,7 @@ export default function SalesPage(): ReactElement {
   const [part] = usePathParts();
   const isSupervisor = roleIn(useDesk().person, "campaigns") !== "agent";
   const items = [
-    { key: "orders", label: t("salesOrders"), children: <Orders /> },
+    { key: "orders", label: t("salesOrders"), children: <Orders mayImport={isSupervisor} /> },
     { key: "products", label: t("salesProducts"), children: <Products mayEdit={isSupervisor} /> },
     ...(isSupervisor ? [{ key: "segments", label: t("salesSegments"), children: <Segments /> }] : []),
   ];

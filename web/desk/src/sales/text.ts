@@ -5,6 +5,7 @@ export const sales = {
   salesOrders: ["Orders", "订单"],
   salesProducts: ["Products", "商品"],
   salesSegments: ["Segments", "客户分群"],
+  salesImport: ["Import past orders", "导入历史订单"],
   salesNewOrder: ["New sales order", "新建销售订单"],
   salesPlace: ["Place order", "提交订单"],
   salesPlaced: ["Order {number} placed: {amount}", "订单 {number} 已提交：{amount}"],

@@ -1,5 +1,6 @@
 //! A shop without a cluster: one node's records, and a clock that stands until it is moved.
 
+mod import;
 mod orders;
 mod personal_data;
 mod value;

@@ -16,7 +16,7 @@ use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader, recorded, stage};
 use tandem_protocol::error::ErrorBody;
-use tandem_sheets::{FileOptions, FileReport, Import};
+use tandem_sheets::{Clock, FileOptions, FileReport, Import};
 use tandem_store::jobs::NewJob;
 use tandem_store::sheets::{csv, workbook};
 use tokio::sync::Mutex;
@@ -75,6 +75,8 @@ struct OrdersImportQuery {
     feedback: bool,
     /// The type of rows that name none.
     r#type: Option<String>,
+    /// The time zone of its times; by default the centre's, or else UTC.
+    zone: Option<String>,
     /// Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
     /// ignored until all nodes are upgraded to a version with jobs.
     background: bool,
@@ -102,13 +104,15 @@ async fn import(
         partner,
         feedback: is_feedback,
         r#type: kind,
+        zone,
         background,
         command,
     } = query.into_inner();
     let bytes = whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
     let alone = ONE_FILE.lock().await;
     let (is_preview, numbering) = (options.preview, api.numbering());
-    let origin = Origin { partner: partner.clone(), is_feedback, kind, numbering };
+    let clock = Clock { zone: api.time_zone(zone.as_deref())?, now: api.backend.now().0 as i64 };
+    let origin = Origin { partner: partner.clone(), is_feedback, kind, numbering, clock };
     jobs::wait_for_earlier::<OrderImport>(&api).await?;
     let records = reader(&api, true).await?;
     let read = records.ask_within(TIMEOUT, move |db| {

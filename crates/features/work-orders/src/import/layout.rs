@@ -14,21 +14,24 @@ use crate::{errors, sheets};
 const ROWS_MAX: usize = 10_000;
 
 /// A heading that begins with one of these is about the reporter. 被投诉人, the accused, does not.
-const REPORTER: &str = "reporter complainant caller 投诉人 举报人 来电人 诉求人 反映人 联系人";
+const REPORTER: &str =
+    "reporter requester requestor complainant caller 投诉人 举报人 来电人 诉求人 反映人 联系人";
 
 pub(super) struct OrderLayout {
     /// The ids and names of all configured fields. They go before the vocabulary.
     fields: BTreeSet<String>,
+    /// A partner's order begins here when it arrives, so its dates are not ours.
+    is_from_partner: bool,
 }
 
 impl OrderLayout {
-    pub(super) fn of(setup: &Setup) -> Self {
+    pub(super) fn of(setup: &Setup, is_from_partner: bool) -> Self {
         let names = setup
             .types
             .iter()
             .flat_map(|kind| &kind.field)
             .flat_map(|of| [Some(of.id.as_str()), of.name.as_deref(), of.name_zh.as_deref()]);
-        Self { fields: names.flatten().map(squeezed).collect() }
+        Self { fields: names.flatten().map(squeezed).collect(), is_from_partner }
     }
 }
 
@@ -43,6 +46,9 @@ impl Layout for OrderLayout {
         Meaning::Reference,
         Meaning::State,
         Meaning::Answer,
+        Meaning::Opened,
+        Meaning::Closed,
+        Meaning::Rating,
         Meaning::Field,
     ];
     const ROWS_MAX: usize = ROWS_MAX;
@@ -73,9 +79,8 @@ impl Layout for OrderLayout {
                     || table.has_phones(at)
             };
             table.meanings[at] = match sheets::column(heading) {
-                Some("number" | "their_reference" | "unit" | "opened" | "due" | "rating") => {
-                    Meaning::Nothing
-                }
+                Some("opened" | "rating") if self.is_from_partner => Meaning::Nothing,
+                Some("number" | "their_reference" | "unit" | "due") => Meaning::Nothing,
                 None if is_field() => Meaning::Field,
                 _ if table.meanings[at] == Meaning::Field && is_personal() => {
                     Meaning::ReporterDetail

@@ -10,8 +10,9 @@ use std::collections::BTreeMap;
 use rusqlite::Connection;
 use tandem_center::numbering::Numbering;
 use tandem_protocol::error::ErrorBody;
+use tandem_settings::config::orders::{Holds, OrderField};
 use tandem_sheets::cells::{is_digits, is_placeholder, whole_number};
-use tandem_sheets::{Import, Meaning, Outcome, Row, Table};
+use tandem_sheets::{Clock, Fault, Import, Meaning, Outcome, Row, Table};
 use tandem_store::files::StoredFile;
 use tandem_store::{Failure, all, json};
 
@@ -21,8 +22,11 @@ use crate::command::{Line, NewOrder, PartnerMessage};
 use crate::fields::{self, TEXT_CHARACTERS_MAX};
 use crate::opening::{self, named};
 use crate::order::{self, WorkOrder};
+use crate::past::Past;
 use crate::setup::Setup;
 use crate::{errors, sheets};
+
+const DAY_MS: i64 = 86_400_000;
 
 /// What the user says about a file.
 #[derive(Debug, Default)]
@@ -32,6 +36,7 @@ pub(crate) struct Origin {
     /// The type of rows that name none.
     pub(crate) kind: Option<String>,
     pub(crate) numbering: Numbering,
+    pub(crate) clock: Clock,
 }
 
 /// The lines of a file, unless one of them is wrong.
@@ -53,15 +58,46 @@ pub(crate) fn lines(
             Err(fault) => Ok(Outcome::Refused(fault)),
         })?;
     } else {
-        file.read(&OrderLayout::of(&setup), |table, row, checked| {
-            match checked.and_then(|()| row::order(table, row, &origin.numbering)) {
-                Ok(order) => outcome(plan.order(table, row, order)),
+        let version = tandem_store::cluster_version(db)?;
+        file.read(&OrderLayout::of(&setup, origin.partner.is_some()), |table, row, checked| {
+            match checked.and_then(|()| read_order(table, row, origin, version)) {
+                Ok((order, past)) => outcome(plan.order(table, row, order, past)),
                 Err(fault) => Ok(Outcome::Refused(fault)),
             }
         })?;
     }
     file.require_valid().map_err(|error| errors::order_import_failed(error.message))?;
     Ok(plan.lines)
+}
+
+fn read_order(
+    table: &Table,
+    row: &Row,
+    origin: &Origin,
+    version: u8,
+) -> Result<(NewOrder, Option<Past>), Fault> {
+    let past = if origin.partner.is_none() { row::past(table, row, &origin.clock)? } else { None };
+    let kept = past.filter(|_| version >= 6);
+    let mut order = row::order(table, row, &origin.numbering, kept)?;
+    if let (Some(past), None) = (past, kept) {
+        if past.opened.or(past.closed).is_some() {
+            return Err(errors::order_row_needs_upgrade().into());
+        }
+        // Version 5 closes an order only by an answer.
+        order.answer.get_or_insert_with(|| table.cell(row, Meaning::State).to_owned());
+    }
+    Ok((order, kept))
+}
+
+/// The user's choice for a value that does not fit its field.
+fn ask_value(table: &Table, kind: &str, field: &OrderField, written: &str) -> Option<String> {
+    match field.holds {
+        Holds::Choice | Holds::Tree => {
+            table.ask(&format!("field.{kind}.{}", field.id), written, &field.values)
+        }
+        Holds::Date => table.date_time(written).ok().map(|(time, _)| time.date().to_string()),
+        Holds::Text | Holds::File | Holds::Place | Holds::Plate | Holds::Number => None,
+    }
 }
 
 struct Plan<'a> {
@@ -74,7 +110,13 @@ struct Plan<'a> {
 }
 
 impl Plan<'_> {
-    fn order(&mut self, table: &Table, row: &Row, mut new: NewOrder) -> Result<Outcome, Failure> {
+    fn order(
+        &mut self,
+        table: &Table,
+        row: &Row,
+        mut new: NewOrder,
+        past: Option<Past>,
+    ) -> Result<Outcome, Failure> {
         new.text = fields::tidy("the text", &new.text, TEXT_CHARACTERS_MAX)?;
         new.reporter = opening::reporter(&new.reporter)?;
         let content = fingerprint(table, row);
@@ -112,15 +154,26 @@ impl Plan<'_> {
         let outcome = match known {
             Some(order) if differs => Outcome::Skipped(errors::order_row_differs(order.number)),
             Some(order) => Outcome::Skipped(errors::order_row_known(order.number)),
-            None => self.check(&mut new).map(|()| Outcome::Accepted)?,
+            None => {
+                let ended = past.filter(|past| past.ending.is_some());
+                self.check(table, &mut new, ended.is_some())?;
+                let closed = ended.and_then(|past| past.closed.or(past.opened));
+                let days = self.setup.kind(&new.kind).and_then(|kind| kind.keep_days);
+                if let Some((closed, days)) = closed.zip(days)
+                    && closed + i64::from(days.get()) * DAY_MS <= self.origin.clock.now
+                {
+                    return Ok(Outcome::Skipped(errors::order_row_expired(days.get())));
+                }
+                Outcome::Accepted
+            }
         };
         let order = Box::new(NewOrder { reference: Some(reference), ..new });
-        self.lines.push((row.line, PartnerMessage::Order { order }));
+        self.lines.push(Line(row.line, PartnerMessage::Order { order }, past));
         Ok(outcome)
     }
 
     /// Checks an order against its type. What does not fit in a partner's order is left to a reviewer.
-    fn check(&self, new: &mut NewOrder) -> Result<(), ErrorBody> {
+    fn check(&self, table: &Table, new: &mut NewOrder, has_ended: bool) -> Result<(), ErrorBody> {
         if new.text.is_empty() {
             return Err(errors::order_description_missing());
         }
@@ -130,20 +183,28 @@ impl Plan<'_> {
         if let ([only], "") = (&self.setup.types[..], &*new.kind) {
             new.kind = only.id.to_string();
         }
-        let types =
-            || Vec::from_iter(self.setup.types.iter().map(|kind| kind.id.as_str())).join(", ");
+        let types = Vec::from_iter(self.setup.types.iter().map(|kind| kind.id.as_str()));
+        if self.setup.kind(&new.kind).is_none()
+            && let Some(chosen) = table.ask("type", &new.kind, &types)
+        {
+            new.kind = chosen;
+        }
         let kind = self
             .setup
             .kind(&new.kind)
-            .ok_or_else(|| errors::order_type_unknown(&new.kind, types()))?;
-        let mut missing =
-            Vec::from_iter(kind.field.iter().filter(|of| of.required && new.answer.is_none()));
+            .ok_or_else(|| errors::order_type_unknown(&new.kind, types.join(", ")))?;
+        let mut missing = Vec::from_iter(
+            kind.field.iter().filter(|of| of.required && new.answer.is_none() && !has_ended),
+        );
         for (name, written) in &mut new.fields {
             let Some(field) = named(kind, name) else { continue };
             match fields::value(field, written, false) {
                 Ok(_) => missing.retain(|of| of.id != field.id),
                 Err(_) if is_placeholder(written) => written.clear(),
-                Err(error) => return Err(error),
+                Err(error) => {
+                    *written = ask_value(table, kind.id.as_str(), field, written).ok_or(error)?;
+                    missing.retain(|other| other.id != field.id);
+                }
             }
         }
         missing
@@ -182,7 +243,11 @@ impl Plan<'_> {
             .steps(number, "feedback")?
             .iter()
             .any(|of| of.0 == format!("{partner} {reference}"));
-        self.lines.push((row.line, PartnerMessage::Feedback { reference, answer, refused }));
+        self.lines.push(Line(
+            row.line,
+            PartnerMessage::Feedback { reference, answer, refused },
+            None,
+        ));
         Ok(if is_known {
             Outcome::Skipped(errors::order_row_known(number))
         } else {

@@ -3,10 +3,11 @@
 use tandem_center::numbering::{Numbering, is_number};
 use tandem_protocol::error::ErrorBody;
 use tandem_sheets::cells::{self, is_among, is_placeholder};
-use tandem_sheets::{Fault, Meaning, Row, Table};
+use tandem_sheets::{Clock, Fault, Meaning, Row, Table};
 
 use crate::command::NewOrder;
-use crate::order::Reporter;
+use crate::order::{Ending, Reporter};
+use crate::past::Past;
 use crate::setup::squeezed;
 use crate::{errors, sheets};
 
@@ -36,23 +37,112 @@ pub(super) fn status(table: &Table, row: &Row) -> Result<Status, ErrorBody> {
     } else if is_answered || is_placeholder(state) {
         Ok(Status::Answered)
     } else {
-        Err(errors::order_row_state_unknown(format_args!("{state:.40}")))
+        ask_status(table, state)
     }
 }
 
-pub(super) fn order(table: &Table, row: &Row, numbering: &Numbering) -> Result<NewOrder, Fault> {
+fn ask_status(table: &Table, state: &str) -> Result<Status, ErrorBody> {
+    match table.ask("state", state, ["open", "closed", "refused"]).as_deref() {
+        Some("open") => Ok(Status::Open),
+        Some("closed") => Ok(Status::Answered),
+        Some(_) => Ok(Status::Refused),
+        None => Err(errors::order_row_state_unknown(format_args!("{state:.40}"))),
+    }
+}
+
+/// Refusals that end an order. The others mean that a unit has sent it back.
+const FINAL_REFUSALS: &str = "refused rejected declined 拒绝 已拒绝 不予受理 不受理";
+
+const RATINGS: &[(&str, &str)] = &[
+    ("5", "good verysatisfied 非常满意 好评"),
+    ("4", "satisfied 满意"),
+    ("3", "neutral 一般 基本满意 中评"),
+    ("2", "dissatisfied unsatisfied 不满意"),
+    ("1", "bad verydissatisfied 非常不满意 差评"),
+    ("unrated", "offered unoffered notoffered unrated 未评价"),
+];
+
+/// How one of our own orders has ended, by its state or else by its closing time and its answer.
+fn ending(table: &Table, row: &Row) -> Result<Option<Ending>, ErrorBody> {
+    let state = table.cell(row, Meaning::State);
+    let status = match squeezed(state).as_str() {
+        _ if is_placeholder(state) => {
+            let is_closed = !is_placeholder(table.cell(row, Meaning::Closed));
+            return Ok(
+                (is_closed || status(table, row)? == Status::Answered).then_some(Ending::Finished)
+            );
+        }
+        word if is_among(word, OPEN) => Status::Open,
+        word if is_among(word, ANSWERED) => Status::Answered,
+        word if is_among(word, FINAL_REFUSALS) => Status::Refused,
+        word if is_among(word, REFUSED) => Status::Open,
+        _ => ask_status(table, state)?,
+    };
+    Ok(match status {
+        Status::Open => None,
+        Status::Answered => Some(Ending::Finished),
+        Status::Refused => Some(Ending::Refused),
+    })
+}
+
+/// A number is asked about, because its scale is unknown. Only our own export is known to count from 1 to 5.
+fn rating(table: &Table, row: &Row) -> Result<Option<u8>, ErrorBody> {
+    let cell = table.cell(row, Meaning::Rating);
+    let is_export = table.headings.iter().any(|heading| heading == "their_reference");
+    let is_clear = is_placeholder(cell) || is_export && is_among(cell, "1 2 3 4 5");
+    Ok(if is_clear { cell } else { table.look_up("rating", cell, RATINGS)? }.parse().ok())
+}
+
+/// None for a new order, which has neither a date nor a state that ends it.
+pub(super) fn past(table: &Table, row: &Row, clock: &Clock) -> Result<Option<Past>, Fault> {
+    // Every cell is read before the first error, so that the preview asks its questions together.
+    let [opened, closed] =
+        [Meaning::Opened, Meaning::Closed].map(|meaning| table.past_time(row, meaning, clock));
+    let (ending, rating) = (ending(table, row), rating(table, row));
+    let (opened, ending) = (opened?, ending?);
+    let mut closed = closed?.filter(|_| ending.is_some());
+    if let Some((from, to)) = opened.zip(closed).filter(|(from, to)| to <= from) {
+        // A day without a time does not say how long an order of that same day took.
+        if !table.cell(row, Meaning::Closed).contains(':') && from - to < super::DAY_MS {
+            closed = None;
+        } else if to < from {
+            return Err(errors::order_row_closed_early().into());
+        }
+    }
+    let is_past = opened.or(closed).is_some()
+        || ending.is_some() && !is_placeholder(table.cell(row, Meaning::State));
+    Ok(is_past.then_some(Past { opened, closed, ending, rating: rating? }))
+}
+
+pub(super) fn order(
+    table: &Table,
+    row: &Row,
+    numbering: &Numbering,
+    past: Option<Past>,
+) -> Result<NewOrder, Fault> {
     // An export writes `refused` for an order that has ended so.
-    let has_ended =
-        status(table, row)? == Status::Answered || table.cell(row, Meaning::State) == "refused";
+    let has_ended = match past {
+        Some(past) => past.ending.is_some(),
+        None => {
+            status(table, row)? == Status::Answered || table.cell(row, Meaning::State) == "refused"
+        }
+    };
     let filled = |meaning| Some(table.cell(row, meaning)).filter(|of| !is_placeholder(of));
     let answer = filled(Meaning::Answer);
     // Other systems export closed orders without their answers. Those must not be worked on again.
     let closed = filled(Meaning::State).filter(|state| {
-        is_among(&squeezed(state), ANSWERED) && table.cell(row, Meaning::Answer).is_empty()
+        past.is_none()
+            && is_among(&squeezed(state), ANSWERED)
+            && table.cell(row, Meaning::Answer).is_empty()
     });
-    // An interim answer joins the text.
-    let is_field =
-        |of| of == Meaning::Field || of == Meaning::Answer && answer.is_some() && !has_ended;
+    // What the order has no place for joins the text, such as an interim answer.
+    let is_field = |meaning| {
+        meaning == Meaning::Field
+            || meaning == Meaning::Answer && answer.is_some() && !has_ended
+            || meaning == Meaning::Opened && past.is_none()
+            || [Meaning::Closed, Meaning::Rating].contains(&meaning)
+                && !(past.is_some() && has_ended)
+    };
     let fields =
         table.cells(row).filter(|(_, meaning, cell)| is_field(*meaning) && !cell.is_empty());
     Ok(NewOrder {

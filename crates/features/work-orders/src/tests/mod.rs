@@ -8,6 +8,7 @@ mod hotline;
 mod import;
 mod jobs;
 mod outside;
+mod past;
 mod replies;
 mod retention;
 mod stress;
