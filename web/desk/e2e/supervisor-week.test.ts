@@ -101,8 +101,10 @@ test("an administrator imports people, and a custom role sees only its pages", a
   const admin = await desk("admin");
   await open(admin, "configuration/agent");
   await upload(admin, "Login;Name;Password;Role;Team;Queues\nbo;Bo;bo;agent;Nowhere;Billing\n");
-  await admin.getByRole("button", { name: "Import now (1)" }).click();
-  await admin.getByText("Line 2: there is no role or queue “Billing”").waitFor();
+  await admin.getByText("Answer the questions below").waitFor();
+  await expect(admin.getByRole("button", { name: /Import now/ })).toHaveCount(0);
+  await choose(admin, "Queues: Billing", "support");
+  await admin.getByRole("button", { name: "Import now (1)" }).waitFor();
   await admin.getByRole("dialog").getByRole("button", { name: "Close" }).click();
   await upload(
     admin,
@@ -141,7 +143,13 @@ test("the lead plans her team, and sees who is late", async () => {
   await upload(sue, `Name,${day}\nBo,09:00-17:00\n`);
   await sue.getByText("line 2: Bo is nobody whom you supervise").waitFor();
   await sue.getByRole("dialog").getByRole("button", { name: "Close" }).click();
-  await upload(sue, `Name,${day}\nAna,${time(from)}-${time(to)}\n`);
+  await upload(sue, `Name,${day}\nAna,Middle\n`);
+  await sue.getByLabel("Meaning, Middle").click();
+  await sue.getByTitle("Shift", { exact: true }).click();
+  await sue.getByLabel("Start, Middle").fill(time(from));
+  await sue.getByLabel("End, Middle").fill(time(to));
+  await looksWell(sue, "shift-words");
+  await sue.getByRole("button", { name: "Save answers" }).click();
   await sue.getByRole("button", { name: "Import now (1)" }).click();
   await sue.getByRole("button", { name: `${time(from)}–${time(to)}, Ana` }).waitFor();
   await expect(sue.getByTestId("shift-plan").getByRole("rowheader")).toHaveText(["Ana", "Sue"]);
@@ -154,6 +162,21 @@ test("the lead plans her team, and sees who is late", async () => {
     .getByRole("row", { name: /Ana.*Late.*Just signed in.*3\d:\d\d/ })
     .waitFor();
   await looksWell(sue, "attendance");
+
+  await sue.getByRole("button", { name: "Excuse" }).click();
+  await sue.getByRole("dialog").getByRole("button", { name: "Save" }).click();
+  await expect(sue.getByTestId("attendance")).toContainText("No shifts or sign-ins to show");
+  await open(sue, `shifts?week=${day}`);
+  const excused = sue.getByRole("button", { name: `Excused ${time(from)}` });
+  await excused.click();
+  await looksWell(sue, "absence");
+  await sue.getByRole("button", { name: "Remove this absence" }).click();
+  await expect(excused).toHaveCount(0);
+  await sue.getByRole("button", { name: "Shift codes" }).click();
+  await expect(sue.getByLabel("End, Middle")).toHaveValue(time(to));
+  await sue.getByRole("button", { name: "Remove", exact: true }).click();
+  await sue.getByRole("dialog").getByRole("button", { name: "Save" }).click();
+  await expect(sue.getByRole("dialog")).toHaveCount(0);
 });
 
 test("the reviewer writes a score card, a rule and a sampling rule", async () => {
@@ -248,6 +271,12 @@ test("the rule finds a call, which is scored, appealed and decided", async () =>
   await ana.getByText("before the appeal: 75").waitFor();
 });
 
+test("the forecast shows each day of the week beside what came", async () => {
+  await open(sue, "reports/staffing");
+  await expect(sue.getByTestId("forecast").getByRole("rowheader")).toHaveCount(7);
+  await looksWell(sue, "forecast");
+});
+
 test("an administrator closes a month and reopens it, and a lead can do neither", async () => {
   const admin = await desk("admin");
   async function confirms(page: Page, step: string): Promise<void> {
@@ -255,9 +284,8 @@ test("an administrator closes a month and reopens it, and a lead can do neither"
     await page.getByRole("button", { name: step }).click();
     await page.getByRole("dialog").getByRole("button", { name: "Save" }).click();
   }
-  await confirms(sue, "Close month");
-  await expect(sue.getByRole("dialog")).toContainText("needs a scope with everybody");
-  await sue.getByRole("dialog").getByRole("button", { name: "Cancel" }).click();
+  await open(sue, "reports/appraisal?period=lastMonth");
+  await expect(sue.getByRole("button", { name: /Weights|Close month/ })).toHaveText(["Weights"]);
   await confirms(admin, "Close month");
   await expect(sue.getByTestId("appraisal").getByRole("alert")).toContainText("admin closed this month");
   await expect(sue.getByRole("button", { name: /Weights|Close month|Reopen month/ })).toHaveCount(0);
@@ -316,4 +344,31 @@ test("the appraisal, the overview and a mailed report show the score", async () 
   expect(sent.raw).toContain("Inbound calls / Day team  Contacts: 1  Handled: 1  Quality score: 87.5");
   expect(sent.raw).toMatch(/filename="?report-\d{4}-01-01\.xlsx/);
   await looksWell(sue, "dashboard");
+});
+
+test("a mistaken review is corrected and withdrawn, which the agent and the reports see", async () => {
+  const [from, to] = [-1, 1].map((days) => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10));
+  await Promise.all([sue, ana].map((page) => open(page, "quality/review/1")));
+  await press(sue, "Correct or withdraw");
+  await sue.getByRole("radiogroup", { name: "Let the customer end the call" }).getByText("Yes").click();
+  await sue.getByLabel("Comment", { exact: true }).fill("The line dropped.");
+  await press(sue, "Save correction");
+  await expect(ana.getByTestId("comments")).toContainText(/Correction.*score before: 87.5.*The line dropped/);
+  await looksWell(ana, "corrected-review");
+  await open(sue, `reports?period=days&from=${from}&to=${to}`);
+  await sue.reload();
+  await expect(
+    sue
+      .getByTestId("report")
+      .first()
+      .getByRole("row", { name: /^Total/ })
+      .getByRole("button", { name: "100.0", exact: true }),
+  ).toBeVisible();
+
+  await open(sue, "quality/review/1");
+  await press(sue, "Correct or withdraw");
+  await sue.getByLabel("Comment", { exact: true }).fill("It was a test call.");
+  await press(sue, "Withdraw review");
+  await expect(ana.getByTestId("comments")).toContainText(/Withdrawn.*score before: 100/);
+  await expect(ana.getByTestId("score")).toHaveCount(0);
 });

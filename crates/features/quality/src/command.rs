@@ -25,6 +25,7 @@ pub(crate) const EVENTS: &[(&str, &str)] = &[
     ("scored", "A review has its score."),
     ("appealed", "The agent has appealed."),
     ("resolved", "An appeal was decided."),
+    ("corrected", "A scored review was corrected or withdrawn."),
 ];
 
 /// A command.

@@ -11,6 +11,7 @@ use tandem_store::{Transaction, all, json, of_json};
 
 use crate::card::ReviewAnswer;
 use crate::contact::ContactKind;
+use crate::correction::ReviewCorrection;
 
 /// One reviewer's judgement of one agent in one contact.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -52,6 +53,9 @@ pub struct Review {
     pub resolved_by: Option<String>,
     /// The course that the agent was given.
     pub course: Option<i64>,
+    /// Its corrections and its withdrawal, the oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub corrections: Vec<ReviewCorrection>,
 }
 
 /// How far a review is.
@@ -68,8 +72,10 @@ pub enum ReviewState {
     Accepted,
     /// The agent's appeal waits for a supervisor.
     Appealed,
-    /// The appeal was decided, which is final.
+    /// The appeal was decided.
     Resolved,
+    /// It was a mistake. It has no score, and counts nowhere.
+    Withdrawn,
 }
 
 /// Something written on a review.
@@ -79,7 +85,7 @@ pub struct ReviewComment {
     pub at: i64,
     /// Who wrote it.
     pub author: String,
-    /// `comment`, `appeal` or `decision`.
+    /// `comment`, `appeal`, `decision`, `correction` or `withdrawal`.
     pub purpose: String,
     /// The moment of the contact that it is about, in Unix milliseconds.
     pub about: Option<i64>,
@@ -226,7 +232,7 @@ impl Review {
         let agent = (*state != ReviewState::Open && !is_calibration).then(|| agent.clone());
         let asked = match event {
             "assigned" | "appealed" => reviewer.clone(),
-            "scored" | "resolved" => agent.clone(),
+            "scored" | "resolved" | "corrected" => agent.clone(),
             _ => None,
         };
         let asked =

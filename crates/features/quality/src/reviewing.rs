@@ -11,7 +11,7 @@ use tandem_store::{Failure, Transaction, all};
 use crate::card::{ReviewAnswer, ScoreCard};
 use crate::review::{Review, ReviewState};
 use crate::setup::QualitySetup;
-use crate::{check_text, ensure, errors};
+use crate::{check_text, correction, ensure, errors};
 
 const COMMENT_CHARACTERS_MAX: usize = 2_000;
 const COMMENTS_MAX: usize = 200;
@@ -37,6 +37,10 @@ pub enum ReviewStep {
     Appeal { text: String },
     /// A supervisor decides an appeal with the same or other answers, and says why.
     Resolve { answers: Vec<Option<ReviewAnswer>>, text: String },
+    /// A supervisor corrects the answers of a scored review, and says why.
+    Correct { answers: Vec<Option<ReviewAnswer>>, text: String },
+    /// A supervisor withdraws a scored review, and says why. If it was meant for another `agent` of the contact, they get it.
+    Withdraw { text: String, agent: Option<String> },
 }
 
 impl ReviewStep {
@@ -50,6 +54,8 @@ impl ReviewStep {
             Self::Accept => "accept",
             Self::Appeal { .. } => "appeal",
             Self::Resolve { .. } => "resolve",
+            Self::Correct { .. } => "correct",
+            Self::Withdraw { .. } => "withdraw",
         }
     }
 
@@ -74,11 +80,7 @@ pub(crate) fn begin(
     ensure(!reviewers.contains(&review.agent), errors::quality_own_work)?;
     let sizes = if review.is_calibration { 2..=CALIBRATORS_MAX } else { 1..=1 };
     ensure(sizes.contains(&reviewers.len()), || errors::quality_calibration_size(CALIBRATORS_MAX))?;
-    let text = "SELECT number FROM quality_review WHERE kind = ?1 AND contact = ?2 AND +agent = ?3 AND is_calibration = ?4";
-    let values = (word(&review.kind), &review.contact, &review.agent, review.is_calibration);
-    if let Some(number) = all(tx.db, text, values, |row| row.get::<_, i64>(0))?.first() {
-        return Err(errors::quality_review_exists(number).into());
-    }
+    ensure_first(tx, review)?;
     let mut shown = 0;
     for reviewer in reviewers {
         let mut review = Review {
@@ -92,6 +94,16 @@ pub(crate) fn begin(
         }
     }
     Ok(shown)
+}
+
+/// Refuses a second review of an agent in a contact.
+pub(crate) fn ensure_first(tx: &Transaction<'_>, review: &Review) -> Result<(), Failure> {
+    let text = "SELECT number FROM quality_review WHERE kind = ?1 AND contact = ?2 AND +agent = ?3 AND is_calibration = ?4 AND state <> 'withdrawn'";
+    let values = (word(&review.kind), &review.contact, &review.agent, review.is_calibration);
+    if let Some(number) = all(tx.db, text, values, |row| row.get::<_, i64>(0))?.first() {
+        return Err(errors::quality_review_exists(number).into());
+    }
+    Ok(())
 }
 
 pub(crate) fn step(
@@ -153,6 +165,15 @@ pub(crate) fn step(
             review.state = ReviewState::Resolved;
             "resolved"
         }
+        ReviewStep::Correct { answers, text } => {
+            correction::correct(tx, &mut review, &text)?;
+            score(&mut review, &card, answers)?;
+            "corrected"
+        }
+        ReviewStep::Withdraw { text, agent } => {
+            correction::withdraw(tx, &mut review, &text, agent)?;
+            "corrected"
+        }
     };
     Ok(review.save(tx, event)?)
 }
@@ -168,6 +189,10 @@ fn check_turn(review: &Review, person: &str, step: &ReviewStep) -> Result<(), Fa
             (ReviewState::Scored, review.agent == person && !review.is_calibration)
         }
         ReviewStep::Resolve { .. } => (ReviewState::Appealed, true),
+        ReviewStep::Correct { .. } | ReviewStep::Withdraw { .. } => {
+            ensure(review.score.is_some(), errors::quality_review_moved_on)?;
+            (review.state, !review.is_calibration)
+        }
     };
     ensure(step.is_of_agent() || review.agent != person, errors::quality_own_work)?;
     ensure(review.state == state, errors::quality_review_moved_on)?;
@@ -186,7 +211,7 @@ fn score(
     Ok(())
 }
 
-fn write(
+pub(crate) fn write(
     tx: &Transaction<'_>,
     review: i64,
     (purpose, about): (&str, Option<i64>),

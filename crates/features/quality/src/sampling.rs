@@ -79,7 +79,7 @@ fn has_room(
     most: Option<u16>,
 ) -> rusqlite::Result<bool> {
     let Some(most) = most else { return Ok(true) };
-    let text = "SELECT count(*) < ?3 FROM quality_review WHERE agent = ?1 AND at_ms > ?2 AND NOT is_calibration";
+    let text = "SELECT count(*) < ?3 FROM quality_review WHERE agent = ?1 AND at_ms > ?2 AND NOT is_calibration AND state <> 'withdrawn'";
     db.prepare_cached(text)?.query_row((agent, began - WEEK_MS, most), |row| row.get(0))
 }
 

@@ -40,6 +40,7 @@ pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result
             ("quality", "assigned") => ("review.assigned", about.into(), None),
             ("quality", "scored") => ("review.scored", about.into(), None),
             ("quality", "appealed") => ("review.appealed", about.into(), None),
+            ("quality", "corrected") => ("review.corrected", about.into(), None),
             ("quality", "resolved") => ("review.resolved", about.into(), None),
             _ => return Ok(()),
         },

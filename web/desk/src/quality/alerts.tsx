@@ -14,6 +14,7 @@ const NEWS: Record<string, [Key, (about: number) => string]> = {
   "quality scored": ["qaToldScored", linkTo.review],
   "quality appealed": ["qaToldAppealed", linkTo.review],
   "quality resolved": ["qaToldResolved", linkTo.review],
+  "quality corrected": ["qaToldCorrected", linkTo.review],
   "reports surge": ["trendTold", () => "#/reports/trends"],
   "reports not-mailed": ["rbToldNotMailed", () => "#/reports/dashboard"],
 };

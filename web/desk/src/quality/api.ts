@@ -23,6 +23,7 @@ export const REVIEW_STATES: Record<Http.QualityReviewState, [Key, Colour]> = {
   accepted: ["qaAccepted", "free"],
   appealed: ["qaAppealed", "held"],
   resolved: ["qaResolved", "free"],
+  withdrawn: ["qaWithdrawn", "away"],
 };
 
 export const FINDING_STATES: Record<Http.FindingState, [Key, Colour]> = {

@@ -39,7 +39,7 @@ interface Props {
   id: string;
   choices: Choices;
   title?: string;
-  review?: (moments: Moments, others: Http.QualityReview[]) => ReactNode;
+  review?: (moments: Moments, others: Http.QualityReview[], agents: string[]) => ReactNode;
 }
 
 export function ContactPage({ kind, id, choices, title, review }: Props): ReactElement {
@@ -79,7 +79,7 @@ export function ContactPage({ kind, id, choices, title, review }: Props): ReactE
           {Boolean(contact?.findings.length) && (
             <FindingList findings={contact?.findings ?? []} choices={choices} moments={moments} />
           )}
-          {review?.(moments, contact?.reviews ?? [])}
+          {review?.(moments, contact?.reviews ?? [], contact?.agents ?? [])}
           {contact && (!review || choices.isReviewer) && (
             <Sheet title={t("qaReviews")}>
               <ul className="staff-items">
@@ -123,7 +123,9 @@ export function ReviewPage({ number, choices }: { number: string; choices: Choic
       id={detail.review.contact}
       choices={choices}
       title={title}
-      review={(moments, others) => <ReviewForm detail={detail} others={others} choices={choices} moments={moments} />}
+      review={(moments, others, agents) => (
+        <ReviewForm detail={detail} others={others} agents={agents} choices={choices} moments={moments} />
+      )}
     />
   );
 }

@@ -24,12 +24,19 @@ const ANSWERS: Record<Http.ReviewAnswer, Key> = {
   no: "qaNo",
   "not-applicable": "qaNotApplicable",
 };
-const PURPOSES: Record<string, Key> = { appeal: "qaAppeal", decision: "qaDecision" };
+const PURPOSES: Record<string, Key> = {
+  appeal: "qaAppeal",
+  decision: "qaDecision",
+  correction: "qaCorrection",
+  withdrawal: "qaWithdrawn",
+};
 
 interface Props {
   detail: Http.ReviewDetail;
   /** All reviews of the contact. Those of the same calibration are compared. */
   others: Http.QualityReview[];
+  /** Who handled the contact. */
+  agents: string[];
   choices: Choices;
   moments: Moments;
 }
@@ -38,9 +45,18 @@ interface Draft {
   answers?: Http.QualityReview["answers"];
   text?: string;
   course?: string | null;
+  isCorrecting?: boolean;
+  /** Whom the review was meant for. */
+  agent?: string | null;
 }
 
-export function ReviewForm({ detail: { review, card, comments }, others, choices, moments }: Props): ReactElement {
+export function ReviewForm({
+  detail: { review, card, comments },
+  others,
+  agents,
+  choices,
+  moments,
+}: Props): ReactElement {
   const { t } = useText();
   const { content } = useWords();
   const { person } = useDesk();
@@ -48,12 +64,15 @@ export function ReviewForm({ detail: { review, card, comments }, others, choices
   const navigate = useNavigateIfShown();
   const { isBusy, error, does } = useWork();
   const [draft = {}, keep] = useDraft<Draft>(`review.${review.number}.${review.state}`);
-  const { text = "", course = null } = draft;
+  const { text = "", course = null, agent = null } = draft;
   const isOwnWork = review.agent === person.agent;
   const judges = choices.isReviewer && !isOwnWork;
   const isOpen = judges && review.state === "open";
   const scores = isOpen && (review.reviewer ?? person.agent) === person.agent;
-  const decides = judges && review.state === "appealed";
+  const mayCorrect = judges && typeof review.score === "number" && !review.is_calibration;
+  const corrects = mayCorrect && Boolean(draft.isCorrecting);
+  const otherAgents = [...new Set(agents)].filter((id) => id !== review.agent && id !== person.agent);
+  const decides = judges && !corrects && review.state === "appealed";
   const answers = card.sections
     .flatMap(({ questions }) => questions)
     .map((_, place) => (draft.answers ?? review.answers)[place] ?? null);
@@ -90,6 +109,9 @@ export function ReviewForm({ detail: { review, card, comments }, others, choices
   }
   function question({ text, weight, is_critical }: Http.ScoreCardQuestion, place: number): ReactElement {
     const given = answers[place];
+    const former = review.corrections
+      ?.map(({ former_answers }) => former_answers[place])
+      .findLast((answer) => answer !== review.answers[place]);
     const differing = peers.flatMap(({ reviewer, answers }) => {
       const other = answers[place];
       return other && other !== given ? [`${choices.nameOf(reviewer)}${t("colon")}${t(ANSWERS[other])}`] : [];
@@ -100,7 +122,7 @@ export function ReviewForm({ detail: { review, card, comments }, others, choices
           {text} <span className="soft small">{t("qaWeightOf", { weight })}</span>{" "}
           {is_critical && <Mark tone="talks">{t("qaCritical")}</Mark>}
         </div>
-        {scores || decides ? (
+        {scores || decides || (corrects && !agent) ? (
           <Radio.Group
             aria-label={text}
             name={`answer-${place}`}
@@ -113,6 +135,7 @@ export function ReviewForm({ detail: { review, card, comments }, others, choices
         ) : (
           <b>{given ? t(ANSWERS[given]) : "–"}</b>
         )}
+        {former && <div className="soft small">{t("qaFormerAnswer", { answer: t(ANSWERS[former]) })}</div>}
         {differing.map((other) => (
           <Mark key={other} tone="held">
             {other}
@@ -121,6 +144,11 @@ export function ReviewForm({ detail: { review, card, comments }, others, choices
       </li>
     );
   }
+  function formerScore(at: number): ReactElement | null {
+    const score = review.corrections?.find((correction) => correction.at === at)?.former_score;
+    return typeof score === "number" ? <span className="soft">{t("qaFormerScore", { score })}</span> : null;
+  }
+  const hint = corrects ? "qaCorrectionHint" : decides ? "qaDecisionHint" : "qaCommentHint";
   const firstOf = (section: number): number =>
     card.sections.slice(0, section).reduce((count, { questions }) => count + questions.length, 0);
   const answersNow = isOwnWork && review.state === "scored";
@@ -166,6 +194,7 @@ export function ReviewForm({ detail: { review, card, comments }, others, choices
                 <b>{choices.nameOf(author)}</b>
                 <When at={at} />
                 {PURPOSES[purpose] && <Mark tone="held">{t(PURPOSES[purpose])}</Mark>}
+                {formerScore(at)}
                 {about && moments.show && (
                   <Button size="small" onClick={() => moments.show?.(about)}>
                     {t("qaShowEvidence", { time: moments.name(about) })}
@@ -183,7 +212,7 @@ export function ReviewForm({ detail: { review, card, comments }, others, choices
             rows={2}
             maxLength={2_000}
             aria-label={t("qaComment")}
-            placeholder={t(answersNow ? "qaAppealHint" : decides ? "qaDecisionHint" : "qaCommentHint")}
+            placeholder={t(answersNow ? "qaAppealHint" : hint)}
             value={text}
             onChange={(event) => keep({ ...draft, text: event.target.value })}
           />
@@ -197,12 +226,30 @@ export function ReviewForm({ detail: { review, card, comments }, others, choices
             change={(course) => keep({ ...draft, course })}
           />
         )}
+        {corrects && otherAgents.length > 0 && (
+          <OneOf
+            label={t("qaRightAgent")}
+            none={t("nobody")}
+            value={agent}
+            options={otherAgents.map((value) => ({ value, label: choices.nameOf(value) }))}
+            change={(agent) => keep({ text, isCorrecting: true, agent })}
+          />
+        )}
         <div className="row">
           {scores &&
             step("qaSubmit", { do: "submit", answers, course: course ? Number(course) : null }, { isMain: true })}
           {scores && step("qaSaveDraft", { do: "save", answers })}
           {decides && step("qaResolve", { do: "resolve", answers, text }, { isMain: true, needsText: true })}
-          {judges && step("qaAddComment", { do: "comment", text }, { needsText: true })}
+          {judges && !corrects && step("qaAddComment", { do: "comment", text }, { needsText: true })}
+          {corrects &&
+            !agent &&
+            step("qaSaveCorrection", { do: "correct", answers, text }, { isMain: true, needsText: true })}
+          {corrects && step(agent ? "qaMove" : "qaWithdraw", { do: "withdraw", text, agent }, { needsText: true })}
+          {mayCorrect && (
+            <Button onClick={() => keep({ text, isCorrecting: !corrects })}>
+              {t(corrects ? "cancel" : "qaCorrect")}
+            </Button>
+          )}
           {isOpen && !scores && !review.is_calibration && step("qaTake", { do: "take" })}
           {answersNow && step("qaAccept", { do: "accept" }, { isMain: !text.trim() })}
           {answersNow && step("qaAppeal", { do: "appeal", text }, { needsText: true })}

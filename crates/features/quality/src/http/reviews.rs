@@ -12,6 +12,7 @@ use tandem_http::page::{Page, rows};
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, reader};
+use tandem_http::upgrade::require_version_6;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
 use tandem_transcripts::transcript::Line;
@@ -66,9 +67,11 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .with_integers(&["review"])
     .for_any_person(Area::Quality)
     .gives(Content::Json(|schemas| schemas.subschema_for::<ReviewDetail>())),
-    post("/api/v1/quality/reviews/{review}", "Scores, comments, appeals or decides", || {
-        web::post().to(step)
-    })
+    post(
+        "/api/v1/quality/reviews/{review}",
+        "Scores, comments, appeals, decides, corrects or withdraws",
+        || web::post().to(step),
+    )
     .named("actOnReview")
     .with_integers(&["review"])
     .for_any_person(Area::Quality)
@@ -300,7 +303,17 @@ async fn step(
 ) -> Result<HttpResponse, ErrorBody> {
     let (review, step, viewer) = (*number, json(&who, payload, BODY).await?, viewer(&who));
     let found = reader(&api, true).await?.ask(move |db| viewer.review(db, review)).await?;
-    found.ok_or_else(|| errors::quality_review_not_found(review))?;
+    let found = found.ok_or_else(|| errors::quality_review_not_found(review))?;
+    if matches!(step, ReviewStep::Correct { .. } | ReviewStep::Withdraw { .. }) {
+        require_version_6(&api).await?;
+    }
+    if let ReviewStep::Withdraw { agent: Some(agent), .. } = &step {
+        let records = reader(&api, true).await?;
+        let contact = records.ask(move |db| Contact::load(db, found.kind, &found.contact)).await?;
+        let contact = contact.filter(|contact| who.scope().has(&contact.queue, agent));
+        let contact = contact.ok_or_else(errors::quality_contact_not_found)?;
+        ensure(contact.agents.contains(agent), errors::quality_agent_not_involved)?;
+    }
     run(&api, &who, edit.0, &QualityCommand::Step { review, step }).await
 }
 

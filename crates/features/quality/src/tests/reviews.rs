@@ -110,6 +110,51 @@ fn a_review_keeps_its_cards_version_through_an_appeal_and_each_step_has_its_pers
 }
 
 #[test]
+fn a_mistaken_review_is_corrected_moved_or_withdrawn_with_a_trace() {
+    let mut centre = Centre::with(json!({ "cards": [card()] }));
+    let counted = |centre: &Centre| {
+        let verdicts = crate::verdict::of(&centre.db, Source::Call, &name(1)).unwrap();
+        json!(Vec::from_iter(verdicts.into_iter().map(|verdict| (verdict.person, verdict.score))))
+    };
+    let correct = |text| json!({ "do": "correct", "answers": ["yes", "yes", "yes"], "text": text });
+    let withdraw =
+        |agent: Option<&str>| json!({ "do": "withdraw", "agent": agent, "text": "Not hers" });
+    centre.begins("ana", &["sam"]).unwrap();
+    assert_eq!(centre.steps("sam", 1, correct("Early")), Err(errors::quality_review_moved_on()));
+    centre.steps("sam", 1, json!({ "do": "submit", "answers": ["yes", "yes", "no"] })).unwrap();
+    centre.steps("ana", 1, json!({ "do": "accept" })).unwrap();
+    assert_eq!(centre.steps("ana", 1, withdraw(None)), Err(errors::quality_review_not_yours()));
+    assert_eq!(centre.steps("sam", 1, correct(" ")), Err(errors::quality_text_missing()));
+    centre.steps("sam", 1, correct("Misclick")).unwrap();
+    assert_eq!(counted(&centre), json!([["ana", 100.0]]));
+    assert_eq!(centre.shows("ana", true), [(1, Some(100.0))]);
+
+    assert_eq!(centre.steps("sue", 1, withdraw(Some("sue"))), Err(errors::quality_own_work()));
+    assert_eq!(
+        centre.steps("sue", 1, withdraw(Some("ana"))),
+        Err(errors::quality_review_exists(1))
+    );
+    centre.steps("sue", 1, withdraw(Some("ben"))).unwrap();
+    assert_eq!(counted(&centre), json!([["ben", 100.0]]));
+    assert_eq!(
+        ["ana", "ben"].map(|agent| centre.shows(agent, false)),
+        [[(1, None)], [(2, Some(100.0))]]
+    );
+    let review = Review::read(&centre.db, 1).unwrap().unwrap();
+    let trace = review.corrections.iter().zip(review.comments(&centre.db).unwrap());
+    let trace = trace.map(|(change, reason)| (&change.by, change.former_score, reason.text));
+    assert_eq!(
+        json!(Vec::from_iter(trace)),
+        json!([["sam", 0.0, "Misclick"], ["sue", 100.0, "Not hers"]])
+    );
+    assert_eq!(centre.steps("sam", 1, correct("Late")), Err(errors::quality_review_moved_on()));
+
+    centre.steps("sue", 2, withdraw(None)).unwrap();
+    assert_eq!(counted(&centre), json!([]));
+    assert_eq!(centre.begins("ana", &["sam"]), Ok(3));
+}
+
+#[test]
 fn calibrators_see_each_others_scores_only_after_their_own_and_the_agent_never() {
     let mut centre = Centre::with(json!({ "cards": [card()] }));
     assert_eq!(centre.begins("ana", &["sam", "sue"]), Ok(2));
