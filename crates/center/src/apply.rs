@@ -138,6 +138,7 @@ impl Center {
         let mut turn = Turn::new(index, if sets_clock { at } else { self.at.max(at) });
         let command = self.tidied(command);
         let reply = self.dispatch(&mut turn, command)?;
+        self.skip_outage(&mut turn);
         (self.clock_jump, self.at) = (self.clock_jump_at(turn.at), turn.at);
         self.rehearse();
         turn.outcome.reply = reply;

@@ -13,6 +13,12 @@ use crate::{Agent, AgentState, Call, LegState, Millis, Phase, SupervisionStage};
 /// weekend; a leader that runs proposes something every hour.
 pub const GAP_MS_MAX: u64 = 7 * 86_400_000;
 
+/// While anybody is signed in, a leader that runs proposes something this often.
+pub const HEARTBEAT_MS: u64 = 60_000;
+
+/// A longer time between two commands is an outage, which counts for no agent's state.
+pub const OUTAGE_MS: u64 = 5 * HEARTBEAT_MS;
+
 /// The log's time went from one value to another at once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Jump {

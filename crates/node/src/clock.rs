@@ -5,8 +5,8 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use tandem_center::Command;
-use tandem_center::clock::{GAP_MS_MAX, Jump};
+use tandem_center::clock::{GAP_MS_MAX, HEARTBEAT_MS, Jump};
+use tandem_center::{Center, Command};
 use tandem_cluster::clock::Clocks;
 use tandem_replica::ProposalError;
 use tokio::time::Instant;
@@ -60,6 +60,12 @@ fn is_settled(jump: Jump, clocks: &Clocks) -> bool {
     clocks.agreed().is_some_and(|time| time >= jump.from.0 && is_plausible(time))
 }
 
+/// How long an idle leader waits. While agents' time is counted, silence would look like an outage.
+fn tick_interval(center: &Center) -> Duration {
+    let is_staffed = center.agents().any(|agent| agent.is_signed_in());
+    if is_staffed { Duration::from_millis(HEARTBEAT_MS) } else { TICK_EVERY }
+}
+
 /// Works for as long as the node is there.
 pub(crate) fn start(node: &Arc<Node>) {
     tokio::spawn(watch(Arc::downgrade(node)));
@@ -73,11 +79,12 @@ async fn watch(node: Weak<Node>) {
         if !node.replica.status().role.leading {
             continue;
         }
+        let interval = node.replica.read_local(|machine| tick_interval(machine.center()));
         if node.clock_jump().is_some_and(|jump| is_settled(jump, &node.replica.clocks())) {
             if let Err(error) = node.set_clock().await {
                 tracing::info!(%error, "the cluster's time is not set yet");
             }
-        } else if ticked.elapsed() >= TICK_EVERY && node.propose(&Command::Tick).await.is_ok() {
+        } else if ticked.elapsed() >= interval && node.propose(&Command::Tick).await.is_ok() {
             ticked = Instant::now();
         }
     }

@@ -1,8 +1,8 @@
-//! Notices a jump of the log's time, and sets that time without disturbing what is in progress.
+//! Notices an outage or a jump of the log's time, and sets that time without disturbing what is in progress.
 
 use std::sync::Arc;
 
-use crate::clock::{GAP_MS_MAX, Jump};
+use crate::clock::{GAP_MS_MAX, Jump, OUTAGE_MS};
 use crate::trunk::Bucket;
 use crate::turn::Turn;
 use crate::{Center, Link, Millis, Record, Reply};
@@ -23,6 +23,24 @@ impl Center {
     /// The latest time that is known to have come. Deletions and the deadlines of the records go by it.
     pub(super) fn certain_time(&self, turn: &Turn) -> Millis {
         self.clock_jump_at(turn.at).map_or(turn.at, |jump| jump.from)
+    }
+
+    /// When the cluster stopped, if this command is the first after an outage.
+    pub(super) fn outage_began(&self, turn: &Turn) -> Option<Millis> {
+        (turn.at.since_ms(self.at) > OUTAGE_MS && self.version() >= 6).then_some(self.at)
+    }
+
+    /// Records the agents' states up to an outage, and lets them begin again after it.
+    pub(super) fn skip_outage(&mut self, turn: &mut Turn) {
+        if self.outage_began(turn).is_none() {
+            return;
+        }
+        let at = turn.at;
+        let signed_in = self.agents.values().filter(|agent| agent.is_signed_in());
+        for id in signed_in.map(|agent| agent.id.clone()).collect::<Vec<_>>() {
+            self.end_stint(turn, &id);
+            self.edit_agent(turn, &id, |agent| agent.entered = at);
+        }
     }
 
     /// The command's own time is right, even if it is earlier than the last one.

@@ -171,13 +171,14 @@ impl Center {
 
     /// Records the state that an agent leaves, unless they were not there.
     pub(super) fn end_stint(&self, turn: &mut Turn, id: &AgentId) {
-        let Some(agent) = self.agents.get(id).filter(|agent| turn.at > agent.entered) else {
+        let ended = self.outage_began(turn).unwrap_or(turn.at);
+        let Some(agent) = self.agents.get(id).filter(|agent| ended > agent.entered) else {
             return;
         };
         if matches!(agent.state, AgentState::LoggedOut { .. }) {
             return;
         }
-        let (state, began, ended) = (agent.state.clone(), agent.entered, turn.at);
+        let (state, began) = (agent.state.clone(), agent.entered);
         let stint = Stint { agent: id.clone(), state, began, ended };
         turn.outcome.records.push(Record::Stint(Box::new(stint)));
     }

@@ -73,3 +73,31 @@ fn a_conversation_keeps_its_length_and_a_caller_their_timeout_when_the_time_is_s
         assert_eq!((script.cdr().talk_ms, script.cdr().ended), (120_000, script.now));
     }
 }
+
+#[test]
+fn ten_hours_with_the_cluster_off_count_for_no_state_from_version_6_on() {
+    for (version, expected) in [(6, [120, 150]), (5, [36_120, 36_150])] {
+        let mut script = of_version(version);
+        for (name, session) in [("ana", 11), ("cyd", 12)] {
+            script.signs_in(name, session);
+            script.is_ready(name);
+        }
+        script.after_seconds(120);
+        script.gives(Command::Tick);
+        script.now = script.now.plus_seconds(36_000);
+        assert!(script.tries(Command::Drain { node: NODE }).is_err());
+        script.signs_out("ana");
+        let mut records = script.last.records.clone();
+        script.after_seconds(30);
+        script.signs_out("cyd");
+        records.append(&mut script.last.records);
+        let seconds = ["ana", "cyd"].map(|name| {
+            let own = records.iter().filter_map(|record| {
+                let Record::Stint(stint) = record else { return None };
+                (stint.agent.as_str() == name).then(|| stint.ended.since_ms(stint.began))
+            });
+            own.sum::<u64>() / 1_000
+        });
+        assert_eq!(seconds, expected);
+    }
+}
