@@ -168,6 +168,19 @@ fn a_lead_sees_only_their_team(node: &Node, sue: &Person) {
         ["ana", "ben"].map(|name| lea.tries("POST", "shifts", &shift(name).to_string()).0),
         [200, 400]
     );
+    let leave = |person: &str| json!({ "add": [{ "person": person, "from": from, "to": to, "kind": "leave" }] });
+    let tries = |name| lea.tries("POST", "shifts/absences", &leave(name).to_string()).0;
+    assert_eq!(["ana", "ben"].map(tries), [200, 400]);
+    sue.posts("shifts/absences", &leave("ben"));
+    let planned = |who: &Person| {
+        json!([
+            column(&who.gets(&format!("shifts?{period}"))["absences"], "/person"),
+            column(&who.gets(&format!("reports/forecast?{period}")), "/queue"),
+            who.gets("reports/appraisal")["may_close"],
+        ])
+    };
+    assert_eq!(planned(sue), json!([["ana", "ben"], ["billing", "support"], true]));
+    assert_eq!(planned(&lea), json!([["ana"], ["support"], false]));
 }
 
 #[test]

@@ -24,7 +24,7 @@ const REVIEWED: usize = 12;
 #[derive(Deserialize)]
 struct Samples {
     setup: Value,
-    /// The note of each shift.
+    /// The name of the sample shift.
     shift: String,
     /// What the reviewer and the agent write in a demonstration.
     comment: String,
@@ -56,6 +56,9 @@ impl Solution {
             }
         }
         admin.post::<Value>("/api/v1/shifts", &json!({ "add": shifts })).await?;
+        if is_demo {
+            add_codes_and_leave(admin, &shift, &shifts).await?;
+        }
         setup["version"] = 0.into();
         admin.put::<Value>("/api/v1/quality/setup", &setup).await?;
         Ok(())
@@ -106,4 +109,24 @@ impl Solution {
         }
         Ok(())
     }
+}
+
+/// Names the sample shift, and puts a day of leave and an excused hour on two of the coming `shifts`.
+async fn add_codes_and_leave(admin: &Server, name: &str, shifts: &[Value]) -> anyhow::Result<()> {
+    let [start, end] = HOURS.map(|hour| format!("{hour:02}:00"));
+    let code = json!({ "name": name, "kind": "shift", "start": start, "end": end });
+    admin.post::<Value>("/api/v1/shifts/codes", &json!({ "add": [code] })).await?;
+    let now = jiff::Timestamp::now().as_millisecond();
+    let coming = shifts.iter().filter_map(|shift| {
+        Some((&shift["person"], shift["from"].as_i64().filter(|from| *from > now)?))
+    });
+    let kinds = [("leave", [-HOURS[0], 24 - HOURS[0]]), ("excused", [0, 1])];
+    let absences = coming.zip(kinds).map(|((person, start), (kind, hours))| {
+        let [from, to] = hours.map(|hours| start + i64::from(hours) * 3_600_000);
+        json!({ "person": person, "kind": kind, "from": from, "to": to })
+    });
+    admin
+        .post::<Value>("/api/v1/shifts/absences", &json!({ "add": Vec::from_iter(absences) }))
+        .await?;
+    Ok(())
 }

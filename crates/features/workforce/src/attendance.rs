@@ -9,23 +9,15 @@ use serde::Serialize;
 use tandem_center::objects::{ObjectKey, PERSON};
 use tandem_center::{AgentState, Center};
 use tandem_records::grain::Grain;
+use tandem_records::presence::{self, Stint};
 use tandem_records::retention;
-use tandem_store::all;
 
+use crate::absence::{Absence, AbsenceKind, Absences};
 use crate::shift::{self, Shift};
 use crate::{DAY_MS, HOUR_MS, MINUTE_MS};
 
 /// Time so long before and after a shift still belongs to it.
 const MARGIN_MS: i64 = 2 * HOUR_MS;
-
-/// A time in one state.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct Stint {
-    from: i64,
-    to: i64,
-    /// Why they were not ready.
-    reason: Option<String>,
-}
 
 /// The states that people are in now, which are not recorded yet.
 #[derive(Clone, Debug, Default)]
@@ -57,22 +49,14 @@ impl Present {
         Self { now, ..Self::default() }
     }
 
-    /// A person's first `limit` stints in a period, cut to it.
+    /// A person's stints in a period, cut to it.
     fn stints(
         &self,
         db: &Connection,
         person: &str,
         (from, to): (i64, i64),
-        limit: i64,
     ) -> rusqlite::Result<Vec<Stint>> {
-        let text = "SELECT began_ms, ended_ms, iif(state = 'not-ready', coalesce(reason, ''), NULL) FROM stint INDEXED BY stint_by_agent
-                    WHERE agent = ?1 AND began_ms < ?3 AND ended_ms > ?2
-                      AND began_ms >= coalesce((SELECT max(began_ms) FROM stint WHERE agent = ?1 AND began_ms <= ?2), ?2)
-                    ORDER BY began_ms LIMIT ?4";
-        let read = |row: &rusqlite::Row<'_>| {
-            Ok(Stint { from: row.get(0)?, to: row.get(1)?, reason: row.get(2)? })
-        };
-        let mut stints = all(db, text, (person, from, to, limit), read)?;
+        let mut stints = presence::stints(db, person, (from, to))?;
         // The rows may have got it since the centre was asked.
         let end = stints.last().map_or(from, |last| last.to);
         stints.extend(
@@ -85,27 +69,34 @@ impl Present {
         Ok(stints)
     }
 
-    /// How somebody has begun a shift, and how late.
+    /// How somebody has begun the expected parts of a shift, and how much of them they missed before that.
     fn arrival(
         &self,
         db: &Connection,
-        shift: &Shift,
+        (shift, expected): (&Shift, &[(i64, i64)]),
         (grace_ms, kept_from): (i64, i64),
     ) -> rusqlite::Result<(AttendanceStatus, i64)> {
         if shift.from < kept_from {
             return Ok((AttendanceStatus::Expired, 0));
         }
-        let first = self
-            .stints(db, &shift.person, (shift.from, shift.to), 1)?
-            .first()
-            .map(|stint| stint.from - shift.from);
-        Ok(match first {
+        let Some((&(from, _), &(_, to))) = expected.first().zip(expected.last()) else {
+            return Ok((AttendanceStatus::Excused, 0));
+        };
+        let live = self.stints.get(&shift.person).filter(|live| live.to > from);
+        let first =
+            presence::first_seen(db, &shift.person, from)?.or(live.map(|live| live.from.max(from)));
+        Ok(match first.filter(|first| *first < to).map(|first| overlap(expected, (from, first))) {
             Some(late) if late > grace_ms => (AttendanceStatus::Late, late),
             Some(_) => (AttendanceStatus::OnTime, 0),
-            None if self.now <= shift.from + grace_ms => (AttendanceStatus::Planned, 0),
+            None if self.now <= from + grace_ms => (AttendanceStatus::Planned, 0),
             None => (AttendanceStatus::Absent, 0),
         })
     }
+}
+
+/// The milliseconds of `parts` that lie in a period.
+fn overlap(parts: &[(i64, i64)], (from, to): (i64, i64)) -> i64 {
+    parts.iter().map(|(start, end)| (to.min(*end) - from.max(*start)).max(0)).sum()
 }
 
 /// How somebody has begun a shift.
@@ -125,6 +116,19 @@ pub enum AttendanceStatus {
     Unplanned,
     /// The agents' states of that time have been deleted, so it is not known.
     Expired,
+    /// They were on leave, for the whole shift if they had one.
+    Leave,
+    /// They were excused, for the whole shift if they had one.
+    Excused,
+}
+
+impl AttendanceStatus {
+    fn of(absence: &Absence) -> Self {
+        match absence.kind {
+            AbsenceKind::Leave => Self::Leave,
+            AbsenceKind::Excused => Self::Excused,
+        }
+    }
 }
 
 /// The tolerance for lateness, and the time before which retention has deleted agents' states.
@@ -133,13 +137,15 @@ fn limits(db: &Connection) -> rusqlite::Result<(i64, i64)> {
     Ok((grace_ms, retention::expired(db)?.before.0.cast_signed()))
 }
 
-/// One person's shift, or their work outside of shifts on one day. Times are Unix milliseconds.
+/// One person's shift, or their absence or work outside of shifts on one day. Times are Unix milliseconds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Attendance {
     /// Their login name.
     pub person: String,
     /// The shift.
     pub shift: Option<Shift>,
+    /// Their leave and excused absence. That time counts neither as late nor as left early.
+    pub absences: Vec<Absence>,
     /// How they began it.
     pub status: AttendanceStatus,
     /// When they first signed in.
@@ -157,6 +163,11 @@ pub struct Attendance {
 }
 
 impl Attendance {
+    fn of_absence(absence: &Absence) -> Self {
+        let (person, status) = (absence.person.clone(), AttendanceStatus::of(absence));
+        Self { person, status, absences: vec![absence.clone()], ..Self::default() }
+    }
+
     fn add(&mut self, stints: Vec<Stint>, now: i64) {
         for Stint { from, to, reason } in stints {
             self.signed_in.get_or_insert(from);
@@ -167,7 +178,11 @@ impl Attendance {
     }
 
     fn begins(&self) -> Option<i64> {
-        self.shift.as_ref().map(|shift| shift.from).or(self.signed_in)
+        self.shift
+            .as_ref()
+            .map(|shift| shift.from)
+            .or(self.absences.first().map(|absence| absence.from))
+            .or(self.signed_in)
     }
 }
 
@@ -201,6 +216,7 @@ pub(crate) fn report(
     let _snapshot = tandem_store::snapshot(db)?;
     let limits @ (grace_ms, _) = limits(db)?;
     let shifts = shift::between(db, (from - DAY_MS, to + 2 * DAY_MS))?;
+    let absences = Absences::around(db, (from, to))?;
     let days =
         Grain::Day.begins((from.cast_unsigned(), to.cast_unsigned()), zone).unwrap_or_default();
     let days: Vec<i64> = days.into_iter().map(u64::cast_signed).chain([to]).collect();
@@ -213,20 +229,28 @@ pub(crate) fn report(
         for (shift, window) in
             own.iter().zip(&windows).filter(|(shift, _)| (from..to).contains(&shift.from))
         {
-            let (status, late_ms) = present.arrival(db, shift, limits)?;
+            let expected = absences.expected(shift);
+            let (status, late_ms) = present.arrival(db, (shift, &expected), limits)?;
+            let covering = Vec::from_iter(
+                absences.of(person).iter().filter(|absence| covers(absence, shift)).cloned(),
+            );
             let mut row = Attendance {
                 person: person.clone(),
                 shift: Some((*shift).clone()),
-                status,
+                status: covering
+                    .first()
+                    .filter(|_| expected.is_empty())
+                    .map_or(status, AttendanceStatus::of),
+                absences: covering,
                 late_ms,
                 ..Attendance::default()
             };
-            row.add(present.stints(db, person, *window, -1)?, present.now);
+            row.add(present.stints(db, person, *window)?, present.now);
             let early = row
                 .signed_out
                 .filter(|_| status != AttendanceStatus::Absent && present.now >= shift.to);
             row.early_ms = early
-                .map(|out| shift.to - out)
+                .map(|out| overlap(&expected, (out, shift.to)))
                 .filter(|early| *early > grace_ms)
                 .unwrap_or_default();
             found.push(row);
@@ -241,16 +265,24 @@ pub(crate) fn report(
                 .chain([(day[1], day[1])])
             {
                 if since < start {
-                    row.add(present.stints(db, person, (since, start), -1)?, present.now);
+                    row.add(present.stints(db, person, (since, start))?, present.now);
                 }
                 since = since.max(end);
             }
             found.extend(Some(row).filter(|row| row.signed_in.is_some()));
         }
+        let without_shift = absences.of(person).iter().filter(|absence| {
+            (from..to).contains(&absence.from) && !own.iter().any(|shift| covers(absence, shift))
+        });
+        found.extend(without_shift.map(Attendance::of_absence));
         found.sort_by_key(Attendance::begins);
         rows.append(&mut found);
     }
     Ok(rows)
+}
+
+fn covers(absence: &Absence, shift: &Shift) -> bool {
+    absence.part_of((shift.from, shift.to)).is_some()
 }
 
 /// The time that belongs to each of one person's shifts. Two that are close share what lies between them.
@@ -265,7 +297,7 @@ fn windows(shifts: &[&Shift]) -> Vec<(i64, i64)> {
     windows
 }
 
-/// The shifts of a period that have begun and not expired, each with whether its person was on time.
+/// The shifts of a period that have begun and are neither excused nor expired, each with whether its person was on time.
 ///
 /// # Errors
 /// The rows cannot be read.
@@ -275,12 +307,14 @@ pub fn punctuality(
     present: &Present,
 ) -> rusqlite::Result<Vec<(Shift, bool)>> {
     let (limits, mut begun) = (limits(db)?, Vec::new());
-    for shift in shift::between(db, (period.0, period.1.min(present.now)))?
-        .into_iter()
-        .filter(|shift| shift.from >= period.0)
-    {
-        let (status, _) = present.arrival(db, &shift, limits)?;
-        if !matches!(status, AttendanceStatus::Planned | AttendanceStatus::Expired) {
+    let period = (period.0, period.1.min(present.now));
+    let absences = Absences::around(db, period)?;
+    for shift in shift::between(db, period)?.into_iter().filter(|shift| shift.from >= period.0) {
+        let (status, _) = present.arrival(db, (&shift, &absences.expected(&shift)), limits)?;
+        if matches!(
+            status,
+            AttendanceStatus::OnTime | AttendanceStatus::Late | AttendanceStatus::Absent
+        ) {
             begun.push((shift, status == AttendanceStatus::OnTime));
         }
     }

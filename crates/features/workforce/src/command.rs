@@ -1,18 +1,23 @@
 //! The commands of the shift plan.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde::{Deserialize, Serialize};
 use tandem_center::directory::Role;
 use tandem_center::entry::Care;
+use tandem_store::bus::Subscriber;
 use tandem_store::events::Audience;
 use tandem_store::{Failure, Rules, Transaction};
 
+use crate::absence::{self, AbsenceChanges};
+use crate::codes::{self, ShiftCode};
 use crate::shift::{self, ShiftChanges, ShiftsChanged};
 use crate::{Workforce, errors};
 
 const GRACE_MINUTES_MAX: u8 = 60;
 
 pub(crate) const EVENTS: &[(&str, &str)] =
-    &[("planned", "Shifts or the tolerance for lateness have changed.")];
+    &[("planned", "Shifts, absences, shift codes or the tolerance for lateness have changed.")];
 
 /// A command.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -22,11 +27,16 @@ pub enum WorkforceCommand {
     Plan(ShiftChanges),
     /// Sets the minutes up to which nobody is late.
     SetGrace(u8),
+    /// Changes leave and excused absence. Since format version 6.
+    PlanAbsences(AbsenceChanges),
+    /// Sets or removes shift codes, by their keys. Since format version 6.
+    SetCodes(BTreeMap<String, Option<ShiftCode>>),
 }
 
 impl Rules for Workforce {
     const NAME: &str = "workforce";
     const SCHEMA: &str = include_str!("schema.sql");
+    const SUBSCRIBER: Option<Subscriber> = Some(absence::expire);
     type Command = WorkforceCommand;
     type Output = ShiftsChanged;
 
@@ -37,11 +47,13 @@ impl Rules for Workforce {
     fn describe(command: &WorkforceCommand) -> (String, String) {
         match command {
             WorkforceCommand::Plan(ShiftChanges { remove, add }) => {
-                let people = std::collections::BTreeSet::from_iter(
-                    remove.iter().chain(add).map(|of| of.person.as_str()),
-                );
-                ("plan".to_owned(), Vec::from_iter(people).join(" "))
+                ("plan".to_owned(), listed(remove.iter().chain(add).map(|shift| &shift.person)))
             }
+            WorkforceCommand::PlanAbsences(AbsenceChanges { remove, add }) => (
+                "plan-absences".to_owned(),
+                listed(remove.iter().chain(add).map(|absence| &absence.person)),
+            ),
+            WorkforceCommand::SetCodes(codes) => ("set-codes".to_owned(), listed(codes.keys())),
             WorkforceCommand::SetGrace(minutes) => ("set-grace".to_owned(), minutes.to_string()),
         }
     }
@@ -52,6 +64,8 @@ impl Rules for Workforce {
                 Err(errors::shifts_forbidden().into())
             }
             WorkforceCommand::Plan(changes) => shift::change(tx, &changes),
+            WorkforceCommand::PlanAbsences(changes) => absence::change(tx, &changes),
+            WorkforceCommand::SetCodes(changes) => codes::change(tx, &changes),
             WorkforceCommand::SetGrace(minutes) if minutes > GRACE_MINUTES_MAX => {
                 Err(errors::shift_grace_invalid(GRACE_MINUTES_MAX).into())
             }
@@ -62,4 +76,9 @@ impl Rules for Workforce {
             }
         }
     }
+}
+
+/// Each name once, in order.
+fn listed<'a>(names: impl Iterator<Item = &'a String>) -> String {
+    Vec::from_iter(BTreeSet::from_iter(names.map(String::as_str))).join(" ")
 }

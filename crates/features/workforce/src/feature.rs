@@ -14,7 +14,8 @@ use tandem_store::{
     Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction,
 };
 
-use crate::{DAY_MS, Workforce, command, http};
+use crate::absence::Absences;
+use crate::{Workforce, command, http, shift};
 
 impl Data for Workforce {
     fn name(&self) -> &'static str {
@@ -61,8 +62,11 @@ impl Data for Workforce {
     }
 
     fn totals(&self, db: &Connection, now: i64) -> rusqlite::Result<Totals> {
-        let text = "SELECT count(*) AS people_on_shift FROM shift WHERE from_ms BETWEEN ?1 - ?2 AND ?1 AND to_ms > ?1";
-        views::totals(db, text, [now, DAY_MS])
+        let (shifts, absences) =
+            (shift::between(db, (now, now + 1))?, Absences::around(db, (now, now))?);
+        let parts = shifts.iter().flat_map(|shift| absences.expected(shift));
+        let count = parts.filter(|(from, to)| (*from..*to).contains(&now)).count();
+        views::totals(db, "SELECT ?1 AS people_on_shift", [count as i64])
     }
 
     fn audit(&self, _: &Connection) -> rusqlite::Result<Audit> {

@@ -16,9 +16,12 @@ use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::staff::Staff;
 use tandem_http::submit::{EditQuery, done, reader};
+use tandem_http::upgrade::require_version_6;
 use tandem_protocol::error::ErrorBody;
 
+use crate::absence::{self, Absence, AbsenceChanges};
 use crate::attendance::{self, Attendance, Present};
+use crate::codes::{self, ShiftCode, ShiftCodeChanges};
 use crate::command::WorkforceCommand;
 use crate::shift::{self, Shift, ShiftChanges, ShiftsChanged, TIME_MAX};
 use crate::{DAY_MS, Workforce, errors};
@@ -42,6 +45,26 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<ShiftChanges>())
         .gives(CHANGED),
+    post(
+        "/api/v1/shifts/absences",
+        "Adds and removes up to 2,000 days of leave or excused absence",
+        || web::post().to(change_absences),
+    )
+    .named("changeAbsences")
+    .needs(Permission::PlanShifts)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .takes(|schemas| schemas.subschema_for::<AbsenceChanges>())
+    .gives(CHANGED),
+    post(
+        "/api/v1/shifts/codes",
+        "Adds and removes named shifts and other words of rosters",
+        || web::post().to(change_codes),
+    )
+    .named("changeShiftCodes")
+    .needs(Permission::PlanShifts)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .takes(|schemas| schemas.subschema_for::<ShiftCodeChanges>())
+    .gives(CHANGED),
     put("/api/v1/shifts/grace", "Sets the tolerance for lateness", || web::put().to(set_grace))
         .needs(Permission::PlanShifts)
         .takes(|schemas| schemas.subschema_for::<ShiftGrace>())
@@ -64,7 +87,7 @@ pub struct ShiftsQuery {
     to: Option<i64>,
     /// The time zone of its days; by default the centre's, or else UTC.
     zone: Option<String>,
-    /// Only the people who serve this queue.
+    /// Only this queue, or the people who serve it.
     pub queue: Option<String>,
 }
 
@@ -83,6 +106,10 @@ struct ShiftPlan {
     staff: Staff,
     /// Their shifts that touch the period.
     shifts: Vec<Shift>,
+    /// Their leave and excused absence in the period.
+    absences: Vec<Absence>,
+    /// The centre's shift codes.
+    codes: Vec<ShiftCode>,
 }
 
 /// The attendance in a period.
@@ -126,11 +153,35 @@ async fn plan(
     query: web::Query<ShiftsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let ((period, _), staff) = (query.period(&api)?, query.staff(&api, &who).await?);
-    let mut shifts = reader(&api, true).await?.ask(move |db| shift::between(db, period)).await?;
-    shifts.retain(|shift| {
-        staff.people.binary_search_by(|person| person.id.cmp(&shift.person)).is_ok()
-    });
-    Ok(HttpResponse::Ok().json(ShiftPlan { staff, shifts }))
+    let records = reader(&api, true).await?;
+    let (mut shifts, mut absences, codes) = records
+        .ask(move |db| {
+            Ok((shift::between(db, period)?, absence::between(db, period)?, codes::read(db)?))
+        })
+        .await?;
+    shifts.retain(|shift| is_member(&staff, &shift.person));
+    absences.retain(|absence| is_member(&staff, &absence.person));
+    Ok(HttpResponse::Ok().json(ShiftPlan {
+        staff,
+        shifts,
+        absences,
+        codes: codes.into_values().collect(),
+    }))
+}
+
+fn is_member(staff: &Staff, id: &str) -> bool {
+    staff.people.binary_search_by(|person| person.id.as_str().cmp(id)).is_ok()
+}
+
+async fn require_supervised(
+    api: &Api,
+    who: &Principal,
+    mut people: impl Iterator<Item = &String>,
+) -> Result<(), ErrorBody> {
+    let staff = Staff::within(api, &who.scope()).await?;
+    let stranger = people.find(|person| !is_member(&staff, person));
+    stranger
+        .map_or(Ok(()), |person| Err(errors::shift_person_unknown(format_args!("{person:.64}"))))
 }
 
 async fn change(
@@ -139,19 +190,42 @@ async fn change(
     edit: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (changes, staff): (ShiftChanges, _) =
-        (json(&who, payload, BODY).await?, ShiftsQuery::default().staff(&api, &who).await?);
-    for Shift { person, .. } in changes.add.iter().chain(&changes.remove) {
-        staff
-            .people
-            .binary_search_by(|of| of.id.cmp(person))
-            .map_err(|_| errors::shift_person_unknown(format_args!("{person:.64}")))?;
-    }
+    let changes: ShiftChanges = json(&who, payload, BODY).await?;
+    let people = changes.add.iter().chain(&changes.remove).map(|shift| &shift.person);
+    require_supervised(&api, &who, people).await?;
     require_version_5(&api).await?;
     Ok(HttpResponse::Ok().json(
         done::<Workforce>(&api, Some(&who), edit.0.command, &WorkforceCommand::Plan(changes))
             .await?,
     ))
+}
+
+async fn change_absences(
+    api: web::Data<Api>,
+    Who(who): Who,
+    edit: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let changes: AbsenceChanges = json(&who, payload, BODY).await?;
+    let people = changes.add.iter().chain(&changes.remove).map(|absence| &absence.person);
+    require_supervised(&api, &who, people).await?;
+    require_version_6(&api).await?;
+    let command = WorkforceCommand::PlanAbsences(changes);
+    Ok(HttpResponse::Ok()
+        .json(done::<Workforce>(&api, Some(&who), edit.0.command, &command).await?))
+}
+
+async fn change_codes(
+    api: web::Data<Api>,
+    Who(who): Who,
+    edit: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let changes: ShiftCodeChanges = json(&who, payload, BODY).await?;
+    require_version_6(&api).await?;
+    let command = WorkforceCommand::SetCodes(changes.checked()?);
+    Ok(HttpResponse::Ok()
+        .json(done::<Workforce>(&api, Some(&who), edit.0.command, &command).await?))
 }
 
 async fn set_grace(

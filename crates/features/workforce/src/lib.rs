@@ -1,9 +1,11 @@
 //! Shifts and attendance: when people are to work, and when they did.
 //!
-//! [`shift`] is the plan, and [`attendance`] holds it against the recorded states of agents.
-//! `import` reads spreadsheets.
+//! [`shift`] and [`absence`] are the plan, and [`attendance`] holds it against the recorded states of agents.
+//! `import` reads spreadsheets, with the centre's shift [`codes`].
 
+pub mod absence;
 pub mod attendance;
+pub mod codes;
 pub mod command;
 mod errors;
 mod feature;

@@ -4,6 +4,7 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::directory::Role;
+use tandem_protocol::error::ErrorBody;
 use tandem_store::events::Audience;
 use tandem_store::{Failure, Transaction, all};
 
@@ -45,11 +46,11 @@ pub struct ShiftChanges {
 /// What has changed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ShiftsChanged {
-    /// Shifts that were added.
+    /// Shifts, absences or codes that were added.
     pub added: usize,
-    /// Shifts that they replaced.
+    /// Those that they replaced.
     pub replaced: usize,
-    /// Shifts that were removed.
+    /// Those that were removed.
     pub removed: usize,
 }
 
@@ -72,10 +73,15 @@ pub(crate) fn grace_minutes(db: &Connection) -> rusqlite::Result<u8> {
 }
 
 /// The times of the sender's own shifts that have begun. They decide the sender's attendance, so only administrators change their own.
-fn own_begun(tx: &Transaction<'_>) -> rusqlite::Result<Vec<(i64, i64)>> {
+pub(crate) fn own_begun(tx: &Transaction<'_>) -> rusqlite::Result<Vec<(i64, i64)>> {
     let person = tx.by.filter(|(_, role)| *role < Role::Administrator).map(|(person, _)| person);
     let text = "SELECT from_ms, to_ms FROM shift WHERE person = ?1 AND from_ms <= ?2 ORDER BY 1";
     all(tx.db, text, (person, tx.at), |row| row.try_into())
+}
+
+pub(crate) fn check_note(note: &str) -> Result<(), ErrorBody> {
+    let fits = note.chars().count() <= NOTE_CHARACTERS_MAX;
+    fits.then_some(()).ok_or_else(|| errors::shift_note_too_long(NOTE_CHARACTERS_MAX))
 }
 
 pub(crate) fn change(
@@ -97,9 +103,7 @@ pub(crate) fn change(
         if !(0..TIME_MAX).contains(from) || !(from + 1..=from + DAY_MS).contains(to) {
             return Err(errors::shift_length_invalid().into());
         }
-        if note.chars().count() > NOTE_CHARACTERS_MAX {
-            return Err(errors::shift_note_too_long(NOTE_CHARACTERS_MAX).into());
-        }
+        check_note(note)?;
         let overlapped = "DELETE FROM shift WHERE person = ?1 AND from_ms > ?2 - ?4 AND from_ms < ?3 AND to_ms > ?2";
         changed.replaced +=
             tx.db.prepare_cached(overlapped)?.execute((person, from, to, DAY_MS))?;

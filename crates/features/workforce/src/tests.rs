@@ -10,7 +10,9 @@ use tandem_protocol::error::ErrorBody;
 use tandem_records::{Row, Sink};
 use tandem_store::{Catalog, outcome, record};
 
+use crate::absence::{self, Absence, AbsenceChanges, AbsenceKind};
 use crate::attendance::{self, Present};
+use crate::codes::{self, CODES_MAX, ShiftCode, ShiftCodeChanges, ShiftCodeKind};
 use crate::command::WorkforceCommand;
 use crate::shift::{self, Shift, ShiftChanges, ShiftsChanged};
 use crate::{DAY_MS, MINUTE_MS, Workforce, errors};
@@ -24,7 +26,7 @@ fn at(time: &str) -> i64 {
     format!("2027-01-{time}+08").parse::<jiff::Timestamp>().unwrap().as_millisecond()
 }
 
-fn written(ms: i64) -> String {
+pub(crate) fn written(ms: i64) -> String {
     let time = jiff::Timestamp::from_millisecond(ms).unwrap().to_zoned_datetime(zone());
     time.strftime("%d %H:%M").to_string()
 }
@@ -68,7 +70,7 @@ impl Centre {
         let records =
             Records::open(&path, Box::new(Sink::new(Catalog::of(&[&Workforce])))).unwrap();
         let mut centre = Self { db: Connection::open(&path).unwrap(), index: 0, records, _folder };
-        centre.write(&Record::Agreed { version: 5 });
+        centre.write(&Record::Agreed { version: 6 });
         centre.adds(Role::Supervisor, add).unwrap();
         centre
     }
@@ -199,4 +201,119 @@ fn a_shift_whose_states_have_expired_is_no_absence() {
     assert_eq!(statuses, ["Expired", "Absent"]);
     let counted = attendance::punctuality(&centre.db, period, &present).unwrap();
     assert_eq!(counted, [(shifts[1].clone(), false)]);
+}
+
+fn away(person: &str, kind: AbsenceKind, from: &str, to: &str) -> Absence {
+    Absence { person: person.to_owned(), from: at(from), to: at(to), kind, note: String::new() }
+}
+
+fn absent(add: &[Absence]) -> WorkforceCommand {
+    WorkforceCommand::PlanAbsences(AbsenceChanges { add: add.to_vec(), remove: Vec::new() })
+}
+
+#[test]
+fn leave_and_excused_time_count_neither_as_absent_nor_as_late_nor_as_left_early() {
+    let mut centre = Centre::planning(&[
+        shift("ana", "04 22:00", "05 06:00"),
+        shift("ana", "05 22:00", "06 06:00"),
+        shift("ben", "04 09:00", "04 17:00"),
+        shift("ben", "05 09:00", "05 17:00"),
+        shift("cy", "04 09:00", "04 17:00"),
+    ]);
+    let absences = [
+        away("ana", AbsenceKind::Leave, "05 00:00", "06 00:00"),
+        away("ana", AbsenceKind::Leave, "06 00:00", "07 00:00"),
+        away("ben", AbsenceKind::Excused, "04 09:00", "04 11:00"),
+        away("ben", AbsenceKind::Leave, "04 15:00", "04 18:00"),
+        away("ben", AbsenceKind::Excused, "05 09:00", "05 10:00"),
+        away("cy", AbsenceKind::Excused, "04 09:00", "04 17:00"),
+    ];
+    centre.does(Role::Supervisor, &absent(&absences)).unwrap();
+    centre.was_there("ana", None, "04 22:00", "05 05:00");
+    centre.was_there("ben", None, "04 11:02", "04 15:00");
+    centre.was_there("ben", None, "05 10:20", "05 17:00");
+    let (period, present) = ((at("04 00:00"), at("07 00:00")), Present::nobody(at("08 00:00")));
+    let rows = attendance::report(
+        &centre.db,
+        &people().map(|person| person.id),
+        (period, &zone()),
+        &present,
+    );
+    let rows = rows.unwrap().into_iter().map(|row| {
+        format!(
+            "{} {:?} {:?}",
+            row.person,
+            row.status,
+            [row.late_ms, row.early_ms].map(|ms| ms / MINUTE_MS)
+        )
+    });
+    let expected = [
+        "ana OnTime [0, 60]",
+        "ana Leave [0, 0]",
+        "ana Leave [0, 0]",
+        "ben OnTime [0, 0]",
+        "ben Late [20, 0]",
+        "cy Excused [0, 0]",
+    ];
+    assert_eq!(Vec::from_iter(rows), expected);
+    let on_time = |centre: &Centre| {
+        let begun = attendance::punctuality(&centre.db, period, &present).unwrap();
+        Vec::from_iter(begun.iter().map(|(_, is_on_time)| *is_on_time))
+    };
+    assert_eq!(on_time(&centre), [true, true, false]);
+    let undo = AbsenceChanges { remove: absences[5..].to_vec(), add: Vec::new() };
+    centre.does(Role::Supervisor, &WorkforceCommand::PlanAbsences(undo)).unwrap();
+    assert_eq!(on_time(&centre), [true, true, false, false]);
+
+    let before = Millis(at("06 00:00").cast_unsigned());
+    centre.write(&Record::Expired(tandem_center::record::Period { from: Millis(0), before }));
+    assert_eq!(absence::between(&centre.db, period).unwrap(), absences[1..2]);
+}
+
+#[test]
+fn an_absence_lasts_a_day_at_most_and_supervisors_cannot_excuse_themselves_afterwards() {
+    let mut centre = Centre::planning(&[Shift {
+        person: "sue".into(),
+        from: 0,
+        to: DAY_MS,
+        note: String::new(),
+    }]);
+    let long = away("sue", AbsenceKind::Excused, "04 00:00", "06 00:00");
+    let own = absent(&[Absence { from: 0, to: MINUTE_MS, ..long.clone() }]);
+    assert_eq!(
+        centre.does(Role::Supervisor, &absent(&[long])),
+        Err(errors::absence_length_invalid())
+    );
+    assert_eq!(centre.does(Role::Agent, &own), Err(errors::shifts_forbidden()));
+    assert_eq!(centre.does(Role::Supervisor, &own), Err(errors::shift_own_begun()));
+    centre.does(Role::Administrator, &own).unwrap();
+    assert_eq!(centre.does(Role::Supervisor, &own).unwrap().replaced, 1);
+}
+
+pub(crate) fn code(name: &str, kind: ShiftCodeKind, hours: &str) -> ShiftCode {
+    let (start, end) = hours.split_once('-').map(|(start, end)| (start.into(), end.into())).unzip();
+    ShiftCode { name: name.to_owned(), kind, start, end }
+}
+
+#[test]
+fn shift_codes_are_checked_and_replace_those_of_the_same_name() {
+    let mut centre = Centre::planning(&[]);
+    let mut adds = |add| {
+        let changes = ShiftCodeChanges { add, remove: Vec::new() }.checked()?;
+        centre.does(Role::Supervisor, &WorkforceCommand::SetCodes(changes))
+    };
+    let early = |name, hours| code(name, ShiftCodeKind::Shift, hours);
+    for hours in ["", "6:00-14:00", "06:00-25:00"] {
+        assert_eq!(adds(vec![early("E", hours)]), Err(errors::shift_code_hours_invalid("E")));
+    }
+    let (first, second) = (early("Early", "06:00-14:00"), early("EARLY", "07:00-15:00"));
+    assert_eq!(
+        adds(vec![first.clone(), second.clone()]),
+        Err(errors::shift_code_repeated("Early"))
+    );
+    adds(vec![first]).unwrap();
+    assert_eq!(adds(vec![second.clone()]).unwrap().replaced, 1);
+    let many = (0..CODES_MAX).map(|number| code(&number.to_string(), ShiftCodeKind::DayOff, ""));
+    assert_eq!(adds(many.collect()), Err(errors::shift_codes_too_many(CODES_MAX)));
+    assert_eq!(Vec::from_iter(codes::read(&centre.db).unwrap().into_values()), [second]);
 }

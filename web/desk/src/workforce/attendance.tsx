@@ -15,8 +15,9 @@ import { PeriodFilter } from "../reports/period-filter";
 import { save, workbook } from "../reports/workbook";
 import { Field, Headings, SaveDialog } from "../sales/parts";
 import { clock, type Key } from "../text";
+import { AbsenceDialog } from "./absence-dialog";
 import { SHIFTS } from "./shift-dialog";
-import { dayName, hoursOf, timeOf, zone } from "./week";
+import { absenceName, dayName, hoursOf, timeOf, zone } from "./week";
 
 const PAGE_ROWS = 100;
 
@@ -27,16 +28,26 @@ const STATUSES: Record<Http.AttendanceStatus, [Key, Colour]> = {
   absent: ["shiftAbsent", "talks"],
   unplanned: ["shiftUnplanned", "away"],
   expired: ["shiftExpired", "away"],
+  leave: ["absenceLeave", "away"],
+  excused: ["absenceExcused", "away"],
 };
 
 const TEXTS: Key[] = ["name", "shiftDay", "shift", "state", "shiftSignedIn", "shiftSignedOut", "shiftBreaks"];
 const FIGURES: Key[] = ["shiftLateBy", "shiftEarlyBy", "shiftWorked"];
+
+/** The part of a shift that was missed, in whole minutes: all of it, its beginning or its end. */
+function missed({ person, status, signed_in, signed_out }: Http.Attendance, { from, to }: Http.Shift): Http.Shift {
+  if (status === "absent") return { person, from, to };
+  if (status !== "late") return { person, from: signed_out ?? from, to };
+  return { person, from, to: signed_in && signed_in > from ? Math.ceil(signed_in / 60_000) * 60_000 : to };
+}
 
 export function Attendance({ plans }: { plans: boolean }): ReactElement {
   const { t, language } = useText();
   const { api } = useDesk();
   const [filters, setFilters] = useFilters();
   const [grace, setGrace] = useState<number | null>();
+  const [excused, excuse] = useState<Http.Shift>();
   const fallback = plans ? "today" : "thisWeek";
   const { from, to } = periodIn(filters, fallback);
   const { answer, error, again } = useGet<Http.AttendanceReport>(
@@ -53,7 +64,9 @@ export function Attendance({ plans }: { plans: boolean }): ReactElement {
   const names = new Map(answer?.staff.people.map(({ id, name }) => [id, name]));
   const reason = (reason: string): string =>
     reasonOf({ state: "not-ready", reason } as Agent, answer?.reasons ?? {}, t) ?? t("notReady");
-  const begins = (row: Http.Attendance): number => row.shift?.from ?? row.signed_in ?? 0;
+  const begins = (row: Http.Attendance): number => row.shift?.from ?? row.absences[0]?.from ?? row.signed_in ?? 0;
+  const absences = (row: Http.Attendance): string =>
+    row.absences.map((absence) => `${absenceName(absence, t)} ${absence.note ?? ""}`.trim()).join(", ");
   const breaks = (row: Http.Attendance): string =>
     Object.entries(row.breaks)
       .map(([why, ms]) => `${reason(why)} ${clock(ms)}`)
@@ -68,6 +81,7 @@ export function Attendance({ plans }: { plans: boolean }): ReactElement {
         title,
         kind: "seconds" as const,
       })),
+      { title: t("absence"), kind: "text" as const },
     ];
     const cells = rows.map((row) => [
       names.get(row.person),
@@ -79,6 +93,7 @@ export function Attendance({ plans }: { plans: boolean }): ReactElement {
       ...[row.late_ms, row.early_ms, row.worked_ms, ...reasons.map((why) => row.breaks[why] ?? 0)].map(
         (ms) => ms / 1_000,
       ),
+      absences(row),
     ]);
     save(await workbook([{ name: t("attendance"), columns, rows: cells }]), "attendance.xlsx");
   }
@@ -90,7 +105,13 @@ export function Attendance({ plans }: { plans: boolean }): ReactElement {
         <td>{dayName(begins(row), language)}</td>
         <td>{row.shift ? hoursOf(row.shift) : "–"}</td>
         <td>
-          <Mark tone={tone}>{t(status)}</Mark>
+          <Mark tone={tone}>{t(status)}</Mark>{" "}
+          {plans && isIrregular(row) && (
+            <Button size="small" onClick={() => row.shift && excuse(missed(row, row.shift))}>
+              {t("absenceExcuse")}
+            </Button>
+          )}
+          {absences(row) !== t(status) && <div className="soft small">{absences(row)}</div>}
         </td>
         <td>{row.signed_in ? timeOf(row.signed_in) : "–"}</td>
         <td>{row.signed_out ? timeOf(row.signed_out) : "–"}</td>
@@ -143,6 +164,9 @@ export function Attendance({ plans }: { plans: boolean }): ReactElement {
           onChange={(page) => setFilters({ page: String(page) })}
         />
       </Sheet>
+      {excused && (
+        <AbsenceDialog people={answer?.staff.people ?? []} absence={excused} close={() => excuse(undefined)} />
+      )}
       {grace !== undefined && (
         <SaveDialog
           title={t("shiftGrace")}

@@ -15,14 +15,26 @@ import { refresh, useGet } from "../query";
 import { periodOf } from "../reports/figures";
 import { dayOf, daysIn } from "../reports/period-address";
 import { useSendTo } from "../send";
+import { AbsenceDialog } from "./absence-dialog";
+import { CodesDialog, UnknownWords } from "./codes";
 import { Coverage } from "./coverage";
 import { type Edited, SHIFTS, ShiftDialog } from "./shift-dialog";
-import { dayName, daysLater, hoursOf, zone } from "./week";
+import { absenceName, dayName, daysLater, hoursOf, zone } from "./week";
 
 /** Shifts that one request can change. */
 const CHANGES_MAX = 2_000;
 
 const after = ({ subject }: Change): boolean => subject === "workforce";
+
+/** By person and day. */
+function cellsOf<T extends Http.Shift | Http.Absence>(entries: T[] = []): Map<string, T[]> {
+  const cells = new Map<string, T[]>();
+  for (const entry of entries) {
+    const key = `${entry.person} ${dayOf(entry.from)}`;
+    cells.set(key, [...(cells.get(key) ?? []), entry]);
+  }
+  return cells;
+}
 
 export function Plan({ plans }: { plans: boolean }): ReactElement {
   const { t, language } = useText();
@@ -32,6 +44,8 @@ export function Plan({ plans }: { plans: boolean }): ReactElement {
   const work = useWork();
   const [{ week, queue, team }, setFilters] = useFilters();
   const [edited, edit] = useState<Edited>();
+  const [absence, editAbsence] = useState<Pick<Http.Absence, "person" | "from" | "to">>();
+  const [editsCodes, setEditsCodes] = useState(false);
   const { from, to } = periodOf("thisWeek", daysIn({ from: week, to: week })?.from);
   const query = (from: number, to: number): string =>
     String(new URLSearchParams({ from: String(from), to: String(to), zone: zone(), ...(queue && { queue }) }));
@@ -42,11 +56,8 @@ export function Plan({ plans }: { plans: boolean }): ReactElement {
   const coverage = useGet<Http.ShiftCoverage[]>(plans ? `${SHIFTS}/coverage?${query(from, to)}` : undefined, { after });
   const days = Array.from({ length: 7 }, (_, day) => daysLater(from, day));
   const people = (plan?.staff.people ?? []).filter((person) => !team || person.team === team);
-  const byCell = new Map<string, Http.Shift[]>();
-  for (const shift of plan?.shifts ?? []) {
-    const key = `${shift.person} ${dayOf(shift.from)}`;
-    byCell.set(key, [...(byCell.get(key) ?? []), shift]);
-  }
+  const byCell = cellsOf(plan?.shifts);
+  const absences = cellsOf(plan?.absences);
 
   /** Days that have a shift already keep it. */
   async function copyLastWeek(): Promise<void> {
@@ -63,36 +74,41 @@ export function Plan({ plans }: { plans: boolean }): ReactElement {
     void message.success(t("shiftsCopied", { count: add.length }));
   }
   async function take(path: string, body: File): Promise<void> {
-    const { added, replaced } = await api.ask<Http.ShiftsImported>(path, {
+    const { added, replaced, absences } = await api.ask<Http.ShiftsImported>(path, {
       method: "POST",
       body,
       within: UPLOAD_WITHIN_MS,
     });
     await refresh(SHIFTS);
-    void message.success(t("shiftsImported", { added, replaced }));
+    void message.success(t("shiftsImported", { added, replaced, absences }));
   }
   function cell(person: Http.StaffMember, day: number): ReactElement {
-    const shifts = byCell.get(`${person.id} ${dayOf(day)}`) ?? [];
+    const key = `${person.id} ${dayOf(day)}`;
     const where = `${person.name}, ${dayName(day, language)}`;
+    const entry = (
+      label: string,
+      note: string | undefined,
+      open: () => void,
+      type: "default" | "dashed",
+    ): ReactElement => (
+      <div key={label}>
+        {plans ? (
+          <Button size="small" type={type} aria-label={`${label}, ${where}`} onClick={open}>
+            {label}
+          </Button>
+        ) : (
+          <b>{label}</b>
+        )}
+        <div className="soft small">{note}</div>
+      </div>
+    );
     return (
       <td key={day}>
         <div className="shift-cell">
-          {shifts.map((shift) => (
-            <div key={shift.from}>
-              {plans ? (
-                <Button
-                  size="small"
-                  aria-label={`${hoursOf(shift)}, ${where}`}
-                  onClick={() => edit({ person, day, shift })}
-                >
-                  {hoursOf(shift)}
-                </Button>
-              ) : (
-                <b>{hoursOf(shift)}</b>
-              )}
-              <div className="soft small">{shift.note}</div>
-            </div>
-          ))}
+          {byCell
+            .get(key)
+            ?.map((shift) => entry(hoursOf(shift), shift.note, () => edit({ person, day, shift }), "default"))}
+          {absences.get(key)?.map((away) => entry(absenceName(away, t), away.note, () => editAbsence(away), "dashed"))}
           {plans && (
             <Button
               size="small"
@@ -135,11 +151,16 @@ export function Plan({ plans }: { plans: boolean }): ReactElement {
             <Button disabled={work.isBusy} onClick={() => work.does(copyLastWeek)}>
               {t("shiftsCopy")}
             </Button>
-            <ImportButton
+            <Button onClick={() => editAbsence({ person: "", from, to: daysLater(from, 1) })}>{t("absenceAdd")}</Button>
+            <Button onClick={() => setEditsCodes(true)}>{t("shiftCodes")}</Button>
+            <ImportButton<Http.ShiftsImported>
               label={t("shiftsImport")}
               route={`${SHIFTS}/import?${new URLSearchParams({ zone: zone() })}`}
               limitMib={8}
               run={take}
+              question={({ unknown_words: words }, again) =>
+                words.length > 0 && <UnknownWords words={words} saved={again} />
+              }
             />
           </>
         )}
@@ -171,7 +192,9 @@ export function Plan({ plans }: { plans: boolean }): ReactElement {
         </div>
         <Hint>{plans ? t("shiftsFileHint", { zone: zone() }) : t("shiftsZone", { zone: zone() })}</Hint>
       </Sheet>
-      {edited && <ShiftDialog edited={edited} days={days} close={() => edit(undefined)} />}
+      {edited && <ShiftDialog edited={edited} days={days} codes={plan?.codes ?? []} close={() => edit(undefined)} />}
+      {absence && <AbsenceDialog people={people} absence={absence} close={() => editAbsence(undefined)} />}
+      {editsCodes && plan && <CodesDialog codes={plan.codes} close={() => setEditsCodes(false)} />}
     </div>
   );
 }

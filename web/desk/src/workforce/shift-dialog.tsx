@@ -1,6 +1,6 @@
 // Adds, changes or removes one person's shift, on one or more days of a week.
 
-import { Button, Checkbox, Input } from "antd";
+import { Button, Checkbox, Input, Select } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
@@ -22,10 +22,12 @@ export interface Edited {
 export function ShiftDialog({
   edited: { person, day, shift },
   days,
+  codes,
   close,
 }: {
   edited: Edited;
   days: number[];
+  codes: Http.ShiftCode[];
   close: () => void;
 }): ReactElement {
   const { t, language } = useText();
@@ -38,6 +40,7 @@ export function ShiftDialog({
     on: [day],
   });
   const remove = shift ? [shift] : [];
+  const named = codes.flatMap(({ name, start, end }) => (start && end ? [{ note: name, start, end }] : []));
 
   async function save(): Promise<void> {
     if (!form.start || !form.end || form.on.length === 0) throw new Error(t("shiftIncomplete"));
@@ -46,6 +49,15 @@ export function ShiftDialog({
   }
   return (
     <SaveDialog title={t("shiftOf", { name: person.name })} close={close} save={save}>
+      {named.length > 0 && (
+        <Field label={t("shiftCode")}>
+          <Select
+            value={named.find(({ note }) => note === form.note)?.note ?? null}
+            options={named.map(({ note, start, end }) => ({ value: note, label: `${note} ${start}–${end}` }))}
+            onChange={(name) => setForm({ ...form, ...named.find(({ note }) => note === name) })}
+          />
+        </Field>
+      )}
       <Field label={t("shiftStart")}>
         <Input type="time" value={form.start} onChange={(event) => setForm({ ...form, start: event.target.value })} />
       </Field>

@@ -2,6 +2,16 @@
 
 import type { Http } from "tandem-client";
 
+import type { Key } from "../text";
+
+/** The kinds of shift codes and of absences. */
+export const KINDS: Record<Http.ShiftCodeKind, Key> = {
+  shift: "shift",
+  leave: "absenceLeave",
+  excused: "absenceExcused",
+  "day-off": "shiftDayOff",
+};
+
 export function zone(): string {
   return Intl.DateTimeFormat().resolvedOptions().timeZone;
 }
@@ -34,4 +44,13 @@ export function timesOn(day: number, start: string, end: string): Pick<Http.Shif
   const at = (day: number, time: string): number =>
     new Date(day).setHours(Number(time.slice(0, 2)), Number(time.slice(3, 5)), 0, 0);
   return { from: at(day, start), to: at(end > start ? day : daysLater(day, 1), end) };
+}
+
+/** A day has 23 hours when the clocks go forward. */
+export function isWholeDay({ from, to }: Pick<Http.Absence, "from" | "to">): boolean {
+  return to - from >= 23 * 3_600_000;
+}
+
+export function absenceName(absence: Http.Absence, t: (key: Key) => string): string {
+  return t(KINDS[absence.kind]) + (isWholeDay(absence) ? "" : ` ${hoursOf(absence)}`);
 }

@@ -1,15 +1,9 @@
-//! Reads one cell of a roster: the hours of a shift, or a word for a day off.
+//! Reads the hours of a shift as people write them.
 
 use jiff::ToSpan as _;
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
-use tandem_sheets::cells::is_placeholder;
 use tandem_store::words::{narrow, squeezed};
-
-/// What stands for a day off, beside [`LEAVE`].
-const OFF: [&str; 2] = ["", "x"];
-
-const LEAVE: [&str; 6] = ["free", "holiday", "vacation", "sick", "pto", "休息"];
 
 /// A longer shift is taken for a mistake, such as `9-5`, unless it is a duty of a whole day.
 const HOURS_MAX: i64 = 16;
@@ -30,22 +24,6 @@ enum Half {
     Implied,
     /// Not at all, as in `5`.
     Open,
-}
-
-pub(super) fn is_off(text: &str) -> bool {
-    let word = squeezed(text);
-    is_placeholder(text) || OFF.contains(&&*word) || is_leave(&word) && numbers(text).is_empty()
-}
-
-/// Whether hours come with a word for leave, as in `Vacation 09:00-17:00`. They may be hours of absence or of work.
-pub(super) fn names_leave(text: &str) -> bool {
-    let mut words = text.split(|of: char| !of.is_alphabetic());
-    words.any(|word| is_leave(&squeezed(word)))
-}
-
-/// Kinds of leave have many names, such as "annual leave", 年假 and 调休.
-fn is_leave(word: &str) -> bool {
-    LEAVE.contains(&word) || ["leave", "off", "假", "休"].iter().any(|end| word.ends_with(end))
 }
 
 pub(super) fn numbers(text: &str) -> Vec<String> {
@@ -107,15 +85,20 @@ fn resolved(start: Written, end: Written) -> (Time, Time) {
     std::cmp::min_by_key((start.time, end.time), alternative, length)
 }
 
-/// A shift that does not end after it begins ends on the next day.
 pub(super) fn times(day: Date, text: &str, zone: &TimeZone) -> Option<(i64, i64)> {
     let (start, end) = text.split_once(['-', '–', '—', '－', '~', '～', '至'])?;
     let ends_at_24 = numbers(end).first().is_some_and(|hour| hour == "24");
     let (start, end) = resolved(time(start)?, time(end)?);
     let is_whole_day = start == end && (start != Time::midnight() || ends_at_24);
+    let (from, to) = on_day(day, (start, end), zone)?;
+    let longest = if is_whole_day { 24 } else { HOURS_MAX } * 3_600_000;
+    (to - from <= longest).then_some((from, to))
+}
+
+/// A shift that does not end after it begins ends on the next day.
+pub(super) fn on_day(day: Date, (start, end): (Time, Time), zone: &TimeZone) -> Option<(i64, i64)> {
     let last = if end > start { day } else { day.checked_add(1.day()).ok()? };
     let at = |day: Date, time| zone.to_ambiguous_timestamp(day.to_datetime(time)).compatible().ok();
     let (from, to) = (at(day, start)?.as_millisecond(), at(last, end)?.as_millisecond());
-    let longest = if is_whole_day { 24 } else { HOURS_MAX } * 3_600_000;
-    (1..=longest).contains(&(to - from)).then_some((from, to))
+    (from < to).then_some((from, to))
 }

@@ -1,11 +1,14 @@
 //! The routes that read spreadsheets of shifts and of people.
 
+mod dates;
 mod errors;
 mod hours;
+mod layout;
 mod people;
 mod shifts;
 #[cfg(test)]
 mod tests;
+mod words;
 
 use std::collections::BTreeMap;
 
@@ -18,16 +21,18 @@ use tandem_http::jobs::require_version_5;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::staff::Staff;
-use tandem_http::submit::done;
+use tandem_http::submit::{done, reader};
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_sheets::{FileOptions, FileReport, Import};
 use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
 
 use self::people::PeopleFile;
-use crate::Workforce;
+use self::shifts::{Context, Roster};
+use crate::absence::AbsenceChanges;
 use crate::command::WorkforceCommand;
 use crate::shift::{CHANGES_MAX, ShiftChanges};
+use crate::{Workforce, codes};
 
 const FILE: (usize, &str) = (8 << 20, "a file");
 
@@ -38,7 +43,7 @@ const ROWS_MAX: usize = 50_000;
 static ONE_FILE: Mutex<()> = Mutex::const_new(());
 
 pub(crate) const ROUTES: &[Endpoint] = &[
-    post("/api/v1/shifts/import", "Adds the shifts of a CSV or XLSX file", || {
+    post("/api/v1/shifts/import", "Adds the shifts and leave of a CSV or XLSX file", || {
         web::post().to(import)
     })
     .named("importShifts")
@@ -75,6 +80,10 @@ struct ShiftsImported {
     added: usize,
     /// Shifts that they replaced; 0 in a preview.
     replaced: usize,
+    /// Its days of leave and excused absence. Until all nodes are upgraded, they are read as days off.
+    absences: usize,
+    /// Up to 200 words that are not shift codes yet. One that stands alone refuses the file; beside hours, the hours are taken.
+    unknown_words: Vec<String>,
     /// The result for each sheet, column and row.
     file: FileReport,
 }
@@ -92,12 +101,31 @@ async fn import(
     let ids = with_logins_as_ids(&api, &mut staff);
     let file = whole(&who, payload, FILE).await?;
     let (is_preview, _alone) = (query.options.preview, ONE_FILE.lock().await);
+    let records = reader(&api, true).await?;
+    let (codes, version) =
+        records.ask(|db| Ok((codes::read(db)?, tandem_store::cluster_version(db)?))).await?;
     let read = spawn_blocking(move || {
-        shifts::read(Import::new(&file, query.0.options), &staff.people, &zone)
+        let context = Context { people: &staff.people, zone: &zone, codes: &codes };
+        shifts::read(Import::new(&file, query.0.options), context)
     });
-    let (mut shifts, file) = read.await.map_err(|_| Unavailable::Stopping)??;
+    let Roster { mut shifts, mut absences, mut unknown_words, file } =
+        read.await.map_err(|_| Unavailable::Stopping)??;
+    if version < 6 {
+        (absences, unknown_words) = Default::default();
+    }
     shifts.iter_mut().for_each(|shift| shift.person = ids[&shift.person].clone());
-    let mut total = ShiftsImported { added: shifts.len(), replaced: 0, file };
+    absences.iter_mut().for_each(|absence| absence.person = ids[&absence.person].clone());
+    let mut total = ShiftsImported {
+        added: shifts.len(),
+        replaced: 0,
+        absences: absences.len(),
+        unknown_words,
+        file,
+    };
+    for part in absences.chunks(CHANGES_MAX).filter(|_| !is_preview) {
+        let changes = AbsenceChanges { add: part.to_vec(), remove: Vec::new() };
+        done::<Workforce>(&api, Some(&who), None, &WorkforceCommand::PlanAbsences(changes)).await?;
+    }
     for part in shifts.chunks(CHANGES_MAX).filter(|_| !is_preview) {
         let command =
             WorkforceCommand::Plan(ShiftChanges { add: part.to_vec(), remove: Vec::new() });

@@ -2,19 +2,125 @@
 
 use rust_xlsxwriter::{Format, Workbook};
 use tandem_protocol::error::ErrorBody;
-use tandem_sheets::Import;
+use tandem_sheets::{FileOptions, Import};
 
-use super::{errors, shifts};
-use crate::tests::{lines, people, zone};
+use super::errors;
+use super::shifts::{self, Context, Roster};
+use crate::codes::{Codes, ShiftCode, ShiftCodeKind, key};
+use crate::tests::{code, lines, people, written, zone};
 
 fn at_line(line: usize, error: ErrorBody) -> String {
     format!("line {line}: {}", error.message)
 }
 
+fn preview(file: impl AsRef<[u8]>, codes: &[ShiftCode], answers: Option<&str>) -> Roster {
+    let codes = codes.iter().map(|code| (key(&code.name), code.clone())).collect();
+    let context = Context { people: &people(), zone: &zone(), codes: &codes };
+    let options = FileOptions {
+        preview: true,
+        answers: answers.map(str::to_owned),
+        ..FileOptions::default()
+    };
+    shifts::read(Import::new(file.as_ref(), options), context).unwrap()
+}
+
 fn shifts_of(file: impl AsRef<[u8]>) -> Result<Vec<String>, String> {
-    shifts::read(Import::of(&file), &people(), &zone())
-        .map(|(shifts, _)| lines(&shifts))
-        .map_err(|error| error.message)
+    let Roster { shifts, file, .. } = preview(file, &[], None);
+    file.error.map_or_else(|| Ok(lines(&shifts)), |error| Err(error.message))
+}
+
+fn sample(name: &str) -> Vec<u8> {
+    std::fs::read(format!("src/import/samples/roster-{name}")).unwrap()
+}
+
+#[test]
+fn the_sample_rosters_keep_their_meaning() {
+    for (name, expected) in [
+        ("pm-once.csv", "18 17:00 to 18 21:00, 19 18:00 to 19 22:00, 20 14:00 to 20 22:00"),
+        ("us-dates.csv", "18 09:00 to 18 17:00"),
+        ("in-out-columns.xlsx", "18 09:00 to 18 17:00, 19 09:00 to 19 17:00"),
+        ("pto.csv", "18 09:00 to 18 17:00"),
+        ("month-grid.xlsx", "01 08:00 to 01 16:00, 03 16:00 to 04 00:00"),
+        (
+            "two-weeks-stacked.csv",
+            "18 06:00 to 18 14:00, 19 06:00 to 19 14:00, 25 14:00 to 25 22:00, 26 14:00 to 26 22:00",
+        ),
+    ] {
+        let Roster { shifts, file, unknown_words, .. } = preview(sample(name), &[], None);
+        assert_eq!((file.error, unknown_words), (None, Vec::new()), "{name}");
+        assert_eq!(lines(&shifts).join(", ").replace("ana ", ""), expected, "{name}");
+        assert_eq!(month_of(shifts[0].from), (2027, 1), "{name}");
+    }
+    let [leave] = &preview(sample("pto.csv"), &[], None).absences[..] else { panic!("one day") };
+    assert_eq!(
+        [&*written(leave.from), &written(leave.to), &leave.note],
+        ["19 00:00", "20 00:00", "PTO"]
+    );
+    assert_eq!(
+        shifts_of(sample("sick-with-hours.csv")),
+        Err(at_line(2, errors::shift_line_leave("09:00-17:00 sick")))
+    );
+}
+
+fn month_of(ms: i64) -> (i16, i8) {
+    let local = zone().to_datetime(jiff::Timestamp::from_millisecond(ms).unwrap());
+    (local.year(), local.month())
+}
+
+#[test]
+fn an_unknown_word_is_asked_about_once_and_never_guessed() {
+    let asked = preview(sample("shift-names.csv"), &[], None);
+    assert_eq!(
+        (asked.unknown_words, asked.shifts),
+        (vec!["夜班".to_owned(), "早班".to_owned()], Vec::new())
+    );
+    let codes = [
+        code("早班", ShiftCodeKind::Shift, "06:00-14:00"),
+        code("夜班", ShiftCodeKind::Shift, "22:00-06:00"),
+        code("Urlaub", ShiftCodeKind::Leave, ""),
+    ];
+    let known = preview(sample("shift-names.csv"), &codes, None);
+    assert_eq!(lines(&known.shifts), ["ana 18 06:00 to 18 14:00", "ana 19 22:00 to 20 06:00"]);
+    assert_eq!(
+        (&*known.shifts[1].note, known.unknown_words.len(), known.absences.len()),
+        ("夜班", 0, 0)
+    );
+
+    let file =
+        "Name,2027-01-04,2027-01-05,2027-01-06\nana,Kickoff,√,A/L\nben,KICKOFF,S2,Urlaub 9am-5pm\n";
+    assert_eq!(preview(file, &[], None).unknown_words, ["A/L", "Kickoff", "S2", "Urlaub", "√"]);
+    for file in [
+        "Name,2027-01-04\nana,Urlaub 9-17",
+        "Name,Date,Start,End,Shift\nana,2027-01-04,9,17,Urlaub",
+    ] {
+        let error = preview(file, &codes, None).file.error.unwrap();
+        assert_eq!(error.message, at_line(2, errors::shift_line_leave("Urlaub 9-17")));
+    }
+}
+
+#[test]
+fn the_order_of_day_and_month_is_asked_about() {
+    for file in ["Name,Date,Shift\nana,1/5/2027,9-17\n", "Name,1/5/2027\nana,9-17\n"] {
+        let asked = preview(file, &[], None);
+        assert_eq!((asked.file.questions.len(), asked.shifts.len()), (1, 0));
+        let answered = preview(file, &[], Some(r#"{"date-order":"day-first"}"#));
+        assert_eq!(month_of(answered.shifts[0].from), (2027, 5));
+    }
+}
+
+#[test]
+fn each_block_has_its_own_dates_and_numbered_days_need_one_month() {
+    let block =
+        |day: u8, person: &str| format!("Name,2027-01-{day},\n,In,Out\n{person},9:00,17:00\n");
+    assert_eq!(
+        shifts_of([block(18, "ana"), block(25, "ana"), block(18, "ben")].concat()).unwrap(),
+        ["ana 18 09:00 to 18 17:00", "ana 25 09:00 to 25 17:00", "ben 18 09:00 to 18 17:00"]
+    );
+    let grid = |title: &str, days: &str| shifts_of(format!("{title},,\nName,{days}\nana,9-17,\n"));
+    assert_eq!(grid("Rota February 2027", "28,29").unwrap(), ["ana 28 09:00 to 28 17:00"]);
+    for (title, days) in [("Rota", "1,2"), ("2027 week 3", "1,2"), ("2027-01", "31,1")] {
+        assert_eq!(grid(title, days), Err(at_line(3, errors::shift_line_month())));
+    }
 }
 
 #[test]
@@ -67,8 +173,8 @@ fn a_bad_line_refuses_a_shift_file_and_is_named() {
     let refusals = [
         ("eve,2027-01-05,9-17", errors::shift_line_person("eve")),
         ("王芳,2027-01-05,9-17", errors::shift_line_ambiguous("王芳")),
-        ("ana,05/01/2027,9-17", errors::shift_line_date("05/01/2027")),
-        ("ana,2027-01-05,early", errors::shift_line_time("early")),
+        ("ana,1927-01-05,9-17", errors::shift_line_date("1927-01-05")),
+        ("ana,2027-01-05,early", errors::shift_line_word("early")),
         ("ana,2027-01-05,9:00-25:00", errors::shift_line_time("9:00-25:00")),
         (
             "ana,2027-01-05,9:00-12:00 13:00-17:00",
@@ -89,9 +195,10 @@ fn a_bad_line_refuses_a_shift_file_and_is_named() {
             Err(at_line(3, refusal))
         );
     }
-    for heading in ["2027-02-30", "24/02/2027"] {
+    for heading in ["2027-02-30", "24/02/27"] {
         let roster = format!("Name,2027-02-23,{heading}\nana,9-17,9-17\n");
-        assert_eq!(shifts_of(roster), Err(at_line(2, errors::shift_line_date(heading))));
+        let refusal = shifts_of(roster).unwrap_err();
+        assert!(refusal.starts_with("line 2: ") && refusal.contains(heading), "{refusal}");
     }
     assert!(shifts_of("Name,Monday\nana,9-17\n").unwrap_err().contains("needs the headings name"));
 }
@@ -134,7 +241,8 @@ fn a_workbook_keeps_midnight_merged_days_and_leading_zeros() {
     roster.write(2, 0, 7).unwrap().merge_range(2, 1, 2, 2, "9:00-17:00", &Format::new()).unwrap();
     let (file, mut staff) = (book.save_to_buffer().unwrap(), people());
     staff[0].id = "007".to_owned();
-    let (shifts, _) = shifts::read(Import::of(&file), &staff, &zone()).unwrap();
+    let context = Context { people: &staff, zone: &zone(), codes: &Codes::new() };
+    let shifts = shifts::read(Import::of(&file), context).unwrap().shifts;
     assert_eq!(
         lines(&shifts),
         ["007 04 18:00 to 05 00:00", "007 05 09:00 to 05 17:00", "007 06 09:00 to 06 17:00"]
