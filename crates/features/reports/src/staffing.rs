@@ -1,4 +1,4 @@
-//! How many agents a queue needs at which times of the week, from the calls of a past period.
+//! How many agents a queue needs at which times of the week, from the calls and conversations of a past period.
 //!
 //! Callers come at random, and all of them wait: Erlang's delay formula (A. K. Erlang, "Solution of
 //! some problems in the theory of probabilities of significance in automatic telephone exchanges",
@@ -7,18 +7,19 @@
 
 use std::collections::BTreeMap;
 
-use jiff::Timestamp;
-use jiff::tz::TimeZone;
-use rusqlite::{Connection, params};
+use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_store::sql::sql_time;
 
+use crate::DAY_MS;
+use crate::demand::{self, Calendars, DayKind, HalfHour, SLOT_MS, Volume};
 use crate::tabs::{self, Interval};
 
-/// Minutes for which the number of agents stays the same.
-const SLOT_MINUTES: i32 = 30;
-const SLOT_MS: u64 = SLOT_MINUTES as u64 * 60_000;
+/// The past that a forecast is made from, unless another is asked for.
+pub(crate) const HISTORY_MS: i64 = 28 * DAY_MS;
+
+const CONVERSATION_SECONDS_MAX: u32 = 7_200;
 
 /// The handle time that is assumed while no queue has answered a call.
 const AHT_SECONDS_DEFAULT: f64 = 180.0;
@@ -43,11 +44,20 @@ pub(crate) struct Plan {
     pub(crate) target_percent: u8,
     /// The threshold in seconds; 20 by default.
     pub(crate) threshold_seconds: u32,
+    /// The seconds of an agent's work for one conversation, up to 7,200; 300 by default. With 0, only calls need agents.
+    pub(crate) conversation_seconds: u32,
 }
 
 impl Default for Plan {
     fn default() -> Self {
-        Self { from: None, to: None, zone: None, target_percent: 80, threshold_seconds: 20 }
+        Self {
+            from: None,
+            to: None,
+            zone: None,
+            target_percent: 80,
+            threshold_seconds: 20,
+            conversation_seconds: 300,
+        }
     }
 }
 
@@ -62,6 +72,8 @@ pub(crate) struct Slot {
     pub(crate) minute: i32,
     /// Calls that came in it, on average.
     pub(crate) calls: f64,
+    /// Conversations that came in it on all written channels, on average.
+    pub(crate) conversations: f64,
     /// Average handle time of the queue in the whole period, in seconds.
     pub(crate) aht_seconds: f64,
     /// Whether the queue has answered nobody, so that the handle time is that of the other queues, or else 180 seconds.
@@ -82,112 +94,114 @@ pub(crate) enum Unplanned {
     /// No such share of callers.
     #[error("the target is 1 to 99 in a hundred")]
     Target,
+    /// The work for one conversation is too long.
+    #[error("`conversation_seconds` is {CONVERSATION_SECONDS_MAX} at most")]
+    ConversationTime,
     /// The records cannot be read.
     #[error(transparent)]
     Records(#[from] rusqlite::Error),
 }
 
-/// The half hours in which calls came, by queue and time. Blocks on the disk.
+/// The half hours of ordinary days in which something came, by queue and time. Blocks on the disk.
 ///
 /// # Errors
 /// The period or the target is none, or the records cannot be read.
 pub(crate) fn plan(
-    of: &Connection,
-    (plan, zone): (&Plan, &TimeZone),
+    db: &Connection,
+    (plan, calendars): (&Plan, &Calendars),
     now: u64,
 ) -> Result<Vec<Slot>, Unplanned> {
-    let day_ms = 86_400_000;
     let to = plan.to.unwrap_or(now);
-    let from = plan.from.unwrap_or_else(|| to.saturating_sub(28 * day_ms));
-    if from >= to || (to - from) / day_ms > DAYS_MAX as u64 {
+    let from = plan.from.unwrap_or_else(|| to.saturating_sub(HISTORY_MS as u64));
+    if from >= to || (to - from) / DAY_MS as u64 > DAYS_MAX as u64 {
         return Err(Unplanned::Period);
     }
     if !(1..=99).contains(&plan.target_percent) {
         return Err(Unplanned::Target);
     }
-    let over = Interval { from, to: Some(to), ..Interval::default() };
-    let handled = tabs::queues(of, &[over])?.into_iter();
-    let handled = BTreeMap::from_iter(
-        handled.filter_map(|of| Some((of.queue, (of.aht_seconds?, of.answered as f64)))),
-    );
-    let answered: f64 = handled.values().map(|(_, answered)| answered).sum();
-    let seconds: f64 = handled.values().map(|(aht, answered)| aht * answered).sum();
-    let assumed = if answered > 0.0 { seconds / answered } else { AHT_SECONDS_DEFAULT };
-
+    if plan.conversation_seconds > CONVERSATION_SECONDS_MAX {
+        return Err(Unplanned::ConversationTime);
+    }
     let mut slots = Vec::new();
-    for (queue, arrivals) in arrivals(of, (from, to), zone)? {
-        // A queue that opened last week has not been silent for the three weeks before.
-        let opened = first_call(of, &queue)?;
-        let weeks = occurrences((from.max(opened - slot_at(opened, zone).1), to.min(now)), zone);
-        let measured = handled.get(&queue).map(|(aht, _)| *aht);
-        let aht_seconds = measured.unwrap_or(assumed);
-        slots.extend(arrivals.into_iter().map(|(slot, calls)| {
-            let calls = calls as f64 / weeks.get(&slot).map_or(1.0, |times| times.max(1.0));
-            let load = calls * aht_seconds / f64::from(SLOT_MINUTES * 60);
-            let (agents, level) = agents_for(load, aht_seconds, plan);
-            Slot {
+    for (queue, model) in models(db, (sql_time(from.min(now)), sql_time(to.min(now))), calendars)? {
+        for (&(day, minute), &volume) in
+            model.volumes.iter().filter(|(_, volume)| **volume != [0.0; 2])
+        {
+            let DayKind::Weekday(weekday) = day else { continue };
+            let (agents, level) = model.agents(volume, plan);
+            slots.push(Slot {
                 queue: queue.clone(),
-                weekday: slot.0,
-                minute: slot.1,
-                calls,
-                aht_seconds,
-                aht_is_assumed: measured.is_none(),
+                weekday,
+                minute,
+                calls: volume[0],
+                conversations: volume[1],
+                aht_seconds: model.aht_seconds,
+                aht_is_assumed: model.aht_is_assumed,
                 agents,
                 service_level_percent: 100.0 * level,
-            }
-        }));
+            });
+        }
     }
     Ok(slots)
 }
 
-/// A half hour of the week: its weekday, and its first minute.
-type HalfHour = (i8, i32);
-
-/// The half hour that a time is in, and the milliseconds since it began.
-fn slot_at(ms: u64, zone: &TimeZone) -> (HalfHour, u64) {
-    let at = Timestamp::from_millisecond(sql_time(ms)).unwrap_or(Timestamp::MAX);
-    let local = zone.to_datetime(at);
-    let minute = i32::from(local.hour()) * 60 + i32::from(local.minute());
-    let passed_ms = (minute % SLOT_MINUTES) as u64 * 60_000 + ms % 60_000;
-    ((local.weekday().to_monday_one_offset(), minute - minute % SLOT_MINUTES), passed_ms.min(ms))
+/// What a past period says about one queue.
+pub(crate) struct Model {
+    volumes: BTreeMap<HalfHour, Volume>,
+    aht_seconds: f64,
+    aht_is_assumed: bool,
 }
 
-/// How many calls entered each queue in each half hour.
-fn arrivals(
+/// Of the queues that had calls or conversations in a past period.
+pub(crate) fn models(
     db: &Connection,
-    (from, to): (u64, u64),
-    zone: &TimeZone,
-) -> rusqlite::Result<BTreeMap<String, BTreeMap<HalfHour, i64>>> {
-    let mut statement = db.prepare(
-        "SELECT queue, began_ms / 60000 AS minute, count(*) FROM segment
-         WHERE kind = 'queue' AND began_ms >= ?1 AND began_ms < ?2 GROUP BY queue, minute",
-    )?;
-    let mut arrivals = BTreeMap::<String, BTreeMap<_, _>>::new();
-    let mut rows = statement.query(params![sql_time(from), sql_time(to)])?;
-    while let Some(row) = rows.next()? {
-        let (slot, _) = slot_at(row.get::<_, i64>(1)?.cast_unsigned() * 60_000, zone);
-        *arrivals.entry(row.get(0)?).or_default().entry(slot).or_default() +=
-            row.get::<_, i64>(2)?;
-    }
-    Ok(arrivals)
+    (from, to): (i64, i64),
+    calendars: &Calendars,
+) -> rusqlite::Result<BTreeMap<String, Model>> {
+    let over =
+        Interval { from: from.max(0) as u64, to: Some(to.max(0) as u64), ..Interval::default() };
+    let handled = tabs::queues(db, &[over])?.into_iter();
+    let handled =
+        BTreeMap::from_iter(handled.filter_map(|report| {
+            Some((report.queue, (report.aht_seconds?, report.answered as f64)))
+        }));
+    let answered: f64 = handled.values().map(|(_, answered)| answered).sum();
+    let seconds: f64 = handled.values().map(|(aht, answered)| aht * answered).sum();
+    let assumed = if answered > 0.0 { seconds / answered } else { AHT_SECONDS_DEFAULT };
+    let models =
+        demand::averages(db, (from, to), calendars)?.into_iter().map(|(queue, volumes)| {
+            let measured = handled.get(&queue).map(|(aht, _)| *aht);
+            (
+                queue,
+                Model {
+                    volumes,
+                    aht_seconds: measured.unwrap_or(assumed),
+                    aht_is_assumed: measured.is_none(),
+                },
+            )
+        });
+    Ok(models.collect())
 }
 
-/// The time of a queue's oldest record, in Unix milliseconds.
-fn first_call(db: &Connection, queue: &str) -> rusqlite::Result<u64> {
-    let mut first = db.prepare_cached("SELECT min(began_ms) FROM segment WHERE queue = ?1")?;
-    first.query_row([queue], |row| Ok(row.get::<_, Option<i64>>(0)?.unwrap_or(0).cast_unsigned()))
-}
-
-/// How often each half hour occurs in a period. One that the period cuts counts in part.
-fn occurrences((from, to): (u64, u64), zone: &TimeZone) -> BTreeMap<HalfHour, f64> {
-    let (mut at, mut covered_ms) = (from, BTreeMap::<_, u64>::new());
-    while at < to {
-        let (slot, passed_ms) = slot_at(at, zone);
-        let end = to.min(at + SLOT_MS - passed_ms);
-        *covered_ms.entry(slot).or_default() += end - at;
-        at = end;
+impl Model {
+    /// What is expected in the half hour from `start`. An open holiday is like earlier ones, or else like its weekday.
+    pub(crate) fn volume_at(&self, calendars: &Calendars, queue: &str, start: i64) -> Volume {
+        let half_hour = calendars.half_hour(queue, start);
+        let known =
+            self.volumes.get(&half_hour).or_else(|| self.volumes.get(&calendars.of_week(start)));
+        known.filter(|_| half_hour.0 != DayKind::Closed).copied().unwrap_or_default()
     }
-    covered_ms.into_iter().map(|(slot, ms)| (slot, ms as f64 / SLOT_MS as f64)).collect()
+
+    /// The agents for one half hour, and the share that they answer in time. The same people take calls and conversations.
+    pub(crate) fn agents(&self, [calls, conversations]: Volume, plan: &Plan) -> (u32, f64) {
+        let contacts = if plan.conversation_seconds > 0 { calls + conversations } else { calls };
+        if contacts == 0.0 {
+            return (0, 1.0);
+        }
+        let seconds =
+            calls * self.aht_seconds + conversations * f64::from(plan.conversation_seconds);
+        agents_for(seconds * 1_000.0 / SLOT_MS as f64, seconds / contacts, plan)
+    }
 }
 
 /// The least number of agents who answer enough callers in time, and how many of all that is.
@@ -222,16 +236,5 @@ mod tests {
         let (agents, level) = agents_for(10.0, 180.0, &Plan::default());
         assert_eq!((agents, (level * 1_000.0).round()), (14, 888.0));
         assert_eq!(agents_for(0.01, 180.0, &Plan::default()).0, 1);
-    }
-
-    #[test]
-    fn each_half_hour_occurs_once_a_week_but_for_the_hour_that_the_clocks_repeat() {
-        let zone = TimeZone::get("Europe/Berlin").unwrap();
-        // Two weeks from Monday, 19 October 2026, 10:10 there.
-        let from = 1_792_360_800_000 + 610 * 60_000;
-        let mut times = occurrences((from, from + (14 * 24 + 1) * 3_600_000), &zone);
-        assert_eq!(times.len(), 7 * 48);
-        times.retain(|_, times| *times != 2.0);
-        assert_eq!(Vec::from_iter(times), [((7, 120), 3.0), ((7, 150), 3.0)]);
     }
 }

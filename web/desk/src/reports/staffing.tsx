@@ -1,4 +1,4 @@
-// How many agents a queue needs in each half hour of the week, from the calls of the last weeks.
+// How many agents a queue needs in each half hour of the week, from the calls and conversations of the last weeks.
 
 import { Button, InputNumber, Select, Spin } from "antd";
 import { useState } from "react";
@@ -9,6 +9,7 @@ import { useNamedFloor } from "../named-floor";
 import { Hint, Sheet, Vacant } from "../parts";
 import { useGet } from "../query";
 import type { Page, Slot } from "../records";
+import { Forecast } from "./forecast";
 import { save, workbook } from "./workbook";
 
 const WEEKS = [4, 8, 13, 26, 52];
@@ -23,10 +24,11 @@ export function Staffing() {
   const numberIn = (name: string, max: number) => (/^[1-9]\d*$/.test(filters[name] ?? "") ? Math.min(Number(filters[name]), max) : undefined);
   const weeks = WEEKS.find((weeks) => String(weeks) === filters["weeks"]) ?? 4;
   const [target, threshold] = [numberIn("target", 99) ?? 80, numberIn("seconds", 600) ?? 20];
+  const work = numberIn("work", 7_200) ?? 300;
   const queue = filters["queue"];
   const [to] = useState(Date.now);
   const zone = encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone);
-  const path = `/api/v1/reports/staffing?from=${to - weeks * 7 * 86_400_000}&to=${to}&zone=${zone}&target_percent=${target}&threshold_seconds=${threshold}`;
+  const path = `/api/v1/reports/staffing?from=${to - weeks * 7 * 86_400_000}&to=${to}&zone=${zone}&target_percent=${target}&threshold_seconds=${threshold}&conversation_seconds=${work}`;
   const { answer, error } = useGet<Page<Slot>>(path, { keepsPrevious: true });
 
   const slots = answer?.items;
@@ -40,12 +42,12 @@ export function Staffing() {
   const day = (weekday: number) => new Date(2026, 0, 4 + weekday).toLocaleDateString(language === "zh" ? "zh-CN" : "en-GB", { weekday: "short" });
 
   async function toExcel() {
-    const columns = [{ title: t("queue"), kind: "text" as const }, { title: t("weekday"), kind: "text" as const }, { title: t("time"), kind: "seconds" as const }, { title: t("calls"), kind: "score" as const }, { title: t("aht"), kind: "seconds" as const }, { title: t("agents"), kind: "count" as const }, { title: t("serviceLevel"), kind: "percent" as const }];
-    const rows = (slots ?? []).map((slot) => [queues[slot.queue]?.name ?? slot.queue, day(slot.weekday), slot.minute * 60, slot.calls, slot.aht_seconds, slot.agents, slot.service_level_percent / 100]);
+    const columns = [{ title: t("queue"), kind: "text" as const }, { title: t("weekday"), kind: "text" as const }, { title: t("time"), kind: "seconds" as const }, { title: t("calls"), kind: "score" as const }, { title: t("aht"), kind: "seconds" as const }, { title: t("agents"), kind: "count" as const }, { title: t("serviceLevel"), kind: "percent" as const }, { title: t("forecastConversations"), kind: "score" as const }];
+    const rows = (slots ?? []).map((slot) => [queues[slot.queue]?.name ?? slot.queue, day(slot.weekday), slot.minute * 60, slot.calls, slot.aht_seconds, slot.agents, slot.service_level_percent / 100, slot.conversations]);
     save(await workbook([{ name: t("staffing"), columns, rows }]), `${t("staffing")}.xlsx`);
   }
 
-  return (
+  const week = (
     <Sheet
       title={t("staffing")} data-testid="report"
       extra={
@@ -54,6 +56,7 @@ export function Staffing() {
           <Select aria-label={t("period")} value={weeks} onChange={(weeks) => setFilters({ weeks: String(weeks) })} style={{ width: 150 }} options={WEEKS.map((count) => ({ value: count, label: t("lastWeeks", { count }) }))} />
           <InputNumber aria-label={t("targetPercent")} suffix="%" min={1} max={99} precision={0} value={target} onChange={(value) => value && setFilters({ target: String(Math.round(value)) }, { replace: true })} style={{ width: 84 }} />
           <InputNumber aria-label={t("targetSeconds")} suffix={t("secondsUnit")} min={1} max={600} precision={0} value={threshold} onChange={(value) => value && setFilters({ seconds: String(Math.round(value)) }, { replace: true })} style={{ width: 84 }} />
+          <InputNumber aria-label={t("forecastConversationWork")} prefix={t("forecastConversationWork")} suffix={t("secondsUnit")} min={1} max={7_200} precision={0} value={work} onChange={(value) => value && setFilters({ work: String(Math.round(value)) }, { replace: true })} style={{ width: 250 }} />
           <Button disabled={!slots?.length} onClick={() => void toExcel()}>{t("excel")}</Button>
         </>
       }
@@ -64,7 +67,7 @@ export function Staffing() {
       {its.length > 0 && (
         <>
           <Hint>{t("staffingHelp", { target, threshold })}</Hint>
-          {its[0]?.aht_is_assumed && <Hint>{t("staffingAssumed", { seconds: Math.round(its[0].aht_seconds) })}</Hint>}
+          {its[0]?.aht_is_assumed && its.some(({ calls }) => calls > 0) && <Hint>{t("staffingAssumed", { seconds: Math.round(its[0].aht_seconds) })}</Hint>}
           <div className="wide" tabIndex={0} role="region" aria-label={t("staffing")}>
             <table className="list half-hours">
               <thead><tr><th>{t("time")}</th>{DAYS.map((weekday) => <th key={weekday} className="number">{day(weekday)}</th>)}</tr></thead>
@@ -75,7 +78,7 @@ export function Staffing() {
                     {DAYS.map((weekday) => {
                       const slot = its.find((slot) => slot.weekday === weekday && slot.minute === minute);
                       const share = slot ? Math.round((slot.agents / most) * 45) + 8 : 0;
-                      const title = slot && t("slotHelp", { calls: slot.calls.toFixed(1), level: Math.round(slot.service_level_percent) });
+                      const title = slot && t("slotHelp", { calls: slot.calls.toFixed(1), conversations: slot.conversations.toFixed(1), level: Math.round(slot.service_level_percent) });
                       return <td key={weekday} className="number" title={title} style={{ background: `color-mix(in srgb, var(--accent) ${share}%, var(--sheet))` }}>{slot?.agents ?? ""}</td>;
                     })}
                   </tr>
@@ -87,4 +90,5 @@ export function Staffing() {
       )}
     </Sheet>
   );
+  return <div className="stack">{week}{shown && <Forecast queue={shown} />}</div>;
 }
