@@ -2,7 +2,8 @@
 //!
 //! `TANDEM_CALLS` (10,000) calls with transcripts are written as the log writes them, and rules are tried on them.
 //! `TANDEM_MONTH` (1,000,000) and `TANDEM_YEAR` (10,000,000) contacts are written directly, as copies of one day and its sums.
-//! A real node then answers calls while it computes the month's slowest report over and over.
+//! `TANDEM_AGENTS` (300) of the year's agents get states, shifts, leave, reviews and exams, for the appraisal.
+//! A real node then answers calls while it computes the month's slowest report over and over. The argument `year` runs only the year.
 
 #![allow(clippy::print_stdout, reason = "a benchmark reports on standard output")]
 #![allow(clippy::unwrap_used, reason = "a benchmark that cannot run should end")]
@@ -29,8 +30,10 @@ use tandem_cluster::records::Records;
 use tandem_http::staff::Staff;
 use tandem_protocol::scope::Scope;
 use tandem_records::{Row, Sink};
+use tandem_reports::appraisal::AppraisalRow;
 use tandem_reports::asker::Asker;
 use tandem_store::testing::Random;
+use tandem_workforce::attendance::Present;
 
 const DAY_MS: i64 = 86_400_000;
 
@@ -49,6 +52,18 @@ const CONTACTS: &str = "
         iif(kind = 'order', '', 'r' || (lot % 13)), iif(kind = 'order', 'u' || (lot / 300 % 20), ''), '',
         1, 1, 0, 1, lot % 40000, 1, lot % 400000, 1, lot % 40000 <= 20000, 0, 0, 0, 0, 0, 0, 0, json_object('brand', 'b' || (lot % 31))
     FROM drawn";
+
+/// One working day in seconds: 54 calls that ring, talk and wrap up, an hour's break, and the sums of those 217 states.
+const WORKING_DAY: &str = "
+    CREATE TEMP TABLE numbers AS WITH RECURSIVE more (n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM more WHERE n < 9999) SELECT n FROM more;
+    WITH steps (state, began, ended) AS (VALUES ('ready', 0, 120), ('ringing', 120, 130), ('talking', 130, 440), ('wrap-up', 440, 500)),
+    calls (at) AS (SELECT n * 500 + 3600 * (n >= 27) FROM numbers WHERE n < 54)
+    INSERT INTO stint SELECT 0, '', state, NULL, NULL, 1000 * (at + began), 1000 * (at + ended) FROM calls, steps
+    UNION ALL VALUES (0, '', 'not-ready', 'lunch', NULL, 13500000, 17100000);
+    CREATE TEMP TABLE day_states AS SELECT * FROM stint ORDER BY began_ms;
+    CREATE TEMP TABLE day_sums AS SELECT * FROM agent_sum;
+    DELETE FROM stint; DELETE FROM agent_sum;
+    DROP TRIGGER state_left; DROP TRIGGER state_left_later; DROP INDEX stint_by_call; DROP INDEX stint_by_end";
 
 const MEASURES: [&str; 5] = ["contacts", "handled-share", "wait", "talk", "in-time"];
 
@@ -88,6 +103,14 @@ impl Rows {
 
     /// In transactions of 100. Gives the CPU time for each call.
     fn write_calls(&mut self, calls: u64) -> Duration {
+        // Every second caller is a customer.
+        let customers = format!(
+            "WITH RECURSIVE more (n) AS (SELECT 2 UNION ALL SELECT n + 2 FROM more WHERE n < {calls})
+             INSERT INTO customer (number, id, version, name, fields, changed_ms, changed_by)
+             SELECT n, printf('%016x', n * 48271 % 1000003), 1, 'Customer', '{{}}', 0, '' FROM more;
+             INSERT INTO customer_contact SELECT number, 0, 'phone', '0100' || number FROM customer"
+        );
+        self.db.execute_batch(&customers).unwrap();
         let rows =
             Vec::from_iter((2..calls + 2).map(|index| (index, vec![Row::encode(&call(index))])));
         let write = |some: &[(u64, _)]| self.records.write(some, some[some.len() - 1].0).unwrap();
@@ -362,13 +385,62 @@ fn year(size: (i64, i64)) {
             report(&rows.db, asker, definition, days, peer.filter(|_| has_peer));
         }
     }
+    appraisal(&rows.db, days);
+}
+
+/// People work five days a week in three shifts. One shift in 13 is leave, one in 17 begins late, and one in 3 gets a review.
+fn fill_staff(db: &Connection, days: i64) {
+    db.execute_batch(WORKING_DAY).unwrap();
+    let agents = size("TANDEM_AGENTS", 300);
+    for day in 0..days {
+        let midnight = START + day * DAY_MS;
+        let text = format!(
+            "BEGIN;
+             CREATE TEMP TABLE planned AS SELECT *, at + 900000 * (lot % 17 = 0) AS came, lot % 13 = 0 AS is_away
+             FROM (SELECT 'a' || n AS who, n + {day} AS lot, {midnight} + (6 + n % 3 * 4) * 3600000 AS at FROM numbers WHERE n < {agents})
+             WHERE lot % 7 < 5;
+             INSERT INTO shift SELECT who, at, at + 30600000, 'Early' FROM planned;
+             INSERT INTO absence SELECT who, {midnight}, {midnight} + {DAY_MS}, 1, '' FROM planned WHERE is_away;
+             DELETE FROM planned WHERE is_away;
+             INSERT INTO stint SELECT 0, who, state, reason, call, came + began_ms, came + ended_ms FROM day_states CROSS JOIN planned;
+             INSERT INTO agent_sum SELECT came / 900000 + quarter, who, since, stints, talk_ms, hold_ms, wrap_up_ms, available_ms, not_ready_ms, 0, 0, 0
+             FROM day_sums CROSS JOIN planned;
+             INSERT INTO quality_review SELECT NULL, 'call', who || at, who, '', at, 'sue', 'scored', 0, 60 + lot % 41, json_quote(hex(zeroblob(400)))
+             FROM planned WHERE lot % 3 = 0;
+             INSERT INTO exam_sitting SELECT NULL, {day} / 30, who, '', 'passed', at, at, at, 12 + lot % 9, 20, 1 FROM planned WHERE lot % 20 = 0;
+             INSERT INTO team_member SELECT who, at, 't' || ({day} % 20) FROM planned WHERE who = 'a{day}' AND {day} % 4 = 0;
+             DROP TABLE planned;
+             COMMIT"
+        );
+        db.execute_batch(&text).unwrap();
+    }
+}
+
+/// Prints the median of three runs.
+fn appraisal(db: &Connection, days: i64) {
+    fill_staff(db, days);
+    let (asker, period) = (asker("Asia/Shanghai"), (START, START + days * DAY_MS));
+    let run = || tandem_reports::appraisal::of(db, &asker, period, &Present::nobody(period.1));
+    let mut runs = [(); 3].map(|()| timed(|| run().unwrap().unwrap().people));
+    runs.sort_by_key(|(_, time)| time.cpu);
+    let [_, (people, time), _] = runs;
+    let total = |part: fn(&AppraisalRow) -> f64| people.iter().map(part).sum::<f64>();
+    let (shifts, reviews) =
+        (total(|row| row.parts.attendance.count), total(|row| row.parts.quality.count));
+    assert_eq!(total(|row| row.parts.efficiency.count), 7.5 * shifts);
+    let scored = people.iter().filter(|row| row.score.is_some()).count();
+    println!(
+        "{days} days, the appraisal of {scored} agents with {shifts} shifts and {reviews} reviews: {time}"
+    );
 }
 
 fn main() {
     if !std::env::args().any(|argument| argument == "--bench") {
         return;
     }
-    calls_and_rules(size("TANDEM_CALLS", 10_000) as u64);
-    month(period("TANDEM_MONTH", 1_000_000, 31));
+    if !std::env::args().any(|argument| argument == "year") {
+        calls_and_rules(size("TANDEM_CALLS", 10_000) as u64);
+        month(period("TANDEM_MONTH", 1_000_000, 31));
+    }
     year(period("TANDEM_YEAR", 10_000_000, 365));
 }

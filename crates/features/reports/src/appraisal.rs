@@ -9,6 +9,7 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::ErrorBody;
+use tandem_records::presence;
 use tandem_store::{all, of_json};
 use tandem_workforce::attendance::{Present, punctuality};
 
@@ -39,7 +40,7 @@ pub struct Parts<T> {
     pub quality: T,
     /// The sum of each exam's best percentage by the number of exams.
     pub exams: T,
-    /// Shifts begun on time by all shifts.
+    /// Shifts begun on time by all shifts that were not leave or excused.
     pub attendance: T,
 }
 
@@ -149,6 +150,8 @@ pub struct Appraisal {
     pub team_names: BTreeMap<String, String>,
     /// Set if the period is a month that was closed. The figures are then those of that moment.
     pub closed: Option<Closing>,
+    /// Whether you may close months, which needs everybody in your scope.
+    pub may_close: bool,
 }
 
 /// The appraisal of everybody in the asker's scope, or why there is none.
@@ -210,29 +213,28 @@ pub(crate) fn numbers(
         (own[0], own[1].0) = (((rating * rated).round(), rated), handled);
     }
     let mut add = |part: usize, (person, at, sum, count): (String, i64, f64, f64)| {
-        let team = history.team_at(&person, at.max(from)).to_owned();
+        let team = history.team_at(&person, at).to_owned();
         let own = &mut numbers.entry((person, team)).or_default()[part];
         *own = (own.0 + sum, own.1 + count);
     };
-    let hours = format!(
-        "SELECT agent, quarter * {QUARTER_MS}, 0, talk_ms + wrap_up_ms + available_ms FROM agent_sum
-         WHERE quarter >= ?1 / {QUARTER_MS} AND quarter <= (?2 - 1) / {QUARTER_MS}"
-    );
-    let reviews = "SELECT +agent, at_ms, score, 1 FROM quality_review
-                   WHERE at_ms >= ?1 AND at_ms < ?2 AND score NOT NULL AND NOT is_calibration";
-    let exams = "SELECT person, handed_ms, max(100 * score / total), 1 FROM exam_sitting
-                 WHERE handed_ms >= ?1 AND handed_ms < ?2 AND score NOT NULL AND total > 0 AND counts GROUP BY person, exam";
-    for (part, rows, unit) in [(1, &*hours, HOUR_MS), (2, reviews, 1), (3, exams, 1)] {
-        let text = format!(
-            "WITH its (who, at, amount, weight) AS ({rows}) SELECT who, min(at), total(amount), total(weight) / {unit} FROM its
-             GROUP BY who, iif(who IN (SELECT person FROM team_member WHERE since_ms > ?1),
-                               (SELECT max(since_ms) FROM team_member WHERE person = who AND since_ms <= at), 0)"
-        );
-        all(db, &text, [from, to], |row| row.try_into().map(|found| add(part, found)))?;
+    // Hours are summed between the quarters in which somebody changed teams.
+    let text = "SELECT DISTINCT (since_ms + ?3 - 1) / ?3 * ?3 AS at FROM team_member WHERE since_ms > ?1 AND at < ?2 ORDER BY 1";
+    let changes: Vec<i64> = all(db, text, [from, to, QUARTER_MS], |row| row.get(0))?;
+    for part in [&[from][..], &changes, &[to]].concat().windows(2) {
+        for (person, ms) in presence::worked(db, (part[0], part[1]))? {
+            add(1, (person, part[0], 0.0, ms as f64));
+        }
+    }
+    for review in tandem_quality::scores::between(db, (from, to))? {
+        add(2, (review.agent, review.at, review.score, 1.0));
+    }
+    for exam in tandem_training::scores::best_between(db, (from, to))? {
+        add(3, (exam.person, exam.at, exam.percent, 1.0));
     }
     for (shift, is_on_time) in punctuality(db, (from, to), present)? {
         add(4, (shift.person, shift.from, is_on_time.into(), 1.0));
     }
+    numbers.values_mut().for_each(|own| own[1].1 /= HOUR_MS as f64);
     Ok(Ok(numbers))
 }
 
@@ -263,5 +265,13 @@ fn rank(
         });
         rows
     });
-    Appraisal { formula, people, teams, names, team_names, closed: None }
+    Appraisal {
+        formula,
+        people,
+        teams,
+        names,
+        team_names,
+        closed: None,
+        may_close: months::may_close(asker),
+    }
 }

@@ -48,6 +48,11 @@ fn is_past_month(asker: &Asker, (from, to): (i64, i64)) -> Option<bool> {
     Some([first, next].map(|at| at.timestamp().as_millisecond()) == [from, to] && to <= asker.now)
 }
 
+/// Below a supervisor, the scope is one's own.
+pub(crate) fn may_close(asker: &Asker) -> bool {
+    asker.scope.limits().is_none()
+}
+
 /// The appraisal as it would be closed now.
 pub(crate) fn read(
     db: &Connection,
@@ -56,7 +61,7 @@ pub(crate) fn read(
     present: &Present,
 ) -> rusqlite::Result<Result<Month, ErrorBody>> {
     let _snapshot = tandem_store::snapshot(db)?;
-    let checks = ensure(asker.scope.limits().is_none(), errors::appraisal_close_forbidden)
+    let checks = ensure(may_close(asker), errors::appraisal_close_forbidden)
         .and(ensure(is_past_month(asker, period) == Some(true), errors::appraisal_month_invalid))
         .and(ensure(counting::is_done(db)?, errors::appraisal_incomplete));
     if let Err(error) = checks {

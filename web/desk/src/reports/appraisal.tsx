@@ -79,7 +79,7 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
   const extra = (
     <>
       {mayEdit && !closed && <Button onClick={() => setForm(formula)}>{t("appraisalWeights")}</Button>}
-      {mayEdit && !closed && isPastMonth(period) && (
+      {answer.may_close && !closed && isPastMonth(period) && (
         <Button onClick={() => setStep("close")}>{t("appraisalClose")}</Button>
       )}
       {closed && isAtLeast(person, "administrator", "system") && (
