@@ -43,6 +43,7 @@ export interface Cdr {
 
 /** What a caller has said to a queue. */
 export interface Message {
+  call: string;
   id: string;
   queue: string;
   number: string;

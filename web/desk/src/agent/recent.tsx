@@ -62,7 +62,7 @@ export function Recent() {
               <div className="desk-line">
                 <span>
                   <a href={linkTo.call(call.call)}><When at={call.arrived} /></a> <Callable number={number} name={name ?? undefined} />{" "}
-                  {isTraceable(number) && /\d/.test(number) ? <a href={linkToCaller(number)}>{name && name !== number ? name : t("customer")}</a> : name !== number && name && apart(name)}
+                  {isTraceable(number) && /\d/.test(number) ? <a href={linkToCaller(number, call.call)}>{name && name !== number ? name : t("customer")}</a> : name !== number && name && apart(name)}
                 </span>
                 <span className="soft">{resultOf(floor, call) ?? t(outcomeKey(call))} <span className="number">{clock(call.talk_ms)}</span></span>
               </div>

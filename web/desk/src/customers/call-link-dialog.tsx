@@ -9,7 +9,7 @@ import { Wrong } from "../orders/parts";
 import { isTraceable } from "./links";
 import { CustomerPicker } from "./picker";
 
-const WORDS = { search: "linkFind", choose: "linkChoose", nobody: "linkNotFound" } as const;
+const WORDS = { search: "linkFind", choose: "linkPick", nobody: "linkNotFound" } as const;
 
 interface Props {
   number: string;

@@ -8,7 +8,7 @@ export const customers = {
   linkTitle: ["Whose call is this?", "这是哪位客户的通话？"],
   linkHint: ["The call moves to that customer's history, with its notes and recordings. Nobody's phone numbers change.", "此通话及其备注、录音将归入该客户的服务记录，客户的电话号码不会改变。"],
   linkFind: ["Find the customer", "查找客户"],
-  linkChoose: ["Choose", "选择"],
+  linkPick: ["Choose", "选择"],
   linkNotFound: ["No other customer matches “{text}”.", "没有其他客户符合“{text}”。"],
   linkRemove: ["Remove the link", "取消关联"],
   linkNone: ["Not linked to a customer", "未关联客户"],

@@ -82,13 +82,13 @@ function Voicemail({ isAll, waiting }: { isAll: boolean; waiting: number }): Rea
   const house = useShown(useDesk().directory.house);
   const list = useList<Message>(isAll ? MESSAGES : `${MESSAGES}?waiting=true`, waiting);
 
-  function row({ id, number, name, left, queue, length_ms, handled, handled_by }: Message): ReactElement {
+  function row({ id, call, number, name, left, queue, length_ms, handled, handled_by }: Message): ReactElement {
     const who = name ?? number;
     const handle = (): void => void command({ do: "handle-message", message: id }).then(() => refresh(MESSAGES));
     return (
       <li key={id}>
         <div className="voicemail-who">
-          <CallerLink caller={{ number, ...(name && { name }) }} />
+          <CallerLink caller={{ number, ...(name && { name }) }} call={call} />
           <div className="soft">
             <When at={left} /> · {queues[queue]?.name ?? queue} · <span className="number">{clock(length_ms)}</span>
           </div>
@@ -133,7 +133,7 @@ function Callbacks({ list }: { list: Paged<Callback> }): ReactElement {
         {list.items?.map(({ call, number, name, queue, entered, why, waited_ms }) => (
           <li key={`${call} ${queue}`}>
             <div className="voicemail-who">
-              <CallerLink caller={{ number, ...(name && { name }) }} />
+              <CallerLink caller={{ number, ...(name && { name }) }} call={call} />
               <div className="soft">
                 <When at={entered} /> · {queues[queue]?.name ?? queue} ·{" "}
                 {t(why === "abandoned" ? "whyAbandoned" : "whyCongested", { time: clock(waited_ms) })}

@@ -104,7 +104,7 @@ const Person = memo(function Person({ agent, call, held, lacksPhone, reasons, ac
   const breaks = Object.entries(reasons).map(([code, name]) => ({ key: `not-ready ${code}`, label: name, onClick: () => act({ do: "not-ready", agent: agent.id, reason: code }) }));
   const written = heldText(held, t);
   const links = [
-    ...(call && hasNumber(call) ? [{ key: "customer", label: <a href={linkToCaller(customerOf(call).number)}>{t("inboxOpenCustomer")}</a> }] : []),
+    ...(call && hasNumber(call) ? [{ key: "customer", label: <a href={linkToCaller(customerOf(call).number, call.id)}>{t("inboxOpenCustomer")}</a> }] : []),
     ...(held ?? []).map(({ conversation: number }) => ({ key: `conversation ${number}`, label: <a href={linkTo.conversation(number)}>{t("floorOpenConversation", { number })}</a> })),
   ];
   const items = () => [
