@@ -1,6 +1,51 @@
 // Made by generate.mjs from docs/openapi.json: do not edit.
 
 /**
+ * A day, or part of a day, on which somebody is not expected. A whole day covers the shifts that begin on it.
+ */
+export type Absence = {
+  /**
+   * When it begins, in Unix milliseconds.
+   */
+  from: number;
+  /**
+   * Its kind.
+   */
+  kind: AbsenceKind;
+  /**
+   * A few words, such as the reason.
+   */
+  note?: string;
+  /**
+   * Their id.
+   */
+  person: string;
+  /**
+   * When it ends, 25 hours later at most. From 23 hours on, it is a whole day.
+   */
+  to: number;
+};
+
+/**
+ * Changes of leave and excused absence.
+ */
+export type AbsenceChanges = {
+  /**
+   * Absences to add. Each replaces those of its person that it overlaps.
+   */
+  add?: Array<Absence>;
+  /**
+   * Absences to remove, which are known by their person and beginning.
+   */
+  remove?: Array<Absence>;
+};
+
+/**
+ * Why somebody is not expected.
+ */
+export type AbsenceKind = "leave" | "excused";
+
+/**
  * An access to recordings.
  */
 export type AccessView = {
@@ -321,6 +366,10 @@ export type Appraisal = {
    */
   formula: AppraisalFormula;
   /**
+   * Whether you may close months, which needs everybody in your scope.
+   */
+  may_close: boolean;
+  /**
    * The names of those people and of whoever closed the month, by id.
    */
   names: Record<string, string>;
@@ -369,7 +418,7 @@ export type AppraisalFormula = {
    */
   weights: {
     /**
-     * Shifts begun on time by all shifts.
+     * Shifts begun on time by all shifts that were not leave or excused.
      */
     attendance: number;
     /**
@@ -458,7 +507,7 @@ export type AppraisalRow = {
    */
   parts: {
     /**
-     * Shifts begun on time by all shifts.
+     * Shifts begun on time by all shifts that were not leave or excused.
      */
     attendance: AppraisalPart;
     /**
@@ -1008,9 +1057,13 @@ export type Attachment = {
 };
 
 /**
- * One person's shift, or their work outside of shifts on one day. Times are Unix milliseconds.
+ * One person's shift, or their absence or work outside of shifts on one day. Times are Unix milliseconds.
  */
 export type Attendance = {
+  /**
+   * Their leave and excused absence. That time counts neither as late nor as left early.
+   */
+  absences: Array<Absence>;
   /**
    * The time in which they were not ready, by reason.
    */
@@ -1074,7 +1127,7 @@ export type AttendanceReport = {
 /**
  * How somebody has begun a shift.
  */
-export type AttendanceStatus = "planned" | "on-time" | "late" | "absent" | "unplanned" | "expired";
+export type AttendanceStatus = "planned" | "on-time" | "late" | "absent" | "unplanned" | "expired" | "leave" | "excused";
 
 /**
  * The period in which the legs ended.
@@ -1401,6 +1454,43 @@ export type CallBackView = {
    * How many call-backs were not answered.
    */
   tries: number;
+};
+
+/**
+ * Whose call it is.
+ */
+export type CallCustomer = {
+  /**
+   * The customers with this number, if there are several; ten at most.
+   */
+  candidates?: Array<CustomerView>;
+  /**
+   * The person who chose the customer.
+   */
+  chosen_by?: string | null;
+  /**
+   * The customer with this number, if there is exactly one; otherwise the one with the account
+   * number that the flow collected as `account`. An agent's choice for the call comes before both.
+   */
+  customer?: CustomerView | null;
+  /**
+   * The customer's latest calls, or else those with the number that belong to no customer. The newest first.
+   */
+  history: Array<PastCall>;
+  /**
+   * How the customer was determined. Absent if nothing leads to one.
+   */
+  link?: LinkSource | null;
+};
+
+/**
+ * The customer that a call belongs to.
+ */
+export type CallCustomerChoice = {
+  /**
+   * Their id, or null if the call belongs to no customer.
+   */
+  customer?: string | null;
 };
 
 /**
@@ -3312,7 +3402,7 @@ export type ChannelFigures = {
    */
   channel: string;
   /**
-   * Those in which a customer wrote.
+   * Those in which the customer or an agent wrote, unless they were merged into another.
    */
   conversations: number;
   /**
@@ -3323,6 +3413,10 @@ export type ChannelFigures = {
    * The mean time from the beginning to a person's first answer.
    */
   first_answer_ms?: number | null;
+  /**
+   * The number of first answers in that mean.
+   */
+  first_answers?: number;
   /**
    * Conversations that were closed within their service level.
    */
@@ -3638,7 +3732,7 @@ export type ColumnCondition = {
 /**
  * What a column is imported as. Later releases add values.
  */
-export type ColumnMeaning = "customer-id" | "account" | "name" | "given-name" | "middle-name" | "family-name" | "company" | "address" | "address-part" | "class" | "note" | "phone" | "fax" | "email" | "wechat" | "country-code" | "other-fields" | "time-zone" | "consent" | "reference" | "their-reference" | "type" | "text" | "state" | "answer" | "reporter" | "reporter-detail" | "question-id" | "question-type" | "question" | "options" | "option" | "solution" | "points" | "explanation" | "article" | "login" | "employee" | "password" | "role" | "team" | "queues" | "date" | "start" | "end" | "hours" | "day" | "field" | "nothing";
+export type ColumnMeaning = "customer-id" | "account" | "name" | "given-name" | "middle-name" | "family-name" | "company" | "address" | "address-part" | "class" | "note" | "phone" | "fax" | "email" | "wechat" | "country-code" | "other-fields" | "time-zone" | "consent" | "reference" | "their-reference" | "type" | "text" | "state" | "answer" | "reporter" | "reporter-detail" | "question-id" | "question-type" | "question" | "options" | "option" | "solution" | "points" | "explanation" | "article" | "login" | "employee" | "password" | "role" | "team" | "queues" | "date" | "start" | "end" | "hours" | "day" | "opened" | "closed" | "rating" | "sales-order" | "product" | "quantity" | "price" | "field" | "nothing";
 
 /**
  * What became of a column.
@@ -4424,6 +4518,10 @@ export type CustomerHistory = {
    */
   contacts: Array<CustomerContact>;
   /**
+   * The last 100 items of their timeline. Without the right to see customers, only conversations have their text.
+   */
+  items: Array<TimelineItem>;
+  /**
    * Who they are.
    */
   who: Writer;
@@ -5116,6 +5214,10 @@ export type DoNotCallEntry = {
  * How to import a do-not-call file.
  */
 export type DoNotCallImportQuery = {
+  /**
+   * The answers to `file.questions` of the preview, as a JSON object: `{"state:parked":"open","date-order":"day-first"}`.
+   */
+  answers?: string | null;
   /**
    * Answers 202 as soon as the job has started, with the counts that are expected.
    */
@@ -5836,6 +5938,10 @@ export type FileFormat = "csv" | "xlsx";
  */
 export type FileOptions = {
   /**
+   * The answers to `file.questions` of the preview, as a JSON object: `{"state:parked":"open","date-order":"day-first"}`.
+   */
+  answers?: string | null;
+  /**
    * The encoding of a text file, such as `windows-1250`, if it cannot be detected.
    */
   encoding?: string | null;
@@ -6091,6 +6197,44 @@ export type FollowUpChoices = {
 };
 
 /**
+ * Half an hour in a queue, in which something was expected or came.
+ */
+export type ForecastSlot = {
+  /**
+   * The calls that came and have ended; null until the half hour is over.
+   */
+  actual_calls?: number | null;
+  /**
+   * The conversations that came; null until the half hour is over.
+   */
+  actual_conversations?: number | null;
+  /**
+   * The agents who answer 80 % of them in 20 s.
+   */
+  agents: number;
+  /**
+   * The expected calls.
+   */
+  calls: number;
+  /**
+   * The expected conversations, on all written channels.
+   */
+  conversations: number;
+  /**
+   * When it begins, in Unix milliseconds.
+   */
+  from: number;
+  /**
+   * Whether the queue's calendar has special hours on that day, or is closed.
+   */
+  is_holiday: boolean;
+  /**
+   * The queue.
+   */
+  queue: string;
+};
+
+/**
  * The format of a recording.
  */
 export type Format = "wav" | "alaw" | "opus" | "mp3" | "gsm" | "adpcm";
@@ -6248,6 +6392,10 @@ export type HotSpot = {
  */
 export type ImportQuery = {
   /**
+   * The answers to `file.questions` of the preview, as a JSON object: `{"state:parked":"open","date-order":"day-first"}`.
+   */
+  answers?: string | null;
+  /**
    * Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
    * ignored in a dry run, and until all nodes are upgraded to a version with jobs.
    */
@@ -6282,6 +6430,24 @@ export type ImportQuery = {
 };
 
 /**
+ * Words of a file that need an answer, and what they can mean.
+ */
+export type ImportQuestion = {
+  /**
+   * The possible answers.
+   */
+  choices: Array<string>;
+  /**
+   * What is asked, such as `state` or `date-order`.
+   */
+  topic: string;
+  /**
+   * The first 100 words, including those that are answered.
+   */
+  words: Array<UnknownWord>;
+};
+
+/**
  * What became of a file.
  */
 export type ImportReport = {
@@ -6297,6 +6463,10 @@ export type ImportReport = {
    * What a column can be mapped to in this import.
    */
   meanings: Array<ColumnMeaning>;
+  /**
+   * What the import does not guess. A row is refused until its words are answered.
+   */
+  questions?: Array<ImportQuestion>;
   /**
    * All sheets, in order. A text file has one without a name.
    */
@@ -7231,11 +7401,11 @@ export type KnownCaller = {
   candidates?: Array<CustomerView>;
   /**
    * The customer with this number, if there is exactly one; otherwise the one with the account
-   * number that the flow collected as `account`.
+   * number that the flow collected as `account`. An agent's choice for the call comes before both.
    */
   customer?: CustomerView | null;
   /**
-   * The latest calls from and to the number, the newest first.
+   * The customer's latest calls, or else those with the number that belong to no customer. The newest first.
    */
   history: Array<PastCall>;
 };
@@ -7948,6 +8118,11 @@ export type LibraryView = {
 export type LimitScope = "agent" | "flow" | "trunk";
 
 /**
+ * How the customer of a call was determined.
+ */
+export type LinkSource = "number" | "account" | "campaign" | "agent" | "inferred" | "shared" | "erased";
+
+/**
  * How a column of a list is used.
  */
 export type ListColumn = {
@@ -8235,6 +8410,10 @@ export type LoadListQuery = {
    * Also loads numbers that their country's numbering plan does not have, such as those of a test system.
    */
   allow_unknown_numbers?: boolean;
+  /**
+   * The answers to `file.questions` of the preview, as a JSON object: `{"state:parked":"open","date-order":"day-first"}`.
+   */
+  answers?: string | null;
   /**
    * Answers 202 as soon as the job has started, with the counts that are expected.
    */
@@ -8932,13 +9111,29 @@ export type Note = {
  */
 export type NumberReport = {
   /**
-   * The caller hung up before.
+   * The caller hung up while waiting for a person.
    */
   abandoned: number;
+  /**
+   * Their average talk time in seconds: the measure `talk`.
+   */
+  agent_talk_seconds?: number | null;
+  /**
+   * Calls in which an agent talked, once for each queue.
+   */
+  agent_talks?: number;
   /**
    * Two people talked.
    */
   answered: number;
+  /**
+   * Waits in queues that an agent answered.
+   */
+  answered_waits?: number;
+  /**
+   * Their average in seconds: the measure `wait`.
+   */
+  asa_seconds?: number | null;
   /**
    * Its calls: the sum of the next four.
    */
@@ -8947,6 +9142,10 @@ export type NumberReport = {
    * When the latest call came, in Unix milliseconds.
    */
   latest: number;
+  /**
+   * Of the unserved, those who hung up in a flow, perhaps with their answer.
+   */
+  left_in_flow?: number;
   /**
    * The number; empty if it was hidden.
    */
@@ -8961,7 +9160,7 @@ export type NumberReport = {
   talk_seconds?: number | null;
   /**
    * The caller did not reach anybody: busy, no answer, closed, refused, full, too long a wait,
-   * or a fault.
+   * a fault, or a hang-up in a flow.
    */
   unserved: number;
   /**
@@ -9716,6 +9915,10 @@ export type OrderTypeChoice = {
  */
 export type OrdersImportQuery = {
   /**
+   * The answers to `file.questions` of the preview, as a JSON object: `{"state:parked":"open","date-order":"day-first"}`.
+   */
+  answers?: string | null;
+  /**
    * Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
    * ignored until all nodes are upgraded to a version with jobs.
    */
@@ -9750,6 +9953,10 @@ export type OrdersImportQuery = {
    * The type of rows that name none.
    */
   type?: string | null;
+  /**
+   * The time zone of its times; by default the centre's, or else UTC.
+   */
+  zone?: string | null;
 };
 
 /**
@@ -11088,6 +11295,10 @@ export type PersonRole = "handler" | "agent" | "supervisor" | "administrator";
  */
 export type PersonRow = {
   /**
+   * The email address.
+   */
+  email?: string;
+  /**
    * The login name.
    */
   id: string;
@@ -11111,6 +11322,10 @@ export type PersonRow = {
    * The id or the name of the role.
    */
   role: string;
+  /**
+   * Whether the file says that they have left or may not sign in.
+   */
+  suspended?: boolean;
   /**
    * The id or the name of the team.
    */
@@ -11166,6 +11381,10 @@ export type PhoneView = {
  * The past period to plan from, and the target.
  */
 export type Plan = {
+  /**
+   * The seconds of an agent's work for one conversation, up to 7,200; 300 by default. With 0, only calls need agents.
+   */
+  conversation_seconds?: number;
   /**
    * The beginning, in Unix milliseconds; four weeks before `to` by default.
    */
@@ -11474,6 +11693,10 @@ export type QualityReview = {
    */
   contact: string;
   /**
+   * Its corrections and its withdrawal, the oldest first.
+   */
+  corrections?: Array<ReviewCorrection>;
+  /**
    * The course that the agent was given.
    */
   course?: number | null;
@@ -11526,7 +11749,7 @@ export type QualityReview = {
 /**
  * How far a review is.
  */
-export type QualityReviewState = "open" | "scored" | "accepted" | "appealed" | "resolved";
+export type QualityReviewState = "open" | "scored" | "accepted" | "appealed" | "resolved" | "withdrawn";
 
 /**
  * Score cards, inspection rules and sampling rules.
@@ -11554,6 +11777,10 @@ export type QualitySetup = {
  * How to import a file of questions.
  */
 export type QuestionImportQuery = {
+  /**
+   * The answers to `file.questions` of the preview, as a JSON object: `{"state:parked":"open","date-order":"day-first"}`.
+   */
+  answers?: string | null;
   /**
    * Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
    * ignored until all nodes are upgraded to a version with jobs.
@@ -12018,6 +12245,10 @@ export type QueueReport = {
    */
   going_on?: number;
   /**
+   * The calls that its agents handled, which is the divisor of that.
+   */
+  handled?: number;
+  /**
    * Of the answered, those whose number is known.
    */
   known_callers: number;
@@ -12457,6 +12688,7 @@ export type ReportDefinition = {
   dimensions?: Array<string>;
   /**
    * For each dimension here, only contacts with one of these values. An empty text means none.
+   * `dialled`, `callers` and `called` filter calls by a telephone number, as in `/reports/numbers`.
    */
   filters?: Record<string, Array<string>>;
   /**
@@ -12477,7 +12709,7 @@ export type ReportFrequency = "daily" | "weekly" | "monthly";
 /**
  * A figure of a report. Shares go from 0 to 1, and times are seconds.
  */
-export type ReportMeasure = "contacts" | "handled" | "handled-share" | "lost" | "lost-share" | "wait" | "talk-total" | "talk" | "in-time" | "rated" | "satisfaction" | "reviewed" | "quality" | "flagged" | "handle-time" | "transfer-share" | "missed-offers" | "resolution" | "self-service" | "first-contact";
+export type ReportMeasure = "contacts" | "handled" | "handled-share" | "lost" | "lost-share" | "wait" | "talk-total" | "talk" | "in-time" | "rated" | "satisfaction" | "reviewed" | "quality" | "flagged" | "handle-time" | "transfer-share" | "missed-offers" | "resolution" | "self-service" | "first-contact" | "service-level" | "business-wait" | "business-resolution" | "offered" | "answered" | "abandoned" | "abandoned-share" | "overflowed" | "rejected" | "hold-total" | "wrap-up-total" | "other-talk-total" | "target-met" | "target-missed" | "satisfied";
 
 /**
  * A period that moves with the calendar. Weeks begin on Monday.
@@ -12679,13 +12911,35 @@ export type ReviewComment = {
    */
   author: string;
   /**
-   * `comment`, `appeal` or `decision`.
+   * `comment`, `appeal`, `decision`, `correction` or `withdrawal`.
    */
   purpose: string;
   /**
    * The text.
    */
   text: string;
+};
+
+/**
+ * What a review said before it was corrected or withdrawn. The comment with the same time gives the reason.
+ */
+export type ReviewCorrection = {
+  /**
+   * When it was changed, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * Who changed it.
+   */
+  by: string;
+  /**
+   * The answers until then.
+   */
+  former_answers: Array<ReviewAnswer | null>;
+  /**
+   * The score until then.
+   */
+  former_score?: number | null;
 };
 
 /**
@@ -12732,6 +12986,14 @@ export type ReviewStep = {
 } | {
   answers: Array<ReviewAnswer | null>;
   do: "resolve";
+  text: string;
+} | {
+  answers: Array<ReviewAnswer | null>;
+  do: "correct";
+  text: string;
+} | {
+  agent?: string | null;
+  do: "withdraw";
   text: string;
 };
 
@@ -13092,6 +13354,56 @@ export type SalesAction = {
  * Who owes money for a sales order.
  */
 export type SalesBalance = "unpaid" | "refund-due";
+
+/**
+ * How to import a file of past sales orders. An order that comes again is skipped.
+ */
+export type SalesImportQuery = {
+  /**
+   * The answers to `file.questions` of the preview, as a JSON object: `{"state:parked":"open","date-order":"day-first"}`.
+   */
+  answers?: string | null;
+  /**
+   * Answers 202 with the job as soon as it has started, instead of waiting for the result.
+   */
+  background?: boolean;
+  /**
+   * As for an edit.
+   */
+  command?: string | null;
+  /**
+   * The encoding of a text file, such as `windows-1250`, if it cannot be detected.
+   */
+  encoding?: string | null;
+  /**
+   * Choices for sheets and columns, separated by commas. `1.C:phone` imports column C of the first sheet as a phone
+   * number. `2:skip` leaves the second sheet out, `2:read` reads it even if it is hidden, and `2:visible` reads
+   * only its visible rows.
+   */
+  mapping?: string | null;
+  /**
+   * Changes nothing, and describes the file even if it would be refused: `file.error` then says why.
+   */
+  preview?: boolean;
+  /**
+   * The time zone of its times; by default the centre's, or else UTC.
+   */
+  zone?: string | null;
+};
+
+/**
+ * The result of an import of sales orders, or its preview.
+ */
+export type SalesImported = {
+  /**
+   * The number of new orders.
+   */
+  added: number;
+  /**
+   * The result for each sheet, column and row.
+   */
+  file: ImportReport;
+};
 
 /**
  * A line of a sales order.
@@ -13708,6 +14020,47 @@ export type ShiftChanges = {
 };
 
 /**
+ * A named shift, or another word that rosters use.
+ */
+export type ShiftCode = {
+  /**
+   * When it ends. That is on the next day unless it is after `start`.
+   */
+  end?: string | null;
+  /**
+   * What it stands for.
+   */
+  kind: ShiftCodeKind;
+  /**
+   * Up to 60 characters. Case and spaces do not matter.
+   */
+  name: string;
+  /**
+   * When a shift begins, such as `06:00`.
+   */
+  start?: string | null;
+};
+
+/**
+ * Changes of shift codes.
+ */
+export type ShiftCodeChanges = {
+  /**
+   * Codes to add. Each replaces the one of its name.
+   */
+  add?: Array<ShiftCode>;
+  /**
+   * The names of codes to remove.
+   */
+  remove?: Array<string>;
+};
+
+/**
+ * What a code stands for.
+ */
+export type ShiftCodeKind = "shift" | "leave" | "excused" | "day-off";
+
+/**
  * Half an hour in which somebody is planned or needed.
  */
 export type ShiftCoverage = {
@@ -13716,11 +14069,11 @@ export type ShiftCoverage = {
    */
   from: number;
   /**
-   * The agents that the queues need together to answer 80 % of calls in 20 s, by the last four weeks.
+   * The agents that the queues need together to answer 80 % of calls and conversations in 20 s, by the last four weeks.
    */
   needed: number;
   /**
-   * The people of these queues whose shifts cover its middle.
+   * The people of these queues whose shifts cover its middle, unless they are on leave or excused.
    */
   planned: number;
 };
@@ -13729,6 +14082,10 @@ export type ShiftCoverage = {
  * How a file of shifts is read.
  */
 export type ShiftFileQuery = {
+  /**
+   * The answers to `file.questions` of the preview, as a JSON object: `{"state:parked":"open","date-order":"day-first"}`.
+   */
+  answers?: string | null;
   /**
    * The encoding of a text file, such as `windows-1250`, if it cannot be detected.
    */
@@ -13764,6 +14121,14 @@ export type ShiftGrace = {
  */
 export type ShiftPlan = {
   /**
+   * Their leave and excused absence in the period.
+   */
+  absences: Array<Absence>;
+  /**
+   * The centre's shift codes.
+   */
+  codes: Array<ShiftCode>;
+  /**
    * Their shifts that touch the period.
    */
   shifts: Array<Shift>;
@@ -13778,15 +14143,15 @@ export type ShiftPlan = {
  */
 export type ShiftsChanged = {
   /**
-   * Shifts that were added.
+   * Shifts, absences or codes that were added.
    */
   added: number;
   /**
-   * Shifts that were removed.
+   * Those that were removed.
    */
   removed: number;
   /**
-   * Shifts that they replaced.
+   * Those that they replaced.
    */
   replaced: number;
 };
@@ -13795,6 +14160,10 @@ export type ShiftsChanged = {
  * The result of an import of shifts, or its preview.
  */
 export type ShiftsImported = {
+  /**
+   * Its days of leave and excused absence. Until all nodes are upgraded, they are read as days off.
+   */
+  absences: number;
   /**
    * The shifts of the file.
    */
@@ -13807,6 +14176,10 @@ export type ShiftsImported = {
    * Shifts that they replaced; 0 in a preview.
    */
   replaced: number;
+  /**
+   * Up to 200 words that are not shift codes yet. One that stands alone refuses the file; beside hours, the hours are taken.
+   */
+  unknown_words: Array<string>;
 };
 
 /**
@@ -13818,7 +14191,7 @@ export type ShiftsQuery = {
    */
   from?: number | null;
   /**
-   * Only the people who serve this queue.
+   * Only this queue, or the people who serve it.
    */
   queue?: string | null;
   /**
@@ -14154,6 +14527,10 @@ export type Slot = {
    * Calls that came in it, on average.
    */
   calls: number;
+  /**
+   * Conversations that came in it on all written channels, on average.
+   */
+  conversations: number;
   /**
    * When it begins, in minutes from midnight.
    */
@@ -14705,6 +15082,14 @@ export type TimelineItem = {
    * `call`, `conversation` or `order`. Later versions add kinds.
    */
   kind: string;
+  /**
+   * How a call was linked to the customer.
+   */
+  link?: LinkSource | null;
+  /**
+   * The whole note of a call, if `text` has only its beginning.
+   */
+  note?: string | null;
   /**
    * Its queue, or the unit of an order.
    */
@@ -15438,6 +15823,24 @@ export type Unit = {
    * The types that it works on. Empty: all.
    */
   types?: Array<string>;
+};
+
+/**
+ * A word that the import does not know.
+ */
+export type UnknownWord = {
+  /**
+   * The given answer, if it is one of the choices.
+   */
+  answer?: string | null;
+  /**
+   * Its key in the parameter `answers`.
+   */
+  key: string;
+  /**
+   * The first cell that has it.
+   */
+  text: string;
 };
 
 /**

@@ -1485,11 +1485,11 @@ export type KnownCaller = {
   candidates?: Array<CustomerView>;
   /**
    * The customer with this number, if there is exactly one; otherwise the one with the account
-   * number that the flow collected as `account`.
+   * number that the flow collected as `account`. An agent's choice for the call comes before both.
    */
   customer?: CustomerView | null;
   /**
-   * The latest calls from and to the number, the newest first.
+   * The customer's latest calls, or else those with the number that belong to no customer. The newest first.
    */
   history: Array<PastCall>;
 };

@@ -1167,10 +1167,10 @@ pub struct KnownCaller {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub candidates: Vec<CustomerView>,
     /// The customer with this number, if there is exactly one; otherwise the one with the account
-    /// number that the flow collected as `account`.
+    /// number that the flow collected as `account`. An agent's choice for the call comes before both.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub customer: Option<CustomerView>,
-    /// The latest calls from and to the number, the newest first.
+    /// The customer's latest calls, or else those with the number that belong to no customer. The newest first.
     pub history: Vec<PastCall>,
 }
 

@@ -179,6 +179,20 @@ pub enum ColumnMeaning {
     /// See its fields.
     Day,
     /// See its fields.
+    Opened,
+    /// See its fields.
+    Closed,
+    /// See its fields.
+    Rating,
+    /// See its fields.
+    SalesOrder,
+    /// See its fields.
+    Product,
+    /// See its fields.
+    Quantity,
+    /// See its fields.
+    Price,
+    /// See its fields.
     Field,
     /// See its fields.
     Nothing,
@@ -501,6 +515,17 @@ pub struct HotSpot {
     pub orders: u32,
 }
 
+/// Words of a file that need an answer, and what they can mean.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportQuestion {
+    /// The possible answers.
+    pub choices: Vec<String>,
+    /// What is asked, such as `state` or `date-order`.
+    pub topic: String,
+    /// The first 100 words, including those that are answered.
+    pub words: Vec<UnknownWord>,
+}
+
 /// What became of a file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ImportReport {
@@ -512,6 +537,9 @@ pub struct ImportReport {
     pub error: Option<ErrorBody>,
     /// What a column can be mapped to in this import.
     pub meanings: Vec<ColumnMeaning>,
+    /// What the import does not guess. A row is refused until its words are answered.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub questions: Vec<ImportQuestion>,
     /// All sheets, in order. A text file has one without a name.
     pub sheets: Vec<SheetReport>,
 }
@@ -629,6 +657,26 @@ pub struct LetterView {
     pub partner: String,
     /// `waiting`, `sending`, `accepted`, `failed`, or `unknown`: it may have arrived.
     pub state: String,
+}
+
+/// How the customer of a call was determined.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum LinkSource {
+    /// Only this customer had the number at the time of the call.
+    Number,
+    /// The caller entered the customer's account number.
+    Account,
+    /// A campaign called the customer.
+    Campaign,
+    /// A person chose the customer, or said that the call belongs to none.
+    Agent,
+    /// The customer had the number at some time after the call.
+    Inferred,
+    /// Several customers had the number, and nobody has chosen one.
+    Shared,
+    /// The customer was erased.
+    Erased,
 }
 
 /// A work order that is to be opened.
@@ -1489,6 +1537,12 @@ pub struct TimelineItem {
     pub id: String,
     /// `call`, `conversation` or `order`. Later versions add kinds.
     pub kind: String,
+    /// How a call was linked to the customer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub link: Option<LinkSource>,
+    /// The whole note of a call, if `text` has only its beginning.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
     /// Its queue, or the unit of an order.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub queue: Option<String>,
@@ -1561,6 +1615,18 @@ pub struct Unit {
     /// The types that it works on. Empty: all.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub types: Vec<String>,
+}
+
+/// A word that the import does not know.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnknownWord {
+    /// The given answer, if it is one of the choices.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub answer: Option<String>,
+    /// Its key in the parameter `answers`.
+    pub key: String,
+    /// The first cell that has it.
+    pub text: String,
 }
 
 /// A customer's value, custom segments and items.
