@@ -102,6 +102,12 @@ fn a_number_is_reassigned(centre: &Centre) {
     );
     centre.saves(ALICE, "1", REASSIGNED);
     let second = centre.talks("+49305551601", |_| ());
+    let queues = admin.gets("reports/queues?from=0&to=4000000000000");
+    let resolved = queues["items"].as_array().unwrap().iter().map(|row| {
+        row["known_callers"].as_f64().unwrap() * row["first_contact_percent"].as_f64().unwrap()
+            / 100.0
+    });
+    assert_eq!(resolved.sum::<f64>(), 1.0, "she called again in another notation");
     let hers = ["number", "conversation", "order", "inferred"];
     assert_eq!(centre.timeline(ALICE), hers);
 
@@ -111,6 +117,13 @@ fn a_number_is_reassigned(centre: &Centre) {
     assert_eq!(admin.gets(&format!("callers/{REASSIGNED}"))["history"], json!([]));
     centre.talks(REASSIGNED, |_| ());
     assert_eq!(centre.timeline(BOB), ["number"]);
+    let orders = |id| {
+        admin.gets(&format!("orders?phone={REASSIGNED}&for_customer={id}"))["items"]
+            .as_array()
+            .unwrap()
+            .len()
+    };
+    assert_eq!([ALICE, BOB, ""].map(orders), [1, 0, 0]);
     let export = admin.gets(&format!("customers/{BOB}/personal-data")).to_string();
     assert_eq!(
         [&*first, &*second, "No water", "Dear Alice"].map(|text| export.contains(text)),
@@ -143,6 +156,14 @@ fn a_number_is_shared(centre: &Centre) {
     let merge = json!({ "version": centre.version(CY), "duplicate": DI, "duplicate_version": centre.version(DI) });
     centre.admin.posts(&format!("customers/{CY}/merge"), &merge);
     assert_eq!(centre.timeline(CY), ["account", "inferred"]);
+
+    let flatmate = "00000000000000e1";
+    centre.saves(flatmate, "5", SHARED);
+    for name in ["Person3", "Person5"] {
+        centre.admin.posts("orders", &json!({ "type": "fault", "text": "Leak", "reporter": { "name": name, "phone": SHARED } }));
+    }
+    assert_eq!(centre.erases(flatmate)["erased"]["orders"], 1);
+    assert_eq!(centre.timeline(CY), ["order", "account", "inferred"]);
 }
 
 fn a_number_is_withheld(centre: &mut Centre) {

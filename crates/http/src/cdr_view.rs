@@ -64,6 +64,9 @@ pub struct CdrView {
     /// The agent's note.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
+    /// The notes of the call's other agents, the oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub other_notes: Vec<AgentNote>,
     /// The variables that the IVR collected.
     pub variables: BTreeMap<String, String>,
     /// The recording.
@@ -90,6 +93,15 @@ pub struct CdrView {
     /// The caller's scores from 0 to 10, by question.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub scores: BTreeMap<String, u8>,
+}
+
+/// What one agent has noted about a call.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct AgentNote {
+    /// The agent.
+    pub agent: String,
+    /// Their latest note.
+    pub note: String,
 }
 
 /// A stretch of a call.
@@ -122,7 +134,7 @@ impl CdrView {
     /// What is shown of a record.
     #[must_use]
     pub fn of(row: &CdrRow) -> Self {
-        let CdrRow { cdr, disposition, scores, failure } = row;
+        let CdrRow { cdr, disposition, other_notes, scores, failure } = row;
         let (disposition, note) = match disposition {
             Some((code, note)) => (given(code), note.as_ref().map(ToString::to_string)),
             None => (None, None),
@@ -148,6 +160,11 @@ impl CdrView {
             failure: failure.map(Into::into),
             disposition,
             note,
+            other_notes: other_notes
+                .iter()
+                .cloned()
+                .map(|(agent, note)| AgentNote { agent, note })
+                .collect(),
             variables: pairs(cdr.variables.iter().map(|(name, value)| (name, value))),
             recording: cdr.recording.as_ref().map(ToString::to_string),
             redirects: cdr.redirects,

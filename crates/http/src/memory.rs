@@ -231,6 +231,7 @@ impl State {
         cdrs.sort_by_key(|cdr| std::cmp::Reverse((cdr.arrived, cdr.call)));
         let row = |cdr: &Cdr| CdrRow {
             cdr: cdr.clone(),
+            other_notes: Vec::new(),
             disposition: self.said.get(&cdr.call).cloned(),
             scores: self.scores.get(&cdr.call).cloned().unwrap_or_default(),
             failure: self.ended.get(&cdr.call).and_then(|ended| ended.failure),

@@ -9,6 +9,7 @@ use std::time::Duration;
 use prometheus::IntCounter;
 use tandem_audio::speech::Natural;
 use tandem_center::Record;
+use tandem_center::record::SegmentKind;
 use tandem_settings::clock::unix_ms;
 
 use crate::node::Node;
@@ -95,9 +96,12 @@ impl Node {
         if cdr.talk_ms > 0 {
             self.metrics.talk_seconds.observe(seconds(cdr.talk_ms));
         }
-        if let Some(queue) = &cdr.queue {
+        for segment in &cdr.segments {
+            let SegmentKind::Queue(queue) = &segment.kind else { continue };
             let waits = &self.metrics.queue_wait_seconds;
-            waits.with_label_values(&[&queue.to_string()]).observe(seconds(cdr.wait_ms));
+            waits
+                .with_label_values(&[&queue.to_string()])
+                .observe(seconds(segment.length_ms(cdr.ended)));
         }
     }
 }

@@ -295,7 +295,7 @@ fn clock(ms: u64, zone: &TimeZone) -> Option<f64> {
 }
 
 fn fields(row: &CdrRow) -> [Field; COLUMNS.len()] {
-    let CdrRow { cdr, disposition, scores, failure } = row;
+    let CdrRow { cdr, disposition, scores, failure, .. } = row;
     let text = |text: &str| Field::Text(text.to_owned());
     let maybe = |of: Option<String>| Field::Text(of.unwrap_or_default());
     let seconds = |ms: u64| Field::Duration(ms as f64 / 1_000.0);
@@ -364,7 +364,13 @@ mod tests {
     }
 
     fn row(call: u64) -> CdrRow {
-        CdrRow { cdr: cdr(call), disposition: None, scores: BTreeMap::new(), failure: None }
+        CdrRow {
+            cdr: cdr(call),
+            disposition: None,
+            other_notes: Vec::new(),
+            scores: BTreeMap::new(),
+            failure: None,
+        }
     }
 
     #[test]

@@ -42,6 +42,32 @@ pub(crate) fn is_known_caller(direction: &str, number: &str) -> bool {
         && !crate::customer_links::was_withheld(number)
 }
 
+/// The caller of this call may have called its queues before under another notation of their number. Those calls are no longer
+/// resolved at first contact.
+pub fn note_repeat(
+    tx: &tandem_store::Transaction<'_>,
+    call: &str,
+    notations: &[String],
+) -> rusqlite::Result<()> {
+    let sql = "SELECT helped.queue, helped.ended_ms, helped.call FROM cdr CROSS JOIN segment USING (call) CROSS JOIN helped
+               WHERE cdr.call = ?1 AND direction = 'inbound' AND +kind = 'queue' AND helped.queue = segment.queue AND helped.number = ?2
+               AND helped.ended_ms <= arrived_ms AND helped.ended_ms > arrived_ms - ?3";
+    for number in notations {
+        let mut earlier: Vec<(String, i64, String)> =
+            all(tx.db, sql, (call, number, REPEAT_MS), |row| row.try_into())?;
+        earlier.sort_unstable();
+        for (queue, ended, id) in &earlier {
+            tx.run(
+                "DELETE FROM helped WHERE (queue, number, ended_ms, call) = (?1, ?2, ?3, ?4)",
+                (queue, number, ended, id),
+            )?;
+            let source = tandem_store::interaction::Source::Call;
+            tx.emit(tandem_store::bus::Event::InteractionChanged { source, id })?;
+        }
+    }
+    Ok(())
+}
+
 /// Whether a call's segments depend on this note of its timeline.
 pub(crate) fn needs_timeline(note: &What) -> bool {
     matches!(note, What::Dialled { .. } | What::OfferReturned { .. })
@@ -186,6 +212,16 @@ impl<'a> Call<'a> {
     }
 
     fn stays_away(&self, db: &Connection, queue: &str, repeat_ms: i64) -> rusqlite::Result<bool> {
+        // `helped` also remembers a repeat in another notation, or one that was erased since. It is complete from version 4 on.
+        let came_again = "SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM helped WHERE (queue, number, ended_ms, call) = (?1, ?2, ?3, ?4))";
+        let is_covered = "SELECT 1 FROM cdr, agreed WHERE call = ?1 AND version >= 4 AND agreed.log_index <= cdr.log_index";
+        if repeat_ms >= REPEAT_MS
+            && db.prepare_cached(came_again)?.exists((queue, &self.number, self.ended, self.id))?
+            && tandem_store::cluster_version(db)? >= 6
+            && db.prepare_cached(is_covered)?.exists([self.id])?
+        {
+            return Ok(false);
+        }
         let text = "SELECT 1 FROM cdr CROSS JOIN segment USING (call)
                     WHERE from_number = ?1 AND arrived_ms >= ?2 AND arrived_ms < ?2 + ?3 AND +kind = 'queue' AND +segment.queue = ?4 AND +cdr.call <> ?5";
         Ok(!db.prepare_cached(text)?.exists((

@@ -114,6 +114,9 @@ fn each<T>(
         format!(
             "SELECT whole, said.disposition, said.note,
              (SELECT json_group_object(question, score) FROM score WHERE score.call = cdr.call),
+             (SELECT json_group_array(json_array(other.agent, other.note)) FROM disposition AS other
+              WHERE other.call = cdr.call AND other.agent <> said.agent AND other.note <> coalesce(said.note, '') AND other.note <> ''
+              AND other.log_index = (SELECT max(log_index) FROM disposition WHERE call = other.call AND agent = other.agent)),
              {failure} FROM cdr {from} {join}
              LEFT JOIN disposition AS said ON said.log_index =
                (SELECT max(log_index) FROM disposition WHERE disposition.call = cdr.call)
@@ -239,7 +242,8 @@ fn read_row(row: &rusqlite::Row<'_>) -> rusqlite::Result<CdrRow> {
     let note: Option<String> = row.get(2)?;
     let disposition = disposition.map(|said| (said.into(), note.map(Into::into)));
     let scores = serde_json::from_str(&row.get::<_, String>(3)?).unwrap_or_default();
-    Ok(CdrRow { cdr, disposition, scores, failure: dial_failures::read(row, 4)? })
+    let other_notes = tandem_store::of_json(row, 4)?;
+    Ok(CdrRow { cdr, disposition, other_notes, scores, failure: dial_failures::read(row, 5)? })
 }
 
 /// Reads what is under `whole`.

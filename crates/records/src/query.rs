@@ -41,6 +41,8 @@ pub struct CdrRow {
     pub cdr: Cdr,
     /// The disposition and note.
     pub disposition: Option<(Arc<str>, Option<Arc<str>>)>,
+    /// The last note of each of the other agents, the oldest first, with its author.
+    pub other_notes: Vec<(String, String)>,
     /// What the caller thinks of it: scores by question.
     pub scores: BTreeMap<String, u8>,
     /// Why the dialled number was not reached.

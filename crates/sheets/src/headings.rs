@@ -134,7 +134,7 @@ const WORDS: &[(Meaning, &str)] = &[
     (Meaning::OtherFields, "otherfields"),
     (Meaning::TimeZone, "timezone tz ianatimezone zeitzone 时区"),
     (Meaning::Consent, "consent consentevidence optin einwilligung 同意 授权 客户同意 同意记录"),
-    (Meaning::Reference, "reference 工单编号 externalid id 编号 工单号"),
+    (Meaning::Reference, "reference 工单编号 externalid ticketid ticketnumber casenumber id 编号 工单号"),
     (Meaning::TheirReference, "theirreference 对方编号"),
     (Meaning::Type, "type 类型 工单类型 诉求类型 ordertype"),
     (Meaning::Text, "text description content 内容 诉求内容 投诉内容 举报内容 反映内容 工单内容 来电内容 咨询内容 \

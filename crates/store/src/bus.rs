@@ -60,6 +60,8 @@ pub enum Event<'a> {
     /// A number or address is about to leave a customer, or to be shared with another. `owner` has only the customer's id and
     /// that contact. What belongs to them only through it must be linked to their id now, so that it stays theirs.
     ContactChanging { owner: &'a crate::DataSubject },
+    /// The same for each of several customers who share the contact. `owner` also has their name, and only what bears it is theirs.
+    SharedContactChanging { owner: &'a crate::DataSubject },
     /// A request came with this API key.
     ApiKeyUsed { key: &'a str },
 }

@@ -54,6 +54,13 @@ impl DataSubject {
         [&*self.name].into_iter().chain(self.aliases.iter().map(|alias| &*alias.name))
     }
 
+    /// Whether this is their name, however it is spaced or capitalised. Any name fits if theirs is not given.
+    #[must_use]
+    pub fn may_be_called(&self, name: Option<&str>) -> bool {
+        self.name.is_empty()
+            || name.is_some_and(|name| words::squeezed(name) == words::squeezed(&self.name))
+    }
+
     fn accounts(&self) -> impl Iterator<Item = &str> {
         let others = self.aliases.iter().filter_map(|alias| alias.account.as_deref());
         self.account.as_deref().into_iter().chain(others)

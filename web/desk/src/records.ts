@@ -37,6 +37,7 @@ export interface Cdr {
   failure?: DialFailure | null;
   disposition?: string | null;
   note?: string | null;
+  other_notes?: { agent: string; note: string }[];
   recording?: string | null;
   segments: Segment[];
 }

@@ -115,6 +115,7 @@ test("a queue counts the agents who sign in and out after the snapshot", () => {
 test("an outgoing call is cancelled, and an incoming one abandoned", () => {
   const [out, into] = ["outbound", "inbound"].map((direction) => outcomeKey({ outcome: "abandoned", direction }));
   expect([say("en", out!), say("zh", out!), say("en", into!)]).toEqual(["Cancelled", "已取消", "Abandoned"]);
+  expect(say("en", outcomeKey({ outcome: "abandoned", segments: [{ kind: "ivr" }] }))).toBe("Hung up in a flow");
 });
 
 test("a refusal that may be the provider's says so", () => {

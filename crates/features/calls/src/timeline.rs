@@ -26,7 +26,9 @@ pub(crate) fn page(
             readable.as_ref().is_none_or(|of| of.holds(&row.cdr, Annotations::default()));
         let kept = "SELECT recording FROM recording WHERE call = ?1 AND deleted_ms IS NULL AND ?2 ORDER BY 1";
         let call = CdrView::of(&row);
-        let text = preview(call.note.as_deref().unwrap_or_default());
+        let notes = call.other_notes.into_iter().map(|other| other.note).chain(call.note);
+        let note = Vec::from_iter(notes).join("; ");
+        let text = preview(&note);
         items.push(TimelineItem {
             kind: "call",
             recordings: all(db, kept, (&call.call, may_open), |row| row.get(0))?,
@@ -39,7 +41,7 @@ pub(crate) fn page(
             disposition: call.disposition,
             failure: call.failure,
             link: link(db, query.subject, &row)?,
-            note: call.note.filter(|note| *note != text),
+            note: (note != text).then_some(note),
             text,
             order_state: None,
         });

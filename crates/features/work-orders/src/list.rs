@@ -51,6 +51,9 @@ pub struct OrdersQuery {
     /// The number of an order, or words, numbers and file names in it. The best come first, and there is no next page.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub q: Option<String>,
+    /// Leaves out the orders that belong to another customer than this one. If it is empty, those of all customers.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub for_customer: Option<String>,
     /// The reporter's telephone number, in any notation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub phone: Option<String>,
@@ -195,7 +198,10 @@ impl Viewer<'_> {
     /// An order as they may see it. None if they found it by something that is hidden from them.
     fn shown(&self, order: WorkOrder, query: &OrdersQuery) -> rusqlite::Result<Option<WorkOrder>> {
         let hidden = self.person().hidden(self.from, &order)?;
-        if hidden.has_reporter && query.phone.is_some() {
+        let is_of_other = query.for_customer.as_ref().is_some_and(|id| {
+            hidden.has_reporter || order.reporter.customer.as_ref().is_some_and(|other| other != id)
+        });
+        if is_of_other || hidden.has_reporter && query.phone.is_some() {
             return Ok(None);
         }
         let Some(text) = &query.q else { return Ok(Some(hidden.apply(order))) };

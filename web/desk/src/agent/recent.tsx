@@ -66,6 +66,7 @@ export function Recent() {
                 </span>
                 <span className="soft">{resultOf(floor, call) ?? t(outcomeKey(call))} <span className="number">{clock(call.talk_ms)}</span></span>
               </div>
+              {call.other_notes?.map(({ agent, note }) => <p key={agent} className="desk-said">{nameIn(house, agent)}: {note}</p>)}
               {call.note && <p className="desk-said">{call.note}</p>}
             </li>
           );

@@ -64,6 +64,7 @@ export function Details({ call, tellsAll, remote }: { call: Cdr; tellsAll: boole
         <When at={call.arrived} /><span className="soft">{t(call.direction)}</span>{result && <b>{result}</b>}
       </div>
       {hint && <p>{t(hint)}</p>}
+      {call.other_notes?.map(({ agent, note }) => <p key={agent} className="quote">{agents[agent]?.name ?? agent}: {note}</p>)}
       {call.note && <p className="quote">{call.note}</p>}
       <Dialogue variables={call.variables} />
       {call.recording && <Recording key={call.recording} id={call.recording} showsTranscript {...(remote && { remote })} />}

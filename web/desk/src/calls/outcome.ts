@@ -4,8 +4,9 @@ import type { DialFailure } from "tandem-client";
 
 import { keyOf, type Key } from "../text";
 
-export function outcomeKey(call: { outcome: string; direction?: string | undefined; failure?: DialFailure | null | undefined }): Key {
+export function outcomeKey(call: { outcome: string; direction?: string | undefined; failure?: DialFailure | null | undefined; segments?: { kind: string }[] }): Key {
   if (call.failure) return keyOf("f", call.failure.reason);
+  if (call.outcome === "abandoned" && call.segments?.at(-1)?.kind === "ivr") return "leftInFlow";
   return call.outcome === "abandoned" && call.direction === "outbound" ? "o_cancelled" : keyOf("o", call.outcome);
 }
 

@@ -30,6 +30,7 @@ export function CustomerPicker({ initial, except, words, choose }: Props): React
   return (
     <div>
       <Input.Search
+        autoFocus
         aria-label={t(words.search)}
         placeholder={t("customerSearch")}
         defaultValue={q}

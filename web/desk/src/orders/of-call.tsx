@@ -47,7 +47,7 @@ export default function OrdersOfCall({ call, written, known }: { call: Call | un
   const [shown, setShown] = useState<number>();
   const who = call && customerOf(call);
   const phone = who?.number === "anonymous" ? "" : (who?.number ?? "");
-  const theirs = useAsked<Page<Http.WorkOrder>>(phone && setup?.types.length ? `${ORDERS}?limit=20&phone=${encodeURIComponent(phone)}` : undefined, 0);
+  const theirs = useAsked<Page<Http.WorkOrder>>(phone && setup?.types.length ? `${ORDERS}?limit=20&phone=${encodeURIComponent(phone)}&for_customer=${known?.customer?.id ?? ""}` : undefined, 0);
   useEffect(() => (setShown(undefined), theirs.again()), [call?.id]);
 
   // A draft that is begun later takes the summary from the note.
@@ -78,7 +78,7 @@ export default function OrdersOfCall({ call, written, known }: { call: Call | un
 
   if (!setup?.types.length || (!call && !draft && others.length === 0)) return null;
   // All that the caller still waits for, and the latest of the others.
-  const orders = (theirs.answer?.items ?? []).filter(({ reporter }) => !reporter.customer || !known || reporter.customer === known.customer?.id).filter((order, place) => place < 2 || !order.answered || !order.closed);
+  const orders = (theirs.answer?.items ?? []).filter((order, place) => place < 2 || !order.answered || !order.closed);
   const mayBegin = call && (!draft || owner !== ownerOf(call)) && setup.may_open.length > 0;
   return (
     <>

@@ -88,7 +88,7 @@ export const workforce = {
   shiftPlanned: ["Planned", "已排班"],
   shiftNeeded: ["Needed", "所需"],
   shiftGap: ["Gap", "缺口"],
-  shiftGaps: ["Half hours with a gap: {count}", "{count} 个半小时有缺口"],
+  shiftGaps: ["Half hours with a gap: {count}", "{count} 个时段有缺口"],
   shiftNoGaps: ["No gaps", "没有缺口"],
   shiftNoForecast: ["No calls yet to forecast from", "暂无可用于预测的话务"],
   shiftDay: ["Day", "日期"],

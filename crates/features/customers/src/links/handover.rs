@@ -23,14 +23,21 @@ pub(crate) fn before_change(
     let before = number.map_or(Ok(Vec::new()), |number| crate::rows::contacts(tx.db, number))?;
     let changes = |contact: &&Contact| before.contains(contact) != after.contains(contact);
     for contact in before.iter().chain(after).filter(changes) {
-        match holder(tx, contact)? {
-            None => {}
-            Some(several) if several.customer.is_empty() => {
-                customer_links::infer(tx, &several.numbers, None, None)?;
-            }
-            Some(owner) => {
+        let owners = owners(tx, contact)?;
+        match &owners[..] {
+            [] => {}
+            [only] => {
+                let owner = DataSubject { name: String::new(), ..only.clone() };
                 customer_links::infer(tx, &owner.numbers, None, Some(&owner.customer))?;
                 tx.emit(Event::ContactChanging { owner: &owner })?;
+            }
+            // One more owner changes nothing.
+            _ if after.contains(contact) => {}
+            [first, ..] => {
+                customer_links::infer(tx, &first.numbers, None, None)?;
+                owners
+                    .iter()
+                    .try_for_each(|owner| tx.emit(Event::SharedContactChanging { owner }))?;
             }
         }
     }
@@ -44,7 +51,7 @@ pub(crate) fn after_merge(
     duplicate: &Customer,
 ) -> rusqlite::Result<()> {
     for contact in duplicate.contacts.iter().filter(|contact| kept.contacts.contains(contact)) {
-        if let Some(owner) = holder(tx, contact)?.filter(|owner| !owner.customer.is_empty()) {
+        if let [owner] = &owners(tx, contact)?[..] {
             customer_links::infer(
                 tx,
                 &owner.numbers,
@@ -56,19 +63,22 @@ pub(crate) fn after_merge(
     Ok(())
 }
 
-/// A contact in all its notations, if anybody has it. The customer is empty if several do.
-fn holder(tx: &Transaction<'_>, contact: &Contact) -> rusqlite::Result<Option<DataSubject>> {
+/// The customers who have a contact, each with their name and that contact in all its notations.
+fn owners(tx: &Transaction<'_>, contact: &Contact) -> rusqlite::Result<Vec<DataSubject>> {
     let plan = numbering::stored(tx.db)?.unwrap_or_default();
-    let owners: Vec<CustomerId> = match contact.channel {
+    let mut ids: Vec<CustomerId> = match contact.channel {
         Channel::Phone | Channel::Fax => super::owners(tx.db, &plan, &contact.address)?,
-        Channel::Email | Channel::Wechat => subject::owners(tx.db, &contact.address, 2)?,
+        Channel::Email | Channel::Wechat => {
+            subject::owners(tx.db, &contact.address, super::OWNERS_MAX)?
+        }
     };
-    let customer = match owners[..] {
-        [] => return Ok(None),
-        [only] => only.to_string(),
-        _ => String::new(),
+    ids.sort_unstable();
+    let owner = |id: CustomerId| {
+        let customer = id.to_string();
+        let name = crate::shared::name_of(tx.db, &customer)?.unwrap_or_default();
+        let mut owner = DataSubject { customer, name, ..DataSubject::default() };
+        subject::add_contact(&mut owner, &plan, contact.clone());
+        Ok(owner)
     };
-    let mut holder = DataSubject { customer, ..DataSubject::default() };
-    subject::add_contact(&mut holder, &plan, contact.clone());
-    Ok(Some(holder))
+    ids.into_iter().map(owner).collect()
 }

@@ -96,8 +96,13 @@ fn party(db: &Connection, call: &str) -> rusqlite::Result<Option<(String, Option
 }
 
 fn link_ended(tx: &Transaction<'_>, call: &str) -> rusqlite::Result<()> {
+    let Some((number, account)) = party(tx.db, call)? else { return Ok(()) };
+    let plan = numbering::stored(tx.db)?.unwrap_or_default();
+    let mut others = plan.numbering.writings(&plan.numbering.normal(&number));
+    others.retain(|notation| *notation != number);
+    tandem_records::interaction::note_repeat(tx, call, &others)?;
     let link = match customer_links::read(tx.db, call)? {
-        None => look_up_ended(tx.db, &numbering::stored(tx.db)?.unwrap_or_default(), call)?,
+        None => look_up(tx.db, &owners(tx.db, &plan, &number)?, account)?,
         chosen => chosen,
     };
     link.map_or(Ok(()), |link| customer_links::write(tx, call, &link))

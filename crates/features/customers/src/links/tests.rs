@@ -1,6 +1,6 @@
 //! Links through an upgrade, an import, a campaign and retention. `tests/nodes/customer_links.rs` has real calls and the routes.
 
-use tandem_center::record::Period;
+use tandem_center::record::{Disposition, Period};
 use tandem_center::{
     CallId, CallResult, Cause, Cdr, Direction, Millis, NodeId, Party, Record, Side,
 };
@@ -66,6 +66,29 @@ fn a_lead_says_who_is_meant_at_a_shared_number_unless_an_agent_has_chosen() {
         node.is_called(call, ALICE);
     }
     assert_eq!(node.links(), ["campaign 2", "campaign 2", "campaign 1", "shared ", "agent 1"]);
+}
+
+#[test]
+fn a_call_has_the_last_note_of_each_of_its_agents() {
+    let mut node = Node::with_alice();
+    node.is_called(1, ALICE);
+    for (agent, note) in
+        [("ben", "wants"), ("li", "sold"), ("ben", "wants two"), ("li", "sold two")]
+    {
+        let (agent, note) = (tandem_center::AgentId::parse(agent).unwrap(), Some(note.into()));
+        let saved = Disposition {
+            call: CallId(1),
+            agent,
+            queue: None,
+            disposition: "".into(),
+            note,
+            at: Millis(2),
+        };
+        node.appends(&Record::Disposition(saved));
+    }
+    let row = tandem_records::cdr(&node.db, &CallId(1).to_string()).unwrap().unwrap();
+    assert_eq!(row.other_notes, [("ben".to_owned(), "wants two".to_owned())]);
+    assert_eq!(row.disposition.unwrap().1.as_deref(), Some("sold two"));
 }
 
 impl Node {

@@ -210,7 +210,11 @@ impl Centre {
     /// For rows that a test has written past their feature.
     fn recounts(&self, source: Source, id: &str) {
         Self::catalog()
-            .emit(&self.db, (self.index as i64, self.now), &[Event::InteractionChanged { source, id }])
+            .emit(
+                &self.db,
+                (self.index as i64, self.now),
+                &[Event::InteractionChanged { source, id }],
+            )
             .unwrap();
     }
 
