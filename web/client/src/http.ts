@@ -199,6 +199,20 @@ export type Agent = {
 };
 
 /**
+ * What one agent has noted about a call.
+ */
+export type AgentNote = {
+  /**
+   * The agent.
+   */
+  agent: string;
+  /**
+   * Their latest note.
+   */
+  note: string;
+};
+
+/**
  * The figures of an agent in an interval.
  */
 export type AgentReport = {
@@ -3175,6 +3189,10 @@ export type CdrView = {
    * The agent's note.
    */
   note?: string | null;
+  /**
+   * The notes of the call's other agents, the oldest first.
+   */
+  other_notes?: Array<AgentNote>;
   /**
    * The outcome.
    */
@@ -9993,6 +10011,10 @@ export type OrdersQuery = {
    * With `sort`: the highest first.
    */
   descending?: boolean;
+  /**
+   * Leaves out the orders that belong to another customer than this one. If it is empty, those of all customers.
+   */
+  for_customer?: string | null;
   /**
    * Opened at or after, in Unix milliseconds.
    */

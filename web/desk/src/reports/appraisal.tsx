@@ -9,6 +9,7 @@ import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
 import { NumberField } from "../inbox/settings/fields";
+import { useNamedFloor } from "../named-floor";
 import { Wrong } from "../orders/parts";
 import { Sheet, Vacant } from "../parts";
 import { useGet } from "../query";
@@ -46,6 +47,7 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
   const { t, language } = useText();
   const send = useSendTo(PATH);
   const { person } = useDesk();
+  const { agents } = useNamedFloor();
   const mayEdit = isAtLeast(person, "supervisor", "reports");
   const [step, setStep] = useState<"close" | "reopen">();
   const [form, setForm] = useState<Http.AppraisalFormula>();
@@ -53,7 +55,9 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
     after: ({ subject, what }) => subject === "reports" && what === "saved",
   });
   if (!answer) return error ? <Wrong error={error} /> : <Spin />;
-  const { formula, people, teams, names, team_names, closed } = answer;
+  const { formula, people, teams, team_names, closed } = answer;
+  // In a centre without teams, the answer lacks the names of people who have left.
+  const names = { ...Object.fromEntries(Object.values(agents).map(({ id, name }) => [id, name])), ...answer.names };
   const hours = formula.minimum_hours ?? MINIMUM_HOURS;
   const tables = [
     { title: t("agent"), rows: people, names },
