@@ -162,6 +162,8 @@ fn a_number_is_shared(centre: &Centre) {
     for name in ["Person3", "Person5"] {
         centre.admin.posts("orders", &json!({ "type": "fault", "text": "Leak", "reporter": { "name": name, "phone": SHARED } }));
     }
+    let export = centre.admin.gets(&format!("customers/{CY}/personal-data"));
+    assert_eq!(export["sections"]["orders"], Value::Null, "only a shared number leads to them");
     assert_eq!(centre.erases(flatmate)["erased"]["orders"], 1);
     assert_eq!(centre.timeline(CY), ["order", "account", "inferred"]);
 }

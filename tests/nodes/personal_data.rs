@@ -411,14 +411,14 @@ fn exports(at: SocketAddr, admin: &Person) {
         "{text}"
     );
 
-    // A household shares its number, so the calls and orders of that number may be anybody's.
+    // An order from before the number was shared stays with its owner of that time.
     let partner = json!({ "name": "Pat Jones", "contacts": [{ "channel": "phone", "address": "030 5557777" }] });
     admin.tries("PUT", "customers/00000000000000b2", &partner.to_string());
     let export = admin.gets(&format!("{BOB}/personal-data"));
-    assert_eq!(
-        (&export["shared_contacts"], &export["sections"]["orders"]),
-        (&json!(["+49305557777"]), &Value::Null)
-    );
+    assert_eq!(export["shared_contacts"], json!(["+49305557777"]));
+    assert_eq!(column(&export["sections"]["orders"], "number"), json!([1003]));
+    let export = admin.gets("customers/00000000000000b2/personal-data");
+    assert_eq!(export["sections"]["orders"], Value::Null);
 }
 
 fn shows_events_and_totals(cluster: &Cluster, node: usize, admin: &Person) {

@@ -230,7 +230,8 @@ mod tests {
         let calls = (0..900).flat_map(|number| call(&mut lot, number));
         let (_folder, path) = kept(&calls.chain([AGREED]).collect::<Vec<_>>());
         let (file, before) = (Connection::open(&path).unwrap(), NOON + 5 * DAY);
-        let of_calls = ["cdr", "segment", "disposition", "score", "call_by", "helped"];
+        let of_calls =
+            ["cdr", "segment", "disposition", "score", "call_by", "helped", "call_customer"];
         let is_new = format!("WHERE call IN (SELECT call FROM cdr WHERE arrived_ms >= {before})");
         let new = of_calls.map(|table| count(&file, &format!("{table} {is_new}")));
         let sums = format!("agent_sum WHERE quarter >= {before} / {QUARTER_MS}");
