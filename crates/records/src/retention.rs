@@ -230,8 +230,7 @@ mod tests {
         let calls = (0..900).flat_map(|number| call(&mut lot, number));
         let (_folder, path) = kept(&calls.chain([AGREED]).collect::<Vec<_>>());
         let (file, before) = (Connection::open(&path).unwrap(), NOON + 5 * DAY);
-        let of_calls =
-            ["cdr", "segment", "disposition", "score", "call_by", "helped", "call_customer"];
+        let of_calls = ["cdr", "segment", "disposition", "score", "call_by", "helped"];
         let is_new = format!("WHERE call IN (SELECT call FROM cdr WHERE arrived_ms >= {before})");
         let new = of_calls.map(|table| count(&file, &format!("{table} {is_new}")));
         let sums = format!("agent_sum WHERE quarter >= {before} / {QUARTER_MS}");
@@ -281,7 +280,7 @@ mod tests {
     #[test]
     fn every_table_has_a_rule_or_a_reason() {
         let (_folder, path) = kept(&[AGREED]);
-        let with_calls = ["segment", "call_by", "helped"];
+        let with_calls = ["segment", "call_by", "helped", "call_customer"];
         let maintained = ["prompt", "object_version"];
         let evidence = ["recording", "doubles", "unread", "summed", "agreed", "expired"];
         // These go with their things, by the rules of their subjects.
