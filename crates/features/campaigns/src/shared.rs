@@ -126,7 +126,7 @@ pub fn last_caller_id(db: &Connection, lead: i64) -> rusqlite::Result<Option<Str
     Ok(all(db, sql, [lead], |row| row.get(0))?.pop())
 }
 
-/// What came of the calls to a lead.
+/// The outcome of the calls to a lead.
 #[derive(Debug, Default)]
 pub struct LeadResults {
     /// The outcome of the last call that has ended.

@@ -40,7 +40,7 @@ pub(crate) fn correct(
     trace(tx, review, "correction", reason)
 }
 
-/// The right agent gets a new review, so that the wrong one still sees what became of theirs.
+/// The right agent gets a new review, so that the wrong one still sees what happened to theirs.
 pub(crate) fn withdraw(
     tx: &Transaction<'_>,
     review: &mut Review,
