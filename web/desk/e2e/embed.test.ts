@@ -222,7 +222,14 @@ test("an agent signs in through the provider and takes a call, whose webhook arr
     page.frames()[1]!.evaluate(`!tandemSpeaker.dataset.server.endsWith("${TWO}")`),
   );
   await bothHear(page, customer);
-  // The script and the frame came from the node that is gone.
+  const at = (): Promise<string> => page.frames()[1]!.evaluate("tandemSpeaker.dataset.server");
+  async function chooseOtherNode(): Promise<string> {
+    const other = `http://${(await at()).endsWith(ONE) ? THREE : ONE}`;
+    await page.frames()[1]!.evaluate(`sessionStorage.setItem("tandem.rings-at", "${other}")`);
+    return other;
+  }
+  // The script and the frame came from the node that is gone. The phone that is left behind remembers this call.
+  await chooseOtherNode();
   await page.reload();
   await bothHear(page, customer);
   const call = await page.evaluate<string>("TandemPhone.state.call.id");
@@ -244,13 +251,14 @@ test("an agent signs in through the provider and takes a call, whose webhook arr
   next.calls("support", ONE);
   await page.waitForURL(/4713/);
   await bar(page).locator("[data-testid=phone][data-state=ringing]").waitFor();
-  const at = (): Promise<string> => page.frames()[1]!.evaluate("tandemSpeaker.dataset.server");
-  const other = `http://${(await at()).endsWith(ONE) ? THREE : ONE}`;
+  const other = await chooseOtherNode();
+  const told: string[] = [];
+  page.on("websocket", (socket) => socket.on("framereceived", ({ payload }) => told.push(String(payload))));
   const sent: string[] = [];
   page.on("websocket", (socket) => socket.on("framesent", ({ payload }) => sent.push(String(payload))));
-  await page.frames()[1]!.evaluate(`sessionStorage.setItem("tandem.rings-at", "${other}")`);
   await page.reload();
-  await bar(page).locator("[data-testid=phone][data-state=ringing]").waitFor();
+  await expect(bar(page).getByTestId("phone")).toHaveAttribute("data-state", "ringing");
+  expect(told.join()).not.toContain('"resumes":true');
   await click(page, "Answer");
   await bothHear(page, next);
   expect(await at()).toBe(other);

@@ -30,7 +30,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
 use str0m::net::Protocol;
-use tandem_center::AgentId;
+use tandem_center::{AgentId, AgentState};
 use tandem_node::node::Node;
 use tandem_protocol::token::kept_secret;
 use tandem_sip::sdp::CodecKind;
@@ -192,7 +192,9 @@ impl BrowserPhones {
             ringing,
         };
         let (kept_here, ringing) = self.enter(&name, entry).map(|it| (it.kept, it.ringing)).unzip();
-        let kept = kept.map(str::to_owned).or(kept_here.flatten());
+        // The page may have finished that call at another node. Resuming it would refuse the one that rings now.
+        let kept_here = kept_here.flatten().filter(|_| !self.has_offer(&agent));
+        let kept = kept.map(str::to_owned).or(kept_here);
         let peer = (peer, waits_for_audio);
         let session =
             Session::new(Arc::clone(self), (agent, dials), peer, (page_says, phone_says), browser);
@@ -209,6 +211,13 @@ impl BrowserPhones {
                 Err(PeerError::Offer(error.to_string()))
             }
         }
+    }
+
+    fn has_offer(&self, agent: &AgentId) -> bool {
+        self.node.replica.read_local(|machine| {
+            let state = machine.center().agent(agent).map(|agent| &agent.state);
+            matches!(state, Some(AgentState::Reserved { .. } | AgentState::Ringing { .. }))
+        })
     }
 
     /// The latest page of an agent has the phone. Returns the phone that it replaces.
