@@ -22,6 +22,7 @@ export function Wave({ recording, start, onTime }: Props) {
   const [url] = useState(() => URL.createObjectURL(recording));
   const [sides, setSides] = useState<number[][]>();
   const [at, setAt] = useState(0);
+  const [isLoaded, setLoaded] = useState(false);
   const audio = useRef<HTMLAudioElement>(null);
 
   useEffect(() => () => URL.revokeObjectURL(url), [url]);
@@ -38,11 +39,12 @@ export function Wave({ recording, start, onTime }: Props) {
   }, [recording]);
 
   useEffect(() => {
-    if (!start || !audio.current) return;
+    // A player that starts before it knows the recording's length may begin at 0 and seek later.
+    if (!start || !isLoaded || !audio.current) return;
     audio.current.currentTime = start.ms / 1000;
     // A browser that refuses leaves the player paused at that place.
     audio.current.play().catch(() => undefined);
-  }, [start]);
+  }, [start, isLoaded]);
 
   function seek(event: React.MouseEvent<SVGSVGElement>) {
     const { left, width } = event.currentTarget.getBoundingClientRect();
@@ -67,6 +69,7 @@ export function Wave({ recording, start, onTime }: Props) {
       )}
       <audio
         ref={audio} controls autoPlay={!start} src={url} aria-label={t("callRecording")} style={{ width: "100%" }}
+        preload="auto" onLoadedMetadata={() => setLoaded(true)}
         onTimeUpdate={({ currentTarget: { currentTime, duration } }) => (setAt(duration ? currentTime / duration : 0), onTime(currentTime * 1000))}
       />
     </div>
