@@ -159,13 +159,23 @@ fn a_number_is_shared(centre: &Centre) {
 
     let flatmate = "00000000000000e1";
     centre.saves(flatmate, "5", SHARED);
-    for name in ["Person3", "Person5"] {
+    for name in ["Person3", "Person5", "The lodger"] {
         centre.admin.posts("orders", &json!({ "type": "fault", "text": "Leak", "reporter": { "name": name, "phone": SHARED } }));
     }
     let export = centre.admin.gets(&format!("customers/{CY}/personal-data"));
     assert_eq!(export["sections"]["orders"], Value::Null, "only a shared number leads to them");
     assert_eq!(centre.erases(flatmate)["erased"]["orders"], 1);
-    assert_eq!(centre.timeline(CY), ["order", "account", "inferred"]);
+    assert_eq!(centre.timeline(CY), ["order", "account", "inferred"], "not the lodger's order");
+
+    let twin = "00000000000000e2";
+    centre.saves(twin, "6", SHARED);
+    centre.admin.posts(
+        "orders",
+        &json!({ "type": "fault", "text": "Leak", "reporter": { "phone": SHARED } }),
+    );
+    let merge = json!({ "version": centre.version(CY), "duplicate": twin, "duplicate_version": centre.version(twin) });
+    centre.admin.posts(&format!("customers/{CY}/merge"), &merge);
+    assert_eq!(centre.timeline(CY), ["order", "order", "account", "inferred"]);
 }
 
 fn a_number_is_withheld(centre: &mut Centre) {

@@ -57,11 +57,12 @@ pub enum Event<'a> {
     PeriodExpiring { from: i64, before: i64 },
     /// Desks were told of a change. See [`Transaction::publish`].
     ChangePublished { subject: &'a str, about: i64, what: &'a str },
-    /// A number or address is about to leave a customer, or to be shared with another. `owner` has only the customer's id and
-    /// that contact. What belongs to them only through it must be linked to their id now, so that it stays theirs.
+    /// A number or address is about to leave a customer, or to be shared with another. `owner` has only the customer's id, name
+    /// and that contact. What belongs to them only through it must be linked to their id now, so that it stays theirs.
     ContactChanging { owner: &'a crate::DataSubject },
-    /// The same for each of several customers who share the contact. `owner` also has their name, and only what bears it is theirs.
-    SharedContactChanging { owner: &'a crate::DataSubject },
+    /// One of the customers who share a contact is about to lose it. An item is linked to the one whose name it bears,
+    /// and otherwise must not count for those who keep the contact.
+    SharedContactChanging { owners: &'a [crate::DataSubject] },
     /// A request came with this API key.
     ApiKeyUsed { key: &'a str },
 }

@@ -54,11 +54,12 @@ impl DataSubject {
         [&*self.name].into_iter().chain(self.aliases.iter().map(|alias| &*alias.name))
     }
 
-    /// Whether this is their name, however it is spaced or capitalised. Any name fits if theirs is not given.
+    /// The only one of these people who has this name, however it is spaced or capitalised.
     #[must_use]
-    pub fn may_be_called(&self, name: Option<&str>) -> bool {
-        self.name.is_empty()
-            || name.is_some_and(|name| words::squeezed(name) == words::squeezed(&self.name))
+    pub fn named<'a>(people: &'a [Self], name: Option<&str>) -> Option<&'a Self> {
+        let name = words::squeezed(name?);
+        let mut namesakes = people.iter().filter(|one| words::squeezed(&one.name) == name);
+        namesakes.next().filter(|_| namesakes.next().is_none())
     }
 
     fn accounts(&self) -> impl Iterator<Item = &str> {

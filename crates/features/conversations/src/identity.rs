@@ -69,6 +69,7 @@ impl ConversationUpdate<'_> {
         // A name alone says who the sender is, so the sender's address stays.
         self.lifecycle.is_identified =
             details.customer.is_some() || details.phone.is_some() || details.email.is_some();
+        self.lifecycle.is_unclaimed &= !self.lifecycle.is_identified;
         self.knows(details)?;
         self.lifecycle.is_identified = true;
         self.lifecycle.borrowed.clear();

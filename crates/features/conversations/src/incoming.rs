@@ -276,6 +276,7 @@ impl ConversationUpdate<'_> {
             [who.phone.clone(), who.email.clone(), own(&[ChannelKind::Wechat, ChannelKind::Fax])]
                 .into_iter()
                 .flatten()
+                .filter(|_| !lifecycle.is_unclaimed)
         {
             if let (None, [id]) = (&who.customer, &owners(self.tx.db, &[&address])?[..]) {
                 who.customer = Some(id.clone());

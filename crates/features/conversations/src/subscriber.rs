@@ -1,19 +1,26 @@
 //! Keeps a customer's conversations with them when one of their numbers or addresses changes hands.
 
+use tandem_customers::shared::owner_among;
 use tandem_store::Transaction;
 use tandem_store::bus::Event;
 
 use crate::timeline::conversations_of;
 use crate::update::ConversationUpdate;
 
+#[expect(clippy::wildcard_enum_match_arm, reason = "a subscriber picks its events")]
 pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result<()> {
-    let (Event::ContactChanging { owner } | Event::SharedContactChanging { owner }) = event else {
-        return Ok(());
+    let owners = match event {
+        Event::ContactChanging { owner } => std::slice::from_ref(owner),
+        Event::SharedContactChanging { owners } => owners,
+        _ => return Ok(()),
     };
-    for number in conversations_of(tx.db, owner)? {
+    for number in conversations_of(tx.db, &owners[0])? {
         let mut update = ConversationUpdate::load(tx, number)?;
-        if update.it.who.customer.is_none() && owner.may_be_called(update.it.who.name.as_deref()) {
-            update.it.who.customer = Some(owner.customer.clone());
+        let who = &mut update.it.who;
+        if who.customer.is_none() {
+            who.customer =
+                owner_among(tx.db, owners, who.name.as_deref(), [&who.phone, &who.email])?;
+            update.lifecycle.is_unclaimed = who.customer.is_none();
             update.save("changed")?;
         }
     }

@@ -41,6 +41,7 @@ pub(crate) fn theirs(
     let Some((it, lifecycle)) = update::read(db, number)? else { return Ok(None) };
     let is_theirs = match &it.who.customer {
         Some(id) => *id == subject.customer,
+        None if lifecycle.is_unclaimed && !subject.customer.is_empty() => false,
         None => {
             let Writer { phone, email, .. } = it.who_without_sender();
             let is_known = |address: String| {

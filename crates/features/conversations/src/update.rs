@@ -80,6 +80,10 @@ pub(super) struct Lifecycle {
     /// Whether an agent has said who the customer is. The sender's address then adds nothing to that.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_identified: bool,
+    /// It came from a contact that customers shared, and one of them has since lost that contact. It belongs to none of them
+    /// until a person links it. Since version 6.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_unclaimed: bool,
     /// The details of its customer that came by a merge, by the other conversation. Each detail is there once at most.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) borrowed: BTreeMap<i64, Writer>,

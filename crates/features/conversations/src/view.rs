@@ -36,11 +36,11 @@ tandem_store::api_view! {
         pub subject: String,
         /// `zh` or `en`, by what the customer writes.
         pub language: String,
-        /// Who has to act.
+        /// The state, which says whose turn it is.
         pub state: ConversationState,
         /// Its queue; none before it has left its flow.
         pub queue: Option<String>,
-        /// Who has it, or had it last.
+        /// The current or last agent.
         pub agent: Option<String>,
         /// Others who follow it: they joined, or were whispered to.
         pub colleagues: BTreeSet<String>,
@@ -85,7 +85,7 @@ tandem_store::api_view! {
         /// How it ended: one of the results in the inbox's settings.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub result: Option<String>,
-        /// Who was mentioned, or notified by a rule, and has not read it since.
+        /// The people with an unread mention, or an unread notification from a rule.
         #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
         pub mentioned: BTreeSet<String>,
         /// It waits for its `agent`, even while they are signed out. It takes no capacity, and colleagues can take it.

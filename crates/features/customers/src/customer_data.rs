@@ -101,7 +101,7 @@ fn merge(
     customer.check().map_err(ErrorBody::from)?;
     let kept = unchanged(tx, (customer.id, version))?;
     let (duplicate, mut is_moved) = (unchanged(tx, duplicate)?, true);
-    handover::before_change(tx, Some(duplicate.number), &[])?;
+    handover::before_merge(tx, &kept.customer, &duplicate)?;
     for feature in tx.catalog.features() {
         is_moved &=
             feature.merge(tx, &duplicate.customer.id.to_string(), &customer.id.to_string())?;
@@ -113,6 +113,5 @@ fn merge(
     // First, because an account number belongs to one customer.
     erasure::remove(tx, &duplicate)?;
     rows::put(tx, customer, version)?.map_err(ErrorBody::from)?;
-    handover::after_merge(tx, &kept.customer, &duplicate.customer)?;
     Ok(Outcome::Merged)
 }

@@ -1,13 +1,33 @@
 //! What other features need of customers, so that none of them names these tables.
 
 use rusqlite::Connection;
-use tandem_store::{all, json};
+use tandem_store::{DataSubject, all, json};
 
 /// The ids of the customers who have any of these addresses, two at most.
 pub fn owners(db: &Connection, addresses: &[&String]) -> rusqlite::Result<Vec<String>> {
     let text = "SELECT id FROM customer_current WHERE number IN
                 (SELECT customer FROM customer_contact_current WHERE address IN (SELECT value FROM json_each(?1))) LIMIT 2";
     all(db, text, [json(&addresses)], |row| row.get(0))
+}
+
+/// Whose item it is, of the customers who have one of its contacts. Its name decides between several, or else its other contact.
+pub fn owner_among(
+    db: &Connection,
+    candidates: &[DataSubject],
+    name: Option<&str>,
+    contacts: [&Option<String>; 2],
+) -> rusqlite::Result<Option<String>> {
+    let only = candidates.first().filter(|_| candidates.len() == 1);
+    if let Some(owner) = only.or_else(|| DataSubject::named(candidates, name)) {
+        return Ok(Some(owner.customer.clone()));
+    }
+    let is_other = |contact: &&String| candidates.iter().all(|one| !one.numbers.contains(*contact));
+    for contact in contacts.into_iter().flatten().filter(is_other) {
+        if let [only] = &owners(db, &[&contact.to_lowercase()])?[..] {
+            return Ok(Some(only.clone()));
+        }
+    }
+    Ok(None)
 }
 
 /// A customer's name; none if the customer was deleted.

@@ -36,7 +36,7 @@ tandem_store::api_view! {
         pub latest: i64,
         /// Whether readers ever had it.
         pub was_published: bool,
-        /// Who edits it, unless that is over.
+        /// The edit lock, unless it has expired.
         pub lock: Option<ArticleLock>,
     }
 }

@@ -32,7 +32,7 @@ const OPEN_ORDER: Reason = (
 
 const OTHER_REQUESTER: Reason = (
     "other-requester",
-    "These orders have one of the person's numbers or addresses, but belong to another customer. They were kept.",
+    "These orders have one of the person's numbers or addresses, but belong to another customer or to none. They were kept.",
 );
 
 const SAME_NAME: Reason = (

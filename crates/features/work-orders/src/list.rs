@@ -199,7 +199,8 @@ impl Viewer<'_> {
     fn shown(&self, order: WorkOrder, query: &OrdersQuery) -> rusqlite::Result<Option<WorkOrder>> {
         let hidden = self.person().hidden(self.from, &order)?;
         let is_of_other = query.for_customer.as_ref().is_some_and(|id| {
-            hidden.has_reporter || order.reporter.customer.as_ref().is_some_and(|other| other != id)
+            hidden.has_reporter
+                || order.reporter.customer.as_ref().map_or(order.is_unclaimed, |other| other != id)
         });
         if is_of_other || hidden.has_reporter && query.phone.is_some() {
             return Ok(None);

@@ -200,7 +200,9 @@ impl OrderUpdate<'_> {
             return Err(errors::order_field_missing(label(field)).into());
         }
         (order.text, order.major) = (tidy("the text", &text, TEXT_CHARACTERS_MAX)?, new.major);
-        order.reporter = reporter(&new.reporter)?;
+        let before = std::mem::replace(&mut order.reporter, reporter(&new.reporter)?);
+        order.is_unclaimed &=
+            before.phone == order.reporter.phone && before.email == order.reporter.email;
         Ok(is_complete && lacks.is_none())
     }
 

@@ -40,6 +40,10 @@ pub struct WorkOrder {
     pub reporter: Reporter,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub former_reporters: Vec<Reporter>,
+    /// It came from a contact that customers shared, and one of them has since lost that contact. It belongs to none of them
+    /// until a person links it. Since version 6.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unclaimed: bool,
     pub concealed: bool,
     pub source: String,
     #[serde(skip_serializing_if = "Option::is_none")]

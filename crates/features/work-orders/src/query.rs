@@ -222,7 +222,7 @@ impl<'a> Viewer<'a> {
             need_words: verbs.iter().copied().filter(|verb| needs_words(*verb, &order)).collect(),
             on_duty: self.setup.on_duty(&order).map(|unit| unit.id.to_string()),
             family: self.family(number)?.into_iter().map(Into::into).collect(),
-            customer: if hidden.has_reporter { None } else { self.customer_of(&order.reporter)? },
+            customer: if hidden.has_reporter { None } else { self.customer_of(&order)? },
             replies: replies::of_order(from, &person, number, &hidden.mask)?,
             masked_text: crate::confidential::masked_text(from, &order)?,
             order: hidden.apply(order).into(),
@@ -237,8 +237,9 @@ impl<'a> Viewer<'a> {
         }))
     }
 
-    fn customer_of(&self, reporter: &Reporter) -> rusqlite::Result<Option<String>> {
-        if self.role < Role::Agent || reporter.customer.is_some() {
+    fn customer_of(&self, order: &WorkOrder) -> rusqlite::Result<Option<String>> {
+        let reporter = &order.reporter;
+        if self.role < Role::Agent || order.is_unclaimed || reporter.customer.is_some() {
             return Ok(reporter.customer.clone().filter(|_| self.role >= Role::Agent));
         }
         let email = reporter.email.as_ref().map(|email| email.to_lowercase());

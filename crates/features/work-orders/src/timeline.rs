@@ -19,7 +19,7 @@ pub fn reported_by(db: &Connection, subject: &DataSubject) -> rusqlite::Result<V
     with_contact(db, subject, true)
 }
 
-/// The orders that lead to the person in any way: either their own, or those that name another customer.
+/// The orders that lead to the person in any way: either their own, or those that are unclaimed or name another customer.
 pub(crate) fn with_contact(
     db: &Connection,
     subject: &DataSubject,
@@ -33,7 +33,8 @@ pub(crate) fn with_contact(
           UNION SELECT opened_ms, number FROM work_order INDEXED BY order_by_conversation
                 WHERE body ->> '$.reporter.conversation' IN (SELECT value FROM json_each(?4))
                 AND coalesce(phone, body ->> '$.reporter.email', body ->> '$.reporter.customer') IS NULL
-        ) AS found CROSS JOIN work_order USING (number) WHERE coalesce(body ->> '$.reporter.customer' = ?3, true) = ?5 ORDER BY 2";
+        ) AS found CROSS JOIN work_order USING (number)
+        WHERE coalesce(body ->> '$.reporter.customer' = ?3, ?3 = '' OR body ->> 'is_unclaimed' IS NULL) = ?5 ORDER BY 2";
     let conversations = json(&tandem_conversations::conversations_of(db, subject)?);
     let values =
         (json(&subject.numbers), json(&subject.addresses), &subject.customer, conversations, own);

@@ -35,7 +35,7 @@ tandem_store::api_view! {
         pub files: Vec<Attachment>,
         /// Whether it is a major one.
         pub major: bool,
-        /// Who wants it; empty in lists and for those who may not know.
+        /// The requester. Empty in lists, and for users who may not see them.
         pub reporter: Reporter,
         /// Names, numbers and addresses that edits removed from `reporter`. Texts may still have them, so they stay masked.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -79,7 +79,7 @@ tandem_store::api_view! {
         pub assigned: Option<i64>,
         /// The earliest end of its clocks and of those of the orders that were merged into it.
         pub next_due: i64,
-        /// What became of asking for more time.
+        /// The state of a request for more time.
         #[serde(skip_serializing_if = "Option::is_none")]
         pub extension: Option<Extension>,
         /// What the unit said last.

@@ -1,6 +1,7 @@
 //! A person's conversations in an erasure, an export and a merge of customers.
 
 use serde_json::json;
+use tandem_store::bus::Event;
 use tandem_store::outbox::DeliveryStatus::Accepted;
 use tandem_store::testing::{erase, transaction};
 use tandem_store::{Data as _, DataSubject, PersonalData, all};
@@ -47,6 +48,21 @@ fn a_long_conversation_is_erased_in_parts_and_its_figures_stay() {
     assert_eq!(figures(&shop.from, (0, i64::MAX)).unwrap(), closed.collect::<Vec<_>>());
     shop.brings_wants();
     shop.is_sound();
+}
+
+#[test]
+fn a_nameless_conversation_does_not_pass_to_the_last_owner_of_a_shared_number() {
+    let (mut shop, catalog) = (Shop::new(), catalog());
+    let sms = shop.writes(("sms", PHONE), "secret");
+    let of_wang = |shop: &Shop| timeline::conversations_of(&shop.from, &wang()).unwrap();
+    assert_eq!(of_wang(&shop), [sms]);
+    let owners = &[wang(), DataSubject { customer: "00000000000000a2".into(), ..wang() }];
+    catalog
+        .emit(&shop.from, (1_000, shop.now), &[Event::SharedContactChanging { owners }])
+        .unwrap();
+    assert_eq!(of_wang(&shop), [0; 0]);
+    shop.acts("sue", sms, json!({ "verb": "identify", "who": { "phone": PHONE } })).unwrap();
+    assert_eq!(of_wang(&shop), [sms]);
 }
 
 #[test]

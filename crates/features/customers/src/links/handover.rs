@@ -9,6 +9,7 @@ use tandem_store::bus::Event;
 use tandem_store::{DataSubject, Transaction};
 
 use crate::command::{Channel, Contact, Customer};
+use crate::rows::StoredCustomer;
 use crate::{numbering, subject};
 
 /// Runs before a customer's contacts are replaced by these. `number` is the customer's row, if they exist.
@@ -26,41 +27,41 @@ pub(crate) fn before_change(
         let owners = owners(tx, contact)?;
         match &owners[..] {
             [] => {}
-            [only] => {
-                let owner = DataSubject { name: String::new(), ..only.clone() };
+            [owner] => {
                 customer_links::infer(tx, &owner.numbers, None, Some(&owner.customer))?;
-                tx.emit(Event::ContactChanging { owner: &owner })?;
+                tx.emit(Event::ContactChanging { owner })?;
             }
             // One more owner changes nothing.
             _ if after.contains(contact) => {}
             [first, ..] => {
                 customer_links::infer(tx, &first.numbers, None, None)?;
-                owners
-                    .iter()
-                    .try_for_each(|owner| tx.emit(Event::SharedContactChanging { owner }))?;
+                tx.emit(Event::SharedContactChanging { owners: &owners })?;
             }
         }
     }
     Ok(())
 }
 
-/// Runs after a merge, with both records as they were. A number that only these two shared was one person's all along.
-pub(crate) fn after_merge(
+/// Runs before a merge. A contact that only these two share was one person's all along.
+pub(crate) fn before_merge(
     tx: &Transaction<'_>,
     kept: &Customer,
-    duplicate: &Customer,
+    duplicate: &StoredCustomer,
 ) -> rusqlite::Result<()> {
-    for contact in duplicate.contacts.iter().filter(|contact| kept.contacts.contains(contact)) {
-        if let [owner] = &owners(tx, contact)?[..] {
-            customer_links::infer(
-                tx,
-                &owner.numbers,
-                Some(LinkSource::Shared),
-                Some(&owner.customer),
-            )?;
+    if tx.version()? < 6 {
+        return Ok(());
+    }
+    for contact in &duplicate.customer.contacts {
+        let owners = owners(tx, contact)?;
+        let heir = owners.iter().find(|owner| owner.customer == kept.id.to_string());
+        if let Some(owner) = heir.filter(|_| owners.len() == 2) {
+            for replaced in [None, Some(LinkSource::Shared)] {
+                customer_links::infer(tx, &owner.numbers, replaced, Some(&owner.customer))?;
+            }
+            tx.emit(Event::ContactChanging { owner })?;
         }
     }
-    Ok(())
+    before_change(tx, Some(duplicate.number), &[])
 }
 
 /// The customers who have a contact, each with their name and that contact in all its notations.
