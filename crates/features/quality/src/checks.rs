@@ -73,6 +73,9 @@ impl<'a> Examined<'a> {
         rule: &Prepared,
         now: i64,
     ) -> rusqlite::Result<Verdict> {
+        if let Some(part) = self.contact.part_in(&rule.rule.queues) {
+            return Examined::new(&part).verdict(db, rule, now);
+        }
         let (contact, limit) = (self.contact, i64::from(rule.rule.limit));
         let (call, limit_ms) = (&contact.call, limit * 1_000);
         let found = |evidence: Option<Evidence>| evidence.map_or(Verdict::Passed, Verdict::Found);

@@ -1,11 +1,13 @@
 //! A call, a conversation or a work order as rules and reviewers see it, read from the rows of their features.
 
+use std::collections::BTreeMap;
+
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::erasure::PSEUDONYM_PREFIX;
 use tandem_conversations::shared::{WrittenLine, dialogue};
-use tandem_store::{all, of_json};
+use tandem_store::{Transaction, all, of_json};
 use tandem_transcripts::transcript::{Line, Speaker, Transcript, TranscriptState};
 use tandem_work_orders::shared::handling;
 
@@ -42,8 +44,10 @@ pub(crate) struct Stretch {
 pub(crate) struct Contact {
     pub(crate) kind: ContactKind,
     pub(crate) id: String,
-    /// Empty if it has none.
+    /// Its last queue; empty if it has none.
     pub(crate) queue: String,
+    /// See [`agents_queues`].
+    queues: BTreeMap<String, String>,
     /// Who handled it, in order.
     pub(crate) agents: Vec<String>,
     pub(crate) began: i64,
@@ -72,6 +76,42 @@ pub(crate) struct CallFacts {
     pub(crate) is_ended_by_agent: bool,
 }
 
+/// The queue in which each agent had a contact last. A call has them once it has ended.
+fn agents_queues(
+    db: &Connection,
+    kind: ContactKind,
+    id: &str,
+) -> rusqlite::Result<BTreeMap<String, String>> {
+    let turns: Vec<(String, String)> = match kind {
+        ContactKind::Call => {
+            let text = "SELECT agent, coalesce(queue, '') FROM segment WHERE call = ?1 AND +kind = 'talk' AND +agent NOT NULL ORDER BY number";
+            all(db, text, [id], |row| row.try_into())?
+        }
+        ContactKind::Conversation => {
+            let found = tandem_conversations::interaction::of(db, id.parse().unwrap_or_default())?;
+            found
+                .unwrap_or_default()
+                .segments
+                .into_iter()
+                .map(|turn| (turn.person, turn.queue))
+                .collect()
+        }
+        ContactKind::Order => Vec::new(),
+    };
+    Ok(turns.into_iter().filter(|(_, queue)| !queue.is_empty()).collect())
+}
+
+/// The queue to store with an agent's finding or review. Below version 6 it is the contact's `last` one.
+pub(crate) fn stored_queue(
+    tx: &Transaction<'_>,
+    (kind, id): (ContactKind, &str),
+    agent: &str,
+    last: &str,
+) -> rusqlite::Result<String> {
+    let own = if tx.version()? < 6 { None } else { agents_queues(tx.db, kind, id)?.remove(agent) };
+    Ok(own.unwrap_or_else(|| last.to_owned()))
+}
+
 impl Contact {
     /// None if it does not exist, was erased, or no agent has had a part in it. The rows know the agent of a call in
     /// progress only once they speak, so such a call may have none.
@@ -81,7 +121,12 @@ impl Contact {
         id: &str,
     ) -> rusqlite::Result<Option<Self>> {
         let _snapshot = tandem_store::snapshot(db)?;
-        let blank = Self { kind, id: id.to_owned(), ..Self::default() };
+        let blank = Self {
+            kind,
+            id: id.to_owned(),
+            queues: agents_queues(db, kind, id)?,
+            ..Self::default()
+        };
         let found = match kind {
             ContactKind::Call => blank.of_call(db)?,
             _ if id.parse::<i64>().map(|number| number.to_string()).as_deref() != Ok(id) => None,
@@ -93,9 +138,37 @@ impl Contact {
         }))
     }
 
-    /// Whether a rule for these queues is for it.
-    pub(crate) fn is_in(&self, queues: &[String]) -> bool {
-        queues.is_empty() || self.kind == ContactKind::Order || queues.contains(&self.queue)
+    pub(crate) fn queue_of(&self, agent: &str) -> &String {
+        self.queues.get(agent).unwrap_or(&self.queue)
+    }
+
+    /// Whether a rule for these queues covers an agent's part.
+    pub(crate) fn has_part_in(&self, agent: &str, queues: &[String]) -> bool {
+        queues.is_empty()
+            || self.kind == ContactKind::Order
+            || queues.contains(self.queue_of(agent))
+    }
+
+    /// The last agent who had it in one of these queues. In a call in progress, that may be empty.
+    pub(crate) fn agent_in(&self, queues: &[String]) -> Option<&str> {
+        let mut agents = self.agents.iter().map(String::as_str).chain([self.agent()]);
+        agents.rfind(|agent| self.has_part_in(agent, queues))
+    }
+
+    /// Only its part in these queues, if it also has others.
+    pub(crate) fn part_in(&self, queues: &[String]) -> Option<Self> {
+        let is_kept = |agent: &str| self.has_part_in(agent, queues);
+        self.agents.iter().find(|agent| !is_kept(agent))?;
+        let mut part = self.clone();
+        part.agents.retain(|agent| is_kept(agent));
+        part.call.talks.retain(|talk| is_kept(&talk.agent));
+        part.call.holds.retain(|hold| is_kept(&hold.agent));
+        part.call.is_ended_by_agent &= is_kept(self.agent());
+        part.lines.retain(|line| match &line.agent {
+            Some(agent) => is_kept(agent),
+            None => self.kind != ContactKind::Call || is_kept(self.agent_at(line.from)),
+        });
+        Some(part)
     }
 
     /// The agent who had it last.

@@ -223,6 +223,8 @@ pub(crate) fn store(tx: &Transaction<'_>, inspection: &Inspection) -> Result<(),
         tx.run(text, (contact, json(activity)))?;
     }
     let known = Finding::of_contact(tx.db, inspection.kind, contact)?;
+    let queue_of =
+        |agent: &str| crate::contact::stored_queue(tx, (inspection.kind, contact), agent, queue);
     for RuleResult { rule, name, evidence, alerted } in &inspection.results {
         let old = known.iter().find(|finding| finding.rule == *rule);
         let is_decided = old.is_some_and(|old| old.decided_by.is_some());
@@ -232,7 +234,7 @@ pub(crate) fn store(tx: &Transaction<'_>, inspection: &Inspection) -> Result<(),
                 // During the call, its last queue and its beginning were not known.
                 tx.run(
                     "UPDATE quality_finding SET queue = ?2, at_ms = ?3 WHERE number = ?1",
-                    (old.number, queue, began),
+                    (old.number, queue_of(&old.evidence.agent)?, began),
                 )?;
             }
             (None, Some(old)) => {
@@ -241,6 +243,7 @@ pub(crate) fn store(tx: &Transaction<'_>, inspection: &Inspection) -> Result<(),
                 tx.publish(old.number, "withdrawn", &supervisors)?;
             }
             (Some(Evidence { agent, from, to, detail, is_unclear }), _) => {
+                let queue = &queue_of(agent)?;
                 let (number, state) =
                     (old.map(|old| old.number), if *is_unclear { "unclear" } else { "open" });
                 tx.run(

@@ -209,6 +209,12 @@ impl Review {
         if self.number == 0 {
             let next = "SELECT coalesce(max(seq), 0) + 1 FROM sqlite_sequence WHERE name = 'quality_review'";
             self.number = tx.db.query_row(next, [], |row| row.get(0))?;
+            self.queue = crate::contact::stored_queue(
+                tx,
+                (self.kind, &self.contact),
+                &self.agent,
+                &self.queue,
+            )?;
         }
         let Self {
             number,

@@ -121,7 +121,7 @@ impl InspectionRule {
     }
 
     pub(crate) fn applies_to(&self, contact: &Contact) -> bool {
-        self.kinds.contains(&contact.kind) && contact.is_in(&self.queues)
+        self.kinds.contains(&contact.kind) && contact.agent_in(&self.queues).is_some()
     }
 }
 

@@ -36,11 +36,14 @@ pub(crate) fn pick(
     contact: &Contact,
     flagged: Option<&str>,
 ) -> rusqlite::Result<Option<Sample>> {
-    let agent = flagged.unwrap_or(contact.agent());
     for rule in setup.samplings.iter().filter(|rule| is_drawn(rule, contact)) {
+        let flagged = flagged.filter(|agent| contact.has_part_in(agent, &rule.queues));
+        let Some(agent) = flagged.or_else(|| contact.agent_in(&rule.queues)) else { continue };
         let may = |person: &&String| {
             *person != agent
-                && supervisors.get(*person).is_some_and(|scope| scope.has(&contact.queue, agent))
+                && supervisors
+                    .get(*person)
+                    .is_some_and(|scope| scope.has(contact.queue_of(agent), agent))
         };
         let Some(card) = setup.card(&rule.card) else { continue };
         if (flagged.is_some() || !rule.needs_finding)
@@ -67,10 +70,7 @@ fn is_drawn(rule: &SamplingRule, contact: &Contact) -> bool {
     let lot = ((hash ^ (hash >> 29)).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32) % 100;
     let is_long = contact.kind != ContactKind::Call
         || contact.talk_ms() >= i64::from(rule.seconds_min) * 1_000;
-    rule.kind == contact.kind
-        && contact.is_in(&rule.queues)
-        && is_long
-        && lot < u64::from(rule.percent)
+    rule.kind == contact.kind && is_long && lot < u64::from(rule.percent)
 }
 
 fn has_room(

@@ -133,9 +133,12 @@ async fn inspect_slowly(node: Arc<Node>) -> anyhow::Result<bool> {
     if inspector.needs_model(&contact) {
         let questions =
             inspector.rules_for(&contact).filter(|rule| rule.check == InspectionCheck::Question);
-        for (id, question) in Vec::from_iter(questions.map(|rule| (rule.id, rule.question.clone())))
-        {
-            verdicts.insert(id, model::ask(&node, &question, &contact).await);
+        for rule in Vec::from_iter(questions) {
+            let part = contact.part_in(&rule.queues);
+            verdicts.insert(
+                rule.id,
+                model::ask(&node, &rule.question, part.as_ref().unwrap_or(&contact)).await,
+            );
         }
     }
     let done = node.ask(move |db| inspector.inspect(db, &contact, inspection, verdicts)).await?;
@@ -240,7 +243,8 @@ impl Inspector {
             let found = evidence.as_ref().filter(|evidence| rule.alerts && !evidence.is_unclear);
             let alerted = self.supervisors.iter().filter(|(person, scope)| {
                 found.is_some_and(|found| {
-                    **person != found.agent && scope.has(&contact.queue, &found.agent)
+                    **person != found.agent
+                        && scope.has(contact.queue_of(&found.agent), &found.agent)
                 })
             });
             let alerted = alerted.map(|(person, _)| person.clone()).collect();

@@ -4,9 +4,11 @@ import type { Change, Http } from "tandem-client";
 
 import { useDesk } from "../context";
 import type { Colour } from "../frame/theme";
+import { nameIn } from "../house";
 import type { Option } from "../inbox/settings/fields";
 import { type Fetched, useGet } from "../query";
 import { isAtLeast } from "../rights";
+import { useShown } from "../shown";
 import type { Key } from "../text";
 
 export const QUALITY = "/api/v1/quality";
@@ -54,14 +56,15 @@ export function optionsOf(names: Record<string, string> = {}): Option[] {
 }
 
 export function useChoices(): Choices {
-  const { person } = useDesk();
+  const { person, directory } = useDesk();
+  const house = useShown(directory.house);
   const known = useGet<Http.QualityChoices>(`${QUALITY}/choices`).answer;
   const names = Object.fromEntries((known?.staff.people ?? []).map(({ id, name }) => [id, name]));
   const people = optionsOf(names);
   return {
     isReviewer: isAtLeast(person, "supervisor", "quality"),
     known,
-    nameOf: (id) => (id ? (names[id] ?? id) : "–"),
+    nameOf: (id) => (id ? (names[id] ?? nameIn(house, id)) : "–"),
     people,
     reviewers: people.filter(({ value }) => known?.reviewers.includes(value)),
     queues: optionsOf(known?.staff.queues),

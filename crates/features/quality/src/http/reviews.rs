@@ -168,7 +168,7 @@ impl Viewer {
         let mut findings = Finding::of_contact(db, kind, id)?;
         findings.retain(|finding| self.sees(finding));
         let supervises = self.is_supervisor
-            && contact.agents.iter().any(|agent| self.scope.has(&contact.queue, agent));
+            && contact.agents.iter().any(|agent| self.scope.has(contact.queue_of(agent), agent));
         Ok((supervises || !reviews.is_empty() || !findings.is_empty()).then(|| InspectedContact {
             has_text: !contact.lines.is_empty(),
             lines: if kind == ContactKind::Call { Vec::new() } else { contact.lines },
@@ -243,7 +243,10 @@ async fn begin(
     let found = reader(&api, true).await?.ask(move |db| Contact::load(db, kind, &contact)).await?;
     let contact = found.ok_or_else(errors::quality_contact_not_found)?;
     let agent = agent.unwrap_or_else(|| contact.agent().to_owned());
-    ensure(viewer(&who).scope.has(&contact.queue, &agent), errors::quality_contact_not_found)?;
+    ensure(
+        viewer(&who).scope.has(contact.queue_of(&agent), &agent),
+        errors::quality_contact_not_found,
+    )?;
     ensure(contact.agents.contains(&agent), errors::quality_agent_not_involved)?;
     ensure(
         contact.ended.is_some() || kind != ContactKind::Call,
@@ -251,13 +254,15 @@ async fn begin(
     )?;
     let known = reviewers(&api);
     for person in &chosen {
-        let may = known.get(person).is_some_and(|scope| scope.has(&contact.queue, &agent));
+        let may =
+            known.get(person).is_some_and(|scope| scope.has(contact.queue_of(&agent), &agent));
         ensure(may, || errors::quality_reviewer_unknown(format_args!("{person:.64}")))?;
     }
     if chosen.is_empty() {
         chosen.insert(who.agent.clone());
     }
-    let Contact { id, queue, began, .. } = contact;
+    let queue = contact.queue_of(&agent).clone();
+    let Contact { id, began, .. } = contact;
     let review = Review {
         kind,
         contact: id,
@@ -310,9 +315,12 @@ async fn step(
     if let ReviewStep::Withdraw { agent: Some(agent), .. } = &step {
         let records = reader(&api, true).await?;
         let contact = records.ask(move |db| Contact::load(db, found.kind, &found.contact)).await?;
-        let contact = contact.filter(|contact| who.scope().has(&contact.queue, agent));
         let contact = contact.ok_or_else(errors::quality_contact_not_found)?;
         ensure(contact.agents.contains(agent), errors::quality_agent_not_involved)?;
+        ensure(
+            who.scope().has(contact.queue_of(agent), agent),
+            errors::quality_agent_not_supervised,
+        )?;
     }
     run(&api, &who, edit.0, &QualityCommand::Step { review, step }).await
 }

@@ -1,7 +1,8 @@
 //! Scores, sampling, who may do what with a review, and what an erasure leaves of it.
 
 use serde_json::{Value, json};
-use tandem_center::Cdr;
+use tandem_center::record::{Segment, SegmentKind};
+use tandem_center::{Cdr, QueueId, Side};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::scope::Scope;
 use tandem_store::bus::Event;
@@ -257,4 +258,28 @@ fn comments_are_erased_with_their_contact_and_scores_stay() {
         assert_eq!(centre.texts("SELECT name FROM quality_finding"), findings);
         assert_eq!(centre.shows("ana", false), [(1, Some(100.0))]);
     }
+}
+
+#[test]
+fn findings_and_reviews_stay_in_their_agents_queue_after_a_transfer() {
+    let mut rules = [rule("agent-says", &["no idea"], 0), rule("agent-hangs-up", &[], 60)];
+    rules.iter_mut().for_each(|rule| rule["queues"] = json!(["sales"]));
+    let sampling = json!({ "name": "Sales", "kind": "call", "queues": ["sales"], "percent": 100, "card": "Calls", "reviewers": ["sue"] });
+    let mut centre =
+        Centre::with(json!({ "cards": [card()], "rules": rules, "samplings": [sampling] }));
+    let wait = |queue, at| Segment {
+        kind: SegmentKind::Queue(QueueId::parse(queue).unwrap()),
+        ..talk("", at, at + 1)
+    };
+    let segments =
+        vec![wait("sales", 0), talk("ana", 1, 30), wait("support", 30), talk("ben", 31, 60)];
+    centre.ends(Cdr { transfers: 1, segments, ended_by: Side::Agent, ..call(1, "ben") });
+    centre.transcribes(1, &[(2, 4, "I have no idea")]);
+    centre.inspects();
+    centre.steps("sue", 1, json!({ "do": "submit", "answers": ["yes", "yes", "no"] })).unwrap();
+    centre.steps("sue", 1, json!({ "do": "withdraw", "agent": "ben", "text": "His" })).unwrap();
+    let stored =
+        |table| centre.texts(&format!("SELECT agent || ' ' || queue FROM {table} ORDER BY number"));
+    assert_eq!(stored("quality_finding"), ["ana sales"], "Ben has hung up, but in another queue");
+    assert_eq!(stored("quality_review"), ["ana sales", "ben support"]);
 }
