@@ -120,6 +120,14 @@ pub fn first_seen(db: &Connection, agent: &str, from: i64) -> rusqlite::Result<O
     db.prepare_cached(text)?.query_row((agent, from), |row| row.get(0))
 }
 
+/// When the first of all recorded states began.
+///
+/// # Errors
+/// The rows cannot be read.
+pub fn first_recorded(db: &Connection) -> rusqlite::Result<Option<i64>> {
+    Ok(all(db, "SELECT began_ms FROM stint ORDER BY rowid LIMIT 1", [], |row| row.get(0))?.pop())
+}
+
 /// Shortens the talks of a call by the time in which the cluster was off, which is a gap in their agents' states.
 pub(crate) fn remove_outages(
     db: &Connection,

@@ -89,8 +89,17 @@ impl Present {
             Some(late) if late > grace_ms => (AttendanceStatus::Late, late),
             Some(_) => (AttendanceStatus::OnTime, 0),
             None if self.now <= from + grace_ms => (AttendanceStatus::Planned, 0),
+            None if kept_from == 0 && Some(to) <= self.first_use(db)? => {
+                (AttendanceStatus::Expired, 0)
+            }
             None => (AttendanceStatus::Absent, 0),
         })
+    }
+
+    /// When somebody first signed in. An imported roster may have shifts from before the installation.
+    fn first_use(&self, db: &Connection) -> rusqlite::Result<Option<i64>> {
+        Ok(presence::first_recorded(db)?
+            .or_else(|| self.stints.values().map(|live| live.from).min()))
     }
 }
 
@@ -114,7 +123,7 @@ pub enum AttendanceStatus {
     /// They worked without a shift.
     #[default]
     Unplanned,
-    /// The agents' states of that time have been deleted, so it is not known.
+    /// The agents' states of that time have been deleted, or nobody had signed in yet, so it is not known.
     Expired,
     /// They were on leave, for the whole shift if they had one.
     Leave,

@@ -191,6 +191,16 @@ fn attendance_with_a_night_shift_lateness_breaks_and_unplanned_work() {
 }
 
 #[test]
+fn a_shift_before_the_installation_is_no_absence() {
+    let shifts = [shift("ana", "04 09:00", "04 17:00"), shift("ana", "05 09:00", "05 17:00")];
+    let centre = Centre::planning(&shifts);
+    centre.was_there("ben", None, "05 08:00", "05 18:00");
+    let (period, present) = ((at("04 00:00"), at("06 00:00")), Present::nobody(at("06 08:00")));
+    let counted = attendance::punctuality(&centre.db, period, &present).unwrap();
+    assert_eq!(counted, [(shifts[1].clone(), false)]);
+}
+
+#[test]
 fn a_shift_whose_states_have_expired_is_no_absence() {
     let shifts = [shift("ana", "04 09:00", "04 17:00"), shift("ana", "05 09:00", "05 17:00")];
     let centre = Centre::planning(&shifts);

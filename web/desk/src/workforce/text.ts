@@ -96,7 +96,7 @@ export const workforce = {
   shiftOnTime: ["On time", "准时"],
   shiftLate: ["Late", "迟到"],
   shiftAbsent: ["Absent", "缺勤"],
-  shiftExpired: ["Records expired", "记录已过期"],
+  shiftExpired: ["No records", "无记录"],
   shiftUnplanned: ["No shift", "未排班"],
   shiftSignedIn: ["Signed in", "签入"],
   shiftSignedOut: ["Signed out", "签出"],
