@@ -65,6 +65,15 @@ const WORKING_DAY: &str = "
     DELETE FROM stint; DELETE FROM agent_sum;
     DROP TRIGGER state_left; DROP TRIGGER state_left_later; DROP INDEX stint_by_call; DROP INDEX stint_by_end";
 
+/// A tenth of the calls of the team `t1` get a second part, as after a transfer. It adds nothing to the sums.
+const TRANSFERS: &str = "
+    CREATE TEMP TABLE second AS SELECT * FROM contact WHERE queue = 'q1' AND kind = 'call' AND talk_ms / 100 % 10 = 0;
+    INSERT INTO contact_part SELECT source, id, at_ms, NULL FROM second;
+    UPDATE second SET at_ms = at_ms + 1, agent = 'a' || ((substr(agent, 2) + 20) % 300), again = 1, handled_again = 1,
+        waits = 0, wait_ms = 0, talk_ms = 0, timed = 0, in_time = 0;
+    INSERT INTO contact_part SELECT source, id, at_ms, agent FROM second;
+    INSERT INTO contact SELECT * FROM second";
+
 const MEASURES: [&str; 5] = ["contacts", "handled-share", "wait", "talk", "in-time"];
 
 const NODE: &str = "
@@ -286,6 +295,11 @@ fn asker(zone: &str) -> Asker {
     Asker::new(Scope::Everybody, Staff::default(), TimeZone::get(zone).unwrap(), START)
 }
 
+fn lead(zone: &str) -> Asker {
+    let (teams, inbox) = (["t1".to_owned()].into(), ["q1".to_owned()].into());
+    Asker { scope: Scope::own("sue"), teams, inbox, ..asker(zone) }
+}
+
 fn by(dimensions: &[&str]) -> Value {
     json!({ "dimensions": dimensions })
 }
@@ -370,8 +384,7 @@ fn year(size: (i64, i64)) {
     let units = json!({ "dimensions": ["unit"], "filters": { "kind": ["order"] } });
     let of_team = "AND agent IN (SELECT person FROM team_member WHERE team = 't1') GROUP BY (at_ms - ?1) / 86400000, agent";
     for (zone, has_peer) in [("Asia/Shanghai", false), ("Asia/Kolkata", true)] {
-        let (all, teams, inbox) = (asker(zone), ["t1".to_owned()].into(), ["q1".to_owned()].into());
-        let lead = Asker { scope: Scope::own("sue"), teams, inbox, ..all.clone() };
+        let (all, lead) = (asker(zone), lead(zone));
         for (asker, definition, peer) in [
             (&all, by(&["channel"]), None),
             (&all, daily("kind"), None),
@@ -386,6 +399,11 @@ fn year(size: (i64, i64)) {
         }
     }
     appraisal(&rows.db, days);
+    rows.db.execute_batch(TRANSFERS).unwrap();
+    println!("with {} transfers in the lead's team:", rows.db.changes());
+    for zone in ["Asia/Shanghai", "Asia/Kolkata"] {
+        report(&rows.db, &lead(zone), daily("kind"), days, None);
+    }
 }
 
 /// People work five days a week in three shifts. One shift in 13 is leave, one in 17 begins late, and one in 3 gets a review.

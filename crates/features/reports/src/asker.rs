@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use jiff::tz::TimeZone;
+use tandem_center::numbering::Numbering;
 use tandem_http::staff::Staff;
 use tandem_protocol::scope::Scope;
 use tandem_settings::config::Config;
@@ -20,6 +21,8 @@ pub struct Asker {
     pub choices: BTreeSet<String>,
     /// Everybody.
     pub staff: Staff,
+    /// How telephone numbers are written.
+    pub numbering: Numbering,
     /// The zone of days and months.
     pub zone: TimeZone,
     /// The time, in Unix milliseconds.
@@ -30,8 +33,14 @@ impl Asker {
     /// Somebody who sees this scope and no more.
     #[must_use]
     pub fn new(scope: Scope, staff: Staff, zone: TimeZone, now: i64) -> Self {
-        let (teams, inbox, choices) = Default::default();
-        Self { scope, teams, inbox, choices, staff, zone, now }
+        let (teams, inbox, choices, numbering) = Default::default();
+        Self { scope, teams, inbox, choices, staff, numbering, zone, now }
+    }
+
+    /// All notations of a telephone number. The first is the same for each of them.
+    pub(crate) fn notations(&self, number: &str) -> Vec<String> {
+        let all = self.numbering.writings(&self.numbering.normal(number));
+        if all.iter().any(|notation| notation == number) { all } else { vec![number.to_owned()] }
     }
 
     /// For sums of the whole centre that need no names and no calendar.

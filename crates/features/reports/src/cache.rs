@@ -128,12 +128,8 @@ pub(crate) fn store(
         counts.add(-1, &row.counts);
         tx.run(&SQL.add, params_from_iter(row.values(&counts)))?;
         tx.run(&SQL.prune, params_from_iter(&row.key))?;
-        for table in ["contact", "contact_part"] {
-            tx.run(
-                &format!("DELETE FROM {table} WHERE at_ms = ?1 AND source = ?2 AND id = ?3"),
-                (&row.key[0], source, id),
-            )?;
-        }
+        let text = "DELETE FROM contact WHERE at_ms = ?1 AND source = ?2 AND id = ?3";
+        tx.run(text, (&row.key[0], source, id))?;
     }
     for row in new.iter().filter(|new| !old.contains(new)) {
         let mut counts = row.counts;
@@ -145,12 +141,14 @@ pub(crate) fn store(
             &SQL.write,
             params_from_iter(row.values(&row.counts).chain(rest).chain([tx.index.into()])),
         )?;
-        if row.key[0] != began {
-            tx.run(
-                "INSERT OR IGNORE INTO contact_part VALUES (?1, ?2, ?3)",
-                (source, id, &row.key[0]),
-            )?;
-        }
+    }
+    if old.len() > 1 {
+        tx.run("DELETE FROM contact_part WHERE source = ?1 AND id = ?2", (source, id))?;
+    }
+    for Row { key: [at, .., agent, _, _, _], counts, .. } in new.iter().filter(|_| new.len() > 1) {
+        let is_repeated = counts[Column::Again] + counts[Column::AgainPerson] > 0;
+        let text = "INSERT OR REPLACE INTO contact_part VALUES (?1, ?2, ?3, ?4)";
+        tx.run(text, (source, id, at, is_repeated.then_some(agent)))?;
     }
     // A row that version 5 had counted correctly is still new to the PostgreSQL copy.
     for row in new.iter().filter(|new| old.contains(new)) {

@@ -16,7 +16,7 @@ use crate::asker::Asker;
 use crate::figures::{Column, Once};
 use crate::measure::{Measure, Sum};
 use crate::numbers::NumbersOf;
-use crate::{ensure, errors};
+use crate::{ensure, errors, repetitions};
 
 const DIMENSIONS_MAX: usize = 3;
 const FILTER_VALUES_MAX: usize = 200;
@@ -73,16 +73,20 @@ impl ReportDefinition {
         self.dimensions.iter().chain(filtered).map(String::as_str)
     }
 
-    /// A limited scope has only some parts of an interaction, and another part must not be the one that counts it.
-    pub(crate) fn once(&self, asker: &Asker) -> Once {
-        let uses = |names: &[&str]| self.used().any(|name| names.contains(&name));
-        let (limits, by_queue) = (asker.scope.limits(), uses(&["queue"]));
-        let by_person = uses(&["agent", "result"]) || limits.is_some() && asker.teams.is_empty();
-        let by_team = uses(&["team"]) || limits.is_some();
-        if limits.is_some_and(|only| !only.queues.is_empty()) {
-            return Once::PerQueueAndPerson;
-        }
-        match (by_queue, by_person, by_team) {
+    /// Whether a filter lets parts with different values into one figure.
+    fn combines(&self, filter: &str) -> bool {
+        ["queue", "agent", "team", "result"].contains(&filter)
+            && self.dimensions.iter().all(|name| name != filter)
+            && self.filters.get(filter).is_some_and(|values| values.len() > 1)
+    }
+
+    /// Whether each figure has only one value of a dimension.
+    pub(crate) fn separates(&self, dimension: &str) -> bool {
+        self.used().any(|name| name == dimension) && !self.combines(dimension)
+    }
+
+    pub(crate) fn once(&self) -> Once {
+        match (self.separates("queue"), self.separates("agent"), self.separates("team")) {
             (false, false, false) => Once::InTotal,
             (true, false, false) => Once::PerQueue,
             (false, true, _) => Once::PerPerson,
@@ -118,12 +122,21 @@ pub(crate) struct Sql {
     pub(crate) condition: String,
     has_labels: bool,
     once: Once,
+    /// The conditions that may leave out the part that counts an interaction.
+    included: Vec<String>,
+    is_by_result: bool,
+    /// The scope has no whole queue.
+    is_of_people: bool,
     /// The tables lack the columns of version 6.
     is_version_5: bool,
     /// The contacts whose reviews and findings count, unless all do.
     supervised: Option<String>,
     values: Vec<Value>,
 }
+
+/// The team that a row's agent was in.
+pub(crate) const TEAM: &str =
+    "coalesce((SELECT team FROM team_member WHERE person = agent AND since_ms = joined_ms), '')";
 
 fn join_labels() -> String {
     report_labels::join("iif(its.source = 'conversation', CAST(its.id AS INTEGER), NULL)")
@@ -137,12 +150,21 @@ impl Sql {
     ) -> rusqlite::Result<Self> {
         let has_labels = report.dimensions.iter().any(|name| name == "label");
         let is_version_5 = tandem_store::cluster_version(db)? < 6;
-        let mut sql =
-            Self { has_labels, once: report.once(asker), is_version_5, ..Self::default() };
+        let mut sql = Self { has_labels, once: report.once(), is_version_5, ..Self::default() };
         sql.keys = report.dimensions.iter().map(|name| sql.expression(name, asker)).collect();
         let mut conditions = vec![sql.scope(asker)];
+        if let Some(only) = asker.scope.limits() {
+            (sql.included, sql.is_of_people) = (conditions.clone(), only.queues.is_empty());
+        }
+        sql.is_by_result = report.separates("result");
+        sql.included.extend(sql.is_by_result.then(|| repetitions::SAME_RESULT.to_owned()));
         for (name, values) in report.filters.iter().filter(|(_, values)| !values.is_empty()) {
-            let condition = format!("+{} IN {}", sql.expression(name, asker), sql.list(values));
+            let values = match NumbersOf::named(name) {
+                Some(_) => values.iter().flat_map(|number| asker.notations(number)).collect(),
+                None => values.clone(),
+            };
+            let condition = format!("+{} IN {}", sql.expression(name, asker), sql.list(&values));
+            sql.included.extend(report.combines(name).then(|| condition.clone()));
             conditions.push(match name == "label" && !has_labels {
                 true => {
                     format!("EXISTS (SELECT 1 FROM (SELECT 1) {} WHERE {condition})", join_labels())
@@ -198,21 +220,34 @@ impl Sql {
         }
         match COLUMNS.iter().find(|column| **column == dimension) {
             Some(column) => format!("its.{column}"),
-            None if dimension == "team" => {
-                "coalesce((SELECT team FROM team_member WHERE person = agent AND since_ms = joined_ms), '')".to_owned()
-            }
+            None if dimension == "team" => TEAM.to_owned(),
             None => format!("coalesce({}, '')", report_labels::NAME),
         }
     }
 
-    /// A sum's value in one row, as the asker may see it.
+    /// A sum's value in one contact, as the asker may see it.
     pub(crate) fn sum(&self, sum: Sum) -> String {
-        let terms = sum
+        let included = (!self.included.is_empty()).then(|| self.included.join(" AND "));
+        self.sum_with(sum, |column| {
+            repetitions::mark_among(column, included.as_ref()?, self.is_by_result)
+        })
+    }
+
+    /// The same from stored columns alone, which `contact_sum` has too. It differs only in [`repetitions::MARKED_ROWS`].
+    pub(crate) fn stored_sum(&self, sum: Sum) -> String {
+        self.sum_with(sum, |_| None)
+    }
+
+    fn sum_with(&self, sum: Sum, replace: impl Fn(Column) -> Option<String>) -> String {
+        // A lead's averages equal those in their team's row.
+        let is_by_call = sum == Sum::Calls && self.is_of_people && self.once == Once::InTotal;
+        let terms = if is_by_call { Sum::Minus(Column::Talks, Column::HandledAgain) } else { sum }
             .terms(self.once)
             .into_iter()
             .filter(|(_, column)| !self.is_version_5 || column.is_in_version_5());
         let terms = terms.map(|(sign, column)| {
-            format!(" {} {}", if sign < 0 { '-' } else { '+' }, column.name())
+            let value = replace(column).unwrap_or_else(|| column.name().to_owned());
+            format!(" {} {value}", if sign < 0 { '-' } else { '+' })
         });
         let value = format!("(0{})", String::from_iter(terms));
         let is_judged = matches!(sum, Sum::Of(Column::Reviewed | Column::Score | Column::Flagged));

@@ -324,6 +324,10 @@ pub(crate) enum Once {
 }
 
 impl Once {
+    /// Those that have [`Self::columns`].
+    pub(crate) const MARKED: [Self; 5] =
+        [Self::InTotal, Self::PerQueue, Self::PerPerson, Self::PerTeam, Self::PerQueueAndTeam];
+
     /// The columns that mark a part as a repetition: among all parts, and among the handled ones.
     pub(crate) fn columns(self) -> Option<[Column; 2]> {
         match self {
@@ -355,9 +359,7 @@ pub(crate) fn mark_repetitions(parts: &mut [Part], teams: &[String]) {
     let is_counted = |part: &Part| part.counts[Column::Aside] == 0;
     let has_person = parts.iter().any(|part| is_counted(part) && !part.person.is_empty());
     let mut marks = Vec::new();
-    for once in
-        [Once::InTotal, Once::PerQueue, Once::PerPerson, Once::PerTeam, Once::PerQueueAndTeam]
-    {
+    for once in Once::MARKED {
         let (Some([again, handled_again]), mut counted, mut handled) =
             (once.columns(), BTreeSet::new(), BTreeSet::new())
         else {

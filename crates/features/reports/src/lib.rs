@@ -30,6 +30,7 @@ mod metrics;
 mod months;
 mod numbers;
 mod period;
+mod repetitions;
 pub mod run;
 mod saved;
 mod staffing;

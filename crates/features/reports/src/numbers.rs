@@ -2,11 +2,12 @@
 //!
 //! Sums have no telephone numbers, because those must be erasable. So this reads single contacts with their calls' records.
 
+use std::collections::BTreeMap;
+
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_records::PAGE_ROWS_MAX;
-use tandem_store::all;
 use tandem_store::interaction::Source;
 
 use crate::asker::Asker;
@@ -89,36 +90,74 @@ pub(crate) fn of(
     let (column, direction) = numbers.column_and_direction();
     let sql = Sql::of(db, &ReportDefinition::default(), asker)?;
     let columns = Columns::of(&[Measure::Wait, Measure::Talk]);
-    let sums = || columns.sums.iter().enumerate();
     let text = format!(
-        "SELECT {column}, sum(counts), sum(counts AND came_to = 'answered'), sum(counts AND came_to = 'abandoned'),
-                sum(counts AND came_to IN ('ivr-completed', 'left-message')), sum(counts AND came_to = 'left-in-flow'),
-                sum(counts * wait_ms), sum(counts * talk_ms), max(arrived_ms) {}
+        "SELECT substr({column}, -4), {column}, max(arrived_ms), sum(counts), sum(counts AND came_to = 'answered'),
+                sum(counts AND came_to = 'abandoned'), sum(counts AND came_to IN ('ivr-completed', 'left-message')),
+                sum(counts AND came_to = 'left-in-flow'), sum(counts * wait_ms), sum(counts * talk_ms) {}
          FROM ({}) CROSS JOIN cdr ON call = id WHERE +direction = '{direction}'
-         GROUP BY 1 HAVING sum(counts) > 0 ORDER BY 2 DESC, 1 LIMIT {PAGE_ROWS_MAX}",
-        String::from_iter(sums().map(|(at, _)| format!(", sum(sum_{at})"))),
+         GROUP BY 1, 2 HAVING sum(counts) > 0 ORDER BY 1, 2",
+        String::from_iter((0..columns.sums.len()).map(|at| format!(", sum(sum_{at})"))),
         sql.interactions(Source::Call, &columns.sums),
     );
-    all(db, &text, sql.with(from, to), |row| {
-        let count = |at: usize| row.get::<_, i64>(at).map(i64::cast_unsigned);
-        let (calls, answered, abandoned, served) = (count(1)?, count(2)?, count(3)?, count(4)?);
-        let values = sums().map(|(at, _)| row.get(9 + at)).collect::<Result<Vec<i64>, _>>()?;
-        let (sum, talk_ms) = (|sum| columns.sum(&values, sum), count(7)? as f64);
-        Ok(NumberReport {
-            number: row.get(0)?,
+    let mut statement = db.prepare_cached(&text)?;
+    let mut rows = statement.query(sql.with(from, to))?;
+    // The notations of a number end alike, so only the numbers with one ending are in memory at a time.
+    let (mut busiest, mut ending, mut alike) = (BTreeMap::new(), String::new(), BTreeMap::new());
+    let mut rank = |alike: BTreeMap<String, Calls>| {
+        for calls in alike.into_values() {
+            busiest.insert((-calls.sums[0], calls.latest.1.clone()), calls);
+            if busiest.len() > PAGE_ROWS_MAX {
+                busiest.pop_last();
+            }
+        }
+    };
+    while let Some(row) = rows.next()? {
+        if std::mem::replace(&mut ending, row.get(0)?) != ending {
+            rank(std::mem::take(&mut alike));
+        }
+        let latest: (i64, String) = (row.get(2)?, row.get(1)?);
+        let calls = alike.entry(asker.notations(&latest.1).swap_remove(0)).or_default();
+        calls.latest = latest.max(std::mem::take(&mut calls.latest));
+        calls.sums.resize(OWN_SUMS + columns.sums.len(), 0);
+        for (sum, at) in calls.sums.iter_mut().zip(3..) {
+            *sum += row.get::<_, i64>(at)?;
+        }
+    }
+    rank(alike);
+    Ok(busiest.into_values().map(|calls| calls.report(&columns)).collect())
+}
+
+/// The query's sums before those of the measures.
+const OWN_SUMS: usize = 7;
+
+/// The calls with one number.
+#[derive(Default)]
+struct Calls {
+    /// The time and the notation of the latest.
+    latest: (i64, String),
+    sums: Vec<i64>,
+}
+
+impl Calls {
+    fn report(self, columns: &Columns<'_>) -> NumberReport {
+        let [calls, answered, abandoned, served, left_in_flow, wait_ms, talk_ms]: [u64; OWN_SUMS] =
+            std::array::from_fn(|at| self.sums[at].cast_unsigned());
+        let sum = |sum| columns.sum(&self.sums[OWN_SUMS..], sum);
+        NumberReport {
+            number: self.latest.1,
             calls,
             answered,
             abandoned,
             served,
             unserved: calls - answered - abandoned - served,
-            wait_seconds: count(6)? as f64 / 1_000.0 / calls as f64,
-            talk_seconds: (answered > 0).then(|| talk_ms / 1_000.0 / answered as f64),
-            latest: count(8)?,
-            left_in_flow: count(5)?,
+            wait_seconds: wait_ms as f64 / 1_000.0 / calls as f64,
+            talk_seconds: (answered > 0).then(|| talk_ms as f64 / 1_000.0 / answered as f64),
+            latest: self.latest.0.cast_unsigned(),
+            left_in_flow,
             answered_waits: sum(Sum::Of(Column::Waits)).cast_unsigned(),
             asa_seconds: Measure::Wait.value(1.0, sum),
             agent_talks: sum(Sum::Calls).cast_unsigned(),
             agent_talk_seconds: Measure::Talk.value(1.0, sum),
-        })
-    })
+        }
+    }
 }

@@ -29,6 +29,8 @@ pub struct ReportResult {
     pub compared: Option<(i64, i64)>,
     /// Contacts from before an upgrade are still being added, so the figures may be too low.
     pub is_incomplete: bool,
+    /// You lead a team, and its queues have calls that these figures leave out: unanswered ones, and those of other teams.
+    pub is_team_only: bool,
 }
 
 /// One row of a report.
@@ -81,8 +83,9 @@ impl Asker {
             let Some(groups) = sums::groups(db, self, (report, &columns.sums), &parts)? else {
                 return Ok(Err(errors::report_too_many_rows(ROWS_MAX)));
             };
-            let has_labels = report.dimensions.iter().any(|name| name == "label");
-            let total = if has_labels || whole.once(self) != report.once(self) {
+            let rows_overlap =
+                report.dimensions.iter().any(|name| name == "label" || name == "result");
+            let total = if rows_overlap || whole.once() != report.once() {
                 let period = parts.first().zip(parts.last()).map(|(first, last)| (first.0, last.1));
                 total(
                     &sums::groups(db, self, (&whole, &columns.sums), period.as_slice())?
@@ -117,6 +120,10 @@ impl Asker {
             rows: rows.collect(),
             total,
             compared,
+            is_team_only: self
+                .scope
+                .limits()
+                .is_some_and(|only| !only.team_queues.is_subset(&only.queues)),
             is_incomplete: !counting::is_done(db)?,
         }))
     }

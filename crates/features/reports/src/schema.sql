@@ -99,12 +99,14 @@ CREATE TABLE IF NOT EXISTS trend_alert (    -- the last 30 days
     body         TEXT NOT NULL              -- JSON
 );
 
-CREATE TABLE IF NOT EXISTS contact_part (   -- the rows of `contact` that an interaction has after its first
+CREATE TABLE IF NOT EXISTS contact_part (   -- the rows of `contact` of each interaction that has several
     source       TEXT NOT NULL,
     id           TEXT NOT NULL,
     at_ms        INTEGER NOT NULL,
+    repeated_by  TEXT,                      -- the row's agent, if it is marked as a repetition
     PRIMARY KEY (source, id, at_ms)
 ) WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS contact_part_repeated ON contact_part (repeated_by, at_ms) WHERE repeated_by NOT NULL;
 
 CREATE TABLE IF NOT EXISTS contact_removed ( -- rows of `contact` that the PostgreSQL copy must delete too
     log_index    INTEGER NOT NULL,

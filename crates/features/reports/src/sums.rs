@@ -13,6 +13,7 @@ use crate::DAY_MS;
 use crate::asker::Asker;
 use crate::definition::{ReportDefinition, Sql};
 use crate::measure::Sum;
+use crate::repetitions::MARKED_ROWS;
 
 pub(crate) const ROWS_MAX: usize = 20_000;
 
@@ -42,23 +43,25 @@ impl Cover {
     /// `spans` has the longest first. A period that runs backwards is subtracted.
     fn add(&mut self, from: i64, to: i64, spans: &[i64]) {
         let (sign, length) = ((to - from).signum(), (to - from).abs());
-        match spans {
-            [] => {
-                let (step, end) = (DAY_MS.max(length / SLICES_MAX), from.max(to));
-                let slices = (from.min(to)..end).step_by(step as usize);
-                self.contacts.extend(slices.map(|begin| [sign, begin, end.min(begin + step)]));
-            }
-            [span, shorter @ ..] => {
-                let [first, last] = [from, to].map(|at| (at + span / 2) / span * span);
-                if (first - from).abs() + (to - last).abs() >= length {
-                    return self.add(from, to, shorter);
-                }
-                self.sums.push([sign, first.min(last), first.max(last), *span]);
-                self.add(from, first, shorter);
-                self.add(last, to, shorter);
-            }
+        if let Some((span, first, last)) = rounded((from, to), spans) {
+            self.sums.push([sign, first.min(last), first.max(last), span]);
+            self.add(from, first, spans);
+            self.add(last, to, spans);
+        } else {
+            let (step, end) = (DAY_MS.max(length / SLICES_MAX), from.max(to));
+            let slices = (from.min(to)..end).step_by(step as usize);
+            self.contacts.extend(slices.map(|begin| [sign, begin, end.min(begin + step)]));
         }
     }
+}
+
+/// The longest span that brings a period's edges to less than its length, and the period rounded to that.
+fn rounded((from, to): (i64, i64), spans: &[i64]) -> Option<(i64, i64, i64)> {
+    spans.iter().find_map(|span| {
+        let [first, last] = [from, to].map(|at| (at + span / 2) / span * span);
+        ((first - from).abs() + (to - last).abs() < (to - from).abs())
+            .then_some((*span, first, last))
+    })
 }
 
 fn spans(db: &Connection, detail: Option<i64>) -> rusqlite::Result<Vec<i64>> {
@@ -153,66 +156,141 @@ fn groups_within(
     parts: &[(i64, i64)],
     rows_max: usize,
 ) -> rusqlite::Result<Option<Groups>> {
-    let used = || report.used().chain(asker.scope.limits().map(|_| "agent"));
-    let detail = DETAILS.iter().position(|has| used().all(|name| has.contains(&name)));
-    let spans = spans(db, detail.map(|detail| detail as i64))?;
-    let detail = detail.unwrap_or_default();
-    let agents = if detail == 0 { json(&[""]) } else { json(&agents(db, asker, report, parts)?) };
-    let mut sql = Sql::of(db, report, asker)?;
-    if detail > 0 && asker.scope.limits().is_some() {
-        // It rules out most contacts at the edges more cheaply than the scope does.
-        let list = sql.bind(agents.clone());
-        sql.condition
-            .insert_str(0, &format!("+agent IN (SELECT value FROM json_each({list})) AND "));
-    }
-    let query = |factor: &str, rows: &str| {
-        let sums = wanted.iter().map(|sum| format!("sum({factor}{})", sql.sum(*sum)));
-        let selected = Vec::from_iter(sql.keys.iter().cloned().chain(sums)).join(", ");
-        let keys = Vec::from_iter((1..=sql.keys.len()).map(|at| at.to_string())).join(", ");
-        let grouping = if keys.is_empty() { "HAVING count(*)" } else { "GROUP BY" };
-        format!("SELECT {selected} FROM {rows} AND {} {grouping} {keys}", sql.condition)
-    };
-    let of_contacts = query("", &format!("{} WHERE at_ms >= ?1 AND at_ms < ?2", sql.contacts()));
-    let rows = format!(
-        "json_each(?2) AS one CROSS JOIN cover CROSS JOIN contact_sum AS its
-         WHERE detail = {detail} AND span_ms = span AND agent = one.value AND at_ms >= from_ms AND at_ms < to_ms"
-    );
-    let of_sums = format!(
-        "WITH cover (sign, from_ms, to_ms, span) AS MATERIALIZED (SELECT value ->> 0, value ->> 1, value ->> 2, value ->> 3 FROM json_each(?1)) {}",
-        query("sign * ", &rows)
-    );
-    let mut groups = Vec::new();
-    for (number, (from, to)) in parts.iter().enumerate() {
-        let (mut cover, mut part) = (Cover::default(), BTreeMap::new());
-        cover.add(*from, *to, &spans);
-        let summed = (!cover.sums.is_empty())
-            .then(|| (&of_sums, 1, sql.with(json(&cover.sums), agents.clone())));
-        let single = cover
-            .contacts
-            .iter()
-            .map(|[sign, from, to]| (&of_contacts, *sign, sql.with(*from, *to)));
-        for (text, sign, values) in summed.into_iter().chain(single) {
-            let mut statement = db.prepare_cached(text)?;
-            let mut rows = statement.query(values)?;
-            while let Some(row) = rows.next()? {
-                let keys = (0..sql.keys.len())
-                    .map(|at| row.get(at))
-                    .collect::<Result<Vec<String>, _>>()?;
-                let sums = part.entry(keys).or_insert_with(|| vec![0; wanted.len()]);
-                for (sum, at) in sums.iter_mut().zip(sql.keys.len()..) {
-                    *sum += sign * row.get::<_, i64>(at)?;
-                }
-                // Some of them may yet be subtracted.
-                if part.len() / 4 > rows_max {
-                    return Ok(None);
-                }
-            }
+    let queries = Queries::of(db, asker, (report, wanted), parts, rows_max)?;
+    let (mut groups, mut edge) = (Vec::new(), ((0, 0), Totals::new()));
+    for (number, &(from, to)) in parts.iter().enumerate() {
+        let (_, first, last) = rounded((from, to), &queries.spans).unwrap_or((0, from, to));
+        let (mut part, mut end) = (Totals::new(), Totals::new());
+        // What one part adds at its end, the next one subtracts at its beginning.
+        if edge.0 == (first, from) {
+            add(&mut part, -1, &edge.1);
+        } else {
+            queries.add_period(&mut part, (from, first))?;
         }
+        queries.add_period(&mut part, (first, last))?;
+        queries.add_period(&mut end, (last, to))?;
+        add(&mut part, 1, &end);
+        edge = ((last, to), end);
+        if let Some((text, agents)) = &queries.corrections {
+            queries.add_rows(
+                &mut part,
+                (text, 1),
+                queries.sql.with(json(&[from, to]), agents.clone()),
+            )?;
+        }
+        let is_cut = queries.is_full(&part);
         let with_contacts = part.into_iter().filter(|(_, sums)| sums.iter().any(|sum| *sum != 0));
         groups.extend(with_contacts.map(|(keys, sums)| ((number, keys), sums)));
-        if groups.len() > rows_max {
+        if is_cut || groups.len() > rows_max {
             return Ok(None);
         }
     }
     Ok(Some(Groups::from_iter(groups)))
+}
+
+/// The sums of one period, by their keys.
+type Totals = BTreeMap<Vec<String>, Vec<i64>>;
+
+fn add(totals: &mut Totals, sign: i64, other: &Totals) {
+    for (keys, values) in other {
+        let sums = totals.entry(keys.clone()).or_insert_with(|| vec![0; values.len()]);
+        sums.iter_mut().zip(values).for_each(|(sum, value)| *sum += sign * value);
+    }
+}
+
+/// The queries of one report.
+struct Queries<'a> {
+    db: &'a Connection,
+    sql: Sql,
+    spans: Vec<i64>,
+    of_contacts: String,
+    /// With the list of agents that it takes.
+    of_sums: (String, String),
+    /// The same for [`crate::repetitions`], if the report needs that.
+    corrections: Option<(String, String)>,
+    rows_max: usize,
+}
+
+impl<'a> Queries<'a> {
+    fn of(
+        db: &'a Connection,
+        asker: &Asker,
+        (report, wanted): (&ReportDefinition, &[Sum]),
+        parts: &[(i64, i64)],
+        rows_max: usize,
+    ) -> rusqlite::Result<Self> {
+        let used = || report.used().chain(asker.scope.limits().map(|_| "agent"));
+        let detail = DETAILS.iter().position(|has| used().all(|name| has.contains(&name)));
+        let spans = spans(db, detail.map(|detail| detail as i64))?;
+        let (detail, mut sql) = (detail.unwrap_or_default(), Sql::of(db, report, asker)?);
+        let needs_corrections = wanted.iter().any(|sum| sql.sum(*sum) != sql.stored_sum(*sum));
+        let agents = (detail > 0 || needs_corrections).then(|| agents(db, asker, report, parts));
+        let agents = json(&agents.transpose()?);
+        if detail > 0 && asker.scope.limits().is_some() {
+            // It rules out most contacts at the edges more cheaply than the scope does.
+            let list = sql.bind(agents.clone());
+            sql.condition
+                .insert_str(0, &format!("+agent IN (SELECT value FROM json_each({list})) AND "));
+        }
+        let query = |value: &dyn Fn(Sum) -> String, rows: &str| {
+            let sums = wanted.iter().map(|sum| format!("sum({})", value(*sum)));
+            let selected = Vec::from_iter(sql.keys.iter().cloned().chain(sums)).join(", ");
+            let keys = Vec::from_iter((1..=sql.keys.len()).map(|at| at.to_string())).join(", ");
+            let grouping = if keys.is_empty() { "HAVING count(*)" } else { "GROUP BY" };
+            format!("SELECT {selected} FROM {rows} AND {} {grouping} {keys}", sql.condition)
+        };
+        let rows = format!("{} WHERE at_ms >= ?1 AND at_ms < ?2", sql.contacts());
+        let of_contacts = query(&|sum| sql.stored_sum(sum), &rows);
+        let corrections = needs_corrections.then(|| {
+            let difference = |sum| format!("{} - {}", sql.sum(sum), sql.stored_sum(sum));
+            (query(&difference, &format!("{} WHERE {MARKED_ROWS}", sql.contacts())), agents.clone())
+        });
+        let rows = format!(
+            "json_each(?2) AS one CROSS JOIN cover CROSS JOIN contact_sum AS its
+             WHERE detail = {detail} AND span_ms = span AND agent = one.value AND at_ms >= from_ms AND at_ms < to_ms"
+        );
+        let of_sums = format!(
+            "WITH cover (sign, from_ms, to_ms, span) AS MATERIALIZED (SELECT value ->> 0, value ->> 1, value ->> 2, value ->> 3 FROM json_each(?1)) {}",
+            query(&|sum| format!("sign * {}", sql.stored_sum(sum)), &rows)
+        );
+        let of_sums = (of_sums, if detail == 0 { json(&[""]) } else { agents });
+        Ok(Self { db, sql, spans, of_contacts, of_sums, corrections, rows_max })
+    }
+
+    /// No more rows are read then. The margin is for groups that are subtracted later.
+    fn is_full(&self, totals: &Totals) -> bool {
+        totals.len() / 4 > self.rows_max
+    }
+
+    fn add_period(&self, totals: &mut Totals, (from, to): (i64, i64)) -> rusqlite::Result<()> {
+        let (mut cover, (of_sums, agents)) = (Cover::default(), &self.of_sums);
+        cover.add(from, to, &self.spans);
+        if !cover.sums.is_empty() {
+            self.add_rows(totals, (of_sums, 1), self.sql.with(json(&cover.sums), agents.clone()))?;
+        }
+        cover.contacts.into_iter().try_for_each(|[sign, from, to]| {
+            self.add_rows(totals, (&self.of_contacts, sign), self.sql.with(from, to))
+        })
+    }
+
+    fn add_rows(
+        &self,
+        totals: &mut Totals,
+        (text, sign): (&str, i64),
+        values: impl rusqlite::Params,
+    ) -> rusqlite::Result<()> {
+        let mut statement = self.db.prepare_cached(text)?;
+        let columns = self.sql.keys.len()..statement.column_count();
+        let mut rows = statement.query(values)?;
+        while !self.is_full(totals)
+            && let Some(row) = rows.next()?
+        {
+            let keys = (0..columns.start).map(|at| row.get(at)).collect::<Result<_, _>>()?;
+            let sums = totals.entry(keys).or_insert_with(|| vec![0; columns.len()]);
+            for (sum, at) in sums.iter_mut().zip(columns.clone()) {
+                *sum += sign * row.get::<_, i64>(at)?;
+            }
+        }
+        Ok(())
+    }
 }

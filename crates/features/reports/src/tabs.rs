@@ -459,12 +459,12 @@ fn from_calls(
     for id in all(db, text, [over.times().0, to, DAY_MS], |row| row.get::<_, String>(0))? {
         let call = subscriber::call(db, &id, over.repeat_ms())?;
         let mut found = call.map(|call| figures::parts(&call, &[], limits)).unwrap_or_default();
-        let no_teams = vec![String::new(); found.len()];
-        figures::mark_repetitions(&mut found, &no_teams);
         found.retain(|part| {
             asker.scope.has(&part.queue, &part.person)
                 || asker.teams.contains(history.team_at(&part.person, part.at))
         });
+        let no_teams = vec![String::new(); found.len()];
+        figures::mark_repetitions(&mut found, &no_teams);
         for part in found {
             let place = parts.partition_point(|interval| interval.times().1 <= part.at);
             if parts.get(place).is_some_and(|interval| interval.has(part.at.cast_unsigned())) {

@@ -262,7 +262,7 @@ export function Numbers({ span }: { span: Span }) {
   const linkOf = (number: string) => (!isTraceable(number) ? undefined : of === "dialled" ? callsOf(span, { number }) : linkToCaller(number));
   return (
     <Report<NumberReport, NumberReport[], keyof typeof NUMBER_MEASURES>
-      of={NUMBERS} title={t("number")} span={span} path={`/api/v1/reports/numbers?of=${of}&`} sums={all} by={(row) => row.number} nameOf={(number) => number || t("hidden")} linkOf={linkOf}
+      of={NUMBERS} title={t("number")} span={span} path={`/api/v1/reports/numbers?of=${of}&`} sums={all} by={(row) => row.number} nameOf={(number) => (number.startsWith("erased-") ? t("customerErased") : number || t("hidden"))} linkOf={linkOf}
       sources={NUMBER_SOURCES} dimension={of} whole={() => ({ channel: of === "called" ? ["call:outbound", ...campaigns] : ["call:inbound"] })}
       first={["callsAll", "answered", "abandoned", "served", "unserved", "waitMean"]}
       controls={<Segmented aria-label={t("numbers")} value={of} onChange={(of) => setFilters({ of })} options={[{ value: "dialled", label: t("ofDialled") }, { value: "callers", label: t("ofCallers") }, { value: "called", label: t("ofCalled") }]} />}

@@ -65,15 +65,17 @@ function Live() {
 function Day({ today, queue }: { today: QueueReport[]; queue: string | undefined }) {
   const { t } = useText();
   const filters = { channel: ["call:inbound"], queue: queue ? [queue] : [] };
-  const { answer, error } = useReport({ measures: ["contacts", "handled"], filters, grain: "hour" }, periodOf("today"), EVERY_MS);
+  const { answer, error } = useReport({ measures: ["contacts", "handled", "lost"], filters, grain: "hour" }, periodOf("today"), EVERY_MS);
   const [places, series] = useMemo(() => {
     const hours = begins(periodOf("today"), "hour").filter((begin) => begin <= Date.now());
     const sums = hours.map((begin) => sum(today.filter((report) => report.begins === begin && (!queue || report.queue === queue))));
     const calls = (hour: number, measure: number) => answer?.result.rows.find(({ from }) => from === hours[hour])?.values[measure] ?? 0;
+    // Queues also count a caller who gives up after a transfer, but among all calls that one was answered.
+    const gaveUp = sums.map(({ abandoned }, hour) => (queue || answer?.result.is_team_only ? abandoned : Math.min(abandoned, calls(hour, 2))));
     const series: Series[] = [
       { name: t("answered"), tone: "free", stacks: true, values: sums.map((_, hour) => calls(hour, 1)) },
-      { name: t("abandoned"), tone: "talks", stacks: true, values: sums.map(({ abandoned }) => abandoned) },
-      { name: t("otherEnds"), tone: "away", stacks: true, values: sums.map(({ abandoned }, hour) => Math.max(0, calls(hour, 0) - calls(hour, 1) - abandoned)) },
+      { name: t("abandoned"), tone: "talks", stacks: true, values: gaveUp },
+      { name: t("otherEnds"), tone: "away", stacks: true, values: gaveUp.map((abandoned, hour) => Math.max(0, calls(hour, 0) - calls(hour, 1) - abandoned)) },
       { name: t("goingOn"), tone: "rings", stacks: true, values: sums.map(({ goingOn }) => goingOn) },
     ];
     return [hours.map((begin) => `${new Date(begin).getHours()}:00`), series];

@@ -227,6 +227,7 @@ struct TrendsQuery {
 async fn asker(api: &Api, who: &Principal, zone: Option<&str>) -> Result<Asker, ErrorBody> {
     let (scope, staff) = (who.scope(), Staff::within(api, &Scope::Everybody).await?);
     let asker = Asker::new(scope, staff, api.time_zone(zone)?, api.backend.now().0.cast_signed());
+    let asker = Asker { numbering: tandem_http::records::dial_plan(api).await?.numbering, ..asker };
     Ok(match api.backend.running().filter(|_| who.role >= Role::Supervisor) {
         Some(node) => asker.supervising(&who.agent, &node.in_force().config),
         None => asker,

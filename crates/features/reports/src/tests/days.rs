@@ -2,14 +2,18 @@
 
 use calamine::{DataType as _, Reader as _, Xlsx};
 use serde_json::json;
-use tandem_center::{AgentState, CallId, Cdr, Direction, Millis, Record};
+use tandem_center::record::SegmentKind;
+use tandem_center::{AgentId, AgentState, CallId, Cdr, Direction, Millis, Record};
 use tandem_conversations::Conversations;
 use tandem_protocol::metrics::Metrics;
+use tandem_protocol::scope::{Scope, Supervised};
 use tandem_store::{Data as _, unprocessed};
 use tandem_workforce::attendance::Present;
 
 use super::days_script::{AGENTS, QUEUES, TEAMS_CHANGE, Truth, day};
-use super::{Centre, MONDAY, asker, call, days_of_chats, definition, ended, lead, stint};
+use super::{
+    Centre, MONDAY, asker, call, days_of_chats, definition, disposed, ended, goes_on, lead, stint,
+};
 use crate::asker::Asker;
 use crate::mail_text::{self, Names};
 use crate::numbers::{self, NumbersOf};
@@ -81,11 +85,44 @@ fn check_builder(centre: &Centre, truth: &Truth, seed: u64) {
             &format!("the total by {dimension}, seed {seed}"),
         );
     }
-    let report = definition(json!({ "measures": measures }));
-    let of_lead =
-        lead(asker("UTC")).run(&centre.db, &report, (MONDAY, MONDAY + DAY_MS)).unwrap().unwrap();
-    assert_near(&of_lead.total.values, &expected("team day"), "a lead's total");
+    check_limited_totals(centre, &measures, |key| expected(key).to_vec());
     check_reviews_and_results(centre, truth);
+}
+
+/// A transferred call counts once, also where a scope or a filter has only its later parts.
+fn check_limited_totals(
+    centre: &Centre,
+    measures: &[&str],
+    expected: impl Fn(&str) -> Vec<Option<f64>>,
+) {
+    let of_queues = |queues: &[&str]| {
+        let queues = queues.iter().copied().map(String::from).collect();
+        Asker { scope: Scope::Only(Supervised { queues, ..Supervised::default() }), ..asker("UTC") }
+    };
+    let of_teams = Asker { teams: ["day", "night"].map(String::from).into(), ..lead(asker("UTC")) };
+    for (key, asker, filters) in [
+        ("team day", lead(asker("UTC")), json!({})),
+        ("two teams: true", of_teams.clone(), json!({})),
+        ("team night", of_teams, json!({ "team": ["night"] })),
+        ("agent ana", Asker { scope: Scope::own("ana"), ..asker("UTC") }, json!({})),
+        ("agent ben in day", lead(asker("UTC")), json!({ "agent": ["ben"] })),
+        ("queue billing", of_queues(&["billing"]), json!({})),
+        ("all of two queues: true", of_queues(&QUEUES[1..]), json!({})),
+        ("all of two queues: true", asker("UTC"), json!({ "queue": QUEUES[1..] })),
+    ] {
+        for dimensions in
+            [&[][..], &["agent"], &["queue", "team"], &["label"], &["result"], &["area"]]
+        {
+            let report = definition(
+                json!({ "measures": measures, "filters": filters, "dimensions": dimensions, "grain": "hour" }),
+            );
+            let total = asker.run(&centre.db, &report, DAY).unwrap().unwrap().total;
+            assert_near(&total.values, &expected(key), &format!("{key} by {dimensions:?}"));
+            let listed =
+                asker.contacts(&centre.db, (&report, report.measures[0]), (DAY, None), 1_000);
+            assert_eq!(Some(listed.unwrap().len() as f64), total.values[0], "{key}");
+        }
+    }
 }
 
 fn check_reviews_and_results(centre: &Centre, truth: &Truth) {
@@ -373,6 +410,42 @@ fn called_numbers_are_those_of_outbound_calls() {
     let found =
         rows.iter().map(|row| (&*row.number, row.calls, row.wait_seconds, row.talk_seconds));
     assert_eq!(Vec::from_iter(found), [("4711", 1, 10.0, Some(60.0))]);
+}
+
+#[test]
+fn a_transferred_call_counts_once_for_each_of_its_results() {
+    let mut centre = Centre::new();
+    for number in [1, 2] {
+        let mut cdr = call(number, MONDAY, "support", "ana");
+        (cdr.agent, cdr.transfers) = (AgentId::parse("ben").ok(), 1);
+        goes_on(&mut cdr, SegmentKind::Talk(AgentId::parse("ben").ok()), 5_000);
+        centre.write([ended(cdr)]);
+    }
+    centre.write([disposed(2, "solved")]);
+    let result =
+        centre.report(json!({ "measures": ["contacts", "handled"], "dimensions": ["result"] }));
+    let rows = result.rows.iter().chain([&result.total]).map(|row| (&row.keys, &row.values));
+    assert_eq!(
+        json!(Vec::from_iter(rows)),
+        json!([[[""], [2.0, 2.0]], [["solved"], [1.0, 1.0]], [[], [2.0, 2.0]]])
+    );
+}
+
+#[test]
+fn a_number_has_one_row_in_all_its_notations() {
+    let (mut centre, mut asker) = (Centre::new(), asker("UTC"));
+    (asker.numbering.country, asker.numbering.national) = ("49".into(), "0".into());
+    for (place, number) in (1..).zip(["+49305551777", "0405551777", "0305551777"]) {
+        let mut cdr = call(place, MONDAY + place as i64 * HOUR_MS, "support", "ana");
+        cdr.from.number = number.into();
+        centre.write([ended(cdr)]);
+    }
+    let rows = numbers::of(&centre.db, &asker, NumbersOf::Callers, DAY).unwrap();
+    let found = Vec::from_iter(rows.iter().map(|row| (&*row.number, row.calls, row.talk_seconds)));
+    assert_eq!(found, [("0305551777", 2, Some(60.0)), ("0405551777", 1, Some(60.0))]);
+    let report =
+        definition(json!({ "measures": ["contacts"], "filters": { "callers": ["0305551777"] } }));
+    assert_eq!(asker.run(&centre.db, &report, DAY).unwrap().unwrap().total.values, [Some(2.0)]);
 }
 
 #[test]

@@ -42,7 +42,7 @@ impl Truth {
         other.sums.into_iter().for_each(|(key, sum)| *self.sums.entry(key).or_default() += sum);
     }
 
-    fn keys(&self, queue: &str, agent: &str) -> [String; 7] {
+    fn keys(&self, queue: &str, agent: &str) -> [String; 9] {
         let team = match (agent, self.at >= TEAMS_CHANGE) {
             ("ana", _) | ("ben", false) | ("di", true) => "day",
             ("cy", _) | ("ben", true) => "night",
@@ -53,6 +53,8 @@ impl Truth {
             format!("agent {agent}"),
             format!("team {team}"),
             "all".to_owned(),
+            format!("all of two queues: {}", QUEUES[1..].contains(&queue)),
+            format!("two teams: {}", !team.is_empty()),
             format!("all to {}", self.number),
             format!("agent {agent} in {team}"),
             format!("queue {queue} at {}", (self.at - MONDAY) / HOUR_MS),

@@ -51,6 +51,8 @@ export function Contacts({
   });
   const { kind, title: figure } = MEASURES[measure];
   const hasValue = kind !== "count";
+  // Somebody else may have answered such a call before or afterwards.
+  const ownEnd = ["abandoned", "overflowed", "rejected", "missed-offers"].includes(measure) ? t(figure) : undefined;
   const link = ["reviewed", "quality", "flagged"].includes(measure) ? linkTo.inspected : linkToContact;
   return (
     <Drawer open size={760} title={title} onClose={close}>
@@ -72,7 +74,7 @@ export function Contacts({
                   <td>{names.value("channel", channel)}</td>
                   <td>{queue && names.value("queue", queue)}</td>
                   <td>{agent && names.value("agent", agent)}</td>
-                  <td>{result ? names.value("result", result) : names.value("outcome", outcome)}</td>
+                  <td>{ownEnd ?? (result ? names.value("result", result) : names.value("outcome", outcome))}</td>
                   {hasValue && <td className="number">{written(value ?? undefined, kind)}</td>}
                 </tr>
               ))}

@@ -133,6 +133,10 @@ export const reportBuilder = {
   rbFilters: ["Filter by", "筛选"],
   rbOnly: ["Only: {name}", "仅限：{name}"],
   rbNothing: ["No data in this period", "该时段没有数据"],
+  rbTeamOnly: [
+    "Counts the calls that your team handled, and all conversations in the queues that it serves today. Unanswered calls are in Queues.",
+    "统计本组处理的通话，以及本组目前所服务队列的全部会话。无人接听的电话请在“队列”页签查看。",
+  ],
   rbIncomplete: [
     "Older contacts are still being counted, so these figures may be too low. Reload in a few minutes.",
     "较早的记录仍在统计中，数字可能偏低，请几分钟后刷新。",

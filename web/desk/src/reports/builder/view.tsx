@@ -110,6 +110,7 @@ export function ReportView({ title, report: wanted, period, names, actions, ever
   return (
     <Sheet title={title} extra={extra} data-testid="report">
       <Wrong error={error} />
+      {result?.is_team_only && <p className="soft small">{t("rbTeamOnly")}</p>}
       {result?.is_incomplete && <p className="notice">{t("rbIncomplete")}</p>}
       {isEmpty && <Vacant title={t("rbNothing")} hint={t("noCallsHint")} />}
       {result && rows.length > 1 && shows !== "table" && (
