@@ -43,7 +43,7 @@ interface Story {
 
 export function Details({ call, tellsAll, remote }: { call: Cdr; tellsAll: boolean; remote?: RefObject<Remote> }) {
   const { t } = useText();
-  const { queues, agents } = useNamedFloor();
+  const { queues, agents } = useNamedFloor({ everybody: true });
   const { number } = customer(call);
   const knowsCaller = isAtLeast(useDesk().person, "agent", "customers") && !number.startsWith("erased-");
   const { answer: story } = useGet<Story>(tellsAll ? `/api/v1/calls/${call.call}/story` : undefined);

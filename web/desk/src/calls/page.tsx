@@ -89,7 +89,7 @@ function useLiveness(id: string): [isLive: boolean, wasLive: boolean] {
 
 function Ended({ where }: { where: string }): ReactElement {
   const { t } = useText();
-  const floor = useNamedFloor();
+  const floor = useNamedFloor({ everybody: true });
   const { search } = useLocation();
   const calls = usePages<Cdr>(`/api/v1/cdrs?${new URLSearchParams({ limit: "50", where })}`);
   const isFiltered = where !== conditionOf({});

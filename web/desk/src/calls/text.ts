@@ -30,5 +30,8 @@ export const calls = {
   callLive: ["This call is in progress. Its details appear when it ends.", "通话进行中，结束后显示详情。"],
   callMissing: ["Call not found", "没有找到此通话"],
   callMissingOwn: ["Agents can open only their own calls.", "坐席只能查看自己的通话。"],
-  callMissingHint: ["It may have expired, or belong to a queue that you do not supervise.", "记录可能已过期，或不属于您管理的队列。"],
+  callMissingHint: [
+    "It may have expired, or belong to a queue or an agent that you do not supervise today.",
+    "记录可能已过期，或不属于您目前管理的队列或坐席。",
+  ],
 } as const;

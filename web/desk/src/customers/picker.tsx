@@ -31,6 +31,7 @@ export function CustomerPicker({ initial, except, words, choose }: Props): React
     <div>
       <Input.Search
         autoFocus
+        onFocus={({ target }) => target.select()}
         aria-label={t(words.search)}
         placeholder={t("customerSearch")}
         defaultValue={q}
