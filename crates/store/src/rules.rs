@@ -290,11 +290,16 @@ fn write_of<S: Rules>(tx: &Transaction<'_>, bytes: &[u8]) -> rusqlite::Result<bo
 
 /// The version that the cluster has agreed on, as of these rows.
 pub fn cluster_version(db: &Connection) -> rusqlite::Result<u8> {
-    // Version 4 brought the table.
-    if !db.prepare_cached("SELECT 1 FROM sqlite_schema WHERE name = 'agreed'")?.exists([])? {
+    let agreed = db
+        .prepare_cached("SELECT max(version) FROM agreed")
+        .and_then(|mut query| query.query_row([], |row| row.get(0)));
+    // Version 4 brought the table. Looking for it scans the whole schema, which is too slow for every event.
+    if agreed.is_err()
+        && !db.prepare_cached("SELECT 1 FROM sqlite_schema WHERE name = 'agreed'")?.exists([])?
+    {
         return Ok(3);
     }
-    db.prepare_cached("SELECT max(version) FROM agreed")?.query_row([], |row| row.get(0))
+    agreed
 }
 
 /// Why the command at an index was refused, if it was.

@@ -19,7 +19,7 @@ tandem_protocol::errors! {
     pub(crate) quality_no_model(): WrongState, "a question needs a language model, and none is configured", "提问规则需要语言模型，但尚未配置";
     pub(crate) quality_contact_not_found(): NotFound, "this contact does not exist, was erased, or is not yours to see", "该记录不存在、已被删除，或您无权查看";
     pub(crate) quality_contact_not_ended(): WrongState, "the call has not ended yet", "通话尚未结束";
-    pub(crate) quality_agent_not_supervised(): Forbidden, "you do not supervise this agent; withdraw the review, and ask their supervisor for a new one", "该坐席不在您的管理范围内；请撤回质检单，并请其班长重新质检";
+    pub(crate) quality_agent_not_supervised(): NotAllowed, "you do not supervise this agent; withdraw the review, and ask their supervisor for a new one", "该坐席不在您的管理范围内；请撤回质检单，并请其班长重新质检";
     pub(crate) quality_agent_not_involved(): BadRequest, "choose an agent who handled this contact", "请选择处理过该记录的坐席";
     pub(crate) quality_own_work(): NotAllowed, "nobody may judge their own work", "不能质检本人的工作";
     pub(crate) quality_review_not_found(number): NotFound, "there is no review {number} that you may see", "没有您可以查看的质检单 {number}";
