@@ -114,10 +114,24 @@ pub fn stints(
 /// # Errors
 /// The rows cannot be read.
 pub fn first_seen(db: &Connection, agent: &str, from: i64) -> rusqlite::Result<Option<i64>> {
+    // Without the plus signs, SQLite compiles the query again for each use.
     let text = "SELECT iif((SELECT ended_ms FROM stint INDEXED BY stint_by_agent
-                            WHERE agent = ?1 AND began_ms <= ?2 ORDER BY began_ms DESC LIMIT 1) > ?2, ?2,
-                           (SELECT min(began_ms) FROM stint WHERE agent = ?1 AND began_ms > ?2))";
+                            WHERE agent = +?1 AND began_ms <= ?2 ORDER BY began_ms DESC LIMIT 1) > ?2, ?2,
+                           (SELECT min(began_ms) FROM stint WHERE agent = +?1 AND began_ms > ?2))";
     db.prepare_cached(text)?.query_row((agent, from), |row| row.get(0))
+}
+
+/// Whether a state of an agent begins in a period. Unlike [`first_seen`], it reads only the index.
+///
+/// # Errors
+/// The rows cannot be read.
+pub fn changes_state(
+    db: &Connection,
+    agent: &str,
+    (from, to): (i64, i64),
+) -> rusqlite::Result<bool> {
+    let text = "SELECT 1 FROM stint WHERE agent = +?1 AND began_ms >= ?2 AND began_ms < ?3";
+    db.prepare_cached(text)?.exists((agent, from, to))
 }
 
 /// When the first of all recorded states began.

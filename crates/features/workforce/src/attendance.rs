@@ -82,6 +82,9 @@ impl Present {
         let Some((&(from, _), &(_, to))) = expected.first().zip(expected.last()) else {
             return Ok((AttendanceStatus::Excused, 0));
         };
+        if presence::changes_state(db, &shift.person, (from, to.min(from + grace_ms)))? {
+            return Ok((AttendanceStatus::OnTime, 0));
+        }
         let live = self.stints.get(&shift.person).filter(|live| live.to > from);
         let first =
             presence::first_seen(db, &shift.person, from)?.or(live.map(|live| live.from.max(from)));
