@@ -578,7 +578,7 @@ export type Article = {
    */
   latest: number;
   /**
-   * Who edits it, unless that is over.
+   * The edit lock, unless it has expired.
    */
   lock?: ArticleLock | null;
   /**
@@ -3922,7 +3922,7 @@ export type Conversation = {
    */
   address: string;
   /**
-   * Who has it, or had it last.
+   * The current or last agent.
    */
   agent?: string | null;
   /**
@@ -4002,7 +4002,7 @@ export type Conversation = {
    */
   last_text: string;
   /**
-   * Who was mentioned, or notified by a rule, and has not read it since.
+   * The people with an unread mention, or an unread notification from a rule.
    */
   mentioned?: Array<string>;
   /**
@@ -4042,7 +4042,7 @@ export type Conversation = {
    */
   service?: ConversationDeadlines | null;
   /**
-   * Who has to act.
+   * The state, which says whose turn it is.
    */
   state: ConversationState;
   /**
@@ -12773,6 +12773,10 @@ export type ReportResult = {
    */
   is_incomplete: boolean;
   /**
+   * You lead a team, and its queues have calls that these figures leave out: unanswered ones, and those of other teams.
+   */
+  is_team_only: boolean;
+  /**
    * By time, and then by their keys.
    */
   rows: Array<ReportRow>;
@@ -16311,7 +16315,7 @@ export type WorkOrder = {
    */
   ending?: Ending | null;
   /**
-   * What became of asking for more time.
+   * The state of a request for more time.
    */
   extension?: Extension | null;
   /**
@@ -16379,7 +16383,7 @@ export type WorkOrder = {
    */
   reply?: string | null;
   /**
-   * Who wants it; empty in lists and for those who may not know.
+   * The requester. Empty in lists, and for users who may not see them.
    */
   reporter: Reporter;
   /**

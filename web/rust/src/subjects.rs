@@ -1738,7 +1738,7 @@ pub struct WorkOrder {
     /// How it was closed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ending: Option<Ending>,
-    /// What became of asking for more time.
+    /// The state of a request for more time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub extension: Option<Extension>,
     /// The fields of its type.
@@ -1782,7 +1782,7 @@ pub struct WorkOrder {
     /// What the unit said last.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reply: Option<String>,
-    /// Who wants it; empty in lists and for those who may not know.
+    /// The requester. Empty in lists, and for users who may not see them.
     pub reporter: Reporter,
     /// The version of that type which it goes by.
     pub setup: i64,
