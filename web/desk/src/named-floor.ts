@@ -25,7 +25,11 @@ export function useNamedFloor({ everybody = false } = {}): NamedFloor {
   const people = staff?.people ?? Object.entries(names?.["agent"] ?? {}).map(([id, name]) => ({ id, name }));
   const colleagues = everybody ? team.map(({ agent, name }) => ({ id: agent, name })) : [];
   const dialled = numbers.flatMap(({ queue, name }) => (everybody && queue ? [[queue, name || queue] as const] : []));
-  const queues = Object.entries({ ...Object.fromEntries(dialled), ...former?.queues, ...(staff?.queues ?? names?.["queue"]) });
+  const queues = Object.entries({
+    ...Object.fromEntries(dialled),
+    ...former?.queues,
+    ...(staff?.queues ?? names?.["queue"]),
+  });
   const left = Object.entries(former?.people ?? {}).map(([id, name]) => ({ id, name }));
   const dispositions = names?.["result"] ?? {};
   return {

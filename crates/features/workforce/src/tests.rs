@@ -239,8 +239,8 @@ fn leave_and_excused_time_count_neither_as_absent_nor_as_late_nor_as_left_early(
         away("cy", AbsenceKind::Excused, "04 09:00", "04 17:00"),
     ];
     centre.does(Role::Supervisor, &absent(&absences)).unwrap();
-    centre.was_there("ana", None, "04 22:00", "05 05:00");
     centre.was_there("ben", None, "04 11:02", "04 15:00");
+    centre.was_there("ana", None, "04 22:00", "05 05:00");
     centre.was_there("ben", None, "05 10:20", "05 17:00");
     let (period, present) = ((at("04 00:00"), at("07 00:00")), Present::nobody(at("08 00:00")));
     let rows = attendance::report(

@@ -15,7 +15,10 @@ export const jobs = {
   keptLegalHold: ["Recordings on legal hold were kept:", "以下录音处于保全状态，未删除："],
   keptOpenOrder: ["Close these orders, which are still open:", "以下工单尚未办结，请办结："],
   keptOptOut: ["The opt-out was kept on these channels:", "以下渠道保留了退订记录："],
-  keptOtherCustomer: ["These conversations may be about somebody else, and were kept:", "以下会话可能涉及其他客户，已保留："],
+  keptOtherCustomer: [
+    "These conversations may be about somebody else, and were kept:",
+    "以下会话可能涉及其他客户，已保留：",
+  ],
   keptPartner: ["Ask these partners to erase their copies:", "请通知以下对接单位删除其副本："],
   keptSameName: ["Check these orders, whose reporter has the same name:", "以下工单的诉求人同名，请核对："],
   keptSameVisitor: ["Check these anonymous conversations of the same visitor:", "以下匿名会话来自同一访客，请核对："],

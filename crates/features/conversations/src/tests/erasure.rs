@@ -52,7 +52,7 @@ fn a_long_conversation_is_erased_in_parts_and_its_figures_stay() {
 
 #[test]
 fn a_nameless_conversation_does_not_pass_to_the_last_owner_of_a_shared_number() {
-    let (mut shop, catalog) = (Shop::new(), catalog());
+    let (mut shop, catalog) = (Shop::at_version(6), catalog());
     let sms = shop.writes(("sms", PHONE), "secret");
     let of_wang = |shop: &Shop| timeline::conversations_of(&shop.from, &wang()).unwrap();
     assert_eq!(of_wang(&shop), [sms]);

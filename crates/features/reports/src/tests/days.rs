@@ -418,7 +418,9 @@ fn a_transferred_call_counts_once_for_each_of_its_results() {
     for number in [1, 2] {
         let mut cdr = call(number, MONDAY, "support", "ana");
         (cdr.agent, cdr.transfers) = (AgentId::parse("ben").ok(), 1);
-        goes_on(&mut cdr, SegmentKind::Talk(AgentId::parse("ben").ok()), 5_000);
+        for agent in ["ana", "ben"] {
+            goes_on(&mut cdr, SegmentKind::Talk(AgentId::parse(agent).ok()), 5_000);
+        }
         centre.write([ended(cdr)]);
     }
     centre.write([disposed(2, "solved")]);

@@ -101,12 +101,11 @@ fn leave_changes_coverage_and_the_appraisal_but_not_a_closed_month() {
     let shifts = [NINE, NINE + DAY_MS]
         .map(|from| json!({ "person": "ana", "from": from, "to": from + HOUR_MS }));
     centre.does::<Workforce>("sue", json!({ "plan": { "add": shifts } })).unwrap();
-    centre.write([stint(
-        "ana",
-        AgentState::Ready { since: Millis(0) },
-        Millis((NINE + DAY_MS) as u64),
-        60_000,
-    )]);
+    let ready = AgentState::Ready { since: Millis(0) };
+    centre.write(
+        [NINE - DAY_MS, NINE + DAY_MS]
+            .map(|at| stint("ana", ready.clone(), Millis(at as u64), 60_000)),
+    );
     let march = (ms("2026-03-01T00:00Z"), ms("2026-04-01T00:00Z"));
     let (present, queues) = (Present::nobody(march.1), ["support".to_owned()].into());
     let figures = |centre: &Centre| {
