@@ -22,7 +22,6 @@ export function Wave({ recording, start, onTime }: Props) {
   const [url] = useState(() => URL.createObjectURL(recording));
   const [sides, setSides] = useState<number[][]>();
   const [at, setAt] = useState(0);
-  const [isLoaded, setLoaded] = useState(false);
   const audio = useRef<HTMLAudioElement>(null);
 
   useEffect(() => () => URL.revokeObjectURL(url), [url]);
@@ -39,12 +38,18 @@ export function Wave({ recording, start, onTime }: Props) {
   }, [recording]);
 
   useEffect(() => {
-    // A player that starts before it knows the recording's length may begin at 0 and seek later.
-    if (!start || !isLoaded || !audio.current) return;
-    audio.current.currentTime = start.ms / 1000;
-    // A browser that refuses leaves the player paused at that place.
-    audio.current.play().catch(() => undefined);
-  }, [start, isLoaded]);
+    const player = audio.current;
+    if (!start || !player) return;
+    const play = (): void => {
+      player.currentTime = start.ms / 1000;
+      // A browser that refuses leaves the player paused at that place.
+      player.play().catch(() => undefined);
+    };
+    // If it seeks before it has the metadata, Chromium counts all that it skipped as played.
+    if (player.readyState >= player.HAVE_METADATA) return play();
+    player.addEventListener("loadedmetadata", play);
+    return () => player.removeEventListener("loadedmetadata", play);
+  }, [start]);
 
   function seek(event: React.MouseEvent<SVGSVGElement>) {
     const { left, width } = event.currentTarget.getBoundingClientRect();
@@ -68,8 +73,7 @@ export function Wave({ recording, start, onTime }: Props) {
         </svg>
       )}
       <audio
-        ref={audio} controls autoPlay={!start} src={url} aria-label={t("callRecording")} style={{ width: "100%" }}
-        preload="auto" onLoadedMetadata={() => setLoaded(true)}
+        ref={audio} controls preload="auto" autoPlay={!start} src={url} aria-label={t("callRecording")} style={{ width: "100%" }}
         onTimeUpdate={({ currentTarget: { currentTime, duration } }) => (setAt(duration ? currentTime / duration : 0), onTime(currentTime * 1000))}
       />
     </div>
