@@ -6,6 +6,7 @@
 import { Client, urlsBeside, NotDone, type Change, type Do, type News, type ResultView } from "tandem-client";
 
 import { Refused, type Api, type Person } from "./api";
+import { AudioMeter, type AudioFault } from "./audio-meter";
 import { IS_EMBEDDED, SIGN_IN } from "./embed/place";
 import { errorText, pageLanguage } from "./errors";
 import { after, emptyFloor, ownCall, type Floor, type Last } from "./floor";
@@ -15,7 +16,7 @@ import { BrowserPhone, KEPT, RINGS_AT, type PhoneState } from "./phone";
 import { usableServers } from "./servers";
 import { isAtLeast } from "./rights";
 import { Shown } from "./shown";
-import { rings } from "./sound";
+import { ringer, rings } from "./sound";
 import { Tabs } from "./tabs";
 import { say } from "./text";
 
@@ -45,7 +46,7 @@ const INHERITED = [SESSION, HAS_PHONE, KEPT, RINGS_AT];
 const TAKEOVER_MS = 250;
 
 type PhoneAction = "answer" | "decline" | "hangUp" | "expectCall" | "turnOff";
-type PhoneLights = Pick<Lights, "phone" | "hasNoAudio" | "isSoundBlocked">;
+type PhoneLights = Pick<Lights, "phone" | "hasNoAudio" | "isSoundBlocked" | "warning">;
 
 type TabMessage =
   | { is: "joined" }
@@ -53,6 +54,8 @@ type TabMessage =
   | { is: "last-call"; last: Last | undefined }
   | { is: "phone"; action: PhoneAction }
   | { is: "over"; why: string };
+
+export type AudioWarning = AudioFault | "microphone" | "speaker" | "ringer";
 
 /** What is not on the floor: the connection, the phone, and what went wrong last. */
 export interface Lights {
@@ -65,6 +68,8 @@ export interface Lights {
   hasNoAudio?: boolean | undefined;
   /** The browser plays nothing until somebody clicks in the holder. */
   isSoundBlocked?: boolean | undefined;
+  /** The audio is poor, or the default device stands in for a chosen one. */
+  warning?: AudioWarning | undefined;
   /** Another tab is the holder. */
   isElsewhere?: boolean;
 }
@@ -83,6 +88,8 @@ export class Desk {
   readonly changes = new Shown<Change[]>([]);
   readonly phone: BrowserPhone;
   readonly speaker = new Audio();
+  /** Of the call in progress. */
+  meter: AudioMeter | undefined;
   readonly directory: Directory;
   readonly notes: Notes;
   private readonly tabs: Tabs<TabMessage>;
@@ -106,6 +113,8 @@ export class Desk {
       explain: (error) => errorText(pageLanguage(), error),
       noMicrophone: () => say(pageLanguage(), "microphoneMissing"),
       tell: (phone) => {
+        // Browsers list their devices only once the microphone is allowed.
+        if (isPhoneOn(phone)) void ringer().restore();
         const lifts = phone.is === "ringing" && Date.now() < this.lifts;
         if (phone.is === "ringing" || phone.is === "talking") this.lifts = 0;
         if (lifts) this.phone.answer();
@@ -127,15 +136,18 @@ export class Desk {
     this.api.isOver = () => this.end("expired");
     // A CRM loads page after page during a call.
     if (!IS_EMBEDDED) window.addEventListener("beforeunload", this.warnBeforeClosing);
+    navigator.mediaDevices?.addEventListener("devicechange", ringer().restore);
+    void ringer().restore();
     this.tabs.start();
     if (isAtLeast(this.person, "agent", "system")) this.directory.start();
     // Whoever closes the page and comes back within the grace finds everything as it was.
-    this.timers = [setInterval(() => void this.api.renew(), 240_000), setInterval(() => this.checkSound(), 1_000)];
+    this.timers = [setInterval(() => void this.api.renew(), 240_000), setInterval(() => this.checkSound(), 1_000), setInterval(() => void this.checkAudio(), 1_000)];
   }
 
   /** Frees the microphone, which outlives the session so that a call can be finished. */
   stop(): void {
     window.removeEventListener("beforeunload", this.warnBeforeClosing);
+    navigator.mediaDevices?.removeEventListener("devicechange", ringer().restore);
     this.timers.forEach(clearInterval);
     this.phone.stop();
   }
@@ -258,8 +270,8 @@ export class Desk {
     this.lights.set(lights);
     this.ring();
     if (!this.isHolder) return;
-    const { phone, hasNoAudio, isSoundBlocked } = lights;
-    this.tabs.post({ is: "state", lights: { phone, hasNoAudio, isSoundBlocked }, stored: INHERITED.map((key) => sessionStorage.getItem(key)) });
+    const { phone, hasNoAudio, isSoundBlocked, warning } = lights;
+    this.tabs.post({ is: "state", lights: { phone, hasNoAudio, isSoundBlocked, warning }, stored: INHERITED.map((key) => sessionStorage.getItem(key)) });
   }
 
   private ring(): void {
@@ -271,6 +283,18 @@ export class Desk {
     const { phone, isSoundBlocked = false } = this.lights.get();
     const isBlocked = isPhoneOn(phone) && this.speaker.srcObject !== null && this.speaker.paused;
     if (this.isHolder && isBlocked !== isSoundBlocked) this.light({ isSoundBlocked: isBlocked });
+  }
+
+  private async checkAudio(): Promise<void> {
+    const isTalking = this.lights.get().phone.is === "talking";
+    this.meter = isTalking ? (this.meter ?? new AudioMeter()) : undefined;
+    // A connection that is being replaced has no statistics.
+    const stats = isTalking && (await this.phone.stats().catch(() => undefined));
+    if (stats) this.meter?.add(stats, performance.now());
+    const devices = [["microphone", this.phone.microphone], ["speaker", this.phone.output], ["ringer", ringer()]] as const;
+    const lights = this.lights.get();
+    const warning = isPhoneOn(lights.phone) ? (this.meter?.fault ?? devices.find(([, device]) => device.isSubstitute)?.[0]) : undefined;
+    if (this.isHolder && warning !== lights.warning) this.light({ warning });
   }
 
   private readonly warnBeforeClosing = (event: BeforeUnloadEvent): void => {

@@ -3,6 +3,7 @@
 // It keeps one connection, whichever node is there, and what it needs to go on with its call at the next
 // one: when a node dies, or the page is reloaded, the audio is back by itself.
 
+import { AudioOutput } from "./audio-output";
 import type { Explained } from "./errors";
 import { Microphone } from "./microphone";
 
@@ -17,12 +18,6 @@ export type PhoneState =
   | { is: "insecure" }
   | { is: "taken" }
   | { is: "failed"; why: string };
-
-/** How good the way to the node is. */
-export interface Quality {
-  rttMs: number;
-  lostPercent: number;
-}
 
 type Said =
   | { type: "ready"; answer: string; resumes: boolean }
@@ -65,6 +60,7 @@ export interface PhoneOptions {
 export class BrowserPhone {
   private state: PhoneState = { is: "off" };
   readonly microphone = new Microphone();
+  readonly output: AudioOutput;
   private isSpeaking = false;
   /** The node is ready, but sends no calls until the audio has connected. */
   private awaitsAudio = false;
@@ -81,7 +77,9 @@ export class BrowserPhone {
   private unconnectedSince: number | undefined;
   private hasNoAudio = false;
 
-  constructor(private readonly options: PhoneOptions) {}
+  constructor(private readonly options: PhoneOptions) {
+    this.output = new AudioOutput(options.speaker, SPEAKER);
+  }
 
   /** Asks for the microphone, and connects. */
   async start(): Promise<void> {
@@ -95,7 +93,7 @@ export class BrowserPhone {
       return this.stopWithoutMicrophone(error);
     }
     navigator.mediaDevices.addEventListener("devicechange", this.restoreDevices);
-    this.restoreSpeaker();
+    void this.output.restore();
     this.noteAudio(true);
     this.connect().catch((error) => this.turnOff({ is: "failed", why: String(error) }));
   }
@@ -136,35 +134,15 @@ export class BrowserPhone {
     if (await this.microphone.open(device)) this.speaks(this.isSpeaking);
   }
 
-  async chooseSpeaker(device: string): Promise<void> {
-    await this.options.speaker.setSinkId(device);
-    localStorage.setItem(SPEAKER, device);
-  }
-
-  async quality(): Promise<Quality | undefined> {
-    const stats = await this.connection?.getStats();
-    let rttMs: number | undefined;
-    let [lost, received] = [0, 0];
-    stats?.forEach((stat) => {
-      if (stat.type === "candidate-pair" && stat.nominated) rttMs = (stat.currentRoundTripTime ?? 0) * 1000;
-      if (stat.type === "inbound-rtp") [lost, received] = [stat.packetsLost ?? 0, stat.packetsReceived ?? 0];
-    });
-    if (rttMs === undefined) return undefined;
-    const lostPercent = received + lost === 0 ? 0 : (100 * lost) / (received + lost);
-    return { rttMs: Math.round(rttMs), lostPercent: Math.round(lostPercent * 10) / 10 };
+  async stats(): Promise<RTCStatsReport | undefined> {
+    return this.connection?.getStats();
   }
 
   /** A headset was plugged in or out. */
   private readonly restoreDevices = (): void => {
     if (this.microphone.isSubstitute) this.reopenMicrophone();
-    this.restoreSpeaker();
+    void this.output.restore();
   };
-
-  private restoreSpeaker(): void {
-    const { speaker } = this.options;
-    const device = localStorage.getItem(SPEAKER);
-    if (device) speaker.setSinkId(device).catch(() => speaker.setSinkId(""));
-  }
 
   /** Without a microphone the phone turns off, so that it gets no calls. A call in progress waits for one instead. */
   private reopenMicrophone(): void {

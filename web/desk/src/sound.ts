@@ -1,5 +1,7 @@
 // The ring of this page, made here, so that nothing has to be loaded when it matters. Each browser has its own choice.
 
+import { AudioOutput } from "./audio-output";
+
 export type Tone = "two" | "soft" | "bell";
 
 interface Ringing {
@@ -21,6 +23,24 @@ const LOUDEST = 0.4;
 
 let context: AudioContext | undefined;
 let timer: ReturnType<typeof setInterval> | undefined;
+let output: AudioOutput | undefined;
+let toRinger: MediaStreamAudioDestinationNode | undefined;
+
+/** The device that rings, which need not be the headset. */
+export function ringer(): AudioOutput {
+  return (output ??= new AudioOutput(new Audio(), "tandem.ringer"));
+}
+
+/** A chosen device is reached through an audio element, since only Chromium lets an `AudioContext` choose one. */
+function connectToRinger(context: AudioContext, sound: AudioNode): void {
+  const { element } = ringer();
+  const fallBack = (): void => void sound.connect(context.destination);
+  if (!element.sinkId) return fallBack();
+  toRinger ??= context.createMediaStreamDestination();
+  element.srcObject ??= toRinger.stream;
+  sound.connect(toRinger);
+  element.play().catch(fallBack);
+}
 
 export function ringing(): Ringing {
   const kept = localStorage.getItem(KEPT);
@@ -61,7 +81,7 @@ function sounds(notes: [number, number, number][], isEven: boolean): void {
     loudness.gain.linearRampToValueAtTime(loudest, from + 0.02);
     if (isEven) loudness.gain.setValueAtTime(loudest, from + lasts - 0.04);
     loudness.gain.linearRampToValueAtTime(0, from + lasts);
-    source.connect(loudness).connect(context.destination);
+    connectToRinger(context, source.connect(loudness));
     source.start(from);
     source.stop(from + lasts);
   }

@@ -5,6 +5,7 @@ import { join } from "node:path";
 
 import { expect, test } from "vitest";
 
+import { ADMIN_TEXTS } from "../src/admin/texts";
 import { apart, clock, keyOf, say, texts } from "../src/text";
 
 const SOURCES = join(import.meta.dirname, "../src");
@@ -20,6 +21,12 @@ test("each text is used, and each has its places in both languages", () => {
     // Those of states and phases are composed.
     if (!/^[sporf]_/.test(key)) expect(source.includes(`"${key}"`), `nobody says ${key}`).toBe(true);
   }
+});
+
+test("no page outside the Admin area needs its texts before they are loaded", () => {
+  const files = readdirSync(SOURCES, { recursive: true, encoding: "utf8" }).filter((file) => /^(?!admin|designer).*\.tsx?$/.test(file));
+  const outside = files.map((file) => readFileSync(join(SOURCES, file), "utf8")).filter((text) => !text.includes('/admin/texts"')).join();
+  expect(Object.keys(ADMIN_TEXTS).filter((key) => outside.includes(`t("${key}"`))).toEqual([]);
 });
 
 test("a text of one page does not take the place of another's", () => {
@@ -43,7 +50,7 @@ test("a name that is written from right to left stays in its place", () => {
 });
 
 test("places are filled, and times read", () => {
-  expect(say("en", "quality", { rtt: 12, loss: 0 })).toBe("Latency 12 ms, packet loss 0%");
+  expect(say("en", "quality", { rttMs: 12, jitterMs: 3, lossIn: 0, lossOut: 1 })).toBe("Latency 12 ms, jitter 3 ms, packet loss 0% in and 1% out");
   expect(say("zh", keyOf("s", "wrap-up"))).toBe("话后处理");
   expect([0, 59_999, 61_000, 3_601_000].map(clock)).toEqual(["0:00", "0:59", "1:01", "1:00:01"]);
 });

@@ -21,7 +21,7 @@ export function NoPhone() {
       {phone.is === "insecure" ? (
         <>
           <p>{t("needsHttps")}</p>
-          <p className="soft">{t("needsHttpsAdmin")} <code>tandem certificate</code></p>
+          <p className="soft">{t("needsHttpsAdmin")}</p>
         </>
       ) : (
         <>

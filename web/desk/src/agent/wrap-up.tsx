@@ -10,6 +10,7 @@ import { isOpen } from "../notes";
 import { Sheet } from "../parts";
 import { copy } from "../plain-http";
 import "./agent.css";
+import { useNoteKey } from "./note-key";
 import { Title } from "./who";
 
 export const Summary = preloaded(() => import("../transcripts/summary"));
@@ -17,7 +18,8 @@ export const Summary = preloaded(() => import("../transcripts/summary"));
 /** More results than this are a list. */
 const BESIDE_EACH_OTHER = 8;
 
-export function CallNotes({ call }: { call: Call }) {
+export function CallNotes({ call, takesFocus }: { call: Call; takesFocus?: boolean }) {
+  const field = useNoteKey(takesFocus ? "at-once" : "on-key");
   const desk = useDesk();
   const floor = useFloor();
   const { t } = useText();
@@ -43,7 +45,7 @@ export function CallNotes({ call }: { call: Call }) {
         <Input aria-label={t("disposition")} placeholder={t("dispositionAsk")} style={{ marginBottom: 16 }} maxLength={200} value={note.result} onChange={(event) => choose(event.target.value)} />
       )}
       <Input.TextArea
-        aria-label={t("note")} placeholder={t("note")} autoSize={{ minRows: 3, maxRows: 12 }} maxLength={1_000} value={note.text}
+        ref={field} aria-label={t("note")} aria-keyshortcuts="Alt+J" placeholder={t("noteWithKey")} autoSize={{ minRows: 3, maxRows: 12 }} maxLength={1_000} value={note.text}
         onChange={(event) => desk.notes.write(call, { text: event.target.value })} onBlur={() => void desk.notes.save()}
       />
       <div className="soft small desk-saved" role="status">{(note.text || note.result) && t(isOpen(note) ? "noteWritten" : "noteKept")}</div>

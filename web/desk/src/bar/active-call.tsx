@@ -85,8 +85,8 @@ export function NotesPanel({ call }: { call: Call }): ReactNode {
   if (page === "desk" || (!page && role === "agent" && !IS_EMBEDDED)) return null;
   if (isCampaignCall) return <IconButton icon="note" label={t("leadShowScript")} href="#/desk" />;
   return (
-    <Panel icon="note" label={t("callNotes")}>
-      {() => <CallNotes call={call} />}
+    <Panel icon="note" label={t("callNotes")} shortcut="J">
+      {() => <CallNotes call={call} takesFocus />}
     </Panel>
   );
 }

@@ -6,8 +6,9 @@ import { type ReactNode, useLayoutEffect, useRef, useState } from "react";
 import { useDialFailedNotice } from "../agent/dial-failed";
 import { useDesk, useFloor, useText } from "../context";
 import { ownCall } from "../floor";
+import { Brand } from "../frame/brand";
 import { Guarded, preloaded } from "../frame/guarded";
-import { Icon, Sign } from "../frame/icons";
+import { Icon } from "../frame/icons";
 import { OWN } from "../frame/pages";
 import { colour } from "../frame/theme";
 import { useShown } from "../shown";
@@ -37,9 +38,8 @@ export function Bar({ leave, children }: { leave: () => void; children: ReactNod
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: an open dialog would pull the focus back out of the bar.
     <header ref={bar} className="bar" data-testid="phone-bar" onFocus={(event) => event.stopPropagation()}>
-      <a className="brand" href="#/" aria-label="Tandem">
-        <Sign />
-        <span>Tandem</span>
+      <a className="brand" href="#/">
+        <Brand />
       </a>
       {hasPhone && <Status />}
       {hasPhone && <CurrentCall />}

@@ -5,7 +5,8 @@ import { type ReactNode, useEffect } from "react";
 import { useLocation } from "react-router";
 
 import { useCallerLookup } from "../agent/known";
-import { campaignWork, lacksResult } from "../campaigns/agent/work";
+import { useModule } from "../branding";
+import { campaignWork, lacksResult, useIsCampaignCall } from "../campaigns/agent/work";
 import { useCommand, useDesk, useFloor, useText } from "../context";
 import { type Call, customerOf, ownCall } from "../floor";
 import { useShown } from "../shown";
@@ -17,6 +18,7 @@ import { useFinishWrapUp } from "./status";
 import { Supervision } from "./supervision";
 
 export function CurrentCall(): ReactNode {
+  const hasOrders = useModule("orders");
   const floor = useFloor();
   const { phone } = useShown(useDesk().lights);
   const call = ownCall(floor);
@@ -24,9 +26,14 @@ export function CurrentCall(): ReactNode {
   const state = floor.agents[floor.me]?.state;
   useCallerLookup(offered ?? call ?? floor.last?.call, offered && floor.offer?.known);
   useChatOfCall(state === "talking" ? call : undefined);
+  const { pathname } = useLocation();
+  const isCampaignCall = useIsCampaignCall((call ?? floor.last?.call)?.id);
+  useShortcuts({ KeyJ: isCampaignCall && pathname !== "/desk" && (() => location.assign("#/desk/note")) });
   // The agent desk and a conversation have this shortcut themselves.
-  const hasOwnShortcut = /^\/(desk|inbox\/\d)/.test(useLocation().pathname);
-  useShortcuts({ KeyO: Boolean(call ?? floor.last) && !hasOwnShortcut && (() => location.assign("#/desk/order")) });
+  const hasOwnShortcut = /^\/(desk|inbox\/\d)/.test(pathname);
+  useShortcuts({
+    KeyO: hasOrders && Boolean(call ?? floor.last) && !hasOwnShortcut && (() => location.assign("#/desk/order")),
+  });
 
   if (offered || phone.is === "ringing") return <Ringing offer={offered && floor.offer} call={offered} />;
   if (call?.supervisedBy?.agent === floor.me) return <Supervision call={call} {...call.supervisedBy} />;

@@ -1,30 +1,27 @@
 // The headset's devices, level and connection quality, or why it does not work.
 
-import { Alert, Button, Select } from "antd";
+import { Alert, Button, Select, type SelectProps } from "antd";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 
+import type { AudioOutput } from "../audio-output";
 import { useCommand, useDesk, useText } from "../context";
 import { isPhoneOn } from "../desk";
 import { whyBlocked } from "../embed/place";
-import type { Quality } from "../phone";
 import { useShown } from "../shown";
+import { ringer, ringsOnce } from "../sound";
+import type { Key } from "../text";
 
-export default function HeadsetPanel(): ReactNode {
+export default function HeadsetPanel({ warning }: { warning: string | undefined }): ReactNode {
   const desk = useDesk();
   const { t } = useText();
   const run = useCommand();
   const { phone, isElsewhere } = useShown(desk.lights);
   const isOn = isPhoneOn(phone);
   const isInCall = phone.is === "ringing" || phone.is === "talking";
-  const certificate = (
-    <>
-      {t("needsHttpsAdmin")} <code>tandem certificate</code>
-    </>
-  );
   return (
     <>
       {phone.is === "blocked" && <Alert type="error" title={whyBlocked(t)} />}
-      {phone.is === "insecure" && <Alert type="error" title={t("needsHttps")} description={certificate} />}
+      {phone.is === "insecure" && <Alert type="error" title={t("needsHttps")} description={t("needsHttpsAdmin")} />}
       {phone.is === "failed" && <Alert type="error" title={t("phoneFailed", { why: phone.why })} />}
       {phone.is === "taken" && <Alert type="warning" title={t("phoneTaken")} />}
       {isOn && (isElsewhere ? <span>{t("audioInOtherTab")}</span> : <Devices />)}
@@ -39,33 +36,42 @@ export default function HeadsetPanel(): ReactNode {
             {t("echo")}
           </Button>
         )}
+        {isOn && !isElsewhere && (
+          <Button disabled={isInCall} onClick={ringsOnce}>
+            {t("testRing")}
+          </Button>
+        )}
         {phone.is !== "off" && (
           <Button disabled={isInCall} onClick={() => desk.operate("turnOff")}>
             {t("disconnectHeadset")}
           </Button>
         )}
       </div>
+      {warning && (
+        <div>
+          <b>{warning}</b>
+          <div>{desk.meter?.fault && t("audioAdvice")}</div>
+        </div>
+      )}
     </>
   );
 }
 
 function Devices(): ReactNode {
-  const { phone, speaker } = useDesk();
+  const { phone, speaker, meter } = useDesk();
   const { t } = useText();
   const [devices, setDevices] = useState<MediaDeviceInfo[]>([]);
-  const [quality, setQuality] = useState<Quality>();
   const [hasFailed, setFailed] = useState(false);
-  const { stream, track, isSubstitute } = phone.microphone;
+  const { stream, track } = phone.microphone;
 
   useEffect(() => {
     function refresh(): void {
       void navigator.mediaDevices.enumerateDevices().then(setDevices);
-      void phone.quality().then(setQuality);
     }
     refresh();
     const timer = setInterval(refresh, 2_000);
     return () => clearInterval(timer);
-  }, [phone]);
+  }, []);
 
   async function choose(change: Promise<void>): Promise<void> {
     setFailed(false);
@@ -78,30 +84,43 @@ function Devices(): ReactNode {
     return usable.map(({ deviceId, label }) => ({ value: deviceId, label }));
   }
 
-  // Not every browser lets a page choose the speaker (Audio Output Devices API).
-  const speakers = "setSinkId" in speaker ? optionsOf("audiooutput") : [];
+  function field(label: Key, props: SelectProps<string>): ReactNode {
+    return (
+      <div className="bar-device">
+        <span className="soft small" aria-hidden="true">
+          {t(label)}
+        </span>
+        <Select aria-label={t(label)} {...props} />
+      </div>
+    );
+  }
+
+  function outputField(label: Key, output: AudioOutput): ReactNode {
+    const others = optionsOf("audiooutput").filter(({ value }) => value !== "default");
+    return field(label, {
+      options: [{ value: "", label: t("defaultDevice") }, ...others],
+      value: others.find(({ value }) => value === output.element.sinkId)?.value ?? "",
+      onSelect: (device, { label: name }) => void choose(output.choose(device, String(name))),
+    });
+  }
+
   return (
     <>
       {hasFailed && <Alert type="error" title={t("deviceFailed")} />}
-      {isSubstitute && <Alert type="warning" title={t("microphoneSubstitute")} />}
-      <Select
-        aria-label={t("microphone")}
-        placeholder={t("microphone")}
-        options={optionsOf("audioinput")}
-        value={(devices.length > 0 && track?.getSettings().deviceId) || null}
-        onSelect={(device: string) => void choose(phone.use(device))}
-      />
-      {speakers.length > 0 && (
-        <Select
-          aria-label={t("loudspeaker")}
-          placeholder={t("loudspeaker")}
-          options={speakers}
-          value={speaker.sinkId || null}
-          onChange={(device: string) => void choose(phone.chooseSpeaker(device))}
-        />
-      )}
+      {field("microphone", {
+        options: optionsOf("audioinput"),
+        value: (devices.length > 0 && track?.getSettings().deviceId) || null,
+        onSelect: (device) => void choose(phone.use(device)),
+      })}
       <Level stream={stream} label={t("microphone")} />
-      {quality && <span>{t("quality", { rtt: quality.rttMs, loss: quality.lostPercent })}</span>}
+      {/* Not every browser lets a page choose the speaker (Audio Output Devices API). */}
+      {"setSinkId" in speaker && (
+        <>
+          {outputField("loudspeaker", phone.output)}
+          {outputField("ringingDevice", ringer())}
+        </>
+      )}
+      {meter?.quality && <span className="small">{t("quality", { ...meter.quality })}</span>}
     </>
   );
 }

@@ -3,6 +3,7 @@
 import { Modal } from "antd";
 import type { ReactNode } from "react";
 
+import { useModule } from "../branding";
 import { useDesk, useText } from "../context";
 import type { Key } from "../text";
 
@@ -13,6 +14,7 @@ const FOR_AGENTS: [string, Key][] = [
   ["Alt+M", "keyMute"],
   ["Alt+T", "transferOrConsult"],
   ["Alt+S", "keySwap"],
+  ["Alt+J", "callNotes"],
   ["Alt+E", "end"],
   ["Alt+P", "dial"],
   ["Alt+R", "keyReady"],
@@ -30,18 +32,21 @@ const FOR_ALL: [string, Key][] = [
 ];
 
 export default function ShortcutList({ close }: { close: () => void }): ReactNode {
+  const hasOrders = useModule("orders");
   const { t } = useText();
   const shortcuts = useDesk().person.role === "handler" ? FOR_ALL : [...FOR_AGENTS, ...FOR_ALL];
   return (
     <Modal open title={t("keyboardShortcuts")} footer={null} onCancel={close} style={{ top: 16 }}>
       <table className="list">
         <tbody>
-          {shortcuts.map(([keys, text]) => (
-            <tr key={keys}>
-              <th scope="row">{keys}</th>
-              <td>{t(text)}</td>
-            </tr>
-          ))}
+          {shortcuts
+            .filter(([, text]) => hasOrders || text !== "keyOrder")
+            .map(([keys, text]) => (
+              <tr key={keys}>
+                <th scope="row">{keys}</th>
+                <td>{t(text)}</td>
+              </tr>
+            ))}
         </tbody>
       </table>
     </Modal>

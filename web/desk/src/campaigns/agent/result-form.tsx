@@ -4,9 +4,12 @@ import { App, Button, Checkbox, Input, Select } from "antd";
 import { type ReactNode, useId, useState } from "react";
 import type { Http } from "tandem-client";
 
+import { useNoteKey } from "../../agent/note-key";
 import { Summary } from "../../agent/wrap-up";
-import { useDesk, useText } from "../../context";
+import { useModule } from "../../branding";
+import { useDesk, useFloor, useText } from "../../context";
 import { wrong } from "../../desk";
+import { ownCall } from "../../floor";
 import { Guarded } from "../../frame/guarded";
 import { newId, useDraft } from "../../orders/asking";
 import { useWords } from "../../orders/words";
@@ -31,8 +34,12 @@ interface Props {
 }
 
 export function ResultForm({ item, call, isRinging }: Props): ReactNode {
+  const hasSales = useModule("sales");
   const desk = useDesk();
   const { t } = useText();
+  const floor = useFloor();
+  const isCurrent = ((ownCall(floor) ?? floor.last?.call)?.id ?? call) === call;
+  const noteField = useNoteKey(isCurrent ? "on-key" : "never");
   const { message } = App.useApp();
   const tellBooked = useBookedNotice(item.lead);
   const [draft = BLANK, setDraft] = useDraft<ResultDraft>(`campaign-result.${call}`);
@@ -101,13 +108,15 @@ export function ResultForm({ item, call, isRinging }: Props): ReactNode {
       {kind === "sale" && (
         <>
           <Guarded>
-            <NewSalesOrder
-              phone={item.lead.phone}
-              name={item.lead.name}
-              call={call}
-              onSaved={addOrder}
-              onPending={setOrderPending}
-            />
+            {hasSales && (
+              <NewSalesOrder
+                phone={item.lead.phone}
+                name={item.lead.name}
+                call={call}
+                onSaved={addOrder}
+                onPending={setOrderPending}
+              />
+            )}
           </Guarded>
           <Amount draft={draft} change={change} />
         </>
@@ -116,7 +125,8 @@ export function ResultForm({ item, call, isRinging }: Props): ReactNode {
       {kind === "do-not-call" && <div>{t("leadDoNotCallHint")}</div>}
       <Input.TextArea
         aria-label={t("note")}
-        placeholder={t("note")}
+        ref={noteField}
+        placeholder={t(isCurrent ? "noteWithKey" : "note")}
         autoSize={{ minRows: 2, maxRows: 12 }}
         maxLength={NOTE_CHARACTERS_MAX}
         value={draft.note}
