@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 
 import type { Browser } from "@playwright/test";
 
+import { opensAdmin } from "./admin";
 import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
 
@@ -38,7 +39,7 @@ test.afterAll(async () => {
 
 test("the audit log shows a key with the agent that it acts for", async () => {
   const page = await signsIn(await chromium.newContext(), SERVER, "admin");
-  await page.getByRole("link", { name: "API keys" }).click();
+  await opensAdmin(page, "api-keys");
   await page.getByRole("button", { name: "New key" }).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByLabel("Name").fill("Our CRM");
@@ -60,20 +61,22 @@ test("the audit log shows a key with the agent that it acts for", async () => {
   const rows = page.getByRole("row", { name: "Ana (ana) with the key Our CRM" });
   await rows.nth(1).waitFor();
   expect(await serious(page)).toEqual([]);
-  await page.getByLabel("To", { exact: true }).fill(new Date().toLocaleDateString("sv"));
+  await page.getByRole("combobox", { name: "Period" }).click();
+  await page.getByTitle("Custom range").click();
+  await page.getByLabel("End date").fill(new Date().toLocaleDateString("sv"));
   await page.getByText("Only refused").click();
   await rows.nth(1).waitFor({ state: "detached" });
   await rows.getByText("needs one of these scopes: edit-customers").waitFor();
   const [file] = await Promise.all([
     page.waitForEvent("download"),
-    page.getByRole("button", { name: "Export CSV" }).click(),
+    page.getByRole("button", { name: "Export" }).click(),
   ]);
   const lines = readFileSync(await file.path(), "utf8")
     .trim()
     .split("\r\n");
   expect(lines.slice(1)).toEqual([expect.stringMatching(/,ana,Our CRM,.*,GET \/api\/v1\/customers,refused,/)]);
 
-  await page.getByRole("link", { name: "API keys" }).click();
+  await opensAdmin(page, "api-keys");
   await page.getByRole("button", { name: "Revoke" }).click();
   await page.getByRole("tooltip").getByRole("button", { name: "Revoke" }).click();
   await page.getByText("No API keys yet.").waitFor();

@@ -137,7 +137,11 @@ test("an abnormal follow-up call goes to an idle agent, who dials it and saves a
 
   // A result that is saved during the call leaves nothing to wrap up.
   await lead().getByLabel("Not interested").check();
-  await lead().getByLabel("Note", { exact: true }).fill("It works");
+  await ana.getByRole("link", { name: "Customers" }).click();
+  await lead().waitFor({ state: "hidden" });
+  await ana.keyboard.press("Alt+J");
+  await expect(lead().getByLabel("Note", { exact: true })).toBeFocused();
+  await ana.keyboard.type("It works");
   await lead().getByRole("button", { name: "Save result" }).click();
   await lead().getByText("The result is saved.").waitFor();
   customer.hangsUp();
@@ -199,7 +203,10 @@ test("a progressive call brings its script and form, and its sale shows in the r
   await expect.poll(() => Promise.all(["Sales", "Revenue", "Cost"].map(total))).toEqual(["1", "19.90", "0.25"]);
   await sue.getByRole("rowheader", { name: "Ana" }).waitFor();
   await sue.getByTestId("campaign-answers").getByRole("row", { name: "Blue 1 100 %" }).waitFor();
-  const [file] = await Promise.all([sue.waitForEvent("download"), sue.getByRole("button", { name: "Excel" }).click()]);
+  const [file] = await Promise.all([
+    sue.waitForEvent("download"),
+    sue.getByRole("button", { name: "Export", exact: true }).click(),
+  ]);
   expect(file.suggestedFilename()).toBe("Results.xlsx");
   await sue.goto(`http://${SERVER}/#/campaigns/${campaign}/compliance`);
   await sue.getByText("Every day is within its limit.").waitFor();

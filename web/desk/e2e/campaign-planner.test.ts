@@ -55,7 +55,7 @@ test.afterAll(async () => {
 const button = (name: string | RegExp): Locator => page.getByRole("button", { name, exact: true });
 const link = (name: string): Locator => page.getByRole("link", { name, exact: true });
 const field = (label: string): Locator => page.getByLabel(label, { exact: true });
-const part = (title: string): Locator => page.getByLabel("Settings").getByText(title, { exact: true });
+const tab = (name: string): Locator => page.getByRole("tab", { name, exact: true });
 const says = (text: string | RegExp): Promise<void> => page.getByTestId("why").filter({ hasText: text }).waitFor();
 
 async function uploads(name: string, text: string): Promise<void> {
@@ -74,7 +74,7 @@ async function ask(path: string, method = "GET", json?: object): Promise<{ revis
 
 test("numbers are imported into the do-not-call list, added and looked up", async () => {
   await link("Campaigns").click();
-  await link("Do-not-call list").click();
+  await tab("Do-not-call list").click();
   await uploads("dnc.txt", "+14155550102\n");
   await button("Import now (1)").click();
   await page.getByText("Numbers added: 1").waitFor();
@@ -87,7 +87,7 @@ test("numbers are imported into the do-not-call list, added and looked up", asyn
 });
 
 test("a spreadsheet with a bad row becomes a running campaign", async () => {
-  await link("All campaigns").click();
+  await tab("All campaigns").click();
   await link("Create the first campaign").click();
   await field("Rule set").click();
   await page.getByTitle(/^USA/).click();
@@ -115,9 +115,9 @@ test("a spreadsheet with a bad row becomes a running campaign", async () => {
 });
 
 test("a refused value and a colleague's change lose no input, and the campaign starts again", async () => {
-  await link("Settings").click();
+  await tab("Settings").click();
   await field("Ring time (seconds)").fill("3");
-  await part("Calling rules").click();
+  await tab("Calling rules").click();
   for (const day of ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"])
     await field(day).fill("00:00-24:00");
   const bar = page.getByTestId("save-bar");
@@ -143,7 +143,7 @@ test("a refused value and a colleague's change lose no input, and the campaign s
 });
 
 test("consent is withdrawn, and a paused list is named as the reason", async () => {
-  await link("Lists").click();
+  await tab("Lists").click();
   await link("spring").click();
   await button("Withdraw consent Bo Park").click();
   await button("Withdraw consent").click();
@@ -165,14 +165,14 @@ test("a copy becomes a survey that hands one answer to agents", async () => {
   await field("Opening message").fill("This is Acme.");
   await button("Continue").click();
   await link("Continue later").click();
-  await link("Questionnaire").click();
+  await tab("Questionnaire").click();
   await button("Add a question").click();
   await field("Spoken question").fill("Is it fixed? Press 1 for yes, 2 for no.");
-  await link("Settings").click();
-  await part("Abnormal calls").click();
+  await tab("Settings").click();
+  await tab("Abnormal calls").click();
   await field("Is it fixed? Press 1 for yes, 2 for no.").click();
   await page.getByTitle("no", { exact: true }).click();
-  await part("Costs").click();
+  await tab("Costs").click();
   await field("For each minute").fill("0.08");
   await button("Save").click();
   await page.getByTestId("save-bar").waitFor({ state: "hidden" });

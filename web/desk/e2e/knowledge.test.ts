@@ -144,10 +144,10 @@ test("a suggestion is answered, and the figures say what did not help and what w
   await presses(sue, "答复");
   await sue.getByRole("textbox", { name: "答复" }).fill("23 点起");
   await sue.keyboard.press("Control+Enter");
-  await follows(ana, "Suggestions");
+  await ana.getByRole("tab", { name: "Suggestions" }).click();
   await reads(ana, "23 点起", "feedback");
   await looksWell(ana, "suggestions");
-  await follows(sue, "统计");
+  await sue.getByRole("tab", { name: "统计" }).click();
   await reads(sue, "轮渡时刻", "figures");
   await reads(sue, "出租车夜间运价", "figures");
   await looksWell(sue, "figures");
@@ -177,7 +177,7 @@ test("a library is set up, a document becomes its announcement, and who has read
   await looksWell(admin, "libraries");
   await presses(admin, "Apply");
   await admin.getByTestId("library").waitFor({ state: "detached" });
-  await follows(admin, /^Articles$/);
+  await admin.getByRole("tab", { name: /^Articles$/ }).click();
   await admin.getByRole("button", { name: /^Notices/ }).click();
   await admin.getByRole("combobox", { name: "Type" }).click();
   await admin.getByTitle("Announcement").click();
@@ -277,7 +277,7 @@ test("search and filters are in the address, and survive opening an article, a r
   await admin.getByTestId("article").getByText("History", { exact: true }).click();
   await expect.poll(() => new URL(admin.url()).hash).toMatch(/^#\/knowledge\/\d+\/work\?list=mine&library=1&q=Fares&view=history$/);
   await admin.reload();
-  await expect(admin.getByRole("radio", { name: "History" })).toBeChecked();
+  await expect(admin.getByRole("tab", { name: "History", selected: true })).toBeVisible();
   await admin.goBack();
   await admin.goBack();
   await admin.getByTestId("article").waitFor({ state: "detached" });

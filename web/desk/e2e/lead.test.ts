@@ -111,9 +111,9 @@ test("a supervisor helps those who wait, listens, and reads what came of it", as
 
   // The report adds up, and Excel gets what the page shows.
   await sue.getByRole("link", { name: "Reports" }).click();
-  await sue.locator(".head").getByTitle("Queues").click();
+  await sue.getByRole("tab", { name: "Queues" }).click();
   await sue.getByTestId("report").getByRole("button", { name: /^Offered 2/ }).waitFor();
-  const [file] = await Promise.all([sue.waitForEvent("download"), sue.getByTestId("report").getByRole("button", { name: "Excel" }).click()]);
+  const [file] = await Promise.all([sue.waitForEvent("download"), sue.getByTestId("report").getByRole("button", { name: "Export", exact: true }).click()]);
   expect(readFileSync(await file.path()).subarray(0, 2).toString()).toBe("PK");
   expect(await serious(sue)).toEqual([]);
 
@@ -126,7 +126,7 @@ test("a supervisor helps those who wait, listens, and reads what came of it", as
   await sue.getByRole("combobox", { name: "Period" }).click();
   await sue.locator(".ant-select-dropdown:visible").getByTitle("Custom range").click();
   const firstDay = await sue.getByLabel("Start date").inputValue();
-  await sue.locator(".head").getByTitle("Numbers").click();
+  await sue.getByRole("tab", { name: "Numbers" }).click();
   await sue.getByTitle("Callers", { exact: true }).click();
   await sue.reload();
   await expect(sue.getByRole("link", { name: "4722" })).toHaveAttribute("href", "#/customers/number/4722");
@@ -143,7 +143,7 @@ test("a supervisor helps those who wait, listens, and reads what came of it", as
   await sue.getByRole("textbox", { name: "Dialled number" }).fill("sales");
   await sue.getByRole("textbox", { name: "Caller's number" }).fill("030 123456");
   await sue.getByRole("button", { name: "Test route" }).click();
-  await sue.getByTestId("way").getByText(/The call goes to: .*sales/).waitFor();
+  await sue.getByTestId("way").getByText("The caller waits in the queue Sales.").waitFor();
   expect(await serious(sue)).toEqual([]);
   first.end();
   second.end();

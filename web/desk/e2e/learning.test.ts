@@ -26,7 +26,7 @@ test.afterAll(async () => {
 
 const presses = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
 const reads = (page: Page, text: string | RegExp) => page.locator("main").getByText(text).first().waitFor();
-const turnsTo = (page: Page, tab: string | RegExp) => page.getByRole("radiogroup", { name: "Learning" }).getByText(tab).click();
+const turnsTo = (page: Page, tab: string | RegExp) => page.getByRole("tablist", { name: "Learning" }).getByText(tab).click();
 
 async function at(server: string, user: string, language: string): Promise<Page> {
   const page = await signsIn(await chromium.newContext(), server, user, language);

@@ -49,7 +49,7 @@ let ana: Page;
 let sue: Page;
 
 async function desk(user: string, language = "en"): Promise<Page> {
-  return signsIn(await chromium.newContext({ viewport: { width: 1440, height: 900 } }), SERVER, user, language);
+  return signsIn(await chromium.newContext({ viewport: { width: 1366, height: 768 } }), SERVER, user, language);
 }
 
 // Each test builds on the one before.
@@ -104,7 +104,8 @@ function replyTo(sent: SentMail, from: string, body: string): void {
 test("a supervisor tries a rule on past mail, and sets a service level and results", async () => {
   mail.deliver({ From: "old@home.example", Subject: "Invoice 12" }, "Where is it?");
   await open(sue, "Invoice 12");
-  await sue.getByRole("link", { name: "Inbox settings" }).click();
+  await press(sue, "Inbox options");
+  await pick(sue, "Inbox settings");
   await press(sue, "Add a rule");
   const rules = sue.getByTestId("rules");
   await rules.getByLabel("Name").fill("Invoices");
@@ -132,6 +133,7 @@ test("a mail to an alias is routed by the rule, and answered to all from that al
   await expect(log(ana).getByTestId("envelope")).toHaveText(`To: billing@example.org · Cc: ${TOM}`, {
     useInnerText: true,
   });
+  expect((await log(ana).boundingBox())?.height, "the height for reading, at 1366 × 768").toBeGreaterThanOrEqual(450);
   await ana.keyboard.type("It is corrected.");
   expect(await serious(ana)).toEqual([]);
   await ana.keyboard.press("Control+Shift+Enter");
@@ -158,8 +160,8 @@ test("a supplier answers a forward in the conversation, and the customer gets no
 
   replyTo(forward, MAKER, "Our cost is 5.");
   await log(ana).getByText("Our cost is 5.").waitFor();
-  await ana.getByLabel("Formatting").check();
   await box(ana).fill("We **replace** it.");
+  await ana.getByLabel("Formatting").check();
   await press(ana, "Cc and Bcc");
   await ana.getByLabel("Bcc", { exact: true }).fill("archive@example.org");
   await press(ana, "Send");
@@ -167,7 +169,6 @@ test("a supplier answers a forward in the conversation, and the customer gets no
   expect(answer.recipients).toEqual([NORA, "archive@example.org"]);
   expect(answer.raw).toContain("<strong>replace</strong>");
   expect(answer.raw).not.toMatch(/cost|maker|archive/);
-  await ana.getByLabel("Formatting").uncheck();
 });
 
 test("a refusal and a bounce bring a closed conversation back", async () => {
@@ -236,7 +237,8 @@ test("several mails go to a colleague who is signed out, who answers with a cann
 
   const bo = await desk("bo", "zh");
   await bo.goto(`http://${SERVER}/#/inbox`);
-  await press(bo, "我的快捷回复");
+  await press(bo, "会话选项");
+  await pick(bo, "我的快捷回复");
   await bo.getByLabel("快捷词").fill("thanks");
   await bo.getByRole("dialog").getByLabel("消息内容").fill("You are welcome, {name}.");
   await bo.keyboard.press("Control+Enter");

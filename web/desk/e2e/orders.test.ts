@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs";
 import type { Browser, Page } from "@playwright/test";
 
 import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
+import { opensAdmin, saves } from "./admin";
 import { expect, test } from "./harness";
 import { browser, Caller, cleanUp, goesReady, serious, signsIn } from "./world";
 
@@ -121,23 +122,24 @@ test("a complaint is accepted, assigned, returned, redone, answered and rated, a
 
 test("an administrator adds a type and next year's holidays, and reads the figures", async () => {
   const admin = await at(ONE, "admin");
-  await admin.goto(`http://${ONE}/#/configuration/order_type/new`);
+  await admin.goto(`http://${ONE}/#/admin/order_type/new`);
   await admin.getByLabel("Name", { exact: true }).fill("Lost property");
   await admin.getByLabel("Time unit").click();
   await admin.getByTitle("Working days").click();
+  await presses(admin, "Save");
   await admin.getByText(/orking days need a calendar/).first().waitFor();
   await admin.getByLabel("Business hours", { exact: true }).click();
   await admin.getByTitle("office").click();
   await admin.getByRole("button", { name: "Add: Fields" }).click();
   await admin.locator(".set-inner").getByLabel("Name", { exact: true }).pressSequentially("Bus line");
-  await admin.getByRole("link", { name: "Business hours" }).click();
-  await admin.getByRole("link", { name: "office" }).click();
+  await saves(admin);
+  await opensAdmin(admin, "calendar/office");
   const days = [{ name: "元旦", date: "2054-01-01", isOffDay: true }, { name: "元旦", date: "2054-01-04", isOffDay: false }];
   await admin.locator("input[type=file]").setInputFiles({ name: "2054.json", mimeType: "application/json", buffer: Buffer.from(JSON.stringify({ year: 2054, days })) });
   await admin.locator('.set-shut[data-date="2054-01-01"]').waitFor();
   await admin.locator('.set-other[data-date="2054-01-04"]').waitFor();
-  await admin.getByRole("button", { name: /^Publish/ }).click();
-  await admin.getByRole("dialog").getByRole("button", { name: /^Publish/ }).click();
+  await saves(admin);
+  await admin.getByRole("link", { name: "Back to work" }).click();
   await admin.getByRole("link", { name: "Work orders" }).click();
   await presses(admin, "New order");
   await admin.getByRole("radio", { name: "Lost property" }).check();
@@ -151,7 +153,7 @@ test("an administrator adds a type and next year's holidays, and reads the figur
   await admin.goto(`http://${ONE}/#/reports/orders`);
   await admin.getByTestId("order-figures").getByText("Type", { exact: true }).click();
   await admin.getByRole("row", { name: /^Lost property 1 / }).waitFor();
-  const [saved] = await Promise.all([admin.waitForEvent("download"), admin.getByTestId("order-figures").getByRole("button", { name: "Excel" }).click()]);
+  const [saved] = await Promise.all([admin.waitForEvent("download"), admin.getByTestId("order-figures").getByRole("button", { name: "Export", exact: true }).click()]);
   expect(saved.suggestedFilename()).toBe("orders.xlsx");
   await admin.close();
 });

@@ -38,7 +38,7 @@ const RULES = {
   /** What floats above the page on purpose. */
   layers: "[role=dialog], [role=menu], [role=tooltip], .ant-popover, .ant-dropdown, .ant-select-dropdown",
   /** What scrolls by script, not by `overflow`. */
-  panned: ".react-flow, .ant-tabs-nav-wrap",
+  panned: ".react-flow",
   /** What its text must stay inside. */
   boxes: "button, .ant-btn, td, th, .sheet, .ant-tag",
   code: "code, pre, .cm-editor",

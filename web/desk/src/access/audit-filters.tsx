@@ -6,17 +6,19 @@ import type { Http } from "tandem-client";
 
 import { type Filters, useFilters } from "../address";
 import { useText } from "../context";
-import { DateFilter } from "../orders/filters";
 import { useGet } from "../query";
 import type { Page } from "../records";
+import { periodIn } from "../reports/period-address";
+import { PeriodFilter } from "../reports/period-filter";
 import type { Key } from "../text";
 import { ACTIONS, AREAS, nameOf } from "./names";
 import { KEYS } from "./new-key";
 import type { People } from "./people";
 
 /** Days are those of the browser's time zone, and both are included. */
-export function queryOf({ from, to, person, key, area, action, refused, q }: Filters): string {
-  const period = { from: from && Date.parse(`${from}T00:00`), to: to && Date.parse(`${to}T24:00`) };
+export function queryOf(filters: Filters): string {
+  const { person, key, area, action, refused, q } = filters;
+  const period = periodIn(filters, "always");
   const given = Object.entries({ ...period, person, key, area, action, refused, q }).filter(([, value]) => value);
   return new URLSearchParams(given.map(([name, value]) => [name, String(value)])).toString();
 }
@@ -24,7 +26,7 @@ export function queryOf({ from, to, person, key, area, action, refused, q }: Fil
 export function AuditFilters({ people }: { people: People }): ReactElement {
   const { t, language } = useText();
   const [filters, change] = useFilters();
-  const { from = "", to = "", q = "", refused } = filters;
+  const { q = "", refused } = filters;
   const keys = useGet<Page<Http.ApiKeyView>>(KEYS).answer?.items.map(({ name }) => ({ value: name, label: name }));
   const options = (names: typeof AREAS): People["options"] =>
     names.map(([value]) => ({ value, label: nameOf(names, value, language) }));
@@ -55,15 +57,7 @@ export function AuditFilters({ people }: { people: People }): ReactElement {
       {choice("key", "apiKey", keys ?? [])}
       {choice("area", "auditArea", options(AREAS))}
       {choice("action", "auditAction", options(ACTIONS))}
-      <div className="row">
-        <div>
-          <DateFilter label={t("auditFrom")} value={from} change={(from) => change({ from })} />
-        </div>
-        –
-        <div>
-          <DateFilter label={t("auditTo")} value={to} change={(to) => change({ to })} />
-        </div>
-      </div>
+      <PeriodFilter fallback="always" />
       <Checkbox checked={!!refused} onChange={({ target }) => change({ refused: target.checked ? "true" : "" })}>
         {t("auditOnlyRefused")}
       </Checkbox>

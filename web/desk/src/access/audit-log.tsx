@@ -1,18 +1,17 @@
 // For administrators: who did what, and what was refused.
 
-import { App, Button, Table } from "antd";
-import { type ReactElement, useState } from "react";
+import { Button, Table } from "antd";
+import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
 import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
-import { wrong } from "../desk";
 import { errorText } from "../errors";
+import { ExportButton } from "../export-button";
 import { Wrong } from "../orders/parts";
 import { usePages } from "../paging";
 import { Head, Hint, Mark, Sheet, Vacant } from "../parts";
 import { refresh } from "../query";
-import { save } from "../reports/workbook";
 import { AuditFilters, queryOf } from "./audit-filters";
 import { ACTIONS, AREAS, nameOf } from "./names";
 import { type People, usePeople } from "./people";
@@ -22,28 +21,15 @@ const LOG = "/api/v1/audit-log";
 export default function AuditLogPage(): ReactElement {
   const { t } = useText();
   const { api } = useDesk();
-  const { message } = App.useApp();
   const query = queryOf(useFilters()[0]);
   const { items, error, isFetching, more } = usePages<Http.AuditEntry>(`${LOG}?${query}`);
-  const [isExporting, setExporting] = useState(false);
   const people = usePeople();
-
-  function download(): void {
-    setExporting(true);
-    api
-      .file(`${LOG}/export?${query}`)
-      .then((file) => save(file, "audit-log.csv"))
-      .catch((error: unknown) => void message.error(wrong(error)))
-      .finally(() => setExporting(false));
-  }
 
   return (
     <>
       <Head title={t("auditLog")}>
         <Button onClick={() => refresh(LOG)}>{t("auditRefresh")}</Button>
-        <Button loading={isExporting} onClick={download}>
-          {t("auditExport")}
-        </Button>
+        <ExportButton name="audit-log" formats={["csv"]} file={() => api.file(`${LOG}/export?${query}`)} />
       </Head>
       <Sheet>
         <div className="stack">

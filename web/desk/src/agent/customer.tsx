@@ -9,6 +9,7 @@ import { useText } from "../context";
 import { CallLink, useLinkCall } from "../customers/call-link";
 import { History } from "../customers/history";
 import { isTraceable } from "../customers/links";
+import { useFacts } from "../customers/typed";
 import { wrong } from "../desk";
 import { customerOf, type Call } from "../floor";
 import { Mark, Sheet } from "../parts";
@@ -21,6 +22,7 @@ export const OF_EVERY_FLOW = ["channel", "message", "written_in", "signed_in_as"
 
 export function Customer({ call, known, learn }: { call: Call; known: Http.CallCustomer | undefined; learn: (known: KnownCaller) => void }) {
   const { t } = useText();
+  const factsOf = useFacts();
   const { number, name } = customerOf(call);
   const customer = known?.customer ?? undefined;
   // Who calls from a web chat has its conversation for a number.
@@ -29,7 +31,7 @@ export function Customer({ call, known, learn }: { call: Call; known: Http.CallC
   const link = useLinkCall(call.id, learn);
   const is = (chosen: CustomerView) => chosen.id === customer?.id ? learn({ history: [], ...known, customer: chosen }) : void link(chosen.id).catch((error: unknown) => message.error(wrong(error)));
   const variables = useIsCampaignCall(call.id) ? {} : call.variables;
-  const facts = Object.entries({ ...customer?.fields, ...variables }).filter(([key, value]) => value && !OF_EVERY_FLOW.includes(key));
+  const facts = factsOf({ ...customer?.fields, ...variables }).filter(([key, value]) => value && !OF_EVERY_FLOW.includes(key));
   return (
     <Sheet
       title={customer ? <a href={linkTo.customer(customer.id)}>{customer.name}</a> : t("customer")} data-testid="customer"

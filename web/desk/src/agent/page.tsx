@@ -1,6 +1,6 @@
 // Where an agent works: the caller, the notes and the order form. The call's controls are in the phone bar.
 
-
+import { useModule } from "../branding";
 import { campaignWork, useIsCampaignCall, useOpenedCallback } from "../campaigns/agent/work";
 import { useFloor, useText } from "../context";
 import { useShown } from "../desk";
@@ -27,6 +27,8 @@ const CallPages = preloaded(() => import("../embed/call-pages"));
 const OrdersOfCall = preloaded(() => import("../orders/of-call"));
 
 export default function AgentPage() {
+  const hasCampaigns = useModule("campaigns");
+  const hasKnowledge = useModule("knowledge");
   const floor = useFloor();
   const { t } = useText();
   const call = ownCall(floor);
@@ -54,7 +56,7 @@ export default function AgentPage() {
               {written !== offered && <><HandedOver call={written} /><CallNotes call={written} /></>}
             </section>
           )}
-          <Guarded><CampaignSheets /></Guarded>
+          {(hasCampaigns || hasLead) && <Guarded><CampaignSheets /></Guarded>}
           {written && <Guarded key={`pages ${written.id}`}><CallPages call={written} /></Guarded>}
           {heard && <Guarded key={`transcript ${heard.id}`}><CallTranscript call={heard} /></Guarded>}
           <Guarded><OrdersOfCall call={listens ? undefined : about} written={written} known={known} /></Guarded>
@@ -64,7 +66,7 @@ export default function AgentPage() {
         </div>
         <div className="stack">
           {about && <Customer key={about.id} call={about} known={known} learn={learn} />}
-          {about && <Guarded><Knowledge key={about.id} call={about} /></Guarded>}
+          {about && hasKnowledge && <Guarded><Knowledge key={about.id} call={about} /></Guarded>}
           <Team call={call && !offered && !call.consultation && !listens ? call.id : undefined} isFree={!call && !offered} />
           <Queues />
         </div>

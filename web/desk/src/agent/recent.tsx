@@ -4,6 +4,7 @@ import { useEffect } from "react";
 
 import { linkTo } from "../address";
 import { outcomeKey } from "../calls/outcome";
+import { ChannelIcon } from "../channel-icon";
 import { useDesk, useFloor, useText } from "../context";
 import { isTraceable, linkToCaller } from "../customers/links";
 import { useShown } from "../desk";
@@ -61,6 +62,7 @@ export function Recent() {
             <li key={call.call}>
               <div className="desk-line">
                 <span>
+                  <ChannelIcon kind={call.direction === "inbound" ? "inbound" : "outbound"} />
                   <a href={linkTo.call(call.call)}><When at={call.arrived} /></a> <Callable number={number} name={name ?? undefined} />{" "}
                   {isTraceable(number) && /\d/.test(number) ? <a href={linkToCaller(number, call.call)}>{name && name !== number ? name : t("customer")}</a> : name !== number && name && apart(name)}
                 </span>

@@ -4,6 +4,7 @@ import { Button } from "antd";
 import { memo, useEffect, useState } from "react";
 import type { QueueView } from "tandem-client";
 
+import { Avatar } from "../avatar";
 import { useCommand, useDesk, useFloor, useText } from "../context";
 import { useShown } from "../desk";
 import { Hint, Mark, Sheet, STATES } from "../parts";
@@ -31,7 +32,7 @@ export const Team = memo(function Team({ call, isFree }: { call: string | undefi
       <ul className="desk-lines">
         {others.slice(0, SHOWN).map(({ agent, name, state }) => (
           <li key={agent} className="desk-line">
-            <span>{name}</span>
+            <span className="named"><Avatar name={name} />{name}</span>
             <span className="row">
               <Mark tone={STATES[state]}>{t(keyOf("s", state))}</Mark>
               {(call || isFree) && <Button

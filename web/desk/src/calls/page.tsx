@@ -2,16 +2,18 @@
 
 import "./calls.css";
 
-import { App, Button, Drawer, Spin } from "antd";
+import { Button, Drawer, Spin } from "antd";
 import { type MouseEvent, type ReactElement, useState } from "react";
 import { useLocation, useNavigate } from "react-router";
 
 import { linkTo, useFilters, usePathParts } from "../address";
+import { Avatar } from "../avatar";
+import { useModule } from "../branding";
+import { ChannelIcon } from "../channel-icon";
 import { useDesk, useFloor, useText } from "../context";
 import { More } from "../customers/more";
-import { saveAs } from "../customers/save";
-import { wrong } from "../desk";
 import { EndCall } from "../end-call";
+import { ExportButton } from "../export-button";
 import { resultOf } from "../floor";
 import { useNamedFloor } from "../named-floor";
 import { Wrong } from "../orders/parts";
@@ -30,21 +32,17 @@ import { outcomeKey } from "./outcome";
 export default function CallsPage(): ReactElement {
   const { api, person } = useDesk();
   const { t, language } = useText();
-  const { message } = App.useApp();
   const [id] = usePathParts();
   const where = conditionOf(useFilters()[0]);
   const isSupervisor = roleIn(person, "calls") !== "agent";
 
-  function exportCalls(): void {
+  function exportCalls(): Promise<Blob> {
     const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-    api.file(`/api/v1/cdrs/export?${new URLSearchParams({ format: "xlsx", language, zone, where })}`).then(
-      (file) => saveAs(file, `${t("calls")}.xlsx`),
-      (error: unknown) => void message.error(wrong(error)),
-    );
+    return api.file(`/api/v1/cdrs/export?${new URLSearchParams({ format: "xlsx", language, zone, where })}`);
   }
   return (
     <>
-      <Head title={t("calls")}>{isSupervisor && <Button onClick={exportCalls}>{t("excel")}</Button>}</Head>
+      <Head title={t("calls")}>{isSupervisor && <ExportButton name={t("calls")} file={exportCalls} />}</Head>
       <div className="stack">
         {isSupervisor && <InProgress />}
         <Ended where={where} />
@@ -55,6 +53,7 @@ export default function CallsPage(): ReactElement {
 }
 
 function Opened({ id }: { id: string }): ReactElement {
+  const hasQuality = useModule("quality");
   const { person } = useDesk();
   const { t } = useText();
   const { search } = useLocation();
@@ -71,7 +70,7 @@ function Opened({ id }: { id: string }): ReactElement {
       {!answer && !error && <Spin />}
       <Wrong error={error} />
       {call && <Details key={id} call={call} tellsAll={roleIn(person, "calls") !== "agent"} />}
-      {call?.agent && isAtLeast(person, "supervisor", "quality") && (
+      {call?.agent && hasQuality && isAtLeast(person, "supervisor", "quality") && (
         <Button href={linkTo.inspected("call", id)}>{t("qaOpen")}</Button>
       )}
       {answer && !call && (isLive ? <Vacant title={t("callLive")} /> : <Vacant title={t("callMissing")} hint={hint} />)}
@@ -107,9 +106,15 @@ function Ended({ where }: { where: string }): ReactElement {
           </a>
         </td>
         <th scope="row">
-          <CallerLink caller={customer(call)} call={call.call} />
-          <div className="soft small">
-            {call.direction === "inbound" ? t("dialledTo", { to: call.to }) : t("outbound")}
+          <div className="named">
+            <Avatar name={customer(call).name ?? ""} />
+            <div>
+              <CallerLink caller={customer(call)} call={call.call} />
+              <div className="soft small">
+                <ChannelIcon kind={call.direction === "inbound" ? "inbound" : "outbound"} />
+                {call.direction === "inbound" ? t("dialledTo", { to: call.to }) : t("outbound")}
+              </div>
+            </div>
           </div>
         </th>
         <td>

@@ -9,7 +9,6 @@ export const calls = {
   callHeld: ["{time} on hold", "其中保持 {time}"],
   callTakeovers: ["Moves to another server during this call: {count}", "通话期间切换服务器 {count} 次"],
   everyStep: ["Routing log", "路由日志（英文）"],
-  excel: ["Excel", "Excel"],
   toldWhyCallEnds: ["Told why the call ends", "播报通话结束原因"],
   inFlow: ["In flow {with}", "流程 {with}"],
   inPark: ["Parked", "驻留"],

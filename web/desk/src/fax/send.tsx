@@ -23,7 +23,7 @@ interface Props {
   sent?: (conversation: number) => void;
 }
 
-function useFaxChannels(): Http.InboxChannel[] {
+export function useFaxChannels(): Http.InboxChannel[] {
   return useInboxSetup()?.channels.filter(({ kind }) => kind === "fax") ?? [];
 }
 

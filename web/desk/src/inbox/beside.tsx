@@ -1,14 +1,16 @@
 // What stands beside a conversation: who it is, what the flow found out, articles for them, their history, and a work order made of it.
 
 import { App, Button, Input } from "antd";
-import { useEffect, useState } from "react";
+import { useEffect, useState, type ReactNode } from "react";
 import type { CustomerView, Http } from "tandem-client";
 
 import { Callable } from "../agent/callable";
 import { OF_EVERY_FLOW } from "../agent/customer";
+import { useModule } from "../branding";
 import { useDesk, useText } from "../context";
 import CustomerForm from "../customers/form";
 import { History } from "../customers/history";
+import { useFacts } from "../customers/typed";
 import { wrong } from "../desk";
 import { Suggestions } from "../knowledge/suggest";
 import { useAsked, useDraft, useSetup, useWork } from "../orders/asking";
@@ -29,13 +31,16 @@ interface Props {
   showsOrder: () => void;
   hide: () => void;
   quote: (text: string, article: number) => void;
+  children: ReactNode;
 }
 
-export function Beside({ detail, done, showsOrder, hide, quote }: Props) {
+export function Beside({ detail, done, showsOrder, hide, quote, children }: Props) {
+  const hasKnowledge = useModule("knowledge");
   const { conversation: it, messages } = detail;
   const { api } = useDesk();
   const { message } = App.useApp();
   const { t } = useText();
+  const factsOf = useFacts();
   const names = useNames();
   const act = useAct();
   const setup = useSetup();
@@ -76,12 +81,13 @@ export function Beside({ detail, done, showsOrder, hide, quote }: Props) {
 
   const facts = [
     [t("number"), who.phone && <Callable number={who.phone} name={who.name ?? undefined} />], [t("email"), who.email], [t("account"), customer?.account],
-    ...Object.entries({ ...customer?.fields, ...learnt }),
+    ...factsOf({ ...customer?.fields, ...learnt }),
   ] as const;
   return (
     <>
       <Button className="inbox-who" onClick={hide}>← {t("inboxConversation")}</Button>
       {order && setup && <Sheet title={t("orderNew")}><NewOrder setup={setup} order={order} change={setOrder} close={endOrder} /></Sheet>}
+      {children}
       <Sheet
         title={names.customer(it)} data-testid="customer"
         extra={<>{customer?.class && <Mark tone="held">{customer.class}</Mark>}{!identifies && <Button size="small" onClick={() => setIdentifies(true)}>{t("inboxIdentify")}</Button>}</>}
@@ -91,7 +97,7 @@ export function Beside({ detail, done, showsOrder, hide, quote }: Props) {
         {customer?.note && <p className="note-of">{customer.note}</p>}
         {!order && Boolean(setup?.may_open.length) && <p><Button onClick={beginOrder}>{t("orderNewKeys")}</Button></p>}
       </Sheet>
-      {!it.merged_into && <Sheet title={t("knowledge")}><Suggestions question={(!it.first_answered && it.question) || (theirs.at(-1)?.text ?? it.subject)} onSend={(text, article) => (hide(), quote(text, article))} /></Sheet>}
+      {hasKnowledge && !it.merged_into && <Sheet title={t("knowledge")}><Suggestions question={(!it.first_answered && it.question) || (theirs.at(-1)?.text ?? it.subject)} onSend={(text, article) => (hide(), quote(text, article))} /></Sheet>}
       <Sheet><History key={JSON.stringify([who, opened, it.state === "closed"])} of={{ conversation: String(it.number) }} /></Sheet>
     </>
   );

@@ -21,10 +21,11 @@ interface Props {
   enterSends: boolean;
   hint?: string | undefined;
   takesFocus?: boolean;
+  minRows?: number;
 }
 
 /** Stands in a form, which it sends. */
-export function Box({ text, change, templates, values, enterSends, hint, takesFocus = false }: Props) {
+export function Box({ text, change, templates, values, enterSends, hint, takesFocus = false, minRows = 2 }: Props) {
   const { t } = useText();
   const id = useId();
   const box = useRef<GetRef<typeof Input.TextArea>>(null);
@@ -75,7 +76,7 @@ export function Box({ text, change, templates, values, enterSends, hint, takesFo
         </ul>
       )}
       <Input.TextArea
-        ref={box} dir="auto" aria-label={t("inboxText")} placeholder={hint ?? t(enterSends ? "inboxEnterSends" : "inboxEnterBreaks")} maxLength={LETTERS_MAX} autoSize={{ minRows: 2, maxRows: 10 }}
+        ref={box} dir="auto" aria-label={t("inboxText")} placeholder={hint ?? t(enterSends ? "inboxEnterSends" : "inboxEnterBreaks")} maxLength={LETTERS_MAX} autoSize={{ minRows, maxRows: 10 }}
         aria-autocomplete="list" {...(found.length > 0 ? { "aria-controls": id, "aria-activedescendant": `${id}-${place}` } : {})}
         value={text} onKeyDown={pressed} onBlur={() => setCaret(undefined)} onClick={() => setCaret(undefined)}
         onChange={(event) => (change(event.target.value), setCaret(event.target.selectionStart), setPlace(0))}

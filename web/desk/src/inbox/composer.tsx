@@ -121,6 +121,8 @@ export function Composer({ ref, it, messages: written, seen, setup, mayAct, bySm
   const says = verb === "say";
   const isSms = says && it.kind === "sms";
   const byMail = says && isMail(it);
+  // Until a reply is begun, the mail has the room. The options open above the box, which therefore stays in place.
+  const showsOptions = byMail && !isEmpty(draft);
   const everybody = replyAll(it, written);
   const { cc = everybody.join(", "), bcc = "" } = draft;
   const mail = byMail && { cc: parseAddresses(cc), bcc: parseAddresses(bcc), markdown: Boolean(formats), quote: !omitsQuote };
@@ -164,14 +166,21 @@ export function Composer({ ref, it, messages: written, seen, setup, mayAct, bySm
       onDragOver={(event) => event.dataTransfer.types.includes("Files") && event.preventDefault()}
       onDrop={(event) => event.dataTransfer.files.length > 0 && (event.preventDefault(), isSms || [...event.dataTransfer.files].forEach(attach))}
     >
-      {says && <Recipient conversation={it} mayChange={mayAct} changed={done} />}
-      {byMail && <Copies cc={cc} bcc={bcc} everybody={everybody} change={(changes) => edit(verb, () => changes)} />}
+      <div className="row inbox-addresses">
+        {says && <Recipient conversation={it} mayChange={mayAct} changed={done} />}
+        {byMail && <Copies cc={cc} bcc={bcc} everybody={everybody} change={(changes) => edit(verb, () => changes)} />}
+      </div>
       {says && it.visitor_left && <p className="small" data-testid="left">{mailbox ? t("inboxLeftByMail", { address: it.who.email! }) : t("inboxLeftUnreachable")}</p>}
       <Form send={() => send(false)}>
         <div className="row">
-          <Segmented size="small" aria-label={t("inboxText")} title="Alt+W" value={verb} onChange={(verb) => put({ verb })} options={[{ value: "say", label: t("inboxReply") }, { value: "whisper", label: t("inboxWhisper") }] as const satisfies unknown[]} />
-          {byMail && <FormattingSwitch isOn={Boolean(formats)} change={(isOn) => setFormats(isOn ? "yes" : "")} />}
-          {byMail && <Checkbox checked={!omitsQuote} onChange={(event) => setOmitsQuote(event.target.checked ? "" : "yes")}>{t("mailQuote")}</Checkbox>}
+          {showsOptions && <FormattingSwitch isOn={Boolean(formats)} change={(isOn) => setFormats(isOn ? "yes" : "")} />}
+          {showsOptions && <Checkbox checked={!omitsQuote} onChange={(event) => setOmitsQuote(event.target.checked ? "" : "yes")}>{t("mailQuote")}</Checkbox>}
+          {!says && (
+            <Select
+              allowClear size="small" showSearch={{ optionFilterProp: "label" }} aria-label={t("inboxCallsColleague")} placeholder={t("inboxCallsColleague")} style={{ width: 180 }} value={draft.agent ?? null}
+              options={team.filter(({ agent }) => agent !== person.agent).map(({ agent, name }) => ({ value: agent, label: name }))} onChange={(agent?: string | null) => edit(verb, () => ({ agent: agent ?? undefined }))}
+            />
+          )}
           {says && !mayAct && <span className="soft small">{t("inboxHeld", { who: names.person(it.agent!) })}</span>}
           {says && it.budget && (
             <span className="row small" role="status" data-testid="budget">
@@ -181,26 +190,22 @@ export function Composer({ ref, it, messages: written, seen, setup, mayAct, bySm
             </span>
           )}
         </div>
+        {showsOptions && formats && <Preview text={draft.text} />}
         <Box
           key={focused} takesFocus={focused > 0 || matchMedia("(pointer: fine)").matches} text={draft.text} change={typed} templates={setup.templates} values={{ ...it.data, name: it.who.name, agent: person.name, conversation: String(it.number) }}
-          enterSends={!says || it.kind === "chat" || it.kind === "hook"} hint={says ? undefined : t("inboxWhisperHint")}
+          minRows={isMail(it) ? 1 : 2} enterSends={!says || it.kind === "chat" || it.kind === "hook"} hint={says ? undefined : t("inboxWhisperHint")}
         />
-        {byMail && formats && <Preview text={draft.text} />}
         <Wrong error={error ?? fileError} />
         <div className="row">
+          <Segmented size="small" aria-label={t("inboxText")} title="Alt+W" value={verb} onChange={(verb) => put({ verb })} options={[{ value: "say", label: t("inboxReply") }, { value: "whisper", label: t("inboxWhisper") }] as const satisfies unknown[]} />
           {!isSms && <Pick takesMany label={t("orderAttach")} isBusy={uploads > 0} take={attach} />}
           {draft.files.map(({ hash, name }) => (
             <Button key={hash} size="small" type="text" aria-label={`${t("remove")} ${name}`} onClick={() => edit(verb, ({ files }) => ({ files: files.filter((file) => file.hash !== hash) }))}>{name} ✕</Button>
           ))}
           {isSms && <Parts text={signed} />}
           <span className="row inbox-sends">
-            {says ? <Button type={budget === "to-close" ? "primary" : "default"} title="Ctrl+Shift+Enter" disabled={!maySend(true) || isBusy} onMouseDown={keepsFocus} onClick={() => send(true)}>{t("inboxSendCloses")}</Button> : (
-              <Select
-                allowClear showSearch={{ optionFilterProp: "label" }} aria-label={t("inboxCallsColleague")} placeholder={t("inboxCallsColleague")} style={{ width: 180 }} value={draft.agent ?? null}
-                options={team.filter(({ agent }) => agent !== person.agent).map(({ agent, name }) => ({ value: agent, label: name }))} onChange={(agent?: string | null) => edit(verb, () => ({ agent: agent ?? undefined }))}
-              />
-            )}
-            <Button type="primary" htmlType="submit" disabled={!maySend(false)} loading={isBusy && { delay: 300 }} onMouseDown={keepsFocus}>{t(says ? "inboxSend" : "inboxWhisper")}</Button>
+            {says && <Button type={budget === "to-close" ? "primary" : "default"} title="Ctrl+Shift+Enter" disabled={!maySend(true) || isBusy} onMouseDown={keepsFocus} onClick={() => send(true)}>{t("inboxSendCloses")}</Button>}
+            <Button type={budget === "to-close" ? "default" : "primary"} htmlType="submit" disabled={!maySend(false)} loading={isBusy && { delay: 300 }} onMouseDown={keepsFocus}>{t(says ? "inboxSend" : "inboxWhisper")}</Button>
           </span>
         </div>
       </Form>

@@ -19,6 +19,7 @@ import type { Begun } from "./first";
 import { Flags } from "./flags";
 import { Labels } from "./labels";
 import { State } from "./lists";
+import { mediumOf } from "./media";
 import { Messages } from "./messages";
 import { Verbs } from "./verbs";
 import { KINDS } from "./words";
@@ -69,18 +70,19 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
   ];
   return (
     <>
-      <section className="sheet inbox-talk" aria-label={t("inboxConversation")} data-testid="conversation" data-state={it.state}>
+      <section className="sheet inbox-talk" aria-label={t("inboxConversation")} data-testid="conversation" data-state={it.state} data-medium={mediumOf(it.kind)}>
         <header>
           {back}
           <div className="inbox-title">
             <h2>{link ? <a href={link} title={t("inboxOpenCustomer")}>{names.customer(it)}</a> : names.customer(it)}</h2>
-            <div className="soft small"><State of={it} /> · {facts.filter(Boolean).join(" · ")}</div>
           </div>
           <Button className="inbox-who" aria-expanded={showsCustomer} onClick={() => setShowsCustomer(!showsCustomer)}>{t("inboxDetails")}</Button>
           <Verbs detail={detail} seen={seen} mayAct={mayAct} done={again} />
           {it.subject && <h3 className="inbox-subject">{names.text(it.subject)}</h3>}
-          <Flags of={it} />
-          {!it.merged_into && <Labels conversation={it} setup={setup} done={again} />}
+          <div className="row inbox-facts">
+            <span className="soft small"><State of={it} /> · {facts.filter(Boolean).join(" · ")}</span>
+            <Flags of={it} />
+          </div>
         </header>
         <Wrong error={error} />
         {it.merged_into && <a className="notice" href={inboxLink(it.merged_into)}>{t("inboxGoesOn", { number: it.merged_into })}</a>}
@@ -88,7 +90,9 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
         {!it.merged_into && <Composer ref={composing} it={it} messages={detail.messages} seen={seen} setup={setup} mayAct={mayAct} bySms={bySms} done={again} />}
       </section>
       <aside className="inbox-side stack" data-shown={showsCustomer} aria-label={t("customer")}>
-        <Beside detail={detail} done={again} showsOrder={() => setShowsCustomer(true)} hide={() => setShowsCustomer(false)} quote={(text, article) => composing.current?.quote(text, article)} />
+        <Beside detail={detail} done={again} showsOrder={() => setShowsCustomer(true)} hide={() => setShowsCustomer(false)} quote={(text, article) => composing.current?.quote(text, article)}>
+          {!it.merged_into && <Sheet><Labels conversation={it} setup={setup} done={again} reveal={() => setShowsCustomer(true)} /></Sheet>}
+        </Beside>
       </aside>
     </>
   );

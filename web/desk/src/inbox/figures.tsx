@@ -1,9 +1,9 @@
 // The report of conversations: those that began in a period, by channel, beside those of an earlier one.
 
-import { Button } from "antd";
 import { useMemo } from "react";
 import type { Http } from "tandem-client";
 
+import { ExportButton } from "../export-button";
 import { useAsked } from "../orders/asking";
 import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
@@ -12,7 +12,7 @@ import { Drill, type Source } from "../reports/drill";
 import { earlier, type Period } from "../reports/figures";
 import type { Span } from "../reports/page";
 import { written } from "../reports/table";
-import { save, workbook } from "../reports/workbook";
+import { workbook } from "../reports/workbook";
 import type { Key } from "../text";
 import { useInboxSetup } from "./asking";
 import { Topics } from "./topics";
@@ -51,10 +51,10 @@ export function ChannelFigures({ span: { period, compare } }: { span: Span }) {
   ];
   async function excel() {
     const columns = [{ title: t("inboxChannel"), kind: "text" as const }, ...COLUMNS.map((count) => ({ title: say(COUNTS[count]), kind: kindOf(count) }) as const)];
-    save(await workbook([{ name: t("inboxChannels"), columns, rows: rows.map(({ name, now }) => [name, ...COLUMNS.map((count) => figure(now, count))]) }]), "channels.xlsx");
+    return workbook([{ name: t("inboxChannels"), columns, rows: rows.map(({ name, now }) => [name, ...COLUMNS.map((count) => figure(now, count))]) }]);
   }
   const channels = (
-    <Sheet data-testid="channel-figures" title={t("inboxChannels")} extra={<Button disabled={!now?.length} onClick={() => void excel()}>{t("excel")}</Button>}>
+    <Sheet data-testid="channel-figures" title={t("inboxChannels")} extra={<ExportButton name="channels" disabled={!now?.length} file={excel} />}>
       <Wrong error={error ?? (errorBefore && t("compareFailed", { error: errorBefore }))} />
       {!now?.length ? now && <Vacant title={t("inboxNone")} /> : (
         <div className="wide" tabIndex={0}>

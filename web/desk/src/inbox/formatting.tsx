@@ -10,7 +10,7 @@ export function FormattingSwitch({ isOn, change }: { isOn: boolean; change: (isO
   const { t } = useText();
   return (
     <Checkbox checked={isOn} onChange={(event) => change(event.target.checked)}>
-      {t("mailFormatting")}
+      <span title={t("mailFormattingHint")}>{t("mailFormatting")}</span>
     </Checkbox>
   );
 }

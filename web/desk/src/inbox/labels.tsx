@@ -2,6 +2,7 @@
 
 import { type GetRef, Select } from "antd";
 import { type ReactElement, useRef } from "react";
+import { flushSync } from "react-dom";
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
@@ -13,20 +14,27 @@ interface Props {
   conversation: Http.Conversation;
   setup: Http.InboxSetup;
   done: () => void;
+  /** Opens the details, which a narrow window hides. */
+  reveal: () => void;
 }
 
 export function options(values: string[] = []): { value: string; label: string }[] {
   return values.map((value) => ({ value, label: value }));
 }
 
-export function Labels({ conversation: { number, labels = [], result }, setup, done }: Props): ReactElement {
+export function Labels({ conversation: { number, labels = [], result }, setup, done, reveal }: Props): ReactElement {
   const { t } = useText();
   const act = useAct();
   const { error, does } = useWork();
   const field = useRef<GetRef<typeof Select>>(null);
   // Changes go one after the other, so that none is dropped when they are typed quickly.
   const last = useRef<Promise<unknown>>(Promise.resolve());
-  useKeys({ KeyL: () => field.current?.focus() });
+  useKeys({
+    KeyL: () => {
+      flushSync(reveal);
+      field.current?.focus();
+    },
+  });
 
   function change(changes: Omit<Http.ConversationAct, "verb">): void {
     const send = (): Promise<void> => act(number, { verb: "label", ...changes }).then(done);

@@ -1,10 +1,12 @@
 // The lists of conversations in the node's order, what is due first, and the search.
 
-import { Button, Checkbox, Input, Segmented, Select } from "antd";
+import { Button, Checkbox, Input, Select } from "antd";
 import { useEffect, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useFilters, type Filters } from "../address";
+import { Avatar } from "../avatar";
+import { ChannelIcon } from "../channel-icon";
 import { useDesk, useFloor, useNow, useText } from "../context";
 import { useShown } from "../desk";
 import { colour, type Colour } from "../frame/theme";
@@ -12,6 +14,7 @@ import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Hint, Mark, Vacant, When } from "../parts";
 import { roleIn } from "../rights";
+import { TabBar } from "../tab-bar";
 import { clock } from "../text";
 import { inboxLink, show, useKeys, useList, useNames } from "./asking";
 import { Bulk, selectionOf, type Selection } from "./bulk";
@@ -55,6 +58,10 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
   const items = answer?.items ?? [];
 
   const labels = [...new Set([...(setup.labels ?? []), ...items.flatMap((one) => one.labels ?? [])])];
+  const active = [channel, queue, label, agent].filter(Boolean).length;
+  const [showsFilters, setShowsFilters] = useState(active > 0);
+  const hasAgents = list !== "mine" && list !== "waiting";
+  const hasFilters = active > 0 || hasAgents || labels.length > 0 || setup.channels.length > 1 || Object.keys(setup.queues).length > 1;
   function toggle(one: Http.Conversation) {
     const { [one.number]: was, ...others } = selection ?? {};
     select(was === undefined ? { ...others, ...selectionOf([one]) } : others);
@@ -71,12 +78,17 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
 
   return (
     <section className="sheet inbox-lists" data-testid="conversations">
-      <Segmented<Http.ConversationList | "">
-        block aria-label={t("inbox")} value={q ? "" : list} onChange={(list) => (setTyped(""), filter({ list, q: "" }))}
-        options={Object.entries(LISTS).filter(([value]) => WITHOUT_TAB.every((other) => other !== value)).map(([value, pair]) => ({ value: value as Http.ConversationList, label: say(pair) }))}
+      <TabBar
+        label={t("inbox")} value={q ? "" : list} onChange={(list) => (setTyped(""), filter({ list, q: "" }))}
+        tabs={Object.entries(LISTS).filter(([value]) => WITHOUT_TAB.every((other) => other !== value)).map(([value, pair]) => ({ value: value as Http.ConversationList, label: say(pair) }))}
       />
       <Input.Search allowClear aria-label={t("search")} placeholder={t("inboxSearch")} value={typed} onChange={(event) => setTyped(event.target.value)} onSearch={(text) => filter({ q: text.trim() && text })} />
-      <div className="inbox-filters">
+      <div className="row inbox-tools">
+        {hasFilters && <Button size="small" className={active > 0 ? "is-on" : ""} aria-expanded={showsFilters} onClick={() => setShowsFilters(!showsFilters)}>{t("orderFilters")}{active > 0 && ` (${active})`}</Button>}
+        <Views filters={{ ...filters, list }} filter={filter} />
+        <Button size="small" className={selection ? "is-on" : ""} aria-pressed={Boolean(selection)} onClick={() => select(selection ? undefined : {})}>{t("inboxSelect")}</Button>
+      </div>
+      {showsFilters && <div className="inbox-filters">
         {(channel || setup.channels.length > 1) && (
           <Select
             allowClear aria-label={t("inboxChannel")} placeholder={t("allChannels")} value={channel || null} options={setup.channels.map(({ id, name }) => ({ value: id, label: name || id }))}
@@ -95,17 +107,13 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
             popupMatchSelectWidth={false} onChange={(label?: string | null) => filter({ label: label ?? "" })}
           />
         )}
-        {(agent || list !== "mine" && list !== "waiting") && (
+        {(agent || hasAgents) && (
           <Select
             allowClear showSearch={{ optionFilterProp: "label" }} aria-label={t("inboxAgent")} placeholder={t("inboxAllAgents")} value={agent || null} options={team.map(({ agent, name }) => ({ value: agent, label: name }))}
             popupMatchSelectWidth={false} onChange={(agent?: string | null) => filter({ agent: agent ?? "" })}
           />
         )}
-      </div>
-      <div className="row inbox-tools">
-        <Views filters={{ ...filters, list }} filter={filter} />
-        <Button size="small" type={selection ? "primary" : "default"} aria-pressed={Boolean(selection)} onClick={() => select(selection ? undefined : {})}>{t("inboxSelect")}</Button>
-      </div>
+      </div>}
       {selection && <Bulk items={items} selection={selection} select={select} setup={setup} />}
       <Wrong error={error} />
       <div className="inbox-lines">
@@ -117,6 +125,7 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
               <li key={one.number}>
                 {selection && <Checkbox aria-label={t("inboxSelectOne", { number: one.number, about: [names.customer(one), names.text(one.subject)].filter(Boolean).join(", ") })} checked={one.number in selection} onChange={() => toggle(one)} />}
                 <a id={`conversation-${one.number}`} href={inboxLink(one.number)} aria-current={one.number === shown}>
+                  <span className="inbox-avatar"><Avatar name={names.customer(one)} /><ChannelIcon kind={one.kind} /></span>
                   <b className="order-short">{names.customer(one)}</b>
                   <Due of={one} />
                   <span className="order-short">{[...new Set([one.subject, (!one.first_answered && (one.question || one.first_text)) || one.last_text])].filter(Boolean).map(names.text).join(" · ")}</span>

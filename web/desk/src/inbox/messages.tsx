@@ -7,6 +7,7 @@ import { Button, Modal, Popconfirm } from "antd";
 import { useEffect, useRef, useState } from "react";
 import type { Http } from "tandem-client";
 
+import { useModule } from "../branding";
 import { useDesk, useNow } from "../context";
 import { FaxMessage } from "../fax/message";
 import { useWork } from "../orders/asking";
@@ -17,6 +18,7 @@ import { isMail } from "./addresses";
 import { CONVERSATIONS, inboxLink, useAct, useNames } from "./asking";
 import { MailActions } from "./mail-actions";
 import { Envelope, MessageText } from "./message-text";
+import { QuotedAnswers } from "./quoted-answers";
 import { EVENTS, FATES } from "./words";
 import { otherSender } from "./sender";
 
@@ -101,6 +103,7 @@ function Event({ said }: { said: Http.Said }) {
 }
 
 function Message({ said, isRecent, detail, mayAct, bySms, done }: Props & { said: Http.Said; isRecent: boolean }) {
+  const hasKnowledge = useModule("knowledge");
   const { conversation: it, messages } = detail;
   const { t, say } = useWords();
   const names = useNames();
@@ -125,10 +128,11 @@ function Message({ said, isRecent, detail, mayAct, bySms, done }: Props & { said
       <Envelope said={said} />
       <div className="inbox-bubble">
         <MessageText said={said} conversation={it.number} isRecent={isRecent} isFirst={isFirst} />
+        <QuotedAnswers said={said} messages={messages} />
         {said.fax && <FaxMessage detail={detail} said={said} fax={said.fax} isRecent={isRecent} mayAct={mayAct && !it.merged_into} done={done} />}
         {said.is_sealed && <p className="soft">{t("inboxSealed")}</p>}
         {said.choices.length > 0 && <div className="row small">{said.choices.map(({ key, label }) => <span key={key} className="order-said">{key} {label}</span>)}</div>}
-        {said.article && <a className="small" href={`#/knowledge/${said.article[0]}`}>{t("inboxArticle", { number: said.article[0] })}</a>}
+        {hasKnowledge && said.article && <a className="small" href={`#/knowledge/${said.article[0]}`}>{t("inboxArticle", { number: said.article[0] })}</a>}
         {said.html && <div><Button size="small" onClick={() => setShowsMail(true)}>{t("inboxWholeMail")}</Button></div>}
         {said.html && (
           <Modal centered destroyOnHidden open={showsMail} width={900} title={it.subject || t("inboxWholeMail")} footer={null} onCancel={() => setShowsMail(false)}>

@@ -3,13 +3,14 @@
 import "../agent/agent.css";
 import "./inbox.css";
 
-import { Button, Spin } from "antd";
+import { Button, Dropdown, Spin } from "antd";
 import { lazy, Suspense, useState } from "react";
 import type { CustomerView, Http } from "tandem-client";
 
 import { useFilters, usePathParts } from "../address";
 import { useDesk, useText } from "../context";
-import { FaxButton } from "../fax/send";
+import { SendFax, useFaxChannels } from "../fax/send";
+import { Icon } from "../frame/icons";
 import { Head, Sheet, Vacant } from "../parts";
 import { useGet } from "../query";
 import { roleIn } from "../rights";
@@ -37,17 +38,23 @@ export default function InboxPage() {
   const [offered, setOffered] = useState<Record<string, Begun>>({});
   const outward = setup.channels.filter(({ kind }) => kind === "mail" || kind === "sms");
   const begin = (begun: Begun) => (setOffered({ [shown]: begun }), show(`new/${shown}`));
+  const [sendsFax, setSendsFax] = useState(false);
+  const hasFax = useFaxChannels().length > 0;
+  const menu = [
+    ...(hasFax ? [{ key: "fax", label: t("faxSend"), onClick: () => setSendsFax(true) }] : []),
+    { key: "responses", label: t("inboxOwnResponses"), onClick: () => setShowsResponses(true) },
+    ...(roleIn(person, "conversations") !== "agent" ? [{ key: "settings", label: t("inboxSettings"), onClick: () => location.assign("#/inbox/settings") }] : []),
+  ];
   if (shown === "settings") return <Suspense fallback={<Spin />}><Settings setup={setup} /></Suspense>;
   return (
     <div className="inbox-page fills-screen">
-      <Head title={t("inbox")}>
-        {outward.length > 0 && <Button href={inboxLink("new")}>{t("inboxNew")}</Button>}
-        <FaxButton draft="new" initial={{}} sent={show} />
-        <Button onClick={() => setShowsResponses(true)}>{t("inboxOwnResponses")}</Button>
-        {roleIn(person, "conversations") !== "agent" && <Button href="#/inbox/settings">{t("inboxSettings")}</Button>}
-      </Head>
+      {sendsFax && <SendFax draft="new" initial={{}} sent={show} close={() => setSendsFax(false)} />}
       {showsResponses && <OwnResponses close={() => setShowsResponses(false)} />}
       <div className="inbox" data-shows={shown ? "one" : "list"}>
+        <Head title={t("inbox")}>
+          {outward.length > 0 && <Button type={shown ? "default" : "primary"} href={inboxLink("new")}>{t("inboxNew")}</Button>}
+          <Dropdown autoFocus trigger={["click"]} menu={{ items: menu }}><Button aria-label={t("inboxOptions")} title={t("inboxOptions")} aria-haspopup="menu" icon={<Icon name="more" size={18} />} /></Dropdown>
+        </Head>
         <Lists setup={setup} shown={Number(shown)} />
         {Number(shown) ? <Conversation key={shown} number={Number(shown)} setup={setup} begin={begin} /> : (
           <div className="inbox-middle">

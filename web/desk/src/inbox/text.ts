@@ -154,6 +154,7 @@ export const inbox = {
   inboxVisitorLeft: ["Visitor has left", "访客已离开"],
   inboxLeftByMail: ["The visitor has left. Your reply is also sent to {address}.", "访客已离开。您的回复还会发送到 {address}。"],
   inboxLeftUnreachable: ["The visitor has left and cannot be reached by e-mail. They see your reply if they come back.", "访客已离开，且无法通过邮件联系。对方再次访问时才能看到回复。"],
+  inboxOptions: ["Inbox options", "会话选项"],
   inboxViews: ["Views", "视图"],
   inboxViewSave: ["Save this view", "保存当前视图"],
   inboxViewDelete: ["Delete the view “{name}”", "删除视图“{name}”"],

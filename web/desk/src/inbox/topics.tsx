@@ -1,15 +1,15 @@
 // The report of labels and results: how many conversations of a period have each.
 
-import { Button } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
+import { ExportButton } from "../export-button";
 import { Wrong } from "../orders/parts";
 import { Sheet } from "../parts";
 import { useGet } from "../query";
 import type { Period } from "../reports/figures";
-import { save, workbook } from "../reports/workbook";
+import { workbook } from "../reports/workbook";
 
 export function Topics({ period: { from, to } }: { period: Period }): ReactElement | null {
   const { t } = useText();
@@ -29,10 +29,10 @@ export function Topics({ period: { from, to } }: { period: Period }): ReactEleme
     open,
   ]);
 
-  async function download(): Promise<void> {
-    save(await workbook([{ name: t("inboxTopics"), columns: [...columns], rows }]), "labels.xlsx");
+  async function download(): Promise<Blob> {
+    return workbook([{ name: t("inboxTopics"), columns: [...columns], rows }]);
   }
-  const button = <Button onClick={() => void download()}>{t("excel")}</Button>;
+  const button = <ExportButton name="labels" file={download} />;
   return (
     <Sheet data-testid="topics" title={t("inboxTopics")} extra={button}>
       <Wrong error={error} />

@@ -5,6 +5,7 @@ import { useEffect, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { linkTo } from "../address";
+import { useModule } from "../branding";
 import { useDesk, useText } from "../context";
 import { useHistory } from "../customers/history";
 import { useShown, wrong } from "../desk";
@@ -29,6 +30,7 @@ const HOUR_MS = 3_600_000;
 const DELETE_WITHIN_MS = 60_000;
 
 export function Verbs({ detail, seen, mayAct, done }: { detail: Http.ConversationDetail; seen: number; mayAct: boolean; done: () => void }) {
+  const hasQuality = useModule("quality");
   const it = detail.conversation;
   const [forwards, setForwards] = useState(false);
   const { api, person } = useDesk();
@@ -72,7 +74,7 @@ export function Verbs({ detail, seen, mayAct, done }: { detail: Http.Conversatio
     ...(mayAct && isMail(it) && !it.merged_into ? [{ key: "forward", label: t("mailForwardAll"), onClick: () => setForwards(true) }] : []),
     ...(mayAct && !it.merged_into && !it.is_spam ? [{ key: "spam", label: t("inboxSpam"), onClick: () => send({ verb: "spam" }) }] : []),
     ...(mayAct && !it.merged_into && !it.is_blocked ? [{ key: "block", label: t("inboxBlock"), onClick: () => send({ verb: "spam", blocks: true }) }] : []),
-    ...(it.first_answered && isAtLeast(person, "supervisor", "quality") ? [{ key: "quality", label: t("qaOpen"), onClick: () => location.assign(linkTo.inspected("conversation", String(it.number))) }] : []),
+    ...(it.first_answered && hasQuality && isAtLeast(person, "supervisor", "quality") ? [{ key: "quality", label: t("qaOpen"), onClick: () => location.assign(linkTo.inspected("conversation", String(it.number))) }] : []),
     ...(roleIn(person, "conversations") === "administrator" ? [{ key: "delete", label: t("inboxDelete"), danger: true, onClick: askToDelete }] : []),
   ];
 

@@ -47,7 +47,7 @@ export function Views({ filters, filter }: Props): ReactElement {
   return (
     <>
       <Dropdown autoFocus trigger={["click"]} menu={{ items }}>
-        <Button size="small" type={current ? "primary" : "default"} data-testid="views">
+        <Button size="small" className={current ? "is-on" : ""} data-testid="views">
           <span className="order-short">{current ?? t("inboxViews")}</span> ▾
         </Button>
       </Dropdown>

@@ -5,6 +5,7 @@ import { memo, type NamedExoticComponent } from "react";
 import type { Http } from "tandem-client";
 
 import { linkTo } from "../address";
+import { ChannelIcon } from "../channel-icon";
 import { wrong } from "../desk";
 import { useWords } from "../orders/words";
 import { customerLink, useAct, useNames } from "./asking";
@@ -32,6 +33,7 @@ export const WaitingConversation: NamedExoticComponent<Props> = memo(function Wa
     <li>
       <Due of={conversation} />
       <b>
+        <ChannelIcon kind={kind} />
         <a href={customerLink(conversation) ?? linkTo.conversation(number)}>{who}</a>
       </b>
       <div className="soft order-short">

@@ -1,6 +1,6 @@
 // An article on its page: what it says, and for who works on it the verbs that the node offers, its history and its readers.
 
-import { App, Button, Dropdown, Input, Segmented, Spin } from "antd";
+import { App, Button, Dropdown, Input, Spin } from "antd";
 import { useEffect, useState } from "react";
 import type { Http } from "tandem-client";
 
@@ -9,6 +9,7 @@ import { useDesk, useText } from "../context";
 import { codeOf, useDraft, useWork } from "../orders/asking";
 import { Form, Wrong } from "../orders/parts";
 import { Mark, Sheet, Vacant, When } from "../parts";
+import { TabBar } from "../tab-bar";
 import type { Key } from "../text";
 import { ARTICLES, enters, KNOWLEDGE, show, useKnown, withFilters } from "./asking";
 import { Place } from "./editor";
@@ -153,7 +154,7 @@ export function Article({ number, libraries, coming, worksOn }: { number: number
         </header>
         {returned && <p className="order-said">{names(returned.by ?? "")}{t("colon")}{returned.text}</p>}
         <Verbs detail={detail} libraries={libraries} done={() => choose("working")} />
-        {revisions.length > 0 && <div className="wide"><Segmented aria-label={t("knowShow")} value={view} onChange={setView} options={optionsOf<View>(views, t)} /></div>}
+        {revisions.length > 0 && <TabBar label={t("knowShow")} value={view} onChange={setView} tabs={optionsOf<View>(views, t)} />}
         <div className="stack" style={view === "text" ? {} : { display: "none" }}>
           <Body detail={detail} coming={coming} open={show} />
           {revisions.length > 0 && <Facts detail={detail} approves={its?.approves ?? false} />}

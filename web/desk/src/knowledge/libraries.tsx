@@ -5,12 +5,12 @@ import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
 import { useShown } from "../desk";
+import { ExportButton } from "../export-button";
 import { useJob } from "../jobs/follow";
 import { JobProgress } from "../jobs/progress";
 import { useDraft, useWork } from "../orders/asking";
 import { Form, Pick, Wrong } from "../orders/parts";
 import { Sheet } from "../parts";
-import { save } from "../reports/workbook";
 import { changed, enters, KNOWLEDGE, LIBRARIES } from "./asking";
 import { libraryName, optionsOf } from "./words";
 
@@ -87,7 +87,7 @@ export function Libraries({ libraries }: { libraries: Http.LibraryView[] }) {
         <Sheet title={t("knowWhole")}>
           <p className="soft">{t("knowWholeHint")}</p>
           <div className="row">
-            <Button disabled={isBusy} onClick={() => does(async () => save(await api.file(`${KNOWLEDGE}/archive`), "knowledge.zip"))}>{t("knowExport")}</Button>
+            <ExportButton name="knowledge" formats={["zip"]} disabled={isBusy} file={() => api.file(`${KNOWLEDGE}/archive`)} />
             <Pick label={t("knowImport")} isBusy={isBusy} take={take} />
           </div>
           {job && <JobProgress job={job} />}

@@ -11,6 +11,7 @@ import { wrong } from "../desk";
 import { Wrong } from "../orders/parts";
 import { Head, Sheet, Vacant } from "../parts";
 import { roleIn } from "../rights";
+import { TabBar } from "../tab-bar";
 import { Article } from "./article";
 import { ARTICLES, enters, LIBRARIES, queryOf, show, useKnown, useSearch, withFilters } from "./asking";
 import { DocumentWarnings, type WarnedFile } from "./document-warnings";
@@ -104,11 +105,11 @@ export default function KnowledgePage() {
             <Upload multiple showUploadList={false} disabled={importing.left > 0} beforeUpload={(file, all) => (file === all[0] && void importing.take(all), false)}>
               <Button loading={importing.left > 0}>{t("knowImportDocuments")}</Button>
             </Upload>
-            <Button type={number ? "default" : "primary"} href={withFilters("new")}>{t("knowNew")}</Button>
+            <Button type={number || tab ? "default" : "primary"} href={withFilters("new")}>{t("knowNew")}</Button>
           </>
         )}
       </Head>
-      <div className="know-tabs">{tabs.map(([path, title]) => <a key={path} href={`#/knowledge/${path}`} aria-current={path === tab}>{t(title)}</a>)}</div>
+      <TabBar label={t("knowledge")} tabs={tabs.map(([value, title]) => ({ value, label: t(title) }))} value={tab} onChange={(path) => void navigate(`/knowledge/${path}`)} />
       {importing.drafts.length > 0 && (
         <p role="status" data-testid="imported">
           {t("knowImported", { count: importing.drafts.length })}

@@ -162,7 +162,6 @@ export const knowledge = {
   knowProposals: ["Similar questions to approve", "待批准的相似问法"],
   knowProposalsHint: ["When a customer selects an article or an agent sends one, the question appears here for approval.", "客户选择某篇文章或坐席发送某篇文章后，该问题会在这里等待批准。"],
   knowFigures: ["Analytics", "统计"],
-  knowDays: ["{count} days", "{count} 天"],
   knowQuestion: ["Question", "问题"],
   knowAsked: ["Searches", "搜索次数"],
   knowOfBot: ["From customers", "来自客户"],
@@ -192,7 +191,6 @@ export const knowledge = {
   knowPeople: ["Additional people", "其他指定人员"],
   knowWhole: ["Export and import", "整库导出与导入"],
   knowWholeHint: ["One file holds all libraries with their versions, history and attachments. An import adds missing articles and leaves existing ones unchanged.", "包含全部文库及其版本、历史和附件。导入只添加本系统没有的文章，不改动已有文章。"],
-  knowExport: ["Export", "导出"],
   knowImport: ["Import", "导入"],
   knowTaken: ["New articles: {count}", "新增文章：{count}"],
 } as const;

@@ -6,6 +6,7 @@ import type { Http } from "tandem-client";
 
 import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
+import { DateRange } from "../date-range";
 import { useDraft, useWork } from "../orders/asking";
 import { Form, Wrong } from "../orders/parts";
 import { Figure, Mark, Sheet, Vacant, When } from "../parts";
@@ -122,7 +123,7 @@ export function Figures() {
   const [filters, filter] = useFilters();
   const days = [7, 90].find((days) => days === Number(filters["days"])) ?? 30;
   const { answer, error } = useKnown<Http.KnowledgeFigures>(`/api/v1/reports/knowledge?days=${days}`);
-  const period = <Segmented aria-label={t("time")} value={days} onChange={(days) => filter({ days: String(days) })} options={[7, 30, 90].map((value) => ({ value, label: t("knowDays", { count: value }) }))} />;
+  const period = <DateRange value={days} onChange={(days) => filter({ days: String(days) })} options={[7, 30, 90].map((value) => ({ value, label: t("lastDays", { count: value }) }))} />;
   return (
     <div className="stack" data-testid="figures">
       <Sheet title={t("knowFigures")} extra={period}>

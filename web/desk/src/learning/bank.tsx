@@ -6,12 +6,12 @@ import type { Http } from "tandem-client";
 
 import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
+import { ExportButton } from "../export-button";
 import { ImportButton } from "../imports/button";
 import { useJob } from "../jobs/follow";
 import { useDraft, useWork } from "../orders/asking";
 import { Form, UPLOAD_WITHIN_MS, Wrong } from "../orders/parts";
 import { Sheet, Vacant } from "../parts";
-import { save } from "../reports/workbook";
 import { FindArticle } from "./articles";
 import { act, LEARNING, useLearning } from "./asking";
 import { Field, KINDS, letter, Sure, useChoices } from "./parts";
@@ -30,7 +30,6 @@ export function Bank({ bank }: { bank: number }) {
   const { api } = useDesk();
   const { t } = useText();
   const choices = useChoices();
-  const { error, does } = useWork();
   const { answer, again, error: unread } = useLearning<Http.ExamQuestions>(`/banks/${bank}`);
   const [draft, setDraft] = useDraft<Draft>(`question.${bank}`);
   const { job, run } = useJob();
@@ -46,13 +45,13 @@ export function Bank({ bank }: { bank: number }) {
   if (draft) return <Question bank={bank} draft={draft} change={setDraft} close={() => (setDraft(undefined), again())} />;
   return (
     <Sheet data-testid="questions" title={t("learnQuestions", { count: all.length })} extra={<>
-      {["xlsx", "csv"].map((kind) => <Button key={kind} onClick={() => does(async () => save(await api.file(`${LEARNING}/banks/${bank}/export.${kind}`), `questions.${kind}`))}>{t("learnExport", { kind: kind.toUpperCase() })}</Button>)}
+      <ExportButton name="questions" formats={["xlsx", "csv"]} file={(format) => api.file(`${LEARNING}/banks/${bank}/export.${format}`)} />
       <ImportButton label={t("learnImport")} route={`${LEARNING}/banks/${bank}/import`} limitMib={16} run={take} job={job} />
       <Button autoFocus type="primary" onClick={() => setDraft({ it: { kind: all.at(-1)?.it.kind ?? "one", text: "", points: all.at(-1)?.it.points ?? 1 } })}>{t("learnQuestionNew")}</Button>
     </>}>
       <div className="stack">
         {taken && <div role="status">{t("learnImported", { added: taken.added, changed: taken.changed })}</div>}
-        <Wrong error={error ?? unread} />
+        <Wrong error={unread} />
         {all.length === 0 ? answer && <Vacant title={t("learnNone")} hint={t("learnImportHint")} />
           : <Input allowClear aria-label={t("search")} placeholder={t("search")} value={sought} onChange={({ target }) => filter({ q: target.value }, { replace: true })} />}
         <ul className="order-lines">

@@ -6,10 +6,11 @@ import type { Http } from "tandem-client";
 
 import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
+import { ExportButton } from "../export-button";
 import { useWork } from "../orders/asking";
 import { Wrong } from "../orders/parts";
 import { Mark, Sheet, Vacant, When } from "../parts";
-import { save, workbook } from "../reports/workbook";
+import { workbook } from "../reports/workbook";
 import type { Key } from "../text";
 import { Article } from "./articles";
 import { act, place, show, useLearning } from "./asking";
@@ -28,7 +29,8 @@ export function File({ person }: { person: string }) {
   if (!file) return error ? <Wrong error={error} /> : <Spin />;
   const { plans, courses, exams, sittings, certificates } = file;
   const course = (of: Http.TraineeCourse) => <Course key={of.number} course={of} isOwn={isOwn} changed={again} />;
-  const exam = (of: Http.TraineeExam) => <Exam key={of.number} of={of} isOwn={isOwn} />;
+  const next = exams.find(({ sitting }) => sitting) ?? exams.find(({ passed, hindrance }) => !passed && !hindrance);
+  const exam = (of: Http.TraineeExam) => <Exam key={of.number} of={of} isOwn={isOwn} isNext={of === next} />;
   const others = [
     ...exams.filter(({ number }) => !plans.some((plan) => plan.exams.includes(number))).map(exam),
     ...courses.filter(({ number }) => !plans.some((plan) => plan.courses.includes(number))).map(course),
@@ -75,7 +77,7 @@ function Course({ course: { number, title, steps }, isOwn, changed }: { course: 
   );
 }
 
-function Exam({ of: { number, exam, passed, attempts_left, sitting, hindrance }, isOwn }: { of: Http.TraineeExam; isOwn: boolean }) {
+function Exam({ of: { number, exam, passed, attempts_left, sitting, hindrance }, isOwn, isNext }: { of: Http.TraineeExam; isOwn: boolean; isNext: boolean }) {
   const { api } = useDesk();
   const { t } = useText();
   const { isBusy, error, does } = useWork();
@@ -96,8 +98,8 @@ function Exam({ of: { number, exam, passed, attempts_left, sitting, hindrance },
         <span className="row">
           {passed && <Mark tone="free">{t("learnPassed")}</Mark>}
           {why && <Mark tone="held">{t(why)}</Mark>}
-          {isOwn && !hindrance && (sitting ? <Button type="primary" href={place("sitting", sitting)}>{t("learnGoOn")}</Button>
-            : <Sure isPrimary isBusy={isBusy} label={t(passed ? "learnRenew" : "learnStart")} asks={t("learnStartSure")} does={start} />)}
+          {isOwn && !hindrance && (sitting ? <Button type={isNext ? "primary" : "default"} href={place("sitting", sitting)}>{t("learnGoOn")}</Button>
+            : <Sure isPrimary={isNext} isBusy={isBusy} label={t(passed ? "learnRenew" : "learnStart")} asks={t("learnStartSure")} does={start} />)}
         </span>
       </div>
       <Wrong error={error} />
@@ -111,7 +113,7 @@ export function Trainees({ all }: { all: Http.TraineeSummary[] }) {
   const isLate = Boolean(overdue);
   const words = ({ trainee, plans, certificates }: Http.TraineeSummary) => [trainee.person, trainee.name, ...plans.map((of) => of.title), ...certificates.map((of) => of.name)];
   const found = all.filter((one) => words(one).join("\n").toLowerCase().includes(sought.trim().toLowerCase()) && (!isLate || one.plans.some((of) => of.overdue)));
-  const excel = async () => save(await workbook([
+  const excel = async () => workbook([
     {
       name: t("learnPlans"),
       columns: [{ title: t("name"), kind: "text" }, { title: t("learnPlan"), kind: "text" }, { title: t("learnComplete"), kind: "count" }, { title: t("learnSteps"), kind: "count" }, { title: t("learnDue"), kind: "time" }],
@@ -122,12 +124,12 @@ export function Trainees({ all }: { all: Http.TraineeSummary[] }) {
       columns: [{ title: t("name"), kind: "text" }, { title: t("learnCertificate"), kind: "text" }, { title: t("learnIssued"), kind: "date" }, { title: t("learnUntil"), kind: "date" }],
       rows: found.flatMap(({ trainee, certificates }) => certificates.map((of) => [trainee.name, of.name, of.issued, of.until ?? undefined])),
     },
-  ]), "trainees.xlsx");
+  ]);
   return (
     <Sheet title={t("learnTrainees")} extra={<>
       <Checkbox checked={isLate} onChange={({ target }) => filter({ overdue: target.checked ? "1" : undefined })}>{t("learnOverdue")}</Checkbox>
       <Input allowClear className="learning-search" aria-label={t("search")} placeholder={t("search")} value={sought} onChange={({ target }) => filter({ q: target.value }, { replace: true })} />
-      <Button onClick={() => void excel()}>{t("learnExcel")}</Button>
+      <ExportButton name="trainees" file={excel} />
     </>}>
       <div className="wide">
         <table className="list">

@@ -1,6 +1,6 @@
 // Learning: one's own file for everybody, the rest for trainers. #/learning/sitting/7 is the address of a paper.
 
-import { Segmented, Spin } from "antd";
+import { Spin } from "antd";
 import type { Http } from "tandem-client";
 
 import { usePathParts } from "../address";
@@ -8,6 +8,7 @@ import { useDesk, useText } from "../context";
 import { Wrong } from "../orders/parts";
 import { Head, Sheet, Vacant } from "../parts";
 import { roleIn } from "../rights";
+import { TabBar } from "../tab-bar";
 import type { Key } from "../text";
 import { Article } from "./articles";
 import { place, show, useLearning } from "./asking";
@@ -33,9 +34,8 @@ export default function LearningPage() {
   const tabs = Object.entries(TABS).map(([value, key]) => ({ value, label: t(key) + (value === "marking" ? waiting : "") }));
   return (
     <>
-      <Head title={t("learning")}>
-        {isTrainer && <div className="wide"><Segmented aria-label={t("learning")} value={tab === "trainees" && shown ? "" : tab} options={tabs} onChange={show} /></div>}
-      </Head>
+      <Head title={t("learning")} />
+      {isTrainer && <TabBar label={t("learning")} tabs={tabs} value={tab} onChange={show} />}
       {tab === "sitting" ? <Sitting key={shown} number={Number(shown)} />
         : tab === "mine" ? <File person={person.agent} />
         : tab === "trainees" && shown ? <File key={shown} person={shown} />

@@ -1,12 +1,12 @@
 // How an exam went: in figures, by question and by person, and the same as a workbook.
 
-import { Button } from "antd";
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
+import { ExportButton } from "../export-button";
 import { Wrong } from "../orders/parts";
 import { Figure, Mark, Sheet, Vacant } from "../parts";
-import { save, workbook } from "../reports/workbook";
+import { workbook } from "../reports/workbook";
 import { useLearning } from "./asking";
 import { percent, Sittings, STATES, useChoices } from "./parts";
 
@@ -23,7 +23,7 @@ export function Results({ exam, nameOf }: { exam: number; nameOf: (person: strin
   const marked = sittings.filter(({ score }) => typeof score === "number");
   const people = (of: Http.Sitting[]) => new Set(of.map(({ person }) => person)).size;
   const [text, count] = [(title: string) => ({ title, kind: "text" as const }), (title: string) => ({ title, kind: "count" as const })];
-  const excel = async () => save(await workbook([
+  const excel = async () => workbook([
     {
       name: t("learnByPerson"),
       columns: [text(t("name")), { title: t("learnStarted"), kind: "time" }, text(t("state")), { title: t("learnScore"), kind: "score" }, { title: t("learnPoints"), kind: "score" }],
@@ -34,10 +34,10 @@ export function Results({ exam, nameOf }: { exam: number; nameOf: (person: strin
       columns: [text(t("learnQuestion")), count(t("learnAsked")), count(t("learnRight")), count(t("learnBlank"))],
       rows: questions.map((of) => [of.question.text, of.asked, of.right, of.blank]),
     },
-  ]), "exam.xlsx");
+  ]);
   return (
     <>
-      <Sheet data-testid="results" title={t("learnResults")} extra={<Button onClick={() => void excel()}>{t("learnExcel")}</Button>}>
+      <Sheet data-testid="results" title={t("learnResults")} extra={<ExportButton name="exam" file={excel} />}>
         <div className="learning-figures">
           <Figure title={t("learnTrainees")} value={people(sittings)} />
           <Figure title={t("learnPassed")} value={people(marked.filter(({ state }) => state === "passed"))} />

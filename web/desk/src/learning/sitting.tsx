@@ -100,7 +100,7 @@ function Going({ paper: { sitting, questions }, again, answers }: Shown & { answ
       <div role="timer"><Figure title={t("learnLeft")} value={<Until to={sitting.ends} />} tone={left < 60_000 ? "talks" : undefined} /></div>
       <div className="learning-places">
         {questions.map((_, at) => (
-          <Button key={at} size="small" type={isGiven(answers.at(at)) ? "primary" : "dashed"} aria-label={t(isGiven(answers.at(at)) ? "learnPlaceGiven" : "learnPlaceBlank", { place: at + 1 })} onClick={() => goTo(at)}>{at + 1}</Button>
+          <Button key={at} size="small" type={isGiven(answers.at(at)) ? "default" : "dashed"} className={isGiven(answers.at(at)) ? "is-on" : ""} aria-label={t(isGiven(answers.at(at)) ? "learnPlaceGiven" : "learnPlaceBlank", { place: at + 1 })} onClick={() => goTo(at)}>{at + 1}</Button>
         ))}
       </div>
       <span className="learning-saved" role={answers.isStuck ? "alert" : undefined}>

@@ -2,12 +2,14 @@
 
 import "./messages.css";
 
-import { Button, Segmented } from "antd";
+import { Button } from "antd";
 import { type ReactElement, useEffect, useRef, useState } from "react";
 
 import { useFilters } from "../address";
+import { Avatar } from "../avatar";
 import { CallerLink } from "../calls/caller-link";
 import { Recording } from "../calls/recording";
+import { ChannelIcon } from "../channel-icon";
 import { useCommand, useDesk, useFloor, useText } from "../context";
 import { isTraceable } from "../customers/links";
 import { More } from "../customers/more";
@@ -18,6 +20,7 @@ import { type Paged, usePages } from "../paging";
 import { Head, Sheet, Vacant, When } from "../parts";
 import { refresh } from "../query";
 import type { Callback, Message } from "../records";
+import { TabBar } from "../tab-bar";
 import { clock } from "../text";
 
 const MESSAGES = "/api/v1/messages";
@@ -47,18 +50,17 @@ export default function VoicemailPage(): ReactElement {
   const counted = (label: string, count?: number): string => (count ? `${label} (${count})` : label);
   return (
     <>
-      <Head title={t("messages")}>
-        <Segmented
-          aria-label={t("messages")}
-          value={tab}
-          onChange={(value) => setFilters({ tab: value === "new" ? undefined : value, recording: undefined })}
-          options={[
-            { value: "new", label: t("voicemailNew") },
-            { value: "all", label: t("voicemailAll") },
-            { value: "callbacks", label: counted(t("toCallBack"), callbacks.items?.length) },
-          ]}
-        />
-      </Head>
+      <Head title={t("messages")} />
+      <TabBar
+        label={t("messages")}
+        value={tab}
+        onChange={(value) => setFilters({ tab: value === "new" ? undefined : value, recording: undefined })}
+        tabs={[
+          { value: "new", label: t("voicemailNew") },
+          { value: "all", label: t("voicemailAll") },
+          { value: "callbacks", label: counted(t("toCallBack"), callbacks.items?.length) },
+        ]}
+      />
       {filters["recording"] && (
         <Sheet title={t("transcriptVoicemailFound")}>
           <div className="stack">
@@ -87,9 +89,11 @@ function Voicemail({ isAll, waiting }: { isAll: boolean; waiting: number }): Rea
     const handle = (): void => void command({ do: "handle-message", message: id }).then(() => refresh(MESSAGES));
     return (
       <li key={id}>
+        <Avatar name={name ?? ""} />
         <div className="voicemail-who">
           <CallerLink caller={{ number, ...(name && { name }) }} call={call} />
           <div className="soft">
+            <ChannelIcon kind="voicemail" />
             <When at={left} /> · {queues[queue]?.name ?? queue} · <span className="number">{clock(length_ms)}</span>
           </div>
         </div>
@@ -132,9 +136,11 @@ function Callbacks({ list }: { list: Paged<Callback> }): ReactElement {
       <ul className="voicemail">
         {list.items?.map(({ call, number, name, queue, entered, why, waited_ms }) => (
           <li key={`${call} ${queue}`}>
+            <Avatar name={name ?? ""} />
             <div className="voicemail-who">
               <CallerLink caller={{ number, ...(name && { name }) }} call={call} />
               <div className="soft">
+                <ChannelIcon kind="call" />
                 <When at={entered} /> · {queues[queue]?.name ?? queue} ·{" "}
                 {t(why === "abandoned" ? "whyAbandoned" : "whyCongested", { time: clock(waited_ms) })}
               </div>

@@ -3,6 +3,7 @@
 import { useState } from "react";
 import type { Change, Http } from "tandem-client";
 
+import { useModule } from "../branding";
 import { useDesk } from "../context";
 import { useKept } from "../kept";
 import { useGet } from "../query";
@@ -29,7 +30,7 @@ export function useAsked<T>(path: string | undefined, about?: number, { after = 
 export const codeOf = (error: unknown) => (error as { body?: Http.ErrorBody } | undefined)?.body?.code;
 
 /** Types and units, whose changes are those of no order. */
-export const useSetup = () => useAsked<Http.OrderSetup>(`${ORDERS}/setup`, 0).answer;
+export const useSetup = () => useAsked<Http.OrderSetup>(useModule("orders") ? `${ORDERS}/setup` : undefined, 0).answer;
 
 export { newId };
 

@@ -1,22 +1,21 @@
 // Orders in files: one's own lists, and what goes to and comes from an organisation that has no webhook.
 
-import { Button, Checkbox, Select } from "antd";
+import { Checkbox, Select } from "antd";
 import { useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk } from "../context";
+import { ExportButton } from "../export-button";
 import { ImportButton } from "../imports/button";
 import { useJob } from "../jobs/follow";
 import { Sheet } from "../parts";
-import { save } from "../reports/workbook";
-import { ORDERS, useWork } from "./asking";
-import { UPLOAD_WITHIN_MS, Wrong } from "./parts";
+import { ORDERS } from "./asking";
+import { UPLOAD_WITHIN_MS } from "./parts";
 import { useWords } from "./words";
 
 export function Exchange({ setup, query }: { setup: Http.OrderSetup; query: URLSearchParams }) {
   const { api } = useDesk();
   const { t, name } = useWords();
-  const { error, does } = useWork();
   const { job, run } = useJob();
   const [partner, setPartner] = useState<string>();
   const [type, setType] = useState<string>();
@@ -38,7 +37,7 @@ export function Exchange({ setup, query }: { setup: Http.OrderSetup; query: URLS
         {lists.map(([label, which]) => (
           <div key={which} className="row">
             {label}
-            {["xlsx", "csv", "json"].map((kind) => <Button key={kind} onClick={() => does(async () => save(await api.file(`${ORDERS}/export.${kind}?${which}&zone=${zone}`), `orders.${kind}`))}>{kind.toUpperCase()}</Button>)}
+            <ExportButton name="orders" formats={["xlsx", "csv", "json"]} file={(format) => api.file(`${ORDERS}/export.${format}?${which}&zone=${zone}`)} />
           </div>
         ))}
         <div className="row">
@@ -49,7 +48,6 @@ export function Exchange({ setup, query }: { setup: Http.OrderSetup; query: URLS
         </div>
         <div className="soft small">{t("orderImportHint")}</div>
         {count !== undefined && <div role="status">{t("orderImported", { count })}</div>}
-        <Wrong error={error} />
       </div>
     </Sheet>
   );

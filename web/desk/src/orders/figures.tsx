@@ -1,15 +1,16 @@
 // The report of work orders: what became of those of a period, beside an earlier one, and what they were about.
 
-import { Button, Segmented } from "antd";
+import { Segmented } from "antd";
 import type { Http } from "tandem-client";
 
 import { useFilters } from "../address";
 import { useDesk } from "../context";
 import { useShown } from "../desk";
+import { ExportButton } from "../export-button";
 import { nameIn } from "../house";
 import { Sheet, Vacant } from "../parts";
 import type { Span } from "../reports/page";
-import { save, workbook } from "../reports/workbook";
+import { workbook } from "../reports/workbook";
 import { useAsked, useSetup } from "./asking";
 import { Wrong } from "./parts";
 import { COUNTS, GROUPINGS, useWords } from "./words";
@@ -40,16 +41,16 @@ export function OrderFigures({ span: { period, compare } }: { span: Span }) {
   async function excel() {
     const columns = [{ title: say(GROUPINGS[by]), kind: "text" as const }, ...COLUMNS.map((count) => ({ title: say(COUNTS[count]), kind: "count" as const }))];
     const times = [[t("orders"), "now"], [t("orderPeriodBefore"), "period_before"], [t("orderYearBefore"), "year_before"]] as const;
-    save(await workbook([
+    return workbook([
       ...times.map(([name, when]) => ({ name: name.slice(0, 31), columns, rows: rows.map(([name, of]) => [name, ...COLUMNS.map((count) => sum(of, when, count))]) })),
       ...spots.map(([name, all]) => ({ name, columns: [{ title: name, kind: "text" as const }, columns[1]!], rows: all.map(({ name, orders }) => [name, orders]) })),
-    ]), "orders.xlsx");
+    ]);
   }
   return (
     <div className="stack">
       <Sheet data-testid="order-figures" title={t("orders")} extra={<>
         <div className="wide"><Segmented aria-label={t("orderBy")} value={by} onChange={(group) => setFilters({ group })} options={Object.entries(GROUPINGS).map(([value, pair]) => ({ value: value as Http.Grouping, label: say(pair) }))} /></div>
-        <Button onClick={() => void excel()}>{t("orderExcel")}</Button>
+        <ExportButton name="orders" file={excel} />
       </>}>
         <Wrong error={error} />
         {groups.length === 0 ? answer && <Vacant title={t("orderNone")} /> : (

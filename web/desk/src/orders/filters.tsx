@@ -5,6 +5,7 @@ import { type ReactNode, useEffect, useState } from "react";
 import type { Http } from "tandem-client";
 
 import type { Filters } from "../address";
+import { DateRange } from "../date-range";
 import { NARROWING, STATE_NAMES } from "./view";
 import { STATES, TRAYS, useWords } from "./words";
 
@@ -32,15 +33,11 @@ export function FilterBar({ setup, tray, filters, change }: Props): ReactNode {
       label: t("orderPriority"),
       options: [option("true", t("orderMajor")), option("false", t("orderNormal"))],
     },
-    {
-      key: "created",
-      label: t("orderCreated"),
-      options: [
-        option("1", t("orderToday")),
-        ...["7", "30"].map((count) => option(count, t("orderLastDays", { count }))),
-        option("dates", t("orderDates")),
-      ],
-    },
+  ];
+  const periods = [
+    option("", t("orderCreatedAnyTime")),
+    option("1", t("today")),
+    ...["7", "30"].map((count) => option(count, t("lastDays", { count }))),
   ];
   function choose(key: string, value: string | undefined): void {
     change({
@@ -50,11 +47,13 @@ export function FilterBar({ setup, tray, filters, change }: Props): ReactNode {
       ...(key === "created" && { from: undefined, to: undefined }),
     });
   }
-  const printed = selects.flatMap(({ key, label, options }) => {
-    const value = filters[key];
-    const text = value === "dates" ? `${from} – ${to}` : (options.find((of) => of.value === value)?.label ?? value);
-    return text ? [label + t("colon") + text] : [];
-  });
+  const printed = [...selects, { key: "created", label: t("orderCreated"), options: periods }].flatMap(
+    ({ key, label, options }) => {
+      const value = filters[key];
+      const text = value === "dates" ? `${from} – ${to}` : (options.find((of) => of.value === value)?.label ?? value);
+      return value ? [label + t("colon") + text] : [];
+    },
+  );
   return (
     <>
       <p className="only-print">
@@ -85,12 +84,13 @@ export function FilterBar({ setup, tray, filters, change }: Props): ReactNode {
             onChange={(value) => choose(key, value ?? undefined)}
           />
         ))}
-        {created === "dates" && (
-          <>
-            <DateFilter label={t("orderFrom")} value={from} change={(from) => change({ from })} />
-            <DateFilter label={t("orderTo")} value={to} change={(to) => change({ to })} />
-          </>
-        )}
+        <DateRange
+          label={t("orderCreated")}
+          value={created ?? ""}
+          options={periods}
+          onChange={(value) => choose("created", value)}
+          custom={{ value: "dates", filters, onChange: change }}
+        />
         {NARROWING.some((key) => filters[key]) && (
           <Button type="link" onClick={() => change(Object.fromEntries(NARROWING.map((key) => [key, undefined])))}>
             {t("orderClearFilters")}
@@ -98,32 +98,5 @@ export function FilterBar({ setup, tray, filters, change }: Props): ReactNode {
         )}
       </div>
     </>
-  );
-}
-
-/** A year that is typed passes through 0002, 0020 and 0202, which are not put into the address. */
-export function DateFilter({
-  label,
-  value,
-  change,
-}: {
-  label: string;
-  value: string;
-  change: (date: string) => void;
-}): ReactNode {
-  const [typed, setTyped] = useState(value);
-  useEffect(() => setTyped(value), [value]);
-  return (
-    <Input
-      type="date"
-      className="order-date"
-      aria-label={label}
-      title={label}
-      value={typed}
-      onChange={({ target }) => {
-        setTyped(target.value);
-        if (!target.value.startsWith("0")) change(target.value);
-      }}
-    />
   );
 }

@@ -1,6 +1,6 @@
 // The list of work orders: its tabs with their counts, the filters, the table, the pager and the bulk actions.
 
-import { Button, Dropdown, Segmented, Select, Spin } from "antd";
+import { Button, Dropdown, Select, Spin } from "antd";
 import { type ReactNode, useState } from "react";
 import { useNavigate } from "react-router";
 import type { Http } from "tandem-client";
@@ -10,6 +10,7 @@ import { useDesk } from "../context";
 import { Head, Sheet, Vacant } from "../parts";
 import { type Fetched, useGet } from "../query";
 import type { Page } from "../records";
+import { TabBar } from "../tab-bar";
 import { ORDERS } from "./asking";
 import { BulkActions } from "./bulk";
 import { FilterBar } from "./filters";
@@ -63,7 +64,7 @@ export function OrderList({ setup, view, list, opened, pathOf, changed }: Props)
   const tabs = TRAY_NAMES.map((value) => ({
     value,
     label: (
-      <span className="order-tab">
+      <span>
         {say(TRAYS[value])} {counts && <b className="number">{counted(counts[value])}</b>}
       </span>
     ),
@@ -77,13 +78,8 @@ export function OrderList({ setup, view, list, opened, pathOf, changed }: Props)
   return (
     <div data-testid="orders">
       <Head title={t("orders")}>
-        <div className="wide no-print order-tabs">
-          <Segmented
-            aria-label={t("orderLists")}
-            value={view.tray}
-            options={tabs}
-            onChange={(tray) => change({ tray })}
-          />
+        <div className="no-print order-tabs">
+          <TabBar label={t("orderLists")} value={view.tray} tabs={tabs} onChange={(tray) => change({ tray })} />
         </div>
         <span className="row no-print order-tools">
           <SavedViews />

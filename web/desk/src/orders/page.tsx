@@ -36,7 +36,7 @@ export default function OrdersPage(): ReactNode {
         {setup.types.length === 0 && (
           <Vacant title={t("orderNoTypes")} hint={t("orderNoTypesHint")}>
             {roleIn(person, "work-orders") === "administrator" && (
-              <Button type="primary" href="#/configuration/order_type/new">
+              <Button type="primary" href="#/admin/order_type/new">
                 {t("add")}
               </Button>
             )}

@@ -6,6 +6,7 @@ import { App, Button, Dropdown, Input, InputNumber, Radio, Select } from "antd";
 import type { Http } from "tandem-client";
 
 import { linkTo } from "../address";
+import { useModule } from "../branding";
 import { useDesk } from "../context";
 import { isAtLeast, roleIn } from "../rights";
 import { codeOf, newId, ORDERS, useDraft, useWork } from "./asking";
@@ -21,6 +22,7 @@ const AT_ONCE: Http.Verb[] = ["review", "approve", "grant", "sign", "unmerge"];
 const SEEN = 4;
 
 export function Verbs({ detail, setup, done, show }: { detail: Http.OrderDetail; setup: Http.OrderSetup; done: (verb?: Http.Verb) => void; show: (number: number) => void }) {
+  const hasQuality = useModule("quality");
   const { api, person } = useDesk();
   const { modal } = App.useApp();
   const check = useCheck();
@@ -78,7 +80,7 @@ export function Verbs({ detail, setup, done, show }: { detail: Http.OrderDetail;
   const words = t(act?.verb === "split" ? "orderParts" : act?.verb === "accept" ? "orderAnswer" : act?.verb === "close" ? "orderClosingAnswer" : "orderWords");
   const rest = [
     ...verbs.slice(SEEN).map((verb) => ({ key: verb, label: say(VERBS[verb]), onClick: () => choose(verb) })),
-    ...((order.opened_by || order.handler) && isAtLeast(person, "supervisor", "quality") ? [{ key: "quality", label: t("qaOpen"), onClick: () => location.assign(linkTo.inspected("order", String(order.number))) }] : []),
+    ...((order.opened_by || order.handler) && hasQuality && isAtLeast(person, "supervisor", "quality") ? [{ key: "quality", label: t("qaOpen"), onClick: () => location.assign(linkTo.inspected("order", String(order.number))) }] : []),
     ...(roleIn(person, "work-orders") === "administrator" && order.text !== ERASED ? [{ key: "delete", label: t("orderDelete"), danger: true, onClick: remove }] : []),
   ];
   return (

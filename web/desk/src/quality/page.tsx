@@ -2,7 +2,6 @@
 
 import "../staff.css";
 
-import { Tabs } from "antd";
 import type { ReactElement } from "react";
 import { useNavigate } from "react-router";
 
@@ -12,6 +11,7 @@ import { Head } from "../parts";
 import { Appraisal } from "../reports/appraisal";
 import { periodIn } from "../reports/period-address";
 import { PeriodFilter } from "../reports/period-filter";
+import { TabBar } from "../tab-bar";
 import { KINDS, useChoices } from "./api";
 import { ContactPage, ReviewPage } from "./contact";
 import { Findings, Reviews } from "./lists";
@@ -34,18 +34,24 @@ export default function QualityPage(): ReactElement {
       <Appraisal span={{ period: periodIn(filters, "thisMonth") }} />
     </div>
   );
-  const items = [
-    { key: "reviews", label: t("qaReviews"), children: <Reviews choices={choices} /> },
-    { key: "findings", label: t("qaFindings"), children: <Findings choices={choices} /> },
+  const tabs = [
+    { value: "reviews", label: t("qaReviews"), content: <Reviews choices={choices} /> },
+    { value: "findings", label: t("qaFindings"), content: <Findings choices={choices} /> },
     choices.isReviewer
-      ? { key: "setup", label: t("qaSetup"), children: <Setup choices={choices} /> }
-      : { key: "appraisal", label: t("appraisal"), children: own },
+      ? { value: "setup", label: t("qaSetup"), content: <Setup choices={choices} /> }
+      : { value: "appraisal", label: t("appraisal"), content: own },
   ];
-  const shown = items.find(({ key }) => key === part)?.key ?? "reviews";
+  const shown = tabs.find(({ value }) => value === part) ?? tabs[0];
   return (
     <div className="staff-page">
       <Head title={t("qaTitle")} />
-      <Tabs activeKey={shown} destroyOnHidden items={items} onChange={(key) => void navigate(`/quality/${key}`)} />
+      <TabBar
+        label={t("qaTitle")}
+        tabs={tabs}
+        value={shown?.value}
+        onChange={(tab) => void navigate(`/quality/${tab}`)}
+      />
+      {shown?.content}
     </div>
   );
 }

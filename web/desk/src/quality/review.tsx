@@ -5,6 +5,7 @@ import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
 import { useNavigateIfShown } from "../address";
+import { useModule } from "../branding";
 import { useDesk, useText } from "../context";
 import { OneOf } from "../inbox/settings/fields";
 import { useDraft, useWork } from "../orders/asking";
@@ -61,6 +62,7 @@ export function ReviewForm({
   const { content } = useWords();
   const { person } = useDesk();
   const send = useSendTo(QUALITY);
+  const hasLearning = useModule("learning");
   const navigate = useNavigateIfShown();
   const { isBusy, error, does } = useWork();
   const [draft = {}, keep] = useDraft<Draft>(`review.${review.number}.${review.state}`);
@@ -174,7 +176,7 @@ export function ReviewForm({
             )}
           </div>
         )}
-        {review.course && (
+        {hasLearning && review.course && (
           <a className="staff-link" href="#/learning">
             {t("qaCourseGiven", { course: choices.known?.courses[review.course] ?? review.course })}
           </a>

@@ -8,6 +8,7 @@ import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
+import { ExportButton } from "../export-button";
 import { NumberField } from "../inbox/settings/fields";
 import { useNamedFloor } from "../named-floor";
 import { Wrong } from "../orders/parts";
@@ -20,7 +21,7 @@ import type { Key } from "../text";
 import { zone } from "../workforce/week";
 import { type Period, periodOf } from "./figures";
 import { written } from "./table";
-import { save, workbook } from "./workbook";
+import { workbook } from "./workbook";
 
 const PATH = "/api/v1/reports/appraisal";
 
@@ -64,7 +65,7 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
     { title: t("team"), rows: teams, names: team_names },
   ].filter(({ rows }) => rows.length > 0);
 
-  async function excel(): Promise<void> {
+  async function excel(): Promise<Blob> {
     const figures = ["appraisalTotal" as const, ...PARTS.map(([, title]) => title)].map((key) => ({
       title: t(key),
       kind: "score" as const,
@@ -78,7 +79,7 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
         ...PARTS.map(([part]) => parts[part].score ?? undefined),
       ]),
     }));
-    save(await workbook(sheets), "appraisal.xlsx");
+    return workbook(sheets);
   }
   const extra = (
     <>
@@ -89,9 +90,7 @@ export function Appraisal({ span: { period } }: { span: { period: Period } }): R
       {closed && isAtLeast(person, "administrator", "system") && (
         <Button onClick={() => setStep("reopen")}>{t("appraisalReopen")}</Button>
       )}
-      <Button disabled={tables.length === 0} onClick={() => void excel()}>
-        {t("excel")}
-      </Button>
+      <ExportButton name="appraisal" disabled={tables.length === 0} file={excel} />
     </>
   );
   return (

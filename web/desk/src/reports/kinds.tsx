@@ -1,10 +1,11 @@
 // The reports of queues, agents and numbers: what is asked for each, what is drawn, and what is saved.
 
-import { Button, Segmented, Select, Spin } from "antd";
+import { Segmented, Select, Spin } from "antd";
 import { useMemo, type ReactNode } from "react";
 
 import { useFilters } from "../address";
 import { useText } from "../context";
+import { ExportButton } from "../export-button";
 import { useNamedFloor } from "../named-floor";
 import { isTraceable, linkToCaller } from "../customers/links";
 import { Hint, Sheet, Vacant } from "../parts";
@@ -18,7 +19,7 @@ import { AGENT_MEASURES, begins, earlier, MEASURES, NUMBER_MEASURES, sum, type G
 import type { Span } from "./page";
 import { filtersOfDays } from "./period-address";
 import { FiguresTable, Formulas, Totals, written, type Figures, type Line } from "./table";
-import { save, workbook, type Table } from "./workbook";
+import { workbook, type Table } from "./workbook";
 
 /** Bars beside each other that can still be read. */
 const BARS_MAX = 15;
@@ -137,12 +138,12 @@ function Report<R, S, M extends string>({ of, title, span, path, sums, by: keyOf
       }),
     });
     const tables = [table(title, rows!), ...(earlierRows?.length ? [table(t("earlier"), earlierRows)] : []), ...(more?.(rows!) ?? [])];
-    save(await workbook(tables), `${title}.xlsx`);
+    return workbook(tables);
   }
 
   return (
     <div className="stack">
-      <Sheet title={title} extra={<>{controls}<Button onClick={() => void toExcel()} disabled={rows.length === 0}>{t("excel")}</Button></>} data-testid="report">
+      <Sheet title={title} extra={<>{controls}<ExportButton name={title} disabled={rows.length === 0} file={toExcel} /></>} data-testid="report">
         {rows.length === 0
           ? <Vacant title={t("noCalls")} hint={t("noCallsHint")} />
           : <Totals of={of} names={first} now={sums(rows)} before={earlierRows && sums(earlierRows)} chosen={measure} choose={(measure) => setFilters({ measure })} />}

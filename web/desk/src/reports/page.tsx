@@ -5,11 +5,13 @@ import { useMemo } from "react";
 import { useNavigate } from "react-router";
 
 import { useFilters, usePathParts } from "../address";
+import { useModule } from "../branding";
 import { useText } from "../context";
 import { AudioQualityReport } from "../diagnostics/audio-quality";
 import { ChannelFigures } from "../inbox/figures";
 import { OrderFigures } from "../orders/figures";
 import { Head } from "../parts";
+import { TabBar } from "../tab-bar";
 import type { Key } from "../text";
 import { Appraisal } from "./appraisal";
 import { Builder } from "./builder/builder";
@@ -39,6 +41,12 @@ const TITLES: Record<Tab, Key> = {
   all: "rbAllChannels", dashboard: "rbDashboard", builder: "rbBuilder", appraisal: "appraisal", trends: "trends",
   queues: "queues", agents: "agents", numbers: "numbers", channels: "inboxChannels", orders: "orders", staffing: "staffing", audio: "aqTitle",
 };
+const GROUPS: [Key, Tab[]][] = [
+  ["reportsOverview", ["all", "channels", "orders", "trends"]],
+  ["calls", ["queues", "numbers", "audio"]],
+  ["reportsTeam", ["agents", "appraisal", "staffing"]],
+  ["reportsCustom", ["dashboard", "builder"]],
+];
 /** These choose their periods themselves. */
 const WITHOUT_PERIOD: Tab[] = ["dashboard", "builder", "trends", "staffing"];
 
@@ -50,7 +58,9 @@ export default function ReportsPage() {
   const navigate = useNavigate();
   const [named] = usePathParts();
   const [filters, setFilters] = useFilters();
-  const tab = (Object.keys(TABS) as Tab[]).find((tab) => tab === named) ?? "all";
+  const modules: Partial<Record<Tab, boolean>> = { orders: useModule("orders"), appraisal: useModule("quality"), staffing: useModule("shifts") };
+  const isOn = (tab: Tab): boolean => modules[tab] ?? true;
+  const tab = (Object.keys(TABS) as Tab[]).filter(isOn).find((tab) => tab === named) ?? "all";
   const Shows = TABS[tab];
   const { from, to } = periodIn(filters, "thisWeek");
   const compare = filters["compare"] === "none" ? undefined : filters["compare"] === "year" ? "year" : "before";
@@ -68,14 +78,15 @@ export default function ReportsPage() {
 
   return (
     <>
-      <Head title={t("reports")}>
-        <div className="wide">
-          <Segmented
-            aria-label={t("reports")} value={tab} onChange={open}
-            options={(Object.keys(TABS) as Tab[]).map((value) => ({ value, label: t(TITLES[value]) }))}
-          />
-        </div>
-      </Head>
+      <Head title={t("reports")} />
+      <div className="report-groups">
+        {GROUPS.map(([title, tabs]) => (
+          <div key={title}>
+            <b className="small" aria-hidden="true">{t(title)}</b>
+            <TabBar label={t(title)} tabs={tabs.filter(isOn).map((value) => ({ value, label: t(TITLES[value]) }))} value={tab} onChange={open} />
+          </div>
+        ))}
+      </div>
       {!WITHOUT_PERIOD.includes(tab) && (
         <div className="row controls">
           <PeriodFilter fallback="thisWeek" />

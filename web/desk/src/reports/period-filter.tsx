@@ -1,15 +1,13 @@
 // Chooses a period by its name or by its first and last day, and keeps it in the page's address.
 
-import { Input, Select } from "antd";
 import type { ReactNode } from "react";
 
 import { useFilters } from "../address";
 import { useText } from "../context";
+import { DateRange } from "../date-range";
 import { Mark } from "../parts";
 import { PERIODS, type PeriodName, periodOf } from "./figures";
 import { daysIn, filtersOfDays, type PeriodChoiceName, periodIn, periodNameIn } from "./period-address";
-
-const LIMITS = { from: "periodFrom", to: "periodTo" } as const;
 
 /** `fallback` applies while the address names no period. Only `always` offers "Any time". */
 export function PeriodFilter({ fallback }: { fallback: PeriodName | "always" }): ReactNode {
@@ -24,25 +22,12 @@ export function PeriodFilter({ fallback }: { fallback: PeriodName | "always" }):
   const names = fallback === "always" ? (["always", ...PERIODS] as const) : PERIODS;
   return (
     <>
-      <Select<PeriodChoiceName>
-        aria-label={t("period")}
+      <DateRange<PeriodChoiceName>
         value={name}
+        options={names.map((value) => ({ value, label: t(value) }))}
         onChange={choose}
-        style={{ width: 150 }}
-        options={[...names.map((value) => ({ value, label: t(value) })), { value: "days", label: t("chosenDays") }]}
+        custom={{ value: "days", filters, onChange: (days) => setFilters(days, { replace: true }) }}
       />
-      {name === "days" &&
-        (["from", "to"] as const).map((limit) => (
-          <Input
-            key={limit}
-            type="date"
-            max="2999-12-31"
-            aria-label={t(LIMITS[limit])}
-            style={{ width: 150 }}
-            value={filters[limit] ?? ""}
-            onChange={(event) => setFilters({ [limit]: event.target.value }, { replace: true })}
-          />
-        ))}
       {name === "days" && !daysIn(filters) && (
         <span role="alert">
           <Mark tone="held">{t("periodInvalid", { period: t(fallback) })}</Mark>

@@ -1,16 +1,18 @@
 // How many agents a queue needs in each half hour of the week, from the calls and conversations of the last weeks.
 
-import { Button, InputNumber, Select, Spin } from "antd";
+import { InputNumber, Select, Spin } from "antd";
 import { useState } from "react";
 
 import { useFilters } from "../address";
 import { useText } from "../context";
+import { DateRange } from "../date-range";
+import { ExportButton } from "../export-button";
 import { useNamedFloor } from "../named-floor";
 import { Hint, Sheet, Vacant } from "../parts";
 import { useGet } from "../query";
 import type { Page, Slot } from "../records";
 import { Forecast } from "./forecast";
-import { save, workbook } from "./workbook";
+import { workbook } from "./workbook";
 
 const WEEKS = [4, 8, 13, 26, 52];
 const DAYS = [1, 2, 3, 4, 5, 6, 7];
@@ -44,7 +46,7 @@ export function Staffing() {
   async function toExcel() {
     const columns = [{ title: t("queue"), kind: "text" as const }, { title: t("weekday"), kind: "text" as const }, { title: t("time"), kind: "seconds" as const }, { title: t("calls"), kind: "score" as const }, { title: t("aht"), kind: "seconds" as const }, { title: t("agents"), kind: "count" as const }, { title: t("serviceLevel"), kind: "percent" as const }, { title: t("forecastConversations"), kind: "score" as const }];
     const rows = (slots ?? []).map((slot) => [queues[slot.queue]?.name ?? slot.queue, day(slot.weekday), slot.minute * 60, slot.calls, slot.aht_seconds, slot.agents, slot.service_level_percent / 100, slot.conversations]);
-    save(await workbook([{ name: t("staffing"), columns, rows }]), `${t("staffing")}.xlsx`);
+    return workbook([{ name: t("staffing"), columns, rows }]);
   }
 
   const week = (
@@ -53,11 +55,11 @@ export function Staffing() {
       extra={
         <>
           <Select aria-label={t("queue")} value={shown ?? null} placeholder={t("queue")} onChange={(queue) => setFilters({ queue: queue ?? "" })} style={{ width: 180 }} options={known.map((id) => ({ value: id, label: queues[id]?.name ?? id }))} />
-          <Select aria-label={t("period")} value={weeks} onChange={(weeks) => setFilters({ weeks: String(weeks) })} style={{ width: 150 }} options={WEEKS.map((count) => ({ value: count, label: t("lastWeeks", { count }) }))} />
+          <DateRange value={weeks} onChange={(weeks) => setFilters({ weeks: String(weeks) })} options={WEEKS.map((count) => ({ value: count, label: t("lastWeeks", { count }) }))} />
           <InputNumber aria-label={t("targetPercent")} suffix="%" min={1} max={99} precision={0} value={target} onChange={(value) => value && setFilters({ target: String(Math.round(value)) }, { replace: true })} style={{ width: 84 }} />
           <InputNumber aria-label={t("targetSeconds")} suffix={t("secondsUnit")} min={1} max={600} precision={0} value={threshold} onChange={(value) => value && setFilters({ seconds: String(Math.round(value)) }, { replace: true })} style={{ width: 84 }} />
           <InputNumber aria-label={t("forecastConversationWork")} prefix={t("forecastConversationWork")} suffix={t("secondsUnit")} min={1} max={7_200} precision={0} value={work} onChange={(value) => value && setFilters({ work: String(Math.round(value)) }, { replace: true })} style={{ width: 250 }} />
-          <Button disabled={!slots?.length} onClick={() => void toExcel()}>{t("excel")}</Button>
+          <ExportButton name={t("staffing")} disabled={!slots?.length} file={toExcel} />
         </>
       }
     >

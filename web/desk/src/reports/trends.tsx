@@ -2,12 +2,13 @@
 
 import "../staff.css";
 
-import { Segmented, Spin } from "antd";
+import { Spin } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
 import { useFilters } from "../address";
 import { useText } from "../context";
+import { DateRange } from "../date-range";
 import { Wrong } from "../orders/parts";
 import { Sheet, Vacant, When } from "../parts";
 import { KINDS } from "../quality/api";
@@ -69,14 +70,11 @@ export function Trends(): ReactElement {
     );
   }
   const choice = (
-    <div className="wide">
-      <Segmented
-        aria-label={t("period")}
-        value={hours}
-        options={Object.entries(WINDOWS).map(([value, key]) => ({ value, label: t(key) }))}
-        onChange={(hours) => setFilters({ hours })}
-      />
-    </div>
+    <DateRange
+      value={hours}
+      options={Object.entries(WINDOWS).map(([value, key]) => ({ value, label: t(key) }))}
+      onChange={(hours) => setFilters({ hours })}
+    />
   );
   return (
     <div className="stack">

@@ -1,6 +1,5 @@
 // The page `#/sales`: orders, products and, for supervisors, the segments of customers.
 
-import { Tabs } from "antd";
 import type { ReactElement } from "react";
 import { useNavigate } from "react-router";
 
@@ -8,6 +7,7 @@ import { usePathParts } from "../address";
 import { useDesk, useText } from "../context";
 import { Head } from "../parts";
 import { roleIn } from "../rights";
+import { TabBar } from "../tab-bar";
 import { Orders } from "./orders";
 import { Products } from "./products";
 import { Segments } from "./segments";
@@ -17,16 +17,22 @@ export default function SalesPage(): ReactElement {
   const navigate = useNavigate();
   const [part] = usePathParts();
   const isSupervisor = roleIn(useDesk().person, "campaigns") !== "agent";
-  const items = [
-    { key: "orders", label: t("salesOrders"), children: <Orders mayImport={isSupervisor} /> },
-    { key: "products", label: t("salesProducts"), children: <Products mayEdit={isSupervisor} /> },
-    ...(isSupervisor ? [{ key: "segments", label: t("salesSegments"), children: <Segments /> }] : []),
+  const tabs = [
+    { value: "orders", label: t("salesOrders"), content: <Orders mayImport={isSupervisor} /> },
+    { value: "products", label: t("salesProducts"), content: <Products mayEdit={isSupervisor} /> },
+    ...(isSupervisor ? [{ value: "segments", label: t("salesSegments"), content: <Segments /> }] : []),
   ];
-  const shown = items.find(({ key }) => key === part)?.key ?? "orders";
+  const shown = tabs.find(({ value }) => value === part) ?? tabs[0];
   return (
     <>
       <Head title={t("salesTitle")} />
-      <Tabs activeKey={shown} destroyOnHidden items={items} onChange={(key) => void navigate(`/sales/${key}`)} />
+      <TabBar
+        label={t("salesTitle")}
+        tabs={tabs}
+        value={shown?.value}
+        onChange={(tab) => void navigate(`/sales/${tab}`)}
+      />
+      {shown?.content}
     </>
   );
 }

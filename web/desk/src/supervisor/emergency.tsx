@@ -3,17 +3,9 @@
 import { App } from "antd";
 import { useEffect, useRef, useSyncExternalStore } from "react";
 
+import { subjectInChinese } from "../cluster/alarm-subject";
 import { alarmWords } from "../cluster/alarm-words";
 import { useDesk, useText } from "../context";
-
-/** An alarm's detail is English. This one must be understood at once. */
-function inChinese(detail: string): string {
-  return detail
-    .replace(/^phone /, "话机 ")
-    .replace(" at phone ", "，话机 ")
-    .replace(" at site ", "，站点 ")
-    .replace(/ dialled (\d+) in call /, " 拨打了 $1，通话 ");
-}
 
 export default function EmergencyAlerts(): null {
   const desk = useDesk();
@@ -27,7 +19,7 @@ export default function EmergencyAlerts(): null {
       if (name !== "emergency-call" || told.current.has(detail)) continue;
       told.current.add(detail);
       const { title, explanation } = alarmWords(name, language);
-      const who = language === "zh" ? inChinese(detail) : detail;
+      const who = language === "zh" ? subjectInChinese({ name, detail }) : detail;
       const description = (
         <>
           <p>

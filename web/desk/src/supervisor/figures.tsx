@@ -2,6 +2,7 @@
 
 import type { ReactNode } from "react";
 
+import { useModule } from "../branding";
 import { useText } from "../context";
 import type { Colour } from "../frame/theme";
 import { Figure } from "../parts";
@@ -21,6 +22,7 @@ export function longestText({ since }: Waiting, now: number): string {
 
 /** `groups` are the agents' states that get a figure. */
 export function Figures({ live, groups }: { live: Live; groups: Group[] }): ReactNode {
+  const hasOrders = useModule("orders");
   const { t } = useText();
   const { floor, totals, scope, now } = live;
   const waiting = (of: Scope): Waiting => waitingIn(live, of, now);
@@ -55,16 +57,20 @@ export function Figures({ live, groups }: { live: Live; groups: Group[] }): Reac
           const tone = group === "ready" && count > 0 ? "free" : undefined;
           return <Figure key={group} title={t(GROUP_NAMES[group])} value={count} tone={tone} />;
         })}
-        <a href="#/orders?tray=open" data-testid="open-orders">
-          <Figure title={t("floorOrdersOpen")} value={orders?.["open"] ?? "–"} />
-        </a>
-        <a href="#/orders?tray=due" data-testid="overdue-orders">
-          <Figure
-            title={t("floorOrdersOverdue")}
-            value={orders?.["overdue"] ?? "–"}
-            tone={orders?.["overdue"] ? "talks" : undefined}
-          />
-        </a>
+        {hasOrders && (
+          <>
+            <a href="#/orders?tray=open" data-testid="open-orders">
+              <Figure title={t("floorOrdersOpen")} value={orders?.["open"] ?? "–"} />
+            </a>
+            <a href="#/orders?tray=due" data-testid="overdue-orders">
+              <Figure
+                title={t("floorOrdersOverdue")}
+                value={orders?.["overdue"] ?? "–"}
+                tone={orders?.["overdue"] ? "talks" : undefined}
+              />
+            </a>
+          </>
+        )}
       </div>
     </div>
   );

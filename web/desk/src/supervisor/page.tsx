@@ -5,6 +5,7 @@ import { useMemo } from "react";
 import { useLocation } from "react-router";
 
 import { useFilters, usePathParts } from "../address";
+import { useModule } from "../branding";
 import { RunningCampaigns } from "../campaigns/floor/running";
 import { useText } from "../context";
 import { Head, Sheet } from "../parts";
@@ -27,6 +28,7 @@ export default function SupervisorPage() {
 }
 
 function Live() {
+  const hasCampaigns = useModule("campaigns");
   const { t } = useText();
   const live = useLive();
   const { floor, scope, media, today } = live;
@@ -49,7 +51,7 @@ function Live() {
       </Head>
       <Troubles live={live} />
       <Figures live={live} groups={["ready"]} />
-      <RunningCampaigns queue={scope.queue} />
+      {hasCampaigns && <RunningCampaigns queue={scope.queue} />}
       <div className="sides">
         <div className="stack"><Waiting live={live} /><Queues live={live} /></div>
         <div className="stack">

@@ -31,7 +31,8 @@ export function Troubles({ live, isWall = false }: { live: Live; isWall?: boolea
   function buttonFor(alarm: string) {
     if (alarm === "emergency-call") return null;
     if (alarm.startsWith("call-limit")) return roleIn(person, "system") === "administrator" && <Button href="#/fraud">{t("fraud")}</Button>;
-    if (alarm === "holidays-unknown") return roleIn(person, "system") === "administrator" && <Button href="#/configuration/calendar">{t("configuration")}</Button>;
+    if (alarm.startsWith("backup-")) return roleIn(person, "system") === "administrator" && <Button href="#/admin/backups">{t("backupsTitle")}</Button>;
+    if (alarm === "holidays-unknown") return roleIn(person, "system") === "administrator" && <Button href="#/admin/calendar">{t("configuration")}</Button>;
     return /^(trunk|channel)-/.test(alarm) ? <Button href="#/lines">{t("lines")}</Button> : <Button href="#/cluster">{t("nodes")}</Button>;
   }
   if (found.length + alarms.length + failures.length === 0) return null;

@@ -2,6 +2,7 @@
 
 import { Button, Dropdown } from "antd";
 
+import { ChannelIcon } from "../channel-icon";
 import { useCommand, useText } from "../context";
 import { linkToCaller } from "../customers/links";
 import { useEndCall } from "../end-call";
@@ -46,7 +47,7 @@ export function Waiting({ live }: { live: Live }) {
             return (
               <li key={call.id}>
                 <time style={{ color: colour(now - call.arrived > LATE_MS.call ? "talks" : "ink") }}>{clock(now - call.arrived)}</time>
-                <b>{hasNumber(call) ? <a href={linkToCaller(customerOf(call).number)}><Who caller={call.caller} /></a> : <Who caller={call.caller} />}</b>
+                <b><ChannelIcon kind="call" />{hasNumber(call) ? <a href={linkToCaller(customerOf(call).number)}><Who caller={call.caller} /></a> : <Who caller={call.caller} />}</b>
                 <div className="row soft">
                   {floor.queues[call.queue ?? ""]?.name ?? call.queueName ?? call.queue} · {t("floorCall")}
                   {first.has(call.id) && <Mark tone="free">{t("isFirst")}</Mark>}

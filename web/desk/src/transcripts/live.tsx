@@ -3,6 +3,7 @@
 import { Drawer } from "antd";
 import type { ReactNode } from "react";
 
+import { useModule } from "../branding";
 import { useFloor, useText } from "../context";
 import type { Call } from "../floor";
 import { Hint, Mark, Sheet } from "../parts";
@@ -13,6 +14,7 @@ import { Lines, Status } from "./lines";
 
 /** It takes no room unless the call is being transcribed. A colleague who is only consulted may not read it. */
 export default function CallTranscript({ call }: { call: Call }): ReactNode {
+  const hasKnowledge = useModule("knowledge");
   const { t } = useText();
   const { me, last } = useFloor();
   const mayRead = call.recording && [call.agent, call.supervisedBy?.agent].includes(me);
@@ -28,7 +30,7 @@ export default function CallTranscript({ call }: { call: Call }): ReactNode {
         {!answer?.lines.length && <Hint>{t(call.recording ? "transcriptNothingYet" : "transcriptNotRecorded")}</Hint>}
         {isLive && call.recordingPaused && <Mark tone="held">{t("transcriptPaused")}</Mark>}
         {error && <div className="notice">{error}</div>}
-        <SuggestedArticles call={call} said={said} />
+        {hasKnowledge && <SuggestedArticles call={call} said={said} />}
         {answer && answer.lines.length > 0 && <Status transcript={answer} />}
       </div>
     </Sheet>

@@ -6,13 +6,14 @@ import type { Agent, Http } from "tandem-client";
 
 import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
+import { ExportButton } from "../export-button";
 import type { Colour } from "../frame/theme";
 import { Wrong } from "../orders/parts";
 import { Mark, reasonOf, Sheet, Vacant } from "../parts";
 import { useGet } from "../query";
 import { periodIn } from "../reports/period-address";
 import { PeriodFilter } from "../reports/period-filter";
-import { save, workbook } from "../reports/workbook";
+import { workbook } from "../reports/workbook";
 import { Field, Headings, SaveDialog } from "../sales/parts";
 import { clock, type Key } from "../text";
 import { AbsenceDialog } from "./absence-dialog";
@@ -72,7 +73,7 @@ export function Attendance({ plans }: { plans: boolean }): ReactElement {
       .map(([why, ms]) => `${reason(why)} ${clock(ms)}`)
       .join(", ");
 
-  async function excel(): Promise<void> {
+  async function excel(): Promise<Blob> {
     const reasons = [...new Set(rows.flatMap((row) => Object.keys(row.breaks)))];
     const kinds = ["text", "date", "text", "text", "time", "time"] as const;
     const columns = [
@@ -95,7 +96,7 @@ export function Attendance({ plans }: { plans: boolean }): ReactElement {
       ),
       absences(row),
     ]);
-    save(await workbook([{ name: t("attendance"), columns, rows: cells }]), "attendance.xlsx");
+    return workbook([{ name: t("attendance"), columns, rows: cells }]);
   }
   function line(row: Http.Attendance): ReactElement {
     const [status, tone] = STATUSES[row.status];
@@ -137,9 +138,7 @@ export function Attendance({ plans }: { plans: boolean }): ReactElement {
             {t("shiftGraceIs", { minutes: answer.grace_minutes })}
           </Button>
         )}
-        <Button disabled={rows.length === 0} onClick={() => void excel()}>
-          {t("excel")}
-        </Button>
+        <ExportButton name="attendance" disabled={rows.length === 0} file={excel} />
       </div>
       <Sheet data-testid="attendance">
         <Wrong error={error} />

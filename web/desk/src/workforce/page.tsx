@@ -2,7 +2,6 @@
 
 import "../staff.css";
 
-import { Tabs } from "antd";
 import type { ReactElement } from "react";
 import { useNavigate } from "react-router";
 
@@ -10,6 +9,7 @@ import { usePathParts } from "../address";
 import { useDesk, useText } from "../context";
 import { Head } from "../parts";
 import { isAtLeast } from "../rights";
+import { TabBar } from "../tab-bar";
 import { Attendance } from "./attendance";
 import { Plan } from "./plan";
 
@@ -18,19 +18,21 @@ export default function ShiftsPage(): ReactElement {
   const navigate = useNavigate();
   const [part] = usePathParts();
   const plans = isAtLeast(useDesk().person, "supervisor", "workforce");
-  const items = [
-    { key: "plan", label: t("shiftPlan"), children: <Plan plans={plans} /> },
-    { key: "attendance", label: t("attendance"), children: <Attendance plans={plans} /> },
+  const tabs = [
+    { value: "plan", label: t("shiftPlan"), content: <Plan plans={plans} /> },
+    { value: "attendance", label: t("attendance"), content: <Attendance plans={plans} /> },
   ];
+  const shown = tabs.find(({ value }) => value === part) ?? tabs[0];
   return (
     <div className="staff-page">
       <Head title={t("shifts")} />
-      <Tabs
-        activeKey={part === "attendance" ? part : "plan"}
-        destroyOnHidden
-        items={items}
-        onChange={(key) => void navigate(`/shifts/${key}`)}
+      <TabBar
+        label={t("shifts")}
+        tabs={tabs}
+        value={shown?.value}
+        onChange={(tab) => void navigate(`/shifts/${tab}`)}
       />
+      {shown?.content}
     </div>
   );
 }

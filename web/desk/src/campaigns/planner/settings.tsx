@@ -1,12 +1,13 @@
 // The form of a campaign's settings, in parts that are saved together.
 
-import { Button, Input, Segmented, Select } from "antd";
+import { Button, Input, Select } from "antd";
 import { type ComponentType, type ReactElement, useEffect } from "react";
 import type { Http } from "tandem-client";
 
 import { useFilters } from "../../address";
 import { useText } from "../../context";
 import { Sheet } from "../../parts";
+import { TabBar } from "../../tab-bar";
 import type { Key } from "../../text";
 import { CallerIdField, ModeField, QueueField, RuleSetField } from "./basics";
 import { freeName } from "./fields";
@@ -63,14 +64,12 @@ export function SettingsFields(): ReactElement {
     parts.find(([name, { fields }]) => (field ? fields.test(field) : name === part)) ?? [];
   return (
     <>
-      <div className="wide">
-        <Segmented
-          aria-label={t("planSettings")}
-          value={shown}
-          options={parts.map(([value, { title }]) => ({ value, label: t(title) }))}
-          onChange={(chosen) => setFilters({ part: chosen, field: "" })}
-        />
-      </div>
+      <TabBar
+        label={t("planSettings")}
+        value={shown}
+        tabs={parts.map(([value, { title }]) => ({ value, label: t(title) }))}
+        onChange={(chosen) => setFilters({ part: chosen, field: "" })}
+      />
       <Shows />
     </>
   );

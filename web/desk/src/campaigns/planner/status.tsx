@@ -50,7 +50,7 @@ const FIXES: [codes: string[], label: Key, address: string][] = [
   [["no-queue"], "planFixSettings", "/settings?field=queue"],
   [["no-flow"], "planFixSettings", "/questions?field=flow"],
   [["lines-full"], "planFixSettings", "/settings?field=lines"],
-  [["no-caller-id", "no-route", "calls-refused"], "planFixTrunks", "#/configuration/trunk"],
+  [["no-caller-id", "no-route", "calls-refused"], "planFixTrunks", "#/admin/trunk"],
   [["call-limit"], "fraudCheck", "#/fraud"],
   [["held-up", "trunks-down"], "planFixLines", "#/lines"],
   [["no-agents", "agents-busy", "inbound-first"], "planFixAgents", "#/floor"],

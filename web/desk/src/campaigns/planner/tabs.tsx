@@ -1,10 +1,11 @@
-// The tabs of a page, each a link to its own address.
+// The planner's tabs, each with its own address, and the content of the open one.
 
 import { Spin } from "antd";
 import type { ReactElement, ReactNode } from "react";
 
 import { useText } from "../../context";
 import { Guarded } from "../../frame/guarded";
+import { TabBar } from "../../tab-bar";
 import type { Key } from "../../text";
 
 interface Props {
@@ -19,13 +20,12 @@ export function Tabs({ base, tabs, shown, children }: Props): ReactElement {
   const { t } = useText();
   return (
     <>
-      <nav className="plan-tabs" aria-label={t("planCampaigns")}>
-        {Object.entries(tabs).map(([tab, label]) => (
-          <a key={tab} href={tab ? `${base}/${tab}` : base} aria-current={tab === shown ? "page" : undefined}>
-            {t(label)}
-          </a>
-        ))}
-      </nav>
+      <TabBar
+        label={t("planCampaigns")}
+        tabs={Object.entries(tabs).map(([value, label]) => ({ value, label: t(label) }))}
+        value={shown}
+        onChange={(tab) => location.assign(tab ? `${base}/${tab}` : base)}
+      />
       <Guarded key={shown} fallback={<Spin />}>
         {children}
       </Guarded>

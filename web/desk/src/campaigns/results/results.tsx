@@ -1,12 +1,13 @@
 // The results of one campaign, or of all for comparison: totals, a chart, a table, and the same as a workbook.
 
-import { App, Button, Segmented, Spin } from "antd";
+import { Segmented, Spin } from "antd";
 import type { ReactNode } from "react";
 import type { Http } from "tandem-client";
 
 import { linkTo, useFilters } from "../../address";
 import { useDesk } from "../../context";
-import { useShown, wrong } from "../../desk";
+import { useShown } from "../../desk";
+import { ExportButton } from "../../export-button";
 import { nameIn } from "../../house";
 import { useWords } from "../../orders/words";
 import { Hint, Sheet, Vacant } from "../../parts";
@@ -16,7 +17,7 @@ import { periodIn } from "../../reports/period-address";
 import { PeriodFilter } from "../../reports/period-filter";
 import "../../reports/reports.css";
 import { FiguresTable, Formulas, type Line, Totals, written } from "../../reports/table";
-import { save, type Table, workbook } from "../../reports/workbook";
+import { type Table, workbook } from "../../reports/workbook";
 import type { Key } from "../../text";
 import { outcomeWords } from "../timeline";
 import { Answers, answersTable } from "./answers";
@@ -45,7 +46,6 @@ const EVERY_MS = 30_000;
 
 export function CampaignResults({ campaign }: { campaign?: number }): ReactNode {
   const { t } = useWords();
-  const { message } = App.useApp();
   const [filters, setFilters] = useFilters();
   const groupings = (Object.keys(GROUPINGS) as Grouping[]).filter((by) => by !== "campaign" || !campaign);
   const by = groupings.find((by) => by === filters["by"]) ?? (campaign ? "list" : "campaign");
@@ -63,7 +63,7 @@ export function CampaignResults({ campaign }: { campaign?: number }): ReactNode 
   const error = report.error ?? hours.error ?? answers.error ?? own.error;
   const title = t(GROUPINGS[by]);
 
-  async function toExcel(): Promise<void> {
+  async function toExcel(): Promise<Blob> {
     const names = Object.keys(FIGURES.measures) as MeasureName[];
     const columns = names.map((name) => ({ title: t(FIGURES.titles[name]), kind: FIGURES.measures[name].kind }));
     const table: Table = {
@@ -72,7 +72,7 @@ export function CampaignResults({ campaign }: { campaign?: number }): ReactNode 
       rows: lines.map((line) => [line.name, ...names.map((name) => FIGURES.measures[name].of(line.sums))]),
     };
     const tables = questions.length > 0 ? [table, answersTable(questions, t)] : [table];
-    save(await workbook(tables), `${t("resultsTitle")}.xlsx`);
+    return workbook(tables);
   }
 
   return (
@@ -87,9 +87,7 @@ export function CampaignResults({ campaign }: { campaign?: number }): ReactNode 
             options={groupings.map((value) => ({ value, label: t(GROUPINGS[value]) }))}
           />
         </div>
-        <Button disabled={lines.length === 0} onClick={() => toExcel().catch((error) => message.error(wrong(error)))}>
-          {t("excel")}
-        </Button>
+        <ExportButton name={t("resultsTitle")} disabled={lines.length === 0} file={toExcel} />
         <Export query={query} sheet="calls" title="resultsAllCalls" />
       </div>
       {error && (

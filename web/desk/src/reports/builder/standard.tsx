@@ -4,6 +4,7 @@ import { Button } from "antd";
 import type { ReactElement } from "react";
 
 import { useFilters } from "../../address";
+import { useModule } from "../../branding";
 import { useText } from "../../context";
 import type { Key } from "../../text";
 import type { Span } from "../page";
@@ -39,7 +40,8 @@ function Standards({ span: { period, compare }, reports }: { span: Span; reports
 }
 
 export function Overview({ span }: { span: Span }): ReactElement {
-  const measures: Definition["measures"] = ["contacts", "handled", "lost-share", "in-time", "satisfaction", "quality"];
+  const quality = useModule("quality") ? ["quality" as const] : [];
+  const measures: Definition["measures"] = ["contacts", "handled", "lost-share", "in-time", "satisfaction", ...quality];
   const reports: Standard[] = [
     ["rbAllChannels", { measures, dimensions: ["kind"] }, "table"],
     ["course", { measures: ["contacts"], dimensions: ["kind"], grain: span.grain }, "chart"],
@@ -49,8 +51,9 @@ export function Overview({ span }: { span: Span }): ReactElement {
 }
 
 export function AgentsOverAllChannels({ span }: { span: Span }): ReactElement {
+  const quality = useModule("quality") ? ["quality" as const] : [];
   const report: Definition = {
-    measures: ["handled", "wait", "satisfaction", "quality"],
+    measures: ["handled", "wait", "satisfaction", ...quality],
     dimensions: ["agent", "kind"],
   };
   return <Standards span={span} reports={[["rbAgentsAllChannels", report, "table"]]} />;

@@ -2,18 +2,19 @@
 
 import "../../staff.css";
 
-import { Button, Pagination, Spin } from "antd";
+import { Pagination, Spin } from "antd";
 import { type ReactElement, type ReactNode, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../../context";
+import { ExportButton } from "../../export-button";
 import { Wrong } from "../../orders/parts";
 import { Sheet, Vacant } from "../../parts";
 import { dayName, timeOf } from "../../workforce/week";
 import type { Period } from "../figures";
 import { dayOf } from "../period-address";
 import { written } from "../table";
-import { type Kind, save, workbook } from "../workbook";
+import { type Kind, workbook } from "../workbook";
 import { type Definition, MEASURES, type Names, useReport } from "./api";
 import { Contacts, type Drilled } from "./contacts";
 import { ReportChart } from "./report-chart";
@@ -72,7 +73,7 @@ export function ReportView({ title, report: wanted, period, names, actions, ever
       );
     });
   }
-  async function excel({ total }: Http.ReportResult): Promise<void> {
+  async function excel({ total }: Http.ReportResult): Promise<Blob> {
     const times = grain ? [{ title: t("time"), kind: (grain === "hour" ? "time" : "date") as Kind }] : [];
     const texts = dimensions.map((name) => ({ title: names.dimension(name), kind: "text" as Kind }));
     const columns = [
@@ -90,20 +91,13 @@ export function ReportView({ title, report: wanted, period, names, actions, ever
         rows: [...rows.map((row) => [...(grain ? [row.from] : []), ...keys(row), ...values(row)]), last],
       };
     };
-    save(
-      await workbook([sheet(t("reports"), "values"), ...(total.before ? [sheet(t("earlier"), "before")] : [])]),
-      "report.xlsx",
-    );
+    return workbook([sheet(t("reports"), "values"), ...(total.before ? [sheet(t("earlier"), "before")] : [])]);
   }
   const extra = (
     <>
       {isFetching && <Spin size="small" />}
       {actions}
-      {shows !== "chart" && (
-        <Button disabled={!result} onClick={() => result && void excel(result)}>
-          {t("excel")}
-        </Button>
-      )}
+      {shows !== "chart" && result && <ExportButton name="report" file={() => excel(result)} />}
     </>
   );
   const isEmpty = result?.rows.length === 0;
