@@ -51,11 +51,37 @@ function object(node, indent) {
   return `{\n${fields.join("")}${indent}}`;
 }
 
+/** What each route takes and gives, by its method and its path below /api/v1. */
+function routes(paths) {
+  const json = (of) => of?.content?.["application/json"]?.schema;
+  const parameters = (all, place) => {
+    const found = all.filter((one) => one.in === place && one.name !== "command");
+    const properties = Object.fromEntries(found.map(({ name, schema }) => [name, schema]));
+    const required = found.filter((one) => one.required).map(({ name }) => name);
+    return found.length > 0 && { type: "object", properties, required };
+  };
+  const lines = Object.entries(paths).filter(([path]) => path.startsWith("/api/v1/")).flatMap(([path, methods]) =>
+    Object.entries(methods).map(([method, { parameters: all = [], requestBody, responses }]) => {
+      const [inPath, query] = [parameters(all, "path"), parameters(all, "query")];
+      const takes = [
+        inPath && `path: ${typeOf(inPath)}`,
+        query && `query${query.required.length > 0 ? "" : "?"}: ${typeOf(query)}`,
+        requestBody && (json(requestBody) ? `json: ${typeOf(json(requestBody))}` : "body: Blob"),
+      ].filter(Boolean);
+      const answers = Object.entries(responses).flatMap(([status, of]) => (status.startsWith("2") && json(of) ? [typeOf(json(of))] : []));
+      const types = `{ takes: { ${takes.join("; ")} }; gives: ${answers.join(" | ") || "undefined"} }`;
+      return `  "${method.toUpperCase()} ${path.slice("/api/v1".length)}": ${types.replace(/\s+/g, " ")};\n`;
+    }),
+  );
+  return `export interface Routes {\n${lines.join("")}}\n`;
+}
+
 for (const [made, from] of [["src/protocol.ts", "docs/cti-schema.json"], ["src/http.ts", "docs/openapi.json"]]) {
   const schema = JSON.parse(readFileSync(here(`../../${from}`), "utf8"));
   const types = Object.entries(schema.$defs ?? schema.components.schemas).map(
     ([name, node]) => `${docs(node, "")}export type ${name} = ${typeOf(node)};\n`,
   );
+  if (schema.paths) types.push(routes(schema.paths));
   const text = `// Made by generate.mjs from ${from}: do not edit.\n\n${types.join("\n")}`;
   if (!process.argv.includes("--check")) {
     writeFileSync(here(made), text);

@@ -15,6 +15,8 @@ pub mod backend;
 pub mod body;
 pub mod browser_phone;
 mod browser_session;
+mod branding;
+mod checklist;
 pub mod cdr_view;
 pub mod client;
 pub mod client_address;

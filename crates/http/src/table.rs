@@ -59,6 +59,10 @@ pub(super) fn all(features: FeatureList) -> impl Iterator<Item = &'static Endpoi
         super::fraud::ROUTES,
         super::jobs::ROUTES,
         super::warnings::ROUTES,
+        super::branding::ROUTES,
+        super::checklist::ROUTES,
+        super::https::ROUTES,
+        super::directory::preview::ROUTES,
     ]
     .into_iter()
     .chain(of_features)

@@ -27,6 +27,7 @@ interface Question {
   within?: number;
   token?: string;
   keepalive?: boolean;
+  idempotencyKey?: string;
 }
 
 /** A question was refused, or nobody answered it. */
@@ -149,9 +150,10 @@ export class Api {
     return answer.blob();
   }
 
-  private fetch(url: string, { method = "GET", json, body, within = ANSWER_WITHIN_MS, token = this.person?.token, keepalive = false }: Question): Promise<Response> {
+  private fetch(url: string, { method = "GET", json, body, within = ANSWER_WITHIN_MS, token = this.person?.token, keepalive = false, idempotencyKey }: Question): Promise<Response> {
     const headers: Record<string, string> = {};
     if (token) headers["Authorization"] = `Bearer ${token}`;
+    if (idempotencyKey) headers["Idempotency-Key"] = idempotencyKey;
     if (json !== undefined) headers["Content-Type"] = "application/json";
     const signal = AbortSignal.timeout(within);
     return fetch(url, { method, headers, signal, keepalive, ...(json === undefined ? {} : { body: JSON.stringify(json) }), ...(body ? { body } : {}) });

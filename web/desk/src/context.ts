@@ -10,6 +10,7 @@ import type { Key, Language } from "./text";
 
 export interface Text {
   language: Language;
+  setLanguage: (language: Language) => void;
   t: (key: Key, places?: Record<string, string | number>) => string;
   /** Where the language and the light are chosen. */
   choices: ReactNode;

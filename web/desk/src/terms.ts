@@ -6,7 +6,7 @@ export const terms = {
   groupKnow: ["Resources", "知识"],
   groupTeam: ["Team", "团队"],
   groupLead: ["Supervision", "管理"],
-  groupSetUp: ["Administration", "系统设置"],
+  adminArea: ["Admin", "管理中心"],
   groupRun: ["Operations", "运维"],
   agents: ["Agents", "坐席"],
   answer: ["Answer", "接听"],

@@ -4,6 +4,7 @@
 // of a page what it says alone. test/text.test.ts finds what is used and not there, and what nobody uses.
 
 import { admin } from "./admin/text";
+import type { ADMIN_TEXTS } from "./admin/texts";
 import { agent } from "./agent/text";
 import { calls } from "./calls/text";
 import { campaignAgent } from "./campaigns/agent/text";
@@ -13,7 +14,6 @@ import { planner } from "./campaigns/text";
 import { cluster } from "./cluster/text";
 import { customers } from "./customers/text";
 import { demo } from "./demo/text";
-import { designer } from "./designer/text";
 import { diagnostics } from "./diagnostics/text";
 import { embed } from "./embed/text";
 import { fax } from "./fax/text";
@@ -21,7 +21,6 @@ import { followUp } from "./follow-up/text";
 import { imports } from "./imports/text";
 import { inboxSettings } from "./inbox/settings/text";
 import { inbox } from "./inbox/text";
-import { access } from "./access/text";
 import { fraud } from "./fraud/text";
 import { jobs } from "./jobs/text";
 import { webhooks } from "./webhooks/text";
@@ -42,13 +41,13 @@ import { terms } from "./terms";
 import { transcripts } from "./transcripts/text";
 import { workforce } from "./workforce/text";
 
-export const texts = {
+const FIRST_TEXTS = {
   ...planner,
   ...quality, ...reportBuilder, ...workforce,
   ...inboxSettings,
   ...sales,
   ...signIn,
-  ...imports, ...fraud, ...access, ...jobs, ...webhooks, ...search,
+  ...imports, ...fraud, ...jobs, ...webhooks, ...search,
   ...diagnostics,
   ...embed,
   ...fax,
@@ -57,8 +56,11 @@ export const texts = {
   ...campaignAgent,
   ...campaignFloor,
   ...campaignResults,
-  ...terms, ...admin, ...agent, ...calls, ...cluster, ...customers, ...demo, ...designer, ...inbox, ...knowledge, ...learning, ...lines, ...me, ...messages, ...orders, ...reports, ...supervisor,
+  ...terms, ...admin, ...agent, ...calls, ...cluster, ...customers, ...demo, ...inbox, ...knowledge, ...learning, ...lines, ...me, ...messages, ...orders, ...reports, ...supervisor,
 };
+
+/** The Admin area adds its own when it loads, so that agents never download them. */
+export const texts = FIRST_TEXTS as typeof FIRST_TEXTS & typeof ADMIN_TEXTS;
 
 export type Key = keyof typeof texts;
 export type Language = "en" | "zh";
@@ -81,11 +83,11 @@ export function keyOf(kind: "s" | "p" | "o" | "f", word: string): Key {
   return `${kind}_${word.replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase())}` as Key;
 }
 
-/** The language of the browser, or the one that was chosen. */
-export function firstLanguage(): Language {
+/** The language that was chosen, or else the centre's, or else the browser's. */
+export function firstLanguage(ofCentre?: Language | null): Language {
   const chosen = localStorage.getItem("tandem.language");
   if (chosen === "en" || chosen === "zh") return chosen;
-  return navigator.language.startsWith("zh") ? "zh" : "en";
+  return ofCentre ?? (navigator.language.startsWith("zh") ? "zh" : "en");
 }
 
 /** Minutes and seconds, with hours where there are some. */

@@ -1,4 +1,4 @@
-//! The settings that all nodes share: the country, the time zone and how long records are kept.
+//! The settings that all nodes share: the centre's name, country, time zone and retention.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -19,6 +19,59 @@ pub struct Centre {
     pub numbering: Option<Numbering>,
     /// How long records are kept. It replaces `[records]` in the nodes' files.
     pub records: Option<Records>,
+    /// Shown on the sign-in page and above the menu. At most 60 characters.
+    pub name: Option<String>,
+    /// The language of the desk for people who have not chosen one, and of new menus.
+    pub language: Option<Language>,
+    /// The colour of buttons and links, such as `#0b6e4f`. The desk adjusts its brightness to keep text readable.
+    pub colour: Option<String>,
+    /// A PNG picture as a `data:image/png;base64,` URL of at most 64 KiB.
+    pub logo: Option<String>,
+    /// Modules that the desk does not show. Their data and their API stay.
+    pub hidden_modules: Vec<Module>,
+    /// Whether administrators land on the first-run setup and its checklist. `tandem init` sets it.
+    pub setting_up: bool,
+    /// Scheduled backups.
+    pub backups: Option<super::backups::Schedule>,
+    /// The centre's own fields of customers.
+    pub customer_fields: Vec<super::customer_fields::CustomerField>,
+}
+
+const NAME_CHARACTERS_MAX: usize = 60;
+const LOGO_BYTES_MAX: usize = 64 << 10;
+/// With the signature of PNG.
+const LOGO_START: &str = "data:image/png;base64,iVBORw0KGg";
+
+/// A language of the desk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+#[schemars(rename = "CentreLanguage")]
+pub enum Language {
+    /// English.
+    En,
+    /// Simplified Chinese.
+    Zh,
+}
+
+/// A part of the product that not every centre uses.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+#[schemars(rename = "CentreModule")]
+pub enum Module {
+    /// Products, sales orders and customer value.
+    Sales,
+    /// Outbound campaigns.
+    Campaigns,
+    /// Work orders.
+    Orders,
+    /// The knowledge base.
+    Knowledge,
+    /// Courses and exams.
+    Learning,
+    /// Quality reviews.
+    Quality,
+    /// Shifts and attendance.
+    Shifts,
 }
 
 impl Config {
@@ -42,6 +95,9 @@ impl Config {
 }
 
 tandem_center::diagnostics! {
+    centre_name_invalid(max): "the centre's name has 1 to {max} characters", "中心名称须为 1 到 {max} 个字符";
+    centre_colour_invalid(): "write the colour as # and six hexadecimal digits, such as #0b6e4f", "颜色须为 # 加六位十六进制数字，例如 #0b6e4f";
+    centre_logo_invalid(): "the logo must be a PNG picture in a data URL of at most 64 KiB", "标志须为 PNG 图片的 data URL，且不超过 64 KiB";
     country_code_invalid(): "no country has this calling code; write one such as 86 or 1, without a leading 0", "没有国家或地区使用此代码；请填写 86 这样的代码，开头不加 0";
 }
 
@@ -51,6 +107,24 @@ impl Whole<'_> {
         let code = config.centre.numbering.as_ref().map(|numbering| numbering.rule().country);
         if code.is_some_and(|code| !is_country_code(&code)) {
             self.note(("centre", None, "numbering"), country_code_invalid());
+        }
+        self.check_branding(&config.centre);
+        self.check_backups(config);
+        self.check_customer_fields(config);
+    }
+
+    fn check_branding(&mut self, Centre { name, colour, logo, .. }: &Centre) {
+        let length = name.as_ref().map_or(1, |name| name.trim().chars().count());
+        if !(1..=NAME_CHARACTERS_MAX).contains(&length) {
+            self.note(("centre", None, "name"), centre_name_invalid(NAME_CHARACTERS_MAX));
+        }
+        let is_hex = |of: &str| of.len() == 6 && of.bytes().all(|byte| byte.is_ascii_hexdigit());
+        if colour.as_ref().is_some_and(|colour| !colour.strip_prefix('#').is_some_and(is_hex)) {
+            self.note(("centre", None, "colour"), centre_colour_invalid());
+        }
+        if logo.as_ref().is_some_and(|of| of.len() > LOGO_BYTES_MAX || !of.starts_with(LOGO_START))
+        {
+            self.note(("centre", None, "logo"), centre_logo_invalid());
         }
     }
 }
@@ -71,6 +145,16 @@ fn is_country_code(code: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn branding_cannot_bring_styles_or_other_sites_into_the_desk() {
+        let is_accepted =
+            |line: &str| Config::built_in().with_published(&format!("[centre]\n{line}")).is_ok();
+        let logo = format!("logo = '{LOGO_START}oAAAA'");
+        assert_eq!(["name = '市民热线'", "colour = '#0B6e4f'", &logo].map(is_accepted), [true; 3]);
+        let wrong = ["name = ' '", "colour = 'red;x:y'", "logo = 'https://example.com/a.png'"];
+        assert_eq!(wrong.map(is_accepted), [false; 3]);
+    }
 
     #[test]
     fn only_an_assigned_country_code_is_accepted() {

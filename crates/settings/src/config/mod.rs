@@ -7,13 +7,16 @@
 //! refused with the line of every problem; there is no partly used configuration. Without a
 //! file, `config/node.toml`, which is compiled in, is used.
 
+pub mod backups;
 pub mod calendar;
 pub mod centre;
 mod channel_problems;
 pub mod channels;
 mod check;
+pub mod customer_fields;
 pub mod databases;
 mod days;
+pub mod destination;
 mod directory;
 pub mod distribution;
 mod document;
@@ -41,6 +44,7 @@ pub mod plan;
 mod problems;
 pub mod published;
 mod redaction;
+pub mod references;
 pub mod rights;
 mod secret_files;
 pub mod secrets;
@@ -148,6 +152,8 @@ pub struct Config {
     pub database: Vec<Database>,
     /// An S3-compatible store for files and backups.
     pub object_store: ObjectStore,
+    /// Where scheduled backups may be written.
+    pub backups: backups::Backups,
     /// Encryption of stored files and backups.
     pub encryption: Encryption,
     /// How telephone numbers are written, unless `[centre.numbering]` is set.
@@ -155,7 +161,7 @@ pub struct Config {
     pub node_numbering: Numbering,
     /// Logging.
     pub log: Log,
-    /// The country, the time zone and the retention of records.
+    /// The settings of the whole centre.
     pub centre: centre::Centre,
     /// Numbers that callers dial.
     pub number: Vec<Number>,

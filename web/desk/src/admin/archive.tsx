@@ -1,122 +1,103 @@
-// The people who have left and the settings that were removed. Restoring one takes effect at once.
+// The people who have left and the settings that were removed.
 
 import { Alert, Button, Input, Modal, Table } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
-import { useDesk, useText } from "../context";
-import { wrong } from "../desk";
-import { Wrong } from "../orders/parts";
-import { usePages } from "../paging";
-import { Sheet, Vacant } from "../parts";
-import { useDraft } from "./bar";
-import type { Draft } from "./drafts";
-import { called } from "./entries";
+import { useText } from "../context";
+import { Head, Sheet, Vacant } from "../parts";
 import { loginOf, lostSettings } from "./identity";
+import { useCatalog, WHOLE } from "./objects";
+import { useSave } from "./save";
 import { word, wordOf } from "./words";
 
-const OBJECTS = "/api/v1/configuration/objects";
+type Archived = Http.ObjectView & { kind: string };
 
-const nameOf = (kind: string, object: Http.ObjectView): string => called(kind, object.value) || object.id;
-
-export function Archive({ draft }: { draft: Draft }): ReactElement {
-  const { t } = useText();
-  const kinds = Object.keys(draft.archived);
+export default function Archive(): ReactElement {
+  const { t, language } = useText();
+  const catalog = useCatalog();
+  const [chosen, setChosen] = useState<Archived>();
+  const [wanted, setWanted] = useState("");
+  const all = Object.entries(catalog.kinds).flatMap(([kind, objects]) =>
+    objects.map((object) => ({ kind, ...object })),
+  );
+  const rows = all.filter(
+    ({ kind, id, archived }) => archived && catalog.title(kind, id).toLowerCase().includes(wanted),
+  );
   return (
-    <Sheet title={t("objectArchive")} data-testid="archive">
-      <p className="soft">{t("objectArchiveHint")}</p>
-      {kinds.length === 0 && <Vacant title={t("vacant")} />}
-      <div className="stack">
-        {kinds.map((kind) => (
-          <OfKind key={`${kind} ${draft.over}`} kind={kind} />
-        ))}
-      </div>
-    </Sheet>
+    <>
+      <Head title={t("objectArchive")}>
+        <Input
+          allowClear
+          aria-label={t("search")}
+          placeholder={t("search")}
+          style={{ width: 200 }}
+          onChange={({ target }) => setWanted(target.value.trim().toLowerCase())}
+        />
+      </Head>
+      <Sheet data-testid="archive">
+        <p className="soft">{t("objectArchiveHint")}</p>
+        <Table<Archived>
+          size="small"
+          rowKey={({ kind, id }) => `${kind}/${id}`}
+          pagination={{ pageSize: 50, hideOnSinglePage: true, showSizeChanger: false }}
+          locale={{ emptyText: <Vacant title={t("vacant")} /> }}
+          dataSource={rows.sort((one, other) => other.version - one.version)}
+          columns={[
+            {
+              title: word(language, "queue.name"),
+              render: (_, { kind, id }) => (id === WHOLE ? "—" : catalog.title(kind, id)),
+            },
+            { title: t("adminKind"), render: (_, { kind }) => word(language, `section:${kind}`) },
+            {
+              title: t("signInAction"),
+              render: (_, object) => (
+                <Button size="small" onClick={() => setChosen(object)}>
+                  {t("objectRestore")}
+                </Button>
+              ),
+            },
+          ]}
+        />
+      </Sheet>
+      {chosen && <Restore object={chosen} close={() => setChosen(undefined)} />}
+    </>
   );
 }
 
-function OfKind({ kind }: { kind: string }): ReactElement {
+function Restore({ object, close }: { object: Archived; close: () => void }): ReactElement {
   const { t, language } = useText();
-  const { items, error, more } = usePages<Http.ObjectView>(`${OBJECTS}/${kind}?archived=true`);
-  const [chosen, setChosen] = useState<Http.ObjectView>();
-  return (
-    <div>
-      <Wrong error={error} />
-      <Table<Http.ObjectView>
-        size="small"
-        rowKey="id"
-        tableLayout="fixed"
-        pagination={false}
-        dataSource={items ?? []}
-        columns={[
-          {
-            title: kind === "flow" ? t("flow") : word(language, `section:${kind}`),
-            render: (_, object) => nameOf(kind, object),
-          },
-          { title: word(language, "agent.id"), dataIndex: "id" },
-          {
-            title: t("signInAction"),
-            render: (_, object) => (
-              <Button size="small" onClick={() => setChosen(object)}>
-                {t("objectRestore")}
-              </Button>
-            ),
-          },
-        ]}
-      />
-      {more && <Button onClick={more}>{t("objectsMore")}</Button>}
-      {chosen && <Restore kind={kind} object={chosen} close={() => setChosen(undefined)} />}
-    </div>
-  );
-}
-
-function Restore({ kind, object, close }: { kind: string; object: Http.ObjectView; close: () => void }): ReactElement {
-  const { t, language } = useText();
-  const { api } = useDesk();
-  const { drafts, draft } = useDraft();
-  const dropped = kind === "agent" && draft ? lostSettings(object.value, draft.heldEntries) : {};
+  const catalog = useCatalog();
+  const { save, isSaving } = useSave();
+  const { kind, id, version } = object;
+  const [dropped] = useState(kind === "agent" ? lostSettings(object.value, catalog.entries) : {});
   const [login, setLogin] = useState(loginOf(object.value));
-  const [{ error, isBusy = false }, setState] = useState<{ error?: string; isBusy?: boolean }>({});
   async function restore(): Promise<void> {
-    setState({ isBusy: true });
-    const json = { version: object.version, value: login === loginOf(object.value) ? dropped : { ...dropped, login } };
-    try {
-      await api.ask(`${OBJECTS}/${kind}/${encodeURIComponent(object.id)}/restore`, { method: "POST", json });
-      await drafts.load();
-      close();
-    } catch (error) {
-      setState({ error: wrong(error) });
-    }
+    const value = login === loginOf(object.value) ? dropped : { ...dropped, login };
+    if (await save(() => ({ changes: [{ action: "restore", kind, id, version, value }] }))) close();
   }
+  const keys = Object.keys(dropped)
+    .map((key) => wordOf(language, kind, key))
+    .join(", ");
   return (
     <Modal
       open
-      title={nameOf(kind, object)}
+      title={catalog.title(kind, id)}
       okText={t("objectRestore")}
-      confirmLoading={isBusy}
+      confirmLoading={isSaving}
       onOk={restore}
       onCancel={close}
     >
       <div className="stack">
         <span>{t(kind === "agent" ? "personRestoreHint" : "objectRestoreHint")}</span>
-        {Object.keys(dropped).length > 0 && (
-          <Alert
-            type="warning"
-            showIcon
-            title={t("personRestoreDrops", {
-              keys: Object.keys(dropped)
-                .map((key) => wordOf(language, kind, key))
-                .join(", "),
-            })}
-          />
-        )}
+        {["queue", "team"].includes(kind) && <span>{t("adminRestoreMembers")}</span>}
+        {keys && <Alert type="warning" showIcon title={t("personRestoreDrops", { keys })} />}
         {kind === "agent" && (
           <div>
             <label htmlFor="restored-login">{t("user")}</label>
             <Input id="restored-login" value={login} onChange={({ target }) => setLogin(target.value)} />
           </div>
         )}
-        <Wrong error={error} />
       </div>
     </Modal>
   );

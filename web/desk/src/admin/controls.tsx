@@ -7,10 +7,8 @@ import { useRef, useState, type KeyboardEvent } from "react";
 import { useText } from "../context";
 import { copy } from "../plain-http";
 import { idFrom, type Choice } from "./entries";
+import { UNCHANGED } from "./values";
 import { word } from "./words";
-
-/** Stands for a password that is kept as it is. */
-export const UNCHANGED = "(unchanged)";
 
 /** So many choices can be seen at a glance. */
 const GLANCE = 12;
@@ -96,7 +94,7 @@ export function readable(): string {
   return `${syllables.slice(0, 3).join("")}-${syllables.slice(3).join("")}-${String(drawn[7]! % 10_000).padStart(4, "0")}`;
 }
 
-/** A password that is handed over: it is seen until it is published. */
+/** A password that is handed over: it is seen until it is saved. */
 export function Handed({ label, value, change }: Of<string | undefined>) {
   const { t } = useText();
   const isKept = value === UNCHANGED;

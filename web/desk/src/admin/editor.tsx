@@ -8,7 +8,7 @@ import { tags } from "@lezer/highlight";
 import { basicSetup, EditorView } from "codemirror";
 import { useEffect, useRef } from "react";
 
-import type { Fault } from "./drafts";
+import type { Fault } from "./types";
 
 /** In the colours of the pages, which are readable in the light and in the dark. */
 const COLOURS = HighlightStyle.define([

@@ -11,7 +11,9 @@ import { createContext, useContext, useRef, type ReactNode } from "react";
 import { useText } from "../context";
 import { Prompts } from "../designer/prompts";
 import { Address, Callers, Given, Handed, Json, Labels, Lines, List, Pairs, Refusal, TabLeaves } from "./controls";
-import type { Entry } from "./drafts";
+import { DestinationPicker } from "./destination-picker";
+import { isDestination } from "./destinations";
+import type { Entry } from "./types";
 import { type Choice, idFrom } from "./entries";
 import { help } from "./help";
 import { LAYOUTS, NEEDED, ONLY_WITH, TOGETHER } from "./layout";
@@ -76,13 +78,15 @@ interface Form {
   missing?: string[];
   /** A key that is only shown. */
   fixed?: string;
+  /** Shows these fields in place of the layout. */
+  only?: string[];
 }
 
 /** A form of all keys of an object. */
-export function Fields({ of = "", schema, value, change, faults = {}, missing = [], fixed }: Form) {
+export function Fields({ of = "", schema, value, change, faults = {}, missing = [], fixed, only }: Form) {
   const { language } = useText();
   const all = Object.keys(schema.properties ?? {}).filter((key) => !isHidden(key));
-  const { usual, more } = LAYOUTS[of] ?? { usual: all, more: {} };
+  const { usual, more } = (only ? undefined : LAYOUTS[of]) ?? { usual: only ?? all, more: {} };
   const needed = NEEDED[of] ?? schema.required ?? [];
 
   function set(changes: Entry) {
@@ -103,11 +107,11 @@ export function Fields({ of = "", schema, value, change, faults = {}, missing = 
   const row = (key: string) => {
     if (value[key] === undefined && ONLY_WITH[`${of}.${key}`]?.every((table) => !value[table])) return null;
     const inner = schema.properties?.[key];
-    const Special = of.startsWith("do:") ? undefined : SPECIAL[key];
+    const Special = of.startsWith("do:") ? undefined : (SPECIAL[`${of}.${key}`] ?? SPECIAL[key]);
     const label = inner?.word ? word(language, inner.word) : wordOf(language, of, key);
     const wrong = [key, ...(TOGETHER[key] ?? [])].flatMap((key) => faults[key] ?? []);
     return (
-      <Row key={key} label={label} isNeeded={needed.includes(key) || missing.includes(key)} help={help(language, `${of}.${key}`, inner?.description)} faults={wrong}>
+      <Row key={key} name={key} label={label} isNeeded={needed.includes(key) || missing.includes(key)} help={help(language, `${of}.${key}`, inner?.description)} faults={wrong}>
         {key === fixed ? <Input readOnly variant="borderless" aria-label={label} value={String(value[key] ?? "")} /> : Special ? <Special of={of} label={label} entry={value} set={set} table={table} /> : inner && <Field of={of} name={key} schema={inner} value={value[key]} change={(to) => set({ [key]: to })} />}
       </Row>
     );
@@ -116,7 +120,7 @@ export function Fields({ of = "", schema, value, change, faults = {}, missing = 
     <div className="set-fields">
       {usual.map(row)}
       {Object.entries(more).map(([group, keys]) => {
-        const said = keys.filter((key) => value[key] !== undefined);
+        const said = keys.filter((key) => value[key] !== undefined && key !== fixed);
         const isWrong = keys.some((key) => faults[key] || missing.includes(key));
         return (
           <details key={group} {...(isWrong ? { open: true } : {})}>
@@ -130,9 +134,9 @@ export function Fields({ of = "", schema, value, change, faults = {}, missing = 
 }
 
 /** A field with its name, what it is for, and what is wrong with it. */
-export function Row({ label, help, isNeeded, faults = [], children }: { label: string; help?: string; isNeeded?: boolean; faults?: string[]; children: ReactNode }) {
+export function Row({ name, label, help, isNeeded, faults = [], children }: { name?: string; label: string; help?: string; isNeeded?: boolean; faults?: string[]; children: ReactNode }) {
   return (
-    <div className="set-field">
+    <div className="set-field" data-field={name}>
       <div className="set-label">{label}{isNeeded && <span aria-hidden> *</span>}</div>
       <div>
         {children}
@@ -162,7 +166,8 @@ export function Field({ of, name, schema, value, change }: Props) {
   const options = (values: string[]) => values.map((value) => ({ value, label: wordOf(language, name, `=${value}`) }));
   const text = value as string | undefined;
 
-  if (schema.format === "prompts") return <Prompts name={name} value={value} change={change} />;
+  if (isDestination(of, name)) return <DestinationPicker label={label} value={text} change={change} />;
+  if (schema.format === "prompts") return <Prompts label={label} name={name} value={value} change={change} />;
   if (schema.format === "json") return <Json label={label} value={value} change={change} />;
   const oneOf = schema.oneOf ?? schema.anyOf?.[0]?.oneOf;
   if (oneOf ?? schema.enum) {

@@ -1,32 +1,79 @@
-// What a new entry begins with, so that most people can leave it as it is. Pure but for the passwords that it draws.
+// What the form fills in by itself: the first values of a new object, its id, and a menu's greeting.
 
+import type { Language } from "../text";
 import { readable } from "./controls";
-import type { Draft, Entry } from "./drafts";
-import { idFrom } from "./entries";
-import { idsOf, randomId } from "./identity";
+import { emergencyNumbers } from "./countries";
+import { destinationName } from "./destinations";
+import { idFrom, nameKey } from "./entries";
+import { idForLogin, loginOf, randomId, withLogin, withSafeScope } from "./identity";
+import type { Catalog } from "./objects";
 import { ACCOUNT } from "./providers";
+import { greetingOf } from "./simple-flows";
+import type { Entry } from "./types";
+import { patched } from "./values";
+import { word } from "./words";
 
-/** With the ids of what was removed, even in this draft. `own` is the id of the entry that asks. */
-export const taken = (draft: Draft, section: string, own?: unknown): string[] => [...idsOf(draft.entries, section).filter((id) => id !== own), ...idsOf(draft.heldEntries, section), ...(draft.archived[section] ?? [])];
+/** The key with the name from which the id is made. */
+export const NAMED_BY: Record<string, string> = {
+  ...Object.fromEntries(
+    "queue agent team custom_role order_type unit channel identity_provider menu announcement"
+      .split(" ")
+      .map((kind) => [kind, "name"]),
+  ),
+  trunk: "label",
+  calendar: "label",
+};
 
-export function fresh(draft: Draft, section: string): Entry {
-  const queues = idsOf(draft.entries, "queue");
-  if (section === "agent") return { password: readable(), ...(queues.length === 1 ? { queues } : {}) };
-  if (section === "calendar") {
-    return { name: idFrom("office", taken(draft, section), "office"), zone: Intl.DateTimeFormat().resolvedOptions().timeZone, hours: { "mon-fri": ["09:00-17:00"] } };
-  }
-  if (section === "channel") return queues.length === 1 ? { queue: queues[0] } : {};
-  if (section === "identity_provider") return { api_key_days: 30 };
-  if (section === "screen") return { action: "deny" };
-  if (section === "phone") return { name: idFrom("desk", taken(draft, section), "desk"), password: readable() };
-  if (section === "trunk") return { name: idFrom("provider", taken(draft, section), "provider"), ...ACCOUNT.entry };
-  return {};
+export function fresh(catalog: Catalog, kind: string, language: Language): Entry {
+  const { centre } = catalog;
+  const queues = catalog.all("queue").map(({ id }) => id);
+  const free = (id: string): string => idFrom(id, catalog.taken(kind), id);
+  const count = catalog.all(kind).length;
+  const label = word(language, `first:${kind}`) + (count > 0 ? ` ${count + 1}` : "");
+  const zone = centre["time_zone"] ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const first: Record<string, Entry> = {
+    agent: queues.length === 1 ? { queues } : {},
+    calendar: { name: free("office"), label, zone, hours: { "mon-fri": ["09:00-17:00"] } },
+    trunk: {
+      name: free("provider"),
+      label,
+      ...ACCOUNT.entry,
+      emergency_numbers: count > 0 ? null : emergencyNumbers(centre),
+    },
+    menu: { language: centre["language"] ?? language, options: [{ key: "1" }, { key: "2" }] },
+    announcement: { language: centre["language"] ?? language },
+    channel: queues.length === 1 ? { queue: queues[0] } : {},
+    identity_provider: { api_key_days: 30 },
+    screen: { action: "deny" },
+    phone: { name: free("desk"), password: readable() },
+    class: { name: count > 0 ? `vip-${count + 1}` : "vip" },
+    template: { id: free("reply") },
+  };
+  return patched(first[kind] ?? (["capacity", "service", "partner"].includes(kind) ? { id: free(kind) } : {}), {});
 }
 
-/** Its name for the configuration, from what people call it; nothing where both are one, or it has one of its own. */
-export function idOf(draft: Draft, section: string, entry: Entry): Entry {
-  if (!["queue", "agent", "team", "custom_role", "order_type", "unit", "channel"].includes(section)) return {};
-  const [name, otherwise] = [String(entry["name"] ?? "").trim(), randomId(section)];
-  const id = idFrom(name, taken(draft, section), otherwise);
-  return section === "agent" ? { id, login: id === otherwise && name ? name : undefined } : { id };
+function person(catalog: Catalog, before: Entry, typed: Entry, isNew: boolean): Entry {
+  const suggested = ({ name = "" }: Entry): string => idFrom(String(name), [], String(name).replace(/\s/g, ""));
+  const isFollowing = isNew && typed["name"] !== before["name"] && loginOf(before) === suggested(before);
+  const login = isFollowing ? suggested(typed) : String(typed["login"] ?? "");
+  const id = isNew && login !== loginOf(before) ? idForLogin(login, catalog.taken("agent")) : before["id"];
+  return withLogin({ ...withSafeScope(before, typed), id }, login);
+}
+
+/** The form after an edit, with what follows from that edit. */
+export function completed(catalog: Catalog, kind: string, before: Entry, typed: Entry, isNew: boolean): Entry {
+  if (kind === "agent") return person(catalog, before, typed, isNew);
+  const [next, key] = [{ ...typed }, NAMED_BY[kind]];
+  if (key && isNew && typed[key] !== before[key]) {
+    next[nameKey(kind)] = idFrom(String(typed[key] ?? ""), catalog.taken(kind), randomId(kind));
+  }
+  if (kind === "number" && typed["number"])
+    next["number"] = String(typed["number"])
+      .normalize("NFKC")
+      .replace(/[\s()]/g, "");
+  const greeting = (form: Entry): unknown =>
+    greetingOf(form, (to) => destinationName(form["language"] === "zh" ? "zh" : "en", catalog, to));
+  if (kind === "menu" && [before, typed].every(({ prompts }) => prompts === greeting(before)))
+    next["prompts"] = greeting(typed);
+  return next;
 }

@@ -1,26 +1,10 @@
-// Permanent ids: which entries have one, and how a person gets theirs. Pure.
+// Permanent ids: how a person gets theirs. Pure.
 
-import type { Entry } from "./drafts";
 import { type Entries, idFrom, listOf, nameKey } from "./entries";
+import type { Entry } from "./types";
 
 /** The ids of archived objects, by section. */
 export type Archived = Record<string, string[]>;
-
-/** Records or outside systems refer to the entries of these sections, so their published ids never change. */
-export const PERMANENT = [
-  "agent",
-  "team",
-  "custom_role",
-  "queue",
-  "trunk",
-  "calendar",
-  "channel",
-  "order_type",
-  "unit",
-  "partner",
-  "service",
-  "identity_provider",
-];
 
 export const loginOf = (person: Entry): string => String(person["login"] ?? person["id"] ?? "");
 

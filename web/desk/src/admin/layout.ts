@@ -11,7 +11,7 @@ export interface Layout {
   more: Record<string, string[]>;
 }
 
-const ANSWERS = ["flow", "queue", "agent", "target", "echo", "reject", "service", "outside"];
+const ANSWERS = ["flow", "queue", "agent", "target", "echo", "reject", "service", "outside", "to"];
 
 /** Keys that one field says together. */
 export const TOGETHER: Record<string, string[]> = { "+answer": ANSWERS, "+days": ["closed", "special"], "+kind": Object.keys(ADAPTERS) };
@@ -25,11 +25,11 @@ export const ONLY_WITH: Record<string, string[]> = {
 
 export const LAYOUTS: Record<string, Layout> = {
   queue: {
-    usual: ["name", "+crew", "calendar", "record", "dispositions", "wrap_up_seconds"],
+    usual: ["name", "+crew", "record", "calendar", "overflow_closed", "wait_seconds_max", "overflow_wait", "dispositions", "wrap_up_seconds"],
     more: {
       agents: ["strategy", "ring_seconds", "no_answer_penalty", "ring", "member", "during_calls"],
-      waiting: ["answer", "waiting_flow", "service_seconds", "wait_seconds_max", "length_max", "priority", "age_seconds", "last_agent_seconds"],
-      elsewhere: ["overflow", "overflow_wait", "overflow_full", "overflow_closed", "closing", "overflow_empty", "join_needs", "stay_needs"],
+      waiting: ["answer", "waiting_flow", "service_seconds", "length_max", "priority", "age_seconds", "last_agent_seconds"],
+      elsewhere: ["overflow", "overflow_full", "closing", "overflow_empty", "join_needs", "stay_needs"],
       after: ["disposition_required", "disposition_seconds", "wrap_up_extension_seconds", "after_flow"],
       callBack: ["call_back_retry_minutes", "call_back_tries", "call_back_minutes_max"],
       names: ["id"],
@@ -45,16 +45,19 @@ export const LAYOUTS: Record<string, Layout> = {
       names: ["id"],
     },
   },
-  team: { usual: ["name", "lead"], more: { names: ["id"] } },
+  team: { usual: ["name", "+members", "lead"], more: { names: ["id"] } },
   custom_role: { usual: ["name", "permissions"], more: { names: ["id"] } },
-  identity_provider: { usual: ["name", "id", "issuer", "client_id", "secret", "group"], more: { rest: ["groups_claim", "scopes", "session_minutes", "api_key_days", "ca_pem"] } },
+  identity_provider: { usual: ["name", "issuer", "client_id", "secret", "group"], more: { rest: ["groups_claim", "scopes", "session_minutes", "api_key_days", "ca_pem"], names: ["id"] } },
   group: { usual: ["name", "role", "custom_role", "team", "queues"], more: {} },
   second_factor: { usual: ["role"], more: {} },
-  number: { usual: ["number", "+answer"], more: { sometimes: ["when"], rest: ["prefix"] } },
+  centre: { usual: ["name", "language", "numbering", "time_zone", "logo", "colour", "+modules", "records"], more: {} },
+  menu: { usual: ["name", "options", "prompts", "otherwise", "language"], more: {} },
+  announcement: { usual: ["name", "prompts", "afterwards", "language"], more: {} },
+  number: { usual: ["number", "+answer", "+closed"], more: { sometimes: ["when"], rest: ["prefix"] } },
   when: { usual: ["open", "closed", "callers", "+answer"], more: { rest: ["share", "site"] } },
-  calendar: { usual: ["name", "label", "hours", "+days", "+keepers", "zone"], more: {} },
+  calendar: { usual: ["label", "hours", "+keepers", "zone", "+days"], more: { names: ["name"] } },
   trunk: {
-    usual: ["+provider", "name", "label", "address", "user", "password", "register_seconds", "shows", "prefix", "strip_prefix", "emergency_numbers"],
+    usual: ["label", "+provider", "address", "user", "password", "register_seconds", "shows", "prefix", "strip_prefix", "emergency_numbers"],
     more: {
       dialled: ["add_prefix", "emergency_prefix"],
       account: ["proxy", "from_user", "from_domain", "identity", "forwarded", "dtmf"],
@@ -63,6 +66,7 @@ export const LAYOUTS: Record<string, Layout> = {
       incoming: ["sources", "trusted", "calls_in_max", "calls_in_per_second"],
       outgoing: ["caller_ids", "calls_out_max", "calls_out_per_second", "ring_seconds", "record", "wrap_up_seconds"],
       several: ["priority", "weight", "site", "failover", "response_seconds", "probe_seconds", "probe_misses"],
+      names: ["name"],
     },
   },
   screen: { usual: ["pattern", "action"], more: { rest: ["status"] } },
@@ -79,7 +83,7 @@ export const LAYOUTS: Record<string, Layout> = {
     },
   },
   field: { usual: ["name", "holds", "values"], more: { rest: ["required", "name_zh", "values_zh", "id"] } },
-  stage: { usual: ["name", "id", "follows", "last"], more: { rest: ["name_zh"] } },
+  stage: { usual: ["name", "follows", "last"], more: { rest: ["name_zh", "id"] } },
   rule: { usual: ["verb", "by"], more: {} },
   notice: { usual: ["on", "channel", "template", "text", "partner"], more: {} },
   unit: { usual: ["name", "name_zh", "people", "leaders", "duties"], more: { rights: ["offices", "types"], rest: ["partner"], names: ["id"] } },
@@ -117,19 +121,21 @@ export const LAYOUTS: Record<string, Layout> = {
 
 /** What a list shows beside the name of each entry. */
 export const COLUMNS: Record<string, string[]> = {
-  queue: ["+crew", "calendar", "record"], agent: ["login", "queues", "role", "team", "suspended"], team: ["lead"], custom_role: ["permissions"], number: ["+answer"], calendar: ["hours", "zone"],
+  queue: ["+crew", "calendar", "record"], agent: ["login", "extension", "queues", "role", "team"], team: ["lead", "+members"], custom_role: ["permissions"], number: ["+answer"], calendar: ["hours", "zone"],
   trunk: ["address", "prefix", "shows"], screen: ["action"], class: ["callers", "priority"], phone: ["device"],
   agent_range: ["first", "count", "queues"], retention: ["disposition", "keep_days"], service: ["fallback", "webhook"],
   order_type: ["due", "counted_in", "checks"], unit: ["people", "duties", "offices"], partner: ["webhook", "hands_in"],
-  web_origin: ["url"], call_page: ["url", "queues"],
-  identity_provider: ["issuer"], second_factor: ["role"],
+  menu: ["options"], announcement: ["prompts"], web_origin: ["url"], call_page: ["url", "queues"],
+  identity_provider: ["issuer"], second_factor: [],
   call_limit: ["per", "only", "calls_per_day", "minutes_per_day", "international"],
   channel: ["+kind", "queue", "flow"], template: ["text"], capacity: ["people", "chats", "mails", "orders"],
 };
 
-/** What one sets up first, in this order; then the rest. */
-export const FIRST = ["queue", "agent", "number", "calendar", "trunk"];
-export const REST = ["centre", "team", "custom_role", "identity_provider", "second_factor", "channel", "template", "capacity", "order_type", "unit", "partner", "reasons", "call_limit", "screen", "class", "phone", "retention", "service", "web_origin", "call_page", "agent_range"];
+/** All fields of a form. */
+export function keysOf(kind: string): string[] {
+  const { usual = [], more = {} } = LAYOUTS[kind] ?? {};
+  return [usual, ...Object.values(more)].flat();
+}
 
 /** Without them there is no entry. */
-export const NEEDED: Record<string, string[]> = { number: ["number", "+answer"], agent: ["id"], retention: [], identity_provider: ["id", "issuer", "client_id"], second_factor: ["role"], web_origin: ["name", "url"], call_page: ["name", "url"], call_limit: ["name", "per"], channel: ["name", "queue", "+kind"] };
+export const NEEDED: Record<string, string[]> = { number: ["number", "+answer"], agent: ["login"], queue: ["name"], team: ["name"], custom_role: ["name"], unit: ["name"], order_type: ["name"], trunk: ["label", "address"], calendar: ["label", "zone"], menu: ["name", "options", "prompts"], announcement: ["name", "prompts"], retention: [], identity_provider: ["name", "issuer", "client_id"], second_factor: ["role"], web_origin: ["name", "url"], call_page: ["name", "url"], call_limit: ["name", "per"], channel: ["name", "queue", "+kind"] };

@@ -1,85 +1,99 @@
-// The call centre's configuration: where to begin, what there is, and each entry as a form.
-//
-// The address of the page says what is shown, so that Back leads back and a reload stays: #/configuration/queue/2 is
-// the third queue, #/configuration/queue/new one that is to come.
+// The Admin area: `#/admin/queue` lists the queues, `#/admin/queue/sales` edits one, and `#/admin/queue/new` adds one.
 
 import "./admin.css";
+import "./area.css";
+import "./texts";
 
 import { Alert, Spin } from "antd";
-import { useEffect, useState } from "react";
+import { type ComponentType, lazy, type ReactElement, useEffect, useMemo } from "react";
 
 import { usePathParts } from "../address";
 import { useText } from "../context";
-import { Head } from "../parts";
-import { useGet } from "../query";
-import { Archive } from "./archive";
-import { Faults, Publish, useDraft } from "./bar";
-import { Centre } from "./centre";
-import { choicesFor, flowChoices } from "./entries";
-import type { Draft, Fault } from "./drafts";
-import { EntryPage } from "./entry";
+import { Guarded } from "../frame/guarded";
+import { queries } from "../query";
+import { urlOf, useRoute } from "../routes";
+import { useShown } from "../shown";
+import { CONTENTS, PAGES } from "./contents";
 import { Choices, type Schema } from "./field";
-import { History, TextPage } from "./history";
-import { FIRST, REST } from "./layout";
-import { Reasons, Section } from "./section";
+import { ListPage } from "./list-page";
+import { ObjectPage } from "./object-page";
+import { Catalog, CatalogContext, LISTS, SINGLES, WHOLE } from "./objects";
+import { GroupPage, Overview } from "./overview";
+import { SchemaContext } from "./schema";
 import { Sounds } from "./sounds";
-import { Start } from "./start";
-import { word } from "./words";
+import { useUnsavedWork } from "./unsaved";
 
-const FLOWS = ["flow", "waiting_flow", "after_flow"];
+/** These need no objects, so they also open while the cluster has no leader. */
+const INDEPENDENT = new Map<string, ComponentType>([
+  ["accounts", lazy(() => import("../sign-in/page"))],
+  ["api-keys", lazy(() => import("../access/keys"))],
+  ["audit-log", lazy(() => import("../access/audit-log"))],
+  ["cluster", lazy(() => import("../cluster/page"))],
+  ["fraud", lazy(() => import("../fraud/page"))],
+  ["jobs", lazy(() => import("../jobs/page"))],
+  ["lines", lazy(() => import("../lines/page"))],
+  ["webhooks", lazy(() => import("../webhooks/page"))],
+]);
 
-/** What can be chosen, by what the draft has. */
-export function choicesOf(draft: Draft): React.ContextType<typeof Choices> {
-  return (key) => (FLOWS.includes(key) ? flowChoices(draft) : choicesFor(draft.entries, key));
+const OWN = new Map<string, ComponentType>([
+  ["archive", lazy(() => import("./archive"))],
+  ["backups", lazy(() => import("./backups/page"))],
+  ["customer-fields", lazy(() => import("./customer-fields/page"))],
+  ["flow", lazy(() => import("../designer/page"))],
+  ["history", lazy(() => import("./revisions"))],
+  ["https", lazy(() => import("./https/page"))],
+  ["routing", lazy(() => import("./routing/page"))],
+  ["sounds", Sounds],
+  ["text", lazy(() => import("./text-page"))],
+  ["welcome", lazy(() => import("./welcome"))],
+]);
+
+function content(page: string, id: string | undefined, isNew: boolean): ReactElement {
+  const Own = OWN.get(page);
+  if (Own) return <Own />;
+  if (!PAGES.includes(page)) return <Overview />;
+  if (SINGLES.includes(page)) return <ObjectPage kind={page} id={WHOLE} />;
+  return id === undefined || (id === WHOLE && LISTS.includes(page)) ? (
+    <ListPage kind={page} />
+  ) : (
+    <ObjectPage key={`${id} ${isNew}`} kind={page} id={isNew ? undefined : id} />
+  );
 }
 
-export default function AdminPage() {
-  const { t, language } = useText();
-  const { draft, drafts } = useDraft();
-  const { answer: schema, error } = useGet<Schema>("/api/v1/configuration/schema");
-  const [unfilled, setUnfilled] = useState<Fault[]>([]);
-  const [shown = "", which] = usePathParts();
-  // Whoever is done with an entry goes back to where they began it.
-  const [home, setHome] = useState("");
+export default function AdminPage(): ReactElement {
+  const { t } = useText();
+  const [page = "", id, edit] = usePathParts();
+  const objects = useRoute("GET /configuration/objects", {});
+  const schema = useRoute("GET /configuration/schema", {});
+  const catalog = useMemo(() => objects.answer && new Catalog(objects.answer.kinds), [objects.answer]);
+  const isFull = useShown(useUnsavedWork().isFull);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each page starts at its top, with what others have saved meanwhile.
   useEffect(() => {
-    if (which === undefined) setHome(shown);
-  }, [shown, which]);
-  if (!draft || !schema) return error ? <Alert type="error" showIcon title={error} /> : <Spin />;
+    scrollTo(0, 0);
+    void queries.refetchQueries({ queryKey: [urlOf("GET /configuration/objects", {})] }, { cancelRefetch: false });
+  }, [page, id]);
 
-  const others: Record<string, string> = { sounds: t("sounds"), text: t("text"), archive: t("objectArchive") };
-  const titleOf = (key: string) => (key === "history" ? t("revisions") : others[key]) ?? word(language, `section:${key}`);
-  const tabs = [...new Set([...FIRST, ...(shown ? [shown] : []), "history"])];
-  const section = schema.properties?.[shown];
-  // A new entry has its number from the start, so that its form stays when the address changes to that number.
-  const place = which === "new" ? drafts.next(shown) : Number(which);
-  const isEntry = section?.items && which !== undefined && (which === "new" || place < drafts.next(shown));
+  const Independent = INDEPENDENT.get(page);
+  if (Independent)
+    return (
+      <Guarded key={page} fallback={<Spin />}>
+        <Independent />
+      </Guarded>
+    );
+  const group = CONTENTS.find(({ path }) => path === page);
+  if (group) return <GroupPage group={group} />;
+  const error = objects.error ?? schema.error;
+  if (!catalog || !schema.answer) return error ? <Alert type="error" showIcon title={error} /> : <Spin />;
   return (
-    <Choices value={choicesOf(draft)}>
-      <Head title={t("configuration")}><Publish draft={draft} unfilled={unfilled} /></Head>
-      <nav className="set-tabs" aria-label={t("configuration")}>
-        <a href="#/configuration" {...(shown ? {} : { "aria-current": "page" as const })}>{t("start")}</a>
-        {tabs.map((key) => <a key={key} href={`#/configuration/${key}`} {...(key === shown ? { "aria-current": "page" as const } : {})}>{titleOf(key)}</a>)}
-      </nav>
-      {isEntry ? (
-        <EntryPage key={`${shown}/${place}/${draft.era}`} section={shown} schema={section.items!} draft={draft} at={place} isNew={which === "new"} home={home} onUnfilled={setUnfilled} />
-      ) : section?.items ? (
-        <Section key={shown} name={shown} draft={draft} />
-      ) : shown === "reasons" ? (
-        <Reasons draft={draft} />
-      ) : shown === "centre" && section ? (
-        <Centre key={draft.era} draft={draft} schema={section} />
-      ) : shown === "sounds" ? (
-        <Sounds />
-      ) : shown === "text" ? (
-        <TextPage draft={draft} />
-      ) : shown === "archive" ? (
-        <Archive draft={draft} />
-      ) : shown === "history" ? (
-        <History draft={draft} />
-      ) : (
-        <Start draft={draft} rest={[...REST.map((key) => [key, titleOf(key)] as const), ...Object.entries(others)]} />
-      )}
-      <Faults draft={draft} unfilled={unfilled} openChannel={isEntry && shown === "channel" ? place : undefined} />
-    </Choices>
+    <CatalogContext value={catalog}>
+      <SchemaContext value={schema.answer as Schema}>
+        <Choices value={catalog.choices}>
+          {(error || isFull) && <Alert type="warning" showIcon title={error ?? t("adminStorageFull")} />}
+          <Guarded key={page} fallback={<Spin />}>
+            {content(page, id, id === "new" && !edit)}
+          </Guarded>
+        </Choices>
+      </SchemaContext>
+    </CatalogContext>
   );
 }

@@ -1,44 +1,52 @@
-// Imports people from a spreadsheet into the draft, where they are checked and published like any other change.
+// Imports people from a spreadsheet.
 
-import { type ReactElement, useState } from "react";
+import { App } from "antd";
+import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../context";
 import { ImportButton } from "../imports/button";
-import { useDraft } from "./bar";
-import type { Draft } from "./drafts";
-import { taken } from "./fresh";
-import { merge, questionsOf } from "./people";
+import { useCall } from "../routes";
+import { Catalog, useCatalog } from "./objects";
+import { changesOf, merge, questionsOf } from "./people";
+import { useSave } from "./save";
 
-export function PeopleImport({ draft }: { draft: Draft }): ReactElement {
+/** Changes in one request, and passwords, which take a node some time to hash. */
+const [CHANGES_MAX, PASSWORDS_MAX] = [1_000, 200];
+
+/** `done` gets the ids of the people in the file. */
+export function PeopleImport({ done }: { done: (ids: string[]) => void }): ReactElement {
   const { t } = useText();
-  const { drafts } = useDraft();
-  const [result, setResult] = useState("");
+  const { message } = App.useApp();
+  const [catalog, call, { save }] = [useCatalog(), useCall(), useSave()];
 
   async function take({ people }: Http.PeopleFile, answers: Record<string, string>): Promise<void> {
-    setResult("");
-    const merged = merge(draft.entries, people, { agent: taken(draft, "agent"), team: taken(draft, "team") }, answers);
+    const now = new Catalog((await call("GET /configuration/objects", {})).kinds);
+    const merged = merge(now.entries, people, { agent: now.taken("agent"), team: now.taken("team") }, answers);
     if ("line" in merged) throw new Error(t("peopleUnknown", merged));
     const { edits, withoutPassword, ...counts } = merged;
-    await drafts.edit(edits);
+    const changes = changesOf(now, edits);
+    const ids = (end?: number): string[] =>
+      changes.slice(0, end).flatMap(({ kind, id }) => (kind === "agent" ? id : []));
+    const size = people.some(({ password }) => password) ? PASSWORDS_MAX : CHANGES_MAX;
+    for (let at = 0; at < changes.length; at += size) {
+      const isSaved = await save(() => ({ changes: changes.slice(at, at + size) }));
+      if (!isSaved) throw new Error(t("adminImportStopped", { count: ids(at).length }));
+    }
     const notes = [
       t("peopleImported", counts),
       withoutPassword > 0 && t("peopleWithoutPassword", { count: withoutPassword }),
     ];
-    setResult(notes.filter(Boolean).join(" "));
+    void message.success({ key: "saved", content: notes.filter(Boolean).join(" "), duration: 8 });
+    done(ids());
   }
   return (
-    <div className="row">
-      <ImportButton<Http.PeopleFile>
-        label={t("peopleImport")}
-        route="/api/v1/configuration/people"
-        limitMib={8}
-        ask={({ people }) => questionsOf(draft.entries, people)}
-        run={(_path, _file, preview, answers) => take(preview, answers)}
-      />
-      <span role="status" className={result ? "" : "soft small"}>
-        {result || t("peopleImportHint")}
-      </span>
-    </div>
+    <ImportButton<Http.PeopleFile>
+      label={t("peopleImport")}
+      route="/api/v1/configuration/people"
+      limitMib={8}
+      ask={({ people }) => questionsOf(catalog.entries, people)}
+      run={(_path, _file, preview, answers) => take(preview, answers)}
+    />
   );
 }

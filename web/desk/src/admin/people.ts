@@ -2,9 +2,12 @@
 
 import type { Http } from "tandem-client";
 
-import type { Edit, Entry } from "./drafts";
+import { setting } from "./changes";
 import { type Entries, idFrom, listOf } from "./entries";
 import { type Archived, idForLogin, idsOf, loginOf, withLogin, withSafeScope } from "./identity";
+import type { Catalog } from "./objects";
+import type { Edit, Entry } from "./types";
+import { patchOf } from "./values";
 
 const PRESETS: Record<string, string[]> = {
   handler: ["承办人"],
@@ -38,7 +41,7 @@ const WORDS_MAX = 100;
 
 const keyOf = (topic: string, word: string): string => `${topic}:${word.toLowerCase()}`;
 
-/** Asks once about each role and queue that the draft does not have. */
+/** Asks once about each role and queue that the centre does not have. */
 export function questionsOf(entries: Entries, rows: Http.PersonRow[]): Http.ImportQuestion[] {
   function question(topic: string, section: string, written: string[], presets: string[]): Http.ImportQuestion {
     const known = listOf(entries, section);
@@ -58,6 +61,20 @@ export function questionsOf(entries: Entries, rows: Http.PersonRow[]): Http.Impo
   );
 }
 
+/** Teams come first and their leads last, so that a long list can be saved in parts. */
+export function changesOf(catalog: Catalog, edits: Edit[]): Http.ObjectChange[] {
+  const changes = edits.map(({ key: kind, value }) => {
+    const id = String((value as Entry)["id"]);
+    return setting(catalog, kind, id, patchOf(catalog.value(kind, id) ?? {}, value as Entry));
+  });
+  const teams = changes.filter(({ kind }) => kind === "team");
+  return [
+    ...teams.map((team) => ({ ...team, value: { ...team.value, lead: undefined } })),
+    ...changes.filter(({ kind }) => kind !== "team"),
+    ...teams.filter(({ value }) => value?.["lead"]).map((team) => ({ ...team, version: null })),
+  ];
+}
+
 /** Teams that do not exist are made. An unknown role or queue without an answer gives its line instead. */
 export function merge(
   entries: Entries,
@@ -73,7 +90,7 @@ export function merge(
   const spelling = (id: string): string => id.toLowerCase().replace(/^0+(?=\d+$)/, "");
   const spellings = new Map([...places.keys()].map((id) => [spelling(String(id)), String(id)]));
   for (const { id } of rows) if (/^0\d+$/.test(id)) spellings.delete(spelling(id));
-  for (const { line, id: login, name, password, team, queues, email, suspended, ...row } of rows) {
+  for (const { line, id: login, name, password, team, queues, email, extension, suspended, ...row } of rows) {
     const role = answers[keyOf("role", row.role)] ?? row.role;
     const place = places.get(login) ?? places.get(spellings.get(login.toLowerCase()) ?? login);
     const base = people[place ?? -1] ?? withLogin({ id: idForLogin(login, taken) }, login);
@@ -84,6 +101,7 @@ export function merge(
       ...(name && { name }),
       ...(password && { password }),
       ...(email && { email }),
+      ...(extension && { extension }),
       ...(suspended && { suspended }),
     };
     if (password) delete person["password_hash"];

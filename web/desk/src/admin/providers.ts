@@ -2,7 +2,7 @@
 //
 // From docs/administer/trunks.md, which names the sources; test/words.test.ts holds them against it.
 
-import type { Entry } from "./drafts";
+import type { Entry } from "./types";
 
 export interface Provider {
   id: string;

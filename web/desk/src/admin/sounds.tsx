@@ -6,9 +6,9 @@ import { useEffect, useRef, useState } from "react";
 
 import { Refused } from "../api";
 import { useDesk, useText } from "../context";
-import { Sheet, Vacant, When } from "../parts";
+import { Head, Sheet, Vacant, When } from "../parts";
 import type { Page } from "../records";
-import { useDraft } from "./bar";
+import { useTries } from "./save";
 import { idFrom } from "./entries";
 import { toWav } from "./wav";
 
@@ -25,7 +25,7 @@ const PATH = "/api/v1/prompts";
 function useSounds() {
   const { api } = useDesk();
   const { t } = useText();
-  const { tries } = useDraft();
+  const tries = useTries();
   const { modal } = App.useApp();
   const [prompts, setPrompts] = useState<Prompt[]>([]);
   const player = useRef(new Audio()).current;
@@ -64,7 +64,7 @@ function useSounds() {
 /** Brings a sound from a file or the microphone. */
 function Bring({ upload, prompts, done }: { upload: (sound: Blob, called: string) => Promise<string | undefined>; prompts: Prompt[]; done: (name: string) => void }) {
   const { t } = useText();
-  const { tries } = useDraft();
+  const tries = useTries();
   const [recorder, setRecorder] = useState<MediaRecorder>();
   useEffect(() => () => recorder?.stream.getTracks().forEach((track) => track.stop()), [recorder]);
   const bring = (sound: Blob, called: string) => void tries(upload(sound, called).then((name) => name && done(name)));
@@ -116,8 +116,9 @@ export function Sounds() {
   const { t } = useText();
   const { prompts, upload, play, remove } = useSounds();
   const bring = <Bring upload={upload} prompts={prompts} done={play} />;
-  return (
-    <Sheet title={t("sounds")} data-testid="sounds" extra={prompts.length > 0 && bring}>
+  return (<>
+    <Head title={t("sounds")}>{prompts.length > 0 && bring}</Head>
+    <Sheet data-testid="sounds">
       {prompts.length === 0 ? (
         <Vacant title={t("vacant")} hint={t("soundsHint")}>{bring}</Vacant>
       ) : (
@@ -139,5 +140,5 @@ export function Sounds() {
         />
       )}
     </Sheet>
-  );
+  </>);
 }

@@ -1,27 +1,33 @@
 // What the node warns of in the configuration in force. Only administrators may ask for it.
 
-import type { ReactElement } from "react";
+import type { ReactElement, ReactNode } from "react";
 
 import { useText } from "../context";
+import { errorText } from "../errors";
 import { Hint, Mark, Sheet } from "../parts";
-import { useGet } from "../query";
+import { useRoute } from "../routes";
 
 const POLL = { everyMs: 10_000 };
 
 /** With a section, only the warnings that name it. */
 export function ConfigurationWarnings({ section }: { section?: string }): ReactElement | null {
-  const { t } = useText();
-  const { answer, error } = useGet<{ warnings: string[] }>("/api/v1/configuration/warnings", POLL);
-  const warnings = (answer?.warnings ?? []).filter((warning) => !section || warning.startsWith(`[[${section}]]`));
+  const { t, language } = useText();
+  const { answer, error } = useRoute("GET /configuration/warnings", {}, POLL);
+  const warnings = (answer?.items ?? []).filter((warning) => !section || warning.message.startsWith(`[[${section}]]`));
   if (!error && warnings.length === 0) return null;
   return (
     <Sheet title={<Mark tone="held">{t("configurationWarnings")}</Mark>} data-testid="configuration-warnings">
       <Hint>{error ?? t("configurationWarningsHint")}</Hint>
-      <ul lang="en" style={{ marginBottom: 0, overflowWrap: "anywhere" }}>
+      <ul style={{ marginBottom: 0, overflowWrap: "anywhere" }}>
         {warnings.map((warning) => (
-          <li key={warning}>{warning}</li>
+          <li key={warning.message}>{withCode(language === "en" ? warning.message : errorText(language, warning))}</li>
         ))}
       </ul>
     </Sheet>
   );
+}
+
+/** What an operator types is between backticks. */
+function withCode(text: string): ReactNode[] {
+  return text.split("`").map((part, index) => (index % 2 ? <code key={part}>{part}</code> : part));
 }

@@ -12,7 +12,7 @@ const KEYS: Record<string, number> = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -7
 
 export function Year({ label, hours, closed, special, change }: { label: string; hours: unknown; closed: unknown; special: unknown; change: (value: { closed: string[]; special: Record<string, string[]> }) => void }) {
   const { language, t } = useText();
-  const { message } = App.useApp();
+  const { message, modal } = App.useApp();
   const [year, setYear] = useState(() => new Date().getFullYear());
   const [from, setFrom] = useState<string>();
   const days = readDays(closed, special);
@@ -22,10 +22,20 @@ export function Year({ label, hours, closed, special, change }: { label: string;
   const named = (date: string, isLong: boolean) => new Date(`${date.length === 5 ? `2000-${date}` : date}T00:00:00Z`).toLocaleDateString(locale, { timeZone: "UTC", month: isLong ? "long" : "short", day: "numeric", ...(date.length === 5 ? {} : { year: "numeric" }) });
 
   async function take(file: File) {
-    const read = holidays(await file.text(), readWeek(hours as Record<string, unknown> | undefined).find((day) => day.length > 0) ?? [[540, 1_020]]);
+    const workday = readWeek(hours as Record<string, unknown> | undefined).find((day) => day.length > 0) ?? [[540, 1_020] as const];
+    if (!/\.json$/i.test(file.name)) return takeCalendar(file, workday).catch(() => void message.error(t("holidaysWrong")));
+    const read = holidays(await file.text(), workday);
     if (!read) return void message.error(t("holidaysWrong"));
     put({ ...days, ...read });
     setYear(Number(Object.keys(read).sort().at(-1)!.slice(0, 4)));
+  }
+  async function takeCalendar(file: File, workday: Days[string]): Promise<void> {
+    const { holidaysFrom } = await import("../ical");
+    const { closed, working, skipped } = holidaysFrom(await file.arrayBuffer(), new Date().toLocaleDateString("sv"));
+    put({ ...readDays(closed, {}), ...Object.fromEntries(working.map((date) => [date, workday])), ...days });
+    const title = t("holidaysTaken", { closed: closed.length, working: working.length });
+    if (skipped.length === 0) void message.success(title);
+    else modal.warning({ title, content: t("holidaysSkipped", { titles: skipped.join(", ") }) });
   }
   function toggle(date: string) {
     const { [date]: _this, [date.slice(5)]: _yearly, ...others } = days;
@@ -45,7 +55,7 @@ export function Year({ label, hours, closed, special, change }: { label: string;
         <Button size="small" aria-label={`${year - 1}`} onClick={() => setYear(year - 1)}>‹</Button>
         <strong>{year}</strong>
         <Button size="small" aria-label={`${year + 1}`} onClick={() => setYear(year + 1)}>›</Button>
-        <Upload accept=".json" showUploadList={false} beforeUpload={(file) => (void take(file), false)}><Button size="small">{t("holidaysImport")}</Button></Upload>
+        <Upload accept=".ics,.ical,.json" showUploadList={false} beforeUpload={(file) => (void take(file), false)}><Button size="small">{t("holidaysImport")}</Button></Upload>
       </div>
       <div className="set-year" data-testid="year">
         {Array.from({ length: 12 }, (_, month) => {

@@ -1,7 +1,7 @@
 // A flow as a graph: what leads where, where to draw it, and what becomes of a step that is connected
 // otherwise or renamed. Pure.
 
-import type { Edit, Entry, FlowFile } from "../admin/drafts";
+import type { Edit, Entry, FlowFile } from "../admin/types";
 import { SPOKEN_TARGETS, STEPS, TARGETS } from "./steps";
 
 /** One way out of a step. */

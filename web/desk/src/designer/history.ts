@@ -1,7 +1,7 @@
 // Undo and redo for flows. A step is one change of a flow's text in the draft, whichever way it was made.
 
-import type { Draft, Drafts } from "../admin/drafts";
 import { Shown } from "../shown";
+import type { Draft, Drafts } from "./drafts";
 
 const STEPS_MAX = 200;
 
@@ -17,7 +17,7 @@ export class FlowHistory {
   readonly flows = new Shown<ReadonlyMap<string, Versions>>(new Map());
   private seen: Pick<Draft, "era" | "flows"> | undefined;
 
-  /** Publishing and discarding load the draft anew, and so end the history. */
+  /** Saving and discarding load the draft anew, and so end the history. */
   record(draft: Pick<Draft, "era" | "flows">): void {
     const before = this.seen?.era === draft.era ? this.seen : undefined;
     this.seen = draft;

@@ -1,4 +1,4 @@
-// Flows as graphs: what a caller hears and where the keys lead, edited, tried and published.
+// Flows as graphs: what a caller hears and where the keys lead, edited, tried and saved.
 //
 // What is typed at a step is in the draft at once; another step can be opened without losing anything.
 
@@ -7,20 +7,24 @@ import "../admin/admin.css";
 import "./designer.css";
 
 import { Background, Controls, Handle, Position, ReactFlow, type Edge, type Node, type NodeProps, type ReactFlowInstance, useNodesState } from "@xyflow/react";
-import { Button, Input, Popconfirm, Segmented, Select, Spin } from "antd";
+import { Alert, Button, Input, Segmented, Select, Spin } from "antd";
 import { useContext, useEffect, useMemo, useRef, useState } from "react";
 
 import { useFilters, usePathParts } from "../address";
-import { Faults, Publish, useDraft } from "../admin/bar";
-import type { Draft, Entry, FlowFile } from "../admin/drafts";
+import type { Entry, FlowFile } from "../admin/types";
 import { Editor } from "../admin/editor";
 import { flowChoices, idFrom, type Choice } from "../admin/entries";
 import { Choices, Fields, Row } from "../admin/field";
-import { choicesOf } from "../admin/page";
+import { faultText } from "../admin/faults";
+import { ObjectHistory } from "../admin/object-history";
+import { type Catalog, useCatalog } from "../admin/objects";
+import { Uses } from "../admin/uses";
 import { word, wordOf } from "../admin/words";
 import { useText } from "../context";
 import { Head, Sheet, Vacant } from "../parts";
 import { useGet } from "../query";
+import { FlowActions } from "./actions";
+import { useDraft } from "./drafts";
 import { connected, free, links, places, renamed, revealing } from "./graph";
 import { FlowSpeech } from "./speech";
 import { listens, SPOKEN_TARGETS, STEPS, TARGETS } from "./steps";
@@ -45,7 +49,10 @@ const FIRST = 'start = "hello"\n\n[steps.hello]\ndo = "answer"\nnext = "end"\n\n
 export default function DesignerPage() {
   const { t, language } = useText();
   const { drafts, draft, tries } = useDraft();
-  const [chosen] = usePathParts();
+  const catalog = useCatalog();
+  const [isLoaded, setLoaded] = useState(false);
+  useEffect(() => void tries(drafts.load()).then(() => setLoaded(true)), [drafts]);
+  const [, chosen] = usePathParts();
   const [{ view, step: selected }, filter] = useFilters();
   const isText = view === "text";
   // Steps are also selected after the node has answered, when another flow or page may be open.
@@ -65,36 +72,31 @@ export default function DesignerPage() {
   const [now, setNow] = useState<string>();
   const [name, setName] = useState("");
   const databases = useGet<string[]>("/api/v1/flows/databases").answer;
-  if (!draft) return <Spin />;
+  if (!draft || !isLoaded) return <Spin />;
   const flows = Object.keys(draft.flows);
   const flow = chosen && draft.flows[chosen] !== undefined ? chosen : flows[0];
   const file = (flow && draft.steps[flow]) || {};
   const faults = draft.faults.filter((fault) => fault.flow === flow);
   // A step that was just added has no errors until it is edited or left.
   const isUnfilled = !isText && added !== undefined && Object.keys(file.steps?.[added] ?? {}).length === 1;
-  const unfilled = isUnfilled ? faults : [];
+  const errors = [draft.error ?? [], isUnfilled ? [] : faults.map((fault) => faultText(language, fault))].flat();
   const hasSpeech = Object.values(file.steps ?? {}).some(listens) || [...SPOKEN_TARGETS, "announce"].some((key) => key in file);
-  const id = idFrom(name, flows, "flow");
+  const id = idFrom(name, [...flows, ...catalog.taken("flow")], "flow");
 
   async function begin() {
     const title = `title = ${JSON.stringify(name)}\nlanguage = "${language}"\n`;
-    if (await tries(drafts.write(title + FIRST, id))) {
-      location.hash = `#/flows/${id}`;
+    if (await tries(drafts.rewrite(id, () => title + FIRST))) {
+      location.hash = `#/admin/flow/${id}`;
       setName("");
     }
   }
 
   return (
-    <Choices value={designed(draft, file, databases)}>
-      <Head title={t("flows")}><Publish draft={draft} unfilled={unfilled} /></Head>
+    <Choices value={designed(catalog, file, databases)}>
+      <Head title={t("flows")}>{flow && <FlowActions flow={flow} />}</Head>
       <div className="row flow-flows">
-        <Select aria-label={t("flow")} style={{ width: 220 }} value={flow ?? null} onChange={(flow: string) => (location.hash = `#/flows/${encodeURIComponent(flow)}`)} options={flowChoices(draft)} />
+        <Select aria-label={t("flow")} style={{ width: 220 }} value={flow ?? null} onChange={(flow: string) => (location.hash = `#/admin/flow/${encodeURIComponent(flow)}`)} options={flowChoices(draft).filter(({ value }) => flows.includes(value))} />
         <Segmented<boolean> value={isText} onChange={(to) => filter({ view: to ? "text" : undefined })} options={[{ value: false, label: t("graph") }, { value: true, label: t("text") }]} />
-        {flow && (
-          <Popconfirm title={`${t("remove")}: ${flow}?`} okText={t("remove")} cancelText={t("cancel")} onConfirm={() => void tries(drafts.write(undefined, flow))}>
-            <Button danger type="text">{t("remove")}</Button>
-          </Popconfirm>
-        )}
         <span className="set-line">
           <Input aria-label={t("newFlow")} placeholder={t("newFlow")} style={{ width: 180 }} value={name} onChange={(event) => setName(event.target.value)} onPressEnter={() => name && void begin()} />
           <Button disabled={!name} onClick={() => void begin()}>{t("add")}</Button>
@@ -104,19 +106,20 @@ export default function DesignerPage() {
         <div className="flow-designer">
           <div>
             {isText ? (
-              <Editor key={flow} label={flow} text={draft.flows[flow]!} faults={faults} write={(text) => void tries(drafts.write(text, flow))} />
+              <Editor key={flow} label={flow} text={draft.flows[flow]!} faults={faults} write={(text) => void tries(drafts.rewrite(flow, () => text))} />
             ) : (
               <Graph
                 key={flow} flow={flow} file={file} now={now} wrong={isUnfilled ? [] : faults.flatMap(({ step }) => step ?? [])} selected={selected} select={select}
                 onAdd={setAdded} onRestored={() => setRestored((times) => times + 1)}
               />
             )}
-            <Faults draft={draft} unfilled={unfilled} />
+            <div className="set-faults">{[...new Set(errors)].map((error) => <Alert key={error} type="error" showIcon title={error} />)}</div>
           </div>
           <div className="stack">
             {!isText && selected && file.steps?.[selected] && <StepForm key={`${flow} ${selected} ${draft.era} ${restored}`} flow={flow} file={file} name={selected} select={select} />}
             <Trial key={flow} text={draft.flows[flow]!} file={file} at={setNow} isUnfilled={isUnfilled} />
             {!isText && hasSpeech && <FlowSpeech key={`speech ${flow}`} flow={flow} file={file} />}
+            {catalog.value("flow", flow) && <><Uses kind="flow" id={flow} /><ObjectHistory key={`history ${flow}`} kind="flow" id={flow} onUndone={() => void tries(drafts.load())} /></>}
           </div>
         </div>
       ) : (
@@ -127,14 +130,13 @@ export default function DesignerPage() {
 }
 
 /** Steps lead to steps; all else is chosen among what is configured. */
-function designed(draft: Draft, file: FlowFile, databases: string[] | undefined): (key: string) => Choice[] | undefined {
-  const configured = choicesOf(draft);
+function designed(catalog: Catalog, file: FlowFile, databases: string[] | undefined): (key: string) => Choice[] | undefined {
   const steps = Object.keys(file.steps ?? {}).map((value) => ({ value, label: value }));
   return (key) => {
     if ([...TARGETS, ...SPOKEN_TARGETS, "choices:"].includes(key)) return steps;
     if (key === "database") return databases?.map((value) => ({ value, label: value }));
     // A number may be in a variable.
-    return key === "number" ? undefined : configured(key);
+    return key === "number" ? undefined : catalog.choices(key);
   };
 }
 
@@ -224,7 +226,7 @@ function Graph({ flow, file, now, wrong, selected, select, onAdd, onRestored }: 
   }
   /** The steps with all that was typed until now. */
   async function heard(): Promise<Record<string, Entry>> {
-    await tries(drafts.edit([]));
+    await tries(drafts.edit([], flow));
     return drafts.draft.get()?.steps[flow]?.steps ?? {};
   }
 

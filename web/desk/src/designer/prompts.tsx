@@ -4,6 +4,7 @@ import { AutoComplete, Button, Input, Select } from "antd";
 import { useState } from "react";
 
 import { Sound } from "../admin/sounds";
+import { isSame } from "../admin/values";
 import { word } from "../admin/words";
 import { useText } from "../context";
 
@@ -35,19 +36,19 @@ function promptOf({ kind, text, file, language }: Row): Prompt {
 }
 
 /** An empty one is there from the beginning; it is a prompt once something is in it. */
-export function Prompts({ name, value, change }: { name: string; value: unknown; change: (value: unknown) => void }) {
+export function Prompts({ label, name, value, change }: { label: string; name: string; value: unknown; change: (value: unknown) => void }) {
   const { language, t } = useText();
-  const label = word(language, name);
   const isFirst = name === "prompts";
-  const [rows, setRows] = useState<Row[]>(() => {
-    const held = [value ?? []].flat() as Prompt[];
-    return held.length > 0 ? held.map(rowOf) : isFirst ? [EMPTY] : [];
-  });
+  const held = [value ?? []].flat() as Prompt[];
+  const [typed, setTyped] = useState<{ rows: Row[]; value: unknown }>();
+  // The form may replace the value, as with a menu's suggested greeting.
+  const rows = typed && isSame(typed.value, value) ? typed.rows : held.length > 0 ? held.map(rowOf) : isFirst ? [EMPTY] : [];
   function put(rows: Row[]) {
-    setRows(rows);
     const said = rows.filter((row) => row[row.kind === "file" ? "file" : "text"] !== "").map(promptOf);
     // One prompt stands by itself, as somebody would write it.
-    change(said.length === 1 ? said[0] : said.length === 0 ? undefined : said);
+    const next = said.length === 1 ? said[0] : said.length === 0 ? undefined : said;
+    setTyped({ rows, value: next });
+    change(next);
   }
   const at = (place: number, changes: Partial<Row>) => put(rows.map((row, number) => (number === place ? { ...row, ...changes } : row)));
   return (
@@ -55,7 +56,7 @@ export function Prompts({ name, value, change }: { name: string; value: unknown;
       {rows.map(({ kind, text, file, language: spoken }, place) => {
         const which = `${label} ${place + 1}`;
         return (
-          <div key={place} className="flow-prompt">
+          <div key={place} className="set-rows">
             <div className="set-line">
               <Select<Kind> size="small" aria-label={`${which}: ${t("promptKind")}`} value={kind} onChange={(kind) => at(place, { kind })} options={KINDS.map((value) => ({ value, label: word(language, `prompt:${value}`) }))} style={{ flex: 1 }} />
               {kind !== "file" && <AutoComplete size="small" aria-label={`${which}: ${word(language, "language")}`} placeholder={word(language, "language")} value={spoken} onChange={(language: string) => at(place, { language })} options={LANGUAGES.map((value) => ({ value }))} style={{ width: 90 }} />}
@@ -69,7 +70,7 @@ export function Prompts({ name, value, change }: { name: string; value: unknown;
           </div>
         );
       })}
-      <Button size="small" aria-label={`${t("add")}: ${label}`} onClick={() => setRows([...rows, EMPTY])}>{t("add")}</Button>
+      <Button size="small" aria-label={`${t("add")}: ${label}`} onClick={() => setTyped({ rows: [...rows, EMPTY], value })}>{t("add")}</Button>
     </div>
   );
 }

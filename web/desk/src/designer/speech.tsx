@@ -2,14 +2,13 @@
 
 import { Button, Input } from "antd";
 import { type ReactNode, useEffect, useRef, useState } from "react";
-
-import { useDraft } from "../admin/bar";
-import type { Entry, FlowFile } from "../admin/drafts";
 import { Fields } from "../admin/field";
+import type { Entry, FlowFile } from "../admin/types";
 import { toWav } from "../admin/wav";
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import { Sheet } from "../parts";
+import { useDraft } from "./drafts";
 import { FLOW_SPEECH } from "./steps";
 
 /** How a flow listens where it waits. */

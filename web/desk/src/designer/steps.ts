@@ -2,7 +2,7 @@
 //
 // test/designer.test.ts holds them against that.
 
-import type { Entry } from "../admin/drafts";
+import type { Entry } from "../admin/types";
 import type { Schema } from "../admin/field";
 
 const TEXT: Schema = { type: "string" };

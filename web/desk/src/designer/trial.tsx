@@ -4,7 +4,7 @@ import { Button, Checkbox, Input } from "antd";
 import { useEffect, useState } from "react";
 import type { Http } from "tandem-client";
 
-import type { FlowFile } from "../admin/drafts";
+import type { FlowFile } from "../admin/types";
 import { word } from "../admin/words";
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
@@ -23,6 +23,8 @@ type Deed =
   | { deed: "answered"; fields: Record<string, string> };
 
 interface Place {
+  /** Set once the call has gone on to another flow. */
+  flow?: string;
   step: string;
   waits: "prompts" | "keys" | "web" | "message" | "service";
   hears: { text: string; language?: string | null }[];
@@ -56,7 +58,7 @@ export function Trial({ text, file, at, isUnfilled }: { text: string; isUnfilled
         if (isOld) return;
         setView(view);
         setError(undefined);
-        at(view.end ? undefined : view.places.at(-1)?.step);
+        at(view.end || view.places.at(-1)?.flow ? undefined : view.places.at(-1)?.step);
       },
       (error: unknown) => !isOld && setError(wrong(error)),
     );

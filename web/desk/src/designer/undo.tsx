@@ -2,10 +2,9 @@
 
 import { Button } from "antd";
 import { type ReactNode, useEffect } from "react";
-
-import { useDraft } from "../admin/bar";
 import { useText } from "../context";
 import { useShown } from "../shown";
+import { useDraft } from "./drafts";
 import { type Direction, historyOf } from "./history";
 
 /** Text fields have their own undo. A drop-down in which nothing is typed has none. */

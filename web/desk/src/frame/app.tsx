@@ -8,6 +8,7 @@ import { lazy, useEffect, useState, useSyncExternalStore, type ReactNode } from 
 import { HashRouter } from "react-router";
 
 import { Api, type Person } from "../api";
+import { loadBranding, useBranding } from "../branding";
 import { DeskContext, TextContext, useText } from "../context";
 import { Desk } from "../desk";
 import { queries } from "../query";
@@ -29,6 +30,8 @@ function onHashChange(changed: () => void): () => void {
 }
 
 const api = new Api();
+
+const BRANDING_EVERY_MS = 300_000;
 
 export function App() {
   const token = useSyncExternalStore(onHashChange, linkToken);
@@ -70,17 +73,27 @@ export function SignedIn({ desk, leave }: { desk: Desk; leave: () => void }) {
 }
 
 export function Appearance({ children }: { children: ReactNode }) {
-  const [language, setLanguage] = useState<Language>(firstLanguage);
+  const branding = useBranding();
+  const [chosen, setChosen] = useState<Language>();
+  const language = chosen ?? firstLanguage(branding.language);
+  function setLanguage(to: Language): void {
+    localStorage.setItem("tandem.language", to);
+    setChosen(to);
+  }
   const [isDark, setDark] = useState(() => localStorage.getItem("tandem.dark") === "true");
 
   useEffect(() => {
-    localStorage.setItem("tandem.language", language);
+    void loadBranding(api);
+    const timer = setInterval(() => void loadBranding(api), BRANDING_EVERY_MS);
+    return () => clearInterval(timer);
+  }, []);
+  useEffect(() => {
     document.documentElement.lang = language === "zh" ? "zh-CN" : "en";
   }, [language]);
   useEffect(() => {
     localStorage.setItem("tandem.dark", String(isDark));
-    paint(isDark);
-  }, [isDark]);
+    paint(isDark, branding.colour);
+  }, [isDark, branding.colour]);
 
   const t = (key: Key, places?: Record<string, string | number>) => say(language, key, places);
   const choices = (
@@ -96,9 +109,9 @@ export function Appearance({ children }: { children: ReactNode }) {
     </>
   );
   return (
-    <ConfigProvider locale={language === "zh" ? zh : en} button={{ autoInsertSpace: false }} theme={themeOf(isDark)}>
+    <ConfigProvider locale={language === "zh" ? zh : en} button={{ autoInsertSpace: false }} theme={themeOf(isDark, branding.colour)}>
       <Notices>
-        <TextContext value={{ language, t, choices }}>
+        <TextContext value={{ language, setLanguage, t, choices }}>
           {children}
         </TextContext>
       </Notices>

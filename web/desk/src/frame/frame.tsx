@@ -1,11 +1,14 @@
 // What stands around every page: what one can do at the left, phone and person above, and what is wrong with the connection.
 
+import "./admin-link.css";
+
 import { Button, Spin } from "antd";
 import { lazy, useEffect } from "react";
-import { useLocation } from "react-router";
+import { Navigate, useLocation } from "react-router";
 
 import { CustomerDrafts } from "../agent/customer-drafts";
 import { Bar, WallBar } from "../bar/bar";
+import { useBranding } from "../branding";
 import { useDesk, useText } from "../context";
 import { DemoBar } from "../demo/bar";
 import { lacksAudio, useShown } from "../desk";
@@ -15,8 +18,9 @@ import { isAtLeast } from "../rights";
 import type { Key } from "../text";
 import { Guarded } from "./guarded";
 import { Icon } from "./icons";
-import { OWN, pagesOf } from "./pages";
+import { ADMIN, movedTo, OWN, pagesOf } from "./pages";
 
+const AdminNavigation = lazy(() => import("../admin/navigation"));
 const Search = lazy(() => import("../search/search"));
 const Knowledge = lazy(() => import("../knowledge/everywhere"));
 const CampaignWatcher = lazy(() => import("../campaigns/agent/watcher"));
@@ -33,17 +37,20 @@ export function Frame({ leave }: { leave: () => void }) {
   const desk = useDesk();
   const { t } = useText();
   const lights = useShown(desk.lights);
-  const groups = pagesOf(desk.person).filter(({ title }) => !IS_EMBEDDED || EMBEDDED.includes(title));
-  const pages = groups.flatMap((group) => group.pages);
-  const whole = useLocation().pathname.slice(1);
+  const { name, hidden_modules: hidden, setting_up: isSettingUp } = useBranding();
+  const isAdmin = !IS_EMBEDDED && isAtLeast(desk.person, ADMIN.least, ADMIN.area);
+  const groups = pagesOf(desk.person, hidden).filter(({ title }) => !IS_EMBEDDED || EMBEDDED.includes(title));
+  const pages = [...groups.flatMap((group) => group.pages), ...(isAdmin ? [ADMIN] : [])];
+  const { pathname, search } = useLocation();
+  const whole = pathname.slice(1);
   const path = whole.split("/")[0];
   const isBarOnly = IS_EMBEDDED && !path;
   const first = desk.person.role === "agent" ? "desk" : "floor";
   const page = path === OWN.path ? OWN : pages.find((page) => page.path === path) ?? pages.find((page) => page.path === first) ?? pages[0];
 
   useEffect(() => {
-    if (page) document.title = `${t(page.title)} · Tandem`;
-  }, [page, t]);
+    if (page) document.title = `${t(page.title)} · ${name ?? "Tandem"}`;
+  }, [page, t, name]);
 
   if (lights.connection === "over") {
     return (
@@ -56,17 +63,18 @@ export function Frame({ leave }: { leave: () => void }) {
       </main>
     );
   }
+  const moved = isAdmin && (!path && isSettingUp ? "/admin" : movedTo(whole));
   // What hangs on a wall has nothing around it, except for a call.
   if (page && whole === `${page.path}/wall`) return <><WallBar /><Guarded fallback={<Spin />}><page.Shows /></Guarded></>;
   return (
     <div className="frame">
       <Bar leave={leave}>
         {!isBarOnly && <Guarded><Search /></Guarded>}
-        {!isBarOnly && <Guarded><Knowledge /></Guarded>}
+        {!isBarOnly && !hidden.includes("knowledge") && <Guarded><Knowledge /></Guarded>}
         {IS_EMBEDDED && <Button onClick={() => location.replace(isBarOnly ? "#/desk" : "#/")}>{t(isBarOnly ? "embedOpenDesk" : "embedCloseDesk")}</Button>}
       </Bar>
       {!isBarOnly && <div className="rail">
-        <nav aria-label={t("mainMenu")}>
+        {page === ADMIN ? <Guarded><AdminNavigation back={first} /></Guarded> : <nav aria-label={t("mainMenu")}>
           {groups.map((group) => [
             <div key={group.title} className="group">{t(group.title)}</div>,
             ...group.pages.map(({ path, title, Count }) => (
@@ -75,7 +83,8 @@ export function Frame({ leave }: { leave: () => void }) {
               </a>
             )),
           ])}
-        </nav>
+        </nav>}
+        {isAdmin && page !== ADMIN && <div className="admin-entrance"><a href="#/admin" title={t(ADMIN.title)}><Icon name="admin" /><span>{t(ADMIN.title)}</span></a></div>}
       </div>}
       <div className="work">
         {!isBarOnly && <DemoBar />}
@@ -93,7 +102,7 @@ export function Frame({ leave }: { leave: () => void }) {
         )}
         {lacksAudio(lights) && <div role="alert" className="notice">{t("phoneNoAudioHint")}</div>}
         {!isBarOnly && <main className="page">
-          <Guarded key={page?.path} fallback={<Spin />}>{page && <page.Shows />}</Guarded>
+          <Guarded key={page?.path} fallback={<Spin />}>{moved ? <Navigate replace to={moved + search} /> : page && <page.Shows />}</Guarded>
         </main>}
       </div>
     </div>

@@ -6,6 +6,7 @@ import { useText } from "../context";
 import { People } from "../demo/people";
 import { wrong } from "../desk";
 import { Providers } from "../sign-in/providers";
+import { Brand } from "./brand";
 import { Guarded } from "./guarded";
 
 const ChangeFactor = lazy(() => import("../sign-in/change"));
@@ -49,7 +50,7 @@ export function Login({ api, enter, choices }: { api: Api; enter: (person: Perso
   return (
     <main className="login">
       <div className="sheet stack">
-        <h1>Tandem</h1>
+        <h1 className="row"><Brand /></h1>
         <People api={api} logIn={(who) => void logIn(who)} />
         <Providers api={api} />
         <form className="stack" onSubmit={(event) => (event.preventDefault(), void logIn(typed))}>

@@ -24,6 +24,17 @@ export interface PageEntry {
 /** Behind one's name, not in the navigation. */
 export const OWN: PageEntry = { path: "person", title: "settings", least: "handler", area: "system", Shows: lazy(() => import("../me/page")) };
 
+/** It has a menu of its own: admin/contents.ts. */
+export const ADMIN: PageEntry = { path: "admin", title: "adminArea", least: "administrator", area: "system", Shows: lazy(() => import("../admin/page")) };
+
+/** The address in the Admin area for a bookmark from an earlier release. */
+export function movedTo(path: string): string | undefined {
+  const [page = "", part = ""] = path.split("/");
+  if (page === "configuration") return `/admin/${part}`;
+  if (page === "flows") return `/admin/flow/${part}`;
+  return ["accounts", "fraud", "webhooks", "api-keys", "audit-log", "jobs"].includes(page) ? `/admin/${page}` : undefined;
+}
+
 // A page is loaded when somebody opens it.
 export const GROUPS: { title: Key; pages: PageEntry[] }[] = [
   {
@@ -36,6 +47,14 @@ export const GROUPS: { title: Key; pages: PageEntry[] }[] = [
       { path: "messages", title: "messages", least: "agent", area: "calls", Shows: lazy(() => import("../messages/page")) },
       { path: "customers", title: "customers", least: "agent", area: "customers", Shows: lazy(() => import("../customers/page")) },
       { path: "calls", title: "calls", least: "agent", area: "calls", Shows: lazy(() => import("../calls/page")) },
+    ],
+  },
+  {
+    title: "groupLead",
+    pages: [
+      { path: "floor", title: "overview", least: "supervisor", area: "phone", Shows: lazy(() => import("../supervisor/page")) },
+      { path: "campaigns", title: "planCampaigns", least: "supervisor", area: "campaigns", Shows: lazy(() => import("../campaigns/planner/page")) },
+      { path: "reports", title: "reports", least: "supervisor", area: "reports", Shows: lazy(() => import("../reports/page")) },
     ],
   },
   {
@@ -53,37 +72,16 @@ export const GROUPS: { title: Key; pages: PageEntry[] }[] = [
     ],
   },
   {
-    title: "groupLead",
-    pages: [
-      { path: "floor", title: "overview", least: "supervisor", area: "phone", Shows: lazy(() => import("../supervisor/page")) },
-      { path: "campaigns", title: "planCampaigns", least: "supervisor", area: "campaigns", Shows: lazy(() => import("../campaigns/planner/page")) },
-      { path: "reports", title: "reports", least: "supervisor", area: "reports", Shows: lazy(() => import("../reports/page")) },
-    ],
-  },
-  {
-    title: "groupSetUp",
-    pages: [
-      { path: "configuration", title: "configuration", least: "administrator", area: "system", Shows: lazy(() => import("../admin/page")) },
-      { path: "flows", title: "flows", least: "administrator", area: "system", Shows: lazy(() => import("../designer/page")) },
-      { path: "accounts", title: "signInTitle", least: "administrator", area: "system", Shows: lazy(() => import("../sign-in/page")) },
-    ],
-  },
-  {
     title: "groupRun",
     pages: [
       { path: "lines", title: "lines", least: "supervisor", area: "system", Shows: lazy(() => import("../lines/page")) },
       { path: "cluster", title: "nodes", least: "supervisor", area: "system", Shows: lazy(() => import("../cluster/page")) },
-      { path: "fraud", title: "fraud", least: "administrator", area: "system", Shows: lazy(() => import("../fraud/page")) },
-      { path: "webhooks", title: "webhooks", least: "administrator", area: "system", Shows: lazy(() => import("../webhooks/page")) },
-      { path: "api-keys", title: "apiKeys", least: "administrator", area: "system", Shows: lazy(() => import("../access/keys")) },
-      { path: "audit-log", title: "auditLog", least: "administrator", area: "system", Shows: lazy(() => import("../access/audit-log")) },
-      { path: "jobs", title: "jobs", least: "administrator", area: "system", Shows: lazy(() => import("../jobs/page")) },
     ],
   },
 ];
 
-/** What this person sees. */
-export function pagesOf(person: Person): typeof GROUPS {
-  const seen = GROUPS.map(({ title, pages }) => ({ title, pages: pages.filter(({ least, area }) => isAtLeast(person, least, area)) }));
+/** What this person sees. A module has the name of its page. */
+export function pagesOf(person: Person, hiddenModules: string[]): typeof GROUPS {
+  const seen = GROUPS.map(({ title, pages }) => ({ title, pages: pages.filter(({ path, least, area }) => !hiddenModules.includes(path) && isAtLeast(person, least, area)) }));
   return seen.filter(({ pages }) => pages.length > 0);
 }

@@ -4,6 +4,8 @@
 
 import { theme, type ThemeConfig } from "antd";
 
+import { mixed, readableOn } from "./accent";
+
 const LIGHT = {
   paper: "#f4f2ed", sheet: "#ffffff", sunk: "#faf9f6", line: "#e2ded5", ink: "#1b2426", soft: "#545e62",
   accent: "#0b5a68", wash: "#e2eff0", onAccent: "#ffffff",
@@ -21,19 +23,26 @@ export type Colour = keyof typeof LIGHT;
 
 export const colour = (name: Colour) => `var(--${name})`;
 
+function palette(isDark: boolean, own: string | null | undefined): typeof LIGHT {
+  const base = isDark ? DARK : LIGHT;
+  if (!own) return base;
+  const accent = readableOn(base.sheet, own);
+  return { ...base, accent, wash: mixed(base.sheet, accent, 0.1) };
+}
+
 /** Gives the style sheet its colours. */
-export function paint(isDark: boolean): void {
+export function paint(isDark: boolean, own?: string | null): void {
   const { style } = document.documentElement;
-  for (const [name, value] of Object.entries(isDark ? DARK : LIGHT)) style.setProperty(`--${name}`, value);
+  for (const [name, value] of Object.entries(palette(isDark, own))) style.setProperty(`--${name}`, value);
   style.colorScheme = isDark ? "dark" : "light";
 }
 
 /** Asked once, since a change builds the page anew. Not in the style sheet: a dialog closes at the end of its movement, or never. */
 let motion: boolean | undefined;
 
-export function themeOf(isDark: boolean): ThemeConfig {
+export function themeOf(isDark: boolean, own?: string | null): ThemeConfig {
   motion ??= !matchMedia("(prefers-reduced-motion: reduce)").matches;
-  const of = isDark ? DARK : LIGHT;
+  const of = palette(isDark, own);
   return {
     algorithm: isDark ? theme.darkAlgorithm : theme.defaultAlgorithm,
     token: {

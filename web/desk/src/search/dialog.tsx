@@ -15,12 +15,14 @@ import {
 import { useLocation } from "react-router";
 import type { Http } from "tandem-client";
 
+import { useBranding } from "../branding";
 import { useDesk, useText } from "../context";
 import { ownCall } from "../floor";
 import { occasionOf } from "../knowledge/asking";
 import { useGet } from "../query";
 import { Hit } from "./hit";
 import { groupsOf, KINDS } from "./results";
+import { useSettings } from "./settings";
 
 const Reading = lazy(() => import("../knowledge/reading").then((module) => ({ default: module.Reading })));
 
@@ -110,10 +112,16 @@ function Finder({ close, article, read }: Props): ReactElement {
 
   const path = q.trim() ? `/api/v1/search?${new URLSearchParams({ q, limit: String(limit) })}` : undefined;
   const { answer, error, isFetching, again } = useGet<Http.FeatureHits[]>(path, { keepsPrevious: true });
-  const groups = path && typed.trim() && !error ? groupsOf(answer ?? [], q) : [];
+  const hidden = useBranding().hidden_modules;
+  const isShown = (kind: string): boolean => !hidden.some((module) => KINDS[kind]?.link("").startsWith(`#/${module}`));
+  const records = path && typed.trim() && !error ? groupsOf(answer ?? [], q).filter(({ kind }) => isShown(kind)) : [];
+  const settings = useSettings(typed.trim() && q, limit);
+  const groups = useLocation().pathname.startsWith("/admin")
+    ? [...settings.groups, ...records]
+    : [...records, ...settings.groups];
   const hits = groups.flatMap((group) => group.hits);
   const chosen = hits[Math.min(place, hits.length - 1)];
-  const isCurrent = q === typed && !isFetching;
+  const isCurrent = q === typed && !isFetching && !settings.isLoading;
   const idOf = (hit: Http.SearchHit): string => `${id}-${hit.kind}-${hit.id}`;
 
   function open(hit: Http.SearchHit): void {

@@ -28,6 +28,7 @@ export const KINDS: Record<string, { title: Key; link: (id: string) => string }>
   review: { title: "qaReviews", link: linkTo.review },
   report: { title: "reports", link: (id) => `#/reports/builder?saved=${id}` },
   course: { title: "searchCourses", link: (id) => `#/learning/courses/${id}` },
+  setting: { title: "searchSettings", link: (address) => address },
   exam: { title: "searchExams", link: (id) => `#/learning/exams/${id}` },
 };
 

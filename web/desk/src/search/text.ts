@@ -22,5 +22,6 @@ export const search = {
   searchCampaigns: ["Campaigns", "外呼活动"],
   searchArticles: ["Articles", "知识"],
   searchCourses: ["Courses", "课程"],
+  searchSettings: ["Settings", "设置"],
   searchExams: ["Exams", "考试"],
 } as const;

@@ -10,9 +10,9 @@ import { errorText, sentence } from "../errors";
 import { Wrong } from "../orders/parts";
 import { Head, Hint, Mark, Sheet, Vacant } from "../parts";
 import { refresh, useGet } from "../query";
-import { ACCOUNTS, NewLink } from "./link";
 import { Sessions } from "./sessions";
 
+const ACCOUNTS = "/api/v1/sign-in/accounts";
 const STATES = { invited: "accountInvited", active: "accountActive", suspended: "accountSuspended" } as const;
 
 const hasFactor = (account: Http.SignInAccount): boolean => typeof account.recovery_codes_left === "number";
@@ -22,8 +22,8 @@ export default function SignInPage(): ReactElement {
   return (
     <>
       <Head title={t("signInTitle")}>
-        <Button href="#/configuration/identity_provider">{t("ssoEdit")}</Button>
-        <Button href="#/configuration/second_factor">{t("factorRequire")}</Button>
+        <Button href="#/admin/identity_provider">{t("ssoEdit")}</Button>
+        <Button href="#/admin/second_factor">{t("factorRequire")}</Button>
       </Head>
       <div className="stack">
         <ProviderStatus />
@@ -92,7 +92,7 @@ function Accounts(): ReactElement {
           pagination={{ pageSize: 25, hideOnSinglePage: true, showSizeChanger: false }}
           dataSource={answer.filter(({ login, name }) => `${login} ${name}`.toLowerCase().includes(wanted))}
           columns={[
-            { title: t("name"), dataIndex: "name" },
+            { title: t("name"), render: (_, { id, name }) => <a href={`#/admin/agent/${id}/edit`}>{name}</a> },
             { title: t("user"), dataIndex: "login" },
             { title: t("state"), render: (_, { state }) => t(STATES[state]) },
             { title: t("signInMethod"), render: (_, account) => method(account) },
@@ -100,7 +100,6 @@ function Accounts(): ReactElement {
               title: t("signInAction"),
               render: (_, account) => (
                 <div className="row">
-                  {!account.identity && account.state !== "suspended" && <NewLink account={account} />}
                   <Button size="small" onClick={() => setListed(account)}>
                     {t("sessionsTitle")}
                   </Button>

@@ -57,10 +57,6 @@ export const signIn = {
   linkInvite: ["Invite", "邀请"],
   linkReset: ["Password link", "密码链接"],
   linkMailed: ["The link was mailed to {address}.", "链接已发送至 {address}。"],
-  linkCopy: [
-    "Give this link to {name}. With it, they choose their own password.",
-    "请把此链接交给 {name}，由其自行设置密码。",
-  ],
   linkNotMailed: ["The mail may not have been sent: {problem}", "邮件可能未发出：{problem}"],
   linkValid: [
     "It works once, and replaces any earlier link. Valid until:",

@@ -1,0 +1,83 @@
+// Tests a trunk, a channel or an identity provider with the values in its form, saved or not.
+
+import { Button, Typography } from "antd";
+import { type ReactElement, useState } from "react";
+
+import { useText } from "../context";
+import { wrong } from "../desk";
+import { type Explained, errorText, sentence } from "../errors";
+import { Hint, Mark, Sheet } from "../parts";
+import { useCall, useRoute } from "../routes";
+import type { Entry, Fault } from "./types";
+import { isSame, patchOf } from "./values";
+
+const TIMEOUT_MS = 60_000;
+
+interface Props {
+  kind: string;
+  id: string;
+  before: Entry;
+  after: Entry;
+  onFaults: (faults: Fault[]) => void;
+}
+
+export function ConnectionTest({ kind, id, before, after, onFaults }: Props): ReactElement | null {
+  const { t, language } = useText();
+  const call = useCall();
+  const [isRunning, setRunning] = useState(false);
+  const [result, setResult] = useState<{ tested: Entry; steps: (Explained & { ok?: boolean | null })[] }>();
+  const providers = useRoute("GET /sign-in/providers", kind === "identity_provider" ? {} : undefined).answer;
+  if (kind !== "trunk" && kind !== "channel" && kind !== "identity_provider") return null;
+  const json = { kind, id, value: patchOf(before, after) } as const;
+  async function run(): Promise<void> {
+    setRunning(true);
+    setResult(undefined);
+    try {
+      const { faults } = await call("POST /configuration/preview", { json: { changes: [{ action: "set", ...json }] } });
+      onFaults(faults);
+      if (faults.length === 0)
+        setResult({ tested: after, ...(await call("POST /configuration/test", { json }, TIMEOUT_MS)) });
+    } catch (error) {
+      setResult({ tested: after, steps: [{ ok: false, message: wrong(error) }] });
+    }
+    setRunning(false);
+  }
+  const steps = isSame(result?.tested, after) ? result?.steps : undefined;
+  const hasFailed = steps?.some(({ ok }) => ok === false);
+  const hasPassed = !!steps?.length && steps.every(({ ok }) => ok);
+  return (
+    <Sheet
+      title={t("adminConnection")}
+      data-testid="connection-test"
+      extra={
+        <Button disabled={!id} loading={isRunning} onClick={run}>
+          {t("testLine")}
+        </Button>
+      }
+    >
+      <div role="status">
+        {steps ? (
+          <Mark tone={hasFailed ? "talks" : hasPassed ? "free" : "away"}>
+            {t(hasFailed ? "testFailed" : hasPassed ? "testPassed" : "testNotChecked")}
+          </Mark>
+        ) : (
+          <Hint>{t("adminTestHint")}</Hint>
+        )}
+        {steps?.length === 0 && <div>{t("testNeedsMessage")}</div>}
+        {steps?.map((step) => (
+          <div key={step.message}>
+            {step.ok ? "✓" : "✗"} {sentence(errorText(language, step))}
+          </div>
+        ))}
+      </div>
+      {providers && id && (
+        <p>
+          <Hint>{t("ssoRedirect")}</Hint>{" "}
+          <Typography.Text code copyable>
+            {providers.find((one) => one.id === id)?.redirect_uri ?? `${location.origin}/sso/${id}/callback`}
+          </Typography.Text>
+        </p>
+      )}
+    </Sheet>
+  );
+}

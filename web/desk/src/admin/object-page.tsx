@@ -1,0 +1,201 @@
+// The form of one object, with where it is used and its history.
+
+import { Alert, Button } from "antd";
+import { type ReactElement, useEffect, useRef, useState } from "react";
+
+import { useFilters, useNavigateIfShown } from "../address";
+import { useText } from "../context";
+import { Head, Mark, Sheet, Vacant } from "../parts";
+import { creating, editing, RENAMEABLE, removing, withMembers } from "./changes";
+import { ConnectionTest } from "./connection-test";
+import { titleOf } from "./describe";
+import { nameKey } from "./entries";
+import { faultLine, faultText, fieldOf } from "./faults";
+import { Fields } from "./field";
+import { completed, fresh, NAMED_BY } from "./fresh";
+import { help } from "./help";
+import { loginOf } from "./identity";
+import { InviteButton } from "./invitations";
+import { NEEDED, TOGETHER } from "./layout";
+import { ObjectHistory } from "./object-history";
+import { LISTS, SINGLES, useCatalog } from "./objects";
+import { useSave } from "./save";
+import { useSchema } from "./schema";
+import { type MenuOption, SIMPLE_FLOWS } from "./simple-flows";
+import type { Entry, Fault } from "./types";
+import { useUnsaved } from "./unsaved";
+import { Uses } from "./uses";
+import { isSame, listIn, UNCHANGED } from "./values";
+import { word } from "./words";
+
+/** `hasSecret`: a password was typed, which does not outlive the tab. */
+interface Work {
+  before: Entry;
+  after: Entry;
+  hasSecret: boolean;
+}
+
+function isFilled(entry: Entry, field: string): boolean {
+  if (field === "options") return listIn<MenuOption>(entry, field).some(({ to }) => to);
+  return (TOGETHER[field] ?? [field]).some((key) => (entry[key] ?? "") !== "");
+}
+
+/** Without an id, it adds one. */
+export function ObjectPage({ kind, id }: { kind: string; id: string | undefined }): ReactElement {
+  const { t, language } = useText();
+  const [catalog, schema, navigate] = [useCatalog(), useSchema(kind), useNavigateIfShown()];
+  const [{ from, field }] = useFilters();
+  const { save, isSaving } = useSave();
+  const [isNew, isSingle, isListed] = [id === undefined, SINGLES.includes(kind), LISTS.includes(kind)];
+  const [work, setWork] = useUnsaved<Work>(`${kind}/${id ?? "new"}`);
+  const [first] = useState(() => fresh(catalog, kind, language));
+  const [faults, setFaults] = useState<Fault[]>([]);
+  const [discards, setDiscards] = useState(0);
+  const form = useRef<HTMLDivElement>(null);
+
+  const stored = id === undefined ? first : (catalog.value(kind, id) ?? (isSingle ? {} : undefined));
+  const before = work?.before ?? withMembers(catalog, kind, id ?? "", stored ?? {});
+  const isLost = ([key, value]: [string, unknown]): boolean => value === UNCHANGED && (isNew || !before[key]);
+  const after = Object.fromEntries(Object.entries(work?.after ?? before).filter((pair) => !isLost(pair)));
+  const shown = kind === "agent" ? { ...after, login: loginOf(after) } : after;
+  const ownId = id ?? String(after[nameKey(kind)] ?? "");
+  const hasSecret = (entry: Entry): boolean =>
+    Object.entries(entry).some(
+      ([key, value]) => schema.properties?.[key]?.format === "password" && value !== UNCHANGED,
+    );
+
+  useEffect(() => {
+    const row = field ? form.current?.querySelector(`[data-field="${CSS.escape(field)}"]`) : undefined;
+    row?.closest("details")?.setAttribute("open", "");
+    row?.scrollIntoView({ block: "center" });
+    const input = (row ?? (isNew ? form.current : null))?.querySelector("input");
+    input?.focus();
+    input?.select();
+  }, [field, isNew]);
+  useEffect(() => {
+    if (faults.length > 0) form.current?.querySelector("[role=alert]")?.scrollIntoView({ block: "center" });
+  }, [faults]);
+
+  function change(typed: Entry): void {
+    const next = completed(catalog, kind, after, typed, isNew);
+    setWork(isSame(before, next) ? undefined : { before, after: next, hasSecret: hasSecret(next) });
+  }
+  function discard(): void {
+    setWork(undefined);
+    setFaults([]);
+    setDiscards(discards + 1);
+  }
+  async function submit(): Promise<void> {
+    const needed = (NEEDED[kind] ?? schema.required ?? []).filter((key) => isNew || key !== NAMED_BY[kind]);
+    const empty = needed.filter((key) => !isFilled(shown, key));
+    if (empty.length > 0) return setFaults(empty.map((key) => ({ kind, key, message: t("isNeeded") })));
+    const isSaved = await save(
+      (now) => (id === undefined ? creating(now, kind, after) : editing(now, kind, id, before, after)),
+      { onFaults: setFaults },
+    );
+    if (!isSaved) return;
+    discard();
+    // A newcomer's page stays open, because they still have to be invited.
+    if (isNew && kind === "agent") navigate(catalog.link(kind, ownId).slice(1), { replace: true });
+    else if (from === "checklist") navigate("/admin");
+    else if (isNew || isListed || (RENAMEABLE.includes(kind) && after[nameKey(kind)] !== id))
+      navigate(`/admin/${kind}`);
+  }
+
+  const section = word(language, `section:${kind}`);
+  const title = isSingle
+    ? section
+    : isNew
+      ? t("addOne", { what: word(language, `one:${kind}`) })
+      : titleOf(language, catalog, kind, before);
+  const [removal, question] =
+    kind === "agent" ? (["adminLeave", "adminLeaveAsk"] as const) : (["remove", "adminRemoveAsk"] as const);
+  async function remove(): Promise<void> {
+    if (
+      !(await save((now) => removing(now, kind, ownId, before), {
+        question: [t(question, { name: title }), t(removal)],
+      }))
+    )
+      return;
+    discard();
+    navigate(`/admin/${kind}`);
+  }
+
+  if (!stored && !work)
+    return (
+      <Vacant title={t("adminMissing")}>
+        <Button href="#/admin/archive">{t("objectArchive")}</Button>
+      </Vacant>
+    );
+
+  const byField: Record<string, string[]> = {};
+  const others = faults.filter((fault) => {
+    const isOwn = fault.kind === kind && (isListed || !fault.id || [ownId, after[nameKey(kind)]].includes(fault.id));
+    const key = isOwn && fieldOf(fault);
+    const text = fault.reason?.code === "channel-setting-missing" ? t("isNeeded") : faultText(language, fault);
+    if (key && !(text === t("isNeeded") && isFilled(shown, key))) byField[key] = [...(byField[key] ?? []), text];
+    return !key;
+  });
+  const isFixed = !isListed && !isSingle && (kind in NAMED_BY || (!isNew && !RENAMEABLE.includes(kind)));
+  return (
+    <>
+      {!isSingle && (
+        <a className="small" href={`#/admin/${kind}`}>
+          ‹ {section}
+        </a>
+      )}
+      <div className="admin-head">
+        <Head title={title}>
+          {work && <Mark tone="writes">{t("adminUnsaved")}</Mark>}
+          {work && (
+            <Button type="text" onClick={discard}>
+              {t("discard")}
+            </Button>
+          )}
+          {!isNew && !isSingle && (
+            <Button danger type="text" onClick={remove}>
+              {t(removal)}
+            </Button>
+          )}
+          {!isNew && kind === "agent" && <InviteButton ids={[ownId]} />}
+          {!isNew && kind === "number" && (
+            <Button href={`#/admin/routing?number=${encodeURIComponent(ownId)}`}>
+              {word(language, "section:routing")}
+            </Button>
+          )}
+          {!isNew && SIMPLE_FLOWS.includes(kind) && (
+            <Button href={`#/admin/flow/${ownId}`}>{t("adminOpenDesigner")}</Button>
+          )}
+          <Button type="primary" disabled={!work && !isNew} loading={isSaving} onClick={submit}>
+            {t("adminSave")}
+          </Button>
+        </Head>
+      </div>
+      <div className="admin-object">
+        <Sheet data-testid="entry">
+          <div ref={form} className="stack" inert={isSaving}>
+            <span className="soft">{help(language, `section:${kind}`)}</span>
+            {work?.hasSecret && !hasSecret(after) && <Alert type="warning" showIcon title={t("adminSecretLost")} />}
+            {[...new Set(others.map((fault) => faultLine(language, catalog, fault)))].map((line) => (
+              <Alert key={line} type="error" showIcon title={line} />
+            ))}
+            <Fields
+              key={`${discards} ${JSON.stringify(before)}`}
+              of={kind}
+              schema={schema}
+              value={shown}
+              change={change}
+              fixed={isFixed ? nameKey(kind) : ""}
+              faults={byField}
+            />
+          </div>
+        </Sheet>
+        <div className="stack">
+          <ConnectionTest kind={kind} id={ownId} before={isNew ? {} : before} after={after} onFaults={setFaults} />
+          {!isNew && !isListed && !isSingle && <Uses kind={kind} id={ownId} />}
+          {!isNew && !isListed && <ObjectHistory kind={kind} id={ownId} />}
+        </div>
+      </div>
+    </>
+  );
+}
