@@ -146,6 +146,17 @@ pub(crate) fn looks_like_phone(cell: &str) -> bool {
     })
 }
 
+/// Whether it has the length of a phone number in some country, and is neither a date nor a fraction.
+pub(crate) fn may_be_phone(cell: &str) -> bool {
+    let phones = phones(cell, &Numbering::default()).unwrap_or_default();
+    phones.first().is_some_and(|(number, _)| {
+        digits(number).is_some()
+            && digit_count(number) >= WHOLE_DIGITS_MIN
+            && number.matches('.').count() != 1
+            && !crate::dates::is_date(number)
+    })
+}
+
 fn digit_count(text: &str) -> usize {
     text.chars().filter(|of| of.is_numeric()).count()
 }

@@ -13,21 +13,24 @@ const WORD_BYTES_MAX: usize = 16;
 
 const CHANNELS: [(Meaning, &str); 4] = [
     (Meaning::Fax, "fax telefax 传真"),
-    (Meaning::Email, "email mail emailaddress 邮箱 邮件"),
+    (Meaning::Email, "email mail emailaddress courriel 邮箱 邮件"),
     (Meaning::Wechat, "wechat 微信 微信号"),
     (Meaning::Phone, PHONE),
 ];
 
 const PHONE: &str = "phone telephone tel mobile cell cellphone landline telefon telefonnummer mobil \
     mobiltelefon mobilnummer handy handynummer festnetz rufnummer autotelefon 电话 \
-    电话号码 手机 手机号 手机号码 座机 固话 联系方式 phonenumber mobilephone 来电号码 主叫号码 联系号码";
+    电话号码 手机 手机号 手机号码 座机 固话 联系方式 phonenumber mobilephone 来电号码 主叫号码 联系号码 \
+    téléphone tél portable teléfono telefono móvil movil celular telefone telemóvel cellulare telefoon telefoonnummer \
+    mobiel gsm tlf telefonu puhelin телефон телефона 電話 手機 携帯 전화 휴대폰";
 
 /// The other words of such a heading.
 const QUALIFIERS: &str = "number no nr num nummer value address adresse e business home work office \
     private personal primary main other company alt alternative second secondary \
     direct day evening car radio contact customer geschäftlich privat firma weiteres \
     dienstlich 联系 电子 办公 家庭 公司 备用 客户 固定 移动 单位 住宅 其他 号码 号 地址 本人 caller reporter \
-    complainant requester requestor s 联系人 来电 来电人 投诉人 举报人 诉求人 反映人 市民";
+    complainant requester requestor s 联系人 来电 来电人 投诉人 举报人 诉求人 反映人 市民 \
+    numéro número numero numer de di n nº fixe fijo fixo fisso domicile bureau номер 號碼 聯絡 行動 番号 번호";
 
 /// What an address book says about a number.
 const LABELS: &str = "type label flags speeddial locale display typ angezeigter name";
@@ -68,7 +71,7 @@ static KNOWN: LazyLock<BTreeMap<&str, usize>> = LazyLock::new(|| {
 fn words(heading: &str) -> Vec<String> {
     let mut words: Vec<String> = vec![String::new()];
     let mut before = ' ';
-    for character in heading.chars() {
+    for character in tandem_store::matching::composed(heading).chars() {
         let begins = character.is_uppercase() && before.is_lowercase();
         if begins || !character.is_alphabetic() {
             words.push(String::new());

@@ -80,6 +80,12 @@ impl Table {
     }
 }
 
+/// Whether it can be read as a day of this century or the last.
+pub(crate) fn is_date(text: &str) -> bool {
+    readings(text)
+        .is_some_and(|(dates, _)| dates.iter().any(|(_, date)| (1900..2100).contains(&date.year())))
+}
+
 /// A spreadsheet's count of days, from 1982 to 2091.
 fn serial(text: &str) -> Option<DateTime> {
     let days = text.parse::<f64>().ok().filter(|days| (30_000.0..70_000.0).contains(days))?;

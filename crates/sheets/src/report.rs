@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::ErrorBody;
 
-use crate::cells::looks_like_phone;
+use crate::cells::{looks_like_phone, may_be_phone};
 use crate::options::Mapping;
 use crate::workbook::column_name;
 use crate::{Meaning, Row, Table, errors, headings};
@@ -119,7 +119,9 @@ impl SheetReport {
             let is_key = [Meaning::Account, Meaning::Login, Meaning::QuestionId].contains(meaning);
             if takes_phones
                 && is_free
-                && (table.has_phones(at) || samples.iter().all(|of| looks_like_phone(of)))
+                && (table.has_phones(at)
+                    || may_have_phones(table, at)
+                    || samples.iter().all(|of| looks_like_phone(of)))
             {
                 self.warnings.push(errors::sheet_column_of_phones(name));
             } else if is_key && table.counts_rows(at) {
@@ -134,4 +136,15 @@ impl SheetReport {
         self.warnings
             .extend((!unused.is_empty()).then(|| errors::sheet_columns_unused(unused.join(", "))));
     }
+}
+
+/// Short and foreign numbers look like ids. They count if the table has no other phone numbers, or the heading hints at them.
+fn may_have_phones(table: &Table, column: usize) -> bool {
+    let heading = table.headings[column].to_lowercase();
+    let is_hinted = ["tel", "tél", "phon", "mob", "тел", "电话", "手机"]
+        .iter()
+        .any(|hint| heading.contains(hint));
+    (is_hinted || !table.has(Meaning::Phone))
+        && 2 * table.samples(column).filter(|cell| may_be_phone(cell)).count()
+            > table.samples(column).count()
 }

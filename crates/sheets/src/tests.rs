@@ -196,3 +196,25 @@ fn an_encoding_is_guessed_openly_or_not_at_all() {
     assert_eq!(text::decode(&gbk, Some("utf-8")), Err(errors::sheet_encoding_wrong("UTF-8")));
     assert_eq!(text::decode(&gbk, Some("x")), Err(errors::sheet_encoding_unknown("x")));
 }
+
+#[test]
+fn phone_numbers_under_a_foreign_heading_are_imported_or_pointed_out() {
+    for heading in [
+        "Téléphone",
+        "Te\u{301}le\u{301}phone",
+        "N° de tél.",
+        "Teléfono móvil",
+        "Телефон",
+        "電話番号",
+    ] {
+        assert!(Meaning::Phone.is_called(heading), "{heading}");
+    }
+    let warnings =
+        |cell| preview(format!("name;Sími\nAnn;{cell}\n"), "").1.sheets.remove(0).warnings;
+    for cell in ["555 1234", "612345678", "20 12 34 56", "33612345678", "01.42.68.53.00"] {
+        assert_eq!(warnings(cell), [errors::sheet_column_of_phones("B (Sími)")], "{cell}");
+    }
+    for cell in ["17.05.1990", "19900517", "123456.78", "10115"] {
+        assert_eq!(warnings(cell), [], "{cell}");
+    }
+}

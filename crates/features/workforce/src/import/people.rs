@@ -1,4 +1,4 @@
-//! Reads people from a spreadsheet. The desk puts them into its draft of the configuration, which checks the rest.
+//! Reads people from a spreadsheet. The desk then saves them, which checks the rest.
 
 use std::collections::BTreeSet;
 
@@ -37,6 +37,7 @@ impl Layout for PeopleLayout {
         Meaning::Team,
         Meaning::Queues,
         Meaning::State,
+        Meaning::Extension,
     ];
     const ROWS_MAX: usize = ROWS_MAX;
     const NEEDS: &str = "login (工号)";
@@ -102,6 +103,9 @@ pub(crate) struct PersonRow {
     /// The email address.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub(crate) email: String,
+    /// The number that rings their phone.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub(crate) extension: String,
     /// Whether the file says that they have left or may not sign in.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) suspended: bool,
@@ -110,13 +114,14 @@ pub(crate) struct PersonRow {
 pub(super) fn read(mut file: Import<'_>) -> Result<PeopleFile, ErrorBody> {
     let (mut seen, mut people) = (BTreeSet::new(), Vec::new());
     let read = file.read_all(&PeopleLayout, |table, row| {
-        let [password, role, team, queues, email, state] = [
+        let [password, role, team, queues, email, state, extension] = [
             Meaning::Password,
             Meaning::Role,
             Meaning::Team,
             Meaning::Queues,
             Meaning::Email,
             Meaning::State,
+            Meaning::Extension,
         ]
         .map(|meaning| table.cell(row, meaning))
         .map(|cell| if is_placeholder(cell) { "" } else { cell }.to_owned());
@@ -143,6 +148,7 @@ pub(super) fn read(mut file: Import<'_>) -> Result<PeopleFile, ErrorBody> {
             team,
             queues: queues.map(str::to_owned).collect(),
             email,
+            extension: counted(&extension).into_owned(),
             suspended,
         });
         Ok(Outcome::Accepted)
@@ -171,6 +177,7 @@ mod tests {
                 read(Import::of(file)).unwrap().people.remove(0);
             assert_eq!(format!("{id}|{name}|{team}|{email}|{suspended}"), expected);
         }
+        assert_eq!(read(Import::of("Login,Ext.\nann,801.0\n")).unwrap().people[0].extension, "801");
         let unknown = read(Import::of(&hr.replace("Active", "Furlough"))).unwrap_err();
         assert!(unknown.message.contains("\"Furlough\" is unknown"), "{unknown:?}");
     }
