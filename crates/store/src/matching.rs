@@ -20,6 +20,9 @@ const PARTED_MAX: usize = 32;
 /// The last digits of a telephone number, which are the same with any prefix.
 const SUBSCRIBER_DIGITS: usize = 9;
 
+/// Also the soft, the non-breaking and the wide one, and the dash that word processors put in its place.
+const HYPHENS: [char; 6] = ['-', '\u{ad}', '\u{2010}', '\u{2011}', '\u{2013}', '\u{ff0d}'];
+
 /// A word without accents.
 pub(crate) fn plain(word: &str) -> String {
     let mut plain = String::with_capacity(word.len());
@@ -45,9 +48,54 @@ pub(crate) fn plain(word: &str) -> String {
     plain
 }
 
+/// A text whose accents are one character with their letters.
+#[must_use]
+pub fn composed(text: &str) -> String {
+    text.nfc().collect()
+}
+
+/// A text whose accents follow their letters, as macOS writes it.
+#[must_use]
+pub fn decomposed(text: &str) -> String {
+    text.nfd().collect()
+}
+
+/// A composed text without its hyphens.
+#[must_use]
+pub fn unhyphenated(text: &str) -> String {
+    text.nfc().filter(|character| !HYPHENS.contains(character)).collect()
+}
+
+/// The hyphenated words of a composed text, each as one word: "Wi-Fi-Router" gives `wifirouter`, `wifi` and `firouter`.
+#[must_use]
+pub fn compounds(text: &str) -> Vec<String> {
+    let is_border = |character: char| {
+        is_dense(character) || !(character.is_alphanumeric() || HYPHENS.contains(&character))
+    };
+    let mut compounds = Vec::new();
+    for word in text.split(is_border).filter(|word| word.contains(HYPHENS)) {
+        let pieces = words::asked(word);
+        compounds.extend((pieces.len() > 2).then(|| pieces.concat()));
+        compounds.extend(pieces.windows(2).map(|pair| pair.concat()));
+    }
+    // "3-5 days" has no 35.
+    compounds
+        .retain(|word| word.contains(char::is_alphabetic) && word.chars().count() <= PARTED_MAX);
+    compounds
+}
+
+/// Whether each typed word is a part of a title. For short lists that have no index.
+#[must_use]
+pub fn is_in_title(typed: &str, title: &str) -> bool {
+    let title = plain(&words::squeezed(&composed(title)));
+    let asked = words::asked(&composed(typed));
+    !asked.is_empty() && asked.iter().all(|word| title.contains(&plain(word)))
+}
+
 /// The words of a text for the index, with spaces between them.
 pub(crate) fn indexed(text: &str) -> String {
-    plain(&words::indexed(&text.nfc().collect::<String>()))
+    let text = composed(text);
+    plain(&format!("{} {}", words::indexed(&text), compounds(&text).join(" ")))
 }
 
 /// A word as it is written without umlauts.
@@ -149,6 +197,18 @@ fn keys(typed: &str) -> Vec<(Key, f32)> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn hyphens_and_the_form_of_accents_count_in_neither_direction() {
+        for (one, other) in
+            [("wifi", "Wi-Fi"), ("E404", "E\u{2013}404"), ("Müller", "Mu\u{308}ller")]
+        {
+            for (typed, text) in [(one, other), (other, one)] {
+                assert!(Typed::of(typed).is_in(text) && is_in_title(typed, text), "{typed}");
+            }
+        }
+        assert_eq!(compounds("连接Wi-Fi-Box - in 3-5 days"), ["wifibox", "wifi", "fibox"]);
+    }
 
     #[test]
     fn a_text_is_found_by_what_people_type() {

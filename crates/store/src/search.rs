@@ -244,7 +244,8 @@ impl Search {
         schema.add_text_field("marks", STRING);
         let cut = TextFieldIndexing::default().set_tokenizer("whitespace");
         let cut = cut.set_index_option(IndexRecordOption::WithFreqs);
-        schema.add_text_field("text", TextOptions::default().set_indexing_options(cut));
+        // The number rises whenever texts are cut differently, so that existing indexes are built again.
+        schema.add_text_field("text_2", TextOptions::default().set_indexing_options(cut));
         let whole = TextFieldIndexing::default().set_tokenizer("raw").set_fieldnorms(false);
         schema.add_text_field("parts", TextOptions::default().set_indexing_options(whole));
         let directory = MmapDirectory::open(&self.folder)?;
@@ -287,7 +288,9 @@ impl Search {
             };
             BooleanQuery::union(Typed::of(text).readings.iter().map(all).collect())
         } else {
-            let words = words::asked(text).into_iter().take(WORDS_MAX);
+            let text = matching::composed(text);
+            let words =
+                words::asked(&text).into_iter().chain(matching::compounds(&text)).take(WORDS_MAX);
             BooleanQuery::union(words.map(|word| any(&[(Key::Word(word), 1.0)])).collect())
         };
         let found = self.view().best(Box::new(query), (subject, marks), limit);

@@ -3,7 +3,7 @@
 use rusqlite::Connection;
 use tandem_protocol::words::Role;
 use tandem_store::views::{self, SearchHit, SearchQuery, Totals};
-use tandem_store::{all, json, words};
+use tandem_store::{all, json, matching, words};
 
 use crate::reports::ANSWERED;
 
@@ -23,10 +23,7 @@ pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Resu
             queues.is_none_or(|queues| queue.as_ref().is_some_and(|queue| queues.contains(queue)))
         })
         .collect();
-    let found = theirs.iter().filter(|(_, name, _, _)| {
-        let name: String = words::folded(name).collect();
-        asked.iter().all(|word| name.contains(word))
-    });
+    let found = theirs.iter().filter(|(_, name, _, _)| matching::is_in_title(query.text, name));
     let hit = |(number, name, state, _): &(i64, String, String, _)| SearchHit {
         kind: "campaign",
         id: number.to_string(),

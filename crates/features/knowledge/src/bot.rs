@@ -9,9 +9,11 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_store::search::{Key, Search};
-use tandem_store::{Failure, Rules as _, Transaction, all, words};
+use tandem_store::{Failure, Rules as _, Transaction, all, matching};
 
-use super::search::{CHARACTERS_MAX, Found, SearchScope, has_word, head, of_index, words_of};
+use super::search::{
+    CHARACTERS_MAX, Found, SearchScope, has_word, head, of_index, searchable, words_of,
+};
 use super::{Knowledge, notes, synonyms, terms};
 
 /// Articles that are offered.
@@ -125,7 +127,7 @@ pub(crate) fn nearest(
     now_ms: i64,
     is_for_agent: bool,
 ) -> anyhow::Result<Vec<Candidate>> {
-    let question: String = question.chars().take(CHARACTERS_MAX).collect();
+    let question = matching::composed(&format!("{question:.CHARACTERS_MAX$}"));
     let shelves = public(from, search, now_ms)?;
     let mut found = gathered(&shelves, &question)?;
     score(&shelves, &question, &mut found)?;
@@ -217,6 +219,7 @@ fn gathered(shelves: &SearchScope<'_>, question: &str) -> rusqlite::Result<Vec<F
     let mut found =
         shelves.ranked(terms.iter().take(TERMS_MAX).map(in_head).collect(), 1, BY_HEAD)?;
     let mut words = words_of(question);
+    words.extend(matching::compounds(question));
     // A question of small words alone can still be a phrasing.
     if words.iter().any(|word| terms::is_telling(word)) {
         words.retain(|word| terms::is_telling(word));
@@ -302,7 +305,7 @@ fn score(shelves: &SearchScope<'_>, question: &str, found: &mut [Found]) -> rusq
         }
         let body: Vec<String> =
             all(shelves.from, body, [one.number, one.revision], |row| row.get(0))?;
-        let body: String = words::folded(&body.concat()).collect();
+        let body = searchable(&body.concat());
         let is_in_body = |term| synonyms::members(term).any(|of| has_word(&body, of));
         let in_body: f32 =
             telling.iter().filter(|(term, _)| is_in_body(term)).map(|(_, of)| of).sum();

@@ -340,7 +340,7 @@ impl<'a> Viewer<'a> {
         if !query.is_search() {
             all.add("number < ?", query.after);
             for word in words_of(query.q.as_deref().unwrap_or_default()) {
-                all.add("(instr(lower(title), ?) OR number = ?)", Some(word));
+                all.add("(instr(replace(lower(title), '-', ''), ?) OR number = ?)", Some(word));
             }
         }
         (all.texts.join(" AND "), all.values)

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::types::Value;
 use rusqlite::{Connection, params_from_iter};
+use tandem_store::matching::{composed, compounds, unhyphenated};
 use tandem_store::search::{Key, View, WeightedQuery};
 use tandem_store::{Document, Rules as _, all, json, of_json, words};
 
@@ -100,7 +101,7 @@ pub(super) fn of_index(error: tantivy::TantivyError) -> rusqlite::Error {
 
 /// The words of a question, each once.
 pub(super) fn words_of(question: &str) -> Vec<String> {
-    let (mut words, mut seen) = (words::asked(question), BTreeSet::new());
+    let (mut words, mut seen) = (words::asked(&composed(question)), BTreeSet::new());
     words.retain(|word| seen.insert(word.clone()));
     words.truncate(WORDS_MAX);
     words
@@ -153,9 +154,8 @@ impl SearchScope<'_> {
         found.retain(|of| seen.insert(of.number));
         let gist = terms::gist(&question);
         for one in &mut found {
-            let title: String = words::folded(&one.title).collect();
-            let heads: String =
-                words::folded(&format!("{} {}", one.phrasings, one.keywords)).collect();
+            let title = searchable(&one.title);
+            let heads = searchable(&format!("{} {}", one.phrasings, one.keywords));
             let has = |text: &str, of: &[String]| {
                 of.iter().filter(|of| has_word(text, of)).count() as f32
             };
@@ -179,6 +179,11 @@ impl SearchScope<'_> {
     ) -> rusqlite::Result<Vec<Found>> {
         let mut found =
             self.ranked(words.iter().map(|of| query_part(of)).collect(), words.len(), most)?;
+        let joined = words_of(&unhyphenated(question));
+        if joined != words {
+            let wishes = joined.iter().map(|word| query_part(word)).collect();
+            found.extend(self.ranked(wishes, joined.len(), most)?);
+        }
         found.extend(self.scanned(words, words.len(), most)?);
         if let Ok(number) = question.trim().trim_start_matches('#').parse() {
             found.splice(..0, self.rows(&BTreeMap::from([(number, 4.0)]))?);
@@ -260,7 +265,7 @@ impl SearchScope<'_> {
         for (more, rows, worth) in [(body, BODIES_SCANNED, 0.5), ("''", HEADS_SCANNED, 1.0)] {
             let text = format!(
                 "SELECT number, {has} AS has FROM
-                   (SELECT number, lower(phrasings || ' ' || keywords || ' ' || {more}) AS text
+                   (SELECT number, replace(lower(phrasings || ' ' || keywords || ' ' || {more}), '-', '') AS text
                     FROM article INDEXED BY article_by_written WHERE written > {through} AND {condition}
                     ORDER BY written DESC LIMIT {rows})
                  WHERE has >= {needed} ORDER BY has DESC LIMIT {limit}"
@@ -331,6 +336,12 @@ impl SearchScope<'_> {
         }
         Ok(lifts)
     }
+}
+
+/// A text for [`has_word`], followed by its hyphenated words in one piece.
+pub(super) fn searchable(text: &str) -> String {
+    let text: String = words::folded(&composed(text)).collect();
+    format!("{text} {}", compounds(&text).join(" "))
 }
 
 /// Whether a word, or a pair of characters, begins somewhere in a text of small letters.

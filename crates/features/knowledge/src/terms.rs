@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use pinyin::ToPinyin as _;
+use tandem_store::matching::{composed, compounds};
 use tandem_store::words::{self, folded, is_dense};
 
 /// Common characters with two readings, of which the dictionary knows one.
@@ -41,7 +42,9 @@ static SECOND_READINGS: LazyLock<Vec<(char, &str)>> = LazyLock::new(|| {
 
 /// Pairs and single characters of Chinese; other words without their endings, and without the small ones.
 pub(super) fn of(text: &str) -> BTreeSet<String> {
-    let words = words::asked(text).into_iter().filter(|word| !is_small_word(word));
+    let text = composed(text);
+    let words =
+        words::asked(&text).into_iter().chain(compounds(&text)).filter(|word| !is_small_word(word));
     let single = text.chars().filter(|of| is_dense(*of) && of.is_alphabetic()).map(String::from);
     words.map(|word| stem(&word).to_owned()).chain(single).collect()
 }

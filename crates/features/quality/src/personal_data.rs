@@ -6,7 +6,7 @@ use tandem_protocol::words::{Role, word};
 use tandem_store::views::{
     Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, preview,
 };
-use tandem_store::{DataSubject, PersonalData, all};
+use tandem_store::{DataSubject, PersonalData, all, matching};
 
 use crate::review::{Review, Viewer};
 
@@ -89,12 +89,13 @@ pub(crate) fn export(
 pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
     let text = format!(
         "SELECT review, max(text), at_ms FROM quality_comment AS comment
-         WHERE number > (SELECT max(number) FROM quality_comment) - {SEARCHED_MAX} AND instr(lower(text), lower(?1))
+         WHERE number > (SELECT max(number) FROM quality_comment) - {SEARCHED_MAX}
+           AND (instr(lower(text), lower(?1)) OR instr(replace(lower(text), '-', ''), nullif(lower(?3), '')))
            AND EXISTS (SELECT 1 FROM quality_review WHERE number = comment.review AND NOT is_calibration AND {})
          GROUP BY review ORDER BY review DESC LIMIT ?2",
         Viewer::of(query.requester).sql()
     );
-    all(db, &text, (query.text, query.limit as i64), |row| {
+    all(db, &text, (query.text, query.limit as i64, matching::unhyphenated(query.text)), |row| {
         let (number, text, at): (i64, String, _) = row.try_into()?;
         Ok(SearchHit {
             kind: "review",

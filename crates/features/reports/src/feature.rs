@@ -13,11 +13,11 @@ use tandem_protocol::scope::Scope;
 use tandem_protocol::words::Role;
 use tandem_settings::config::Config;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
+use tandem_store::matching::is_in_title;
 use tandem_store::views::{
     self, EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals,
     WaitingItems,
 };
-use tandem_store::words::squeezed;
 use tandem_store::{
     Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction,
 };
@@ -68,13 +68,12 @@ impl Data for Reports {
     }
 
     fn search(&self, db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
-        let asked = squeezed(query.text);
-        if query.requester.role < Role::Supervisor || asked.is_empty() {
+        if query.requester.role < Role::Supervisor {
             return Ok(Vec::new());
         }
         let found = saved::seen_by(db, &query.requester.user, false)?
             .into_iter()
-            .filter(|of| squeezed(&of.saved.name).contains(&asked));
+            .filter(|of| is_in_title(query.text, &of.saved.name));
         let hits = found.map(|of| SearchHit {
             kind: "report",
             id: of.id.to_string(),

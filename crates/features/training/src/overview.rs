@@ -2,15 +2,15 @@
 
 use rusqlite::Connection;
 use tandem_protocol::words::Role;
+use tandem_store::matching::is_in_title;
 use tandem_store::views::{self, SearchHit, SearchQuery, Totals};
-use tandem_store::words;
 
 use crate::items::{Course, Exam, LearningPlan};
 use crate::setup::every;
 
 /// By parts of their titles. Everybody may read any course. Only trainers see exams that are not for them.
 pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
-    let (who, asked) = (query.requester, words::asked(query.text));
+    let who = query.requester;
     let mut plans = every::<LearningPlan>(db)?;
     plans.retain(|plan| plan.it.is_for((&who.user, who.role)));
     let mut exams = every::<Exam>(db)?;
@@ -20,10 +20,7 @@ pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Resu
     });
     let courses = every::<Course>(db)?.into_iter().map(|of| ("course", of.number, of.it.title));
     let all = courses.chain(exams.into_iter().map(|of| ("exam", of.number, of.it.title)));
-    let found = all.filter(|(_, _, title)| {
-        let title: String = words::folded(title).collect();
-        !asked.is_empty() && asked.iter().all(|word| title.contains(word))
-    });
+    let found = all.filter(|(_, _, title)| is_in_title(query.text, title));
     let hit = |(kind, number, title): (_, i64, _)| SearchHit {
         kind,
         id: number.to_string(),

@@ -135,3 +135,26 @@ fn the_index_is_built_again_when_the_records_were_repaired() {
     office.indexes();
     assert_eq!(office.finds("ana", "refund"), [lost - 1, lost]);
 }
+
+#[test]
+fn the_search_and_the_bot_ignore_hyphens_and_the_form_of_accents() {
+    for (one, other) in [("wifi", "Wi-Fi"), ("E404", "E-404"), ("Zürich", "Zu\u{308}rich")] {
+        for (typed, written) in [(one, other), (other, one)] {
+            let (mut office, article) = (Office::new(), 2);
+            office.samples(json!([{ "key": "fault", "zh": { "title": "故障", "body": "请重启。" },
+                "en": { "title": format!("{written} trouble"), "body": "Restart it." } }]));
+            office.indexes();
+            let found = office.items("ana", json!({ "q": typed }));
+            assert_eq!(
+                (found.len(), found[0].number, found[0].is_near),
+                (1, article, false),
+                "{typed}"
+            );
+            assert_eq!(
+                office.offers(typed, "en").first().map(|offer| offer.0),
+                Some(article),
+                "{typed}"
+            );
+        }
+    }
+}
