@@ -2,6 +2,8 @@
 //! at the others, a repeated edit gets its first result there, and the lost node learns it when it is
 //! back.
 
+mod fields;
+
 use std::time::Duration;
 
 use serde_json::{Value, json};

@@ -355,3 +355,45 @@ test("a customer is exported and erased, except for a recording on legal hold", 
   await link("Erasure report").click();
   await heading("Erased customer");
 });
+
+test("typed fields have their controls, and keep old values and those of a renamed field", async () => {
+  const path = "customers/00000000000000c1";
+  await api(path, { name: "Ida Field", fields: { Plan: "Legacy" } }, "PUT");
+  async function choose(name: string, option: string): Promise<void> {
+    await page.getByRole("combobox", { name, exact: true }).click();
+    await page.locator(".ant-select-dropdown").last().getByTitle(option, { exact: true }).click();
+  }
+  async function saveFields(): Promise<void> {
+    await button("Save").click();
+    await expect(button("Discard changes")).toBeHidden();
+  }
+  await visit("admin/customer-fields");
+  const types = Object.entries({ Born: "Date", Credit: "Number", Member: "Yes or no", Plan: "Choice" });
+  for (const [place, [name, type]] of types.entries()) {
+    await button("Add field").click();
+    await field(`Field name ${place + 1}`).fill(name);
+    await choose(`Type ${place + 1}`, type);
+  }
+  await field("Options, one per line 4").fill("Basic\nPlus\n");
+  await saveFields();
+
+  await visit(`${path}?dialog=edit`);
+  await page.getByText("It is kept until you change it").waitFor();
+  await field("Born").pressSequentially("05");
+  await field("Credit").fill("plenty");
+  await choose("Member", "Yes");
+  await button("Save").click();
+  await page.getByText("Enter a complete date").waitFor();
+  await field("Born").fill("1965-05-17");
+  await button("Save").click();
+  await page.getByText("Enter a number, such as").waitFor();
+  await field("Credit").fill("1,234.50");
+  await button("Save").click();
+  await expect(page.getByTestId("details")).toContainText("1234.5");
+
+  await visit("admin/customer-fields");
+  await field("Field name 1").fill("Birthday");
+  await saveFields();
+  await visit(path);
+  await expect(page.getByTestId("details")).toContainText("Birthday1965-05-17Credit1234.5MemberYesPlanLegacy");
+});

@@ -4,12 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use rust_xlsxwriter::XlsxError;
+use tandem_settings::config::customer_fields::CustomerField;
 use tandem_sheets::{Layout as _, Meaning, headings};
 use tandem_store::sheets::escape::harmless;
 use tandem_store::sheets::workbook;
 
 use super::cells::BETWEEN;
 use super::command::Channel;
+use super::fields::name_of;
 use super::layout::CustomerLayout;
 use super::rows::StoredCustomer;
 
@@ -25,24 +27,36 @@ pub(super) const OTHERS: &str = "other fields";
 /// The header and the rows, with lines that end in CRLF. Several numbers of one kind stand in one
 /// cell, with semicolons between them.
 #[must_use]
-pub fn csv(customers: &[StoredCustomer]) -> String {
-    tandem_store::sheets::csv(rows(customers))
+pub fn csv(customers: &[StoredCustomer], defined: &[CustomerField]) -> String {
+    tandem_store::sheets::csv(rows(customers, defined))
 }
 
 /// The same as a workbook. Its rows pass through a file in `folder`.
 ///
 /// # Errors
 /// That cannot be written.
-pub fn xlsx(customers: &[StoredCustomer], folder: &Path) -> Result<Vec<u8>, XlsxError> {
-    let rows = rows(customers).map(|row| row.iter().map(|cell| harmless(cell)).collect::<Vec<_>>());
+pub fn xlsx(
+    customers: &[StoredCustomer],
+    defined: &[CustomerField],
+    folder: &Path,
+) -> Result<Vec<u8>, XlsxError> {
+    let rows = rows(customers, defined)
+        .map(|row| row.iter().map(|cell| harmless(cell)).collect::<Vec<_>>());
     workbook::of("Customers", rows, &[], folder)
 }
 
-fn rows(customers: &[StoredCustomer]) -> impl Iterator<Item = Vec<String>> {
-    let (names, has_others) = field_columns(customers);
+fn rows<'a>(
+    customers: &'a [StoredCustomer],
+    defined: &'a [CustomerField],
+) -> impl Iterator<Item = Vec<String>> {
+    let (names, has_others) = field_columns(customers, defined);
     let others = has_others.then_some(OTHERS);
     let channels = Channel::ALL.map(Channel::name);
-    let head = COLUMNS.into_iter().chain(channels).chain(names.iter().copied()).chain(others);
+    let head = COLUMNS
+        .into_iter()
+        .chain(channels)
+        .chain(names.iter().map(|key| name_of(defined, key)))
+        .chain(others);
     let head: Vec<String> = head.map(str::to_owned).collect();
     let row = move |stored: &StoredCustomer| {
         let mut row = cells(stored, &names);
@@ -76,17 +90,26 @@ fn cells(StoredCustomer { customer, .. }: &StoredCustomer, names: &BTreeSet<&str
     cells
 }
 
-/// Names of fields that get a column, and whether there are others.
-fn field_columns(customers: &[StoredCustomer]) -> (BTreeSet<&str>, bool) {
+/// Keys of fields that get a column, and whether there are others.
+fn field_columns<'a>(
+    customers: &'a [StoredCustomer],
+    defined: &'a [CustomerField],
+) -> (BTreeSet<&'a str>, bool) {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for name in customers.iter().flat_map(|stored| stored.customer.fields.keys()) {
         *counts.entry(name).or_default() += 1;
     }
+    counts.extend(defined.iter().map(|field| (field.key(), usize::MAX)));
     let all = counts.len();
+    // An import would take the column of such a free field for the defined one.
+    counts
+        .retain(|key, _| defined.iter().all(|field| field.key() == *key || !field.is_called(key)));
     let mut names: Vec<_> = counts.into_iter().map(|(name, count)| (count, name)).collect();
     names.sort_by(|left, right| right.cmp(left));
     let most = names.into_iter().take(FIELD_COLUMNS_MAX).map(|(_, name)| name);
-    let names = read_back(most.collect());
+    let mut names: BTreeSet<&str> = most.collect();
+    let headings = read_back(names.iter().map(|key| name_of(defined, key)).collect());
+    names.retain(|key| headings.contains(name_of(defined, key)));
     let has_others = names.len() < all;
     (names, has_others)
 }

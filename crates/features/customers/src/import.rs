@@ -7,6 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::numbering::Numbering;
 use tandem_center::{CustomerId, Index};
+use tandem_settings::config::customer_fields::CustomerField;
 use tandem_sheets::{Import, Outcome, Rejects};
 use tandem_store::Failure;
 
@@ -79,11 +80,12 @@ pub fn plan(
     connection: &Connection,
     file: &mut Import<'_>,
     numbering: &Numbering,
+    defined: &[CustomerField],
     mut new_id: impl FnMut() -> CustomerId,
 ) -> Result<Plan, Failure> {
-    let mut matcher = Matcher::new(connection, numbering);
+    let mut matcher = Matcher::new(connection, numbering, defined);
     let (mut plan, mut changes) = (Plan::default(), Vec::new());
-    file.read::<_, Failure>(&CustomerLayout, |table, row, checked| {
+    file.read::<_, Failure>(&CustomerLayout(defined), |table, row, checked| {
         if matcher.customers() >= CUSTOMERS_MAX {
             return Err(errors::customer_import_too_large(CUSTOMERS_MAX).into());
         }

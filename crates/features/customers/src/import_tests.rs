@@ -122,7 +122,7 @@ fn a_merged_duplicate_is_found_by_its_account_number_and_no_import_brings_it_bac
         let [stays, duplicate] = ids.map(|id| node.finds(Lookup::Id(CustomerId(id))).remove(0));
         let merge = CustomerDataCommand::Merge {
             duplicate: (duplicate.customer.id, duplicate.version),
-            customer: crate::merge::merged(stays.customer, duplicate.customer).into(),
+            customer: crate::merge::merged(stays.customer, duplicate.customer, &[]).into(),
             version: stays.version,
         };
         node.sends::<CustomerData>(&merge).unwrap();
@@ -137,7 +137,8 @@ fn a_merged_duplicate_is_found_by_its_account_number_and_no_import_brings_it_bac
         "name,phone\nAlice,+4930123456\nAlly,+4930999999\n",
         "id,name\n0000000000000001,Alice\n0000000000000002,A. Smith\n",
     ] {
-        let plan = plan(&node.db, &mut Import::of(file), &Numbering::default(), || CustomerId(9));
+        let plan =
+            plan(&node.db, &mut Import::of(file), &Numbering::default(), &[], || CustomerId(9));
         let plan = plan.unwrap();
         assert_eq!(plan.refused, 0);
         assert_eq!((plan.customers, plan.unchanged, plan.merged), (Vec::new(), 1, 1), "{file}");
@@ -152,7 +153,7 @@ fn a_repeated_row_is_reported_only_if_its_other_cells_are_lost() {
     let file =
         "name,phone,note\nBob,+4930111111,gold\nBob,+49 30 111111,gold \nBob,+4930111111,moved\n";
     let node = Node::with_alice();
-    let plan = plan(&node.db, &mut Import::of(file), &Numbering::default(), || CustomerId(9));
+    let plan = plan(&node.db, &mut Import::of(file), &Numbering::default(), &[], || CustomerId(9));
     let plan = plan.unwrap();
     assert_eq!(plan.refused, 0);
     assert_eq!((plan.customers.len(), plan.unchanged, plan.repeated), (1, 2, vec![4]));
@@ -201,7 +202,7 @@ impl Node {
         let rows: String = (0..COUNT).map(|n| format!("K{n},Person {n},+493055{n:04}\n")).collect();
         let (file, mut ids) = (format!("account,name,phone\n{rows}"), (1_000..).map(CustomerId));
         let file = &mut Import::of(&file);
-        let plan = plan(&self.db, file, &Numbering::default(), || ids.next().unwrap());
+        let plan = plan(&self.db, file, &Numbering::default(), &[], || ids.next().unwrap());
         let plan = plan.unwrap();
         assert_eq!(plan.refused, 0);
         let (parts, total, cursor) = CustomerImport::input(&plan);

@@ -4,6 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::CustomerId;
 use tandem_protocol::error::ErrorBody;
+use tandem_settings::config::customer_fields::CustomerField;
 use tandem_sheets::{Layout, Meaning, Row, Table, headings};
 
 use crate::import::CUSTOMERS_MAX;
@@ -15,10 +16,11 @@ const VICIDIAL_CELLS_MIN: usize = 20;
 /// In the order in which they are written in the West.
 pub const NAME_PARTS: [Meaning; 3] = [Meaning::GivenName, Meaning::MiddleName, Meaning::FamilyName];
 
-pub(crate) struct CustomerLayout;
+/// With the centre's own fields.
+pub(crate) struct CustomerLayout<'a>(pub(crate) &'a [CustomerField]);
 
-impl Layout for CustomerLayout {
-    const MEANINGS: &[Meaning] = &[
+impl Layout for CustomerLayout<'_> {
+    const MEANINGS: &'static [Meaning] = &[
         Meaning::Name,
         Meaning::Phone,
         Meaning::Email,
@@ -40,7 +42,7 @@ impl Layout for CustomerLayout {
     ];
     /// Lists often have people twice.
     const ROWS_MAX: usize = 10 * CUSTOMERS_MAX;
-    const NEEDS: &str = "name (姓名)";
+    const NEEDS: &'static str = "name (姓名)";
 
     fn is_complete(&self, table: &Table) -> bool {
         [Meaning::Name, Meaning::Company].into_iter().chain(NAME_PARTS).any(|of| table.has(of))
@@ -52,6 +54,16 @@ impl Layout for CustomerLayout {
             && table.samples(at).all(|id| CustomerId::parse(id).is_err())
         {
             table.meanings[at] = Meaning::Field;
+        }
+        if table.has(Meaning::CustomerId) {
+            return;
+        }
+        // The centre's own fields go before the vocabulary, except for what identifies a customer.
+        let yielding = [Meaning::Address, Meaning::AddressPart, Meaning::Class, Meaning::Note];
+        for (heading, meaning) in table.headings.iter().zip(&mut table.meanings) {
+            if yielding.contains(meaning) && self.0.iter().any(|field| field.is_called(heading)) {
+                *meaning = Meaning::Field;
+            }
         }
     }
 

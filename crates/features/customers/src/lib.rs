@@ -18,6 +18,7 @@ mod erasure_job;
 mod errors;
 pub mod export;
 mod feature;
+mod fields;
 pub mod http;
 pub mod import;
 pub mod import_job;

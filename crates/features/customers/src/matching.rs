@@ -8,6 +8,7 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use rusqlite::Connection;
 use tandem_center::CustomerId;
 use tandem_center::numbering::Numbering;
+use tandem_settings::config::customer_fields::CustomerField;
 use tandem_sheets::{Fault, Row, Table};
 
 use crate::aliases;
@@ -40,6 +41,7 @@ enum Existing {
 pub(crate) struct Matcher<'a> {
     db: &'a Connection,
     numbering: &'a Numbering,
+    defined: &'a [CustomerField],
     /// The line of each customer and of each account number so far.
     lines: BTreeMap<CustomerId, String>,
     account_lines: BTreeMap<String, String>,
@@ -48,9 +50,13 @@ pub(crate) struct Matcher<'a> {
 }
 
 impl<'a> Matcher<'a> {
-    pub(crate) fn new(db: &'a Connection, numbering: &'a Numbering) -> Self {
+    pub(crate) fn new(
+        db: &'a Connection,
+        numbering: &'a Numbering,
+        defined: &'a [CustomerField],
+    ) -> Self {
         let (lines, account_lines, unnumbered) = Default::default();
-        Self { db, numbering, lines, account_lines, unnumbered }
+        Self { db, numbering, defined, lines, account_lines, unnumbered }
     }
 
     /// How many different customers the rows so far are.
@@ -92,7 +98,7 @@ impl<'a> Matcher<'a> {
             // A customer who is restored from an export keeps their id.
             None => Customer { id: values.id.unwrap_or_else(new_id), ..Customer::default() },
         };
-        Ok(values.apply(table, row, (present, by_contact)).and_then(|customer| {
+        Ok(values.apply(table, row, (present, by_contact), self.defined).and_then(|customer| {
             self.remember(&customer, table.line_name(row.line))?;
             self.unnumbered.extend(person.map(|person| (person, other_cells)));
             Ok(Match::Customer { before, customer: Box::new(customer), by_contact })

@@ -1,9 +1,16 @@
 //! What two records of the same person become. No value is lost: what does not fit is added to the note.
 
+use tandem_settings::config::customer_fields::CustomerField;
+
 use crate::command::Customer;
+use crate::fields::name_of;
 
 /// The customer who stays, with everything of the duplicate.
-pub(crate) fn merged(mut stored: Customer, duplicate: Customer) -> Customer {
+pub(crate) fn merged(
+    mut stored: Customer,
+    duplicate: Customer,
+    defined: &[CustomerField],
+) -> Customer {
     let mut others = Vec::new();
     let mut choose = |name: &str, own: Option<String>, other: Option<String>| {
         if let (Some(own), Some(other)) = (&own, &other)
@@ -18,7 +25,7 @@ pub(crate) fn merged(mut stored: Customer, duplicate: Customer) -> Customer {
     stored.address = choose("address", stored.address, duplicate.address);
     stored.class = choose("class", stored.class, duplicate.class);
     for (name, value) in duplicate.fields {
-        let value = choose(&name, stored.fields.remove(&name), Some(value));
+        let value = choose(name_of(defined, &name), stored.fields.remove(&name), Some(value));
         stored.fields.extend(value.map(|value| (name, value)));
     }
     for contact in duplicate.contacts {
@@ -60,9 +67,14 @@ mod tests {
             class: Some("gold".into()),
             contacts: vec![phone("1"), phone("2"), phone("3")],
             fields: [("born".into(), "1970".into()), ("car".into(), "red".into())].into(),
-            note: Some("speaks French\ncalls late\nname: A. Smith\nborn: 1971".into()),
+            note: Some("speaks French\ncalls late\nname: A. Smith\nYear: 1971".into()),
             ..stored.clone()
         };
-        assert_eq!(merged(stored, duplicate), expected);
+        let renamed = CustomerField {
+            name: "Year".into(),
+            key: Some("born".into()),
+            ..CustomerField::default()
+        };
+        assert_eq!(merged(stored, duplicate, &[renamed]), expected);
     }
 }

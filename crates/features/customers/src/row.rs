@@ -1,18 +1,19 @@
 //! What a row of a table says of a customer.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use tandem_center::CustomerId;
 use tandem_center::numbering::Numbering;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_settings::config::customer_fields::CustomerField;
 use tandem_sheets::cells::counted;
 use tandem_sheets::{Fault, Meaning, Row, Table, headings};
 
-use super::cells;
 use super::command::{Channel, Contact, Customer};
 use super::layout::NAME_PARTS;
 use super::validation;
 use super::vcard::joined_name;
+use super::{cells, errors, fields};
 
 /// The field of what is dialled when a number has answered.
 const EXTENSION: &str = "extension";
@@ -105,19 +106,14 @@ impl RowValues {
         table: &Table,
         row: &Row,
         (mut customer, by_number): (Customer, bool),
+        defined: &[CustomerField],
     ) -> Result<Customer, Fault> {
+        set_fields(&mut customer, table, row, defined)?;
         let mut addresses: Vec<(&str, Vec<String>)> = Vec::new();
         for (at, meaning, cell) in table.cells(row) {
             let (cell, name) = (cell.to_owned(), &table.headings[at]);
             #[expect(clippy::wildcard_enum_match_arm, reason = "`of` has read the rest")]
             match meaning {
-                Meaning::OtherFields if !cell.is_empty() => {
-                    let others: BTreeMap<String, String> =
-                        serde_json::from_str(&cell).map_err(|error| {
-                            Fault::at(at, ErrorBody::new(ErrorCode::BadRequest, error.to_string()))
-                        })?;
-                    customer.fields.extend(others);
-                }
                 Meaning::AddressPart => {
                     let of = headings::address_of(name).unwrap_or("address");
                     let known = addresses.iter().position(|(known, _)| *known == of);
@@ -127,19 +123,12 @@ impl RowValues {
                     });
                     addresses[known].1.extend((!cell.is_empty()).then_some(cell));
                 }
-                Meaning::Field if is_untouched(table, &cell) => {}
                 Meaning::Account => {
                     customer.account = self.account.as_ref().map(|(_, text)| text.clone());
                 }
                 Meaning::Address => customer.address = some(cell),
                 Meaning::Class => customer.class = some(cell),
                 Meaning::Note => customer.note = some(cell),
-                Meaning::Field | Meaning::Company => {
-                    match some(cell) {
-                        Some(text) => customer.fields.insert(name.clone(), text),
-                        None => customer.fields.remove(name),
-                    };
-                }
                 _ => {}
             }
         }
@@ -172,6 +161,36 @@ impl RowValues {
             .unwrap_or(0);
         validation::customer(customer).map_err(|error| Fault::at(name, error))
     }
+}
+
+fn set_fields(
+    customer: &mut Customer,
+    table: &Table,
+    row: &Row,
+    defined: &[CustomerField],
+) -> Result<(), Fault> {
+    let mut seen = BTreeSet::new();
+    for (at, meaning, cell) in table.cells(row) {
+        let (heading, fault) =
+            (table.headings[at].as_str(), |error: ErrorBody| Fault::at(at, error));
+        if meaning == Meaning::OtherFields && !cell.is_empty() {
+            let others: BTreeMap<String, String> = serde_json::from_str(cell)
+                .map_err(|error| fault(ErrorBody::new(ErrorCode::BadRequest, error.to_string())))?;
+            let before = customer.clone();
+            customer.fields.extend(others);
+            fields::check(defined, customer, &before).map_err(fault)?;
+        } else if meaning == Meaning::Company
+            || meaning == Meaning::Field && !is_untouched(table, cell)
+        {
+            if let Some(field) = defined.iter().find(|field| field.is_called(heading))
+                && !seen.insert(field.key())
+            {
+                return Err(fault(errors::customer_field_twice(&field.name)));
+            }
+            fields::import(defined, customer, table, (heading, cell)).map_err(fault)?;
+        }
+    }
+    Ok(())
 }
 
 /// The name, as one or in parts, else that of the company; none where the row ends before it.

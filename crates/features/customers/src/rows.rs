@@ -398,17 +398,17 @@ pub fn list(
                 "SELECT customer FROM customer_contact_current WHERE address = ?1 AND channel = ?4";
             (format!("number IN ({holders})"), address.clone())
         }
-        Lookup::Words(text) => match words::question(text) {
-            // As soon as there are enough, the index is read no further.
-            Some(question) if order == SortBy::Added => {
-                (with_words("AND rowid > ?2 ORDER BY rowid LIMIT ?3 + 0"), question)
-            }
-            Some(question) => (with_words(""), question),
-            None => return Ok(Vec::new()),
-        },
+        Lookup::Words(text) => {
+            let Some(question) = words::question(text) else { return Ok(Vec::new()) };
+            values.push(Value::from(words::trigram_question("names", text)));
+            // As soon as there are enough, the indexes are read no further.
+            let enough = "AND rowid > ?2 ORDER BY rowid LIMIT ?3 + 0";
+            (with_words(if order == SortBy::Added { enough } else { "" }), question)
+        }
         Lookup::Digits { text, last, normal } => {
-            values.extend([Value::from(format!("%{last}")), Value::from(normal.clone())]);
-            let phone = with_phone("address LIKE ?4 OR address = ?5");
+            let names = words::trigram_question("names", text);
+            values.extend([names, format!("%{last}"), normal.clone()].map(Value::from));
+            let phone = with_phone("address LIKE ?5 OR address = ?6");
             (format!("({} OR {phone})", with_words("")), words::question(text).unwrap_or_default())
         }
         Lookup::Among(numbers) => {
@@ -450,12 +450,14 @@ fn with_phone(address: &str) -> String {
     )
 }
 
-/// The condition that a customer's words match `?1`. A published import has an index of its own until it ends.
+/// The condition that a customer's words match `?1`, or their trigrams `?4`. A published import has an index of its own until it ends.
 fn with_words(limit: &str) -> String {
     let is_published = "EXISTS (SELECT 1 FROM customer_published WHERE number = words.rowid)";
     format!(
         "number IN (SELECT * FROM (SELECT rowid FROM customer_words AS words
                                    WHERE customer_words MATCH ?1 AND NOT {is_published} {limit})
+          UNION ALL SELECT * FROM (SELECT rowid FROM tandem_customer_text AS words
+                                   WHERE tandem_customer_text MATCH ?4 AND NOT {is_published} {limit})
           UNION ALL SELECT * FROM (SELECT rowid FROM customer_pending_words AS words
                                    WHERE customer_pending_words MATCH ?1 AND {is_published} {limit}))"
     )

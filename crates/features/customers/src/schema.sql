@@ -110,3 +110,35 @@ CREATE VIEW IF NOT EXISTS customer_contact_current AS
     UNION ALL
     SELECT customer, place, channel, address FROM customer_import CROSS JOIN customer_pending_contact
     WHERE version IS NOT NULL;
+
+-- What `customer_words` does not find: names and addresses with hyphens or decomposed letters, and the values of fields.
+-- It is each node's own and is not compared. Triggers maintain it, also under an older program.
+CREATE VIRTUAL TABLE IF NOT EXISTS tandem_customer_text
+    USING fts5(names, fields, content = '', contentless_delete = 1, tokenize = 'trigram remove_diacritics 1');
+
+-- The spaces around the texts make trigrams of short words. The ranges are dashes, accents, Hangul jamo and kana marks.
+CREATE VIEW IF NOT EXISTS customer_text AS
+    SELECT number, replace(replace(replace(replace(replace(names, char(10), ' '), '-', ''), char(8208), ''), char(8209), ''), char(8211), ''),
+                   replace(replace(replace(replace(replace(texts, char(10), ' '), '-', ''), char(8208), ''), char(8209), ''), char(8211), '')
+    FROM (SELECT number,
+            iif(concat(name, address) GLOB printf('*[%s-]*', char(8208, 45, 8211, 768, 45, 879, 4352, 45, 4607, 12441, 12442)),
+                ' ' || concat_ws(' ', name, account, address) || ' ', NULL) AS names,
+            (SELECT ' ' || group_concat(value, ' ') || ' ' FROM json_each(iif(json_valid(fields), fields, '{}'))) AS texts
+          FROM customer)
+    WHERE coalesce(names, texts) IS NOT NULL;
+
+CREATE TRIGGER IF NOT EXISTS customer_text_added AFTER INSERT ON customer BEGIN
+    INSERT INTO tandem_customer_text (rowid, names, fields) SELECT * FROM customer_text WHERE number = new.number;
+END;
+CREATE TRIGGER IF NOT EXISTS customer_text_changed AFTER UPDATE ON customer
+WHEN (old.name, old.account, old.address, old.fields) IS NOT (new.name, new.account, new.address, new.fields) BEGIN
+    DELETE FROM tandem_customer_text WHERE rowid = old.number;
+    INSERT INTO tandem_customer_text (rowid, names, fields) SELECT * FROM customer_text WHERE number = new.number;
+END;
+CREATE TRIGGER IF NOT EXISTS customer_text_removed AFTER DELETE ON customer BEGIN
+    DELETE FROM tandem_customer_text WHERE rowid = old.number;
+END;
+
+-- Fills it once. The empty row -1 says that this is done.
+INSERT INTO tandem_customer_text (rowid, names, fields) SELECT -1, NULL, NULL UNION ALL SELECT * FROM customer_text
+    LIMIT iif(EXISTS (SELECT 1 FROM tandem_customer_text WHERE rowid = -1), 0, -1);

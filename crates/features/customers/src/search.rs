@@ -81,8 +81,12 @@ pub(crate) fn matches(
             )
         })?;
     }
+    add(&|| by_sql(IN_FIELDS, &words::trigram_question("fields", &text)))?;
     Ok(found)
 }
+
+const IN_FIELDS: &str =
+    "SELECT rowid FROM tandem_customer_text WHERE tandem_customer_text MATCH ?1";
 
 const OTHER_SPELLINGS: &str = "SELECT rowid FROM customer_words WHERE customer_words MATCH ?1";
 

@@ -87,7 +87,7 @@ impl Node {
             CustomerId(id)
         };
         let mut file = tandem_sheets::Import::of(file);
-        let plan = plan(&self.connection(), &mut file, &self.numbering, next);
+        let plan = plan(&self.connection(), &mut file, &self.numbering, &[], next);
         if is_whole {
             file.require_valid()?;
         }
@@ -303,11 +303,11 @@ fn an_export_comes_back_as_it_was() {
     }
     node.puts(named_like_columns(), 0).unwrap();
     let all = node.finds(Lookup::All);
-    let file = export::csv(&all);
+    let file = export::csv(&all, &[]);
     assert!(file.contains("'=1+1") && file.contains("'+49301234567; '+49307654321"), "{file}");
     assert!(file.contains("'quoted' ;'=2+2;\n'-x; ''@y"), "{file}");
     let folder = node.path.parent().unwrap();
-    for file in [file.into_bytes(), export::xlsx(&all, folder).unwrap()] {
+    for file in [file.into_bytes(), export::xlsx(&all, &[], folder).unwrap()] {
         assert_eq!(node.compares(&file), (vec![], 8));
         // Into another cluster, under the same ids.
         let restored = Node::new().plans_file(&file).unwrap().customers;
@@ -395,4 +395,16 @@ fn books_are_refused_and_so_are_more_short_customers_than_a_part_has() {
 /// This feature, and those that it reads.
 pub(crate) fn catalog() -> tandem_store::Catalog {
     tandem_store::Catalog::of(&[&Customers])
+}
+
+#[test]
+fn customers_from_before_the_trigram_index_are_added_to_it() {
+    let mut node = Node::new();
+    node.puts(Customer { name: "Wi-Fi Shop".into(), ..Customer::default() }, 0).unwrap();
+    let db = rusqlite::Connection::open(&node.path).unwrap();
+    db.execute_batch("DROP TABLE tandem_customer_text").unwrap();
+    for _ in 0..2 {
+        catalog().create_tables(&db).unwrap();
+        assert_eq!(node.names("wifi"), ["Wi-Fi Shop"]);
+    }
 }

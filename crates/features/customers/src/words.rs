@@ -6,6 +6,8 @@
 
 use std::collections::BTreeSet;
 
+use tandem_store::matching::{composed, decomposed, unhyphenated};
+
 /// Letters of the longest word that is tried with a hyphen at each place.
 const JOINED_LETTERS_MAX: usize = 24;
 
@@ -31,7 +33,7 @@ pub fn tokens(texts: &[&str]) -> String {
 /// What to ask the index for, to find all that is in `text`. None if there is no letter in it.
 #[must_use]
 pub fn question(text: &str) -> Option<String> {
-    let parts = words(text).into_iter().take(WORDS_MAX).map(|word| {
+    let parts = words(&composed(text)).into_iter().take(WORDS_MAX).map(|word| {
         if word.len() < LETTERS {
             return format!("\"{}\"*", word.iter().collect::<String>());
         }
@@ -62,8 +64,27 @@ pub(crate) fn other_spellings(text: &str) -> Option<String> {
         }));
         format!("({})", Vec::from_iter(ways).join(" OR "))
     };
-    let parts: Vec<String> = words(text).into_iter().take(WORDS_MAX).map(spelled).collect();
+    let parts: Vec<String> =
+        words(&composed(text)).into_iter().take(WORDS_MAX).map(spelled).collect();
     (!parts.is_empty()).then(|| parts.join(" AND "))
+}
+
+/// What to ask `tandem_customer_text` for, to find all words of `text` in one of its columns.
+pub(crate) fn trigram_question(column: &str, text: &str) -> String {
+    let phrases = |word: &str| match word.chars().count() {
+        1 => format!("\" {word} \""),
+        2 => format!("\" {word}\" OR \"{word} \""),
+        _ => format!("\"{word}\""),
+    };
+    let text = unhyphenated(text)
+        .replace(|character: char| character.is_control() || "\",".contains(character), " ");
+    let both_forms = |word: &str| format!("({} OR {})", phrases(word), phrases(&decomposed(word)));
+    let parts: Vec<String> = text.split_whitespace().take(WORDS_MAX).map(both_forms).collect();
+    if parts.is_empty() {
+        "\"\"".to_owned()
+    } else {
+        format!("{column} : ({})", parts.join(" AND "))
+    }
 }
 
 /// Small letters and digits; what is neither parts words.

@@ -26,8 +26,17 @@ export interface Values {
   fields: [name: string, value: string][];
 }
 
-/** Problems by the place of their field: `name`, `account`, `contact-0`, `field-2`. */
+/** Problems by the place of their field: `name`, `account`, `contact-0`, `field-2`, `typed-Birthday`. */
 export type Problems = Record<string, Key>;
+
+/** By the reason for which the server refuses the value of a typed field. */
+export const TYPE_PROBLEMS: Record<string, Key> = {
+  "customer-field-not-number": "customerBadAmount",
+  "customer-field-number-ambiguous": "customerBadAmount",
+  "customer-field-not-date": "customerBadDate",
+  "customer-field-not-yes-no": "customerBadChoice",
+  "customer-field-not-choice": "customerBadChoice",
+};
 
 export function valuesOf(customer: Partial<CustomerView>): Values {
   return {

@@ -6,9 +6,11 @@ import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
 import { linkTo } from "../address";
+import { useModule } from "../branding";
 import { outcomeKey } from "../calls/outcome";
 import { Recording } from "../calls/recording";
 import { campaignWords } from "../campaigns/timeline";
+import { ChannelIcon } from "../channel-icon";
 import { useDesk } from "../context";
 import { useShown } from "../desk";
 import { resultOf } from "../floor";
@@ -21,6 +23,13 @@ export type Item = Http.TimelineItem;
 
 export function itemKey({ kind, id }: Pick<Item, "kind" | "id">): string {
   return `${kind} ${id}`;
+}
+
+/** Leaves out the items of modules that the centre has switched off. */
+export function useIsShown(): (item: Item) => boolean {
+  const hasOrders = useModule("orders");
+  const hasCampaigns = useModule("campaigns");
+  return ({ kind, state }) => (kind === "order" ? hasOrders : hasCampaigns || !campaignWords(kind, state));
 }
 
 export function Entry({ item }: { item: Item }): ReactElement {
@@ -57,7 +66,11 @@ export function Entry({ item }: { item: Item }): ReactElement {
   return (
     <li data-kind={kind}>
       <div className="timeline-title">
-        <b>{href ? <a href={href}>{title}</a> : title}</b>
+        <b>
+          {kind === "conversation" && <ChannelIcon kind={category as Http.ChannelKind} />}
+          {(kind === "call" || kind === "order") && <ChannelIcon kind={kind} />}
+          {href ? <a href={href}>{title}</a> : title}
+        </b>
         <span>{status}</span>
       </div>
       <div className="soft small">

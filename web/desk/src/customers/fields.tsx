@@ -1,24 +1,33 @@
 // The inputs of the customer form. Each shows its own problem below it.
 
 import { Button, Input, Select } from "antd";
-import { type ReactElement, type ReactNode, useId } from "react";
+import { type ReactElement, type ReactNode, useId, useState } from "react";
 
 import { useText } from "../context";
 import type { Key } from "../text";
 import { CHANNELS, type Contact, ENTRIES_MAX, type Values } from "./draft";
+import { type Field, fits, keyOf, useFields } from "./typed";
+import { TypedInput } from "./typed-input";
 
 interface Props {
   values: Values;
+  /** The values that are stored. */
+  base: Values;
   change: (changes: Partial<Values>) => void;
   /** What to say below a field, by the places of `Problems`. */
   remarks: Record<string, ReactNode>;
   invalid: string[];
 }
 
-export function CustomerFields({ values, change, remarks, invalid }: Props): ReactElement {
+export function CustomerFields({ values, base, change, remarks, invalid }: Props): ReactElement {
   const { t } = useText();
   const id = useId();
   const { contacts, fields } = values;
+  const defined = useFields();
+  // A free field stays where it is while its name is typed, even if that passes through a defined one.
+  const [naming, setNaming] = useState<number>();
+  const placeOf = (field: Field): number => fields.findIndex(([name], at) => name === keyOf(field) && at !== naming);
+  const typedPlaces = defined.map(placeOf);
 
   function described(place: string): object {
     const status = invalid.includes(place) ? { status: "error", "aria-invalid": true } : {};
@@ -80,6 +89,36 @@ export function CustomerFields({ values, change, remarks, invalid }: Props): Rea
     );
   }
 
+  function typedRow(field: Field, index: number): ReactElement {
+    const [key, place, inputId] = [keyOf(field), placeOf(field), `${id}-typed-${index}`];
+    const [stored, value] = [new Map(base.fields).get(key) ?? "", fields[place]?.[1] ?? ""];
+    const remarkPlace = `typed-${encodeURIComponent(field.name)}`;
+    function edit(next: string): void {
+      if (next === value) return;
+      const entry: Values["fields"] = next ? [[key, next]] : [];
+      change({
+        fields: place < 0 ? [...fields, ...entry] : fields.flatMap((old, at) => (at === place ? entry : [old])),
+      });
+    }
+    return (
+      <div key={key} className="customer-field">
+        <label htmlFor={inputId}>{field.name}</label>
+        <TypedInput
+          id={inputId}
+          field={field}
+          stored={stored}
+          value={value}
+          change={edit}
+          {...described(remarkPlace)}
+        />
+        {value === stored && !fits(field, value) && (
+          <div className="customer-remark soft small">{t("customerOldValue")}</div>
+        )}
+        {remark(remarkPlace)}
+      </div>
+    );
+  }
+
   function fieldRow([name, value]: [string, string], place: number): ReactElement {
     const edit = (field: [string, string]): void =>
       change({ fields: fields.map((old, at) => (at === place ? field : old)) });
@@ -90,6 +129,8 @@ export function CustomerFields({ values, change, remarks, invalid }: Props): Rea
           aria-label={label}
           placeholder={t("customerFieldName")}
           value={name}
+          onFocus={() => setNaming(place)}
+          onBlur={() => setNaming(undefined)}
           onChange={(event) => edit([event.target.value, value])}
           {...described(`field-${place}`)}
         />
@@ -129,9 +170,10 @@ export function CustomerFields({ values, change, remarks, invalid }: Props): Rea
       {text("account", "account")}
       {text("class", "customerKind")}
       {text("address", "customerAddress")}
+      {defined.map(typedRow)}
       <fieldset>
         <legend>{t("customerFields")}</legend>
-        {fields.map(fieldRow)}
+        {fields.map((field, place) => (typedPlaces.includes(place) ? null : fieldRow(field, place)))}
         <div>
           <Button
             size="small"

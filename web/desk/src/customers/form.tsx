@@ -22,6 +22,7 @@ import {
   type Problems,
   problemsOf,
   rebased,
+  TYPE_PROBLEMS,
   type Values,
   valuesOf,
 } from "./draft";
@@ -102,6 +103,7 @@ export default function CustomerForm({ customer, draftKey, close }: Props): Reac
 
   function change(changes: Partial<Values>): void {
     keep({ ...draft, values: { ...values, ...changes } });
+    if (changes.fields) setRefused({});
     if (!changes.contacts && changes.account === undefined) return;
     setRefused({});
     setDuplicates({});
@@ -127,7 +129,13 @@ export default function CustomerForm({ customer, draftKey, close }: Props): Reac
   /** Shows a refusal beside the field that caused it, or throws it in the page's language. */
   async function explain(refusal: unknown): Promise<void> {
     if (!(refusal instanceof Refused)) throw refusal;
-    const { code, message } = refusal.body;
+    const { code, message, reason } = refusal.body;
+    const problem = TYPE_PROBLEMS[reason?.code ?? ""];
+    if (problem) {
+      // The field may have been defined or changed since the form was opened.
+      await refresh("/api/v1/customer-fields");
+      return setRefused({ [`typed-${encodeURIComponent(reason?.params["field"] ?? "")}`]: problem });
+    }
     if (code === "too-large") throw new Error(t("customerTooLarge"));
     if (code === "conflict") return explainConflict();
     const place = values.contacts.findIndex(({ address }) => message.includes(JSON.stringify(address.trim())));
@@ -215,7 +223,7 @@ export default function CustomerForm({ customer, draftKey, close }: Props): Reac
       >
         {isOutdated && <Alert type="warning" showIcon title={t("customerOutdated")} />}
         <Wrong error={error} />
-        <CustomerFields values={values} change={change} remarks={remarks} invalid={Object.keys(problems)} />
+        <CustomerFields values={values} base={base} change={change} remarks={remarks} invalid={Object.keys(problems)} />
       </form>
     </Drawer>
   );

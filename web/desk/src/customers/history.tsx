@@ -9,7 +9,7 @@ import type { Http } from "tandem-client";
 import { useText } from "../context";
 import { Hint } from "../parts";
 import { type Fetched, useGet } from "../query";
-import { Entry, type Item, itemKey } from "./entry";
+import { Entry, type Item, itemKey, useIsShown } from "./entry";
 import { customerPath } from "./links";
 
 /** Items that are shown before "Show more". */
@@ -42,7 +42,8 @@ export function History({ of, besideCall }: Props): ReactElement {
   const { answer, error, isFetching } = useGet<{ items: Item[] }>(path);
   const isBeside = ({ kind, id }: Item): boolean =>
     kind === "conversation" ? of !== undefined && "conversation" in of && id === of.conversation : id === besideCall;
-  const all = answer?.items.filter((item) => !isBeside(item)) ?? [];
+  const isShown = useIsShown();
+  const all = answer?.items.filter((item) => isShown(item) && !isBeside(item)) ?? [];
   return (
     <div className="history" data-testid="history">
       <h3>{t("contactsAll")}</h3>

@@ -1,13 +1,14 @@
 // The list of customers, with its search, import and export.
 
-import { App, Button, Input, Select } from "antd";
+import { Button, Input, Select } from "antd";
 import { lazy, type ReactElement, Suspense, useEffect, useState } from "react";
 import type { CustomerView } from "tandem-client";
 
 import { linkTo, useFilters, useNavigateIfShown } from "../address";
 import { Callable } from "../agent/callable";
+import { Avatar } from "../avatar";
 import { useDesk, useText } from "../context";
-import { wrong } from "../desk";
+import { ExportButton } from "../export-button";
 import { usePages } from "../paging";
 import { Head, Sheet, Vacant } from "../parts";
 import { refresh } from "../query";
@@ -15,14 +16,12 @@ import { roleIn } from "../rights";
 import CustomerForm from "./form";
 import { CUSTOMERS } from "./links";
 import { More } from "./more";
-import { saveAs } from "./save";
 
 const ImportFile = lazy(() => import("./import"));
 
 export function CustomerList(): ReactElement {
   const { api, person } = useDesk();
   const { t } = useText();
-  const { message } = App.useApp();
   const navigate = useNavigateIfShown();
   const [{ q = "", sort, dialog }, setFilters] = useFilters();
   const [typed, setTyped] = useState(q);
@@ -35,15 +34,8 @@ export function CustomerList(): ReactElement {
   const isEmpty = found.items?.length === 0 && !found.isFetching;
   const closeDialog = (): void => setFilters({ dialog: undefined }, { replace: true });
 
-  function exportAll(): void {
-    api.file(`${CUSTOMERS}/export?format=xlsx`).then(
-      (file) => saveAs(file, "customers.xlsx"),
-      (error: unknown) => void message.error(wrong(error)),
-    );
-  }
-
-  const add = (
-    <Button type="primary" onClick={() => setFilters({ dialog: "new" })}>
+  const add = (type: "primary" | "default"): ReactElement => (
+    <Button type={type} onClick={() => setFilters({ dialog: "new" })}>
       {t("customerAdd")}
     </Button>
   );
@@ -52,12 +44,14 @@ export function CustomerList(): ReactElement {
     <>
       <Head title={t("customers")}>
         {mayBrowse && (
-          <Button disabled={isEmpty && !q} onClick={exportAll}>
-            {t("exportCustomers")}
-          </Button>
+          <ExportButton
+            name="customers"
+            disabled={isEmpty && !q}
+            file={() => api.file(`${CUSTOMERS}/export?format=xlsx`)}
+          />
         )}
         {mayBrowse && importFile}
-        {add}
+        {add("primary")}
       </Head>
       <Sheet>
         <div className="row" style={{ marginBottom: 16 }}>
@@ -84,7 +78,7 @@ export function CustomerList(): ReactElement {
           )}
         </div>
         {!q && !mayBrowse && <Vacant title={t("customersAsk")} />}
-        {isEmpty && q && <Vacant title={t("customersNotFound", { text: q })}>{add}</Vacant>}
+        {isEmpty && q && <Vacant title={t("customersNotFound", { text: q })}>{add("default")}</Vacant>}
         {isEmpty && !q && (
           <Vacant title={t("customersNone")} hint={t("customersHint")}>
             {importFile}
@@ -129,7 +123,10 @@ function Rows({ customers }: { customers: CustomerView[] }): ReactElement {
           {customers.map((customer) => (
             <tr key={customer.id}>
               <th scope="row">
-                <a href={linkTo.customer(customer.id)}>{customer.name}</a>
+                <span className="named">
+                  <Avatar name={customer.name} />
+                  <a href={linkTo.customer(customer.id)}>{customer.name}</a>
+                </span>
               </th>
               <td>
                 {customer.contacts.map(({ channel, address }, place) => (

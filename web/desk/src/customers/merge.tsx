@@ -12,6 +12,7 @@ import { Wrong } from "../orders/parts";
 import { refresh, useGet } from "../query";
 import { CUSTOMERS, customerPath, mergePath, refusalOf } from "./links";
 import { CustomerPicker } from "./picker";
+import { useFacts } from "./typed";
 
 const WORDS = { search: "mergeFind", choose: "mergeCompare", nobody: "mergeNobody" } as const;
 
@@ -81,6 +82,11 @@ type Value = string | null | undefined;
 
 function Comparison({ stays, duplicate }: { stays: CustomerView; duplicate: CustomerView }): ReactElement {
   const { t } = useText();
+  const factsOf = useFacts();
+  function fieldRow([key, value]: [string, string]): ReactElement | null {
+    const text = ({ fields }: CustomerView): Value => factsOf({ [key]: fields?.[key] ?? "" })[0]?.[1];
+    return row(factsOf({ [key]: value })[0]?.[0] ?? key, text);
+  }
   /** Of two different values that are not `combined`, the duplicate's goes into the note. */
   function row(label: string, read: (customer: CustomerView) => Value, combined = false): ReactElement | null {
     const [own, other] = [read(stays), read(duplicate)];
@@ -110,7 +116,7 @@ function Comparison({ stays, duplicate }: { stays: CustomerView; duplicate: Cust
         {row(t("account"), ({ account }) => account)}
         {row(t("customerKind"), (customer) => customer.class)}
         {row(t("customerAddress"), ({ address }) => address)}
-        {Object.keys({ ...stays.fields, ...duplicate.fields }).map((name) => row(name, ({ fields }) => fields?.[name]))}
+        {Object.entries({ ...stays.fields, ...duplicate.fields }).map(fieldRow)}
         {row(t("note"), ({ note }) => note, true)}
       </tbody>
     </table>

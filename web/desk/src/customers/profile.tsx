@@ -7,6 +7,7 @@ import type { CustomerView } from "tandem-client";
 
 import { useFilters } from "../address";
 import { Callable } from "../agent/callable";
+import { useModule } from "../branding";
 import { useDesk, useFloor, useText } from "../context";
 import { Wrong } from "../orders/parts";
 import { usePages } from "../paging";
@@ -15,7 +16,7 @@ import { refresh, useGet } from "../query";
 import { CustomerValue } from "../sales/value";
 import { Actions } from "./actions";
 import { CHANNELS } from "./draft";
-import { Entry, type Item, itemKey } from "./entry";
+import { Entry, type Item, itemKey, useIsShown } from "./entry";
 import { Erase } from "./erase";
 import CustomerForm from "./form";
 import { LegalHold } from "./hold";
@@ -23,11 +24,13 @@ import { customerPath, refusalOf } from "./links";
 import { Merge } from "./merge";
 import { More } from "./more";
 import { OptOuts } from "./opt-outs";
+import { useFacts } from "./typed";
 
 /** The record of a call can be read this long after the call has ended. */
 const RECORD_DELAY_MS = 1_000;
 
 export function Profile({ id }: { id: string }): ReactElement {
+  const hasSales = useModule("sales");
   const { role } = useDesk().person;
   const { t } = useText();
   const [{ dialog }, setFilters] = useFilters();
@@ -57,7 +60,7 @@ export function Profile({ id }: { id: string }): ReactElement {
       <div className="customer-page">
         <div className="stack">
           <Details customer={customer} />
-          <CustomerValue id={id} />
+          {hasSales && <CustomerValue id={id} />}
           <OptOuts id={id} />
         </div>
         <Timeline id={id} />
@@ -73,6 +76,7 @@ export function Profile({ id }: { id: string }): ReactElement {
 function Details({ customer }: { customer: CustomerView }): ReactElement {
   const { t } = useText();
   const [, setFilters] = useFilters();
+  const factsOf = useFacts();
   const fact = (key: string, label: string, value: ReactNode): ReactNode =>
     value ? (
       <div key={key}>
@@ -91,7 +95,7 @@ function Details({ customer }: { customer: CustomerView }): ReactElement {
     fact("account", t("account"), customer.account),
     fact("class", t("customerKind"), customer.class),
     fact("address", t("customerAddress"), customer.address),
-    ...Object.entries(customer.fields ?? {}).map(([name, value]) => fact(`field ${name}`, name, value)),
+    ...factsOf(customer.fields).map(([name, value], place) => fact(`field ${place}`, name, value)),
     fact("note", t("note"), customer.note),
   ];
   const edit = (
@@ -112,6 +116,8 @@ function Timeline({ id }: { id: string }): ReactElement {
   const path = `${customerPath(id)}/timeline?limit=25`;
   const timeline = usePages<Item>(path);
   const { items } = timeline;
+  const isShown = useIsShown();
+  const shown = items?.filter(isShown);
   const lastCall = useFloor().last?.call.id;
   // Each request is in the access log, so only changes of the listed items and one's own calls cause another.
   useEffect(() => {
@@ -124,9 +130,9 @@ function Timeline({ id }: { id: string }): ReactElement {
   }, [lastCall, path]);
   return (
     <Sheet title={t("contactsAll")} data-testid="history">
-      {items?.length === 0 && <Vacant title={t("contactsNone")} />}
+      {shown?.length === 0 && !timeline.more && <Vacant title={t("contactsNone")} />}
       <ul className="timeline">
-        {items?.map((item) => (
+        {shown?.map((item) => (
           <Entry key={itemKey(item)} item={item} />
         ))}
       </ul>

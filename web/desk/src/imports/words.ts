@@ -44,6 +44,7 @@ export const MEANINGS: Record<Http.ColumnMeaning, readonly [string, string]> = {
   password: ["Password", "密码"],
   role: ["Role", "角色"],
   team: ["Team", "班组"],
+  extension: ["Extension", "分机号"],
   queues: ["Queues", "队列"],
   date: ["Date", "日期"],
   start: ["Start", "开始"],
@@ -63,6 +64,7 @@ export const MEANINGS: Record<Http.ColumnMeaning, readonly [string, string]> = {
 
 export const TOPICS: Record<string, readonly [string, string]> = {
   ...MEANINGS,
+  separator: ["Numbers such as", "数字格式"],
   "date-order": ["Dates such as", "日期格式"],
 };
 
@@ -71,6 +73,8 @@ export const CHOICES: Record<string, readonly [string, string]> = {
   "date-order:day-first": ["Day, month, year", "日、月、年"],
   "date-order:month-first": ["Month, day, year", "月、日、年"],
   "date-order:year-first": ["Year, month, day", "年、月、日"],
+  "separator:thousands": ["The mark separates thousands", "该符号是千位分隔符"],
+  "separator:decimals": ["The mark separates decimals", "该符号是小数点"],
   "state:open": ["Open", "办理中"],
   "state:closed": ["Closed", "已办结"],
   "state:refused": ["Refused", "不予受理"],

@@ -96,8 +96,8 @@ async fn merge(
         .ask(move |db| Ok((subject::customer(db, id)?, subject::customer(db, other)?)))
         .await?;
     let stored = stored.ok_or_else(|| customer_not_found(id))?.customer;
-    let customer =
-        Box::new(merged(stored, duplicate.ok_or_else(|| customer_not_found(other))?.customer));
+    let duplicate = duplicate.ok_or_else(|| customer_not_found(other))?.customer;
+    let customer = Box::new(merged(stored, duplicate, &super::defined_fields(&api)));
     let command = CustomerDataCommand::Merge {
         duplicate: (other, body.duplicate_version),
         customer,

@@ -21,7 +21,7 @@ use tandem_sheets::{FileOptions, FileReport, Import};
 use tandem_store::jobs::NewJob;
 use tokio::time::timeout;
 
-use super::note;
+use super::{defined_fields, note};
 use crate::command::{Customer, Edit, PART_BYTES_MAX, Reading};
 use crate::errors;
 use crate::export;
@@ -133,10 +133,11 @@ pub(super) async fn imported(
     }
     // Compared with everything that is committed: else it would be refused in the end.
     let reader = reader(&api, true).await?;
-    let numbering = api.numbering();
+    let (numbering, defined) = (api.numbering(), defined_fields(&api));
     let plan = reader.ask_within(TIMEOUT, move |from| {
         let mut file = Import::new(&bytes, options);
-        let plan = import::plan(from, &mut file, &numbering, || CustomerId(rand::random()));
+        let plan =
+            import::plan(from, &mut file, &numbering, &defined, || CustomerId(rand::random()));
         let valid = if skip_bad || dry_run { Ok(()) } else { file.require_valid() };
         file.finish_query(plan.and_then(|plan| Ok(valid.map(|()| plan)?)))
     });
@@ -258,14 +259,14 @@ pub(super) async fn exported(
 ) -> Result<HttpResponse, ErrorBody> {
     let _alone = ONE_FILE.try_lock().map_err(|_| Unavailable::Busy)?;
     note(&api, &who.0, Reading::Export, "").await?;
-    let format = query.format;
+    let (format, defined) = (query.format, defined_fields(&api));
     let reader = reader(&api, false).await?;
     let folder = beside(&reader);
     let file = reader.ask_within(TIMEOUT, move |from| {
         let customers = all(from)?;
         Ok(customers.map(|customers| match format {
-            FileFormat::Csv => Ok(export::csv(&customers).into_bytes()),
-            FileFormat::Xlsx => export::xlsx(&customers, &folder),
+            FileFormat::Csv => Ok(export::csv(&customers, &defined).into_bytes()),
+            FileFormat::Xlsx => export::xlsx(&customers, &defined, &folder),
         }))
     });
     let too_many = || errors::customer_export_too_large();

@@ -10,7 +10,7 @@ pub(crate) mod views;
 
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use tandem_center::CustomerId;
 use tandem_center::numbering::digits;
 use tandem_http::endpoint::{self, Content, Endpoint, Permission, delete, get, post};
@@ -22,6 +22,7 @@ use tandem_http::submit::{EditQuery, done, reader, submit};
 use tandem_protocol::customer::KnownCaller;
 use tandem_protocol::customer::{CustomerBody, CustomerView};
 use tandem_protocol::error::ErrorBody;
+use tandem_settings::config::customer_fields::CustomerField;
 
 use self::callers::CallerQuery;
 pub(crate) use self::callers::introduce;
@@ -40,6 +41,14 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .needs(Permission::EditCustomers)
     .asks(|schemas| schemas.subschema_for::<CallerQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<KnownCaller>())),
+    get(
+        "/api/v1/customer-fields",
+        "The centre's own fields of customers, with their types",
+        || web::get().to(list_fields),
+    )
+    .tagged("customers")
+    .needs(Permission::EditCustomers)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<CustomerFields>())),
     get("/api/v1/customers", "Finds customers by number, account number or parts of words", || {
         web::get().to(found)
     })
@@ -84,6 +93,9 @@ pub(crate) const ROUTES: &[Endpoint] = &[
 /// Digits at the end of a number by which somebody is found.
 const LAST_DIGITS_MIN: usize = 3;
 
+/// Customers who are listed for a text that no name, account number or postal address has.
+const OTHER_MATCHES_MAX: usize = 1_000;
+
 /// Which customers to find. The first of `number`, `account` and `q` that is given counts. Without
 /// them all are listed, for supervisors only.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
@@ -94,7 +106,8 @@ pub(super) struct CustomersQuery {
     /// An account number.
     account: Option<String>,
     /// Parts of words in the name, account number and postal address, all of which must match; or
-    /// at least the last three digits of a telephone or fax number.
+    /// at least the last three digits of a telephone or fax number. If nobody matches, mail addresses and the values of
+    /// fields are searched, for 1,000 customers at most.
     q: Option<String>,
     /// The order; the oldest first by default.
     order: CustomerOrder,
@@ -146,6 +159,24 @@ pub(super) struct RemoveQuery {
     version: u64,
     /// As for an edit.
     command: Option<String>,
+}
+
+/// The centre's own fields of customers.
+#[derive(Debug, Serialize, JsonSchema)]
+struct CustomerFields {
+    /// In the order of the form.
+    items: Vec<CustomerField>,
+}
+
+fn defined_fields(api: &Api) -> Vec<CustomerField> {
+    api.backend
+        .running()
+        .map(|node| node.in_force().config.centre.customer_fields.clone())
+        .unwrap_or_default()
+}
+
+async fn list_fields(api: web::Data<Api>, _: Who) -> HttpResponse {
+    HttpResponse::Ok().json(CustomerFields { items: defined_fields(&api) })
 }
 
 /// Writes down that somebody reads customers; done when it is committed. What rings at an agent's
@@ -200,14 +231,14 @@ pub(super) async fn found(
     let plan = tandem_http::records::dial_plan(&api).await?;
     let list = move |from: &rusqlite::Connection| {
         let found = rows::list(from, &lookup, order, page)?;
-        // It may be a mail address, or another spelling.
+        // It may be a mail address, another spelling or the value of a field.
         if let Lookup::Words(text) | Lookup::Digits { text, .. } = &lookup
             && found.is_empty()
-            && after == 0
+            && (after == 0 || rows::find(from, &lookup, (0, 1))?.is_empty())
         {
             return rows::list(
                 from,
-                &crate::search::lookup(from, &plan, text, limit)?,
+                &crate::search::lookup(from, &plan, text, OTHER_MATCHES_MAX)?,
                 order,
                 page,
             );
@@ -257,7 +288,17 @@ pub(super) async fn put(
 ) -> Result<HttpResponse, ErrorBody> {
     let (id, body) = (CustomerId::parse(&id)?, body.into_inner());
     let over = body.version;
-    let customer = written(body, id, &api.numbering())?;
+    let mut customer = written(body, id, &api.numbering())?;
+    let defined = defined_fields(&api);
+    if defined.iter().any(|field| customer.fields.contains_key(field.key())) {
+        let before =
+            reader(&api, true).await?.ask(move |db| crate::subject::customer(db, id)).await?;
+        // The log answers an outdated edit: with a conflict, or with its first result if it is a repetition.
+        if before.as_ref().is_none_or(|before| before.version <= over) {
+            let before = before.map(|before| before.customer).unwrap_or_default();
+            crate::fields::check(&defined, &mut customer, &before)?;
+        }
+    }
     let edit = Edit::Put { customer, over };
     let command = query.into_inner().command;
     done::<Customers>(&api, Some(&who.0), command, &edit).await?;
