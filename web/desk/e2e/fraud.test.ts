@@ -5,6 +5,7 @@ import { createSocket } from "node:dgram";
 
 import type { Browser } from "@playwright/test";
 
+import { opensAdmin } from "./admin";
 import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn, singleNode, takesHeadset } from "./world";
 
@@ -63,7 +64,7 @@ test("a refusal names its cause, and one button each raises the limit and lifts 
 
   const scanner = createSocket("udp4").bind(0, "127.0.137.81").unref();
   for (let sent = 0; sent < 150; sent++) scanner.send("not SIP", 5060, NODE);
-  await page.getByRole("link", { name: "Fraud protection" }).last().click();
+  await opensAdmin(page, "fraud");
   // Without the notices, whose contrast changes as they fade.
   await page.reload();
   const row = page.getByRole("row", { name: "Admin" });

@@ -110,7 +110,7 @@ test("an agent talks with a customer over a restart of the only node, hears a me
   // As over plain HTTP from another machine: such a page has no microphone, and says who can do what about it.
   const without = await opens(() => Object.defineProperty(navigator, "mediaDevices", { value: undefined }));
   await goesReady(without);
-  await without.getByTestId("no-phone").getByText("tandem certificate").waitFor();
+  await without.getByTestId("no-phone").getByText("only on pages with HTTPS").waitFor();
   await state(without, "not-ready");
   await without.close();
 

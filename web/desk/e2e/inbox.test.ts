@@ -292,7 +292,7 @@ test("an agent takes a chat, sends a picture, names the customer, opens an order
   const number = await visitor("d").writes("The lid is broken");
   const more = async (verb: string) => (await presses(page, "More"), page.getByRole("menuitem", { name: verb }).click());
   await page.getByRole("link", { name: "Inbox" }).click();
-  await page.getByTestId("conversations").getByTitle("Waiting", { exact: true }).click();
+  await page.getByTestId("conversations").getByRole("tab", { name: "Waiting" }).click();
   await page.getByRole("link", { name: /The lid is broken/ }).waitFor();
   await page.keyboard.press("Alt+ArrowDown");
   await presses(page, "Assign to me");
@@ -347,7 +347,7 @@ test("an administrator adds a chat, and is given the line for the site", async (
   await page.getByRole("link", { name: "Inbox" }).click();
   await Promise.all([page.getByTestId("conversations").waitFor(), page.locator(".notice").waitFor()]);
   await expect.poll(() => page.evaluate(() => document.documentElement.scrollHeight - innerHeight), "under a notice too, the inbox fits").toBe(0);
-  await page.goto(`http://${SERVER}/#/configuration/channel/new`);
+  await page.goto(`http://${SERVER}/#/admin/channel/new`);
   await page.getByRole("textbox", { name: "Name", exact: true }).fill("Shop");
   for (const [list, choice] of [["Type", "Web chat"], ["Queue", "Support"]] as const) {
     await page.getByRole("combobox", { name: list, exact: true }).click();
@@ -355,20 +355,18 @@ test("an administrator adds a chat, and is given the line for the site", async (
   }
   await page.getByText(`<script src="http://${SERVER}/chat.js" data-channel="shop" async></script>`).waitFor();
   await expect(page.getByLabel("IMAP server")).toHaveCount(0);
-  await expect(page.getByRole("button", { name: "Publish" })).toBeEnabled();
+  await expect(page.getByRole("button", { name: "Save" })).toBeEnabled();
   expect(await serious(page)).toEqual([]);
 
-  // The node is slow to check the last words, and Publish is pressed twice meanwhile.
+  // The node is slow to check it, and Save is pressed twice meanwhile.
   const held: Route[] = [];
-  await page.route("**/configuration/draft", (route) => void held.push(route), { times: 1 });
+  await page.route("**/configuration/preview", (route) => void held.push(route));
   await page.getByLabel("Greeting").fill("Welcome to the shop");
+  await page.getByRole("button", { name: "Save" }).dblclick();
   await until("it is being checked", () => held.length > 0);
-  await presses(page, "Publish");
-  await page.getByRole("dialog").getByRole("button", { name: "Publish" }).dblclick();
   await held[0]!.continue();
-  await page.getByRole("dialog").waitFor({ state: "hidden" });
-  await page.getByText(/Version \d+ is live/).waitFor();
-  expect(await page.locator(".ant-message-error").count()).toBe(0);
+  await page.getByRole("link", { name: "Shop" }).waitFor();
+  expect(held).toHaveLength(1);
   await until("the chat greets", async () => {
     const answer = await fetch(`http://${SERVER}/api/v1/channels/shop/chat`, { headers: { Authorization: `Visitor ${"c".repeat(32)}` } });
     return ((await answer.json()) as Http.ChatView).greeting === "Welcome to the shop";

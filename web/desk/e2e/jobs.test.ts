@@ -4,6 +4,7 @@ import type { ChildProcess } from "node:child_process";
 
 import type { Browser, Page } from "@playwright/test";
 
+import { opensAdmin } from "./admin";
 import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
 
@@ -46,7 +47,7 @@ async function imports(page: Page, count: number): Promise<void> {
 
 test("an import is cancelled at its progress bar, and both imports are in the list of jobs", async () => {
   const page = await signsIn(await chromium.newContext(), SERVER, "admin");
-  await page.getByRole("link", { name: "Jobs" }).click();
+  await opensAdmin(page, "jobs");
   await page.getByText("No jobs in the last 30 days.").waitFor();
   await page.getByRole("link", { name: "Customers" }).click();
   await page.getByRole("button", { name: "Import" }).first().click();
@@ -60,7 +61,7 @@ test("an import is cancelled at its progress bar, and both imports are in the li
   await page.getByRole("link", { name: "Customer 1", exact: true }).waitFor();
   await expect(page.getByRole("link", { name: /^Customer \d+$/ })).toHaveCount(2);
 
-  await page.getByRole("link", { name: "Jobs" }).click();
+  await opensAdmin(page, "jobs");
   await page.getByRole("row", { name: /Import of customers.*Admin.*Done.*added 2 · changed 0/ }).waitFor();
   await page.getByRole("row", { name: /Import of customers.*Admin.*Cancelled/ }).waitFor();
   expect(await serious(page)).toEqual([]);
@@ -118,7 +119,7 @@ test("columns with unknown headings are mapped in the preview", async () => {
 test("a page whose script cannot be fetched says so, and the phone bar stays", async () => {
   const page = await signsIn(await chromium.newContext(), SERVER, "admin");
   await page.route("**/assets/*.js", (route) => route.abort());
-  await page.getByRole("link", { name: "Flows" }).click();
+  await page.getByRole("link", { name: "Reports" }).click();
   await page.locator("main").getByRole("button", { name: "Reload" }).waitFor();
   await expect(page.getByTestId("state")).toBeVisible();
 });

@@ -1,10 +1,10 @@
-// An administrator's day: a flow and a number for it, then a whole call centre set up by clicking what is on the
-// screen. A moment later callers of every node hear it.
+// An administrator's day: flows, numbers and hours are edited, tried and saved. Callers of every node hear them at once.
 
 import type { Browser, Locator, Page } from "@playwright/test";
 
 import { Cluster } from "../../client/dist/test/cluster.js";
 import { wav } from "../src/admin/wav";
+import { opensAdmin, saves } from "./admin";
 import { expect, LONG, test } from "./harness";
 import { browser, Caller, cleanUp, serious, signsIn } from "./world";
 
@@ -12,9 +12,6 @@ const cluster = new Cluster(LONG ? 3 : 1);
 const [ONE, TWO] = cluster.servers;
 
 const CUSTOMER = 1_000;
-
-/** More than that nobody should need who has read nothing. */
-const CLICKS_MAX = 25;
 
 let admins: Browser;
 
@@ -30,10 +27,6 @@ test.afterAll(async () => {
   cleanUp();
 });
 
-async function isChanged(page: Page, count: number): Promise<void> {
-  await page.locator(`[data-testid=draft][data-changed="${count}"]`).waitFor();
-}
-
 /** Chooses in one of the lists that open. */
 async function chooses(page: Page, list: string, choice: string, click = (at: Locator) => at.click()): Promise<void> {
   await click(page.getByRole("combobox", { name: list, exact: true }));
@@ -46,12 +39,12 @@ async function writes(page: Page, text: string): Promise<void> {
   await page.keyboard.type(text);
 }
 
-test("a flow is drawn, tried, published and called", async () => {
+test("a flow is drawn, tried, saved and called", async () => {
   const page = await signsIn(await admins.newContext({ viewport: { width: 1600, height: 1000 } }), ONE, "admin");
-  await page.getByRole("link", { name: "Flows" }).click();
+  await opensAdmin(page, "flow");
   await page.getByRole("textbox", { name: "New flow" }).fill("Mirror");
   await page.getByRole("button", { name: "Add", exact: true }).click();
-  await isChanged(page, 1);
+  await page.getByText("Unsaved changes").waitFor();
 
   // The first prompt of a new step is written at once, and is there when another step was looked at, and after a reload.
   const graph = page.getByTestId("graph");
@@ -81,7 +74,9 @@ test("a flow is drawn, tried, published and called", async () => {
 
   // What comes next is led to by the step that is open.
   await chooses(page, "Add step", "Transfer");
-  await step.getByRole("textbox", { name: "Number" }).fill("echo");
+  await step.getByRole("combobox", { name: "Destination" }).fill("External");
+  await page.getByTitle("External number").click();
+  await step.getByRole("textbox", { name: "External number" }).fill("echo");
   await graph.getByText("hello").click();
   await chooses(page, "Next", "play");
   await page.getByText("Nothing leads to step end").first().waitFor();
@@ -106,27 +101,20 @@ test("a flow is drawn, tried, published and called", async () => {
   await trial.getByText("Transfer: echo").waitFor();
   expect(await serious(page)).toEqual([]);
 
-  await page.getByRole("link", { name: "Configuration" }).click();
+  await saves(page);
+  await opensAdmin(page, "number");
   await page.getByRole("link", { name: "Add number" }).click();
   await writes(page, "2000");
   await chooses(page, "Route to", "Mirror");
-  // Whoever goes elsewhere without a word loses nothing.
-  await page.getByRole("link", { name: "Queues" }).click();
-  await isChanged(page, 2);
-
-  await page.getByRole("button", { name: "Publish" }).click();
-  await page.getByRole("textbox", { name: "Describe this change" }).fill("Callers try their line");
-  await page.getByRole("dialog").getByText("+ number = \"2000\"").waitFor();
-  await page.getByRole("dialog").getByRole("button", { name: "Publish" }).click();
-  await page.getByText(/Version \d+ is live/).waitFor();
+  await saves(page);
 
   const customer = new Caller("4713", "127.0.46.3", CUSTOMER);
   customer.calls("2000", TWO);
   await customer.hears(CUSTOMER);
   customer.end();
 
-  await page.getByRole("link", { name: "Version history" }).click();
-  await page.getByRole("cell", { name: "Callers try their line" }).waitFor();
+  await opensAdmin(page, "history");
+  await page.getByRole("cell", { name: "Numbers: 2000" }).waitFor();
 });
 
 test("a menu is given phrases, and is tried by typing and with the microphone", async () => {
@@ -155,17 +143,18 @@ test("a menu is given phrases, and is tried by typing and with the microphone", 
   await says.press("Enter");
   await trial.getByText("Send to queue: sales").waitFor();
 
-  await page.getByRole("button", { name: "Publish" }).click();
-  for (const line of [/\+ announce = false/, /\+ .*1"? = \["sales", "buy something"\]/, /\+ confirm = \["1"\]/]) await page.getByRole("dialog").getByText(line).waitFor();
+  const sent = page.waitForRequest("**/configuration/changes");
+  await saves(page);
+  for (const line of [/announce = false/, /1"? = \["sales", "buy something"\]/, /confirm = \["1"\]/]) expect((await sent).postDataJSON().changes[0].value.text).toMatch(line);
   await page.context().close();
 });
 
 test("a database step is filled in and tried", async () => {
   const page = await signsIn(await admins.newContext({ viewport: { width: 1600, height: 1000 } }), ONE, "admin");
-  await page.getByRole("link", { name: "Flows" }).click();
+  await opensAdmin(page, "flow");
   await page.getByRole("textbox", { name: "New flow" }).fill("Balance");
   await page.getByRole("button", { name: "Add", exact: true }).click();
-  await isChanged(page, 1);
+  await page.getByText("Unsaved changes").waitFor();
   // It is the last kind, which the list draws only when it is scrolled there.
   await page.getByRole("combobox", { name: "Add step" }).click();
   await page.getByTitle("Play audio").waitFor();
@@ -194,22 +183,17 @@ test("a database step is filled in and tried", async () => {
   await page.context().close();
 });
 
-test("an open draft keeps the people that a program adds and removes meanwhile", async () => {
+test("an open form keeps the people that a program adds and removes meanwhile", async () => {
   const page = await signsIn(await admins.newContext({ viewport: { width: 1440, height: 900 } }), ONE, "admin");
   const { token } = await (await page.request.post(`http://${TWO}/api/v1/login`, { data: { user: "admin", password: "admin" } })).json();
   const asks = async (method: string, id: string) =>
     (await fetch(`http://${TWO}/api/v1/configuration/people/${id}`, { method, headers: { Authorization: `Bearer ${token}` }, body: method === "PUT" ? "{}" : null })).status;
   await asks("PUT", "leaver");
-  await page.getByRole("link", { name: "Configuration", exact: true }).click();
+  await opensAdmin(page, "agent");
   await page.getByRole("link", { name: "Add person", exact: true }).click();
   await writes(page, "Drafted");
-  await page.getByRole("button", { name: "Done", exact: true }).click();
-  await isChanged(page, 1);
   expect([await asks("PUT", "joiner"), await asks("DELETE", "leaver")]).toEqual([200, 200]);
-  await page.getByRole("button", { name: "Publish" }).click();
-  const publish = page.getByRole("dialog").getByRole("button", { name: "Publish" });
-  await publish.click();
-  await isChanged(page, 0);
+  await saves(page);
   expect(await Promise.all(["drafted", "joiner", "leaver"].map((id) => asks("GET", id)))).toEqual([200, 200, 404]);
   await page.context().close();
 });
@@ -242,81 +226,65 @@ test("customers come from a list that somebody typed, and are found", async () =
   await page.getByRole("heading", { name: "Wanda Wolf" }).waitFor();
 });
 
-test("queue, agent, number, hours and trunk are set up by clicking what is on the screen", async () => {
-  const page = await signsIn(await admins.newContext({ viewport: { width: 1440, height: 900 } }), ONE, "admin");
-  let clicks = 0;
-  const click = async (at: Locator) => {
-    clicks += 1;
-    await at.click();
-  };
-  const button = (name: string) => page.getByRole("button", { name, exact: true });
-  const link = (name: string) => page.getByRole("link", { name, exact: true });
-  await click(link("Configuration"));
+test("unsaved work outlives its tab, a setting is found and undone, and a removal names who waits", async () => {
+  const context = await admins.newContext({ viewport: { width: 1440, height: 900 }, reducedMotion: "reduce" });
+  const closed = await signsIn(context, ONE, "admin");
+  await opensAdmin(closed, "queue/new");
+  await writes(closed, "Returns");
+  await closed.close();
+  const page = await context.newPage();
+  const button = (name: string) => page.getByRole("button", { name, exact: true }).last();
+  await page.goto(`http://${ONE}/#/admin`);
+  await page.getByRole("alert").getByRole("link", { name: "Queues" }).click();
+  await saves(page);
 
-  await click(link("Add queue"));
-  await writes(page, "Returns");
-  await click(button("Done"));
+  await page.keyboard.press("Control+k");
+  await page.getByRole("dialog").getByRole("combobox").fill("ACW");
+  await page.keyboard.press("Enter");
+  await page.getByRole("link", { name: "Returns" }).click();
+  await writes(page, "45");
+  await saves(page);
+  await expect(page.getByTestId("history")).toContainText("Wrap-up time: — → 45");
+  await button("Undo").click();
+  await expect(page.getByRole("spinbutton", { name: "Wrap-up time" })).toHaveValue("");
 
-  await click(link("Add person"));
-  await writes(page, "Zoë Müller");
-  await click(button("Returns"));
-  await page.keyboard.press("Tab");
-  await expect(button("Returns")).toHaveAttribute("aria-pressed", "true");
-  const password = await page.getByRole("textbox", { name: "Initial password" }).inputValue();
-  await click(button("Done"));
-
-  await click(link("Add number"));
+  // An empty field is no error until Save.
+  await opensAdmin(page, "number/new");
   await writes(page, "3000");
-  await chooses(page, "Route to", "Returns", click);
-  await click(button("Done"));
+  await expect(page.locator("main").getByRole("alert")).toHaveCount(0);
+  await button("Save").click();
+  await page.getByText("This field is required.").waitFor();
+  await chooses(page, "Route to", "Returns");
+  await saves(page);
+  await new Caller("4714", "127.0.46.4", CUSTOMER).callsFor("3000", TWO, 200);
 
-  // Nine to five is there already; Friday ends at noon, Christmas is free.
-  await click(link("Add business hours"));
+  await opensAdmin(page, "queue/returns");
+  await page.getByTestId("uses").getByRole("link", { name: "3000" }).click();
+  await chooses(page, "Route to", "New announcement…");
+  await page.getByRole("textbox", { name: "Message" }).fill("We have moved.");
+  await page.getByRole("dialog").getByRole("button", { name: "Save" }).click();
+  await page.getByRole("dialog").waitFor({ state: "detached" });
+  await saves(page);
+  await opensAdmin(page, "queue/returns");
+  await page.getByText("Nothing uses it.").waitFor();
+  await button("Remove").click();
+  await expect(page.getByRole("dialog")).toContainText(/waiting/);
+});
+
+test("hours are drawn, and holidays come from a calendar file", async () => {
+  const page = await signsIn(await admins.newContext({ viewport: { width: 1440, height: 900 } }), ONE, "admin");
+  await opensAdmin(page, "calendar/new");
   const friday = (await page.locator("[data-day='4']").boundingBox())!;
   const at = (hour: number) => [friday.x + (friday.width * (hour + 0.1)) / 24, friday.y + friday.height / 2] as const;
-  clicks += 1;
   await page.mouse.move(...at(12));
   await page.mouse.down();
   await page.mouse.move(...at(16.5), { steps: 4 });
   await page.mouse.up();
+  const lines = ["BEGIN:VCALENDAR", "BEGIN:VEVENT", "UID:1", "DTSTART;VALUE=DATE:20201225", "RRULE:FREQ=YEARLY", "SUMMARY:Christmas", "END:VEVENT", "END:VCALENDAR"];
+  await page.locator("input[type=file]").setInputFiles({ name: "holidays.ics", mimeType: "text/calendar", buffer: Buffer.from(lines.join("\r\n")) });
+  await page.getByText("Days off: 1.").waitFor();
+  await saves(page);
+  await page.getByRole("link", { name: "Office hours" }).click();
   await expect(page.getByRole("combobox", { name: "Fri to" })).toHaveValue("720");
-  await click(page.getByRole("button", { name: /^25 December/ }));
-  await click(button("Returns"));
-  await click(button("Done"));
-
-  await click(link("Add trunk"));
-  await page.getByTitle("Other provider (username and password)").waitFor();
-  await expect(page.getByRole("spinbutton", { name: "Registration interval" })).toHaveValue("600");
-  for (const [field, text] of [["Domain or address", "127.0.46.9"], ["Username", "4930123456"], ["Password", "their secret"]] as const) {
-    await click(page.getByRole("textbox", { name: field, exact: true }));
-    await writes(page, text);
-  }
-  await click(button("Done"));
-
-  await click(button("Publish"));
-  await click(page.getByRole("dialog").getByRole("button", { name: "Publish" }));
-  await page.getByText(/Version \d+ is live/).waitFor();
-  console.log(`set up with ${clicks} clicks`);
-  expect(clicks).toBeLessThanOrEqual(CLICKS_MAX);
-
-  // What is wrong is said in the language of the page.
-  await page.getByTestId("person").click();
-  await page.getByText("中文", { exact: true }).click();
-  await page.keyboard.press("Escape");
-  await page.getByRole("link", { name: "添加号码" }).click();
-  await writes(page, "3001");
-  // An empty field is no error until Done. The form has the entry's address by now, so a reload keeps it.
-  await page.getByText("填写完整后即可发布").waitFor();
-  expect(await page.locator("main").getByRole("alert").allTextContents()).toEqual([]);
-  await expect(page).toHaveURL(/#\/configuration\/number\/\d+$/);
-  await page.getByRole("button", { name: /^完 ?成$/ }).click();
-  await page.getByRole("alert").getByText("请选择由谁接听").first().waitFor();
-
-  // Who was added signs in at another node with the password that was handed over.
-  const zoe = await (await admins.newContext()).newPage();
-  await zoe.goto(`http://${TWO}/`);
-  await zoe.locator("#user").fill("zoe-muller");
-  await zoe.locator("#password").fill(password);
-  await zoe.locator("button[type=submit]").click();
-  await zoe.getByTestId("connection").waitFor();
+  await expect(page.getByRole("button", { name: /^25 December/ })).toHaveAttribute("aria-pressed", "true");
 });

@@ -4,6 +4,7 @@ import type { ChildProcess } from "node:child_process";
 
 import type { Browser, Locator, Page } from "@playwright/test";
 
+import { opensAdmin, saves } from "./admin";
 import { expect, test } from "./harness";
 import { MailServer } from "./mail/server";
 import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
@@ -49,18 +50,11 @@ test.afterAll(async () => {
 const press = (within: Page | Locator, name: string): Promise<void> =>
   within.getByRole("button", { name, exact: true }).last().click();
 
-async function publish(page: Page): Promise<void> {
-  await press(page.getByTestId("draft"), "Publish");
-  await press(page.getByRole("dialog"), "Publish");
-  await expect(page.getByTestId("draft")).toHaveAttribute("data-changed", "0");
-  await page.getByRole("dialog").waitFor({ state: "hidden" });
-}
-
 test("a person keeps their id and password, whoever gets their username", async () => {
   const admin = await signsIn(await chromium.newContext(), SERVER, "admin");
   const open = (path: string): Promise<unknown> => admin.goto(`http://${SERVER}/#/${path}`);
   const username = admin.getByRole("textbox", { name: "Username", exact: true });
-  await open("accounts");
+  await open("admin/agent/zoe");
   await press(admin, "Invite");
   await admin.getByText("The link was mailed to zoe@example.com.").waitFor();
   const link = (await admin.getByTestId("link").textContent()) ?? "";
@@ -78,23 +72,22 @@ test("a person keeps their id and password, whoever gets their username", async 
   await zoe.reload();
   await zoe.getByText(/this link was used/i).waitFor();
 
-  await open("configuration/agent/1");
+  await press(admin, "Close");
+  await admin.reload();
+  await admin.getByRole("button", { name: "Password link" }).waitFor();
   await username.fill("佐伊");
-  await press(admin, "Done");
-  await publish(admin);
+  await saves(admin);
   expect([await idOf("佐伊"), await idOf("zoe")]).toEqual(["zoe", undefined]);
 
-  await open("configuration/agent/1");
-  await press(admin, "Remove");
-  await press(admin.getByRole("tooltip"), "Remove");
+  await press(admin, "Mark as left");
+  await press(admin.getByRole("dialog"), "Mark as left");
   await admin.getByRole("link", { name: "Add person" }).click();
   await username.fill("zoe");
   await admin.getByRole("textbox", { name: "Initial password" }).fill(password);
-  await press(admin, "Done");
-  await publish(admin);
+  await saves(admin);
   expect([await idOf("佐伊"), await idOf("zoe")]).toEqual([undefined, "zoe-2"]);
 
-  await open("configuration/archive");
+  await open("admin/archive");
   await press(admin.getByRole("row", { name: "Zoe Old" }), "Restore");
   await press(admin.getByRole("dialog"), "Restore");
   await admin.getByRole("row", { name: "Zoe Old" }).waitFor({ state: "detached" });
@@ -104,26 +97,52 @@ test("a person keeps their id and password, whoever gets their username", async 
 test("two administrators make the first centre settings at the same time", async () => {
   const opens = async (user: string): Promise<Page> => {
     const page = await signsIn(await chromium.newContext(), SERVER, user);
-    await page.goto(`http://${SERVER}/#/configuration/centre`);
+    await page.goto(`http://${SERVER}/#/admin/centre`);
     return page;
   };
   const [first, second] = [await opens("admin"), await opens("root")];
   await second.getByRole("combobox", { name: "Time zone" }).fill("北京");
   await second.getByTitle("Asia/Shanghai").click();
-  await expect(second.getByTestId("draft")).toHaveAttribute("data-changed", "1");
 
   await first.getByRole("switch", { name: "Set the retention of records" }).click();
   const days = first.getByRole("spinbutton", { name: "Retention period" });
   await days.fill("0");
-  await days.blur();
-  await expect(first.locator(".set-faults")).toBeVisible();
+  await press(first, "Save");
+  await expect(first.locator("main").getByRole("alert")).toBeVisible();
   await expect(days).toHaveValue("0");
   await days.fill("400");
-  await publish(first);
+  await saves(first);
 
   await second.reload();
+  await saves(second);
   await expect(second.getByRole("spinbutton", { name: "Retention period" })).toHaveValue("400");
-  await publish(second);
   await first.reload();
-  await expect(first.getByTestId("centre")).toContainText("Asia/Shanghai");
+  await expect(first.getByTestId("entry")).toContainText("Asia/Shanghai");
+
+  await first.getByRole("switch", { name: "Sales" }).click();
+  await first.getByLabel("Colour").fill("#800020");
+  await first
+    .locator("input[type=file]")
+    .setInputFiles({ name: "logo.png", mimeType: "image/png", buffer: await first.screenshot() });
+  await first.getByRole("img", { name: "Logo" }).waitFor();
+  await saves(first);
+  await first.getByRole("link", { name: "Back to work" }).click();
+  await expect(first.getByRole("link", { name: "Live floor" })).toHaveCSS("background-color", "rgb(128, 0, 32)");
+  await expect(first.getByRole("link", { name: "Sales" })).toHaveCount(0);
+  await expect(first.locator(".brand-logo")).toBeVisible();
+});
+
+test("a team is given members, who are then changed together", async () => {
+  const admin = await signsIn(await chromium.newContext(), SERVER, "admin");
+  await opensAdmin(admin, "team/new");
+  await admin.getByRole("textbox", { name: "Name" }).fill("夜班");
+  for (const name of ["Zoe Old", "root"]) await press(admin, name);
+  await saves(admin);
+  await opensAdmin(admin, "agent?q=夜班");
+  await admin.getByRole("checkbox", { name: "Select all" }).check();
+  await press(admin, "Suspend");
+  await expect(admin.getByRole("row", { name: "Suspended" })).toHaveCount(2);
+  await press(admin, "Add to queue");
+  await admin.getByRole("menuitem", { name: "support" }).click();
+  await expect(admin.getByRole("row", { name: "support" })).toHaveCount(2);
 });

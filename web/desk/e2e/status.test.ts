@@ -6,6 +6,7 @@ import { createServer } from "node:http";
 
 import type { Browser } from "@playwright/test";
 
+import { opensAdmin, saves } from "./admin";
 import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn, singleNode, takesHeadset } from "./world";
 
@@ -81,6 +82,9 @@ test("what fails is shown with its reason, tested, and repaired without showing 
   const sue = await signsIn(await one.newContext(), SERVER, "sue", "zh");
   await sue.goto(`http://${SERVER}/#/floor`);
   await sue.getByTestId("alarm").getByText("渠道无法收发消息").waitFor();
+  const alarm = sue.getByTestId("alarm").filter({ hasText: "渠道无法收发消息" });
+  await expect(alarm).not.toContainText(/[a-z]/);
+  await alarm.getByText("技术详情").click();
   await sue.locator(".trouble").filter({ hasText: "channel mail: IMAP at" }).getByRole("link").click();
   const seen = (name: string) => sue.getByTestId("channels").getByRole("row").filter({ hasText: name });
   await seen("Help desk").getByText("故障", { exact: true }).waitFor();
@@ -91,11 +95,11 @@ test("what fails is shown with its reason, tested, and repaired without showing 
   expect(await serious(sue)).toEqual([]);
 
   const admin = await signsIn(await one.newContext(), SERVER, "admin");
-  await admin.goto(`http://${SERVER}/#/configuration/trunk`);
+  await admin.goto(`http://${SERVER}/#/admin/trunk`);
   await admin.getByRole("button", { name: "Test: carrier" }).click();
   await admin.getByText("✗ Reachability").waitFor();
   expect(await admin.getByText("No known fault").count()).toBe(0);
-  await admin.goto(`http://${SERVER}/#/configuration/channel`);
+  await admin.goto(`http://${SERVER}/#/admin/channel`);
   const row = (name: string) => admin.getByRole("row").filter({ hasText: name });
   await admin.getByRole("button", { name: "Test: Help desk" }).click();
   await row("Help desk").getByText("Test failed").waitFor();
@@ -103,20 +107,18 @@ test("what fails is shown with its reason, tested, and repaired without showing 
   await row("Texts").getByText("cannot be checked without sending a message").waitFor();
   expect(await serious(admin)).toEqual([]);
 
+  await row("Our app").getByText("Failing").waitFor();
   await admin.getByRole("link", { name: "Our app" }).click();
-  await admin.getByTestId("status").getByText("Failing").waitFor();
   await admin.locator("input[type=password]").first().fill(NEW);
-  await admin.getByText("Publish your changes to test them.").waitFor();
-  await admin.getByRole("button", { name: "Publish" }).click();
-  const dialog = admin.getByRole("dialog");
-  await dialog.getByText('+ secret = "••••••"').waitFor();
-  expect(await dialog.innerHTML()).not.toContain("the secret that");
-  await dialog.getByRole("button", { name: "Publish" }).click();
+  expect(await admin.evaluate(() => JSON.stringify(localStorage))).not.toContain("the secret that");
+  await saves(admin);
+  expect(await admin.content()).not.toContain("the secret that");
+  await opensAdmin(admin, "channel");
   // New settings reset the status, so only a push after that counts.
   await seen("Our app").getByText("未验证").waitFor();
   await expect.poll(bridgePushes).toBe(200);
   await seen("Our app").getByText("正常").waitFor();
-  await admin.getByTestId("status").getByText("Working").waitFor();
+  await row("Our app").getByText("Working").waitFor();
 });
 
 test("a phone without audio warns, and a new mailbox has no errors before it is filled in", async () => {
@@ -131,16 +133,16 @@ test("a phone without audio warns, and a new mailbox has no errors before it is 
   const admin = await signsIn(context, SERVER, "admin");
   await takesHeadset(admin);
 
-  await admin.goto(`http://${SERVER}/#/configuration/channel/new`);
+  await admin.goto(`http://${SERVER}/#/admin/channel/new`);
   await admin.getByRole("textbox", { name: "Name", exact: true }).fill("Mailbox");
   await admin.getByRole("combobox", { name: "Type", exact: true }).click();
   await admin.locator(".ant-select-dropdown:visible").getByTitle("E-mail", { exact: true }).click();
-  await admin.getByText("Complete the form to publish").waitFor();
+  await admin.getByLabel("IMAP server", { exact: true }).waitFor();
   const errors = admin.locator("main").getByRole("alert");
   expect(await errors.allTextContents()).toEqual([]);
   await admin.getByLabel("IMAP server", { exact: true }).fill("imap://mail");
-  await expect.poll(() => errors.allTextContents()).toEqual([expect.stringMatching(/^"imap:..mail" is no host/)]);
-  await admin.getByRole("button", { name: "Done", exact: true }).click();
+  await admin.getByRole("button", { name: "Save", exact: true }).click();
+  await expect(errors.filter({ hasText: /"imap:..mail" is no host/ })).toHaveCount(1);
   await expect(errors.filter({ hasText: "This field is required." })).toHaveCount(3);
 
   await admin.getByRole("alert").getByText("you and the customer cannot hear each other").waitFor();

@@ -6,6 +6,7 @@ import { join } from "node:path";
 
 import type { Browser, Locator, Page } from "@playwright/test";
 
+import { saves } from "./admin";
 import { expect, test } from "./harness";
 import { MailServer } from "./mail/server";
 import { browser, Caller, cleanUp, goesReady, serious, signsIn, singleNode, takesHeadset } from "./world";
@@ -99,7 +100,7 @@ async function looksWell(page: Page, name: string): Promise<void> {
 
 test("an administrator imports people, and a custom role sees only its pages", async () => {
   const admin = await desk("admin");
-  await open(admin, "configuration/agent");
+  await open(admin, "admin/agent");
   await upload(admin, "Login;Name;Password;Role;Team;Queues\nbo;Bo;bo;agent;Nowhere;Billing\n");
   await admin.getByText("Answer the questions below").waitFor();
   await expect(admin.getByRole("button", { name: /Import now/ })).toHaveCount(0);
@@ -118,14 +119,7 @@ test("an administrator imports people, and a custom role sees only its pages", a
   await admin.locator("summary").filter({ hasText: "Supervision" }).click();
   await admin.getByRole("combobox", { name: "Scope" }).click();
   await admin.getByTitle("Everybody", { exact: true }).click();
-  await admin.getByRole("button", { name: "Done" }).click();
-  await admin.getByRole("button", { name: /^Publish/ }).click();
-  const published = admin.waitForResponse((answer) => answer.request().method() === "PUT");
-  await admin
-    .getByRole("dialog")
-    .getByRole("button", { name: /^Publish/ })
-    .click();
-  expect((await published).status()).toBe(200);
+  await saves(admin, /Quinn.*all queues/);
   await admin.context().close();
 
   quinn = await desk("quinn");

@@ -7,6 +7,7 @@ import { createInterface } from "node:readline";
 
 import type { Browser, Page } from "@playwright/test";
 
+import { opensAdmin } from "./admin";
 import { expect, test } from "./harness";
 import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
 
@@ -59,7 +60,7 @@ test("an endpoint is added, tested, rotated, paused and replayed", async () => {
   const click = (name: string): Promise<void> => page.getByRole("button", { name, exact: true }).first().click();
   const row = (name: RegExp): Promise<void> => page.getByRole("row", { name }).first().waitFor();
   const TEST = 'webhook.test {"endpoint":1}';
-  await page.getByRole("link", { name: "Webhooks" }).click();
+  await opensAdmin(page, "webhooks");
   await click("Add endpoint");
   await page.getByLabel("Name", { exact: true }).fill("CRM");
   await page.getByLabel("URL").press("Enter");

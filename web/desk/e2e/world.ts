@@ -200,6 +200,10 @@ export class Caller {
     this.phone.stdin!.write("/accept\n");
   }
 
+  presses(key: string): void {
+    this.phone.stdin!.write(`/sndcode ${key}\n`);
+  }
+
   hangsUp(): void {
     this.phone.stdin!.write("/hangup\n");
   }

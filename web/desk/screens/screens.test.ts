@@ -98,14 +98,21 @@ test("every page while simulated customers call", async () => {
   await plays("--at", "127.0.48.1");
   const admin = await showsWorkspace("en", "Asked for the invoice of November", "invoice");
   await showsPages(admin, {
-    reports: "reports", calls: "calls", customers: "customers", lines: "lines", cluster: "cluster", flows: "flows",
-    configuration: "configuration", "configuration/calendar/new": "opening-hours",
+    reports: "reports", calls: "calls", customers: "customers", lines: "lines", cluster: "cluster", "admin/flow": "flows",
+    admin: "admin", "admin/calendar/new": "opening-hours",
   });
+  await admin.goto(`${new URL(desk).origin}/#/admin/menu/new`);
+  await admin.getByLabel("Name", { exact: true }).fill("Main menu");
+  for (const [key, queue] of [["Key 1", "Sales"], ["Key 2", "Support"]] as const) {
+    await admin.getByRole("combobox", { name: key, exact: true }).fill(queue);
+    await admin.getByTitle(queue, { exact: true }).last().click();
+  }
+  await shows(admin, "menu");
 }, SCENE_MS);
 
 test("a hotline in Chinese", async () => {
   await plays("--solution", "hotline", "--at", "127.0.48.4");
-  await showsWorkspace("zh", "来电人反映出租车多收费，要求退还差价", "出租车");
+  await showsPages(await showsWorkspace("zh", "来电人反映出租车多收费，要求退还差价", "出租车"), { admin: "admin-zh" });
   await showsPages(await goesIn("demoSue", "zh"), { "orders/1001": "hotline" });
   await showsPages(await goesIn("demoAdministrator", "zh", true), { floor: "supervisor-chinese-dark" });
 }, SCENE_MS);
@@ -120,7 +127,7 @@ test("the solution utility", async () => {
 test("the solution car", async () => {
   await plays("--solution", "car", "--at", "127.0.48.5");
   const page = await goesIn("demoAdministrator", "en");
-  await page.goto(`${new URL(desk).origin}/#/flows/main`);
+  await page.goto(`${new URL(desk).origin}/#/admin/flow/main`);
   await page.getByLabel("customer_name").fill("Maria Keller");
   for (const deed of ["Simulate success", "Continue"]) await page.getByTestId("trial").getByRole("button", { name: deed }).click();
   await shows(page, "car");

@@ -5,7 +5,7 @@ import { join } from "node:path";
 
 import { expect, test } from "vitest";
 
-import type { FlowFile } from "../src/admin/drafts";
+import type { FlowFile } from "../src/admin/types";
 import { connected, free, links, places, renamed, revealing } from "../src/designer/graph";
 import { FlowHistory } from "../src/designer/history";
 import { STEPS } from "../src/designer/steps";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { NotDone } from "tandem-client";
 import { afterEach, expect, test, vi } from "vitest";
 
-import { fieldFault } from "../src/admin/channel-faults";
+import { fieldOf } from "../src/admin/faults";
 import { Refused } from "../src/api";
 import { wrong } from "../src/desk";
 import { errorText, errorTextsLoaded } from "../src/errors";
@@ -53,16 +53,7 @@ test("errors of requests and of commands follow the page's language", () => {
 });
 
 test("a channel's fault finds its field by its parameters", () => {
-  const draft = { text: '[[channel]]\nid = "help"\nmail = { address = "" }\n' };
-  const params = { key: "address", problem: "it is empty" };
-  const fault = { line: 3, message: "", reason: reason("channel-setting-missing", params) };
-  expect(fieldFault(draft, fault)).toEqual({
-    entry: 0,
-    table: "mail",
-    of: "mail",
-    key: "address",
-    reason: "it is empty",
-    isMissing: true,
-  });
-  expect(fieldFault(draft, { line: 3, message: "address: it is empty" })).toBeUndefined();
+  const field = (key: string) =>
+    fieldOf({ kind: "channel", key: "mail", message: "", reason: reason("channel-setting-missing", { key }) });
+  expect(["address", "secret", "unknown"].map(field)).toEqual(["mail.address", "secret", "mail"]);
 });

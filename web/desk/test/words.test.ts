@@ -5,9 +5,10 @@ import { join } from "node:path";
 
 import { expect, test } from "vitest";
 
+import { PAGES } from "../src/admin/contents";
 import { isHidden, type Schema } from "../src/admin/field";
 import { hasHelp } from "../src/admin/help";
-import { COLUMNS, FIRST, LAYOUTS, REST, TOGETHER } from "../src/admin/layout";
+import { COLUMNS, LAYOUTS, TOGETHER } from "../src/admin/layout";
 import { PROVIDERS } from "../src/admin/providers";
 import { isWord } from "../src/admin/words";
 import { FLOW_SPEECH, STEPS } from "../src/designer/steps";
@@ -15,7 +16,7 @@ import { FLOW_SPEECH, STEPS } from "../src/designer/steps";
 const root = join(import.meta.dirname, "../../..");
 const docs = join(root, "docs");
 const schema = JSON.parse(readFileSync(join(docs, "configuration.schema.json"), "utf8")) as Schema;
-const SECTIONS = [...FIRST, ...REST];
+const SECTIONS = PAGES.filter((page) => schema.properties![page]?.items);
 
 /** All words that a form of this schema says. */
 function said(schema: Schema, of = ""): string[] {
@@ -23,7 +24,7 @@ function said(schema: Schema, of = ""): string[] {
   const choices = schema.enum ?? schema.oneOf?.map((choice) => choice.const) ?? [];
   return [
     ...keys.flatMap(([key, inner]) => [isWord(`${of}.${key}`) ? `${of}.${key}` : key, ...said(inner, key)]),
-    ...choices.map((choice) => `=${choice}`),
+    ...choices.map((choice) => (isWord(`${of}.=${choice}`) ? `${of}.=${choice}` : `=${choice}`)),
     ...(schema["x-unit"] ? [`unit:${schema["x-unit"]}`] : []),
     ...(schema.items ? said(schema.items, of) : []),
   ];
@@ -38,6 +39,7 @@ const all = SECTIONS.flatMap((name) => (schema.properties![name]!.items ? forms(
 
 test("each section, key, choice and unit has its word", () => {
   const words = SECTIONS.flatMap((name) => [`section:${name}`, ...said(schema.properties![name]!, name)]);
+  words.push(...PAGES.map((page) => `section:${page}`), ...said(schema.properties!["centre"]!, "centre"));
   const steps = Object.entries(STEPS).flatMap(([kind, inner]) => [`do:${kind}`, ...said(inner)]);
   const groups = Object.values(LAYOUTS).flatMap(({ more }) => Object.keys(more).map((group) => `group:${group}`));
   expect([...new Set([...words, ...steps, ...said(FLOW_SPEECH), ...groups])].filter((key) => !isWord(key))).toEqual([]);
@@ -52,7 +54,7 @@ test("each key stands once in its form, and says what it is for", () => {
     if (!name.startsWith("do:")) expect(shown.filter((key) => !hasHelp(`${name}.${key}`)), name).toEqual([]);
   }
   expect(all.map(([name]) => name).filter((name) => !LAYOUTS[name])).toEqual([]);
-  expect(SECTIONS.filter((name) => !hasHelp(`section:${name}`) || (schema.properties![name]!.items && !COLUMNS[name]))).toEqual([]);
+  expect(PAGES.filter((name) => !hasHelp(`section:${name}`) || (schema.properties![name]?.items && !COLUMNS[name]))).toEqual([]);
 });
 
 test("what is known of providers stands in the documents", () => {

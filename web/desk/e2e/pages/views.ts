@@ -1,6 +1,7 @@
 // Every page and form of the desk, and how to open it. A new page or form gets a line here.
 
-import { FIRST, REST } from "../../src/admin/layout";
+import { PAGES } from "../../src/admin/contents";
+import { COLUMNS } from "../../src/admin/layout";
 import type { Label, Step, View } from "./reader";
 
 /** One view for each ending of the address. */
@@ -35,7 +36,8 @@ const previewList: Step = async ({ page }) => {
   await page.getByTestId("counts").waitFor();
 };
 
-const SECTIONS = [...FIRST, ...REST].filter((section) => !["reasons", "centre"].includes(section));
+const SECTIONS = Object.keys(COLUMNS);
+const OTHER_ADMIN_PAGES = PAGES.filter((page) => ![...SECTIONS, "lines", "cluster"].includes(page));
 
 /** The help of some fields lists them. */
 const TEMPLATE_VARIABLES = ["{name}", "{agent}", "{number}", "{answer}", "{due}", "{id}"];
@@ -70,8 +72,8 @@ export const VIEWS: Record<string, View[]> = {
   desk: [],
   inbox: [
     ...each("inbox/", ["new", ":conversation"]),
-    clicking("inbox", "inboxOwnResponses"),
-    clicking("inbox", "inboxSelect"),
+    clicking("inbox", "inboxOptions", "inboxOwnResponses"),
+    clicking("inbox", "orderFilters", "inboxSelect"),
     clicking("inbox/settings", "ruleAdd", "levelAdd"),
     ...(["inboxMove", "inboxSnooze", "inboxMerge", "inboxDelete"] as const).map((action) =>
       clicking("inbox/:conversation", "next", action),
@@ -153,23 +155,17 @@ export const VIEWS: Record<string, View[]> = {
     ]),
     clicking("reports/builder", "rbSave"),
   ],
-  configuration: [
-    ...each("configuration/", ["queue", "agent", "queue/0", "reasons", "centre", "sounds", "text", "history"]),
+  admin: [
+    ...each("admin/", ["telephony", "queue", "agent", "queue/sales", ...OTHER_ADMIN_PAGES]),
     ...SECTIONS.map((section) => ({
-      at: `configuration/${section}/new`,
+      at: `admin/${section}/new`,
       steps: [unfold],
       allowed: section === "call_page" ? CALL_VALUES : TEMPLATE_VARIABLES,
     })),
-    clicking("configuration/history", "compareVersions"),
+    clicking("admin/history", "compareVersions"),
+    ...each("admin/flow/", ["tour?step=record", "message?step=pick_up", "message?view=text"]),
   ],
-  flows: each("flows/", ["tour?step=record", "message?step=pick_up", "message?view=text"]),
   lines: [],
   cluster: [],
-  fraud: [],
-  accounts: [],
-  "api-keys": [],
-  "audit-log": [],
-  webhooks: [],
-  jobs: [],
   person: [],
 };

@@ -1,0 +1,105 @@
+// What a form sends when it is saved.
+
+import { expect, test } from "vitest";
+
+import { creating, editing, Gone, removing, Taken, withMembers } from "../src/admin/changes";
+import { findSettings } from "../src/admin/find";
+import { firstRun } from "../src/admin/first-run";
+import { Catalog } from "../src/admin/objects";
+import { flowOf, formOf } from "../src/admin/simple-flows";
+import type { Entry } from "../src/admin/types";
+import { withoutSecrets } from "../src/admin/unsaved";
+import { contrast, readableOn } from "../src/frame/accent";
+
+const object = (id: string, value: Entry, archived = false) => ({ id, version: 7, archived, secrets: [], value });
+const catalog = new Catalog({
+  queue: [object("sales", { id: "sales", name: "销售", ring_seconds: 30 })],
+  agent: [object("ana", { id: "ana", queues: ["sales", "help"] }), object("bo", { id: "bo" })],
+  number: [object("1", { number: "1", queue: "sales" }), object("2", { number: "2", echo: true }, true)],
+  retention: [object("all", { entries: [{ keep_days: 90 }] })],
+});
+
+test("only edited keys are sent, and overwriting another's edit is named", () => {
+  const opened = { id: "sales", name: "销售", ring_seconds: 15 };
+  const plan = (keys: Entry) => editing(catalog, "queue", "sales", opened, { ...opened, ...keys });
+  expect(plan({ name: undefined }).changes).toEqual([
+    { action: "set", kind: "queue", id: "sales", version: 7, value: { name: null } },
+  ]);
+  expect([plan({ record: true }), plan({ ring_seconds: 20 })].map(({ overwrites }) => overwrites?.keys)).toEqual([
+    [],
+    ["ring_seconds"],
+  ]);
+  expect(() => editing(catalog, "number", "2", {}, { echo: false })).toThrow(Gone);
+});
+
+test("a queue's agents are saved in the people, who keep their other queues", () => {
+  const before = withMembers(catalog, "queue", "sales", {});
+  const { changes } = editing(catalog, "queue", "sales", before, { "+crew": ["bo"] });
+  expect(changes.map(({ id, value }) => [id, value])).toEqual([
+    ["sales", {}],
+    ["ana", { queues: ["help"] }],
+    ["bo", { queues: ["sales"] }],
+  ]);
+});
+
+test("a removed number can be used again without its old route, and a live one is never overwritten", () => {
+  expect(editing(catalog, "number", "1", { number: "1" }, { number: "2" }).changes).toMatchObject([
+    { action: "archive", id: "1" },
+    { action: "restore", id: "2", value: { echo: null, queue: "sales" } },
+  ]);
+  expect(() => creating(catalog, "number", { number: "1", echo: true })).toThrow(Taken);
+});
+
+test("an exception goes before the general retention rule, and a stale position removes nothing", () => {
+  const exception = { queue: "sales", keep_days: 7 };
+  expect(creating(catalog, "retention", exception).changes[0]?.value).toEqual({
+    entries: [exception, { keep_days: 90 }],
+  });
+  expect(() => removing(catalog, "retention", "0", exception)).toThrow(Gone);
+});
+
+test("a menu is a form until the designer adds to it", () => {
+  const options = [
+    { key: "1", to: "queue:sales" },
+    { key: "#", to: "voicemail:sales" },
+  ];
+  const form = { name: "Main", language: "en", prompts: "Hello", options, otherwise: "person:ana" };
+  const flow = flowOf("menu", form);
+  expect([formOf("menu", flow), formOf("announcement", flow)]).toEqual([form, undefined]);
+  flow.steps!["key_1"]!["priority"] = 5;
+  expect(formOf("menu", flow)).toBeUndefined();
+});
+
+test("the first run removes nothing from a centre that has more than the samples", () => {
+  expect(firstRun(catalog, { name: "Acme" }, false).changes.map(({ kind }) => kind)).toEqual(["centre"]);
+});
+
+test("passwords are not written to the browser's disk", () => {
+  const kept = withoutSecrets({
+    after: { user: "acme", phone_password: "hush", aes_key: "hush" },
+    toml: 'id = "a"\nsecret = "hush"',
+  });
+  expect(kept).toContain("acme");
+  expect(kept).not.toContain("hush");
+});
+
+test.each([
+  ["IVR", "menu"],
+  ["黑名单", "screen"],
+  ["2fa", "second_factor"],
+  ["SSL", "https"],
+  ["ACW", "queue?field=wrap_up_seconds"],
+  ["时区", "calendar?field=zone"],
+  ["销售", "queue/sales"],
+])("%s finds %s", (text, page) => {
+  expect(findSettings("en", catalog.kinds, text, 5).hits[0]?.id).toBe(`#/admin/${page}`);
+});
+
+test("any colour of a centre stays readable", () => {
+  expect(contrast("#000000", "#ffffff")).toBeCloseTo(21);
+  for (const ground of ["#ffffff", "#1a2223"]) {
+    for (const own of ["#ffff00", "#ffffff", "#000080"])
+      expect(contrast(readableOn(ground, own), ground)).toBeGreaterThanOrEqual(6);
+  }
+  expect(readableOn("#ffffff", "#000080")).toBe("#000080");
+});
