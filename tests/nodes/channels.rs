@@ -5,7 +5,7 @@ mod centres;
 #[path = "../../crates/channels/tests/it/mail/dovecot.rs"]
 mod dovecot;
 mod providers;
-mod services;
+pub(crate) mod services;
 #[path = "../../crates/channels/tests/it/mail/sink.rs"]
 mod sink;
 mod status;

@@ -2,6 +2,7 @@
 
 mod accounts;
 mod one_index;
+mod preview;
 mod scopes;
 mod turnover;
 
@@ -241,7 +242,7 @@ fn the_country_and_the_time_zone_change_without_a_restart() {
     {
         let body = json!({ "value": { "entries": wrong } }).to_string();
         let (status, refusal) = root.tries("PUT", "configuration/objects/centre/all", &body);
-        assert!(status == 422 && refusal.to_string().contains("centre: "), "{refusal}");
+        assert!(status == 422 && refusal.to_string().contains("centre, "), "{refusal}");
     }
     let imports_otto = || {
         root.tries("POST", "customers/import", "name,phone\nOtto,030 7654321\n").1["added"].clone()

@@ -142,6 +142,27 @@ fn kamailio_rewrites_the_contact_and_the_registration_holds_also_after_its_resta
 }
 
 #[test]
+fn an_unsaved_trunk_is_tested_without_touching_the_live_registration() {
+    let ip = "127.0.84.79";
+    let kamailio = Kamailio::start(ip);
+    let (_node, _api, [root]) =
+        crate::scope::start(ip, &account(&format!("sip:{ip}:5071")), ["root"]);
+    root.sees("checklist", "/items/1/done", true);
+    let contact = kamailio.contact();
+    for (value, code) in [
+        (json!({ "password": "wrong" }), "trunk-account-wrong"),
+        (json!({ "address": format!("sip:{ip}:5071;transport=tcp") }), "trunk-account-accepted"),
+        (json!({ "address": format!("sip:{ip}:5099;transport=tcp") }), "trunk-register-unanswered"),
+    ] {
+        let test = root
+            .posts("configuration/test", &json!({ "kind": "trunk", "id": "home", "value": value }));
+        assert_eq!(test["steps"][2]["reason"]["code"], code, "{test}");
+    }
+    assert_eq!(kamailio.contact(), contact);
+    assert_eq!(reason(&trunk(root.at, &root.token, "home")), "");
+}
+
+#[test]
 fn the_printed_presets_call_out_with_their_caller_id_and_rate() {
     let page = fs::read_to_string("docs/administer/trunks.md").unwrap();
     for (place, (name, prefix, rate)) in

@@ -6,13 +6,16 @@ use actix_web::HttpRequest;
 use actix_web::web::ServiceConfig;
 use futures_util::future::LocalBoxFuture;
 use tandem_center::AgentId;
+use tandem_center::objects::ObjectKey;
 use tandem_node::features::{Features, Service};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::happened::EventView;
 use tandem_protocol::token::Claims;
+use tandem_settings::config::Config;
 use tandem_store::Catalog;
 
 use crate::credentials::ApiKey;
+use crate::directory::TestResult;
 use crate::endpoint::{Area, Endpoint};
 use crate::principal::Principal;
 use crate::shared::Api;
@@ -58,6 +61,15 @@ pub trait Feature: Service {
         _hash: &'a str,
     ) -> LocalBoxFuture<'a, Result<bool, ErrorBody>> {
         Box::pin(async { Ok(false) })
+    }
+
+    /// Tests an object of a configuration that is not saved yet, if the object is its own. It must not disturb the saved one.
+    fn test_object<'a>(
+        &self,
+        _config: &'a Config,
+        _key: &ObjectKey,
+    ) -> Option<LocalBoxFuture<'a, Vec<TestResult>>> {
+        None
     }
 
     /// Finds the API key with this secret, if it stores keys.

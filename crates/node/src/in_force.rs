@@ -151,7 +151,7 @@ fn trunks(config: &Config) -> anyhow::Result<Vec<Trunk>> {
     Ok(trunks)
 }
 
-fn trunk_of(config: &Config, trunk: &config::trunk::Trunk) -> anyhow::Result<Trunk> {
+pub(crate) fn trunk_of(config: &Config, trunk: &config::trunk::Trunk) -> anyhow::Result<Trunk> {
     let read = |uri: &SipUri| {
         // Providers mean TLS to their own server by `sips:`, and not all the way to the called phone.
         let text = uri.as_str().strip_prefix("sips:").map_or_else(

@@ -6,6 +6,7 @@
 //! [`tandem_settings::config::published::UNCHANGED`] in their place.
 
 mod checks;
+mod consequences;
 mod current;
 mod derived;
 mod legacy;
@@ -28,6 +29,7 @@ use tandem_settings::config::published::{completed, entries, shown};
 use tandem_settings::config::{Config, Problem, objects};
 
 use self::checks::Checked;
+pub use self::consequences::{Proposal, will_have_unknown_effects};
 pub use self::current::Current;
 use self::current::changed;
 use self::passwords::Passwords;
@@ -160,14 +162,18 @@ impl Publisher {
         current: Current,
         objects: Objects,
     ) -> Result<Publishable, Vec<Fault>> {
+        let checked = self.check_objects(&current, objects)?;
+        self.finish(current, checked)
+    }
+
+    fn check_objects(&self, current: &Current, objects: Objects) -> Result<Checked, Vec<Fault>> {
         let config = current.config_with(&objects).map_err(|problems| {
             of_text(
                 self.node.config.with_published(&objects::text(&objects)).err().unwrap_or(problems),
             )
         });
-        let config = self.check_flows(&current, config, &objects::flows(&objects))?;
-        let checked = self.check(&current, objects, config)?;
-        self.finish(current, checked)
+        let config = self.check_flows(current, config, &objects::flows(&objects))?;
+        self.check(current, objects, config)
     }
 
     /// What the files of this node say, for when they are to be in force again.

@@ -124,13 +124,17 @@ async fn make_room(node: &Arc<Node>, directory: Arc<Directory>, hash: u64) {
 }
 
 /// What the centre would not let go anyway.
-fn must_stay(center: &Center, recording: &RecordingId) -> bool {
+pub(crate) fn must_stay(center: &Center, recording: &RecordingId) -> bool {
     center.holds().contains_key(recording)
         || recording.call().is_some_and(|call| center.call(call).is_some())
 }
 
 /// In doubt, the recording stays.
-fn may_be_renamed(records: &rusqlite::Connection, directory: &Directory, id: &RecordingId) -> bool {
+pub(crate) fn may_be_renamed(
+    records: &rusqlite::Connection,
+    directory: &Directory,
+    id: &RecordingId,
+) -> bool {
     let exists = |queue: &str| directory.queues.keys().any(|known| known.as_str() == queue);
     is_kept_if_renamed(records, (&directory.retention, exists), &id.0, Millis(unix_ms()))
         .unwrap_or(true)

@@ -25,6 +25,7 @@ use tokio_rustls::{TlsAcceptor, TlsConnector, client};
 use crate::certificate::identity::Identity;
 use crate::node::Node;
 use crate::routes::{Hop, Routes};
+use crate::trunks::Trunk;
 use verifier::Verifier;
 
 /// A bundle of all public authorities has a quarter of this.
@@ -95,6 +96,11 @@ impl TrunkTls {
 }
 
 impl TlsClient {
+    pub(crate) fn of(trunk: &Trunk) -> Self {
+        let name = trunk.tls.name.clone().unwrap_or_else(|| trunk.next_hop().host().to_owned());
+        Self { name, settings: trunk.tls.clone(), fallback: None }
+    }
+
     pub async fn connect(self, stream: TcpStream) -> io::Result<client::TlsStream<TcpStream>> {
         let name = ServerName::try_from(self.name.trim_matches(['[', ']']).to_owned())
             .map_err(io::Error::other)?;
@@ -124,6 +130,9 @@ impl Node {
         self.check_tls_version()?;
         let routes = &self.in_force().routes;
         let Some(trunk) = routes.tls_trunk_at(remote) else {
+            if let Some(trunk) = self.unsaved_tls_trunk_at(remote) {
+                return Ok(TlsClient::of(&trunk));
+            }
             let name = routes.names().host_of(Hop { transport: Transport::Tls, address: remote });
             let name = name.unwrap_or_else(|| remote.ip().to_string());
             return Ok(TlsClient { name, settings: TrunkTls::default(), fallback: None });
@@ -132,9 +141,8 @@ impl Node {
             routes.servers(trunk, None).unwrap_or_default().into_iter().map(|hop| hop.address);
         let nearest = servers.min_by_key(|server| (*server != remote, server.ip() != remote.ip()));
         Ok(TlsClient {
-            name: trunk.tls.name.clone().unwrap_or_else(|| trunk.next_hop().host().to_owned()),
-            settings: trunk.tls.clone(),
             fallback: nearest.filter(|server| *server != remote),
+            ..TlsClient::of(trunk)
         })
     }
 

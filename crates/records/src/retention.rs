@@ -114,6 +114,15 @@ pub fn first_part(
     Ok((period, of.query_row(&format!("SELECT {any}"), bounds(period), |row| row.get(0))?))
 }
 
+/// How many calls would be deleted if everything before this time expired.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn calls_before(of: &Connection, before: Millis) -> rusqlite::Result<i64> {
+    let text = format!("SELECT count(*) {}", CALLS.going());
+    of.query_row(&text, bounds(Period { from: Millis(0), before }), |row| row.get(0))
+}
+
 /// The bytes of the file that are in use. It does not shrink: new rows take the room of deleted ones.
 ///
 /// # Errors

@@ -114,17 +114,18 @@ fn push(nodes: &[SocketAddr], number: usize, path: &str, head: &str, body: &str)
     }
 }
 
-/// Answers each request that has a body, with a status and a text, or hangs up.
-pub(super) fn serve_http(
+/// Answers each request with a status and a text, or hangs up.
+pub(crate) fn serve_http(
     listener: TcpListener,
     answer: impl Fn(&[u8]) -> Option<(u16, String)> + Clone + Send + 'static,
 ) {
     let talk = move |stream: TcpStream| -> Option<()> {
         let mut reader = BufReader::new(&stream);
         loop {
+            reader.fill_buf().ok()?.first()?;
             let head = (&mut reader).lines().map_while(Result::ok).take_while(|of| !of.is_empty());
             let bytes = head.filter_map(|of| of.strip_prefix("content-length: ")?.parse().ok());
-            let mut body = vec![0; bytes.last()?];
+            let mut body = vec![0; bytes.last().unwrap_or(0)];
             reader.read_exact(&mut body).ok()?;
             let (status, text) = answer(&body)?;
             let head = format!("HTTP/1.1 {status} So\r\nContent-Length: {}", text.len());

@@ -70,6 +70,7 @@ async fn a_broken_channel_is_failing_at_every_node_until_it_works_again() {
     assert!(alarm(1) == alarm(2) && alarm(1).as_str().unwrap().starts_with("channel-failing"));
     assert_eq!(admin.posts("channels/mail/test", &json!({}))["result"], "failed");
     has_rights(&cluster, &admin);
+    tests_before_saving(&admin);
 
     let pushes = |token: &str| {
         let (path, body) = (format!("sms/hook?token={token}"), "from=13800138000&text=Hello&id=1");
@@ -101,6 +102,16 @@ async fn a_broken_channel_is_failing_at_every_node_until_it_works_again() {
     }
     for log in cluster.nodes.iter().map(|node| node.log_text()) {
         assert!([WRONG, PASSWORD, KEY, TOKEN].iter().all(|secret| !log.contains(secret)), "{log}");
+    }
+}
+
+fn tests_before_saving(admin: &Person) {
+    for (value, works) in [(json!({}), false), (json!({ "secret": PASSWORD }), true)] {
+        let test = admin.posts(
+            "configuration/test",
+            &json!({ "kind": "channel", "id": "mail", "value": value }),
+        );
+        assert_eq!(test["steps"][0]["ok"], works, "{test}");
     }
 }
 

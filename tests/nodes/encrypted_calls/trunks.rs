@@ -227,6 +227,7 @@ fn the_test_of_a_trunk_and_ctl_name_the_reason_for_a_failure_of_tls() {
             "{port}: {result}"
         );
     }
+    an_unsaved_trunk_is_tested_with_its_own_certificates(&admin);
     wait_until("ctl names every reason", A_MINUTE, || {
         let words =
             ["ctl", "--server", &format!("http://{}", node.http), "--user", "admin", "trunks"];
@@ -259,4 +260,15 @@ fn a_published_change_is_tested_on_a_new_connection(admin: &Person) {
     wait_until("the trunk that worked fails", A_MINUTE, || {
         admin.posts("trunks/t5061/test", &json!({})).to_string().contains("unknown authority")
     });
+}
+
+fn an_unsaved_trunk_is_tested_with_its_own_certificates(admin: &Person) {
+    for (authority, finding) in
+        [("stranger.pem", "unknown authority"), ("provider.pem", "answers OPTIONS")]
+    {
+        let trunk =
+            json!({ "kind": "trunk", "id": "t5061", "value": { "tls_authority": authority } });
+        let test = admin.posts("configuration/test", &trunk).to_string();
+        assert!(test.contains(finding), "{test}");
+    }
 }

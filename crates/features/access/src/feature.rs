@@ -2,13 +2,16 @@
 
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
+use tandem_center::diagnostic::Diagnostic;
 use tandem_center::entry::Entry;
+use tandem_center::objects::PERSON;
 use tandem_center::{AgentId, Center};
 use tandem_http::credentials::ApiKey;
 use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_http::shared::Api;
 use tandem_node::features::{Configured, Service};
+use tandem_node::publishing::Proposal;
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
@@ -45,7 +48,26 @@ impl Feature for Access {
     }
 }
 
+tandem_center::diagnostics! {
+    will_stop_api_keys(name, keys): "These API keys of {name} will stop working: {keys}.", "{name} 的以下 API 密钥将失效：{keys}。";
+}
+
 impl Service for Access {
+    fn consequences(
+        &self,
+        db: &Connection,
+        change: &Proposal,
+    ) -> rusqlite::Result<Vec<Diagnostic>> {
+        let (mut keys, now) = (keys::list(db)?, tandem_settings::clock::unix_ms().cast_signed());
+        keys.retain(|key| !key.owner_removed && key.expires > now);
+        let people = change.withdrawn().into_iter().filter(|of| &*of.kind == PERSON);
+        Ok(Vec::from_iter(people.filter_map(|person| {
+            let own = keys.iter().filter(|key| key.owner == *person.id);
+            let names = Vec::from_iter(own.map(|key| key.name.as_str())).join(", ");
+            (!names.is_empty()).then(|| will_stop_api_keys(change.title(&person), names))
+        })))
+    }
+
     fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {
         let exists = |login: &str| {
             AgentId::parse(login).is_ok_and(|id| of.directory.agents.contains_key(&id))

@@ -4,6 +4,7 @@ use std::any::Any;
 
 use rusqlite::Connection;
 use tandem_center::Center;
+use tandem_center::objects::ObjectKey;
 use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_node::alarms::Condition;
@@ -11,6 +12,7 @@ use tandem_node::features::Service;
 use tandem_node::features::declaration::Declaration;
 use tandem_node::node::Node;
 use tandem_node::workers::{Place, Worker};
+use tandem_settings::config::references::ObjectUse;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
@@ -108,6 +110,16 @@ impl Data for Campaigns {
 }
 
 impl Service for Campaigns {
+    fn uses(&self, db: &Connection, target: &ObjectKey) -> rusqlite::Result<Vec<ObjectUse>> {
+        let key @ ("queue" | "flow") = &*target.kind else { return Ok(Vec::new()) };
+        let text = "SELECT number, settings ->> 'name' FROM campaign
+                    WHERE state <> 'finished' AND settings ->> ?1 = ?2 ORDER BY number";
+        tandem_store::all(db, text, [key, &*target.id], |row| {
+            let (id, name) = (row.get::<_, i64>(0)?.to_string(), row.get(1)?);
+            Ok(ObjectUse { kind: "campaign".to_owned(), id, key: key.to_owned(), name })
+        })
+    }
+
     fn copied(&self) -> Option<Declaration> {
         Some(crate::copy::COPY)
     }

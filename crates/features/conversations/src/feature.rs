@@ -6,8 +6,11 @@ use std::any::Any;
 use std::sync::Arc;
 use tandem_center::AgentId;
 use tandem_center::Center;
+use tandem_center::diagnostic::Diagnostic;
 use tandem_center::entry::Entry;
 use tandem_center::flow::Operation;
+use tandem_center::objects::ObjectKey;
+use tandem_http::directory::TestResult;
 use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_http::feature::Visitor;
@@ -21,10 +24,12 @@ use tandem_node::features::StepResult;
 use tandem_node::features::declaration::Declaration;
 use tandem_node::features::{Later, Step};
 use tandem_node::node::Node;
+use tandem_node::publishing::Proposal;
 use tandem_node::workers::{Place, Worker};
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::Config;
+use tandem_settings::config::references::ObjectUse;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, OutboundDelivery};
 use tandem_store::views::{
@@ -119,6 +124,18 @@ impl Data for Conversations {
 }
 
 impl Service for Conversations {
+    fn consequences(
+        &self,
+        db: &Connection,
+        change: &Proposal,
+    ) -> rusqlite::Result<Vec<Diagnostic>> {
+        crate::preview::consequences(db, change)
+    }
+
+    fn uses(&self, db: &Connection, target: &ObjectKey) -> rusqlite::Result<Vec<ObjectUse>> {
+        crate::preview::uses(db, target)
+    }
+
     fn copied(&self) -> Option<Declaration> {
         Some(crate::copy::COPY)
     }
@@ -209,6 +226,16 @@ impl Service for Conversations {
 impl Feature for Conversations {
     fn area(&self) -> Area {
         Area::Conversations
+    }
+
+    fn test_object<'a>(
+        &self,
+        config: &'a Config,
+        key: &ObjectKey,
+    ) -> Option<LocalBoxFuture<'a, Vec<TestResult>>> {
+        let mailbox =
+            config.channel(&key.id).filter(|of| &*key.kind == "channel" && of.mail.is_some())?;
+        Some(Box::pin(crate::preview::test_mailbox(mailbox)))
     }
 
     fn routes(&self) -> &'static [&'static [Endpoint]] {

@@ -37,6 +37,7 @@ mod outgoing;
 mod overview;
 pub mod preferences;
 pub mod presence;
+mod preview;
 pub mod query;
 mod rating;
 pub mod replies;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
 use tandem_center::Center;
+use tandem_center::diagnostic::Diagnostic;
 use tandem_center::entry::Entry;
 use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
@@ -12,6 +13,7 @@ use tandem_http::shared::Api;
 use tandem_node::features::declaration::Declaration;
 use tandem_node::features::{Configured, Later, Service};
 use tandem_node::node::Node;
+use tandem_node::publishing::Proposal;
 use tandem_protocol::happened::EventView;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::jobs::JobRow;
@@ -113,7 +115,26 @@ impl Data for Customers {
     }
 }
 
+tandem_center::diagnostics! {
+    will_change_country(count):
+        "The stored customers ({count}) keep their numbers. Numbers without a country code will be read differently, so callers may not be recognised.",
+        "已有的 {count} 位客户的号码保持不变。不带国家代码的号码将按新的规则解析，来电可能无法匹配到客户。";
+}
+
 impl Service for Customers {
+    fn consequences(
+        &self,
+        db: &Connection,
+        change: &Proposal,
+    ) -> rusqlite::Result<Vec<Diagnostic>> {
+        let [old, new] = [change.before(), change.after()].map(|of| of.numbering().rule().country);
+        if old.is_empty() || old == new {
+            return Ok(Vec::new());
+        }
+        let count: i64 = db.query_row("SELECT count(*) FROM customer", [], |row| row.get(0))?;
+        Ok(Vec::from_iter((count > 0).then(|| will_change_country(count))))
+    }
+
     fn copied(&self) -> Option<Declaration> {
         Some(crate::copy::COPY)
     }

@@ -4,6 +4,8 @@ use actix_web::{HttpRequest, web};
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
 use tandem_center::Center;
+use tandem_center::objects::ObjectKey;
+use tandem_http::directory::TestResult;
 use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
 use tandem_http::shared::Api;
@@ -113,6 +115,15 @@ impl Service for SignIn {
 impl Feature for SignIn {
     fn area(&self) -> Area {
         Area::System
+    }
+
+    fn test_object<'a>(
+        &self,
+        config: &'a Config,
+        key: &ObjectKey,
+    ) -> Option<LocalBoxFuture<'a, Vec<TestResult>>> {
+        let mut all = config.identity_provider.iter().filter(|_| &*key.kind == "identity_provider");
+        Some(Box::pin(crate::provider::test(all.find(|of| of.id.as_str() == &*key.id)?)))
     }
 
     fn routes(&self) -> &'static [&'static [Endpoint]] {

@@ -23,6 +23,7 @@ use openidconnect::{
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use tandem_center::names::tidied;
+use tandem_http::directory::TestResult;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::sign_in::{IdentityProvider, is_confidential};
 use tokio::sync::Semaphore;
@@ -175,6 +176,37 @@ impl<'a> Provider<'a> {
             }
         })
     }
+}
+
+tandem_center::diagnostics! {
+    sso_test_discovered(): "the provider's settings and signing keys were found", "已获取身份提供方的配置和签名密钥";
+    sso_test_client_wrong(): "the provider rejects the client ID or the secret", "身份提供方拒绝了客户端 ID 或密钥";
+    sso_test_client_not_rejected(): "the client ID and the secret were not rejected; sign in once to check the rest", "客户端 ID 和密钥未被拒绝；其余设置请通过一次实际登录来确认";
+}
+
+/// Redeems a made-up code. The error then tells a wrong client from a wrong code (RFC 6749 §5.2).
+pub(crate) async fn test(config: &IdentityProvider) -> Vec<TestResult> {
+    use CoreErrorResponseType::{InvalidClient, UnauthorizedClient};
+    let provider = match Provider::discover(config).await {
+        Ok(provider) => provider,
+        Err(error) => return vec![Err(error.into())],
+    };
+    let answer = match provider.client.exchange_code(AuthorizationCode::new("test".to_owned())) {
+        Ok(request) => request.request_async(&provider.web).await,
+        Err(error) => return vec![Err(failed(error).into())],
+    };
+    let client = match answer {
+        Err(RequestTokenError::ServerResponse(answer))
+            if matches!(answer.error(), InvalidClient | UnauthorizedClient) =>
+        {
+            Err(sso_test_client_wrong().into())
+        }
+        Ok(_) | Err(RequestTokenError::ServerResponse(_)) => {
+            Ok(sso_test_client_not_rejected().into())
+        }
+        Err(error) => Err(failed(error).into()),
+    };
+    vec![Ok(sso_test_discovered().into()), client]
 }
 
 /// All claims of a token that has been verified. The library keeps only the standard ones.

@@ -4,6 +4,7 @@ use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
 use tandem_center::Center;
 use tandem_center::Directory;
+use tandem_center::diagnostic::Diagnostic;
 use tandem_center::entry::Entry;
 use tandem_center::flow::Operation;
 use tandem_http::endpoint::{Area, Endpoint};
@@ -16,6 +17,7 @@ use tandem_node::features::StepResult;
 use tandem_node::features::declaration::Declaration;
 use tandem_node::features::{Later, Step};
 use tandem_node::node::Node;
+use tandem_node::publishing::Proposal;
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::Config;
@@ -110,6 +112,14 @@ impl Data for Orders {
 }
 
 impl Service for Orders {
+    fn consequences(
+        &self,
+        db: &Connection,
+        change: &Proposal,
+    ) -> rusqlite::Result<Vec<Diagnostic>> {
+        crate::preview::consequences(db, change)
+    }
+
     fn copied(&self) -> Option<Declaration> {
         Some(crate::copy::COPY)
     }

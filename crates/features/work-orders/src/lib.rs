@@ -33,6 +33,7 @@ pub mod order;
 mod overview;
 mod partners;
 mod past;
+mod preview;
 pub mod query;
 pub mod replies;
 pub mod reports;

@@ -1,5 +1,7 @@
 //! One change as an edit of the objects, and the words for what is wrong with the result. No I/O.
 
+use std::collections::BTreeSet;
+
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -7,7 +9,7 @@ use serde_json::{Map, Value, json};
 use tandem_center::Index;
 use tandem_center::objects::{Object, ObjectKey, Objects, PERSON};
 use tandem_center::publication::Written;
-use tandem_node::publishing::{Current, Fault};
+use tandem_node::publishing::{Current, Fault, Publisher};
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::Config;
 use tandem_settings::config::edits::{Edit, Entry, edited};
@@ -20,6 +22,7 @@ use tandem_settings::config::staff::Team;
 use tandem_settings::config::types::{Dialled, Name};
 use tandem_settings::passwords::PASSWORD_BYTES_MAX;
 
+use super::place::Place;
 use super::{
     entry_invalid, entry_needed, entry_not_found, login_differs_in_case, object_archived,
     object_kind_unknown, object_version_stale,
@@ -55,7 +58,7 @@ impl Section for Queue {
 pub(super) enum Action {
     /// `null` removes a key.
     Set(Map<String, Value>),
-    /// `detach`: with a person's numbers, their settings in queues, and their lead of teams.
+    /// `detach`: also takes it off the objects that list it.
     Archive { detach: bool },
     /// With keys to set, because its login may be taken or its team gone.
     Restore(Map<String, Value>),
@@ -71,6 +74,51 @@ pub(super) struct Change {
     pub(super) is_by_name: bool,
 }
 
+/// The objects in force with some changes made.
+pub(super) struct Edited<'a> {
+    current: &'a Current,
+    pub(super) objects: Objects,
+    /// The objects of which a sender has read another version, each with its refusal.
+    stale: Vec<(ObjectKey, ErrorBody)>,
+}
+
+impl<'a> Edited<'a> {
+    pub(super) fn of(current: &'a Current) -> Self {
+        Self { current, objects: Objects::clone(&current.objects), stale: Vec::new() }
+    }
+
+    /// Makes a change, and returns the key of its object. `may_be_done`: an earlier attempt may have been committed.
+    pub(super) fn make(
+        &mut self,
+        change: &Change,
+        may_be_done: bool,
+    ) -> Result<ObjectKey, ErrorBody> {
+        let (current, objects) = (self.current, &mut self.objects);
+        let key =
+            if change.is_by_name { resolve(current, &change.key)? } else { change.key.clone() };
+        let present = objects.get(&key).map_or(0, |object| object.version);
+        let Some(given) = change.version.filter(|given| *given != present) else {
+            return change.make(current, objects, key, may_be_done);
+        };
+        let refusal = object_version_stale(&key, given, present);
+        self.stale.push((key.clone(), refusal.clone()));
+        change.make(current, objects, key, given < present).map_err(|_| refusal)
+    }
+
+    /// A stale version is a conflict, unless its change is in force already, as after a lost answer.
+    pub(super) fn refuse_stale(&self, publisher: &Publisher) -> Result<(), ErrorBody> {
+        let check = |after: &Objects| {
+            let found =
+                self.stale.iter().find(|(key, _)| differs(key, &self.current.objects, after));
+            found.map_or(Ok(()), |(_, refusal)| Err(refusal.clone()))
+        };
+        let Err(refusal) = check(&self.objects) else { return Ok(()) };
+        // Passwords and scopes are stored in another form than they are sent.
+        let prepared = publisher.prepare_objects(self.current.clone(), self.objects.clone());
+        check(&prepared.map_err(|_| refusal)?.objects)
+    }
+}
+
 impl Change {
     pub(super) fn new(kind: &str, id: &str, action: Action) -> Result<Self, ErrorBody> {
         let kind = kind_named(kind)?;
@@ -84,18 +132,13 @@ impl Change {
         matches!(self.action, Action::Archive { .. })
     }
 
-    /// Makes the change, and returns the key of its object. `may_be_done`: an earlier attempt may have been committed.
-    pub(super) fn make(
+    fn make(
         &self,
         current: &Current,
         objects: &mut Objects,
+        key: ObjectKey,
         may_be_done: bool,
     ) -> Result<ObjectKey, ErrorBody> {
-        let key = if self.is_by_name { resolve(current, &self.key)? } else { self.key.clone() };
-        let present = objects.get(&key).map_or(0, |object| object.version);
-        if let Some(given) = self.version.filter(|given| *given != present) {
-            return Err(object_version_stale(&key, given, present));
-        }
         match (&self.action, objects.get(&key).map(|object| object.is_archived)) {
             (Action::Set(keys), Some(false)) | (Action::Restore(keys), Some(_)) => {
                 self.set(objects, &key, keys)?;
@@ -103,8 +146,8 @@ impl Change {
             (Action::Set(keys), _) => return self.create(current, objects, keys.clone()),
             (Action::Archive { detach }, Some(false)) => {
                 archive(objects, &key);
-                if *detach && &*key.kind == PERSON {
-                    detach_person(objects, &key.id)?;
+                if *detach {
+                    super::detach::detach(objects, &key)?;
                 }
             }
             (Action::Archive { .. }, _) if may_be_done => (),
@@ -156,6 +199,12 @@ impl Change {
         keys: &Map<String, Value>,
     ) -> Result<(), ErrorBody> {
         let mut keys = keys.clone();
+        if &*key.kind == FLOW
+            && let Some(flow) = keys.remove("flow")
+        {
+            let before = objects.get(key).map_or("", |object| &*object.body.0);
+            keys.insert("text".to_owned(), flow_text(before, &flow)?.into());
+        }
         if let Some(id_key) = kind_named(&key.kind)?.id_key
             && let Some(given) = keys.insert(id_key.to_owned(), json!(key.id))
             && given != *key.id
@@ -182,7 +231,28 @@ impl Change {
     }
 }
 
-fn may_supervise(person: &Value) -> bool {
+/// A flow's file with this content. What has not changed keeps its comments and its order.
+fn flow_text(before: &str, flow: &Value) -> Result<String, ErrorBody> {
+    let names = |old: &Value, new: &Value| -> BTreeSet<String> {
+        [old, new].into_iter().filter_map(Value::as_object).flat_map(Map::keys).cloned().collect()
+    };
+    let (old, mut edits) = (entries(before), Vec::new());
+    for key in names(&old, flow) {
+        let value = &flow[key.as_str()];
+        if key == "steps" && value.is_object() {
+            edits.extend(names(&old["steps"], value).into_iter().map(|step| Edit {
+                key: key.clone(),
+                value: value[step.as_str()].clone(),
+                entry: Some(Entry::Name(step)),
+            }));
+        } else {
+            edits.push(Edit { key, entry: None, value: value.clone() });
+        }
+    }
+    edited(before, &edits).map_err(entry_invalid)
+}
+
+pub(super) fn may_supervise(person: &Value) -> bool {
     person["role"] == "supervisor" || person["custom_role"].is_string()
 }
 
@@ -226,7 +296,8 @@ pub(super) fn refusal(changes: &[Change], objects: &Objects, faults: &[Fault]) -
     let entries = entries(&text);
     let named = faults.iter().take(FAULTS_MAX).map(|fault| {
         let flow = fault.flow.as_ref().map(|flow| format!("flow {flow}: "));
-        flow.or_else(|| place(&text, &entries, fault.line?)).unwrap_or_default() + &fault.message
+        let place = || Some(format!("{}: ", Place::at(&text, &entries, fault.line?)?));
+        flow.or_else(place).unwrap_or_default() + &fault.message
     });
     let more =
         (faults.len() > FAULTS_MAX).then(|| format!("and {} more", faults.len() - FAULTS_MAX));
@@ -259,10 +330,15 @@ fn check_keys(kind: &Kind, keys: &Map<String, Value>) -> Result<(), ErrorBody> {
                 && serde_json::from_value::<Config>(json!({ kind.name: [{ key: null }] }))
                     .is_err_and(|error| error.to_string().starts_with("unknown field"))
         }
+        None if kind.name == FLOW && key == "flow" => false,
         None => kind.value_of("").get(key).is_none(),
     };
     if let Some((key, _)) = keys.iter().find(|(key, value)| is_unknown(key, value)) {
         return Err(entry_invalid(format!("unknown key `{key}`")));
+    }
+    if kind.name == FLOW && keys.get("flow").is_some_and(|flow| !flow.is_object() || keys.len() > 1)
+    {
+        return Err(entry_invalid("send either `text`, or a table as `flow`"));
     }
     let password = keys.get("password").and_then(Value::as_str);
     if password.is_some_and(|password| !(1..=PASSWORD_BYTES_MAX).contains(&password.len())) {
@@ -271,12 +347,12 @@ fn check_keys(kind: &Kind, keys: &Map<String, Value>) -> Result<(), ErrorBody> {
     Ok(())
 }
 
-fn archive(objects: &mut Objects, key: &ObjectKey) {
+pub(super) fn archive(objects: &mut Objects, key: &ObjectKey) {
     objects.entry(key.clone()).and_modify(|object| object.is_archived = true);
 }
 
 /// Edits an object as JSON, and puts it in force. An entry keeps its comments.
-fn rewrite(
+pub(super) fn rewrite(
     objects: &mut Objects,
     key: &ObjectKey,
     change: impl FnOnce(&mut Value),
@@ -308,29 +384,6 @@ fn rewrite(
     Ok(())
 }
 
-fn detach_person(objects: &mut Objects, id: &str) -> Result<(), ErrorBody> {
-    let naming = |kind| {
-        let found =
-            of_kind(objects, kind).filter(|(_, of)| !of.is_archived && of.body.0.contains(id));
-        Vec::from_iter(found.map(|(key, of)| (key.clone(), entries(&of.body.0)[kind][0].clone())))
-    };
-    let [numbers, teams, queues] = ["number", "team", "queue"].map(naming);
-    for (key, _) in numbers.iter().filter(|(_, number)| number["agent"] == id) {
-        archive(objects, key);
-    }
-    for (key, _) in teams.iter().filter(|(_, team)| team["lead"] == id) {
-        rewrite(objects, key, |team| team["lead"] = Value::Null)?;
-    }
-    for (key, _) in &queues {
-        rewrite(objects, key, |queue| {
-            if let Some(Value::Array(members)) = queue.get_mut("member") {
-                members.retain(|member| member["agent"] != id);
-            }
-        })?;
-    }
-    Ok(())
-}
-
 fn set(entry: &mut Value, keys: &Map<String, Value>) {
     let Some(entry) = entry.as_object_mut() else { return };
     // These are two forms of one value.
@@ -344,22 +397,4 @@ fn set(entry: &mut Value, keys: &Map<String, Value>) {
     }
     entry.extend(keys.clone());
     entry.retain(|_, value| !value.is_null());
-}
-
-/// The entry and the key at a line, as in `agent ana, queues: `.
-fn place(text: &str, entries: &Value, line: usize) -> Option<String> {
-    let lines: Vec<_> = text.lines().take(line).map(str::trim).collect();
-    let last =
-        lines.iter().rev().find_map(|line| line.strip_prefix('[')?.split([']', '.']).next())?;
-    if entries[last].is_object() {
-        return Some(format!("{last}: "));
-    }
-    let headings =
-        lines.iter().filter_map(|line| Some(line.strip_prefix("[[")?.split_once("]]")?.0));
-    let section = headings.clone().rfind(|heading| !heading.contains('.'))?;
-    let entry = &entries[section][headings.filter(|heading| *heading == section).count() - 1];
-    let name = ["id", "number", "name"].iter().find_map(|key| entry[key].as_str());
-    let name = name.map(|name| format!(" {name}")).unwrap_or_default();
-    let key = lines.last()?.split_once('=').map(|(key, _)| format!(", {}", key.trim()));
-    Some(format!("{section}{name}{}: ", key.unwrap_or_default()))
 }

@@ -1,10 +1,13 @@
 //! Changes of single objects.
 //!
 //! `change` edits the objects, and `publishing` batches and commits changes. `objects` has the routes for every kind. `routes`
-//! and `schemas` have the typed ones for people, teams and queues.
+//! and `schemas` have the typed ones for people, teams and queues. `preview` looks at a change without making it.
 
 mod change;
+mod detach;
 pub(crate) mod objects;
+mod place;
+pub(crate) mod preview;
 mod publishing;
 mod routes;
 mod schemas;
@@ -12,7 +15,8 @@ mod schemas;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
-use tandem_protocol::error::ErrorBody;
+use tandem_center::diagnostic::Diagnostic;
+use tandem_protocol::error::{ErrorBody, ErrorReason};
 use tandem_settings::config::entries::Agent;
 
 use self::change::{Action, Change, Section as _};
@@ -51,6 +55,31 @@ pub struct EntryChanged {
     /// The person's permanent id, if the path has their login instead.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
+}
+
+/// A sentence for an administrator.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct Explanation {
+    /// In English.
+    pub message: String,
+    /// Its stable code, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<ErrorReason>,
+}
+
+/// What a step of a test has found, as a success or a failure.
+pub type TestResult = Result<Explanation, Explanation>;
+
+impl From<Diagnostic> for Explanation {
+    fn from(Diagnostic { message, reason }: Diagnostic) -> Self {
+        Self { message, reason: reason.map(Into::into) }
+    }
+}
+
+impl From<ErrorBody> for Explanation {
+    fn from(error: ErrorBody) -> Self {
+        Self { message: error.message, reason: error.reason.map(|reason| *reason) }
+    }
 }
 
 /// Sets these keys of `[[agent]]` for a person, who is created if need be. The caller has authorised the change.

@@ -1,5 +1,7 @@
 //! The routes that read, change, archive and restore objects of every kind, and show their history.
 
+use std::collections::BTreeMap;
+
 use actix_web::{HttpRequest, HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -8,8 +10,8 @@ use tandem_center::objects::{Object, ObjectKey};
 use tandem_node::publishing::{Current, Publisher};
 use tandem_protocol::error::ErrorBody;
 use tandem_records::revisions;
-use tandem_settings::config::objects::{Kind, of_kind};
-use tandem_settings::config::published::secret_keys;
+use tandem_settings::config::objects::{FLOW, Kind, of_kind};
+use tandem_settings::config::published::{entries, secret_keys};
 
 use super::change::{Action, Change, kind_named};
 use super::publishing::submit;
@@ -38,6 +40,12 @@ pub(super) const CHANGED: Content =
 const ONE: &str = "/api/v1/configuration/objects/{kind}/{id}";
 
 pub(crate) const ROUTES: &[Endpoint] = &[
+    get("/api/v1/configuration/objects", "All objects, archived ones included", || {
+        web::get().to(all)
+    })
+    .named("listAllObjects")
+    .needs(Permission::Administer)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<AllObjects>())),
     get("/api/v1/configuration/objects/{kind}", "The objects of one kind, by id", || {
         web::get().to(list)
     })
@@ -95,6 +103,20 @@ struct ObjectView {
     archived: bool,
     /// Its keys as they were written, without secrets. A flow has `text`, and a whole section has `entries`.
     value: Map<String, Value>,
+    /// The secret keys that are set. `password_hash` counts as `password`.
+    secrets: Vec<String>,
+    /// A flow's file as JSON.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    flow: Option<Value>,
+}
+
+/// The whole configuration at one revision.
+#[derive(Serialize, JsonSchema)]
+struct AllObjects {
+    /// 0: the nodes' files are in force.
+    revision: u64,
+    /// The objects of every kind, in the order of the configuration.
+    kinds: BTreeMap<String, Vec<ObjectView>>,
 }
 
 /// One version of an object. The newest comes first.
@@ -136,7 +158,7 @@ struct ObjectEdit {
 struct ArchiveQuery {
     /// Refuses the change unless the object has this version.
     version: Option<u64>,
-    /// Of a person: also removes their numbers, their `member` settings in queues, and their lead of teams.
+    /// Takes a queue or team off its people. Takes a person off queues, teams, units and capacities, and removes their numbers.
     detach: bool,
 }
 
@@ -151,7 +173,7 @@ struct ObjectChanges {
 /// A change of one object.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-struct ObjectChange {
+pub(super) struct ObjectChange {
     /// What to do.
     action: ObjectAction,
     /// Its section in the configuration, or `flow`.
@@ -163,6 +185,9 @@ struct ObjectChange {
     /// The keys to set; `null` removes one.
     #[serde(default)]
     value: Map<String, Value>,
+    /// With `archive`. Takes a queue or team off its people. Takes a person off queues, teams, units and capacities, and removes their numbers.
+    #[serde(default)]
+    detach: bool,
 }
 
 /// What is done with an object.
@@ -182,8 +207,15 @@ type ObjectPath = web::Path<(String, String)>;
 impl ObjectView {
     fn of(kind: &Kind, id: &str, object: &Object) -> Self {
         let mut value = kind.value_of(&object.body.0).as_object().cloned().unwrap_or_default();
-        value.retain(|key, _| !secret_keys(kind.name).contains(&key.as_str()));
-        Self { id: id.to_owned(), version: object.version, archived: object.is_archived, value }
+        let secrets = secret_keys(kind.name).iter().filter(|key| value.remove(**key).is_some());
+        let secrets = secrets.map(|key| key.trim_end_matches("_hash").to_owned()).collect();
+        // TOML has no way to write an empty list of tables.
+        if let Some(empty @ Value::Null) = value.get_mut("entries") {
+            *empty = Value::Array(Vec::new());
+        }
+        let flow = (kind.name == FLOW).then(|| entries(&object.body.0));
+        let (version, archived) = (object.version, object.is_archived);
+        Self { id: id.to_owned(), version, archived, value, secrets, flow }
     }
 }
 
@@ -191,6 +223,19 @@ impl ObjectView {
 pub(crate) async fn current(api: &Api) -> Result<Current, ErrorBody> {
     read(&*api.backend, Freshness::Linear, |_| ()).await?;
     at_publisher(&*api.backend, Publisher::current).await
+}
+
+async fn all(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
+    let Current { revision, objects, .. } = current(&api).await?;
+    let kinds = at_publisher(&*api.backend, move |_| {
+        BTreeMap::from_iter(Kind::all().map(|kind| {
+            let mut found = Vec::from_iter(of_kind(&objects, kind.name));
+            found.sort_by_key(|(_, object)| object.position);
+            let views = found.into_iter().map(|(key, of)| ObjectView::of(kind, &key.id, of));
+            (kind.name.to_owned(), Vec::from_iter(views))
+        }))
+    });
+    Ok(HttpResponse::Ok().json(AllObjects { revision, kinds: kinds.await? }))
 }
 
 async fn list(
@@ -276,18 +321,23 @@ async fn change_all(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     let ObjectChanges { changes } = json(&who.0, payload, CHANGES_BODY).await?;
+    commit(&api, &request, &who, changes_of(changes)?).await
+}
+
+pub(super) fn changes_of(changes: Vec<ObjectChange>) -> Result<Vec<Change>, ErrorBody> {
     if !(1..=CHANGES_MAX).contains(&changes.len()) {
         return Err(object_changes_too_many(CHANGES_MAX));
     }
-    let changes = changes.into_iter().map(|ObjectChange { action, kind, id, version, value }| {
+    let changes = changes.into_iter().map(|change| {
+        let ObjectChange { action, kind, id, version, value, detach } = change;
         let action = match action {
             ObjectAction::Set => Action::Set(value),
-            ObjectAction::Archive => Action::Archive { detach: false },
+            ObjectAction::Archive => Action::Archive { detach },
             ObjectAction::Restore => Action::Restore(value),
         };
         Ok(Change { version, ..Change::new(&kind, &id, action)? })
     });
-    commit(&api, &request, &who, changes.collect::<Result<_, ErrorBody>>()?).await
+    changes.collect()
 }
 
 pub(super) async fn commit(
@@ -301,7 +351,13 @@ pub(super) async fn commit(
     if !is_typed {
         require_version_6(api).await?;
     }
-    let detail = described(&changes);
+    // The path of `changes` names no object.
+    let detail = match (&changes[..], described(&changes)) {
+        ([only], keys) if request.match_info().get("id").is_none() && !is_typed => {
+            Some(format!("{} {}", only.key, keys.as_deref().unwrap_or("removed")))
+        }
+        (_, detail) => detail,
+    };
     let done = submit(api, &who.0.agent, changes).await?;
     if let Some(detail) = detail {
         audit::describe(
@@ -316,7 +372,7 @@ pub(super) async fn commit(
 }
 
 /// For the audit log, which cuts a long entry. So rights and passwords come first. A removal's path says all.
-fn described(changes: &[Change]) -> Option<String> {
+pub(super) fn described(changes: &[Change]) -> Option<String> {
     let [Change { key, action, .. }] = changes else {
         return Some(
             Vec::from_iter(changes.iter().map(|change| change.key.to_string())).join(", "),
@@ -328,7 +384,8 @@ fn described(changes: &[Change]) -> Option<String> {
         !["role", "password", "identity"].iter().any(|word| name.contains(word))
     });
     let shown = keys.into_iter().map(|(name, value)| {
-        match secret_keys(&key.kind).contains(&name.as_str()) {
+        // A flow's headers may hold secrets.
+        match &*key.kind == FLOW || secret_keys(&key.kind).contains(&name.as_str()) {
             true => format!("{name}=…"),
             false => format!("{name}={value}"),
         }

@@ -14,7 +14,7 @@ use tandem_protocol::error::{ErrorBody, ErrorCode, SubmitError, Unavailable};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep, timeout};
 
-use super::change::{Action, Change, differs, refusal};
+use super::change::{Action, Change, Edited, differs, refusal};
 use super::{EntryChanged, NOTE_PREFIX, entry_files_differ, entry_unconfirmed};
 use crate::backend::{Backend, Freshness, read};
 use crate::configuration::{at_publisher, publisher};
@@ -204,9 +204,9 @@ fn plan(
     if over == 0 && !publisher.has_files_in_force() {
         return Err(entry_files_differ());
     }
-    let (mut after, mut results) = (Objects::clone(&before), Vec::new());
+    let (mut edited, mut results) = (Edited::of(&current), Vec::new());
     for changes in requests {
-        let keys = changes.iter().map(|change| change.make(&current, &mut after, may_be_done));
+        let keys = changes.iter().map(|change| edited.make(change, may_be_done));
         let keys: Vec<ObjectKey> = keys.collect::<Result<_, _>>()?;
         let id = keys
             .iter()
@@ -215,6 +215,8 @@ fn plan(
             .map(|(key, _)| key.id.to_string());
         results.push(Planned { keys, is_changed: true, id });
     }
+    edited.refuse_stale(publisher)?;
+    let after = edited.objects;
     let mut changes_something = |after: &Objects| {
         for result in &mut results {
             result.is_changed &= result.keys.iter().any(|key| differs(key, &before, after));

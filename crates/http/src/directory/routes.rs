@@ -86,7 +86,7 @@ struct ConfiguredQuery {
 #[derive(Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct PersonRemoval {
-    /// Also removes the numbers that lead to them, their `member` settings in queues, and their lead of teams.
+    /// Also removes the numbers that lead to them, and takes them off queues, teams, units and capacities.
     detach: bool,
 }
 

@@ -147,6 +147,22 @@ pub fn of_call(db: &Connection, call: CallId) -> rusqlite::Result<Vec<LegQuality
     })
 }
 
+/// Whether a call between a trunk and an agent had RTP both ways on both legs; none if there was no such call.
+///
+/// It reads only the first and the last 1,000 legs, so that it can be asked often.
+pub fn had_two_way_audio(db: &Connection) -> rusqlite::Result<Option<bool>> {
+    let among = |order: &str| -> rusqlite::Result<Option<bool>> {
+        let text = format!(
+            "SELECT max(min(own.packets_received, own.packets_sent, far.packets_received, far.packets_sent) > 0)
+             FROM (SELECT * FROM leg_quality ORDER BY ended_ms {order} LIMIT 1000) AS own
+             CROSS JOIN leg_quality AS far ON far.call = own.call
+             WHERE own.agent IS NOT NULL AND far.trunk IS NOT NULL"
+        );
+        db.query_row(&text, [], |row| row.get(0))
+    };
+    Ok(among("ASC")?.max(among("DESC")?))
+}
+
 /// The legs that ended in a period, by trunk and agent, the worst first.
 pub fn report(db: &Connection, from: i64, to: i64) -> rusqlite::Result<Vec<AudioQualityReport>> {
     let text = "SELECT agent, trunk, count(*), count(*) FILTER (WHERE mos < ?3), count(*) - count(mos),

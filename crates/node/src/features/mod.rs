@@ -8,11 +8,14 @@ use std::sync::{Arc, Mutex};
 
 use rusqlite::Connection;
 use tandem_center::Directory;
+use tandem_center::diagnostic::Diagnostic;
 use tandem_center::entry::Entry;
+use tandem_center::objects::ObjectKey;
 use tandem_center::task::Roster;
 pub use tandem_history::declaration;
 use tandem_protocol::alarm::{Alarm, Kind};
 use tandem_settings::config::Config;
+use tandem_settings::config::references::ObjectUse;
 use tandem_store::clock::FutureRows;
 use tandem_store::jobs::JobRow;
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, OutboundDelivery};
@@ -22,6 +25,7 @@ use tokio::sync::watch;
 pub use self::steps::{Step, StepError, StepResult, stored_by_version_4};
 use crate::alarms::Condition;
 use crate::node::Node;
+use crate::publishing::Proposal;
 use crate::workers::{Preparation, Worker};
 
 /// A future that may run on any thread.
@@ -79,6 +83,20 @@ pub trait Service: Data {
         _configured: &Configured<'_>,
     ) -> rusqlite::Result<Option<Entry>> {
         Ok(None)
+    }
+
+    /// What a risky change of the configuration would mean for its rows.
+    fn consequences(
+        &self,
+        _db: &Connection,
+        _change: &Proposal,
+    ) -> rusqlite::Result<Vec<Diagnostic>> {
+        Ok(Vec::new())
+    }
+
+    /// The settings in its rows that refer to an object of the configuration.
+    fn uses(&self, _db: &Connection, _target: &ObjectKey) -> rusqlite::Result<Vec<ObjectUse>> {
+        Ok(Vec::new())
     }
 
     /// Its part of a node's configuration file, as bytes. Nodes whose bytes differ do not set it up.

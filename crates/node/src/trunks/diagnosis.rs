@@ -4,6 +4,8 @@
 //! its own either: it asks the node that registers, so that the limits of [`super::registration`] hold for the
 //! whole cluster.
 
+mod unsaved;
+
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -25,7 +27,7 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::{LOOK_EVERY, Trunk, from, request};
 use crate::node::Node;
-use crate::routes::{Hop, RouteError, Way};
+use crate::routes::{Hop, RouteError, Routes, Way};
 
 /// How long a test takes at most.
 const TEST_WITHIN: Duration = Duration::from_secs(18);
@@ -123,8 +125,12 @@ pub(super) struct Tests {
     runtime: Handle,
     /// Those that run or have just ended. A new configuration has new trunks, which are tested anew.
     recent: Mutex<Vec<(Arc<Trunk>, PendingTest)>>,
-    /// The OPTIONS that wait for an answer, by Call-ID. Dropping the sender says that it could not be sent.
-    waiting: Mutex<BTreeMap<String, oneshot::Sender<(u16, String)>>>,
+    /// The requests that wait for an answer, by Call-ID and CSeq. Dropping the sender says that one could not be sent.
+    waiting: Mutex<BTreeMap<(String, u32), oneshot::Sender<Response>>>,
+    /// Held during the test of an unsaved trunk.
+    turn: Arc<tokio::sync::Mutex<()>>,
+    /// The routes of that trunk.
+    unsaved: Mutex<Option<Arc<Routes>>>,
 }
 
 /// The result of a test, once it has ended.
@@ -146,19 +152,26 @@ impl TrunkTester {
 impl Tests {
     /// To be called on the node's runtime.
     pub(super) fn new() -> Self {
-        Self { runtime: Handle::current(), recent: Mutex::default(), waiting: Mutex::default() }
+        Self {
+            runtime: Handle::current(),
+            recent: Mutex::default(),
+            waiting: Mutex::default(),
+            turn: Arc::default(),
+            unsaved: Mutex::default(),
+        }
     }
 
     pub(super) fn response(&self, response: &Response) {
         if !response.is_provisional()
-            && let Some(waiting) = locked(&self.waiting).remove(response.call_id())
+            && let Some(waiting) = locked(&self.waiting)
+                .remove(&(response.call_id().to_owned(), response.cseq().number))
         {
-            drop(waiting.send((response.status(), response.reason())));
+            drop(waiting.send(response.clone()));
         }
     }
 
     pub(super) fn unreachable(&self, call_id: &str) {
-        locked(&self.waiting).remove(call_id);
+        locked(&self.waiting).retain(|(of, _), _| of != call_id);
     }
 
     /// The test is a task of its own, so that a client cannot start another by hanging up.
@@ -188,13 +201,11 @@ async fn run(node: &Node, trunk: &Trunk) -> TrunkTest {
         Err(why) => return result(vec![(TrunkStep::Dns, Err(vec![why]))]),
     };
     let listed: Vec<_> = servers.iter().map(describe).collect();
-    let seems_encrypted =
-        trunk.next_hop().port() == Some(5061) || trunk.srtp.is_some_and(|srtp| srtp != Srtp::Off);
-    let warning = (seems_encrypted && !trunk.uses_tls()).then(trunk_not_on_tls);
+    let (warning, in_force) = (tls_warning(trunk), node.in_force());
     let mut steps =
         vec![(TrunkStep::Dns, Ok([listed.join(", ").into()].into_iter().chain(warning).collect()))];
     if trunk.registers.is_none() {
-        steps.push((TrunkStep::Reach, reach(node, trunk, &servers).await));
+        steps.push((TrunkStep::Reach, reach(node, &in_force.routes, trunk, &servers).await));
 
         steps.extend(
             trunk
@@ -204,8 +215,10 @@ async fn run(node: &Node, trunk: &Trunk) -> TrunkTest {
         );
         return result(steps);
     }
-    let (reached, renewed) =
-        tokio::join!(reach(node, trunk, &servers), timeout_at(deadline, renew(node, trunk)));
+    let (reached, renewed) = tokio::join!(
+        reach(node, &in_force.routes, trunk, &servers),
+        timeout_at(deadline, renew(node, trunk))
+    );
     let (registered, is_new) = match renewed {
         Ok(Ok(attempted)) => (registration(node, trunk, attempted), attempted),
         Ok(Err(why)) => (Err(vec![why]), false),
@@ -220,6 +233,12 @@ async fn run(node: &Node, trunk: &Trunk) -> TrunkTest {
     };
     steps.extend([(TrunkStep::Reach, reached), (TrunkStep::Register, registered)]);
     result(steps)
+}
+
+fn tls_warning(trunk: &Trunk) -> Option<Diagnostic> {
+    let seems_encrypted =
+        trunk.next_hop().port() == Some(5061) || trunk.srtp.is_some_and(|srtp| srtp != Srtp::Off);
+    (seems_encrypted && !trunk.uses_tls()).then(trunk_not_on_tls)
 }
 
 fn result(findings: Vec<(TrunkStep, Finding)>) -> TrunkTest {
@@ -260,9 +279,9 @@ fn unroutable(error: &RouteError) -> Diagnostic {
 }
 
 /// Sends OPTIONS to one server after the other, until one answers.
-async fn reach(node: &Node, trunk: &Trunk, servers: &[Hop]) -> Finding {
+async fn reach(node: &Node, routes: &Routes, trunk: &Trunk, servers: &[Hop]) -> Finding {
     let station = from(node).ok_or_else(|| vec![trunk_no_sip_address()])?;
-    let way = node.in_force().routes.to_trunk(&trunk.name, station.sip);
+    let way = routes.to_trunk(&trunk.name, station.sip);
     let mut way = node.by_registration(way.map_err(|error| vec![unroutable(&error)])?, station.sip);
     let mut found = Vec::new();
     for server in servers.iter().take(SERVERS_MAX) {
@@ -289,18 +308,30 @@ async fn options(node: &Node, way: &Way, station: &Station) -> Result<(u16, Stri
     };
     let call_id = format!("{:032x}", rand::random::<u128>());
     let (peer, bytes) = request(way, station, &call_id).ok_or_else(unreachable)?;
+    let answer = ask(node, &peer, (&call_id, 1), bytes).await;
+    let answer = answer.ok_or_else(|| trunk_options_unanswered(way.peer.remote))?;
+    answer.map(|response| (response.status(), response.reason())).map_err(|_| unreachable())
+}
+
+/// Sends a request until its final response comes. None if none does, and an error if it cannot be sent.
+async fn ask(
+    node: &Node,
+    peer: &Peer,
+    (call_id, cseq): (&str, u32),
+    bytes: Vec<u8>,
+) -> Option<Result<Response, oneshot::error::RecvError>> {
     let (sender, mut answer) = oneshot::channel();
-    locked(&node.prober.tests.waiting).insert(call_id.clone(), sender);
+    locked(&node.prober.tests.waiting).insert((call_id.to_owned(), cseq), sender);
     for (sent, wait_ms) in WAITS_MS.into_iter().enumerate() {
         if sent == 0 || !peer.transport.is_reliable() {
-            node.send_sip(&peer, bytes.clone());
+            node.send_sip(peer, bytes.clone());
         }
         if let Ok(answer) = timeout(Duration::from_millis(wait_ms), &mut answer).await {
-            return answer.map_err(|_| unreachable());
+            return Some(answer);
         }
     }
-    node.prober.tests.unreachable(&call_id);
-    Err(trunk_options_unanswered(way.peer.remote))
+    node.prober.tests.unreachable(call_id);
+    None
 }
 
 /// Asks for a new registration and waits for the answer: whether an attempt was made.

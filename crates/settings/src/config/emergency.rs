@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use tandem_center::diagnostic::Diagnostic;
 use tandem_center::directory::TRUNKS_OF_PREFIX_MAX;
 use tandem_center::emergency::{EmergencyRoute, Routes};
 
@@ -85,11 +86,9 @@ impl Config {
 
     /// Where an emergency call would fail or relies on a guess, and what to write.
     #[must_use]
-    pub fn emergency_advice(&self) -> Vec<String> {
+    pub fn emergency_advice(&self) -> Vec<Diagnostic> {
         if self.trunk.is_empty() {
-            return vec![
-                "there is no trunk, so nobody can call an emergency number from here".to_owned(),
-            ];
+            return vec![advice_emergency_no_trunk()];
         }
         let (routes, people) = (self.emergency_routes(), self.numbers_of_people());
         let is_guessed = !self.lists_emergency_numbers();
@@ -98,46 +97,48 @@ impl Config {
             let numbers: BTreeSet<&str> = routes.values().map(|route| &*route.number).collect();
             let trunks = routes.values().flat_map(|route| &route.trunks);
             let trunks: BTreeSet<&str> = trunks.map(|(name, _)| &**name).collect();
-            advice.push(format!(
-                "no emergency route is set, so Tandem guesses: {} go to {}. List your emergency \
-                 numbers on each trunk whose provider connects them",
+            advice.push(advice_emergency_guessed(
                 Vec::from_iter(numbers).join(", "),
-                Vec::from_iter(trunks).join(", ")
+                Vec::from_iter(trunks).join(", "),
             ));
         }
         for number in self.emergency_numbers() {
             let all = self.with_prefixes(number).into_iter().chain([number.to_owned()]);
             for dialled in all.filter(|dialled| self.is_extension(dialled, &people)) {
-                let reached = match (routes.contains_key(dialled.as_str()), is_guessed) {
-                    (true, _) => "the emergency service",
-                    (false, true) => "the extension",
+                let clash = match (routes.contains_key(dialled.as_str()), is_guessed) {
+                    (true, _) => advice_extension_shadowed(dialled, number),
+                    (false, true) => advice_emergency_shadowed(dialled, number),
                     (false, false) => continue,
                 };
-                advice.push(format!(
-                    "extension {dialled} clashes with the emergency number {number}: staff who dial \
-                     it reach {reached}. Give the extension another number"
-                ));
+                advice.push(clash);
             }
         }
         let forwarded = self.number.iter().filter(|entry| {
             let mut outside = entry.all_answers().filter_map(|answers| answers.outside);
             outside.any(|to| routes.contains_key(to.as_str()))
         });
-        advice.extend(forwarded.map(|entry| {
-            format!(
-                "number {} forwards its callers to an emergency number, without the emergency route. \
-                 Remove it: staff can dial emergency numbers directly",
-                entry.number
-            )
-        }));
+        advice.extend(forwarded.map(|entry| advice_emergency_forwarded(&entry.number)));
         let agents = self.people().filter(|it| it.device.is_some() && it.phone_password.is_none());
         let shared = self.phone.iter().filter(|it| it.password.is_none()).map(|it| it.name.clone());
         let without: Vec<_> =
             agents.filter(|it| !it.always_ready).map(|it| it.id.clone()).chain(shared).collect();
-        advice.extend(without.first().map(|first| {
-format!("phones without a password cannot dial emergency numbers: set one for {first} ({} in all)", without.len())
-}));
+        advice.extend(
+            without.first().map(|first| advice_emergency_no_password(first, without.len())),
+        );
         advice
+    }
+
+    /// The emergency numbers that reach no trunk. Where numbers are listed, an unlisted 112 or 911 may be an extension.
+    #[must_use]
+    pub fn unrouted_emergency_numbers(&self) -> BTreeSet<&str> {
+        let (routes, mut numbers) = (self.emergency_routes(), self.emergency_numbers());
+        numbers.retain(|number| match routes.get(*number) {
+            Some(route) => route.trunks.is_empty(),
+            None => {
+                !self.lists_emergency_numbers() || EVERYWHERE.split(' ').all(|of| of != *number)
+            }
+        });
+        numbers
     }
 
     /// Whether any trunk has `emergency_numbers`.
@@ -221,6 +222,27 @@ format!("phones without a password cannot dial emergency numbers: set one for {f
     }
 }
 
+tandem_center::diagnostics! {
+    advice_emergency_no_trunk():
+        "there is no trunk, so nobody can call an emergency number from here",
+        "尚未配置中继，因此无法拨打紧急号码";
+    advice_emergency_guessed(numbers, trunks):
+        "no emergency route is set, so Tandem guesses: {numbers} go to {trunks}. List your emergency numbers on each trunk whose provider connects them",
+        "尚未设置紧急呼叫路由，系统暂将 {numbers} 送往 {trunks}。请在能接通紧急号码的每条中继上填写这些号码";
+    advice_extension_shadowed(extension, number):
+        "extension {extension} clashes with the emergency number {number}: staff who dial it reach the emergency service. Give the extension another number",
+        "分机 {extension} 与紧急号码 {number} 冲突，拨打后会接通紧急服务。请更换分机号";
+    advice_emergency_shadowed(extension, number):
+        "extension {extension} clashes with the emergency number {number}: staff who dial it reach the extension. Give the extension another number",
+        "分机 {extension} 与紧急号码 {number} 冲突，拨打后只会接通该分机。请更换分机号";
+    advice_emergency_forwarded(number):
+        "number {number} forwards its callers to an emergency number, without the emergency route. Remove it: staff can dial emergency numbers directly",
+        "号码 {number} 会把来电转到紧急号码，但不经过紧急呼叫路由。请将其删除，员工可直接拨打紧急号码";
+    advice_emergency_no_password(person, count):
+        "phones without a password cannot dial emergency numbers: set one for {person} ({count} in all)",
+        "没有密码的话机无法拨打紧急号码。请为 {person} 设置话机密码（共 {count} 部未设置）";
+}
+
 #[cfg(test)]
 mod tests {
     use std::path::Path;
@@ -284,10 +306,10 @@ mod tests {
             (&[NINE, LISTS, "[[number]]\nnumber = '5'\noutside = '911'"], "number 5 forwards"),
         ];
         for (keys, wanted) in cases {
-            let advice = config(keys).emergency_advice().concat();
+            let advice = format!("{:?}", config(keys).emergency_advice());
             assert!(advice.contains(wanted), "{advice}");
         }
-        assert_eq!(config(&[NINE, LISTS]).emergency_advice(), [""; 0]);
+        assert_eq!(config(&[NINE, LISTS]).emergency_advice(), []);
         let wrong = Config::parse(&text(&["emergency_numbers = ['11*']"]), Path::new("node.toml"));
         assert!(wrong.unwrap_err().to_string().contains("2 to 15 digits"));
     }

@@ -132,7 +132,7 @@ impl StatusTable {
 }
 
 /// An error message as people may see it: one line of limited length, without the channel's secrets.
-pub(super) fn shown(channel: &Channel, reason: &str) -> String {
+pub(crate) fn shown(channel: &Channel, reason: &str) -> String {
     let reason = channel.secrets().redact(reason);
     let printable = |c: char| if c.is_control() { ' ' } else { c };
     reason.chars().take(REASON_CHARACTERS_MAX).map(printable).collect()
