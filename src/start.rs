@@ -10,6 +10,7 @@ use tandem_http::ApiConfig;
 use tandem_http::backend::{Backend as _, Readiness};
 use tandem_http::browser_phone::BrowserPhones;
 use tandem_http::https::front::Front;
+use tandem_http::https::managed::Managed;
 use tandem_http::https::renewal;
 use tandem_http::https::shared::Office;
 use tandem_http::invitation::Host;
@@ -60,7 +61,8 @@ pub async fn run(config: Config) -> anyhow::Result<()> {
     let keyring = Arc::clone(running.node.replica.keyring());
     let office = Arc::new(Office::new(config, Arc::clone(&running.node.https), keyring));
     tokio::spawn(renewal::keep(Arc::downgrade(&running.node), Arc::clone(&office)));
-    let mut front = Front::new(config, Arc::clone(&running.node.https), office);
+    let mut front = Front::new(config, Arc::clone(&running.node.https), Arc::clone(&office));
+    front.managed = Managed::start(&running.node, office);
     let key = token_key(config);
     front.host = Some(Arc::new(Host::new(Arc::clone(&running.node), key.clone())));
     let api = ApiConfig { features: FEATURES, ..ApiConfig::from(&config.http) };

@@ -2,6 +2,8 @@
 //!
 //! The authorities are the test's own, and Pebble, which Let's Encrypt makes for tests of clients.
 
+mod setup;
+
 use std::collections::BTreeSet;
 use std::fs;
 use std::net::TcpStream;
@@ -18,6 +20,7 @@ use tandem_http::https::authority::{Made, make};
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::{Connector, connect_async_tls_with_config};
 
+use crate::support::person::Person;
 use crate::support::{Node, fresh_directory, program, wait_until};
 
 const SOON: Duration = Duration::from_secs(30);
@@ -43,9 +46,9 @@ fn node(folder: &Path, ip: &str, https: &str) -> Node {
 }
 
 /// Somebody on another machine, who trusts the authority and follows nobody.
-fn browser(made: &Made, from: &str) -> reqwest::Client {
+fn browser(root: &Path, from: &str) -> reqwest::Client {
     let _chosen = rustls::crypto::ring::default_provider().install_default();
-    let root = reqwest::Certificate::from_pem(&fs::read(&made.authority).unwrap()).unwrap();
+    let root = reqwest::Certificate::from_pem(&fs::read(root).unwrap()).unwrap();
     reqwest::Client::builder()
         .tls_certs_only([root])
         .local_address(from.parse::<std::net::IpAddr>().unwrap())
@@ -60,8 +63,8 @@ async fn one_address_speaks_both_and_takes_passwords_over_https_alone() {
     let folder = fresh_directory("https");
     let made = certificate(&folder, &["127.0.83.1"]);
     let files = "[https]\ncertificate = \"certificate.pem\"\nkey = \"key.pem\"";
-    let _node = node(&folder, "127.0.83.1", files);
-    let browser = browser(&made, "127.0.83.9");
+    let node = node(&folder, "127.0.83.1", files);
+    let browser = browser(&made.authority, "127.0.83.9");
     let ask = |url: &str| browser.get(url).send();
 
     let page = ask("https://127.0.83.1:8443/").await.unwrap();
@@ -77,6 +80,10 @@ async fn one_address_speaks_both_and_takes_passwords_over_https_alone() {
     };
     assert_eq!(log_in("http").await.unwrap().status(), 403);
     assert_eq!(log_in("https").await.unwrap().status(), 200);
+
+    let admin = Person::at(node.http, "admin");
+    assert_eq!(admin.gets("https")["method"], "file");
+    assert_eq!(admin.tries("DELETE", "https", "").0, 409);
 
     // Its WebSocket, and the command line.
     let mut roots = rustls::RootCertStore::empty();
@@ -124,16 +131,19 @@ fn shown(at: &str) -> String {
 struct Authority([Child; 2]);
 
 impl Authority {
-    /// One that finds every name at 127.0.83.21 and asks there at port 8080. It has the certificate of
+    /// One that finds every name at `network`.21 and asks there at `port`. It has the certificate of
     /// the folder.
-    fn start(folder: &Path) -> Self {
+    fn start(folder: &Path, network: &str, port: u16) -> Self {
+        let [node, acme, management, dns, dns_management] =
+            ["21", "22:14000", "22:15000", "23:8053", "23:8055"]
+                .map(|end| format!("{network}.{end}"));
         let file = |name: &str| folder.join(name).display().to_string();
         let config = json!({ "pebble": {
-            "listenAddress": "127.0.83.22:14000",
-            "managementListenAddress": "127.0.83.22:15000",
+            "listenAddress": acme,
+            "managementListenAddress": management,
             "certificate": file("certificate.pem"),
             "privateKey": file("key.pem"),
-            "httpPort": 8080,
+            "httpPort": port,
             "tlsPort": 8443,
         }});
         fs::write(folder.join("pebble.json"), config.to_string()).unwrap();
@@ -144,19 +154,16 @@ impl Authority {
             command.stdout(log.try_clone().unwrap()).stderr(log);
             command.spawn().expect("pebble is installed (make test installs it)")
         };
-        let names =
-            ["-defaultIPv4", "127.0.83.21", "-defaultIPv6", "", "-dns01", "127.0.83.23:8053"];
+        let names = ["-defaultIPv4", &node, "-defaultIPv6", "", "-dns01", &dns];
         let nothing_else = ["-http01", "", "-https01", "", "-tlsalpn01", ""];
-        let management = ["-management", "127.0.83.23:8055"];
+        let management = ["-management", &dns_management];
         let names = [&names[..], &nothing_else, &management].concat();
         let authority = Self([
             start("pebble-challtestsrv", &names),
-            start("pebble", &["-config", &file("pebble.json"), "-dnsserver", "127.0.83.23:8053"]),
+            start("pebble", &["-config", &file("pebble.json"), "-dnsserver", &dns]),
         ]);
         // It looks for large primes first.
-        wait_until("the authority is there", 2 * SOON, || {
-            TcpStream::connect("127.0.83.22:14000").is_ok()
-        });
+        wait_until("the authority is there", 2 * SOON, || TcpStream::connect(&acme).is_ok());
         authority
     }
 }
@@ -174,7 +181,7 @@ impl Drop for Authority {
 fn an_authority_gives_the_certificate_and_the_node_has_it_after_a_restart() {
     let folder = fresh_directory("acme");
     certificate(&folder, &["127.0.83.22"]);
-    let authority = Authority::start(&folder);
+    let authority = Authority::start(&folder, "127.0.83", 8080);
     let https = "[https]\nnames = [\"calls.example.com\"]\nredirect = \"127.0.83.21:8080\"\n\
                  acme = \"https://127.0.83.22:14000/dir\"\nacme_root = \"authority.pem\"";
     // The first order fails, since the authority asks at another port.

@@ -1,9 +1,12 @@
 //! A client of a node: HTTP requests and the agents' WebSocket, with the types of [`crate`].
 
+mod in_process;
+
 use std::fs::File;
 use std::io::Write as _;
 use std::time::Duration;
 
+use actix_web::{HttpRequest, web};
 use futures_util::{SinkExt as _, StreamExt as _};
 use reqwest::{Method, RequestBuilder, StatusCode};
 use serde::Serialize;
@@ -18,7 +21,9 @@ use tokio::time::timeout;
 use tokio_tungstenite::tungstenite::{self, Message};
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream};
 
+use self::in_process::InProcess;
 use crate::LoginAnswer;
+use crate::shared::Api;
 
 /// How long a request may take, and a connection until it is there.
 const TIMEOUT: Duration = Duration::from_secs(10);
@@ -56,6 +61,7 @@ pub struct Server {
     token: Option<String>,
     /// What the token is, in `Authorization`.
     scheme: &'static str,
+    in_process: Option<InProcess>,
 }
 
 impl Server {
@@ -73,7 +79,30 @@ impl Server {
         // A machine without certificate authorities can still speak http.
         let client = builder().build().or_else(|_| builder().tls_certs_only([]).build());
         let client = client.map_err(|error| unreachable(&base, &error))?;
-        Ok(Self { base, client, token: None, scheme: "Bearer" })
+        Ok(Self { base, client, token: None, scheme: "Bearer", in_process: None })
+    }
+
+    /// For a handler: its own node, with the rights of whoever sent `request`. Only for routes that take and give JSON.
+    ///
+    /// # Errors
+    /// The HTTP client cannot be made.
+    pub fn in_process(api: web::Data<Api>, request: HttpRequest) -> Result<Self, ClientError> {
+        Ok(Self {
+            in_process: Some(InProcess::start(api, request)),
+            ..Self::new("this-node.invalid")?
+        })
+    }
+
+    /// Uses HTTPS, and accepts only this certificate (DER) and those that it has issued, whatever their names.
+    ///
+    /// # Errors
+    /// The HTTP client cannot be made.
+    pub fn pinned(self, certificate: Vec<u8>) -> Result<Self, ClientError> {
+        let base = self.base.replacen("http://", "https://", 1);
+        let builder = reqwest::Client::builder().timeout(TIMEOUT).pool_idle_timeout(IDLE_TIMEOUT);
+        let builder = builder.tls_backend_preconfigured(crate::https::pinned::client(certificate));
+        let client = builder.build().map_err(|error| unreachable(&base, &error))?;
+        Ok(Self { base, client, ..self })
     }
 
     /// Its address.
@@ -208,9 +237,13 @@ impl Server {
 
     async fn ask<T: DeserializeOwned>(&self, request: RequestBuilder) -> Result<T, ClientError> {
         let lost = |error: reqwest::Error| unreachable(&self.base, &error);
-        let response = request.send().await.map_err(lost)?;
-        let status = response.status();
-        let body = response.bytes().await.map_err(lost)?;
+        let (status, body) = if let Some(router) = &self.in_process {
+            let answer = router.ask(request.build().map_err(lost)?).await;
+            answer.ok_or_else(|| self.refusal(StatusCode::SERVICE_UNAVAILABLE, b""))?
+        } else {
+            let response = request.send().await.map_err(lost)?;
+            (response.status(), response.bytes().await.map_err(lost)?)
+        };
         if !status.is_success() {
             return Err(self.refusal(status, &body));
         }

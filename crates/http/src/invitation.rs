@@ -95,6 +95,9 @@ pub struct Welcome {
     pub members: Vec<Member>,
     /// With which the new node has itself added.
     pub token: String,
+    /// The certificate that the asked node serves, as DER, if an administrator has set up HTTPS.
+    #[serde(default)]
+    pub certificate: Option<Vec<u8>>,
 }
 
 impl Invitation {
@@ -226,7 +229,10 @@ impl Host {
         let node = self.number(ip, &members).ok_or("every node number has been used")?;
         let (files, left_out) = files(config, &self.node.in_force().config);
         let token = self.token().ok_or("there is no administrator")?;
-        Ok(Welcome { node, text: config.text.0.to_string(), files, left_out, members, token })
+        let identity = self.node.https.identity().filter(|_| !config.https.is_on());
+        let certificate = identity.map(|identity| identity.der.to_vec());
+        let text = config.text.0.to_string();
+        Ok(Welcome { node, text, files, left_out, members, token, certificate })
     }
 
     fn members(&self) -> Vec<Member> {

@@ -1,12 +1,15 @@
 //! What the node shows browsers: the certificate that holds now, and the answers that an authority
 //! wants to see.
 //!
-//! Owns neither files nor orders; [`tandem_http::https::keeper`] puts in here what it has. A connection that is open
+//! Owns neither files nor orders; `tandem_http::https` puts in here what it has. A connection that is open
 //! keeps the certificate that it began with.
 
 pub mod identity;
+pub mod setup;
+pub mod upload;
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, RwLock};
 
 use rustls::server::{ClientHello, ResolvesServerCert};
@@ -22,6 +25,7 @@ const ANSWERS_MAX: usize = 100;
 pub struct Shown {
     identity: RwLock<Option<Arc<Identity>>>,
     answers: Mutex<BTreeMap<String, String>>,
+    required: AtomicBool,
 }
 
 impl Shown {
@@ -29,6 +33,22 @@ impl Shown {
     pub fn show(&self, identity: Identity) {
         let mut shown = self.identity.write().unwrap_or_else(PoisonError::into_inner);
         *shown = Some(Arc::new(identity));
+    }
+
+    /// From now on none is shown.
+    pub fn clear(&self) {
+        *self.identity.write().unwrap_or_else(PoisonError::into_inner) = None;
+    }
+
+    /// Sets whether an administrator has closed plain HTTP.
+    pub fn require(&self, required: bool) {
+        self.required.store(required, Ordering::Relaxed);
+    }
+
+    /// Whether an administrator has closed plain HTTP.
+    #[must_use]
+    pub fn is_required(&self) -> bool {
+        self.required.load(Ordering::Relaxed)
     }
 
     /// What is shown; none before there is one.

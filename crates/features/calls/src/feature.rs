@@ -4,6 +4,7 @@ use rusqlite::Connection;
 use tandem_center::Center;
 use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
+use tandem_node::certificate::setup::Setup as HttpsSetup;
 use tandem_node::diagnostics::audio_quality::AudioQuality;
 use tandem_node::features::Service;
 use tandem_node::features::declaration::Declaration;
@@ -22,7 +23,11 @@ impl Data for Calls {
     }
 
     fn rules(&self) -> Vec<Handler> {
-        vec![Handler::of::<AudioQuality>(), Handler::of::<StoredSubscriptions>()]
+        vec![
+            Handler::of::<AudioQuality>(),
+            Handler::of::<StoredSubscriptions>(),
+            Handler::of::<HttpsSetup>(),
+        ]
     }
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {

@@ -65,7 +65,7 @@ pub enum AcmeError {
     /// It did not get the answers that it wanted.
     #[error(
         "the authority could not verify {names}: {why}. It connects by plain HTTP to port 80 of \
-         each name, which has to reach [https] redirect, or [http] listen, of a node"
+         each name, which has to reach a node"
     )]
     NotProved {
         /// The names of the order.

@@ -1,8 +1,7 @@
-//! An authority of one's own, for trying HTTPS and for networks without names.
+//! The centre's own certificate authority, for networks without public names.
 //!
-//! Owns a folder with the authority and a certificate for one or all nodes. Whoever has `authority.key`
-//! can pretend to be any site before those who trust it, so it is read by its owner alone, and the
-//! nodes do not need it.
+//! `tandem certificate` keeps it in a folder, and an administrator's setup in a row. Whoever has its key can pretend
+//! to be any site to those who trust it.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -18,17 +17,19 @@ use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa,
     Issuer, KeyPair, KeyUsagePurpose,
 };
+use tandem_node::certificate::setup::KeyedCertificate;
 use tandem_settings::address::machine;
 use tandem_settings::address::names::Advertised;
 use tandem_settings::address::network::Reach;
 use tandem_settings::config::Config;
+use tandem_settings::config::https::is_dns_name;
 use thiserror::Error;
 
 /// What browsers take from an authority that a person has added: 825 days at most.
 const CERTIFICATE_DAYS: i64 = 820;
 
 /// People add an authority once.
-const AUTHORITY_YEARS: i64 = 10;
+const AUTHORITY_YEARS: i64 = 20;
 
 /// The files of the folder.
 const AUTHORITY: &str = "authority.pem";
@@ -79,18 +80,30 @@ pub fn make(folder: &Path, names: &BTreeSet<String>) -> Result<Made, AuthorityEr
         move |source| AuthorityError::File { file, source }
     };
     fs::DirBuilder::new().recursive(true).mode(0o700).create(folder).map_err(failed(folder))?;
-    let today = TimeZone::UTC.to_datetime(Timestamp::now()).date();
+    let save = |name: &str, text: &str| write(&of(name), text).map_err(failed(&of(name)));
     let is_known = of(AUTHORITY).exists();
     if !is_known {
-        let key = KeyPair::generate()?;
-        let certificate = authority(today)?.self_signed(&key)?;
-        write(&of(AUTHORITY_KEY), &key.serialize_pem()).map_err(failed(&of(AUTHORITY_KEY)))?;
-        write(&of(AUTHORITY), &certificate.pem()).map_err(failed(&of(AUTHORITY)))?;
+        let root = new_root()?;
+        save(AUTHORITY_KEY, &root.key)?;
+        save(AUTHORITY, &root.certificate)?;
     }
     let read = |name: &str| fs::read_to_string(of(name)).map_err(failed(&of(name)));
-    let issuer_key = KeyPair::from_pem(&read(AUTHORITY_KEY)?)?;
-    let issuer = Issuer::from_ca_cert_pem(&read(AUTHORITY)?, issuer_key)?;
-    let mut wanted = CertificateParams::new(names.iter().cloned().collect::<Vec<_>>())?;
+    let root = KeyedCertificate { certificate: read(AUTHORITY)?, key: read(AUTHORITY_KEY)? };
+    let issued = issue(&root, names.iter().cloned().collect())?;
+    save(KEY, &issued.key)?;
+    save(CERTIFICATE, &issued.certificate)?;
+    let [authority, certificate, key] = [AUTHORITY, CERTIFICATE, KEY].map(of);
+    Ok(Made { authority, certificate, key, is_known })
+}
+
+/// A new server certificate for these names and addresses.
+pub(super) fn issue(
+    root: &KeyedCertificate,
+    names: Vec<String>,
+) -> Result<KeyedCertificate, AuthorityError> {
+    let today = TimeZone::UTC.to_datetime(Timestamp::now()).date();
+    let issuer = Issuer::from_ca_cert_pem(&root.certificate, KeyPair::from_pem(&root.key)?)?;
+    let mut wanted = CertificateParams::new(names)?;
     (wanted.not_before, wanted.not_after) = (day(yesterday(today)?), day(in_days(today)?));
     wanted.distinguished_name = named("Tandem node");
     wanted.key_usages = vec![KeyUsagePurpose::DigitalSignature];
@@ -98,13 +111,12 @@ pub fn make(folder: &Path, names: &BTreeSet<String>) -> Result<Made, AuthorityEr
     wanted.use_authority_key_identifier_extension = true;
     let key = KeyPair::generate()?;
     let certificate = wanted.signed_by(&key, &issuer)?;
-    write(&of(KEY), &key.serialize_pem()).map_err(failed(&of(KEY)))?;
-    write(&of(CERTIFICATE), &certificate.pem()).map_err(failed(&of(CERTIFICATE)))?;
-    let [authority, certificate, key] = [AUTHORITY, CERTIFICATE, KEY].map(of);
-    Ok(Made { authority, certificate, key, is_known })
+    Ok(KeyedCertificate { certificate: certificate.pem(), key: key.serialize_pem() })
 }
 
-fn authority(today: Date) -> Result<CertificateParams, AuthorityError> {
+/// A new authority.
+pub(super) fn new_root() -> Result<KeyedCertificate, AuthorityError> {
+    let today = TimeZone::UTC.to_datetime(Timestamp::now()).date();
     let mut wanted = CertificateParams::new(Vec::<String>::new())?;
     (wanted.not_before, wanted.not_after) =
         (day(yesterday(today)?), day(today.checked_add(AUTHORITY_YEARS.years())?));
@@ -113,7 +125,8 @@ fn authority(today: Date) -> Result<CertificateParams, AuthorityError> {
     // It makes certificates, and no other authorities.
     wanted.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     wanted.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
-    Ok(wanted)
+    let key = KeyPair::generate()?;
+    Ok(KeyedCertificate { certificate: wanted.self_signed(&key)?.pem(), key: key.serialize_pem() })
 }
 
 fn named(name: &str) -> DistinguishedName {
@@ -166,8 +179,22 @@ pub fn names_of(config: &Config) -> BTreeSet<String> {
     names.insert("localhost".to_owned());
     names.insert("127.0.0.1".to_owned());
     let host = rustix::system::uname();
-    names.extend(host.nodename().to_str().ok().filter(|name| !name.is_empty()).map(str::to_owned));
+    names.extend(host.nodename().to_str().ok().and_then(host_of));
+    names.extend(config.node.url.as_ref().and_then(|url| host_of(url.as_str())));
     names
+}
+
+/// The host of a name, an address or a URL, as a certificate writes it.
+pub(super) fn host_of(typed: &str) -> Option<String> {
+    let typed = typed.trim();
+    let ip =
+        |text: &str| text.trim_matches(['[', ']']).parse::<IpAddr>().ok().map(|ip| ip.to_string());
+    ip(typed).or_else(|| {
+        let rest = typed.split_once("://").map_or(typed, |(_, rest)| rest);
+        let url = reqwest::Url::parse(&format!("https://{rest}")).ok()?;
+        let host = url.host_str()?.trim_end_matches('.');
+        ip(host).or_else(|| is_dns_name(host).then(|| host.to_owned()))
+    })
 }
 
 #[cfg(test)]

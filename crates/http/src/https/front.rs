@@ -13,6 +13,7 @@ use tandem_settings::config::Config;
 
 use super::door::Door;
 use super::guard::Rules;
+use super::managed::Managed;
 use super::shared::{self, Office};
 use crate::invitation::Host;
 
@@ -25,26 +26,26 @@ pub struct Front {
     pub redirect: Option<SocketAddr>,
     /// Answers machines that are to be further nodes.
     pub host: Option<Arc<Host>>,
+    /// HTTPS as an administrator sets it up.
+    pub managed: Option<Arc<Managed>>,
     keyring: Option<Arc<Keyring>>,
     rules: Option<Rules>,
     office: Option<Arc<Office>>,
 }
 
 impl Front {
-    /// Without `[https]`, only other nodes get TLS.
+    /// Until there is a certificate, only other nodes get TLS.
     #[must_use]
     pub fn new(config: &Config, shown: Arc<Shown>, office: Arc<Office>) -> Self {
-        let door = Some(Arc::new(Door::new(shown, office.keyring())));
+        let door = Some(Arc::new(Door::new(Arc::clone(&shown), office.keyring())));
         let keyring = Some(Arc::clone(office.keyring()));
-        if !config.https.is_on() {
-            return Self { door: config.cluster.listen.and(door), keyring, ..Self::default() };
-        }
         Self {
             door,
             keyring,
             redirect: config.https.redirect,
             host: None,
-            rules: Some(Rules::new(&config.https, &config.http)),
+            managed: None,
+            rules: Some(Rules::new(&config.https, &config.http, shown)),
             office: Some(office),
         }
     }
@@ -53,6 +54,9 @@ impl Front {
     pub fn configure(&self, config: &mut web::ServiceConfig) {
         if let Some(keyring) = &self.keyring {
             config.app_data(Arc::clone(keyring));
+        }
+        if let Some(managed) = &self.managed {
+            config.app_data(Arc::clone(managed));
         }
         if let Some(host) = &self.host {
             Arc::clone(host).configure(config);

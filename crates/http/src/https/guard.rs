@@ -2,6 +2,9 @@
 //!
 //! Owns the redirect and what browsers are told to remember (HSTS, RFC 6797). A password that came in
 //! clear is refused and not led on: it has been read already, and whoever sent it is to notice.
+//!
+//! An administrator's setup gets no HSTS and only temporary redirects. Browsers then remember nothing that could lock
+//! people out when a certificate is untrusted, expires or is removed.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::sync::Arc;
@@ -15,15 +18,17 @@ use actix_web::http::header::{
 use actix_web::middleware::Next;
 use actix_web::{HttpResponse, web};
 use tandem_keyring::Keyring;
+use tandem_node::certificate::Shown;
 use tandem_settings::config::http::{Http, Network};
 use tandem_settings::config::https::Https;
 
 use super::door::Security;
+use super::routes::ROOT;
 use super::shared::ANSWERS;
 use crate::invitation;
 
 /// What needs no secret and is asked by machines.
-const FOR_MACHINES: [&str; 3] = ["/metrics", "/healthz", "/readyz"];
+const FOR_MACHINES: [&str; 4] = ["/metrics", "/healthz", "/readyz", ROOT];
 
 /// The port of HTTPS, which stands in no address.
 const USUAL_PORT: u16 = 443;
@@ -32,6 +37,7 @@ const USUAL_PORT: u16 = 443;
 #[derive(Clone, Debug)]
 pub struct Rules {
     https: Https,
+    shown: Arc<Shown>,
     /// Where HTTPS is spoken.
     port: u16,
     /// What comes by them has been secured before.
@@ -49,9 +55,9 @@ enum Verdict {
 impl Rules {
     /// Of this node, whose HTTPS is at this port.
     #[must_use]
-    pub fn new(https: &Https, http: &Http) -> Self {
+    pub fn new(https: &Https, http: &Http, shown: Arc<Shown>) -> Self {
         let (port, proxies) = (http.listen.port(), http.trusted_proxies.clone());
-        Self { https: https.clone(), port, proxies }
+        Self { https: https.clone(), shown, port, proxies }
     }
 
     fn judge(&self, asked: &Asked<'_>) -> Verdict {
@@ -61,18 +67,20 @@ impl Rules {
         let is_near = asked.from.is_some_and(|ip| {
             is_this_machine(ip) || self.proxies.iter().any(|proxies| proxies.has(ip))
         });
-        if !self.https.is_on() || self.https.plain || is_for_machines || is_near {
+        let is_required = (self.https.is_on() || self.shown.is_required()) && !self.https.plain;
+        if !is_required || is_for_machines || is_near {
             return Verdict::Serve;
         }
-        let host = asked.host.and_then(without_port).filter(|_| asked.is_reading);
-        match host {
-            Some(host) if self.port == USUAL_PORT => {
-                Verdict::Lead(format!("https://{host}{}", asked.target))
-            }
-            Some(host) => Verdict::Lead(format!("https://{host}:{}{}", self.port, asked.target)),
-            None => Verdict::Refuse,
-        }
+        let host = asked.host.filter(|_| asked.is_reading);
+        let url = host.and_then(|host| secure_url(host, self.port, asked.target));
+        url.map_or(Verdict::Refuse, Verdict::Lead)
     }
+}
+
+/// The same page over HTTPS at `port`, if `host` is a valid `Host` header.
+pub(super) fn secure_url(host: &str, port: u16, target: &str) -> Option<String> {
+    let port = if port == USUAL_PORT { String::new() } else { format!(":{port}") };
+    Some(format!("https://{}{port}{target}", without_port(host)?))
 }
 
 /// What counts of a request.
@@ -125,8 +133,7 @@ pub async fn guard<B: MessageBody>(
             .into_response(HttpResponse::Forbidden().json(body))
             .map_into_right_body());
     }
-    let rules = request.app_data::<web::Data<Rules>>().cloned();
-    let Some(rules) = rules.filter(|rules| rules.https.is_on()) else {
+    let Some(rules) = request.app_data::<web::Data<Rules>>().cloned() else {
         return Ok(next.call(request).await?.map_into_left_body());
     };
     if matches!(request.conn_data(), Some(Security::Tls | Security::Node)) {
@@ -136,7 +143,9 @@ pub async fn guard<B: MessageBody>(
         request.headers_mut().insert(scheme.0, scheme.1);
         let mut response = next.call(request).await?;
         let seconds = u32::from(rules.https.remembered_days) * 86_400;
-        if let Ok(value) = HeaderValue::try_from(format!("max-age={seconds}")) {
+        if rules.https.is_on()
+            && let Ok(value) = HeaderValue::try_from(format!("max-age={seconds}"))
+        {
             response.headers_mut().insert(STRICT_TRANSPORT_SECURITY, value);
         }
         return Ok(response.map_into_left_body());
@@ -153,6 +162,9 @@ pub async fn guard<B: MessageBody>(
     });
     let answer = match verdict {
         Verdict::Serve => return Ok(next.call(request).await?.map_into_left_body()),
+        Verdict::Lead(to) if !rules.https.is_on() => {
+            HttpResponse::TemporaryRedirect().insert_header((LOCATION, to)).finish()
+        }
         Verdict::Lead(to) => {
             HttpResponse::PermanentRedirect().insert_header((LOCATION, to)).finish()
         }
@@ -183,7 +195,7 @@ mod tests {
         let listen = (Ipv4Addr::UNSPECIFIED, port).into();
         let trusted_proxies = vec!["10.0.0.2".parse().unwrap()];
         let http = Http { listen, trusted_proxies, ..Http::default() };
-        Rules::new(&https, &http).judge(&asked)
+        Rules::new(&https, &http, Arc::default()).judge(&asked)
     }
 
     #[test]

@@ -4,15 +4,22 @@
 //! know a second port, and whoever comes in clear is led to the same place. Owns the certificate: from
 //! files, by ACME, or of an authority of one's own. Knows nothing of what is served.
 //!
-//! Read in this order: [`identity`] (a certificate), [`shown`] (the one that holds), [`door`]
-//! (connections), [`guard`] (what may be asked in clear), [`renewal`] (files and renewal), [`acme`] (an
-//! order), [`shared`] (one certificate for all nodes), [`authority`] (for trying), [`front`] (all of it
-//! before the API).
+//! [`door`] takes connections, [`guard`] decides what plain HTTP may do, and [`front`] puts both before the API.
+//! With `[https]` in the file, [`renewal`] and [`shared`] provide the certificate. Otherwise [`managed`] follows what an
+//! administrator has chosen through `routes`. Both use [`acme`] and [`authority`].
 
 pub mod acme;
 pub mod authority;
+mod choice;
 pub mod door;
 pub mod front;
 pub mod guard;
+pub mod managed;
+mod ordering;
+pub(crate) mod pinned;
+mod port_80;
 pub mod renewal;
+mod routes;
 pub mod shared;
+
+pub(crate) use routes::ROUTES;

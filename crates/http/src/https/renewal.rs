@@ -165,7 +165,7 @@ fn taken(taken: anyhow::Result<()>, what: &str) {
 }
 
 /// Whether it is time for another certificate.
-fn is_due(shown: &Shown, names: &[String], now_ms: u64) -> bool {
+pub(super) fn is_due(shown: &Shown, names: &[String], now_ms: u64) -> bool {
     shown.identity().is_none_or(|identity| {
         let life = identity.expires_ms.saturating_sub(identity.since_ms);
         let left = identity.expires_ms.saturating_sub(now_ms);

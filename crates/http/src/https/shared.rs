@@ -234,7 +234,7 @@ impl Office {
 }
 
 /// Writes it so that it is there whole or not at all, for this user alone.
-fn write(file: &Path, kept: &impl serde::Serialize) -> io::Result<()> {
+pub(super) fn write(file: &Path, kept: &impl serde::Serialize) -> io::Result<()> {
     let folder = file.parent().unwrap_or(Path::new("."));
     fs::DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
     let new = file.with_extension("new");
@@ -269,7 +269,7 @@ pub fn configure(config: &mut web::ServiceConfig) {
 }
 
 /// The authority may have come to any node.
-async fn answer(
+pub(super) async fn answer(
     token: web::Path<String>,
     office: web::Data<Office>,
     request: HttpRequest,

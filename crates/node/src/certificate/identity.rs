@@ -29,7 +29,7 @@ pub struct Identity {
     /// The names and addresses that it is for.
     pub names: Vec<String>,
     /// The certificate itself, by which one is told from another.
-    der: CertificateDer<'static>,
+    pub der: CertificateDer<'static>,
 }
 
 impl fmt::Debug for Identity {

@@ -9,7 +9,8 @@ use serde::{Deserialize, Serialize};
 use super::types::HttpUrl;
 
 /// HTTPS, at the address of `[http] listen`. It is on as soon as there is a certificate: of
-/// `certificate` and `key`, or one that an authority issues for `names` by ACME.
+/// `certificate` and `key`, or one that an authority issues for `names` by ACME. It then overrides what
+/// an administrator has set up in the browser.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Https {
@@ -113,17 +114,21 @@ impl Https {
 }
 
 /// A name of the DNS with a dot in it; no address and no wildcard, which other proofs are for.
-fn is_host(name: &str) -> bool {
+#[must_use]
+pub fn is_host(name: &str) -> bool {
+    is_dns_name(name) && name.contains('.') && name.parse::<std::net::IpAddr>().is_err()
+}
+
+/// Whether it has the syntax of a host name (RFC 1123 §2.1).
+#[must_use]
+pub fn is_dns_name(name: &str) -> bool {
     let is_label = |label: &str| {
         (1..=63).contains(&label.len())
             && !label.starts_with('-')
             && !label.ends_with('-')
             && label.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
     };
-    name.len() <= 253
-        && name.contains('.')
-        && name.split('.').all(is_label)
-        && name.parse::<std::net::IpAddr>().is_err()
+    name.len() <= 253 && name.split('.').all(is_label)
 }
 
 #[cfg(test)]

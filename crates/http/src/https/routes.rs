@@ -1,0 +1,214 @@
+//! The routes with which an administrator sets up HTTPS. No answer has a private key.
+
+use std::sync::Arc;
+
+use actix_web::http::header::CONTENT_DISPOSITION;
+use actix_web::{HttpRequest, HttpResponse, web};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
+use tandem_node::certificate::setup::{Setup, SetupChange, Source};
+use tandem_protocol::error::ErrorBody;
+use tandem_settings::clock::unix_ms;
+use tandem_store::Rules as _;
+
+use super::choice::{AcmeOrder, HttpsChoice};
+use super::door::Security;
+use super::managed::Managed;
+use crate::authorize::Who;
+use crate::endpoint::{Content, Endpoint, Permission, delete, get, put};
+use crate::shared::Api;
+use crate::upgrade::require_version_6;
+use crate::{audit, body, submit};
+
+pub(super) const ROOT: &str = "/api/v1/https/root";
+const ROOT_TYPE: &str = "application/x-x509-ca-cert";
+const BODY_BYTES_MAX: usize = 128 << 10;
+const STATUS: Content = Content::Json(|schemas| schemas.subschema_for::<HttpsStatus>());
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get("/api/v1/https", "How this node serves HTTPS", || web::get().to(status))
+        .named("getHttps")
+        .tagged("configuration")
+        .needs(Permission::Administer)
+        .gives(STATUS),
+    put("/api/v1/https", "Chooses the certificate of all nodes", || web::put().to(choose))
+        .named("setUpHttps")
+        .tagged("configuration")
+        .needs(Permission::Administer)
+        .takes(|schemas| schemas.subschema_for::<HttpsChoice>())
+        .gives(STATUS),
+    delete("/api/v1/https", "Turns HTTPS off, and deletes the centre's own authority", || {
+        web::delete().to(turn_off)
+    })
+    .named("turnOffHttps")
+    .tagged("configuration")
+    .needs(Permission::Administer)
+    .gives(STATUS),
+    put("/api/v1/https/required", "Closes or opens plain HTTP", || web::put().to(require))
+        .named("requireHttps")
+        .tagged("configuration")
+        .needs(Permission::Administer)
+        .takes(|schemas| schemas.subschema_for::<HttpsRequirement>())
+        .gives(STATUS),
+    get(ROOT, "The root certificate of the centre's own authority", || web::get().to(root))
+        .named("downloadHttpsRoot")
+        .tagged("configuration")
+        .public()
+        .gives(Content::Download(&[ROOT_TYPE])),
+];
+
+tandem_protocol::errors! {
+    https_set_in_file(): Conflict, "this is set by [https] in the node's file, which only the server's operator can change", "此项由节点配置文件中的 [https] 决定，只能由服务器运维人员修改";
+    https_not_confirmed(): WrongState, "connect over HTTPS first, so that you cannot lock yourself out", "请先通过 HTTPS 连接，以免自己无法访问";
+    https_choice_invalid(): BadRequest, "expected JSON with the method authority and names, upload and pem, or acme and order", "请求应为 JSON：method 为 authority（含 names）、upload（含 pem）或 acme（含 order）";
+    https_no_root(): NotFound, "the centre has no authority of its own", "本中心没有自有的证书颁发机构";
+}
+
+/// Where the certificate in use comes from. `file` is `[https]` in the node's file, which overrides the others.
+#[derive(Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+enum HttpsMethod {
+    Off,
+    File,
+    Authority,
+    Upload,
+    Acme,
+}
+
+/// HTTPS at the node that answers.
+#[derive(Serialize, JsonSchema)]
+struct HttpsStatus {
+    /// Whether it serves a certificate that has not expired.
+    active: bool,
+    /// Where that comes from.
+    method: HttpsMethod,
+    /// Whether plain HTTP is redirected or refused.
+    required: bool,
+    /// The names and addresses in the certificate.
+    names: Vec<String>,
+    /// When it expires, in Unix milliseconds.
+    expires_at: Option<u64>,
+    /// The names that were chosen for the centre's own authority.
+    authority_names: Vec<String>,
+    /// The SHA-256 of that authority's root certificate, in hexadecimal.
+    root_fingerprint: Option<String>,
+    /// The certificate that all nodes serve, or the root that issues theirs, as DER in Base64. None with `file`.
+    trust_anchor: Option<String>,
+    /// The latest ACME order.
+    order: Option<AcmeOrder>,
+    /// Whether it is still running.
+    ordering: bool,
+    /// Why it failed, in English.
+    order_failure: Option<String>,
+    /// What keeps this node from following the setup, in English.
+    problem: Option<String>,
+}
+
+/// Whether clients must use HTTPS.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct HttpsRequirement {
+    /// Only a request over HTTPS can turn this on.
+    required: bool,
+}
+
+fn managed(request: &HttpRequest) -> Option<&Arc<Managed>> {
+    request.app_data()
+}
+
+async fn status(api: web::Data<Api>, request: HttpRequest) -> HttpResponse {
+    let (setup, problem) = match managed(&request) {
+        Some(managed) => managed.current().await,
+        None => Default::default(),
+    };
+    let node = api.backend.running();
+    let file = node.as_ref().map(|node| node.config.https.clone()).unwrap_or_default();
+    let identity = node.and_then(|node| node.https.identity());
+    let (method, authority_names) = match &setup.source {
+        None if file.is_on() => (HttpsMethod::File, Vec::new()),
+        None => (HttpsMethod::Off, Vec::new()),
+        Some(Source::Authority(names)) => (HttpsMethod::Authority, names.clone()),
+        Some(Source::Upload(_)) => (HttpsMethod::Upload, Vec::new()),
+        Some(Source::Acme(..)) => (HttpsMethod::Acme, Vec::new()),
+    };
+    let expires_at = identity.as_ref().map(|identity| identity.expires_ms);
+    let root = setup.root.as_ref().and_then(|root| root.identity().ok());
+    let anchor = setup.source.as_ref().and_then(|source| match source {
+        Source::Authority(_) => root.as_ref(),
+        Source::Upload(_) | Source::Acme(..) => identity.as_deref(),
+    });
+    let trust_anchor = anchor.map(|anchor| STANDARD.encode(&anchor.der));
+    let hex = |bytes: &[u8]| String::from_iter(bytes.iter().map(|byte| format!("{byte:02x}")));
+    let order = setup.failed.as_ref().map(|failed| &failed.order).or(setup.order()).cloned();
+    HttpResponse::Ok().json(HttpsStatus {
+        active: expires_at > Some(unix_ms()),
+        method,
+        required: (setup.required || file.is_on()) && !file.plain,
+        names: identity.map(|identity| identity.names.clone()).unwrap_or_default(),
+        expires_at,
+        authority_names,
+        root_fingerprint: root.map(|root| hex(&Sha256::digest(&root.der[..]))),
+        trust_anchor,
+        order: order.map(AcmeOrder::from),
+        ordering: setup.pending.is_some(),
+        order_failure: setup.failed.map(|failed| failed.reason),
+        problem,
+    })
+}
+
+async fn choose(
+    api: web::Data<Api>,
+    request: HttpRequest,
+    Who(who): Who,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let bytes = body::whole(&who, payload, (BODY_BYTES_MAX, "the request")).await?;
+    // The parser's own message could quote a key, and refusals are audited.
+    let choice: HttpsChoice = serde_json::from_slice(&bytes).map_err(|_| https_choice_invalid())?;
+    let host = request.connection_info().host().to_owned();
+    commit(api, request, choice.checked(host)?).await
+}
+
+async fn turn_off(api: web::Data<Api>, request: HttpRequest) -> Result<HttpResponse, ErrorBody> {
+    commit(api, request, SetupChange::TurnOff).await
+}
+
+async fn require(
+    api: web::Data<Api>,
+    request: HttpRequest,
+    wanted: web::Json<HttpsRequirement>,
+) -> Result<HttpResponse, ErrorBody> {
+    if wanted.required && request.conn_data() != Some(&Security::Tls) {
+        return Err(https_not_confirmed());
+    }
+    if wanted.required && api.backend.running().is_some_and(|node| node.config.https.plain) {
+        return Err(https_set_in_file());
+    }
+    commit(api, request, SetupChange::Require(wanted.required)).await
+}
+
+/// Answers once this node has acted on the change.
+async fn commit(
+    api: web::Data<Api>,
+    request: HttpRequest,
+    change: SetupChange,
+) -> Result<HttpResponse, ErrorBody> {
+    let (managed, node) =
+        managed(&request).zip(api.backend.running()).ok_or_else(https_set_in_file)?;
+    require_version_6(&api).await?;
+    audit::describe(&request, Some(Setup::describe(&change).1));
+    submit::done::<Setup>(&api, None, None, &change).await?;
+    managed.refresh(&node).await;
+    Ok(status(api, request).await)
+}
+
+async fn root(request: HttpRequest) -> Result<HttpResponse, ErrorBody> {
+    let (setup, _) = managed(&request).ok_or_else(https_no_root)?.current().await;
+    Ok(HttpResponse::Ok()
+        .content_type(ROOT_TYPE)
+        .insert_header((CONTENT_DISPOSITION, "attachment; filename=\"tandem-root.crt\""))
+        .body(setup.root.ok_or_else(https_no_root)?.certificate))
+}
