@@ -10,7 +10,7 @@ mod text;
 
 use std::fs::{self, OpenOptions, Permissions};
 use std::io::Write as _;
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _, PermissionsExt as _, chown};
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -125,9 +125,10 @@ impl Arguments {
         let config = self.loaded()?;
         let sip = config.sip.udp.first().map_or(ip, |sip| sip.ip());
         self.starts()?;
-        let at = format!("http://{ip}:{}", text::HTTP);
-        screen::say(&format!("\n  call it       sip:1000@{sip}, from the phone below"));
+        let at = format!("http://{}", SocketAddr::new(ip, text::HTTP));
+        screen::say("\nOpen the desk in a browser. It guides you through the rest of the setup.\n");
         screen::say(&format!("  the desk      {at} as admin, password {}", passwords.admin));
+        screen::say(&format!("  call it       sip:1000@{sip}, from the phone below"));
         screen::say(&format!("  a phone       user ana, password {}, server {sip}", passwords.ana));
         screen::say("                (ana logs in at the desk with the same)");
         screen::say("  another node  tandem invite\n");

@@ -7,6 +7,8 @@ use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use clap::Subcommand;
 use serde_json::{Value, json};
 use tandem_http::client::{ClientError, Server};
@@ -101,9 +103,14 @@ async fn leader(server: &Server) -> anyhow::Result<Server> {
     let scheme = server.base().split_once("://").map_or("http", |(scheme, _)| scheme);
     let base = match leader.and_then(|leader| leader.http) {
         Some(http) => format!("{scheme}://{http}"),
-        None => server.base().to_owned(),
+        None => return Ok(server.clone()),
     };
     let mut at = Server::new(&base)?;
+    // Nodes of older releases do not have this route.
+    let https = server.get::<Value>("/api/v1/https").await.unwrap_or_default();
+    if let Some(anchor) = https["trust_anchor"].as_str() {
+        at = at.pinned(STANDARD.decode(anchor)?)?;
+    }
     if let Some(token) = server.token() {
         at.set_token(token.to_owned());
     }

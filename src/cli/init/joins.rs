@@ -134,17 +134,24 @@ async fn api_of(server: &str, welcome: &Welcome, ip: IpAddr) -> anyhow::Result<S
         || https("plain").and_then(toml_edit::Item::as_bool) == Some(true);
     let address =
         if takes_plain { server.to_owned() } else { server.replacen("http://", "https://", 1) };
-    let mut server = Server::new(&address)?;
-    server.set_token(welcome.token.clone());
-    match server.get::<Page<NodeView>>("/api/v1/nodes").await {
+    match client(&address, welcome)?.get::<Page<NodeView>>("/api/v1/nodes").await {
         Ok(_) | Err(ClientError::Refused(_)) => Ok(address),
         Err(error) => Err(error.into()),
     }
 }
 
-async fn added(server: &str, welcome: &Welcome, member: &Member) -> anyhow::Result<()> {
-    let mut server = Server::new(server)?;
+/// An `https://` address is verified as usual: it has answered the invitation, and may be a proxy.
+fn client(address: &str, welcome: &Welcome) -> Result<Server, ClientError> {
+    let mut server = Server::new(address)?;
     server.set_token(welcome.token.clone());
+    match welcome.certificate.clone().filter(|_| address.starts_with("http://")) {
+        Some(certificate) => server.pinned(certificate),
+        None => Ok(server),
+    }
+}
+
+async fn added(server: &str, welcome: &Welcome, member: &Member) -> anyhow::Result<()> {
+    let server = client(server, welcome)?;
     let change = Change::Add {
         node: welcome.node,
         address: member.address,

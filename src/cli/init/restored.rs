@@ -14,7 +14,7 @@ use tandem_settings::config::sections::{Member, MemberRole};
 use toml_edit::{DocumentMut, Item, value};
 
 use super::own_address;
-use super::text::{HTTP, SECRET, member, relocate, secret, set, unset};
+use super::text::{HTTP, SECRET, member, relocate, secret, set, set_data, unset};
 use crate::cli::screen;
 
 /// Where the restored node runs.
@@ -62,7 +62,7 @@ impl NewPlace<'_> {
         let own = own_member(text).cloned();
         let notes = self.move_here(text, own.as_ref())?;
         set(text, "node", "id", value(i64::from(self.node)));
-        set(text, "node", "data", value(self.data.display().to_string()));
+        set_data(text, self.data);
         // The restore puts these beside the file and into the data folder, wherever they were before.
         for folder in ["flows", "prompts"] {
             if unset(text, folder, "directory") {
@@ -298,5 +298,6 @@ mod tests {
         let (config, notes) = adapted(&text, "10.0.0.1", None);
         assert_eq!((config.sip.udp, notes), (parsed(&text).sip.udp, Vec::new()));
         assert!(config.sip.advertised.is_some());
+        assert_eq!(config.backups.folders, ["/srv/new-backups"]);
     }
 }

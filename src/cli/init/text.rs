@@ -62,12 +62,18 @@ pub(super) fn first(
     let (centre, _) = centre.split_once(PEOPLE).context("the example has no people")?;
     let hash = |password: &str| hash_password(&Secret::new(password));
     Ok(format!(
-        r#"# Written by `tandem init`. Every key: tandem's docs/reference/configuration.md. `tandem check` says what is wrong;
-# after a change, `systemctl restart tandem`. People, queues and numbers can be edited at the desk, too.
+        r#"# Written by `tandem init`. Set up the centre in the browser, under Admin: HTTPS, the country, people, trunks and numbers.
+# The sample objects below apply only until the first change there.
+# This file is for the machine's own settings: see docs/reference/configuration.md. After a change, run `tandem check`
+# and `systemctl restart tandem`.
 
 [node]
 id = 1
 data = {data:?}
+
+# Where administrators may store backups. Add a folder on another disk or machine.
+[backups]
+folders = [{backups:?}]
 
 [sip]
 udp = ["{sip}"]
@@ -75,7 +81,7 @@ tcp = ["{sip}"]
 # Only trunks and phones with a password may call: docs/operate/fraud.md.
 require_authentication = true
 
-# Browsers give a page the microphone only over HTTPS: docs/operate/networks.md.
+# This address also serves HTTPS, once that is turned on in the browser: docs/administer/https.md.
 [http]
 listen = "{http}"
 strong_passwords = true
@@ -90,13 +96,9 @@ id = 1
 address = "{cluster}"
 http = "{own_http}"
 {site}
-# Your country. Until it is set, every number with a country code is closed as international.
-# [numbering]
-# country_code = "49"
-# national_prefix = "0"
-
-# Nobody can call an emergency number until you add a trunk. List the numbers in its emergency_numbers:
-# docs/administer/emergency-calls.md.
+# The first sign-in opens the guided setup.
+[centre]
+setting_up = true
 
 # How calls go on at another node when this one dies.
 [takeover]
@@ -117,6 +119,7 @@ name = "Administrator"
 password_hash = "{admin_hash}"
 role = "administrator"
 "#,
+        backups = backups_beside(data),
         http = at(everywhere(ip), HTTP),
         site = place.site.as_ref().map(|site| format!("site = \"{site}\"\n")).unwrap_or_default(),
         own_http = at(ip, HTTP),
@@ -158,7 +161,7 @@ pub(super) fn further(
     let listen: SocketAddr = text["cluster"]["listen"].as_str().unwrap_or_default().parse()?;
     let number = i64::from(welcome.node);
     set(&mut text, "node", "id", value(number));
-    set(&mut text, "node", "data", value(data.display().to_string()));
+    set_data(&mut text, data);
     let gone = relocate(&mut text, listen.ip(), ip, service);
     if text.get("takeover").and_then(|takeover| takeover.get("interface")).is_some() {
         service.context(
@@ -184,6 +187,24 @@ pub(super) fn further(
     welcome.members.iter().chain([&itself]).for_each(|known| members.push(member(known)));
     text["cluster"]["member"] = Item::ArrayOfTables(members);
     Ok((text.to_string(), itself, gone))
+}
+
+/// The default folder for backups. It is outside the data folder, which a restore replaces.
+fn backups_beside(data: &Path) -> String {
+    format!("{}-backups", data.components().as_path().display())
+}
+
+/// Sets the data folder. The default folder for backups moves with it, and an operator's own folders stay.
+pub(super) fn set_data(text: &mut DocumentMut, data: &Path) {
+    let before = text.get("node").and_then(|node| node.get("data")?.as_str());
+    let before = before.map(|data| backups_beside(Path::new(data)));
+    let backups = text.get_mut("backups").and_then(Item::as_table_like_mut);
+    if let Some(folders) = backups.and_then(|table| table.get_mut("folders")?.as_array_mut()) {
+        for folder in folders.iter_mut().filter(|folder| folder.as_str() == before.as_deref()) {
+            *folder = backups_beside(data).into();
+        }
+    }
+    set(text, "node", "data", value(data.display().to_string()));
 }
 
 /// Sets a key, and adds its section if there is none.
@@ -312,6 +333,7 @@ pub(super) mod tests {
             left_out: Vec::new(),
             members,
             token: String::new(),
+            certificate: None,
         };
         let (text, itself, gone) = further(
             &welcome,
@@ -323,6 +345,7 @@ pub(super) mod tests {
         .unwrap();
         let config = parsed(&text);
         assert_eq!(config.node.data, Path::new("/srv/tandem"));
+        assert_eq!(config.backups.folders, ["/srv/tandem-backups"]);
         assert_eq!((config.node.id.get(), config.cluster.join), (4, true));
         assert_eq!(config.sip.udp, ["10.0.0.4:5060".parse().unwrap()]);
         assert_eq!(config.http.listen, "0.0.0.0:8080".parse().unwrap());
