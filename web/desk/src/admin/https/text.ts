@@ -1,0 +1,103 @@
+export const https = {
+  tlsWhy: [
+    "Browsers allow the microphone only over HTTPS, so agents need it to take calls.",
+    "浏览器只在 HTTPS 下允许使用麦克风，坐席接听电话前须先启用。",
+  ],
+  tlsOn: ["HTTPS is on", "HTTPS 已启用"],
+  tlsInactive: ["There is no valid certificate", "没有有效的证书"],
+  tlsTurnOn: ["Turn on HTTPS", "启用 HTTPS"],
+  tlsContinue: ["Continue over HTTPS", "通过 HTTPS 继续"],
+  tlsChange: ["Change certificate", "更换证书"],
+  tlsApply: ["Use this certificate", "使用此证书"],
+  tlsSource: ["Certificate source", "证书来源"],
+  tlsAuthority: ["The centre's own authority", "本中心自行签发"],
+  tlsAuthorityHint: [
+    "Works at once, without a domain. You install its root certificate on each computer.",
+    "立即可用，无需域名。需在每台电脑上安装一次根证书。",
+  ],
+  tlsAcme: ["Let's Encrypt (ACME)", "Let's Encrypt（ACME）"],
+  tlsAcmeHint: [
+    "Needs a domain whose port 80 leads to this server from the internet. Nothing to install.",
+    "需要域名，且能从互联网通过 80 端口访问本服务器。电脑上无需安装。",
+  ],
+  tlsUpload: ["Upload a certificate", "上传证书"],
+  tlsUploadHint: [
+    "Use one that you already have. You replace it before it expires.",
+    "使用已有的证书，到期前需自行更换。",
+  ],
+  tlsNames: ["Names and addresses", "域名和地址"],
+  tlsNamesHint: [
+    "Separate several with commas. The nodes' addresses are added automatically.",
+    "多个请用逗号分隔。各节点的地址会自动加入。",
+  ],
+  tlsDomains: ["Domain names", "域名"],
+  tlsEmail: ["Contact email (optional)", "联系邮箱（可选）"],
+  tlsOtherAcme: ["Use another ACME server", "使用其他 ACME 服务器"],
+  tlsDirectory: ["ACME directory", "ACME 目录地址"],
+  tlsAcmeRoot: ["Its root certificate as PEM (optional)", "其 PEM 根证书（可选）"],
+  tlsTerms: ["By continuing, you accept the authority's terms of service.", "继续即表示您接受该颁发机构的服务条款。"],
+  tlsFiles: ["Choose files", "选择文件"],
+  tlsFilesHint: [
+    "The certificate, its chain and its private key as PEM, in one file or several.",
+    "PEM 格式的证书、证书链和私钥，可以是一个或多个文件。",
+  ],
+  tlsTooLarge: ["Certificate files can have at most 64 kB in total.", "证书文件总共不能超过 64 kB。"],
+  tlsOrdering: ["Ordering the certificate. You can leave this page.", "正在申请证书，您可以离开此页面。"],
+  tlsOrderFailed: [
+    "No certificate was issued. Check the domain's DNS record and port 80, then try again.",
+    "证书申请失败。请检查域名解析和 80 端口后重试。",
+  ],
+  tlsProblem: ["This node has a problem with HTTPS", "此节点的 HTTPS 出现问题"],
+  tlsInFile: [
+    "HTTPS is set by [https] in this node's file. To manage it here, ask the server's operator to remove that section.",
+    "HTTPS 由此节点配置文件中的 [https] 决定。如需在此管理，请让服务器运维人员删除该段。",
+  ],
+  tlsCovers: ["For {names}", "适用于 {names}"],
+  tlsUntil: ["Valid until {date}.", "有效期至 {date}。"],
+  tlsUntilRenewed: ["Valid until {date}, and renewed automatically.", "有效期至 {date}，到期前自动续期。"],
+  tlsOtherHost: [
+    "The certificate does not cover {host}. Open the desk under one of its names, and sign in again there.",
+    "此证书不包含 {host}。请通过证书中的域名打开工作台，并重新登录。",
+  ],
+  tlsTrust: ["Install the root certificate on each computer", "在每台电脑上安装根证书"],
+  tlsTrustHint: [
+    "Until then, the browser shows a warning. Restart the browser afterwards.",
+    "安装前浏览器会显示警告。安装后请重启浏览器。",
+  ],
+  tlsDownload: ["Download root certificate", "下载根证书"],
+  tlsFingerprint: ["SHA-256 fingerprint", "SHA-256 指纹"],
+  tlsWindows: [
+    "Open the file, choose Install Certificate, and place it in Trusted Root Certification Authorities.",
+    "打开文件，选择“安装证书”，将其放入“受信任的根证书颁发机构”。",
+  ],
+  tlsMac: [
+    "Open the file in Keychain Access. Double-click the certificate, and under Trust choose Always Trust.",
+    "用“钥匙串访问”打开文件，双击该证书，在“信任”中选择“始终信任”。",
+  ],
+  tlsLinux: [
+    "In Chrome's settings, open Manage certificates and import the file as a trusted authority.",
+    "在 Chrome 设置中打开“管理证书”，将文件导入为受信任的颁发机构。",
+  ],
+  tlsFirefox: [
+    "In the settings, open View Certificates → Authorities → Import, and trust it for websites.",
+    "在设置中打开“查看证书 → 证书颁发机构 → 导入”，并信任其标识网站。",
+  ],
+  tlsPlain: ["Plain HTTP", "未加密的 HTTP"],
+  tlsPlainOpen: [
+    "Plain HTTP still works, so passwords can be read on the network. Require HTTPS once it works for everybody.",
+    "目前仍可通过 HTTP 访问，密码可能在网络中被窃听。确认所有人都能使用 HTTPS 后，请强制使用 HTTPS。",
+  ],
+  tlsPlainClosed: ["Plain HTTP is redirected to HTTPS.", "HTTP 访问会跳转到 HTTPS。"],
+  tlsRequire: ["Require HTTPS", "强制使用 HTTPS"],
+  tlsRequireFirst: ["Open this page over HTTPS first.", "请先通过 HTTPS 打开此页面。"],
+  tlsRequireAsk: [
+    "Desks that are open over HTTP must be reloaded. Programs and web chats that use http:// stop working.",
+    "通过 HTTP 打开的工作台需要刷新，使用 http:// 的程序和在线客服将无法工作。",
+  ],
+  tlsAllowPlain: ["Allow plain HTTP", "允许 HTTP"],
+  tlsTurnOff: ["Turn off HTTPS", "关闭 HTTPS"],
+  tlsTurnOffAsk: [
+    "Browser phones stop working, and everybody must sign in again over HTTP. The certificate and the centre's own authority are deleted.",
+    "浏览器电话将无法使用，所有人需通过 HTTP 重新登录。证书和本中心的根证书将被删除。",
+  ],
+} satisfies Record<string, [string, string]>;
