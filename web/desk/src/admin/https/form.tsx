@@ -13,9 +13,9 @@ import { useCall } from "../../routes";
 const LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";
 const FILES_BYTES_MAX = 64_000;
 const METHODS = [
-  ["authority", "tlsAuthority"],
-  ["acme", "tlsAcme"],
-  ["upload", "tlsUpload"],
+  ["authority", "tlsAuthority", "tlsAuthorityHint"],
+  ["acme", "tlsAcme", "tlsAcmeHint"],
+  ["upload", "tlsUpload", "tlsUploadHint"],
 ] as const;
 
 type Method = Http.HttpsChoice["method"];
@@ -66,10 +66,10 @@ export function CertificateForm({ status, onSaved }: { status: Http.HttpsStatus;
     >
       <Radio.Group aria-label={t("tlsSource")} value={method} onChange={({ target }) => setMethod(target.value)}>
         <div className="stack">
-          {METHODS.map(([value, label]) => (
+          {METHODS.map(([value, label, hint]) => (
             <Radio key={value} value={value}>
               {t(label)}
-              <div className="soft small">{t(`${label}Hint`)}</div>
+              <div className="soft small">{t(hint)}</div>
             </Radio>
           ))}
         </div>

@@ -48,7 +48,7 @@ function PlainHttp({ isClosed }: { isClosed: boolean }): ReactElement {
     const okButtonProps = { danger: action === "tlsTurnOff" };
     modal.confirm({
       title: t(action),
-      content: t(`${action}Ask`),
+      content: t(okButtonProps.danger ? "tlsTurnOffAsk" : "tlsRequireAsk"),
       okText: t(action),
       okButtonProps,
       onOk: () => does(work),
