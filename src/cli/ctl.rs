@@ -579,13 +579,19 @@ fn check_flows(config: &Config, folder: &Path) -> anyhow::Result<Vec<String>> {
         let flows = [&queue.after_flow, &queue.waiting_flow].into_iter().flatten();
         flows.map(|flow| (format!("queue {}", queue.id), flow))
     });
-    for (from, flow) in numbers.chain(queues).filter(|(_, flow)| !names.contains_key(flow.as_str()))
-    {
+    let named = config.destinations().into_iter();
+    let named =
+        named.filter_map(|((section, _, key), to)| Some((format!("{section}.{key}"), to.flow()?)));
+    let all = numbers.chain(queues).map(|(from, flow)| (from, flow.as_str())).chain(named);
+    for (from, flow) in all.filter(|(_, flow)| !names.contains_key(*flow)) {
         let folder = folder.display();
         problems
             .push(format!("{from} leads to flow {flow}, which has errors or is not in {folder}"));
     }
     let whole = config.directory_before_hashing(names);
+    for (flow, step, problem) in tandem_settings::config::destination::flow_problems(&whole) {
+        problems.push(format!("flow {flow}, step {step}: {problem}"));
+    }
     problems.extend(whole.check_size().err().map(|error| error.to_string()));
     Ok(problems)
 }

@@ -28,7 +28,7 @@ pub use distribution::{
     Staffing, WEIGHT_MAX, meets,
 };
 pub use patch::{DirectoryPatch, differences};
-pub use plan::{Asked, Choice, Finding, Misfit, Plan, Rule};
+pub use plan::{Asked, Choice, Misfit, Plan, Rule};
 pub use route::{NumberPattern, Route};
 
 use crate::calendar::{Calendar, Zone};

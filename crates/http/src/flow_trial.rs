@@ -4,17 +4,21 @@
 //! is asked and nobody is called; whoever tries the flow says what would have come.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_center::Route;
 use tandem_center::flow::VERSION_4_URL;
 use tandem_center::flow::{
     self, Action, CALLED_NUMBER, CALLER_NUMBER, Context, FeatureRequest, Flow, IvrResult, Next,
     Operation, Position, Prompt, Variables,
 };
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_settings::config::destination::VOICEMAIL;
 
+use super::backend::{Freshness, read};
 use super::body::json;
 use super::configuration::DRAFT_BYTES_MAX;
 use super::flow_trial_speech::{TrialListening, typed};
@@ -24,6 +28,9 @@ use crate::errors;
 
 /// Things that a caller does in one trial.
 const DEEDS_MAX: usize = 500;
+
+/// Transfers between flows that a caller may pass without hearing anything, as in a real call.
+const TRANSFERS_MAX: usize = 8;
 
 /// A flow, and what the caller has done so far.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
@@ -83,6 +90,9 @@ pub(super) struct FlowTrialView {
 /// A place where a flow waits.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub(super) struct TrialPlace {
+    /// The flow to which a transfer has led; missing in the flow under test.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) flow: Option<String>,
     /// The step.
     pub(super) step: String,
     /// What the flow waits for.
@@ -167,7 +177,7 @@ pub(super) enum TrialEnd {
     },
     /// The caller is connected.
     Number {
-        /// The number.
+        /// The number, or a destination such as `person:ID`.
         number: String,
     },
     /// The call has ended.
@@ -197,30 +207,57 @@ pub(super) async fn tried(
         let first = errors.first().map(ToString::to_string).unwrap_or_default();
         ErrorBody::new(ErrorCode::BadConfiguration, first)
     })?;
-    Ok(HttpResponse::Ok().json(play(&flow, trial)))
+    let in_force = api.backend.running().map(|node| node.in_force());
+    let directory =
+        read(&*api.backend, Freshness::Local, |center| Arc::clone(center.directory())).await?;
+    let saved = |name: &str| {
+        let text = match name.strip_prefix(VOICEMAIL) {
+            Some(id) => {
+                let config = &in_force.as_ref()?.config;
+                let queue = config.queue.iter().find(|queue| queue.id.as_str() == id)?;
+                config.voicemail_flow(queue)
+            }
+            None => directory.flows.get(name)?.to_string(),
+        };
+        Flow::parse(name, &text).ok()
+    };
+    Ok(HttpResponse::Ok().json(play(flow, trial, saved)))
 }
 
-fn play(flow: &Flow, trial: FlowTrial) -> FlowTrialView {
+/// `saved` finds the flows to which transfers lead.
+fn play(mut flow: Flow, trial: FlowTrial, saved: impl Fn(&str) -> Option<Flow>) -> FlowTrialView {
     let mut variables = Variables::default();
     variables.set(CALLER_NUMBER, &trial.caller);
     variables.set(CALLED_NUMBER, &trial.called);
     let is_open = !trial.closed;
     let open = |_: &str| is_open;
     let mut places = Vec::new();
-    let mut next = flow::start(flow, &mut variables, Context { open: &open, rated: &mut vec![] });
+    let mut next = flow::start(&flow, &mut variables, Context { open: &open, rated: &mut vec![] });
     let mut deeds = trial.deeds.into_iter();
+    let (mut entered, mut transfers) = (None, 0);
     let end = loop {
+        if let Next::Transfer { route: Some(Route::Flow(name)), .. } = &next {
+            let Some(other) = saved(name).filter(|_| transfers < TRANSFERS_MAX) else {
+                break Some(TrialEnd::HungUp {
+                    cause: flow::HangUpCause::Failure.name().to_owned(),
+                });
+            };
+            (flow, entered, transfers) = (other, Some(name.to_string()), transfers + 1);
+            next = flow::start(&flow, &mut variables, Context { open: &open, rated: &mut vec![] });
+            continue;
+        }
+        transfers = 0;
         if let Some(end) = ended(&next) {
             break Some(end);
         }
         let Next::Act(position, action) = next else { break None };
         let action = flow.safeguarded(&position, action, &variables);
         let action = if trial.speech { action } else { action.without_speech() };
-        places.push(place(&position, action.clone()));
+        places.push(TrialPlace { flow: entered.clone(), ..place(&position, action.clone()) });
         let Some(deed) = deeds.next() else { break None };
         let result = result(deed, &action, places.last().map(|place| place.waits));
         let context = Context { open: &open, rated: &mut vec![] };
-        next = flow::resume(flow, &position, result, &mut variables, context);
+        next = flow::resume(&flow, &position, result, &mut variables, context);
     };
     let variables = variables.iter().map(|(name, value)| (name.to_owned(), value.to_owned()));
     FlowTrialView { places, end, variables: variables.collect() }
@@ -252,6 +289,7 @@ fn place(position: &Position, action: Action) -> TrialPlace {
         Prompt::Text { language, text } => TrialPrompt { text, language: Some(language) },
     });
     TrialPlace {
+        flow: None,
         step: position.step.to_string(),
         waits,
         hears: hears.collect(),
@@ -288,6 +326,9 @@ fn ended(next: &Next) -> Option<TrialEnd> {
         Next::Enqueue { queue, data, .. } => {
             TrialEnd::Queue { queue: queue.clone(), data: data.clone() }
         }
+        Next::Transfer { route: Some(Route::Queue(queue)), .. } => {
+            TrialEnd::Queue { queue: queue.to_string(), data: BTreeMap::new() }
+        }
         Next::Transfer { number, .. } => TrialEnd::Number { number: number.clone() },
         Next::HangUp { cause, .. } => TrialEnd::HungUp { cause: cause.name().to_owned() },
         Next::CallBack { number, .. } => TrialEnd::CallBack { number: number.clone() },
@@ -306,7 +347,9 @@ mod tests {
         let text = include_str!("../../../config/flows/demo.toml").to_owned();
         let flow = Flow::parse("demo", &text).unwrap();
         let (caller, called) = ("4711".to_owned(), "1000".to_owned());
-        play(&flow, FlowTrial { text, caller, called, closed: false, speech: false, deeds })
+        play(flow, FlowTrial { text, caller, called, closed: false, speech: false, deeds }, |_| {
+            None
+        })
     }
 
     #[test]

@@ -1,12 +1,15 @@
 //! Routing plans over HTTP: where a call would go, for operators who try a plan before its day.
 
+mod path;
+mod steps;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use actix_web::{HttpResponse, web};
-use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
+use jiff::{Timestamp, ZonedDateTime};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::calendar::Zone;
@@ -15,6 +18,8 @@ use tandem_center::{Center, Millis};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 
 use super::backend::{Freshness, read};
+use super::endpoint::Permission;
+use super::routes::Who;
 use super::shared::Api;
 
 /// A possible call. It is sent in the body and not in the address, since proxies log addresses, and
@@ -26,8 +31,8 @@ pub struct Trial {
     pub from: String,
     /// The dialled number.
     pub to: String,
-    /// When: `2026-12-24T13:00+01:00`, or `2026-12-24 13:00` in the time of the calendars, if all are
-    /// in one zone. Without it: now.
+    /// When: `2026-12-24T13:00+01:00`, `2026-12-24T13:00[Europe/Berlin]`, or `2026-12-24 13:00` in the time of
+    /// the calendars, if all are in one zone. Without it: now.
     #[serde(default)]
     pub at: Option<String>,
     /// The site of the node at which it comes in. Without it: none.
@@ -36,7 +41,7 @@ pub struct Trial {
 }
 
 /// Where a call would go. Present agents and waiting callers are not considered.
-#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 pub struct WayView {
     /// Where it ends up.
     pub to: String,
@@ -47,10 +52,17 @@ pub struct WayView {
     /// The trunks by which the number is reached when a desk or a campaign dials it, each with the number that it is sent.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub outbound: BTreeMap<String, String>,
+    /// The whole path, with its branches. Only administrators see what is inside flows and queues.
+    #[serde(default)]
+    path: Vec<steps::RouteStep>,
+    /// Whether the path was cut off after 300 steps.
+    #[serde(default)]
+    is_truncated: bool,
 }
 
 pub(super) async fn try_route(
     api: web::Data<Api>,
+    Who(who): Who,
     body: web::Json<Trial>,
 ) -> Result<HttpResponse, ErrorBody> {
     let Trial { from, to, at, site } = body.into_inner();
@@ -67,8 +79,16 @@ pub(super) async fn try_route(
         Some(at) => moment(&at, &directory.zones).map_err(wrong)?,
         None => api.backend.now(),
     };
-    let way = directory.find_way(&to, &Asked { caller: &from, site: site.as_deref(), at });
-    Ok(HttpResponse::Ok().json(WayView { to: way.to, at: at.0, why: way.why, outbound }))
+    let in_force = api.backend.running().map(|node| node.in_force());
+    let is_detailed = who.may(Permission::Administer);
+    let [caller, called] = [from, to].map(|number| directory.tidied(&number.into()));
+    let follow = move |center: &Center| {
+        let asked = Asked { caller: &caller, site: site.as_deref(), at };
+        let config = in_force.as_ref().map(|in_force| &in_force.config);
+        path::follow(center, path::Question { called: &called, asked, config, is_detailed })
+    };
+    let view = read(&*api.backend, Freshness::Local, follow).await?;
+    Ok(HttpResponse::Ok().json(WayView { outbound, ..view }))
 }
 
 /// The time that a text means.
@@ -76,6 +96,9 @@ fn moment(text: &str, zones: &BTreeMap<Arc<str>, Zone>) -> Result<Millis, String
     let at = match (text.parse::<Timestamp>(), text.parse::<DateTime>()) {
         (Ok(at), _) => at,
         (Err(_), Err(error)) => return Err(format!("{text:?} is no time: {error}")),
+        (Err(_), Ok(_)) if text.ends_with(']') => {
+            text.parse::<ZonedDateTime>().map_err(|error| error.to_string())?.timestamp()
+        }
         (Err(_), Ok(wall)) => {
             let mut names = zones.keys();
             let (Some(zone), None) = (names.next(), names.next()) else {
@@ -103,6 +126,7 @@ mod tests {
         assert_eq!(moment("2026-12-24T12:00Z", &zones(&[])), utc);
         assert_eq!(moment("2026-12-24T13:00+01:00", &zones(&[])), utc);
         assert_eq!(moment("2026-12-24 13:00", &zones(&["Europe/Berlin"])), utc);
+        assert_eq!(moment("2026-12-24T20:00[Asia/Shanghai]", &zones(&["UTC"])), utc);
         let several = moment("2026-12-24 13:00", &zones(&["Europe/Berlin", "UTC"]));
         assert!(several.unwrap_err().starts_with("say in which zone"));
         assert!(moment("tomorrow", &zones(&["UTC"])).unwrap_err().contains("is no time"));

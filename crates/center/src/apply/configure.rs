@@ -235,7 +235,7 @@ impl Center {
         }
     }
 
-    fn leads_somewhere(&self, route: &Route) -> bool {
+    pub(super) fn leads_somewhere(&self, route: &Route) -> bool {
         match route {
             Route::Flow(flow) => self.directory.flows.contains_key(flow),
             Route::Queue(queue) => self.directory.queues.contains_key(queue),

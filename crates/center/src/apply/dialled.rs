@@ -9,7 +9,7 @@ use crate::numbering::dial_string;
 use crate::service::Instruction;
 use crate::timeline::What;
 use crate::turn::Turn;
-use crate::{AgentCommand, CallId, Center, Command, LegNumber, Seen};
+use crate::{AgentCommand, CallId, Center, Command, LegNumber, Route, Seen};
 
 impl Center {
     /// Where a number leads that a desk, a flow or a service dials, or that is called back.
@@ -32,6 +32,15 @@ impl Center {
             return with_prefix().or(as_written);
         }
         as_written.or_else(with_prefix)
+    }
+
+    /// Where a flow's transfer leads. Version 5 knows only numbers.
+    #[must_use]
+    pub fn transfer_target(&self, number: &str, named: Option<&Route>) -> Option<Destination> {
+        match named.filter(|_| self.version() >= 6) {
+            Some(route) => self.leads_somewhere(route).then(|| Destination::Inside(route.clone())),
+            None => self.destination(number),
+        }
     }
 
     /// Sends a call to a number that was dialled here.

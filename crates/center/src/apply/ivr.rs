@@ -77,7 +77,8 @@ impl Center {
     }
 
     /// The version of a flow that calls begin with now.
-    pub(super) fn present_version(&self, name: &Arc<str>) -> Option<(FlowKey, Arc<Flow>)> {
+    #[must_use]
+    pub fn present_version(&self, name: &Arc<str>) -> Option<(FlowKey, Arc<Flow>)> {
         let key = FlowKey { name: name.clone(), version: *self.flow_versions.get(name)? };
         let flow = Arc::clone(self.flow(&key)?);
         Some((key, flow))
@@ -283,13 +284,15 @@ impl Center {
                     Err(_) => self.fail_flow(turn, id, &format!("there is no queue {queue:?}")),
                 }
             }
-            Next::Transfer { number, .. } => match self.destination(&number) {
-                Some(destination) => {
-                    self.note(turn, id, What::SentOn { to: number.into() });
-                    self.send_to(turn, id, destination);
+            Next::Transfer { number, route, .. } => {
+                match self.transfer_target(&number, route.as_ref()) {
+                    Some(destination) => {
+                        self.note(turn, id, What::SentOn { to: number.into() });
+                        self.send_to(turn, id, destination);
+                    }
+                    None => self.fail_flow(turn, id, &self.no_way_to(&number)),
                 }
-                None => self.fail_flow(turn, id, &self.no_way_to(&number)),
-            },
+            }
             Next::HangUp { cause, .. } => self.end_by_flow(turn, id, cause),
             // It was looked at before.
             Next::CallBack { .. } => {}

@@ -105,7 +105,7 @@ impl Center {
                 Next::Enqueue { queue: queue.to_string(), priority, data, answered }
             }
             Instruction::Transfer { number } => {
-                Next::Transfer { number: number.to_string(), answered }
+                Next::Transfer { number: number.to_string(), route: None, answered }
             }
             Instruction::Continue => {
                 return self.go_on(turn, id, (key, position), IvrResult::Finished);

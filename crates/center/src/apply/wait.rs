@@ -59,7 +59,9 @@ impl Center {
             Next::HangUp { cause: HangUpCause::Failure | HangUpCause::NoSuchNumber, .. } => {
                 self.goes_on_with_music(turn, id, "the flow cannot go on");
             }
-            Next::Transfer { number, .. } if self.destination(&number).is_none() => {
+            Next::Transfer { number, route, .. }
+                if self.transfer_target(&number, route.as_ref()).is_none() =>
+            {
                 let why = self.no_way_to(&number);
                 self.goes_on_with_music(turn, id, &why);
             }

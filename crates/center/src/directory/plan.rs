@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Directory, NumberPattern, OVERFLOWS_MAX, Route};
+use super::{Directory, NumberPattern, Route};
 use crate::ids::{Millis, QueueId};
 
 /// Where a number leads: by the first rule that fits, else where it always does.
@@ -126,15 +126,6 @@ impl Plan {
     }
 }
 
-/// What would become of a call.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Finding {
-    /// Where it ends up, as far as the directory says: who is there and who waits is not asked.
-    pub to: String,
-    /// What was decided on the way, in its order.
-    pub why: Vec<String>,
-}
-
 impl Directory {
     /// The queues to which a route may lead.
     pub fn queues_of<'a>(&'a self, route: &'a Route) -> impl Iterator<Item = &'a QueueId> {
@@ -150,73 +141,5 @@ impl Directory {
         };
         let planned = plan.into_iter().flat_map(Plan::routes);
         planned.chain([route]).filter_map(Route::queue)
-    }
-
-    /// Where a call to `called` would go, and why: for operators who try a plan before its day.
-    #[must_use]
-    pub fn find_way(&self, called: &str, asked: &Asked<'_>) -> Finding {
-        let mut why = Vec::new();
-        if let Some(status) = self.refuses(asked.caller) {
-            why.push("the screening refuses the caller".to_owned());
-            return Finding { to: Route::Reject(status).to_string(), why };
-        }
-        if let Some(class) = self.class_of(asked.caller, called) {
-            why.push(format!("the caller is of class {}", class.name));
-        }
-        let Some(mut route) = self.route_of(called) else {
-            why.push(format!("there is no number {called}"));
-            return Finding { to: Route::Reject(404).to_string(), why };
-        };
-        for _ in 0..=OVERFLOWS_MAX {
-            let next = match route {
-                Route::Plan(number) => self.plans.get(number).map(|plan| {
-                    self.explain(plan, asked, &mut why);
-                    // Nobody draws the last lot who does not have to.
-                    plan.choose(self, asked, 99).route
-                }),
-                Route::Queue(queue) => self.closed_way(queue, asked.at, &mut why),
-                Route::Flow(_)
-                | Route::Target(_)
-                | Route::Echo
-                | Route::Agent(_)
-                | Route::Outside(_)
-                | Route::Reject(_) => None,
-            };
-            let Some(next) = next else { break };
-            route = next;
-        }
-        Finding { to: route.to_string(), why }
-    }
-
-    fn explain(&self, plan: &Plan, asked: &Asked<'_>, why: &mut Vec<String>) {
-        for (number, rule) in (1..).zip(&plan.rules) {
-            let (route, share) = (&rule.route, rule.share.unwrap_or(100));
-            if let Some(misfit) = rule.misfit(self, asked) {
-                why.push(format!("rule {number} does not match: {misfit}"));
-            } else if share < 100 {
-                why.push(format!(
-                    "rule {number} matches, and sends {share} of 100 calls to {route}"
-                ));
-            } else {
-                return why.push(format!("rule {number} matches: {route}"));
-            }
-        }
-        why.push(format!("otherwise: {}", plan.otherwise));
-    }
-
-    /// Where callers of a queue go that is closed; nothing if it is open, or lets them go.
-    fn closed_way(&self, id: &QueueId, at: Millis, why: &mut Vec<String>) -> Option<&Route> {
-        let queue = self.queues.get(id)?;
-        let calendar = &queue.opening.as_ref()?.calendar;
-        if self.is_open(calendar, at) {
-            why.push(format!("queue {id} is open by {calendar}"));
-            return None;
-        }
-        why.push(format!("queue {id} is closed by {calendar}"));
-        let way = queue.distribution.detours.closed.as_ref().or(queue.overflow.as_ref());
-        if way.is_none() {
-            why.push("no overflow is set for its callers: their call is ended".to_owned());
-        }
-        way
     }
 }

@@ -31,6 +31,21 @@ pub enum Route {
 }
 
 impl Route {
+    /// Reads `queue:ID`, `person:ID`, `flow:NAME` or `voicemail:QUEUE`. Only for what administrators write, never for
+    /// what somebody dials.
+    #[must_use]
+    pub fn named(destination: &str) -> Option<Self> {
+        let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
+        match destination.split_once(':')? {
+            (_, id) if !(1..=64).contains(&id.len()) || !id.bytes().all(is_plain) => None,
+            ("queue", id) => QueueId::parse(id).ok().map(Self::Queue),
+            ("person", id) => AgentId::parse(id).ok().map(Self::Agent),
+            ("flow", name) => Some(Self::Flow(name.into())),
+            ("voicemail", _) => Some(Self::Flow(destination.into())),
+            _ => None,
+        }
+    }
+
     /// The queue that it leads to, if it leads to one.
     #[must_use]
     pub fn queue(&self) -> Option<&QueueId> {

@@ -209,8 +209,8 @@ pub enum Next {
     Act(Position, Action),
     /// Put the call in the queue. `data` is what the agent is shown.
     Enqueue { queue: String, priority: u8, data: BTreeMap<String, String>, answered: bool },
-    /// Connect the call to a number.
-    Transfer { number: String, answered: bool },
+    /// Connect the call to a number, or to the `route` that the step names without variables.
+    Transfer { number: String, route: Option<crate::Route>, answered: bool },
     /// End the call.
     HangUp { cause: HangUpCause, answered: bool },
     /// Let the caller go, keep their place in the queue, and call them when their turn comes: at

@@ -518,7 +518,10 @@ impl<'a> Walk<'a> {
                 Next::Enqueue { queue: queue.clone(), priority: *priority, data, answered }
             }
             Step::Transfer { number } => match dialable(&number.render(self.variables)) {
-                Some(number) => Next::Transfer { number, answered },
+                Some(dialled) => {
+                    let route = number.as_fixed().and_then(crate::Route::named);
+                    Next::Transfer { number: dialled, route, answered }
+                }
                 None => self.hangs_up(HangUpCause::NoSuchNumber),
             },
             Step::HangUp { cause } => self.hangs_up(*cause),

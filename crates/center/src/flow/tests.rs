@@ -100,7 +100,11 @@ fn a_wrong_key_and_silence_are_told_apart_and_the_third_failure_leads_on() {
     call.asks(&["en: That is no choice.", "en: One for sales, two for your account."], 2);
     call.result(IvrResult::NoInput);
     call.asks(&["en: I did not hear you.", "en: One for sales, two for your account."], 2);
-    call.presses("0").leaves(Next::Transfer { number: "+8613800138000".into(), answered: true });
+    call.presses("0").leaves(Next::Transfer {
+        number: "+8613800138000".into(),
+        route: None,
+        answered: true,
+    });
 }
 
 #[test]
@@ -109,7 +113,7 @@ fn a_prompt_that_cannot_be_played_counts_as_no_input_and_the_call_goes_on() {
     let failed = || IvrResult::Failed { reason: "no voice".into() };
     call.result(failed()).asks(&["en: One for sales, two for your account."], 2);
     call.result(failed()).result(failed()).result(failed());
-    call.leaves(Next::Transfer { number: "+8613800138000".into(), answered: true });
+    call.leaves(Next::Transfer { number: "+8613800138000".into(), route: None, answered: true });
 }
 
 #[test]

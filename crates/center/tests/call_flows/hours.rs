@@ -223,28 +223,6 @@ fn a_number_can_stand_for_all_that_begin_like_it() {
 }
 
 #[test]
-fn an_operator_hears_beforehand_where_a_call_would_go_and_why() {
-    let night = Rule { closed: Some("office".into()), ..rule(Route::Queue(queue("sales"))) };
-    let some = Rule { share: Some(30), ..rule(Route::Reject(486)) };
-    let directory = planned(vec![night, some]);
-    let find = |called, at| directory.find_way(called, &Asked { caller: "1", site: None, at });
-    let way = find("100", START);
-    assert_eq!(way.to, "queue sales");
-    let why = [
-        "rule 1 does not match: office is open",
-        "rule 2 matches, and sends 30 of 100 calls to refusal with 486",
-        "otherwise: queue sales",
-        "queue sales is open by office",
-    ];
-    assert_eq!(way.why, why);
-    let way = find("100", START.plus_seconds(3 * 3_600));
-    assert_eq!(way.to, "the echo");
-    assert_eq!(way.why, ["rule 1 matches: queue sales", "queue sales is closed by office"]);
-    let way = find("101", START);
-    assert_eq!((&*way.to, way.why.len()), ("refusal with 404", 1));
-}
-
-#[test]
 fn plans_that_lead_nowhere_or_in_a_circle_are_refused() {
     let mut directory = planned(vec![rule(Route::Queue(queue("sales")))]);
     let sales = directory.queues.get_mut(&queue("sales")).unwrap();

@@ -162,7 +162,7 @@ fn the_demonstration_takes_a_caller_to_sales_support_and_the_echo() {
     assert!(enqueued(call.ends().presses("1"), "sales"));
     assert!(enqueued(Call::of("config/flows/demo.toml").ends().presses("0"), "support"));
     let next = Call::of("config/flows/demo.toml").ends().presses("3").clone();
-    assert_eq!(next, Next::Transfer { number: "echo".into(), answered: true });
+    assert_eq!(next, Next::Transfer { number: "echo".into(), route: None, answered: true });
 
     let mut call = Call::of("config/flows/demo.toml");
     call.ends().presses("9");

@@ -13,7 +13,7 @@ use tandem_settings::config::permissions::Permission;
 use tandem_settings::config::published::weak_passwords;
 use tandem_settings::config::rights::{Rights, SupervisorScope, widened_unit, with_scope};
 use tandem_settings::config::types::Name;
-use tandem_settings::config::{Config, messages};
+use tandem_settings::config::{Config, destination, messages};
 
 use super::{Current, Fault, Passwords, Publisher, changed, fault, flow_texts, legacy};
 use crate::in_force::around;
@@ -225,7 +225,14 @@ fn checked_directory(objects: &Objects, config: &Config) -> Result<Directory, Ve
     }))?;
     let directory = config.directory_before_hashing(flows);
     refuse(directory.check().err().map(|error| messages::of_directory(&error)))?;
-    Ok(directory)
+    let faults = Vec::from_iter(destination::flow_problems(&directory).into_iter().map(
+        |(flow, step, problem)| Fault {
+            flow: Some(flow.to_string()),
+            step: Some(step.to_string()),
+            ..fault(problem)
+        },
+    ));
+    if faults.is_empty() { Ok(directory) } else { Err(faults) }
 }
 
 fn refuse(problems: impl IntoIterator<Item = Diagnostic>) -> Result<(), Vec<Fault>> {

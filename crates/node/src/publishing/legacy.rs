@@ -5,7 +5,7 @@ use tandem_center::objects::Objects;
 use tandem_center::publication::Written;
 use tandem_center::{Command, TextPublication};
 use tandem_settings::config::rights::Rights;
-use tandem_settings::config::{Config, new_keys, objects};
+use tandem_settings::config::{Config, destination, new_keys, objects};
 
 use super::checks::{config_needs_upgrade, scope_would_widen};
 use super::{Author, Current, Publishable};
@@ -20,7 +20,12 @@ pub(super) fn command(ready: Publishable, author: Author) -> Command {
 
 /// Older nodes would ignore a whole text with a key that they do not know.
 pub(super) fn unknown_keys(current: &Current, objects: &Objects) -> Option<Diagnostic> {
-    let keys = new_keys::unknown_to(current.format_version, &objects::text(objects));
+    let mut keys = new_keys::unknown_to(current.format_version, &objects::text(objects));
+    if current.format_version < 6 {
+        let transfers =
+            objects::flows(objects).into_values().flat_map(|text| destination::in_flow(&text));
+        keys.extend(transfers.map(|(_, to)| format!("transfer.number = {to:?}")));
+    }
     (!keys.is_empty()).then(|| config_needs_upgrade(keys.join(", ")))
 }
 

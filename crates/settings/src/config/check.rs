@@ -299,6 +299,7 @@ impl<'a> Whole<'a> {
         }
         self.check_numbers(config);
         self.check_queues(config);
+        self.check_destinations(config);
         self.check_retention(config);
         self.check_people(config);
         self.check_staff(config);
@@ -550,14 +551,6 @@ impl<'a> Whole<'a> {
             if let (Some(flow), false) = (&queue.waiting_flow, queue.answer) {
                 let message = messages::queue_flow_unheard(flow);
                 self.note(("queue", Some(index), "waiting_flow"), message);
-            }
-            if let Some(number) = &queue.overflow
-                && !config.number.iter().any(|entry| entry.number == *number)
-            {
-                self.note(
-                    ("queue", Some(index), "overflow"),
-                    messages::config_number_unknown(number),
-                );
             }
         }
     }

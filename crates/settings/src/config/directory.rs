@@ -25,6 +25,7 @@ use tandem_center::{AgentId, Directory, NodeId, QueueId, Route, directory as cen
 
 use super::Config;
 use super::calendar::{Calendar, Closing, zones};
+use super::destination::Destination;
 use super::distribution::{Class, Member, Ring, pattern, skills};
 use super::entries::{self, Agent, Queue, ScreenAction};
 use super::services::{May, Service};
@@ -71,9 +72,10 @@ impl Config {
         mut flows: BTreeMap<FlowName, Arc<str>>,
         agents: BTreeMap<AgentId, AgentConfig>,
     ) -> Directory {
+        self.add_voicemail_flows(&mut flows);
         flows.extend(self.flows_of_services());
         let mut numbers: BTreeMap<Arc<str>, Route> =
-            self.number.iter().map(|entry| (text_of(&entry.number), entry.route())).collect();
+            self.number.iter().map(|entry| (text_of(&entry.number), entry.route(self))).collect();
         numbers.extend(self.agent.iter().filter_map(|person| {
             Some((text_of(person.extension.as_ref()?), Route::Agent(agent_id(&person.id))))
         }));
@@ -83,7 +85,7 @@ impl Config {
             // A `[[number]]` comes first, so that voice and fax can share one.
             numbers.entry(line.number.as_str().into()).or_insert(Route::Flow(fax::flow_name(id)));
         }
-        let queues = self.queue.iter().map(|queue| (queue_id(&queue.id), config(queue, &numbers)));
+        let queues = self.queue.iter().map(|queue| (queue_id(&queue.id), config(queue, self)));
         Directory {
             screening: self.screening(),
             queues: queues.collect(),
@@ -111,7 +113,7 @@ impl Config {
             plans: self
                 .number
                 .iter()
-                .filter_map(|entry| Some((text_of(&entry.number), entry.plan()?)))
+                .filter_map(|entry| Some((text_of(&entry.number), entry.plan(self)?)))
                 .collect(),
             phones: self
                 .phone
@@ -142,11 +144,13 @@ impl Config {
         channels.map(|channel| channel.id.to_string()).collect()
     }
 
-    /// The flows to which numbers lead.
+    /// The flows to which numbers and other destinations lead.
     #[must_use]
     pub fn called_flows(&self) -> BTreeSet<String> {
         let answers = self.number.iter().flat_map(entries::Number::all_answers);
-        answers.filter_map(|answers| Some(answers.flow?.to_string())).collect()
+        let named =
+            self.destinations().into_iter().filter_map(|(_, to)| Some(to.flow()?.to_owned()));
+        answers.filter_map(|answers| Some(answers.flow?.to_string())).chain(named).collect()
     }
 
     /// The address-of-record under which the phone of `id` registers; the device of those who
@@ -237,8 +241,8 @@ impl Queue {
         Some(Opening { calendar: self.calendar.as_ref()?.as_str().into(), closing })
     }
 
-    fn distribution(&self, numbers: &BTreeMap<Arc<str>, Route>) -> Distribution {
-        let way = |to: Option<&Dialled>| numbers.get(to?.as_str()).cloned();
+    fn distribution(&self, centre: &Config) -> Distribution {
+        let way = |to: Option<&Destination>| to.map(|to| centre.route_to(to));
         let id = |name: &Name| QueueId::parse(name.as_str()).ok();
         let member = |member: &Member| {
             let of = center::Member {
@@ -300,7 +304,7 @@ fn retention(entry: &entries::Retention) -> Retention {
     }
 }
 
-fn config(queue: &Queue, numbers: &BTreeMap<Arc<str>, Route>) -> QueueConfig {
+fn config(queue: &Queue, centre: &Config) -> QueueConfig {
     QueueConfig {
         label: tidied(queue.name.as_deref().unwrap_or(queue.id.as_str())).into(),
         strategy: match queue.strategy {
@@ -318,11 +322,11 @@ fn config(queue: &Queue, numbers: &BTreeMap<Arc<str>, Route>) -> QueueConfig {
         wrap_up_seconds: queue.wrap_up_seconds.get(),
         max_wait_seconds: queue.wait_seconds_max.get(),
         max_length: queue.length_max.get(),
-        overflow: queue.overflow.as_ref().and_then(|to| numbers.get(to.as_str()).cloned()),
+        overflow: queue.overflow.as_ref().map(|to| centre.route_to(to)),
         answer: queue.answer,
         record: queue.record,
         dispositions: labels(&queue.dispositions),
-        distribution: queue.distribution(numbers),
+        distribution: queue.distribution(centre),
         opening: queue.opening(),
         wrap_up_extension_seconds: queue.wrap_up_extension_seconds.get(),
         disposition_required: queue.disposition_required,

@@ -10,6 +10,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::calendar::Closing;
+use super::destination::Destination;
 use super::distribution::{Member, Ring, Staffing};
 use super::plan::When;
 use super::rights::SupervisorScope;
@@ -19,13 +20,16 @@ use super::types::{
     WaitSeconds, WrapUpSeconds,
 };
 
-/// A number that callers dial, and what answers it: exactly one of `flow`, `queue`, `agent`,
+/// A number that callers dial, and what answers it: exactly one of `to`, `flow`, `queue`, `agent`,
 /// `target`, `echo`, `reject`, `service` and `outside`.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Number {
     /// The number, or the name before the @.
     pub number: Dialled,
+    /// A destination: `queue:ID`, `person:ID`, `flow:NAME`, `voicemail:QUEUE` or a number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<Destination>,
     /// An IVR flow.
     pub flow: Option<Name>,
     /// A queue.
@@ -188,9 +192,9 @@ pub struct Queue {
     /// Whether conversations are recorded, one side on each channel.
     #[serde(default)]
     pub record: bool,
-    /// Overflow: the number to which callers are sent when the queue is full or closed, when it has
+    /// Overflow: the destination to which callers are sent when the queue is full or closed, when it has
     /// no agents, or when they have waited too long. Without it they hear why, and the call ends.
-    pub overflow: Option<Dialled>,
+    pub overflow: Option<Destination>,
     /// What its agents are also given while they are in a call, as far as their points go.
     #[serde(default)]
     pub during_calls: Vec<super::channels::Medium>,
@@ -207,11 +211,11 @@ pub struct Queue {
     #[serde(default)]
     pub stay_needs: Staffing,
     /// Overflow when the queue is full, in place of `overflow`.
-    pub overflow_full: Option<Dialled>,
+    pub overflow_full: Option<Destination>,
     /// Overflow when the wait is too long, in place of `overflow`.
-    pub overflow_wait: Option<Dialled>,
+    pub overflow_wait: Option<Destination>,
     /// Overflow when no agent is there, in place of `overflow`.
-    pub overflow_empty: Option<Dialled>,
+    pub overflow_empty: Option<Destination>,
     /// How many seconds of waiting raise the priority by one, so that callers of low priority are
     /// served in the end. 0: a higher priority always comes first.
     #[serde(default = "no_wait")]
@@ -238,7 +242,7 @@ pub struct Queue {
     #[serde(default)]
     pub closing: Closing,
     /// Overflow when the queue is closed, in place of `overflow`.
-    pub overflow_closed: Option<Dialled>,
+    pub overflow_closed: Option<Destination>,
     /// By how much an agent may extend a wrap-up. 0: not at all.
     #[serde(default)]
     pub wrap_up_extension_seconds: WrapUpSeconds,

@@ -5,6 +5,8 @@
 use tandem_center::DirectoryError;
 use tandem_center::diagnostic::Diagnostic;
 
+use super::destination;
+
 tandem_center::diagnostics! {
     pub(super) trunk_certificate_incomplete():
         "a client certificate needs both tls_certificate and tls_key", "客户端证书需要同时设置 tls_certificate 和 tls_key";
@@ -187,6 +189,7 @@ const HOLE: &str = "§";
 pub(super) fn of_deserializer(message: &str) -> Diagnostic {
     let forms = [
         value_missing(HOLE),
+        destination::destination_invalid(HOLE),
         value_not_a_header(HOLE, HOLE),
         value_not_a_name(HOLE, HOLE),
         value_not_a_number(HOLE, HOLE),
@@ -219,6 +222,12 @@ pub(super) fn of_deserializer(message: &str) -> Diagnostic {
 pub fn of_directory(error: &DirectoryError) -> Diagnostic {
     if let DirectoryError::OverflowCircle { queue } = error {
         return queue_overflow_too_long(queue, error);
+    }
+    if let DirectoryError::NoSuchFlow { flow, .. } = error {
+        return Diagnostic {
+            message: error.to_string(),
+            ..destination::destination_flow_unknown(flow)
+        };
     }
     error.to_string().into()
 }

@@ -5,6 +5,8 @@
 
 use serde_json::Value;
 
+use super::types::Dialled;
+
 /// The section, the key within each of its entries, and the first format version whose builds know it.
 const NEW_KEYS: &[(&str, &str, u8)] = &[
     ("team", "id", 5),
@@ -23,6 +25,7 @@ const NEW_KEYS: &[(&str, &str, u8)] = &[
     ("agent", "extension", 6),
     ("agent", "suspended", 6),
     ("queue", "service_seconds", 6),
+    ("number", "to", 6),
     ("trunk", "label", 6),
     ("calendar", "label", 6),
     ("agent", "site", 5),
@@ -84,9 +87,29 @@ pub fn unknown_to(version: u8, text: &str) -> Vec<String> {
     let centre = (version < 6 && sections.get("centre").is_some()).then(|| "centre".to_owned());
     new.map(|(section, key, _)| format!("{section}.{key}"))
         .chain(centre)
+        .chain(if version < 6 { new_destinations(&sections) } else { Vec::new() })
         .chain(values)
         .chain(tls)
         .collect()
+}
+
+/// Version 5 has no `to` in rules, and overflows and falls back only to a `[[number]]`.
+fn new_destinations(sections: &Value) -> Vec<String> {
+    let entries = |section: &str| sections[section].as_array().into_iter().flatten();
+    let number = |value: &Value| value.as_str()?.parse::<Dialled>().ok();
+    let own = Vec::from_iter(entries("number").filter_map(|entry| number(&entry["number"])));
+    let mut rules = entries("number").filter_map(|entry| entry["when"].as_array()).flatten();
+    let mut found = Vec::from_iter(
+        rules.any(|rule| rule.get("to").is_some()).then(|| "number.when.to".to_owned()),
+    );
+    for (section, prefix) in [("queue", "overflow"), ("service", "fallback")] {
+        for (key, to) in entries(section).filter_map(Value::as_object).flatten() {
+            if key.starts_with(prefix) && number(to).is_none_or(|to| !own.contains(&to)) {
+                found.push(format!("{section}.{key} = {to}"));
+            }
+        }
+    }
+    found
 }
 
 /// Version 4 cannot call an address that asks for TLS.
@@ -114,6 +137,9 @@ mod tests {
         assert_eq!(unknown_to(4, text), ["trunk.user_phone", "channel.sms.media_hosts"]);
         assert_eq!(unknown_to(5, text), [""; 0]);
         assert_eq!(unknown_to(5, "[centre.records]"), ["centre"]);
+        let text = "[[number]]\nnumber = '1'\nwhen = [{ to = '2' }]\n\
+                    [[queue]]\noverflow = '1'\noverflow_full = 'queue:b'";
+        assert_eq!(unknown_to(5, text), ["number.when.to", "queue.overflow_full = \"queue:b\""]);
         let text = "[[order_type]]\nfield = [{ holds = \"date\" }, { holds = \"number\" }]\n";
         assert_eq!(unknown_to(4, text), ["order_type.field.holds = \"number\""]);
     }

@@ -7,6 +7,8 @@ use serde::{Deserialize, Serialize};
 use tandem_center::directory::{Plan, Rule};
 use tandem_center::{AgentId, QueueId, Route};
 
+use super::Config;
+use super::destination::Destination;
 use super::distribution::pattern;
 use super::entries::Number;
 use super::services::Service;
@@ -14,7 +16,7 @@ use super::types::{Dialled, Name, Pattern, RefuseStatus, Share, SipUri};
 
 /// A rule about where a number leads at some times, or for some callers. The first matching rule
 /// counts, otherwise the number's own entry. A rule matches if all its keys do; what answers is
-/// exactly one of `flow`, `queue`, `agent`, `target`, `echo`, `reject`, `service` and `outside`.
+/// exactly one of `to`, `flow`, `queue`, `agent`, `target`, `echo`, `reject`, `service` and `outside`.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct When {
@@ -30,6 +32,9 @@ pub struct When {
     /// The percentage of calls to which this rule applies, chosen at random. Rules with 30 and 30
     /// leave 40 for the rest.
     pub share: Option<Share>,
+    /// A destination: `queue:ID`, `person:ID`, `flow:NAME`, `voicemail:QUEUE` or a number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<Destination>,
     /// An IVR flow.
     pub flow: Option<Name>,
     /// A queue.
@@ -52,6 +57,7 @@ pub struct When {
 /// The keys that say what answers.
 #[derive(Clone, Copy, Debug)]
 pub struct Answers<'a> {
+    to: Option<&'a Destination>,
     pub flow: Option<&'a Name>,
     pub(super) queue: Option<&'a Name>,
     pub(super) agent: Option<&'a Name>,
@@ -63,8 +69,8 @@ pub struct Answers<'a> {
 }
 
 impl Answers<'_> {
-    pub(super) const KEYS: [&'static str; 8] =
-        ["flow", "queue", "agent", "target", "echo", "reject", "service", "outside"];
+    pub(super) const KEYS: [&'static str; 9] =
+        ["flow", "queue", "agent", "target", "echo", "reject", "service", "outside", "to"];
 
     /// Those that are given.
     pub(super) fn given(&self) -> Vec<&'static str> {
@@ -77,15 +83,17 @@ impl Answers<'_> {
             self.reject.is_some(),
             self.service.is_some(),
             self.outside.is_some(),
+            self.to.is_some(),
         ];
         let keys = Self::KEYS.into_iter().zip(given);
         keys.filter(|(_, given)| *given).map(|(key, _)| key).collect()
     }
 
-    fn route(&self) -> Route {
+    fn route(&self, config: &Config) -> Route {
         const NAMED: &str = "the characters of a Name are among those of an id";
         let status = self.reject.map_or(404, RefuseStatus::get);
         match self {
+            Self { to: Some(to), .. } => config.route_to(to),
             Self { flow: Some(flow), .. } => Route::Flow(flow.as_str().into()),
             Self { queue: Some(queue), .. } => {
                 Route::Queue(QueueId::parse(queue.as_str()).expect(NAMED))
@@ -105,6 +113,7 @@ impl Answers<'_> {
 impl When {
     pub(crate) fn answers(&self) -> Answers<'_> {
         Answers {
+            to: self.to.as_ref(),
             flow: self.flow.as_ref(),
             queue: self.queue.as_ref(),
             agent: self.agent.as_ref(),
@@ -116,7 +125,7 @@ impl When {
         }
     }
 
-    fn rule(&self) -> Rule {
+    fn rule(&self, config: &Config) -> Rule {
         let name = |name: &Name| name.as_str().into();
         Rule {
             open: self.open.as_ref().map(name),
@@ -124,7 +133,7 @@ impl When {
             callers: self.callers.iter().map(pattern).collect(),
             site: self.site.as_ref().map(name),
             share: self.share.map(Share::get),
-            route: self.answers().route(),
+            route: self.answers().route(config),
         }
     }
 }
@@ -132,6 +141,7 @@ impl When {
 impl Number {
     pub(crate) fn answers(&self) -> Answers<'_> {
         Answers {
+            to: self.to.as_ref(),
             flow: self.flow.as_ref(),
             queue: self.queue.as_ref(),
             agent: self.agent.as_ref(),
@@ -149,16 +159,16 @@ impl Number {
     }
 
     /// Where it leads.
-    pub(super) fn route(&self) -> Route {
+    pub(super) fn route(&self, config: &Config) -> Route {
         if self.when.is_empty() {
-            return self.answers().route();
+            return self.answers().route(config);
         }
         Route::Plan(self.number.as_str().into())
     }
 
     /// What decides where it leads, if it has rules.
-    pub(super) fn plan(&self) -> Option<Plan> {
-        let rules = self.when.iter().map(When::rule).collect();
-        (!self.when.is_empty()).then(|| Plan { rules, otherwise: self.answers().route() })
+    pub(super) fn plan(&self, config: &Config) -> Option<Plan> {
+        let rules = self.when.iter().map(|when| when.rule(config)).collect();
+        (!self.when.is_empty()).then(|| Plan { rules, otherwise: self.answers().route(config) })
     }
 }

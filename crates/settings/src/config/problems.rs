@@ -3,6 +3,7 @@
 //!
 //! Says the entry, the key and why. Knows no lines: [`super::check`] finds those.
 
+use tandem_center::Route;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::directory::TRUNKS_OF_PREFIX_MAX;
 use tandem_center::emergency::{ROUTES_BYTES_MAX, encoded_bytes};
@@ -135,18 +136,6 @@ impl Config {
                     problems.push((number, "ring", messages::config_queue_unknown(name)));
                 }
             }
-            let ways = [
-                ("overflow_full", &queue.overflow_full),
-                ("overflow_wait", &queue.overflow_wait),
-                ("overflow_empty", &queue.overflow_empty),
-                ("overflow_closed", &queue.overflow_closed),
-            ];
-            for (key, way) in ways {
-                let known = |to: &Dialled| self.number.iter().any(|entry| entry.number == *to);
-                if let Some(to) = way.as_ref().filter(|to| !known(to)) {
-                    problems.push((number, key, messages::config_number_unknown(to)));
-                }
-            }
             let needs =
                 queue.join_needs != Staffing::Nothing || queue.stay_needs != Staffing::Nothing;
             if needs && queue.overflow_empty.is_none() && queue.overflow.is_none() {
@@ -173,16 +162,8 @@ impl Config {
             if people.contains(id) {
                 problems.push((index, "id", messages::service_named_like_agent(id)));
             }
-            let number = self.number.iter().find(|entry| entry.number == *fallback);
-            match number {
-                None => {
-                    problems.push((index, "fallback", messages::config_number_unknown(fallback)));
-                }
-                Some(entry) if entry.service.as_ref() == Some(id) => {
-                    let message = messages::service_fallback_loops(fallback);
-                    problems.push((index, "fallback", message));
-                }
-                Some(_) => (),
+            if self.route_to(fallback) == Route::Flow(Service::flow_name(id)) {
+                problems.push((index, "fallback", messages::service_fallback_loops(fallback)));
             }
         }
         problems

@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 use tandem_center::ServiceId;
 use tandem_center::flow::FlowName;
 
-use super::types::{Dialled, HttpUrl, Name, PatienceMs, Pattern, Secret, ServiceCallsMax};
+use super::destination::Destination;
+use super::types::{HttpUrl, Name, PatienceMs, Pattern, Secret, ServiceCallsMax};
 
 /// A secret that is sent to log in must not be guessable: 16 bytes are 128 bits if random.
 pub(super) const SECRET_BYTES_MIN: usize = 16;
@@ -32,9 +33,9 @@ pub struct Service {
     /// and then goes to `fallback`. Callers tolerate about 3 s of silence.
     #[serde(default = "patience_ms")]
     pub patience_ms: PatienceMs,
-    /// The number to which callers go when the program does not answer or has too many calls. In a
+    /// The destination of callers when the program does not answer or has too many calls. In a
     /// flow, `on_error` of the step takes its place.
-    pub fallback: Dialled,
+    pub fallback: Destination,
     /// What it may do besides continuing and hanging up.
     #[serde(default = "everything")]
     pub may: Vec<May>,

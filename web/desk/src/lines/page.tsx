@@ -1,16 +1,14 @@
 // Trunks, channels and phones: what works, what does not and why, and where a call would go.
 
-import { Button, DatePicker, Input } from "antd";
-import { useState } from "react";
+import { Button, Input } from "antd";
 
 import { useFilters } from "../address";
 import { useDesk, useFloor, useText } from "../context";
-import { wrong } from "../desk";
 import { Head, Mark, Sheet, Since, Vacant, When } from "../parts";
 import "./lines.css";
 import { roleIn } from "../rights";
 import { useList } from "./list";
-import { routeWords } from "./route-words";
+import { RouteTest } from "./route-test";
 import { ChannelStatus, Stale, TrunkStatus, type Channel, type Load, type Trunk } from "./status";
 
 interface Phone {
@@ -31,7 +29,7 @@ export default function LinesPage() {
   return (
     <>
       <Head title={t("lines")} />
-      <div className="links"><Trial /><Trunks /><Channels /><Phones /></div>
+      <div className="links"><Sheet title={t("tryRoute")}><RouteTest /></Sheet><Trunks /><Channels /><Phones /></div>
     </>
   );
 }
@@ -39,11 +37,11 @@ export default function LinesPage() {
 function Trunks() {
   const { t } = useText();
   const { person } = useDesk();
-  const { items: trunks, isStale, refresh } = useList<Trunk>("/api/v1/trunks");
+  const { items: trunks, isStale, refresh } = useList<Trunk & { label?: string | null }>("/api/v1/trunks");
   const load = ({ calls, calls_max }: Load) => (calls_max > 0 ? t("callsOf", { calls, max: calls_max }) : String(calls));
   return (
     <Sheet title={t("trunks")} extra={isStale && <Stale />} data-testid="trunks">
-      {trunks?.length === 0 && <Vacant title={t("noTrunks")} hint={t("noTrunksHint")}>{roleIn(person, "system") === "administrator" && <Button type="primary" href="#/configuration">{t("configuration")}</Button>}</Vacant>}
+      {trunks?.length === 0 && <Vacant title={t("noTrunks")} hint={t("noTrunksHint")}>{roleIn(person, "system") === "administrator" && <Button type="primary" href="#/admin/trunk">{t("trunks")}</Button>}</Vacant>}
       {trunks && trunks.length > 0 && (
         <div className="wide" tabIndex={0} role="region" aria-label={t("trunks")}>
           <table className="list">
@@ -51,7 +49,7 @@ function Trunks() {
             <tbody>
               {trunks.map((trunk) => (
                 <tr key={`${trunk.name} ${trunk.prefix}`}>
-                  <th scope="row">{trunk.name}</th>
+                  <th scope="row">{trunk.label ?? trunk.name}</th>
                   <td><TrunkStatus trunk={trunk} refresh={refresh} /></td>
                   <td className="number">{trunk.registers_since ? <Since from={trunk.registers_since} /> : "–"}</td>
                   <td className="number">{load(trunk.incoming)}</td>
@@ -125,53 +123,6 @@ function Phones() {
             </tbody>
           </table>
         </div>
-      )}
-    </Sheet>
-  );
-}
-
-interface Way {
-  to: string;
-  at: number;
-  why: string[];
-}
-
-/** Where a call would go, without calling anybody. */
-function Trial() {
-  const { api } = useDesk();
-  const { t, language } = useText();
-  const [from, setFrom] = useState("");
-  const [to, setTo] = useState("");
-  const [at, setAt] = useState<Date>();
-  const [way, setWay] = useState<Way>();
-  const [error, setError] = useState<string>();
-
-  async function ask(event: React.FormEvent) {
-    event.preventDefault();
-    try {
-      const json = { from: from.trim(), to: to.trim(), ...(at ? { at: at.toISOString() } : {}) };
-      setWay(await api.ask<Way>("/api/v1/route", { method: "POST", json }));
-      setError(undefined);
-    } catch (error) {
-      setWay(undefined);
-      setError(wrong(error));
-    }
-  }
-
-  return (
-    <Sheet title={t("tryRoute")} data-testid="route">
-      <form className="route" onSubmit={(event) => void ask(event)}>
-        <label>{t("dialledNumber")}<Input required value={to} onChange={(event) => setTo(event.target.value)} placeholder="1000" /></label>
-        <label>{t("callingNumber")}<Input value={from} onChange={(event) => setFrom(event.target.value)} placeholder={t("hidden")} /></label>
-        <label>{t("atTime")}<DatePicker showTime={{ format: "HH:mm" }} format="YYYY-MM-DD HH:mm" placeholder={t("now")} onChange={(at) => setAt(at ? at.toDate() : undefined)} /></label>
-        <Button type="primary" htmlType="submit" disabled={!to.trim()}>{t("whereTo")}</Button>
-      </form>
-      {error && <p role="alert">{error}</p>}
-      {way && (
-        <ol className="route-steps" data-testid="way">
-          {way.why.map((step, place) => <li key={place}>{routeWords(step, language)}</li>)}
-          <li><b>{t("endsAt", { to: routeWords(way.to, language) })}</b></li>
-        </ol>
       )}
     </Sheet>
   );

@@ -1,46 +1,50 @@
-// Translates the steps of a routing test, which nodes write in English.
+// The steps of a call's path, in English and Chinese.
 
-import type { Language } from "../text";
+import type { Gives } from "../routes";
 
-type Phrase = readonly [pattern: RegExp, english: string, chinese: string];
+export type Step = NonNullable<Gives<"POST /route">["path"]>[number];
 
-/** `$1` is copied from the node's text, and `@1` is translated in its turn. */
-const PHRASES: Phrase[] = [
-  [/^the screening refuses the caller$/, "The caller is blocked", "该主叫号码已被屏蔽"],
-  [/^the caller is of class (.+)$/, "The caller's class is $1", "客户等级为 $1"],
-  [/^there is no number (.+)$/, "The number $1 is not configured", "号码 $1 未配置"],
-  [/^rule (\d+) does not match: (.+)$/, "Rule $1 does not match: @2", "规则 $1 不匹配：@2"],
-  [
-    /^rule (\d+) matches, and sends (\d+) of 100 calls to (.+)$/,
-    "Rule $1 sends $2 % of calls to @3",
-    "规则 $1 将 $2% 的来电转到@3",
+export const STEP_WORDS: Record<Step["kind"], [english: string, chinese: string]> = {
+  blocked: ["The caller is blocked by the {objects}.", "主叫号码被{objects}拦截。"],
+  class: ["The caller's class is {objects}.", "客户等级为{objects}。"],
+  "unknown-number": ["{value} is not one of your numbers.", "{value} 不是本中心的号码。"],
+  number: ["The call arrives at {objects}.", "来电到达号码{objects}。"],
+  open: ["{objects}: open at this time.", "{objects}：此时营业。"],
+  closed: ["{objects}: closed at this time.", "{objects}：此时不营业。"],
+  "rule-for-other-times": ["Rule {value} of {objects} is for other times.", "{objects}的规则 {value} 不适用于此时段。"],
+  "rule-for-other-callers": [
+    "Rule {value} of {objects} is for other callers.",
+    "{objects}的规则 {value} 不适用于该主叫号码。",
   ],
-  [/^rule (\d+) matches: (.+)$/, "Rule $1 matches: @2", "规则 $1 匹配：@2"],
-  [/^otherwise: (.+)$/, "Default route: @1", "默认路由：@1"],
-  [/^queue (\S+) is open by (.+)$/, "Queue $1 is open (calendar $2)", "队列 $1 处于营业时间（日历 $2）"],
-  [/^queue (\S+) is closed by (.+)$/, "Queue $1 is closed (calendar $2)", "队列 $1 处于非营业时间（日历 $2）"],
-  [/^no overflow is set .+$/, "The queue has no overflow, so the call is ended", "该队列未设置溢出，来电将被挂断"],
-  [/^flow (\S+)$/, "flow $1", "流程 $1"],
-  [/^queue (\S+)$/, "queue $1", "队列 $1"],
-  [/^agent (\S+)$/, "agent $1", "坐席 $1"],
-  [/^number (\S+)$/, "number $1", "号码 $1"],
-  [/^the echo$/, "the echo test", "回声测试"],
-  [/^refusal with (\d+)$/, "rejection (SIP $1)", "拒接（SIP $1）"],
-  [/^(\S+) is closed$/, "calendar $1 is closed", "日历 $1 处于非营业时间"],
-  [/^(\S+) is open$/, "calendar $1 is open", "日历 $1 处于营业时间"],
-  [/^it is for other callers$/, "it applies to other callers", "不适用于该主叫号码"],
-  [/^it is for another site$/, "it applies to another site", "不适用于该站点"],
-];
-
-/** A text that no phrase matches, such as a SIP address, stays as it is. */
-export function routeWords(text: string, language: Language): string {
-  for (const [pattern, english, chinese] of PHRASES) {
-    const parts = pattern.exec(text);
-    if (!parts) continue;
-    return (language === "en" ? english : chinese).replace(/([$@])(\d)/g, (_, how: string, place: string) => {
-      const part = parts[Number(place)] ?? "";
-      return how === "@" ? routeWords(part, language) : part;
-    });
-  }
-  return text;
-}
+  "rule-for-other-site": [
+    "Rule {value} of {objects} is only for calls at a certain site.",
+    "{objects}的规则 {value} 仅适用于指定站点。",
+  ],
+  "rule-matches": ["Rule {value} of {objects} applies.", "适用{objects}的规则 {value}。"],
+  share: ["{value} % of the calls", "{value}% 的来电"],
+  flow: ["The call enters the flow {objects}.", "来电进入流程{objects}。"],
+  hears: ["The caller hears: “{value}”", "播放：“{value}”"],
+  "if-key": ["Key {value}", "按 {value}"],
+  "if-no-key": ["No valid key", "未按有效按键"],
+  depends: [
+    "What follows depends on the caller's input or a look-up in {objects}.",
+    "后续去向取决于{objects}中的客户输入或查询结果。",
+  ],
+  "if-failed": ["Without a result", "没有结果时"],
+  queue: ["The caller waits in the queue {objects}.", "来电在队列{objects}排队。"],
+  "queue-closed": ["The queue {objects} is closed.", "队列{objects}已下班。"],
+  agents: ["Agents ({value}): {objects}", "坐席（{value} 人）：{objects}"],
+  "no-agents": ["This queue has no agents.", "该队列还没有坐席。"],
+  "if-unstaffed": ["If no agent is there", "没有坐席在岗时"],
+  "if-waited": ["After waiting {value} s", "等待 {value} 秒后"],
+  "if-full": ["If the queue is full ({value} waiting)", "队列已满（{value} 人排队）时"],
+  person: ["The call rings {objects}.", "呼叫{objects}。"],
+  voicemail: ["The caller leaves a voicemail for {objects}.", "客户给{objects}留言。"],
+  outside: ["The call is forwarded to {value}.", "来电转接到 {value}。"],
+  fax: ["A fax is received.", "接收传真。"],
+  echo: ["The echo test answers.", "进入回声测试。"],
+  returns: ["The call returns to {objects}.", "返回{objects}。"],
+  rejected: ["The call is rejected (SIP {value}).", "来电被拒接（SIP {value}）。"],
+  unreachable: ["The call fails: {value} cannot be reached.", "呼叫失败：无法转到 {value}。"],
+  "hang-up": ["The call ends.", "通话结束。"],
+};

@@ -2,8 +2,15 @@
 
 export const lines = {
   anyNumber: ["any number", "任意号码"],
-  atTime: ["Date and time", "时间"],
   callingNumber: ["Caller's number", "主叫号码"],
+  callPathHint: ["Enter one of your numbers. Nobody is called.", "输入本中心的一个号码即可查看，不会实际拨打电话。"],
+  callPathTime: ["Time ({zone})", "时间（{zone}）"],
+  callPathScreening: ["caller screening", "黑白名单"],
+  callPathTruncated: ["The path goes on. Only its first {count} steps are shown.", "路径过长，仅显示前 {count} 步。"],
+  callPathOutbound: [
+    "If an agent dials it, the trunk {trunk} calls {number}.",
+    "坐席拨打该号码时，由中继 {trunk} 呼叫 {number}。",
+  ],
   callsIn: ["Inbound calls", "呼入"],
   callsOf: ["{calls} of {max}", "{calls} / {max}"],
   callsOut: ["Outbound calls", "呼出"],
@@ -12,7 +19,6 @@ export const lines = {
   channelWorking: ["Working", "正常"],
   dialledNumber: ["Dialled number", "被叫号码"],
   dialledWith: ["Dial prefix", "出局前缀"],
-  endsAt: ["The call goes to: {to}", "来电将转到：{to}"],
   failingFor: ["Failing for", "故障时长"],
   lastError: ["Last error", "最近错误"],
   lines: ["Lines", "线路"],
@@ -30,7 +36,6 @@ export const lines = {
   partSend: ["Sending", "发送"],
   phoneOf: ["Phone", "话机"],
   phones: ["Phones", "话机"],
-  publishToTest: ["Publish your changes to test them.", "发布修改后才能测试。"],
   refusedPhone: ["Rejected", "被拒绝"],
   registered: ["Registered", "已注册"],
   registeredUntil: ["Expires", "有效期至"],
