@@ -90,7 +90,11 @@ impl Publishing {
                     fs::write(folder.join(BASE), published["revision"].to_string() + STRICT);
                 Ok(published)
             }
-            Self::Install { solution } => install(server, *solution).await,
+            Self::Install { solution } => {
+                let (revision, notes) = crate::solutions::install(server, *solution).await?;
+                let notes = Vec::from_iter(notes.into_iter().map(|note| note.message));
+                Ok(json!({ "revision": revision, "notes": notes }))
+            }
             Self::Withdraw { note } => {
                 let over = server.get::<Edition>(PATH).await?.revision;
                 publish(server, over, None, note).await
@@ -132,37 +136,6 @@ async fn check_base(server: &Server, folder: &Path) -> anyhow::Result<()> {
         );
     }
     Ok(())
-}
-
-async fn install(server: &Server, solution: Solution) -> anyhow::Result<Value> {
-    let Edition { revision, judged: Judged { mut draft, .. }, .. } = server.get(PATH).await?;
-    let mut notes = solution.add_to(&mut draft.text, &mut draft.flows)?;
-    let judged: Judged =
-        server.post(&format!("{PATH}/draft"), &Changes { draft, edits: Vec::new() }).await?;
-    if !judged.faults.is_empty() {
-        let faults: Vec<&str> = judged.faults.iter().map(|fault| &*fault.message).collect();
-        bail!(
-            "the solution does not fit this configuration, and nothing was changed:\n{}",
-            faults.join("\n")
-        );
-    }
-    let published =
-        publish(server, revision, Some(judged.draft), "a solution was installed").await?;
-    solution
-        .add_knowledge(server)
-        .await
-        .context("the configuration is published, but the articles are missing; run this again")?;
-    let drafts = solution
-        .add_drafts(server)
-        .await
-        .context("the configuration is published, but the campaigns are missing; run this again")?;
-    if drafts > 0 {
-        notes.push(
-            "its campaigns are drafts: check their texts, caller ID and calling rules, and give them leads"
-                .to_owned(),
-        );
-    }
-    Ok(json!({ "revision": published["revision"], "notes": notes }))
 }
 
 async fn publish(

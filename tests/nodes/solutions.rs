@@ -1,5 +1,7 @@
 //! The solutions start by their commands, and callers get through their menus.
 
+mod destinations;
+
 use std::net::SocketAddr;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
@@ -105,8 +107,9 @@ fn has_only_drafts(sue: &Person, country: &str, names: &[&str]) {
 fn the_toll_service_answers_by_itself(sue: &Person, sip: SocketAddr) {
     let articles: Value =
         serde_json::from_str(include_str!("../../config/solutions/etc/articles.json")).unwrap();
-    let title = articles[0]["en"]["title"].as_str().unwrap();
-    sue.sees(&format!("articles?q={}", title.replace(' ', "+")), "/items/0/title", title);
+    let title = articles[0]["zh"]["title"].as_str().unwrap();
+    let query = Vec::from_iter(title.bytes().map(|byte| format!("%{byte:02X}"))).concat();
+    sue.sees(&format!("articles?q={query}"), "/items/0/title", title);
     let mut li = Visitor::new("chat", vec![sue.at]);
     li.writes(articles[0]["zh"]["phrasings"][0].as_str().unwrap());
     li.is_told(articles[0]["zh"]["title"].as_str().unwrap());
@@ -183,6 +186,45 @@ fn every_solution_is_installed_on_a_running_node_without_its_sample_passwords() 
     }
     admin.sees("campaigns/5/unreached-notice", "/notice/channel", "sms");
     assert!(!admin.gets("configuration").to_string().contains("sample-token"));
+}
+
+#[test]
+fn a_new_centre_installs_a_solution_over_http_in_its_language() {
+    let file = fresh_directory("first-run").join("node.toml");
+    let kept = "[centre]\nlanguage = 'zh'\n[[agent]]\nid = 'admin'\npassword = 'admin'\nrole = 'administrator'\n\
+                [[agent]]\nid = 'sue'\npassword = 'sue'\nrole = 'supervisor'\n";
+    let own = "[sip]\nudp = ['127.0.214.1:5060']\ntcp = []\n[http]\nlisten = '127.0.214.1:8080'\n\
+               [[queue]]\nid = 'service'\n[[number]]\nnumber = '1000'\necho = true\n[[agent]]\nid = 'ana'\n";
+    std::fs::write(&file, [own, kept].concat()).unwrap();
+    let node = crate::support::Node::start(&file, "127.0.214.1:8080");
+    let admin = Person::at(node.http, "admin");
+    assert_eq!(destinations::publish(&admin, kept, &json!({})).0, 200);
+    let install =
+        |who: &Person, id: &str| who.tries("POST", &format!("solutions/{id}/install"), "");
+    assert_eq!(install(&Person::at(node.http, "sue"), "hotline").0, 403);
+    assert_eq!(install(&admin, "bakery").0, 404);
+    assert_eq!(admin.gets("solutions")["items"][0]["name_zh"], "政务服务热线");
+
+    let (status, answer) = install(&admin, "hotline");
+    assert_eq!(status, 200, "{answer}");
+    assert_eq!(answer["left"][0]["reason"]["params"]["name"], "短信");
+    let installed = admin.gets("configuration");
+    assert_eq!(installed["entries"]["centre"]["hidden_modules"], json!(["sales"]));
+    assert_eq!(installed["entries"]["calendar"][0]["label"], "办公时间");
+    let articles = admin.gets("articles?limit=100")["items"].as_array().unwrap().clone();
+    assert!(
+        !articles.is_empty()
+            && articles.iter().all(|article| !article["title"].as_str().unwrap().is_ascii())
+    );
+
+    assert_eq!(install(&admin, "hotline").0, 200);
+    assert_eq!(admin.gets("configuration")["revision"], installed["revision"]);
+    has_only_drafts(&admin, "China", &["满意度回访"]);
+    assert!(install(&admin, "telesales").1.to_string().contains("solution-sales-hidden"));
+    assert_eq!(
+        admin.posts("route", &json!({ "from": "", "to": "1000" }))["to"],
+        "flow telesales_main"
+    );
 }
 
 #[test]

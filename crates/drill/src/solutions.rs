@@ -5,6 +5,7 @@
 
 mod addition;
 pub(crate) mod campaigns;
+mod language;
 mod quality;
 
 use std::collections::BTreeMap;
@@ -18,7 +19,10 @@ use actix_web::{App, HttpRequest, HttpResponse, HttpServer, web};
 use serde_json::{Value, json};
 use tandem_http::client::{ClientError, Server};
 use tandem_knowledge::samples::KnowledgeSampled;
+use tandem_settings::config::centre::Language;
 use tandem_settings::config::types::Secret;
+
+use self::language::translated;
 
 /// Where the shipped flows ask.
 pub const SERVICE: &str = "127.0.0.1:8099";
@@ -27,11 +31,25 @@ pub const SERVICE: &str = "127.0.0.1:8099";
 const OF_THE_NODE: &str = "[sip]\nudp = [\"127.0.0.1:5060\"]\ntcp = [\"127.0.0.1:5060\"]\n\n\
                            [http]\nlisten = \"127.0.0.1:8080\"\n\n";
 
+/// How a solution presents itself.
+#[derive(Debug)]
+pub struct Profile {
+    /// Its name in English and Chinese.
+    pub title: [&'static str; 2],
+    /// What it has, in English and Chinese.
+    pub summary: [&'static str; 2],
+    /// The modules that it has no use for.
+    hidden_modules: &'static [&'static str],
+}
+
 /// A solution.
 #[derive(Clone, Copy, Debug)]
 pub struct Solution {
-    name: &'static str,
-    pub(crate) centre: &'static str,
+    /// Its id.
+    pub name: &'static str,
+    /// How it presents itself.
+    pub profile: &'static Profile,
+    centre: &'static str,
     /// The name and the text of its flow for calls.
     flow: (&'static str, &'static str),
     /// One more: for customers who write, in another language, or for the voice bot.
@@ -66,6 +84,7 @@ macro_rules! named {
     ($name:literal) => {
         Solution {
             name: $name,
+            profile: SHOP.profile,
             centre: file!($name, "/centre.toml"),
             flow: ("main", file!($name, "/flows/main.toml")),
             second_flow: None,
@@ -97,27 +116,81 @@ macro_rules! with_channels {
     };
 }
 
-const ALL: [Solution; 6] = [
-    Solution { campaigns: Some(file!("hotline/campaigns.json")), ..with_channels!("hotline") },
-    with_channels!("etc"),
+/// All that can be installed.
+pub const ALL: [Solution; 6] = [
     Solution {
+        profile: &Profile {
+            title: ["Public hotline", "政务服务热线"],
+            summary: [
+                "Complaints and enquiries become work orders with deadlines. With web chat, articles and satisfaction calls.",
+                "投诉和咨询生成工单并限时办理，含在线客服、知识库和满意度回访。",
+            ],
+            hidden_modules: &["sales"],
+        },
+        campaigns: Some(file!("hotline/campaigns.json")),
+        ..with_channels!("hotline")
+    },
+    Solution {
+        profile: &Profile {
+            title: ["Motorway toll service", "ETC 客服"],
+            summary: [
+                "Calls, chat and SMS in one queue, with a bot, balance enquiries and toll disputes.",
+                "电话、在线客服和短信统一排队，含机器人、余额查询和扣费争议工单。",
+            ],
+            hidden_modules: &["sales"],
+        },
+        ..with_channels!("etc")
+    },
+    Solution {
+        profile: &Profile {
+            title: ["Utility", "水电气客服"],
+            summary: [
+                "Fault reports, meter readings by phone, fee enquiries and payment reminders.",
+                "故障报修、电话抄表、费用查询和欠费提醒。",
+            ],
+            hidden_modules: &["sales"],
+        },
         samples: file!("utility/samples.json"),
         service: Some(file!("utility/service.json")),
         campaigns: Some(file!("utility/campaigns.json")),
         ..named!("utility")
     },
     Solution {
+        profile: &Profile {
+            title: ["Driver service", "车主服务"],
+            summary: [
+                "Greets drivers by name, and reads out weather, shares and news.",
+                "识别来电车主，播报天气、股票和新闻。",
+            ],
+            hidden_modules: &["sales"],
+        },
         service: Some(file!("car/service.json")),
         customer: Some(file!("car/customer.json")),
         second_flow: Some(("chinese", file!("car/flows/chinese.toml"))),
         ..named!("car")
     },
     Solution {
+        profile: &Profile {
+            title: ["Telesales", "电话销售"],
+            summary: [
+                "Products, an order line, a predictive campaign and callbacks to lost callers.",
+                "商品、订购热线、预测式外呼和未接来电回呼。",
+            ],
+            hidden_modules: &[],
+        },
         campaigns: Some(file!("telesales/campaigns.json")),
         outbound_agents: 4,
         ..named!("telesales")
     },
     Solution {
+        profile: &Profile {
+            title: ["Follow-up calls", "客户回访"],
+            summary: [
+                "Automatic surveys and customer care calls, with agents for those that fail.",
+                "自动问卷和客户关怀外呼，未成功的转人工处理。",
+            ],
+            hidden_modules: &["sales"],
+        },
         service: Some(file!("follow-up/service.json")),
         campaigns: Some(file!("follow-up/campaigns.json")),
         outbound_agents: 3,
@@ -128,6 +201,7 @@ const ALL: [Solution; 6] = [
 /// What `tandem run --demo` plays without a solution.
 pub(crate) const SHOP: Solution = Solution {
     name: "shop",
+    profile: &Profile { title: ["Shop", "商店"], summary: [""; 2], hidden_modules: &[] },
     centre: file!("../demo/centre.toml"),
     flow: ("message", file!("../demo/message.toml")),
     second_flow: Some(("bot", file!("../demo/bot.toml"))),
@@ -164,16 +238,39 @@ impl Solution {
             self.write(&folder, SERVICE)?;
             fs::write(
                 &file,
-                format!("[node]\ndata = {:?}\n\n{OF_THE_NODE}{}", folder.join("data"), self.centre),
+                format!(
+                    "[node]\ndata = {:?}\n\n{OF_THE_NODE}{}",
+                    folder.join("data"),
+                    self.centre()
+                ),
             )?;
         }
         Ok((file, is_new))
+    }
+
+    /// The language in which it starts by itself, if it has one.
+    fn language(&self) -> Option<Language> {
+        self.is_chinese.then_some(Language::Zh)
+    }
+
+    /// The configuration with which it starts by itself.
+    pub(crate) fn centre(&self) -> String {
+        let entries = translated(self.centre, self.language());
+        if self.profile.hidden_modules.is_empty() && !self.is_chinese {
+            return entries;
+        }
+        let language = if self.is_chinese { "language = \"zh\"\n" } else { "" };
+        format!(
+            "[centre]\n{language}hidden_modules = {:?}\n\n{entries}",
+            self.profile.hidden_modules
+        )
     }
 
     /// Writes all but the file of the node, for a web service at this address.
     pub(crate) fn write(&self, folder: &Path, service: &str) -> io::Result<()> {
         fs::create_dir_all(folder.join("flows"))?;
         for (name, flow) in self.flows() {
+            let flow = translated(flow, self.language());
             fs::write(folder.join(format!("flows/{name}.toml")), flow.replace(SERVICE, service))?;
         }
         self.service.map_or(Ok(()), |answers| fs::write(answers_in(folder), answers))
@@ -217,26 +314,37 @@ impl Solution {
                 )
                 .await?;
         }
-        self.add_knowledge(&admin).await?;
+        self.add_knowledge(&admin, self.language()).await?;
         Ok(admin)
     }
 
-    /// Adds its articles, its course and its exam, unless they are there.
+    /// Adds its articles, its course and its exam, unless they are there. Without a language, they come in both.
     ///
     /// # Errors
     /// The node refuses them.
-    pub async fn add_knowledge(self, admin: &Server) -> anyhow::Result<()> {
+    pub async fn add_knowledge(self, admin: &Server, only: Option<Language>) -> anyhow::Result<()> {
         let read = serde_json::from_str::<Value>;
         let Some((articles, questions)) = self.knowledge else { return Ok(()) };
-        let taken: KnowledgeSampled =
-            admin.post("/api/v1/knowledge/samples", &read(articles)?).await?;
-        for (language, title) in [("zh", "上岗培训"), ("en", "Basic training")] {
+        // A certificate is a skill, whose name cannot have Chinese characters.
+        let (unwanted, certificate) = match (only, self.name) {
+            (Some(Language::Zh), "hotline") => ("en", "12328".to_owned()),
+            (Some(Language::Zh), name) => ("en", name.to_uppercase()),
+            (Some(Language::En), name) => ("zh", name.to_owned()),
+            (None, name) => ("", name.to_owned()),
+        };
+        let mut articles: Vec<BTreeMap<String, Value>> = serde_json::from_str(articles)?;
+        for article in &mut articles {
+            article.remove(unwanted);
+        }
+        let taken: KnowledgeSampled = admin.post("/api/v1/knowledge/samples", &articles).await?;
+        let courses = [("zh", "上岗培训"), ("en", "Basic training")];
+        for (language, title) in courses.into_iter().filter(|(language, _)| *language != unwanted) {
             let articles: BTreeMap<_, _> = taken
                 .numbers
                 .iter()
                 .filter_map(|(key, of)| Some((key, of.get(language)?)))
                 .collect();
-            let exam = json!({ "title": title, "certificate": self.name, "language": language, "articles": articles, "questions": read(questions)? });
+            let exam = json!({ "title": title, "certificate": certificate, "language": language, "articles": articles, "questions": read(questions)? });
             admin.post::<Value>("/api/v1/learning/samples", &exam).await?;
         }
         Ok(())

@@ -79,7 +79,7 @@ pub(super) fn write(
     };
     let played = solution.unwrap_or(SHOP);
     played.write(folder, &service)?;
-    let shared = played.centre.replace(solutions::SERVICE, &service);
+    let shared = played.centre().replace(solutions::SERVICE, &service);
     // The simulated customers live in several countries.
     let shared = shared.replace("international = \"closed\"", "international = \"allowed\"");
     let shared = mailbox::serve(shared.replace(trunk::SHIPPED_ADDRESS, &trunk.to_string()))?;

@@ -3,10 +3,31 @@
 
 use std::collections::BTreeMap;
 
+use tandem_center::diagnostic::Diagnostic;
+use tandem_settings::config::centre::Language;
 use tandem_settings::config::objects::is_published;
-use toml_edit::{ArrayOfTables, DocumentMut, Item, Table, value};
+use toml_edit::{Array, ArrayOfTables, DocumentMut, Item, Table, table, value};
 
-use super::{SERVICE, Solution};
+use super::{SERVICE, Solution, translated};
+
+tandem_center::diagnostics! {
+    solution_sample_service(flow, name, address):
+        "flow {flow} asks a sample web service at {address}: enter the address of yours",
+        "流程“{name}”使用示例接口 {address}：请改为您自己的接口地址",
+        "The flow {name} asks a sample web service at {address}: enter the address of yours";
+    solution_entry_kept(section, id, name):
+        "{section} {id} exists already, and was kept as it is", "“{name}”已存在，未作改动", "{name} exists already, and was kept as it is";
+    solution_needs_agents(): "add your agents to the solution's queue", "请将坐席加入该方案的队列";
+    solution_sales_hidden(): "the sales module is hidden: switch it on to see the products", "销售模块已隐藏：开启后才能看到商品";
+    solution_sample_fax(id, name):
+        "channel {id} has a sample fax number: enter yours", "渠道“{name}”使用示例传真号码：请改为您的号码", "Enter your fax number in the channel {name}";
+    solution_random_password(id, name):
+        "agent {id} has a random password: set one", "请为示例承办人{name}设置密码，或换成您的人员", "Set a password for the sample handler {name}, or replace them";
+    solution_random_token(id, name):
+        "channel {id} has a random token: enter your gateway's address and token",
+        "请在渠道“{name}”中填写您的网关地址和令牌",
+        "Enter your gateway's address and token in the channel {name}";
+}
 
 impl Solution {
     /// Adds its entries to the text of a configuration, and its flows under its own name. Returns what is left to do.
@@ -17,17 +38,37 @@ impl Solution {
         &self,
         text: &mut String,
         flows: &mut BTreeMap<String, String>,
-    ) -> anyhow::Result<Vec<String>> {
-        let (mut own, mut notes) = (self.centre.to_owned(), Vec::new());
+        language: Option<Language>,
+    ) -> anyhow::Result<Vec<Diagnostic>> {
+        let (mut own, mut notes) = (translated(self.centre, language), Vec::new());
         for (name, flow) in self.flows() {
             let renamed = format!("{}_{name}", self.name);
             own = own.replace(&format!("flow = {name:?}"), &format!("flow = {renamed:?}"));
+            let flow = translated(flow, language);
             if flow.contains(SERVICE) {
-                notes.push(format!("flow {renamed} asks a sample web service at {SERVICE}: enter the address of yours"));
+                let keys: DocumentMut = flow.parse()?;
+                notes.push(solution_sample_service(&renamed, name_of(&keys, language), SERVICE));
             }
-            flows.entry(renamed).or_insert_with(|| flow.to_owned());
+            flows.entry(renamed).or_insert(flow);
         }
-        let (own, present): (DocumentMut, DocumentMut) = (own.parse()?, text.parse()?);
+        let (own, mut present): (DocumentMut, DocumentMut) = (own.parse()?, text.parse()?);
+        let hidden = present
+            .get("centre")
+            .and_then(|centre| centre.get("hidden_modules")?.as_array())
+            .cloned()
+            .unwrap_or_default();
+        if self.sells() && hidden.iter().any(|module| module.as_str() == Some("sales")) {
+            notes.push(solution_sales_hidden());
+        }
+        // A centre that has queues may be using those modules.
+        if hidden.is_empty()
+            && !self.profile.hidden_modules.is_empty()
+            && !present.contains_key("queue")
+        {
+            let modules = Array::from_iter(self.profile.hidden_modules.iter().copied());
+            present.entry("centre").or_insert_with(table)["hidden_modules"] = value(modules);
+            *text = present.to_string();
+        }
         for (section, entries) in own.iter().filter(|(section, _)| is_published(section)) {
             let mut added = ArrayOfTables::new();
             for entry in entries
@@ -39,17 +80,20 @@ impl Solution {
                 let id = id_of(entry);
                 let others = present.get(section).and_then(Item::as_array_of_tables);
                 if others.into_iter().flatten().any(|other| id_of(other) == id) {
-                    notes.push(format!("{section} {id} exists already, and was kept as it is"));
+                    notes.push(solution_entry_kept(section, id, name_of(entry, language)));
                 } else {
-                    added.push(without_sample_secrets(section, entry.clone(), &mut notes));
+                    added.push(without_sample_secrets(entry, name_of(entry, language), &mut notes));
                 }
+            }
+            if added.is_empty() {
+                continue;
             }
             // As text, because tables are printed at the positions that they had in their own document.
             let mut addition = DocumentMut::new();
             addition.insert(section, Item::ArrayOfTables(added));
             *text = format!("{text}\n{addition}");
         }
-        notes.push("add your agents to the solution's queue".to_owned());
+        notes.push(solution_needs_agents());
         Ok(notes)
     }
 }
@@ -71,17 +115,25 @@ fn id_of(entry: &Table) -> &str {
         .unwrap_or_default()
 }
 
-fn without_sample_secrets(section: &str, mut entry: Table, notes: &mut Vec<String>) -> Table {
+fn name_of(entry: &Table, language: Option<Language>) -> &str {
+    let chinese = (language == Some(Language::Zh)).then_some("name_zh");
+    let mut keys = chinese.into_iter().chain(["label", "title", "name"]);
+    keys.find_map(|key| entry.get(key)?.as_str()).unwrap_or_else(|| id_of(entry))
+}
+
+fn without_sample_secrets(sample: &Table, name: &str, notes: &mut Vec<Diagnostic>) -> Table {
+    let (id, mut entry) = (id_of(sample), sample.clone());
     entry.decor_mut().clear();
     if entry.contains_key("fax") {
-        notes.push(format!("{section} {} has a sample fax number: enter yours", id_of(&entry)));
+        notes.push(solution_sample_fax(id, name));
     }
-    for (key, task) in
-        [("password", "set one"), ("token", "enter your gateway's address and token")]
-    {
+    for (key, note) in [
+        ("password", solution_random_password(id, name)),
+        ("token", solution_random_token(id, name)),
+    ] {
         if entry.contains_key(key) {
             entry[key] = value(format!("{:032x}", rand::random::<u128>()));
-            notes.push(format!("{section} {} has a random {key}: {task}", id_of(&entry)));
+            notes.push(note);
         }
     }
     entry

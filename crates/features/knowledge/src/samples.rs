@@ -84,10 +84,19 @@ pub fn batches(samples: Vec<KnowledgeSample>, owner: &str) -> Result<Vec<Vec<u8>
             articles.push(packed);
         }
     }
-    let (key, name) = ("samples".to_owned(), "客户问答 Answers".to_owned());
+    let named = |chinese: &str, english: &str| {
+        let is_used = |language: &str| {
+            articles.iter().any(|sample| sample.article.place.language == language)
+        };
+        let names = [("zh", chinese), ("en", english)]
+            .into_iter()
+            .filter(|(language, _)| is_used(language));
+        Vec::from_iter(names.map(|(_, name)| name)).join(" ")
+    };
+    let (key, name) = ("samples".to_owned(), named("客户问答", "Answers"));
     let mut libraries = vec![Library { key, name, public: true, ..Library::default() }];
     if articles.iter().any(|of| of.article.place.library == 1) {
-        let (key, name) = ("internal-samples".to_owned(), "内部资料 For staff".to_owned());
+        let (key, name) = ("internal-samples".to_owned(), named("内部资料", "For staff"));
         libraries.push(Library { number: 1, key, name, ..Library::default() });
     }
     let batch = |some: &[ArchivedArticle]| {
