@@ -8,6 +8,7 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 use anyhow::Context as _;
+use tandem_center::diagnostic::Diagnostic;
 use tandem_center::flow::BEEP_MS;
 use tandem_media::clip::Clip;
 use tandem_media::tone::Ringback;
@@ -97,14 +98,10 @@ pub fn country_ringback(config: &Config) -> Clip {
 const DEFAULT_RINGBACK: &str = "callers hear the default ringback tone (425 Hz, 1 s on, 4 s off)";
 
 /// A warning for the operator if the configured country's ringback tone is not known.
-pub fn missing_ringback(config: &Config) -> Option<String> {
+pub fn missing_ringback(config: &Config) -> Option<Diagnostic> {
     let code = config.numbering().country_code.as_ref()?.as_str();
-    (config.media.ringback.is_none() && Ringback::of_country(code).is_none()).then(|| {
-        format!(
-            "no ringback tone is known for country code {code}: {DEFAULT_RINGBACK}; \
-             set [media] ringback to a WAV file"
-        )
-    })
+    (config.media.ringback.is_none() && Ringback::of_country(code).is_none())
+        .then(|| advice_no_ringback(code, DEFAULT_RINGBACK))
 }
 
 fn read(what: &str, file: &Path) -> anyhow::Result<Clip> {
@@ -131,6 +128,12 @@ fn melody() -> Vec<i16> {
     pcm
 }
 
+tandem_center::diagnostics! {
+    advice_no_ringback(code, effect):
+        "no ringback tone is known for country code {code}: {effect}; set [media] ringback to a WAV file",
+        "系统没有国家代码 {code} 的回铃音，来电者将听到默认回铃音。运维人员可在 `[media] ringback` 中指定 WAV 文件";
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -151,7 +154,7 @@ mod tests {
         }
         config.node_numbering.country_code = Some("999".parse().unwrap());
         assert!(ringback(&config).unwrap().pcm() == Ringback::DEFAULT.period());
-        let warning = missing_ringback(&config).unwrap();
+        let warning = missing_ringback(&config).unwrap().message;
         assert!(warning.starts_with("no ringback tone is known for country code 999"), "{warning}");
 
         let prompts = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../config/prompts");

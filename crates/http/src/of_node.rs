@@ -357,7 +357,7 @@ impl Backend for NodeBackend {
 
     fn lacks(&self) -> Vec<String> {
         let mut lacks = lacks::of(&self.node.config);
-        lacks.extend(self.node.version_hold_warning());
+        lacks.extend(self.node.version_hold_warning().map(|warning| warning.message));
         if self.node.features.preparation() == Preparation::Overdue {
             lacks.push(
                 "the channels and order types of this node's configuration are not in force: all nodes \

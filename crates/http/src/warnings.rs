@@ -3,7 +3,7 @@
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Serialize;
-use tandem_protocol::error::ErrorBody;
+use tandem_protocol::error::{ErrorBody, ErrorReason, Unavailable};
 
 use super::endpoint::{Content, Endpoint, Permission, get};
 use super::shared::Api;
@@ -22,14 +22,27 @@ pub(super) const ROUTES: &[Endpoint] = &[get(
 struct ConfigurationWarnings {
     /// Each says in English what would happen, and what to change. The wording may change.
     warnings: Vec<String>,
+    /// The same warnings, with what a client needs to translate them.
+    items: Vec<ConfigurationWarning>,
+}
+
+/// One warning.
+#[derive(Debug, Serialize, JsonSchema)]
+struct ConfigurationWarning {
+    /// In English.
+    message: String,
+    /// Its code and values. People and trunks appear by their display names.
+    reason: Option<ErrorReason>,
 }
 
 async fn list(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let node = api.backend.running();
     let found = web::block(move || node.map(|node| tandem_node::advice::in_force(&node))).await;
-    let warnings = found.map_or_else(
-        |error| vec![format!("the configuration could not be checked: {error}")],
-        Option::unwrap_or_default,
-    );
-    Ok(HttpResponse::Ok().json(ConfigurationWarnings { warnings }))
+    let found = found.map_err(|_| Unavailable::Stopping)?.unwrap_or_default();
+    let warnings = found.iter().map(ToString::to_string).collect();
+    let items = found.into_iter().map(|warning| ConfigurationWarning {
+        message: warning.message,
+        reason: warning.reason.map(Into::into),
+    });
+    Ok(HttpResponse::Ok().json(ConfigurationWarnings { warnings, items: items.collect() }))
 }

@@ -7,12 +7,7 @@ use crate::advice::Advice;
 
 pub(crate) fn api_keys(config: &Config) -> Option<Advice> {
     let provider = config.identity_provider.iter().find(|of| of.api_key_days.is_none())?;
-    let message = format!(
-        "people who are disabled at provider {} keep their API keys until you remove them here. \
-         Set api_key_days = 30, so that keys stop 30 days after their owner's last sign-in",
-        provider.id
-    );
-    Some(Advice { key: "[[identity_provider]] api_key_days", message })
+    Some(Advice::new("[[identity_provider]] api_key_days", advice_api_keys_stay(&provider.id)))
 }
 
 /// A centre that listens only on loopback is a trial, and gets none.
@@ -21,13 +16,8 @@ pub(crate) fn passwords(config: &Config) -> Vec<Advice> {
     if config.agent.is_empty() || addresses.all(|address| address.ip().is_loopback()) {
         return Vec::new();
     }
-    let unchecked = (!config.http.strong_passwords).then(|| Advice {
-        key: "[http] strong_passwords",
-        message:
-            "administrators can set passwords as weak as \"1\". Set strong_passwords = true on \
-                  every node; existing passwords keep working"
-                .to_owned(),
-    });
+    let unchecked = (!config.http.strong_passwords)
+        .then(|| Advice::new("[http] strong_passwords", advice_passwords_unchecked()));
     let people = config.agent.iter().flat_map(|of| {
         [
             (&of.password, of.id.as_str(), "password"),
@@ -38,12 +28,24 @@ pub(crate) fn passwords(config: &Config) -> Vec<Advice> {
     let services = config.service.iter().map(|of| (&of.secret, of.id.as_str(), "secret"));
     let mut weak = people.chain(phones).chain(services).filter_map(|(password, name, key)| {
         password_rule::problem(password.as_ref()?.reveal(), name, key)
+            .map(|problem| (name, problem))
     });
-    let weak = weak.next().map(|first| Advice {
-        key: "password",
-        message: format!("{} (weak passwords in all: {})", first.message, weak.count() + 1),
+    let weak = weak.next().map(|(name, problem)| {
+        Advice::new("password", advice_weak_passwords(name, problem, weak.count() + 1))
     });
     unchecked.into_iter().chain(weak).collect()
+}
+
+tandem_center::diagnostics! {
+    advice_api_keys_stay(provider):
+        "people who are disabled at provider {provider} keep their API keys until you remove them here. Set api_key_days = 30, so that keys stop 30 days after their owner's last sign-in",
+        "在身份提供方被停用的人员仍可使用其 API 密钥。请在每个身份提供方的设置中限定密钥有效天数，例如最后一次登录后 30 天";
+    advice_passwords_unchecked():
+        "administrators can set passwords as weak as \"1\". Set strong_passwords = true on every node; existing passwords keep working",
+        "管理员目前可以设置“1”这样的弱密码。请运维人员在每个节点上开启 `[http] strong_passwords`，现有密码不受影响";
+    advice_weak_passwords(person, problem, count):
+        "{problem} (weak passwords in all: {count})",
+        "{person} 的密码太容易被猜到，请更换（共 {count} 个弱密码）";
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::Path;
 
+use tandem_center::diagnostic::{Diagnostic, Reason};
 use tandem_settings::address::machine::Own;
 use tandem_settings::address::network::Reach;
 use tandem_settings::address::settings::TakeoverMode;
@@ -39,6 +40,15 @@ pub struct Advice {
     pub key: &'static str,
     /// What would happen, and what to write.
     pub message: String,
+    /// Lets the desk translate it.
+    reason: Option<Reason>,
+}
+
+impl Advice {
+    pub(crate) fn new(key: &'static str, Diagnostic { message, reason }: Diagnostic) -> Self {
+        debug_assert!(reason.is_some(), "advice is declared in both languages: {message}");
+        Self { key, message, reason }
+    }
 }
 
 impl fmt::Display for Advice {
@@ -62,14 +72,36 @@ pub fn advice(config: &Config, own: &[Own]) -> Vec<Advice> {
 
 /// Every warning about the configuration in force at this node, for its administrators. It reads files.
 #[must_use]
-pub fn in_force(node: &crate::node::Node) -> Vec<String> {
+pub fn in_force(node: &crate::node::Node) -> Vec<Diagnostic> {
     let config = &node.in_force().config;
     let own = tandem_settings::address::machine::addresses().unwrap_or_default();
     let found = node.refused_callers.advice().into_iter().chain(advice(config, &own));
     let flows = node.replica.read_local(|machine| machine.center().directory().flows.clone());
-    let found = found.chain(crate::secret_input::advice(&flows)).map(|advice| advice.to_string());
+    let found = found.chain(crate::secret_input::advice(&flows));
+    let found =
+        found.map(|advice| Diagnostic { message: advice.to_string(), reason: advice.reason });
     let found = found.chain(node.version_hold_warning());
-    found.chain(config.fraud_advice()).chain(crate::lacks::of(config)).collect()
+    let found = found.chain(config.fraud_advice()).chain(crate::lacks::diagnostics(config));
+    found.map(|warning| with_names(config, warning)).collect()
+}
+
+/// The message keeps the ids of the file, and the parameters get the names that the desk shows.
+fn with_names(config: &Config, mut warning: Diagnostic) -> Diagnostic {
+    for (param, ids) in warning.reason.iter_mut().flat_map(|reason| &mut reason.params) {
+        let name = |id: &str| match *param {
+            "trunk" | "other_trunk" | "trunks" => {
+                config.trunk.iter().find(|trunk| trunk.name.as_str() == id)?.label.clone()
+            }
+            "person" | "people" => {
+                config.agent.iter().find(|person| person.id.as_str() == id)?.name.clone()
+            }
+            _ => None,
+        };
+        let names =
+            Vec::from_iter(ids.split(", ").map(|id| name(id).unwrap_or_else(|| id.to_owned())));
+        *ids = names.join(", ");
+    }
+    warning
 }
 
 fn advice_in(config: &Config, own: &[Own], is_contained: bool) -> Vec<Advice> {
@@ -82,25 +114,11 @@ fn advice_in(config: &Config, own: &[Own], is_contained: bool) -> Vec<Advice> {
     found.extend(far_ends(config).into_iter().find_map(|end| unheard(&station, &end)));
     let is_named = config.sip.advertised.is_some();
     if is_contained && !is_named && Reach::of(station.media_ip) == Reach::Site {
-        let ip = station.media_ip;
-        found.push(Advice {
-            key: "[sip] advertised",
-            message: format!(
-                "this is a container, and {ip} is probably known on its machine only: phones would \
-                 hear nothing. Give the container the machine's network, or write the machine's \
-                 address here and publish the ports of SIP and audio under the same numbers"
-            ),
-        });
+        found.push(Advice::new("[sip] advertised", advice_container(station.media_ip)));
     }
     let names = station.ips().into_iter().map(|ip| station.outside(ip));
     if let Some(name) = names.into_iter().find(|name| Reach::of(*name) == Reach::Link) {
-        found.push(Advice {
-            key: "[sip] udp",
-            message: format!(
-                "{name} holds on one cable only, and is what a machine takes that got no address: \
-                 phones behind a router hear nothing"
-            ),
-        });
+        found.push(Advice::new("[sip] udp", advice_link_local(name)));
     }
     found.extend(unstated_scopes(config));
     found.extend(browsers(config, &station));
@@ -119,28 +137,17 @@ fn caller_id(trunk: &Trunk) -> Option<Advice> {
     let host = format!(".{}", Uri::parse(trunk.address.as_str().as_bytes()).ok()?.host());
     let checks = |domain: &&str| host.to_ascii_lowercase().ends_with(&format!(".{domain}"));
     let problem = match &trunk.shows {
-        Some(shows) if shows.as_str() == SAMPLE_CALLER_ID => "shows the preset's sample number",
-        None if CHECK_CALLER_IDS.iter().any(checks) => "has no caller ID",
+        Some(shows) if shows.as_str() == SAMPLE_CALLER_ID => advice_sample_caller_id(&trunk.name),
+        None if CHECK_CALLER_IDS.iter().any(checks) => advice_no_caller_id(&trunk.name),
         Some(_) | None => return None,
     };
-    let message = format!(
-        "trunk {} {problem}, so its provider may refuse calls. Enter a number of your account, with + \
-         and the country code",
-        trunk.name
-    );
-    Some(Advice { key: "[[trunk]] shows", message })
+    Some(Advice::new("[[trunk]] shows", problem))
 }
 
 /// A 9 is nearly always the digit for an outside line, while a 0 may begin a national number.
 fn outside_line(trunk: &Trunk) -> Option<Advice> {
-    (trunk.prefix == "9" && !trunk.strip_prefix).then(|| Advice {
-        key: "[[trunk]] strip_prefix",
-        message: format!(
-            "trunk {} keeps the dial prefix 9 in the number, so calls may be refused or reach a wrong \
-             number. Turn on strip_prefix. If the other side needs the 9, also set add_prefix = \"9\"",
-            trunk.name
-        ),
-    })
+    (trunk.prefix == "9" && !trunk.strip_prefix)
+        .then(|| Advice::new("[[trunk]] strip_prefix", advice_outside_line(&trunk.name)))
 }
 
 /// In a centre with teams or limited supervisors, seeing everybody should be a decision.
@@ -150,13 +157,8 @@ fn unstated_scopes(config: &Config) -> Option<Advice> {
         !config.team.is_empty() || rights.people.keys().any(|id| rights.is_limited(id));
     let unstated = config.agent.iter().filter(|of| of.scope.is_none() && config.is_supervisor(of));
     let people = Vec::from_iter(unstated.map(|person| person.id.as_str())).join(", ");
-    (has_scopes && !people.is_empty()).then(|| Advice {
-        key: "[[agent]] scope",
-        message: format!(
-            "these supervisors see everybody's calls and recordings whenever they have no team or \
-             queue: {people}. Set their scope to \"limited\" or \"everybody\""
-        ),
-    })
+    (has_scopes && !people.is_empty())
+        .then(|| Advice::new("[[agent]] scope", advice_unstated_scope(people)))
 }
 
 /// An address that moves is not here before it is taken.
@@ -166,12 +168,7 @@ fn missing(config: &Config, station: &Station, own: &[Own]) -> Option<Advice> {
         |ip: &IpAddr| Reach::of(*ip) == Reach::Machine || own.iter().any(|own| own.ip == *ip);
     let ip = station.ips().into_iter().find(|ip| !is_here(ip)).filter(|_| !moves)?;
     let others: Vec<String> = own.iter().map(|own| own.ip.to_string()).collect();
-    let message = format!(
-        "this machine has no address {ip}; it has {}. What a router or a cloud calls it belongs \
-         into advertised",
-        others.join(", ")
-    );
-    Some(Advice { key: "[sip] udp", message })
+    Some(Advice::new("[sip] udp", advice_address_missing(ip, others.join(", "))))
 }
 
 /// Somebody who is called, or calls.
@@ -216,17 +213,10 @@ fn unheard(station: &Station, end: &FarEnd) -> Option<Advice> {
     }
     let what = &end.what;
     let message = match Reach::of(told) {
-        Reach::Machine | Reach::Nowhere => format!(
-            "{what} would be told to send audio to {told}, which only this machine reaches: listen \
-             on an address of the network, or on all with udp = [\"0.0.0.0:5060\"]"
-        ),
-        Reach::Link | Reach::Site | Reach::Everywhere => format!(
-            "{what} would be told to send audio to {told}, which is not reached from outside, and \
-             would not be heard: write advertised = \"…\" with the address under which your router \
-             or cloud is reached"
-        ),
+        Reach::Machine | Reach::Nowhere => advice_audio_to_loopback(what, told),
+        Reach::Link | Reach::Site | Reach::Everywhere => advice_audio_to_private(what, told),
     };
-    Some(Advice { key: "[sip] advertised", message })
+    Some(Advice::new("[sip] advertised", message))
 }
 
 /// Pages of other machines come by a proxy at best, which passes no audio on.
@@ -234,23 +224,49 @@ fn browsers(config: &Config, station: &Station) -> Option<Advice> {
     let listen = config.http.listen;
     let is_local = Reach::of(listen.ip()) == Reach::Machine;
     let is_meant = Reach::of(station.sip.ip()) > Reach::Machine && !config.agent.is_empty();
-    (is_local && is_meant).then(|| Advice {
-        key: "[http] listen",
-        message: format!(
-            "phones in browsers send their audio to {listen} by UDP, past any proxy, and only this \
-             machine reaches that"
-        ),
-    })
+    (is_local && is_meant).then(|| Advice::new("[http] listen", advice_browser_audio(listen)))
 }
 
 fn north_american_prefixes(config: &Config) -> Option<Advice> {
     let rule = config.numbering().rule();
-    (rule.country == "1" && rule.international == "00").then(|| Advice {
-        key: "[numbering] international_prefix",
-        message: "numbers may be dialled with 00, which does not work in North America. Write \
-                  international_prefix = \"011\", national_prefix = \"1\" and national_digits = 10"
-            .to_owned(),
-    })
+    (rule.country == "1" && rule.international == "00")
+        .then(|| Advice::new("[numbering] international_prefix", advice_north_america()))
+}
+
+tandem_center::diagnostics! {
+    advice_container(ip):
+        "this is a container, and {ip} is probably known on its machine only: phones would hear nothing. Give the container the machine's network, or write the machine's address here and publish the ports of SIP and audio under the same numbers",
+        "节点运行在容器中，{ip} 可能只有宿主机能访问，话机将听不到声音。请运维人员改用宿主机网络，或在 `[sip] advertised` 中填写宿主机地址并按原端口号映射端口";
+    advice_link_local(ip):
+        "{ip} holds on one cable only, and is what a machine takes that got no address: phones behind a router hear nothing",
+        "{ip} 是服务器未获得地址时使用的链路本地地址，其他网段的话机将听不到声音";
+    advice_sample_caller_id(trunk):
+        "trunk {trunk} shows the preset's sample number, so its provider may refuse calls. Enter a number of your account, with + and the country code",
+        "中继 {trunk} 的主叫号码仍是示例号码，运营商可能拒绝呼叫。请填写您账户下的号码，带 + 和国家代码";
+    advice_no_caller_id(trunk):
+        "trunk {trunk} has no caller ID, so its provider may refuse calls. Enter a number of your account, with + and the country code",
+        "中继 {trunk} 没有主叫号码，运营商可能拒绝呼叫。请填写您账户下的号码，带 + 和国家代码";
+    advice_outside_line(trunk):
+        "trunk {trunk} keeps the dial prefix 9 in the number, so calls may be refused or reach a wrong number. Turn on strip_prefix. If the other side needs the 9, also set add_prefix = \"9\"",
+        "中继 {trunk} 会把出局前缀 9 一并送出，呼叫可能被拒绝或拨错。请设置为去掉前缀；如果对端需要 9，再将其设为添加的前缀";
+    advice_unstated_scope(people):
+        "these supervisors see everybody's calls and recordings whenever they have no team or queue: {people}. Set their scope to \"limited\" or \"everybody\"",
+        "以下人员未分配团队或队列时，可查看所有人的通话和录音：{people}。请明确设置其可见范围";
+    advice_address_missing(ip, others):
+        "this machine has no address {ip}; it has {others}. What a router or a cloud calls it belongs into advertised",
+        "本机没有地址 {ip}，只有 {others}。请运维人员将路由器或云平台的公网地址填入 `[sip] advertised`";
+    advice_audio_to_loopback(peer, ip):
+        "{peer} would be told to send audio to {ip}, which only this machine reaches: listen on an address of the network, or on all with udp = [\"0.0.0.0:5060\"]",
+        "中继或话机会把语音发往 {ip}，但该地址只有本机能访问。请运维人员在 `[sip] udp` 中填写网络地址";
+    advice_audio_to_private(peer, ip):
+        "{peer} would be told to send audio to {ip}, which is not reached from outside, and would not be heard: write advertised = \"…\" with the address under which your router or cloud is reached",
+        "外网的中继或话机会把语音发往内网地址 {ip}，您将听不到对方。请运维人员在 `[sip] advertised` 中填写公网地址";
+    advice_browser_audio(address):
+        "phones in browsers send their audio to {address} by UDP, past any proxy, and only this machine reaches that",
+        "浏览器电话的语音不经代理直接发往 {address}，但该地址只有本机能访问。请运维人员修改 `[http] listen`";
+    advice_north_america():
+        "numbers may be dialled with 00, which does not work in North America. Write international_prefix = \"011\", national_prefix = \"1\" and national_digits = 10",
+        "北美不使用国际冠码 00。请将国际冠码设为 011，国内长途前缀设为 1，国内号码位数设为 10";
 }
 
 #[cfg(test)]
@@ -292,6 +308,14 @@ mod tests {
                 .contains("dial prefix 9")
         });
         assert_eq!(warns, [true, false, false]);
+    }
+
+    #[test]
+    fn the_desk_gets_a_trunks_label_instead_of_its_id() {
+        let config =
+            Config::parse(&format!("{TRUNK}label = '电信'"), Path::new("node.toml")).unwrap();
+        let reason = with_names(&config, advice_outside_line("carrier")).reason.unwrap();
+        assert_eq!(reason.params, [("trunk", "电信".to_owned())]);
     }
 
     fn sip(lines: &str) -> String {

@@ -102,37 +102,38 @@ pub fn engine_keys(keys: SrtpKeys) -> Keys {
 
 /// Settings of trunks that protect less than they seem to, or will not work.
 pub(crate) fn advice(config: &Config) -> Vec<Advice> {
-    let of_file = |message| Advice { key: "[[trunk]]", message };
+    let of_file = |message| Advice::new("[[trunk]]", advice_trunk_certificate(message));
     let mut found: Vec<_> = certificate_problems(config).into_iter().map(of_file).collect();
     for (index, trunk) in config.trunk.iter().enumerate() {
-        let mut note = |key, text: &str| {
-            found.push(Advice { key, message: format!("trunk {} {text}", trunk.name) });
-        };
+        let mut note = |key, problem| found.push(Advice::new(key, problem));
         let tls = TrunkTls::new(config, trunk);
         if !trunk.uses_tls() && trunk.srtp.is_some_and(|srtp| srtp != Srtp::Off) {
-            note(
-                "[[trunk]] srtp",
-                "sends its SRTP keys in clear: add ;transport=tls to its address",
-            );
+            note("[[trunk]] srtp", advice_srtp_keys_in_clear(&trunk.name));
         }
         if trunk.uses_tls() && trunk.register_seconds.is_none() && config.sip.tls_port.is_none() {
-            note(
-                "[sip] tls_port",
-                "uses TLS, but its provider cannot connect to this node: set tls_port = 5061",
-            );
+            note("[sip] tls_port", advice_no_tls_port(&trunk.name));
         }
         let mut earlier = config.trunk[..index]
             .iter()
             .filter(|other| (&other.address, &other.proxy) == (&trunk.address, &trunk.proxy));
         if let Some(other) = earlier.find(|other| TrunkTls::new(config, other) != tls) {
-            note(
-                "[[trunk]] address",
-                &format!(
-                    "shares its connection with trunk {}: give both the same TLS settings",
-                    other.name
-                ),
-            );
+            note("[[trunk]] address", advice_tls_differs(&trunk.name, &other.name));
         }
     }
     found
+}
+
+tandem_center::diagnostics! {
+    advice_trunk_certificate(problem):
+        "{problem}",
+        "有中继的 TLS 证书无法读取、即将到期或已经过期。请检查各加密中继的证书";
+    advice_srtp_keys_in_clear(trunk):
+        "trunk {trunk} sends its SRTP keys in clear: add ;transport=tls to its address",
+        "中继 {trunk} 以明文传送 SRTP 密钥。请在其地址后加上 `;transport=tls`";
+    advice_no_tls_port(trunk):
+        "trunk {trunk} uses TLS, but its provider cannot connect to this node: set tls_port = 5061",
+        "中继 {trunk} 使用 TLS，但运营商无法连入本节点。请运维人员将 `[sip] tls_port` 设为 5061";
+    advice_tls_differs(trunk, other_trunk):
+        "trunk {trunk} shares its connection with trunk {other_trunk}: give both the same TLS settings",
+        "中继 {trunk} 与 {other_trunk} 共用连接，请使用相同的 TLS 设置";
 }

@@ -44,7 +44,7 @@ pub(crate) async fn configure(node: &Node) -> anyhow::Result<()> {
 /// What would keep an emergency call from getting through.
 pub(crate) fn advice(config: &Config) -> Vec<Advice> {
     let messages = config.emergency_advice().into_iter().filter(|_| !config.is_witness());
-    messages.map(|message| Advice { key: "[[trunk]] emergency_numbers", message }).collect()
+    messages.map(|message| Advice::new("[[trunk]] emergency_numbers", message)).collect()
 }
 
 /// One alarm for each recent call.

@@ -10,6 +10,7 @@ use std::path::Path;
 use rustix::process::{Resource, getrlimit};
 use tandem_audio::media_engine::DESCRIPTORS_LEFT;
 use tandem_audio::sounds;
+use tandem_center::diagnostic::Diagnostic;
 use tandem_settings::config::Config;
 
 /// RTP and RTCP, for the caller and for whom they talk to.
@@ -18,18 +19,18 @@ const DESCRIPTORS_OF_A_CALL: u64 = 4;
 /// In words: what is missing, what does not work without it, and what to do.
 #[must_use]
 pub fn of(config: &Config) -> Vec<String> {
+    diagnostics(config).into_iter().map(|lack| lack.message).collect()
+}
+
+pub(crate) fn diagnostics(config: &Config) -> Vec<Diagnostic> {
     if config.is_witness() {
         return Vec::new();
     }
-    let missing = |program: &Path, costs: &str, package: &str| {
-        let name = program.display();
-        (!is_there(program)).then(|| format!("{name} is not installed: {costs}; install {package}"))
-    };
     let speech = &config.speech.command;
     let sox = &config.recording.sox;
     [
-        missing(speech, "text prompts are not spoken", "espeak-ng"),
-        missing(sox, "recordings are not available as MP3, GSM or ADPCM", "sox and libsox-fmt-mp3"),
+        (!is_there(speech)).then(|| advice_no_voice(speech.display())),
+        (!is_there(sox)).then(|| advice_no_sox(sox.display())),
         few_files(getrlimit(Resource::Nofile).maximum, config.limits.calls_max.get().into()),
         sounds::missing_ringback(config),
     ]
@@ -39,15 +40,12 @@ pub fn of(config: &Config) -> Vec<String> {
 }
 
 /// The soft limit is raised to the hard one when the program begins.
-fn few_files(hard: Option<u64>, calls_max: u64) -> Option<String> {
+fn few_files(hard: Option<u64>, calls_max: u64) -> Option<Diagnostic> {
     let hard = hard?;
     let needed = DESCRIPTORS_LEFT + DESCRIPTORS_OF_A_CALL * calls_max;
     (hard < needed).then(|| {
         let calls = (hard - DESCRIPTORS_LEFT.min(hard / 2)) / DESCRIPTORS_OF_A_CALL;
-        format!(
-            "{hard} open files are allowed, which is enough for about {calls} calls at a time and not for \
-             [limits] calls_max = {calls_max}: allow {needed} (LimitNOFILE= in a systemd unit, ulimit -Hn)"
-        )
+        advice_few_files(hard, calls, calls_max, needed)
     })
 }
 
@@ -62,6 +60,18 @@ fn is_there(program: &Path) -> bool {
     }
     let folders = env::var_os("PATH").unwrap_or_default();
     env::split_paths(&folders).any(|folder| is_one(&folder.join(program)))
+}
+
+tandem_center::diagnostics! {
+    advice_no_voice(program):
+        "{program} is not installed: text prompts are not spoken; install espeak-ng",
+        "缺少语音合成程序，文字提示音无法播放。请运维人员安装 `espeak-ng`";
+    advice_no_sox(program):
+        "{program} is not installed: recordings are not available as MP3, GSM or ADPCM; install sox and libsox-fmt-mp3",
+        "缺少音频转换程序，录音无法导出为 MP3、GSM 或 ADPCM。请运维人员安装 `sox` 和 `libsox-fmt-mp3`";
+    advice_few_files(allowed, calls, calls_max, needed):
+        "{allowed} open files are allowed, which is enough for about {calls} calls at a time and not for [limits] calls_max = {calls_max}: allow {needed} (LimitNOFILE= in a systemd unit, ulimit -Hn)",
+        "系统只允许打开 {allowed} 个文件，约可支持 {calls} 路并发通话，达不到设定的 {calls_max} 路。请运维人员将上限提高到 {needed}";
 }
 
 #[cfg(test)]
@@ -92,7 +102,7 @@ mod tests {
     fn too_few_files_are_counted_in_calls() {
         assert_eq!(few_files(None, 5_000), None);
         assert_eq!(few_files(Some(22_048), 5_000), None);
-        let few = few_files(Some(1_024), 5_000).unwrap();
+        let few = few_files(Some(1_024), 5_000).unwrap().message;
         assert!(few.contains("about 128 calls") && few.contains("allow 22048"), "{few}");
     }
 }

@@ -22,11 +22,12 @@ pub(crate) fn causes(node: &Node, kind: Kind, about: Option<u64>) -> String {
 pub(crate) fn weak_secret(config: &Config) -> Option<Advice> {
     let is_exposed = !config.cluster.listen?.ip().is_loopback();
     let is_weak = config.cluster.node_secrets().iter().any(|it| it.len() < STRONG_SECRET_BYTES);
-    (is_exposed && is_weak).then(|| Advice {
-        key: "[cluster] secret",
-        message: format!(
-            "it is shorter than {STRONG_SECRET_BYTES} characters. It can be guessed offline, and \
-             lets anybody act as a node. Change it to the output of `openssl rand -hex 32`"
-        ),
-    })
+    (is_exposed && is_weak)
+        .then(|| Advice::new("[cluster] secret", advice_cluster_secret(STRONG_SECRET_BYTES)))
+}
+
+tandem_center::diagnostics! {
+    advice_cluster_secret(min):
+        "it is shorter than {min} characters. It can be guessed offline, and lets anybody act as a node. Change it to the output of `openssl rand -hex 32`",
+        "集群密钥不足 {min} 个字符，可能被破解并用于冒充节点。请运维人员更换 `[cluster] secret`";
 }

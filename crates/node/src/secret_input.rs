@@ -55,14 +55,16 @@ impl Node {
 pub fn advice(flows: &BTreeMap<FlowName, Arc<str>>) -> Vec<Advice> {
     let mut found = Vec::new();
     for flow in flows.iter().filter_map(|(name, text)| Flow::parse(name, text).ok()) {
-        found.extend(flow.suspected_secrets().map(|step| Advice {
-            key: "secret_input",
-            message: format!(
-                "step {step} of flow {} seems to ask for a PIN or a password, which is stored and shown to staff. Set \
-                 secret_input = true on it, or false if the answer is no secret",
-                flow.name
-            ),
-        }));
+        found.extend(
+            flow.suspected_secrets()
+                .map(|step| Advice::new("secret_input", advice_secret_stored(step, &flow.name))),
+        );
     }
     found
+}
+
+tandem_center::diagnostics! {
+    advice_secret_stored(step, flow):
+        "step {step} of flow {flow} seems to ask for a PIN or a password, which is stored and shown to staff. Set secret_input = true on it, or false if the answer is no secret",
+        "流程“{flow}”的步骤“{step}”似乎在询问密码，而输入内容会被保存并显示给员工。请在该步骤中明确是否为保密输入";
 }

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use tandem_center::diagnostic::Diagnostic;
 use tandem_center::version::{NEWEST, Reads};
 use tandem_center::{Command, Millis};
 use tandem_settings::config::Config;
@@ -74,13 +75,13 @@ impl Node {
     }
 
     /// For administrators, who would otherwise wonder why new features are refused.
-    pub fn version_hold_warning(&self) -> Option<String> {
-        self.holds_version().then(|| {
-            format!(
-                "{FILE} keeps the cluster at version {}, without the features of version {NEWEST}: run \
-                 `tandem ctl finalise-upgrade` when you no longer need to go back",
-                self.version()
-            )
-        })
+    pub fn version_hold_warning(&self) -> Option<Diagnostic> {
+        self.holds_version().then(|| advice_version_held(FILE, self.version(), NEWEST))
     }
+}
+
+tandem_center::diagnostics! {
+    advice_version_held(file, version, newest):
+        "{file} keeps the cluster at version {version}, without the features of version {newest}: run `tandem ctl finalise-upgrade` when you no longer need to go back",
+        "集群仍保持在版本 {version}，无法使用版本 {newest} 的功能。确认无需回退后，请运维人员运行 `tandem ctl finalise-upgrade`";
 }

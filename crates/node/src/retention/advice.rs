@@ -13,25 +13,17 @@ pub(crate) fn of(config: &Config) -> Vec<Advice> {
             (*place < number || is_twin) && outlasts(other, rule)
         };
         if let Some((longer, _)) = (1..).zip(rules).find(overrules) {
-            found.push(format!(
-                "rule {number} deletes nothing, because rule {longer} keeps the same recordings longer. \
-                 A shorter exception must come first: remove rule {longer}, and add it again if it is the more general one"
-            ));
+            found.push(advice_retention_overruled(number, longer));
         }
         if let Some(code) = rule.disposition.as_ref().filter(|code| is_unknown(code, &config.queue))
         {
-            found.push(format!(
-                "rule {number} may match no call, because no queue lists the disposition `{code}`. \
-                 Use the disposition's code, not its name"
-            ));
+            found.push(advice_retention_unmatched(number, code));
         }
     }
     if config.recording.disk_mb_max.is_some() && !rules.is_empty() {
-        found.push(
-            "[recording] disk_mb_max deletes no recording that these rules keep, so the disk must have room for them all".to_owned(),
-        );
+        found.push(advice_retention_over_limit());
     }
-    found.into_iter().map(|message| Advice { key: "[[retention]]", message }).collect()
+    found.into_iter().map(|message| Advice::new("[[retention]]", message)).collect()
 }
 
 /// Whether `other` matches every call that `rule` does, and keeps it longer.
@@ -46,6 +38,18 @@ fn outlasts(other: &Retention, rule: &Retention) -> bool {
 fn is_unknown(code: &str, queues: &[Queue]) -> bool {
     let mut known = queues.iter().flat_map(|queue| queue.dispositions.keys()).peekable();
     known.peek().is_some() && known.all(|known| known.as_str() != code)
+}
+
+tandem_center::diagnostics! {
+    advice_retention_overruled(number, longer):
+        "rule {number} deletes nothing, because rule {longer} keeps the same recordings longer. A shorter exception must come first: remove rule {longer}, and add it again if it is the more general one",
+        "保留规则 {number} 不会删除任何录音，因为规则 {longer} 对相同录音保留更久。期限较短的例外须排在前面：请删除规则 {longer}，如果它是通用规则，再重新添加";
+    advice_retention_unmatched(number, code):
+        "rule {number} may match no call, because no queue lists the disposition `{code}`. Use the disposition's code, not its name",
+        "保留规则 {number} 可能匹配不到通话，因为没有队列使用结果“{code}”。请填写结果的代码，而不是名称";
+    advice_retention_over_limit():
+        "[recording] disk_mb_max deletes no recording that these rules keep, so the disk must have room for them all",
+        "录音的磁盘限额不会删除保留规则要求保留的录音，请确保磁盘容量足够";
 }
 
 #[cfg(test)]

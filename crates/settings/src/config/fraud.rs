@@ -2,6 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_center::diagnostic::Diagnostic;
 use tandem_center::fraud::{
     Account, LIMITS_BYTES_MAX, Limit, Limits, Scope, encoded_bytes, knows_premium_numbers,
 };
@@ -129,7 +130,7 @@ impl Config {
 
     /// Where toll fraud would meet no limit, and what to write.
     #[must_use]
-    pub fn fraud_advice(&self) -> Vec<String> {
+    pub fn fraud_advice(&self) -> Vec<Diagnostic> {
         let (limits, mut advice) = (self.call_limits(), Vec::new());
         for name in self.trunk.iter().map(|trunk| trunk.name.as_str()) {
             let is_its = |entry: &&CallLimit| {
@@ -145,20 +146,16 @@ impl Config {
             let missing: Vec<_> =
                 keys.iter().filter(|(is_set, _)| !is_set).map(|key| key.1).collect();
             if !missing.is_empty() {
-                advice.push(format!(
-                    "[[call_limit]]: a stolen password can run up the bill of trunk {name}. In an entry with per = \"trunk\", \
-                     set for example {} (docs/operate/fraud.md)",
-                    missing.join(", ")
-                ));
+                advice.push(advice_no_call_limit(name, missing.join(", ")));
             }
         }
         let country = self.numbering().rule().country;
         if country.is_empty() && limits.values().any(|limit| limit.closes_international) {
-            advice.push("[numbering] country_code: until it is set, every number that begins with + is closed as international. Set the country in the centre settings".to_owned());
+            advice.push(advice_no_country());
         } else if !knows_premium_numbers(&country)
             && limits.values().any(|limit| limit.closes_premium && limit.closed.is_empty())
         {
-            advice.push("[[call_limit]] closed_numbers: list your country's premium-rate ranges, because they are not built in".to_owned());
+            advice.push(advice_no_premium_ranges());
         }
         advice
     }
@@ -190,4 +187,16 @@ impl Whole<'_> {
             );
         }
     }
+}
+
+tandem_center::diagnostics! {
+    advice_no_call_limit(trunk, keys):
+        "[[call_limit]]: a stolen password can run up the bill of trunk {trunk}. In an entry with per = \"trunk\", set for example {keys} (docs/operate/fraud.md)",
+        "一旦密码被盗，中继 {trunk} 可能产生高额话费。请为该中继设置呼出限额：每日分钟数，以及是否允许国际和高资费号码";
+    advice_no_country():
+        "[numbering] country_code: until it is set, every number that begins with + is closed as international. Set the country in the centre settings",
+        "尚未设置国家或地区，所有以 + 开头的号码都会被当作国际号码拦截。请在中心设置中选择";
+    advice_no_premium_ranges():
+        "[[call_limit]] closed_numbers: list your country's premium-rate ranges, because they are not built in",
+        "系统没有内置您所在国家或地区的高资费号段，请在呼出限额中将其列为禁拨号码";
 }

@@ -51,13 +51,13 @@ fn a_trunk_without_limits_gets_advice_and_an_exception_keeps_the_general_limits(
     let trunk =
         "[numbering]\ncountry_code = '49'\n[[trunk]]\nname = 'a'\naddress = 'sip:127.0.0.1'\n";
     assert!(parse(trunk).call_limits().is_empty());
-    assert!(parse(trunk).fraud_advice()[0].contains("the bill of trunk a"));
+    assert!(parse(trunk).fraud_advice()[0].message.contains("the bill of trunk a"));
     let limits = "[[call_limit]]\nper = 'trunk'\nonly = 'a'\nminutes_per_day = 0\n\
                   [[call_limit]]\nper = 'trunk'\nminutes_per_day = 9\ninternational = 'closed'\npremium = 'closed'\n";
     let config = parse(&format!("{trunk}{limits}"));
     let all = config.call_limits().into_values().map(|of| (of.minutes, of.closes_international));
     assert_eq!(all.collect::<Vec<_>>(), [(Some(9), true), (None, true)]);
-    assert_eq!(config.fraud_advice(), [""; 0]);
+    assert_eq!(config.fraud_advice(), []);
     assert!(problems(limits)[0].ends_with("there is no trunk a"));
 }
 
@@ -254,7 +254,7 @@ device = "tel:{id}"
         [
             "test.toml:4:16: rtp_port_max 50000 is not above rtp_port_min 50000",
             "test.toml:6:10: a number has exactly one of flow, queue, agent, target, echo, reject, \
-             service, outside; this has flow and echo",
+             service, outside, to; this has flow and echo",
             "test.toml:10:10: number \"1\" exists already",
             "test.toml:11:9: there is no queue none",
             "test.toml:14:9: there is no agent none",
@@ -422,7 +422,7 @@ name = "ana"
             "test.toml:5:9: tue exists already",
             "test.toml:6:10: 12-25 contains a day that is listed already",
             "test.toml:13:1: a rule has exactly one of flow, queue, agent, target, echo, reject, \
-             service, outside; this has queue and reject",
+             service, outside, to; this has queue and reject",
             "test.toml:14:10: there is no calendar shop",
             "test.toml:15:8: no member of the cluster is at site north",
             "test.toml:16:9: there is no queue none",

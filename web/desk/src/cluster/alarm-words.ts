@@ -127,8 +127,15 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
   "backup-overdue": [
     ["A backup is overdue", "备份已逾期"],
     [
-      "The node has no recent good backup. Run its backup by hand to see why it fails, and check its timer.",
-      "该节点近期没有成功的备份。请手动运行备份以查明原因，并检查定时任务。",
+      "The node has no recent good backup. An administrator can check the schedule under Backups.",
+      "该节点近期没有成功的备份。管理员可在“备份”页面检查备份计划。",
+    ],
+  ],
+  "backup-failed": [
+    ["A backup has failed", "备份失败"],
+    [
+      "A backup could not be taken, or is damaged. An administrator can see why under Backups.",
+      "备份未能完成或已损坏。管理员可在“备份”页面查看原因。",
     ],
   ],
   "api-key-expiring": [
@@ -187,8 +194,8 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
   "files-differ": [
     ["The configuration files differ", "配置文件不一致"],
     [
-      "The active configuration stays in use. Make the files the same on all nodes, or publish the configuration.",
-      "当前生效的配置不受影响。请统一各节点的配置文件，或发布配置。",
+      "The active configuration stays in use. Make the files the same on all nodes, or save a setting under Admin.",
+      "当前生效的配置不受影响。请统一各节点的配置文件，或在管理页面保存一次设置。",
     ],
   ],
   "history-stopped": [
@@ -201,8 +208,8 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
   "holidays-unknown": [
     ["A year's holidays are missing", "缺少节假日安排"],
     [
-      "Due dates of work orders may be too early. Add that year's holidays to the calendar and publish it.",
-      "工单的办理期限可能偏早。请在日历中补充该年度的节假日并发布。",
+      "Due dates of work orders may be too early. Add that year's holidays to the calendar.",
+      "工单的办理期限可能偏早。请在日历中补充该年度的节假日。",
     ],
   ],
   "orders-misdated": [

@@ -2,6 +2,7 @@
 
 export const cluster = {
   alarmsNone: ["No active alarms", "当前没有告警"],
+  backupsTitle: ["Backups", "备份"],
   down: ["Down", "离线"],
   drain: ["Drain", "迁出通话"],
   drainAsk: ["Move all calls from node {node} to the other nodes? It takes no new calls until you resume it.", "把节点 {node} 的所有通话移交给其他节点吗？在您恢复之前它不再接入通话。"],
@@ -21,6 +22,6 @@ export const cluster = {
   witness: ["Witness (votes, but takes no calls)", "见证节点：参与表决，不接入通话"],
   alarmCritical: ["Critical", "严重"],
   alarmWarning: ["Warning", "警告"],
-  alarmDetails: ["Technical details", "技术详情"],
+  alarmDetails: ["Technical details", "技术详情（英文）"],
   alarmTimes: ["{title} ({count})", "{title}（{count} 项）"],
 } as const;
