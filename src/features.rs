@@ -22,6 +22,8 @@ pub const FEATURES: FeatureList = FeatureList(&[
     &tandem_access::Access,
     &tandem_sign_in::SignIn,
     &tandem_database::Databases,
+    &crate::backup::scheduled::Backups,
+    &crate::solutions::Solutions,
 ]);
 
 #[cfg(test)]

@@ -6,4 +6,5 @@ pub mod features;
 pub mod log_lines;
 mod reset_requests;
 pub mod shared;
+mod solutions;
 pub mod start;

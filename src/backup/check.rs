@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use anyhow::Context as _;
 use tandem_bucket::BucketError;
@@ -31,11 +32,11 @@ pub struct Checked {
 /// # Errors
 /// The backups cannot be listed, or their object store fails.
 pub fn check(folder: &Folder) -> anyhow::Result<Checked> {
-    let mut pieces = Pieces { folder, good: BTreeSet::new(), bytes: 0 };
+    let mut verifier = Verifier::new(folder);
     let (backups, mut bad) = (folder.backups()?, Vec::new());
     let mut good_records = BTreeSet::new();
     for backup in &backups {
-        let result = pieces.read_all(backup).and_then(|()| {
+        let result = verifier.read_all(backup).and_then(|()| {
             if !good_records.contains(&backup.sqlite.pieces) {
                 check_records(folder, backup)?;
                 good_records.insert(&backup.sqlite.pieces);
@@ -49,7 +50,7 @@ pub fn check(folder: &Folder) -> anyhow::Result<Checked> {
             Ok(()) => (),
         }
     }
-    Ok(Checked { backups: backups.len(), bytes: pieces.bytes, bad })
+    Ok(Checked { backups: backups.len(), bytes: verifier.bytes, bad })
 }
 
 /// Runs the integrity check on a temporary copy of the backup's records.
@@ -68,13 +69,40 @@ pub(super) fn check_state(folder: &Folder, backup: &Backup) -> anyhow::Result<()
 }
 
 /// Compares pieces with their hashes. Backups share most of them, so a good one is read once.
-struct Pieces<'a> {
+pub(super) struct Verifier<'a> {
     folder: &'a Folder,
     good: BTreeSet<String>,
     bytes: u64,
 }
 
-impl Pieces<'_> {
+impl<'a> Verifier<'a> {
+    pub(super) fn new(folder: &'a Folder) -> Self {
+        Self { folder, good: BTreeSet::new(), bytes: 0 }
+    }
+
+    /// Skips the recordings and stored files of a backup that was verified before.
+    pub(super) fn trust_files_of(&mut self, backup: &Backup) {
+        for (_, list) in &backup.lists {
+            let files = self.folder.list(list).unwrap_or_default();
+            self.good.extend(files.into_iter().flat_map(|file| file.kept.pieces));
+        }
+    }
+
+    /// Why a backup cannot be restored. Records that passed the integrity check are only compared with their hashes,
+    /// because a temporary copy could fill the disk of a running node. Fails if the object store does.
+    pub(super) fn fault_of(&mut self, backup: &Backup) -> anyhow::Result<Option<anyhow::Error>> {
+        let result = self.read_all(backup).and_then(|()| {
+            if !backup.records_checked {
+                check_records(self.folder, backup)?;
+            }
+            check_state(self.folder, backup)
+        });
+        match result {
+            Err(why) if why.is::<BucketError>() => Err(why),
+            result => Ok(result.err()),
+        }
+    }
+
     fn read_all(&mut self, backup: &Backup) -> anyhow::Result<()> {
         self.read(&backup.sqlite).context("the records")?;
         for file in &backup.files {
@@ -93,7 +121,10 @@ impl Pieces<'_> {
         for piece in &kept.pieces {
             if !self.good.contains(piece) {
                 let one = Blob { bytes: 0, pieces: vec![piece.clone()] };
-                self.bytes += self.folder.bytes(&one)?.len() as u64;
+                let bytes = self.folder.bytes(&one)?.len() as u64;
+                let pause = bytes.checked_div(self.folder.mb_per_second.into()).unwrap_or(0);
+                std::thread::sleep(Duration::from_micros(pause));
+                self.bytes += bytes;
                 self.good.insert(piece.clone());
             }
         }

@@ -14,7 +14,7 @@
 
 use std::collections::BTreeSet;
 use std::fs::{self, Permissions};
-use std::io::Read;
+use std::io::{self, ErrorKind, Read};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -36,8 +36,10 @@ const FORMAT_ENCRYPTED: u32 = 2;
 /// See the file.
 #[derive(Debug)]
 pub struct Folder {
-    /// The most that is written to it in a second. 0 is no limit.
+    /// The most that is written to it, or verified, in a second. 0 is no limit.
     pub mb_per_second: u32,
+    /// Writing fails when its disk has less room than this.
+    pub(super) free_bytes_min: u64,
     /// Comes first, because it uses the storage when it is dropped.
     lock: Lock,
     storage: Storage,
@@ -116,7 +118,14 @@ impl Folder {
             None => bail!("{} is damaged: it names no format", root.join(MARK).display()),
         };
         let lock = Lock::take(&storage, MARK, how != Use::Read, waits)?;
-        let folder = Self { mb_per_second: 0, lock, storage, keys, listed: Mutex::default() };
+        let folder = Self {
+            mb_per_second: 0,
+            free_bytes_min: 0,
+            lock,
+            storage,
+            keys,
+            listed: Mutex::default(),
+        };
         if how != Use::Read && matches!(folder.storage, Storage::Bucket(..)) {
             *folder.listed() = folder.storage.list("pieces")?.into_keys().collect();
         }
@@ -132,7 +141,18 @@ impl Folder {
         self.keys.keyed_hash(piece).unwrap_or_else(|| hash(piece))
     }
 
+    /// The room on its disk. A bucket does not say.
+    pub(super) fn free_bytes(&self) -> Option<u64> {
+        let Storage::Disk(root) = &self.storage else { return None };
+        rustix::fs::statvfs(root).ok().map(|disk| disk.f_bavail * disk.f_frsize)
+    }
+
     fn write(&self, name: &str, content: &[u8]) -> anyhow::Result<()> {
+        let least = self.free_bytes_min;
+        if least > 0 && self.free_bytes().is_some_and(|free| free < least) {
+            let why = format!("the last {} MB of the disk are kept for calls", least >> 20);
+            return Err(io::Error::new(ErrorKind::StorageFull, why).into());
+        }
         let mut stored = Vec::new();
         self.keys.write(name.as_ref(), content.len() as u64, content, &mut stored)?;
         self.storage.write(name, &stored)

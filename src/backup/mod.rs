@@ -4,7 +4,8 @@
 //! [`files`]. It is in a [`folder`] that stores equal bytes once, on a disk or in a bucket ([`storage`]). [`take`]
 //! makes one beside the node, whether that runs or not, and changes nothing of what it reads; [`points`] says to
 //! which moments a folder leads back; [`restore`] makes a data folder of it; [`check`] reads everything back;
-//! `thin` removes old backups. Decides nothing about calls: that they end with the restore is [`tandem_center`]'s.
+//! `thin` removes old backups; `scheduled` has the nodes do all that themselves.
+//! Decides nothing about calls: that they end with the restore is [`tandem_center`]'s.
 
 pub mod check;
 pub mod files;
@@ -12,6 +13,7 @@ pub mod folder;
 mod lock;
 pub mod points;
 pub mod restore;
+pub(crate) mod scheduled;
 pub mod storage;
 pub mod take;
 mod thin;

@@ -10,6 +10,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use tandem_bucket::Bucket;
+use tandem_settings::config::Config;
+use tandem_settings::config::object_store::BucketUrl;
 use tokio::runtime::Runtime;
 
 /// See the file. Names are relative, with `/` between their parts.
@@ -22,6 +24,14 @@ pub enum Storage {
 }
 
 impl Storage {
+    /// A folder, or `s3://BUCKET/PREFIX` at the configuration's object store.
+    pub(crate) fn at(place: &Path, config: &Config) -> anyhow::Result<Self> {
+        match place.to_str().filter(|text| text.starts_with(BucketUrl::SCHEME)) {
+            Some(url) => Self::bucket(Bucket::new(config, &url.to_owned().try_into()?)?),
+            None => Ok(Self::Disk(place.to_owned())),
+        }
+    }
+
     /// A prefix in a bucket.
     ///
     /// # Errors

@@ -18,8 +18,11 @@ use tandem_center::Index;
 use tandem_cluster::records::{self, Pages};
 use tandem_cluster::replay::Replay;
 use tandem_files::{Content, FileKeys, MissingKey, encrypted_bytes};
+use tandem_node::apart::is_apart;
+use tandem_node::files::keyring;
 use tandem_records::audit::offline::Places;
 use tandem_settings::clock::unix_ms;
+use tandem_settings::config::{Config, Origin};
 use tandem_store::integrity::{self, CheckError};
 
 use super::files::{self, Count};
@@ -75,6 +78,27 @@ pub struct Taken {
 }
 
 impl Source {
+    /// The node of this configuration.
+    pub(crate) fn of(config: &Config) -> anyhow::Result<Self> {
+        let configuration = match &config.origin {
+            Origin::BuiltIn => Vec::new(),
+            Origin::File(file) => vec![
+                ("node.toml", file.clone()),
+                ("flows", config.input(&config.flows.directory)),
+                ("prompts", config.input(&config.prompts.directory)),
+            ],
+        };
+        Ok(Self {
+            data: config.node.data.clone(),
+            recordings: config.recordings(),
+            bucket: files_bucket(config)?,
+            keys: keyring(config)?,
+            node: config.node.id.get().into(),
+            configuration,
+            even_if_damaged: false,
+        })
+    }
+
     /// Makes a backup in this folder.
     ///
     /// # Errors
@@ -155,6 +179,12 @@ impl Source {
         }
         bail!("{}: the log is compacted faster than it can be copied", self.data.display())
     }
+}
+
+/// The object store that has the node's files. A restored node that is being tried out has none.
+pub(crate) fn files_bucket(config: &Config) -> anyhow::Result<Option<Bucket>> {
+    let url = config.object_store.files.as_ref().filter(|_| !is_apart(&config.node.data));
+    Ok(url.map(|url| Bucket::new(config, url)).transpose()?)
 }
 
 fn open(path: &Path) -> anyhow::Result<File> {

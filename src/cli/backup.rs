@@ -9,14 +9,12 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
 use clap::{Args, Subcommand};
-use tandem_bucket::Bucket;
 use tandem_cluster::shared::directory::SharedDirectory;
 use tandem_files::FileKeys;
-use tandem_node::apart::{is_apart, mark_of};
+use tandem_node::apart::mark_of;
 use tandem_node::files::{keyring, note_backup};
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::Config;
-use tandem_settings::config::object_store::BucketUrl;
 use tandem_store::integrity;
 
 use super::init::restored::NewPlace;
@@ -25,6 +23,7 @@ use crate::backup::check::check;
 use crate::backup::folder::{Folder, Use};
 use crate::backup::points::Way;
 use crate::backup::restore::{Request, Restored, restore};
+use crate::backup::scheduled::job::Job;
 use crate::backup::storage::Storage;
 use crate::backup::take::{CONFIGURATION, Source};
 use crate::backup::{files, said};
@@ -77,6 +76,9 @@ enum Command {
     Check(Backups),
     /// List the backups of a folder, and the times that can be restored.
     List(Backups),
+    /// Run the job on standard input, for a node.
+    #[command(hide = true)]
+    Job,
 }
 
 #[derive(Debug, Args)]
@@ -117,6 +119,7 @@ impl Arguments {
         match self.command {
             Some(Command::Check(backups)) => check_all(&backups.read()?),
             Some(Command::List(backups)) => list(&backups.read()?),
+            Some(Command::Job) => run_job(),
             None => self.make.run(),
         }
     }
@@ -134,18 +137,7 @@ impl Make {
         let mut folder =
             open(&to, &config, &keys, if self.create { Use::Begin } else { Use::Write })?;
         folder.mb_per_second = self.mb_per_second;
-        let recordings = config.recordings();
-        let mut configuration = Vec::new();
-        if let Some(file) = self.config {
-            configuration.push(("node.toml", file));
-            configuration.push(("flows", config.input(&config.flows.directory)));
-            configuration.push(("prompts", config.input(&config.prompts.directory)));
-        }
-        let node = config.node.id.get().into();
-        let bucket = files_bucket(&config)?;
-        let (data, even_if_damaged) = (config.node.data, self.even_if_damaged);
-        let source =
-            Source { data, recordings, bucket, keys, node, configuration, even_if_damaged };
+        let source = Source { even_if_damaged: self.even_if_damaged, ..Source::of(&config)? };
         let taken = source.back_up(&folder)?;
         say(&format!(
             "Backed up node {} as of {}: {}, {} in all, of which {} are new in {}.",
@@ -191,10 +183,18 @@ impl Make {
     }
 }
 
-/// The object store that has the node's files. A restored node that is being tried out has none.
-pub(super) fn files_bucket(config: &Config) -> anyhow::Result<Option<Bucket>> {
-    let url = config.object_store.files.as_ref().filter(|_| !is_apart(&config.node.data));
-    Ok(url.map(|url| Bucket::new(config, url)).transpose()?)
+/// Ends early if the node closes standard input. An interrupted run leaves nothing that looks like a backup.
+fn run_job() -> anyhow::Result<()> {
+    // If memory runs out, the kernel ends this process rather than the node.
+    let _not_allowed = fs::write("/proc/self/oom_score_adj", "1000");
+    let line = std::io::stdin().lines().next().context("no job on standard input")??;
+    let job: Job = serde_json::from_str(&line)?;
+    std::thread::spawn(|| {
+        let _closed = std::io::stdin().read_line(&mut String::new());
+        std::process::exit(1);
+    });
+    say(&serde_json::to_string(&job.run())?);
+    Ok(())
 }
 
 /// With shared storage the data is in the folder of whoever has it now, which is the newest one.
@@ -208,10 +208,7 @@ pub(super) fn held(data: PathBuf) -> anyhow::Result<PathBuf> {
 }
 
 fn open(folder: &Path, config: &Config, keys: &FileKeys, how: Use) -> anyhow::Result<Folder> {
-    let storage = match folder.to_str().filter(|text| text.starts_with(BucketUrl::SCHEME)) {
-        Some(url) => Storage::bucket(Bucket::new(config, &url.to_owned().try_into()?)?)?,
-        None => Storage::Disk(folder.to_owned()),
-    };
+    let storage = Storage::at(folder, config)?;
     let waits = || say("Another backup is using the folder: waiting.");
     let folder = Folder::open_in(storage, keys, how, waits)?;
     match folder.key() {

@@ -17,9 +17,10 @@ use tandem_node::files::keyring;
 use tandem_settings::config::Config;
 use tempfile::NamedTempFile;
 
-use super::backup::{files_bucket, held};
+use super::backup::held;
 use super::login::on_one_thread;
 use super::screen::say;
+use crate::backup::take::files_bucket;
 
 /// Headers that are requested from the bucket at a time.
 const REQUESTS_MAX: usize = 16;

@@ -2,6 +2,7 @@
 //! released version, into this one; and what is refused.
 
 mod damage;
+mod scheduled;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

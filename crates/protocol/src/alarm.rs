@@ -54,6 +54,8 @@ pub enum Kind {
     EncryptionFailing,
     /// This node's last good backup is too old.
     BackupOverdue,
+    /// This node could not take or verify a backup.
+    BackupFailed,
     /// An API key that is in use ends soon, or has ended.
     ApiKeyExpiring,
     /// This node cannot use the object store.
@@ -129,7 +131,7 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 46] = [
+    pub const ALL: [Self; 47] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodesFlapping,
@@ -148,6 +150,7 @@ impl Kind {
         Self::FilesLost,
         Self::EncryptionFailing,
         Self::BackupOverdue,
+        Self::BackupFailed,
         Self::ApiKeyExpiring,
         Self::ObjectStoreFailing,
         Self::Overload,
@@ -333,7 +336,14 @@ impl Kind {
                 ticket,
                 false,
                 0,
-                "Run this node's `tandem backup` by hand to see why it fails, and check its timer.",
+                "Check the schedule under Admin, Backups, or the timer that runs `tandem backup`.",
+            ),
+            Self::BackupFailed => (
+                "backup-failed",
+                ticket,
+                false,
+                0,
+                "Remove the cause, then press Back up now under Admin, Backups.",
             ),
             Self::ApiKeyExpiring => (
                 "api-key-expiring",

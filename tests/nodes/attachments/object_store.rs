@@ -51,6 +51,11 @@ fn files_go_to_the_bucket_and_an_outage_raises_an_alarm_and_loses_nothing() {
     s3.set_reachable(true);
     wait_until("the upload", A_MINUTE, || s3.keys("live/files").contains(&object(&second)));
     wait_until("the alarm ends", A_MINUTE, || !alarms().contains("object-store-failing"));
+    assert_eq!(admin.tries("POST", "backups", "").0, 204);
+    wait_until("the node's own backup", A_MINUTE, || {
+        admin.gets("backups")["last_verified"].is_u64()
+    });
+    assert_eq!(s3.keys("live/backups/backups").len(), 1);
     // The backup takes what is only in the bucket, and the restored node leaves the bucket alone.
     node.end();
     assert!(succeeds(&backup).contains("0 recordings and 2 files"));
@@ -58,6 +63,8 @@ fn files_go_to_the_bucket_and_an_outage_raises_an_alarm_and_loses_nothing() {
     let mut node = Node::start_in(&config, http, &folder.join("new"));
     node.wait_ready();
     assert_eq!([&first, &second].map(|hash| visitor.downloads(hash).1), ["first", "second"]);
+    let refusal = Person::at(node.http, "boss").tries("POST", "backups", "").1;
+    assert_eq!(refusal["reason"]["code"], "backup-of-trial-restore");
     visitor.attaches("third");
     assert_eq!(s3.keys("live/files").len(), 2);
 }

@@ -21,6 +21,7 @@ export const AREAS: Names = [
   ["reports", "Reports", "报表"],
   ["files,file-list,prompts", "Files and prompts", "文件与提示音"],
   ["jobs", "Jobs", "后台任务"],
+  ["backups", "Backups", "备份"],
   ["api-keys", "API keys", "API 密钥"],
   ["webhooks", "Webhooks", "Webhook"],
 ];
@@ -36,6 +37,8 @@ export const ACTIONS: Names = [
   ["use-password-link", "Set a password by link", "通过链接设置密码"],
   ["single-sign-on", "Single sign-on", "单点登录"],
   ["database-query", "Try a database query", "试运行数据库查询"],
+  ["back-up", "Back up now", "立即备份"],
+  ["verify-backups", "Verify backups", "校验备份"],
   ["restore-backup", "Restore a backup", "从备份恢复"],
   ["foreign-origin", "Request from another website", "来自其他网站的请求"],
   ["change,change-list,configure,edit,update", "Change", "修改"],

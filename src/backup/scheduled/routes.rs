@@ -1,0 +1,162 @@
+//! Listing backups, and asking for one. No route reads a backup or takes a path.
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::Serialize;
+use tandem_http::endpoint::{Content, Endpoint, Permission, get, post};
+use tandem_http::principal::Principal;
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
+use tandem_http::submit::{EditQuery, done, reader};
+use tandem_http::upgrade::require_version_6;
+use tandem_node::apart::is_apart;
+use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_settings::config::backups::Schedule;
+
+use super::disk::DiskForecast;
+use super::job::{BackupFailure, BackupProblem, BackupTask};
+use super::rows::{self, BackupRules, Command, ListedBackup};
+use super::{allowed_place, due, observed};
+
+pub(super) const ROUTES: &[Endpoint] = &[
+    get("/api/v1/backups", "The backups, their schedule and the nodes' disks", || {
+        web::get().to(list)
+    })
+    .named("listBackups")
+    .needs(Permission::Administer)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<BackupOverview>())),
+    post("/api/v1/backups", "Asks every node to take and verify a backup", || {
+        web::post().to(back_up)
+    })
+    .named("takeBackup")
+    .needs(Permission::Administer)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .gives(Content::Nothing),
+    post("/api/v1/backups/verify", "Asks every node to read all backups back", || {
+        web::post().to(verify)
+    })
+    .named("verifyBackups")
+    .needs(Permission::Administer)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .gives(Content::Nothing),
+];
+
+/// The backups of the centre.
+#[derive(Debug, Serialize, JsonSchema)]
+struct BackupOverview {
+    /// When a listed backup was last found intact, in Unix milliseconds. None while a node cannot open its place.
+    last_verified: Option<u64>,
+    /// `backups` of the centre's settings.
+    schedule: Option<Schedule>,
+    /// The places that this node allows. The first is the default.
+    places: Vec<BackupPlace>,
+    /// The nodes, except witnesses.
+    nodes: Vec<BackupNode>,
+    /// What the nodes found at their last run, the newest first: at most 300 of each folder.
+    items: Vec<ListedBackup>,
+}
+
+/// A place for backups.
+#[derive(Debug, Serialize, JsonSchema)]
+struct BackupPlace {
+    /// A folder, or `s3://bucket/prefix`.
+    name: String,
+    /// Whether it is on the same file system as this node's data.
+    on_data_disk: bool,
+}
+
+/// A node's part in the backups.
+#[derive(Debug, Serialize, JsonSchema)]
+struct BackupNode {
+    /// Its number.
+    node: u64,
+    /// Whether the answering node hears from it.
+    reachable: bool,
+    /// What it is doing, or has been asked to do.
+    task: Option<BackupTask>,
+    /// When its next scheduled backup is due, in Unix milliseconds.
+    next: Option<u64>,
+    /// The latest failure that no later run has settled.
+    failure: Option<BackupFailure>,
+    /// Whether its last run used the file system of its data.
+    on_data_disk: bool,
+    /// The free bytes of the backup folder after that run.
+    place_free_bytes: Option<u64>,
+    /// The disk of its data, once that has been measured.
+    disk: Option<DiskForecast>,
+}
+
+async fn list(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
+    let here = api.backend.running().ok_or(Unavailable::Store)?;
+    let (reader, in_force) = (reader(&api, false).await?, here.in_force());
+    let mut nodes = Vec::new();
+    for member in api.backend.cluster().members.into_iter().filter(|member| !member.witness) {
+        let node = member.node.0;
+        let mut status = reader.ask(move |db| rows::status(db, node)).await?;
+        let sample = observed(&here).disk.filter(|_| member.node == here.id);
+        if let Some(sample) = sample {
+            status.disk.add(sample);
+        }
+        nodes.push(BackupNode {
+            node,
+            reachable: member.reachable,
+            task: status.running.or(status.requested.first().copied()),
+            next: due::next(&in_force.config, node, &status, api.backend.now().0),
+            on_data_disk: status.on_data_disk,
+            place_free_bytes: status.place_free_bytes,
+            disk: status.disk.forecast(),
+            failure: status.failures.into_values().next_back(),
+        });
+    }
+    let items = reader.ask(|db| rows::backups(db, None)).await?;
+    let mut failures = nodes.iter().filter_map(|node| node.failure.as_ref());
+    let is_lost = failures.any(|failure| failure.problem == BackupProblem::Unreachable);
+    let on_data_disk = observed(&here).places_on_data_disk.clone();
+    let place = |name: String| BackupPlace { on_data_disk: on_data_disk.contains(&name), name };
+    Ok(HttpResponse::Ok().json(BackupOverview {
+        last_verified: items.iter().filter_map(ListedBackup::verified).max().filter(|_| !is_lost),
+        schedule: in_force.config.centre.backups.clone(),
+        places: here.config.backup_places().into_iter().map(place).collect(),
+        nodes,
+        items,
+    }))
+}
+
+async fn back_up(
+    api: web::Data<Api>,
+    Who(who): Who,
+    edit: web::Query<EditQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    request(&api, &who, edit.into_inner(), BackupTask::BackUp).await
+}
+
+async fn verify(
+    api: web::Data<Api>,
+    Who(who): Who,
+    edit: web::Query<EditQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    request(&api, &who, edit.into_inner(), BackupTask::Verify).await
+}
+
+async fn request(
+    api: &Api,
+    who: &Principal,
+    edit: EditQuery,
+    task: BackupTask,
+) -> Result<HttpResponse, ErrorBody> {
+    require_version_6(api).await?;
+    let here = api.backend.running().ok_or(Unavailable::Store)?;
+    if is_apart(&here.config.node.data) {
+        return Err(backup_of_trial_restore());
+    }
+    allowed_place(&here).ok_or_else(backup_place_not_allowed)?;
+    let members = api.backend.cluster().members.into_iter().filter(|member| !member.witness);
+    let command = Command::Request { nodes: members.map(|member| member.node.0).collect(), task };
+    done::<BackupRules>(api, Some(who), edit.command, &command).await?;
+    Ok(HttpResponse::NoContent().finish())
+}
+
+tandem_protocol::errors! {
+    backup_place_not_allowed(): NotAllowed, "choose a place for backups that the operator has allowed in [backups] folders", "请选择运维人员已允许的备份位置";
+    backup_of_trial_restore(): WrongState, "a restored centre takes no backups until it has replaced the old one", "恢复出的系统在正式接替原系统之前不会备份";
+}
