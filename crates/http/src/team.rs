@@ -1,6 +1,6 @@
 //! Whom an agent can call inside over HTTP: colleagues and the numbers of the house, and whether anybody is free there.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use actix_web::{HttpResponse, web};
@@ -36,7 +36,7 @@ pub(super) struct Colleague {
 /// An internal number. Numbers that only refuse calls are left out.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub(super) struct NumberView {
-    /// The number to dial.
+    /// What to dial. For a queue without a number, it is `queue:ID`.
     pub(super) number: String,
     /// Where it leads, for people: the name of a queue, an agent or a flow. Empty where it depends.
     pub(super) name: String,
@@ -62,7 +62,8 @@ impl NumberView {
             Route::Agent(id) => {
                 (directory.agents.get(id).map_or_else(String::new, |of| of.name.to_string()), None)
             }
-            Route::Flow(name) | Route::Outside(name) => (name.to_string(), None),
+            Route::Flow(name) => (flow_title(center, name), None),
+            Route::Outside(name) => (name.to_string(), None),
             Route::Echo | Route::Plan(_) | Route::Target(_) => (String::new(), None),
             Route::Reject(_) => return None,
         };
@@ -74,6 +75,11 @@ impl NumberView {
             waiting: queue.map(Queue::length),
         })
     }
+}
+
+fn flow_title(center: &Center, id: &Arc<str>) -> String {
+    let title = center.present_version(id).map(|(_, flow)| flow.title.clone());
+    title.filter(|title| !title.is_empty()).unwrap_or_else(|| id.to_string())
 }
 
 /// `GET /api/v1/team`.
@@ -93,18 +99,31 @@ pub(super) async fn team(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody>
 pub(super) async fn numbers(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let numbers = read(&*api.backend, Freshness::Local, |center| {
         let all = center.directory().numbers.iter().take(NUMBERS_MAX);
-        all.filter_map(|(number, route)| NumberView::of(center, number, route)).collect()
+        let numbered = BTreeSet::from_iter(all.clone().filter_map(|(_, route)| route.queue()));
+        let queues = center
+            .directory()
+            .queues
+            .keys()
+            .filter(|id| center.version() >= 6 && !numbered.contains(id));
+        let queues = queues
+            .map(|id| NumberView::of(center, &format!("queue:{id}"), &Route::Queue(id.clone())));
+        all.map(|(number, route)| NumberView::of(center, number, route))
+            .chain(queues)
+            .flatten()
+            .collect()
     });
     Ok(HttpResponse::Ok().json(Page::<NumberView> { items: numbers.await?, next: None }))
 }
 
-/// The names behind ids that only old records have.
+/// The names behind ids that only records have.
 #[derive(Default, Serialize, JsonSchema)]
 pub(super) struct FormerNames {
     /// Of the people who have left.
     people: BTreeMap<String, String>,
     /// Of removed queues.
     queues: BTreeMap<String, String>,
+    /// Of the flows in force.
+    flows: BTreeMap<String, String>,
 }
 
 /// `GET /api/v1/team/former`.
@@ -113,5 +132,9 @@ pub(super) async fn former(api: web::Data<Api>) -> web::Json<FormerNames> {
     let archive = &node.in_force().config.archive;
     let people = archive.agent.iter().map(|of| (of.id.to_string(), of.display_name().to_owned()));
     let queues = archive.queue.iter().filter_map(|of| Some((of.id.to_string(), of.name.clone()?)));
-    web::Json(FormerNames { people: people.collect(), queues: queues.collect() })
+    let flows = node.replica.read_local(|machine| {
+        let center = machine.center();
+        center.directory().flows.keys().map(|id| (id.to_string(), flow_title(center, id))).collect()
+    });
+    web::Json(FormerNames { people: people.collect(), queues: queues.collect(), flows })
 }

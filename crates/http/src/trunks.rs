@@ -20,6 +20,9 @@ use crate::errors;
 pub struct TrunkView {
     /// Its name.
     pub name: String,
+    /// What people call it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub label: Option<String>,
     /// The beginning of the dialled numbers that go out here.
     pub prefix: String,
     /// Which trunk of the prefix is tried first: the lowest.
@@ -106,6 +109,7 @@ impl TrunkView {
             let standing = center.trunk_standing(&rule.trunk);
             Some(Self {
                 name: rule.trunk.to_string(),
+                label: None,
                 prefix: rule.prefix.to_string(),
                 priority: config.priority,
                 weight: config.weight,
@@ -129,7 +133,14 @@ impl TrunkView {
 pub(super) async fn trunks(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
     let now = api.backend.now();
     let all = read(&*api.backend, Freshness::Local, move |center| TrunkView::all(center, now));
-    Ok(HttpResponse::Ok().json(Page { items: all.await?, next: None }))
+    let mut items = all.await?;
+    let in_force = api.backend.running().map(|node| node.in_force());
+    for view in &mut items {
+        let mut trunks = in_force.iter().flat_map(|of| &of.config.trunk);
+        view.label =
+            trunks.find(|of| of.name.as_str() == view.name).and_then(|of| of.label.clone());
+    }
+    Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
 
 pub(super) async fn test(

@@ -49,14 +49,11 @@ impl RefusedCallers {
     }
 
     pub(crate) fn advice(&self) -> Option<Advice> {
-        let calls: Vec<_> =
-            self.recent().iter().map(|(ip, (_, to))| format!("{ip} to {to}")).collect();
-        let message = format!(
-            "calls from unknown addresses were refused in the last 24 hours: {}. If your provider \
-             confirms that an address is theirs, add it to the trunk's allowed IP addresses",
-            calls.join(", ")
-        );
-        (!calls.is_empty()).then_some(Advice { key: "[[trunk]] sources", message })
+        let recent = self.recent();
+        let calls = Vec::from_iter(recent.iter().map(|(ip, (_, to))| format!("{ip} to {to}")));
+        let addresses = Vec::from_iter(recent.keys().map(ToString::to_string));
+        let refused = advice_callers_refused(calls.join(", "), addresses.join(", "));
+        (!calls.is_empty()).then(|| Advice::new("[[trunk]] sources", refused))
     }
 }
 
@@ -69,18 +66,31 @@ impl Node {
         Credentials { username: VISITOR.to_owned(), password }
     }
 
+    /// The trunk as whose server the setting admits this peer. One that lists no sources calls from the servers that we call.
+    pub(crate) fn trunk_by_server(&self, peer: &Peer) -> Option<std::sync::Arc<str>> {
+        if !self.config.sip.require_authentication {
+            return None;
+        }
+        let (in_force, ip) = (self.in_force(), peer.remote.ip().to_canonical());
+        let unlisted = in_force.routes.trunks().filter(|trunk| trunk.sources.is_empty());
+        let found = unlisted.filter_map(|trunk| {
+            let servers = in_force.routes.servers(trunk, None).ok()?;
+            let on_host = servers.iter().filter(|hop| hop.address.ip() == ip);
+            let has_other_port =
+                on_host.map(|hop| hop.address.port() != peer.remote.port()).min()?;
+            Some((has_other_port, trunk.name.clone()))
+        });
+        found.min().map(|(_, name)| name)
+    }
+
     /// Whether the setting asks this caller for a password. `is_phone`: the INVITE comes from the phone that it names.
     pub(crate) fn must_authenticate(&self, invite: &Request, peer: &Peer, is_phone: bool) -> bool {
         if !self.config.sip.require_authentication {
             return false;
         }
         let (in_force, ip) = (self.in_force(), peer.remote.ip().to_canonical());
-        let routes = &in_force.routes;
-        // A trunk that lists no sources calls from the servers that we call.
-        let unlisted = routes.trunks().filter(|trunk| trunk.sources.is_empty());
-        let mut servers = unlisted.filter_map(|trunk| routes.servers(trunk, None).ok()).flatten();
         let is_trunk = crate::trunks::Brought::by(&in_force, invite, peer.remote).trunk.is_some()
-            || servers.any(|hop| hop.address.ip() == ip);
+            || self.trunk_by_server(peer).is_some();
         // A configured device without a password has only its address to show.
         let is_device = is_phone && !self.names_a_phone(invite);
         if is_trunk {
@@ -130,10 +140,7 @@ pub(crate) fn advice(config: &Config) -> Vec<Advice> {
     let mut found = Vec::new();
     let is_reachable = config.sip.listens().iter().any(|at| !at.ip().is_loopback());
     if is_reachable && !config.sip.require_authentication && !config.is_witness() {
-        let message = "anybody who reaches this node can ring its extensions, and cause paid calls through \
-                       numbers that lead outside. List your providers' addresses in their trunks' sources, \
-                       then set this to true in each node's file (docs/operate/fraud.md)";
-        found.push(Advice { key: "[sip] require_authentication", message: message.to_owned() });
+        found.push(Advice::new("[sip] require_authentication", advice_strangers_admitted()));
     }
     let refuses_hidden = config.screen.iter().any(|entry| {
         entry.pattern.as_str() == "anonymous"
@@ -141,11 +148,21 @@ pub(crate) fn advice(config: &Config) -> Vec<Advice> {
             && entry.status.get() == Screening::STATUS_DEFAULT
     });
     if refuses_hidden {
-        let message = "callers who hide their number are refused without a reason. Remove the entry for \
-                       anonymous callers, or set its status to 433, which tells their network why";
-        found.push(Advice { key: "[[screen]]", message: message.to_owned() });
+        found.push(Advice::new("[[screen]]", advice_anonymous_refused()));
     }
     found
+}
+
+tandem_center::diagnostics! {
+    advice_callers_refused(calls, addresses):
+        "calls from unknown addresses were refused in the last 24 hours: {calls}. If your provider confirms that an address is theirs, add it to the trunk's allowed IP addresses",
+        "过去 24 小时内拒绝了来自未知地址的呼叫：{addresses}。如果运营商确认是其地址，请加入中继允许的 IP 地址";
+    advice_strangers_admitted():
+        "anybody who reaches this node can ring its extensions, and cause paid calls through numbers that lead outside. List your providers' addresses in their trunks' sources, then set this to true in each node's file (docs/operate/fraud.md)",
+        "任何能访问本节点的人都可以呼叫分机，或通过转外线的号码产生话费。请先在中继中填写运营商的地址，再请运维人员开启 `[sip] require_authentication`";
+    advice_anonymous_refused():
+        "callers who hide their number are refused without a reason. Remove the entry for anonymous callers, or set its status to 433, which tells their network why",
+        "隐藏号码的来电会被直接拒绝，且不说明原因。请删除匿名来电的规则，或将其状态码设为 433";
 }
 
 #[cfg(test)]

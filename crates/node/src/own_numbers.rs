@@ -20,7 +20,8 @@ pub(crate) fn as_configured(directory: &Directory, called: &str) -> Option<Strin
     let (whole, national) = forms(&called);
     let national = national.filter(|_| whole.starts_with(country));
     let fits = directory.numbers.keys().filter_map(|own| {
-        let (own_whole, own_national) = forms(own);
+        let own_digits = tandem_center::numbering::digits(own)?;
+        let (own_whole, own_national) = forms(&own_digits);
         let pairs = [
             Some((whole, own_whole)),
             national.zip(Some(own_whole)).filter(|_| !own.starts_with('+')),
@@ -65,6 +66,11 @@ mod tests {
             own.iter().map(|own| (own.trim_end_matches('*').into(), Route::Echo)).collect();
         let ranges = own.iter().filter_map(|own| own.strip_suffix('*')).map(Into::into).collect();
         as_configured(&Directory { numbers, ranges, ..Directory::default() }, called)
+    }
+
+    #[test]
+    fn a_number_that_is_configured_with_hyphens_is_found() {
+        assert_eq!(found(&["010-88886666"], "01088886666").as_deref(), Some("010-88886666"));
     }
 
     #[test]

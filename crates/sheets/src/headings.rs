@@ -167,7 +167,7 @@ const WORDS: &[(Meaning, &str)] = &[
     (Meaning::Password, "password 密码 初始密码"),
     (Meaning::Role, "role 角色"),
     (Meaning::Team, "team group 班组 团队 小组"),
-    (Meaning::Queues, "queues queue 队列 技能组"),
+    (Meaning::Queues, "queues queue 队列 所属队列 技能组"),
     (Meaning::Extension, "extension ext extensionnumber phoneextension durchwahl 分机 分机号 分机号码"),
     (Meaning::Date, "date 日期 day"),
     (Meaning::Start, "start from begin starttime 开始 开始时间 上班 上班时间"),

@@ -119,6 +119,28 @@ export type AccessesQuery = {
 export type AccountState = "invited" | "active" | "suspended";
 
 /**
+ * An order at an ACME authority.
+ */
+export type AcmeOrder = {
+  /**
+   * The URL of the authority's directory.
+   */
+  directory: string;
+  /**
+   * Where the authority may write to.
+   */
+  email?: string | null;
+  /**
+   * Up to 20 domain names. Port 80 of each must lead to a node.
+   */
+  names: Array<string>;
+  /**
+   * The root certificate of the directory's server as PEM, if the nodes do not trust it already.
+   */
+  root?: string | null;
+};
+
+/**
  * How far an agent worked as planned.
  */
 export type Adherence = {
@@ -310,6 +332,20 @@ export type Alarm = {
    * Since when, in Unix milliseconds of that node's clock.
    */
   since: number;
+};
+
+/**
+ * The whole configuration at one revision.
+ */
+export type AllObjects = {
+  /**
+   * The objects of every kind, in the order of the configuration.
+   */
+  kinds: Record<string, Array<ObjectView>>;
+  /**
+   * 0: the nodes' files are in force.
+   */
+  revision: number;
 };
 
 /**
@@ -552,7 +588,7 @@ export type AppraisalRow = {
  */
 export type ArchiveQuery = {
   /**
-   * Of a person: also removes their numbers, their `member` settings in queues, and their lead of teams.
+   * Takes a queue or team off its people. Takes a person off queues, teams, units and capacities, and removes their numbers.
    */
   detach?: boolean;
   /**
@@ -1288,6 +1324,134 @@ export type AuditLogQuery = {
 };
 
 /**
+ * Why a run failed.
+ */
+export type BackupFailure = {
+  /**
+   * When, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * The cause in English, for operators.
+   */
+  detail: string;
+  /**
+   * Its kind.
+   */
+  problem: BackupProblem;
+};
+
+/**
+ * A node's part in the backups.
+ */
+export type BackupNode = {
+  /**
+   * The disk of its data, once that has been measured.
+   */
+  disk?: DiskForecast | null;
+  /**
+   * A failure that no later run has settled.
+   */
+  failure?: BackupFailure | null;
+  /**
+   * When its next scheduled backup is due, in Unix milliseconds.
+   */
+  next?: number | null;
+  /**
+   * Its number.
+   */
+  node: number;
+  /**
+   * Whether its last run used the file system of its data.
+   */
+  on_data_disk: boolean;
+  /**
+   * The free bytes of the backup folder after that run.
+   */
+  place_free_bytes?: number | null;
+  /**
+   * Whether the answering node hears from it.
+   */
+  reachable: boolean;
+  /**
+   * What it is doing, or has been asked to do.
+   */
+  task?: BackupTask | null;
+};
+
+/**
+ * The backups of the centre.
+ */
+export type BackupOverview = {
+  /**
+   * What the nodes found at their last run, the newest first: at most 300 of each folder.
+   */
+  items: Array<ListedBackup>;
+  /**
+   * When a listed backup was last found intact, in Unix milliseconds.
+   */
+  last_verified?: number | null;
+  /**
+   * The nodes, except witnesses.
+   */
+  nodes: Array<BackupNode>;
+  /**
+   * The places that this node allows. The first is the default.
+   */
+  places: Array<BackupPlace>;
+  /**
+   * `backups` of the centre's settings.
+   */
+  schedule?: BackupSchedule | null;
+};
+
+/**
+ * A place for backups.
+ */
+export type BackupPlace = {
+  /**
+   * A folder, or `s3://bucket/prefix`.
+   */
+  name: string;
+  /**
+   * Whether it is on the same file system as this node's data.
+   */
+  on_data_disk: boolean;
+};
+
+/**
+ * What kind of failure it was.
+ */
+export type BackupProblem = "not-allowed" | "unreachable" | "no-room" | "incomplete" | "damaged" | "other";
+
+/**
+ * When the nodes take backups, and how long they keep them.
+ */
+export type BackupSchedule = {
+  /**
+   * Hours between backups: 1, 2, 3, 4, 6, 8, 12 or 24. With 0, they are taken only on request.
+   */
+  every_hours?: number;
+  /**
+   * The hour of one of the day's backups, from 0 to 23, in the centre's time zone or else in UTC.
+   */
+  hour?: number;
+  /**
+   * One backup a day is kept for so many days, from 1 to 3650. All of the last 24 hours are kept too.
+   */
+  keep_days?: number;
+  /**
+   * One of the places that `[backups] folders` allows. Without it, each node uses its first.
+   */
+  to?: string | null;
+};
+
+/**
+ * What a node does with its backups.
+ */
+export type BackupTask = "back-up" | "verify";
+
+/**
  * A banned scanner.
  */
 export type BanView = {
@@ -1436,6 +1600,36 @@ export type BoughtItem = {
    * How many.
    */
   quantity: number;
+};
+
+/**
+ * How the desk looks in this centre.
+ */
+export type Branding = {
+  /**
+   * The colour of buttons and links.
+   */
+  colour?: string | null;
+  /**
+   * What the desk does not show.
+   */
+  hidden_modules: Array<CentreModule>;
+  /**
+   * For people who have not chosen a language.
+   */
+  language?: CentreLanguage | null;
+  /**
+   * A PNG picture as a data URL.
+   */
+  logo?: string | null;
+  /**
+   * The centre's name.
+   */
+  name?: string | null;
+  /**
+   * Whether administrators land on the setup.
+   */
+  setting_up: boolean;
 };
 
 /**
@@ -3306,6 +3500,16 @@ export type CdrsQuery = {
 };
 
 /**
+ * A language of the desk.
+ */
+export type CentreLanguage = "en" | "zh";
+
+/**
+ * A part of the product that not every centre uses.
+ */
+export type CentreModule = "sales" | "campaigns" | "orders" | "knowledge" | "learning" | "quality" | "shifts";
+
+/**
  * That somebody has passed.
  */
 export type Certificate = {
@@ -3363,6 +3567,20 @@ export type Change = {
 };
 
 /**
+ * What a change would do.
+ */
+export type ChangePreview = {
+  /**
+   * What its author should confirm. Empty if it has faults, or is not risky.
+   */
+  consequences: Array<Explanation>;
+  /**
+   * Why it would be refused; the first 100.
+   */
+  faults: Array<ObjectFault>;
+};
+
+/**
  * A draft, and changes to it.
  */
 export type Changes = {
@@ -3374,6 +3592,20 @@ export type Changes = {
    * Made in this order.
    */
   edits?: Array<Change>;
+};
+
+/**
+ * Either `changes` or `draft`.
+ */
+export type ChangesToPreview = {
+  /**
+   * 1 to 1,000 changes of objects.
+   */
+  changes?: Array<ObjectChange> | null;
+  /**
+   * A whole configuration.
+   */
+  draft?: Draft | null;
 };
 
 /**
@@ -3667,6 +3899,29 @@ export type ChatView = {
 };
 
 /**
+ * What is checked.
+ */
+export type ChecklistCheck = "people" | "trunk" | "number" | "test_call" | "emergency" | "retention";
+
+/**
+ * One condition for going live.
+ */
+export type ChecklistItem = {
+  /**
+   * Which.
+   */
+  check: ChecklistCheck;
+  /**
+   * What is missing or doubtful.
+   */
+  detail?: Explanation | null;
+  /**
+   * Whether it holds now.
+   */
+  done: boolean;
+};
+
+/**
  * How the cluster's time was changed.
  */
 export type ClockSet = {
@@ -3750,7 +4005,7 @@ export type ColumnCondition = {
 /**
  * What a column is imported as. Later releases add values.
  */
-export type ColumnMeaning = "customer-id" | "account" | "name" | "given-name" | "middle-name" | "family-name" | "company" | "address" | "address-part" | "class" | "note" | "phone" | "fax" | "email" | "wechat" | "country-code" | "other-fields" | "time-zone" | "consent" | "reference" | "their-reference" | "type" | "text" | "state" | "answer" | "reporter" | "reporter-detail" | "question-id" | "question-type" | "question" | "options" | "option" | "solution" | "points" | "explanation" | "article" | "login" | "employee" | "password" | "role" | "team" | "queues" | "date" | "start" | "end" | "hours" | "day" | "opened" | "closed" | "rating" | "sales-order" | "product" | "quantity" | "price" | "field" | "nothing";
+export type ColumnMeaning = "customer-id" | "account" | "name" | "given-name" | "middle-name" | "family-name" | "company" | "address" | "address-part" | "class" | "note" | "phone" | "fax" | "email" | "wechat" | "country-code" | "other-fields" | "time-zone" | "consent" | "reference" | "their-reference" | "type" | "text" | "state" | "answer" | "reporter" | "reporter-detail" | "question-id" | "question-type" | "question" | "options" | "option" | "solution" | "points" | "explanation" | "article" | "login" | "employee" | "password" | "role" | "team" | "queues" | "extension" | "date" | "start" | "end" | "hours" | "day" | "opened" | "closed" | "rating" | "sales-order" | "product" | "quantity" | "price" | "field" | "nothing";
 
 /**
  * What became of a column.
@@ -3816,9 +4071,27 @@ export type CommandFrame = {
 };
 
 /**
+ * One warning.
+ */
+export type ConfigurationWarning = {
+  /**
+   * In English.
+   */
+  message: string;
+  /**
+   * Its code and values. People and trunks appear by their display names.
+   */
+  reason?: ErrorReason | null;
+};
+
+/**
  * Warnings about the configuration in force.
  */
 export type ConfigurationWarnings = {
+  /**
+   * The same warnings, with what a client needs to translate them.
+   */
+  items: Array<ConfigurationWarning>;
   /**
    * Each says in English what would happen, and what to change. The wording may change.
    */
@@ -4528,6 +4801,43 @@ export type CustomerErasureRequest = {
 };
 
 /**
+ * A field that the customer form offers. A centre has at most 32.
+ */
+export type CustomerField = {
+  /**
+   * The 1 to 200 values of a `choice`.
+   */
+  choices?: Array<string>;
+  /**
+   * Its key in a customer's `fields`, by default the name. To rename a field and keep its values, put the first name here.
+   */
+  key?: string | null;
+  /**
+   * Its label, and its heading in imports and exports. At most 60 characters.
+   */
+  name: string;
+  /**
+   * What it holds.
+   */
+  type?: CustomerFieldType;
+};
+
+/**
+ * The type of a customer field.
+ */
+export type CustomerFieldType = "text" | "number" | "date" | "yes-no" | "choice";
+
+/**
+ * The centre's own fields of customers.
+ */
+export type CustomerFields = {
+  /**
+   * In the order of the form.
+   */
+  items: Array<CustomerField>;
+};
+
+/**
  * Everything of one customer.
  */
 export type CustomerHistory = {
@@ -4696,7 +5006,8 @@ export type CustomersQuery = {
   order?: CustomerOrder;
   /**
    * Parts of words in the name, account number and postal address, all of which must match; or
-   * at least the last three digits of a telephone or fax number.
+   * at least the last three digits of a telephone or fax number. If nobody matches, mail addresses and the values of
+   * fields are searched, for 1,000 customers at most.
    */
   q?: string | null;
 };
@@ -4843,6 +5154,28 @@ export type DialFailure = {
  * How calls are started.
  */
 export type DialingMode = "manual" | "preview" | "progressive" | "power" | "predictive" | "agentless";
+
+/**
+ * The disk of a node's data.
+ */
+export type DiskForecast = {
+  /**
+   * The measured growth. Unknown during the first day.
+   */
+  bytes_per_day?: number | null;
+  /**
+   * Days until the node would refuse calls. None if the growth is unknown or 0.
+   */
+  days_left?: number | null;
+  /**
+   * Bytes that are free.
+   */
+  free_bytes: number;
+  /**
+   * Bytes in use, by any program.
+   */
+  used_bytes: number;
+};
 
 /**
  * A command.
@@ -5741,6 +6074,20 @@ export type ExamQuestions = {
 };
 
 /**
+ * A sentence for an administrator.
+ */
+export type Explanation = {
+  /**
+   * In English.
+   */
+  message: string;
+  /**
+   * Its stable code, if it has one.
+   */
+  reason?: ErrorReason | null;
+};
+
+/**
  * Which records to export, and how.
  */
 export type ExportQuery = {
@@ -6403,6 +6750,98 @@ export type HotSpot = {
    * How many have it.
    */
   orders: number;
+};
+
+/**
+ * Where the certificate comes from.
+ */
+export type HttpsChoice = {
+  method: "authority";
+  /**
+   * Up to 20 host names or addresses; by default the host of this request. Each node adds its own addresses.
+   */
+  names?: Array<string>;
+} | {
+  method: "upload";
+  /**
+   * The certificate, its chain and its private key, in any order.
+   */
+  pem: string;
+} | {
+  method: "acme";
+  /**
+   * What to order.
+   */
+  order: AcmeOrder;
+};
+
+/**
+ * Where the certificate in use comes from. `file` is `[https]` in the node's file, which overrides the others.
+ */
+export type HttpsMethod = "off" | "file" | "authority" | "upload" | "acme";
+
+/**
+ * Whether clients must use HTTPS.
+ */
+export type HttpsRequirement = {
+  /**
+   * Only a request over HTTPS can turn this on.
+   */
+  required: boolean;
+};
+
+/**
+ * HTTPS at the node that answers.
+ */
+export type HttpsStatus = {
+  /**
+   * Whether it serves a certificate that has not expired.
+   */
+  active: boolean;
+  /**
+   * The names that were chosen for the centre's own authority.
+   */
+  authority_names: Array<string>;
+  /**
+   * When it expires, in Unix milliseconds.
+   */
+  expires_at?: number | null;
+  /**
+   * Where that comes from.
+   */
+  method: HttpsMethod;
+  /**
+   * The names and addresses in the certificate.
+   */
+  names: Array<string>;
+  /**
+   * The latest ACME order.
+   */
+  order?: AcmeOrder | null;
+  /**
+   * Why it failed, in English.
+   */
+  order_failure?: string | null;
+  /**
+   * Whether it is still running.
+   */
+  ordering: boolean;
+  /**
+   * What keeps this node from following the setup, in English.
+   */
+  problem?: string | null;
+  /**
+   * Whether plain HTTP is redirected or refused.
+   */
+  required: boolean;
+  /**
+   * The SHA-256 of that authority's root certificate, in hexadecimal.
+   */
+  root_fingerprint?: string | null;
+  /**
+   * The certificate that all nodes serve, or the root that issues theirs, as DER in Base64. None with `file`.
+   */
+  trust_anchor?: string | null;
 };
 
 /**
@@ -8371,6 +8810,36 @@ export type ListSources = {
 };
 
 /**
+ * One backup.
+ */
+export type ListedBackup = {
+  /**
+   * Its size, much of which it shares with other backups. Unknown for those of `tandem backup`.
+   */
+  bytes?: number | null;
+  /**
+   * When it was last read back, in Unix milliseconds.
+   */
+  checked?: number | null;
+  /**
+   * Whether that showed that it cannot be restored.
+   */
+  damaged: boolean;
+  /**
+   * When, in Unix milliseconds.
+   */
+  made: number;
+  /**
+   * How many of its recordings and files are in no backup of the same place.
+   */
+  missing_files: number;
+  /**
+   * The node that took it.
+   */
+  node: number;
+};
+
+/**
  * The conversations of the queues that you supervise.
  */
 export type LiveConversations = {
@@ -9250,6 +9719,10 @@ export type ObjectChange = {
    */
   action: ObjectAction;
   /**
+   * With `archive`. Takes a queue or team off its people. Takes a person off queues, teams, units and capacities, and removes their numbers.
+   */
+  detach?: boolean;
+  /**
    * Its permanent id.
    */
   id: string;
@@ -9292,6 +9765,108 @@ export type ObjectEdit = {
 };
 
 /**
+ * An error, with its place as far as that is known.
+ */
+export type ObjectFault = {
+  /**
+   * Its id, unless it is a whole section.
+   */
+  id?: string | null;
+  /**
+   * The key with the error.
+   */
+  key?: string | null;
+  /**
+   * The object's kind.
+   */
+  kind?: string | null;
+  /**
+   * The line in a flow or in the draft's text, from 1.
+   */
+  line?: number | null;
+  /**
+   * In English.
+   */
+  message: string;
+  /**
+   * Its stable code, if it has one.
+   */
+  reason?: ErrorReason | null;
+  /**
+   * The step of a flow.
+   */
+  step?: string | null;
+};
+
+/**
+ * The result of a test.
+ */
+export type ObjectTest = {
+  /**
+   * In order. Invalid settings are failed steps.
+   */
+  steps: Array<ObjectTestStep>;
+};
+
+/**
+ * One finding of a test.
+ */
+export type ObjectTestStep = {
+  /**
+   * In English.
+   */
+  message: string;
+  /**
+   * Whether it succeeded.
+   */
+  ok: boolean;
+  /**
+   * Its stable code, if it has one.
+   */
+  reason?: ErrorReason | null;
+};
+
+/**
+ * Settings that are not saved.
+ */
+export type ObjectToTest = {
+  /**
+   * Its id.
+   */
+  id: string;
+  /**
+   * `trunk`, `channel` or `identity_provider`.
+   */
+  kind: string;
+  /**
+   * The keys that differ from the stored object, if there is one.
+   */
+  value?: Record<string, unknown>;
+};
+
+/**
+ * Something that refers to an object.
+ */
+export type ObjectUse = {
+  /**
+   * Its id.
+   */
+  id: string;
+  /**
+   * The key with the reference. For a flow, the step.
+   */
+  key: string;
+  /**
+   * A kind of object, `campaign` or `inbox_rule`.
+   */
+  kind: string;
+  /**
+   * Its name for people, if it has one.
+   */
+  name?: string | null;
+};
+
+/**
  * One version of an object. The newest comes first.
  */
 export type ObjectVersionView = {
@@ -9308,9 +9883,17 @@ export type ObjectVersionView = {
    */
   by: string;
   /**
+   * A flow's file as JSON.
+   */
+  flow?: unknown;
+  /**
    * Its permanent id.
    */
   id: string;
+  /**
+   * The secret keys that are set. `password_hash` counts as `password`.
+   */
+  secrets: Array<string>;
   /**
    * Its keys as they were written, without secrets. A flow has `text`, and a whole section has `entries`.
    */
@@ -9330,9 +9913,17 @@ export type ObjectView = {
    */
   archived: boolean;
   /**
+   * A flow's file as JSON.
+   */
+  flow?: unknown;
+  /**
    * Its permanent id.
    */
   id: string;
+  /**
+   * The secret keys that are set. `password_hash` counts as `password`.
+   */
+  secrets: Array<string>;
   /**
    * Its keys as they were written, without secrets. A flow has `text`, and a whole section has `entries`.
    */
@@ -10473,6 +11064,20 @@ export type PageOfChannelView = {
 /**
  * A page of a list.
  */
+export type PageOfChecklistItem = {
+  /**
+   * The rows.
+   */
+  items: Array<ChecklistItem>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
 export type PageOfColleague = {
   /**
    * The rows.
@@ -10632,6 +11237,20 @@ export type PageOfNumberView = {
    * The rows.
    */
   items: Array<NumberView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfObjectUse = {
+  /**
+   * The rows.
+   */
+  items: Array<ObjectUse>;
   /**
    * The `after` of the next page, if there is one.
    */
@@ -11321,6 +11940,10 @@ export type PersonRow = {
    */
   email?: string;
   /**
+   * The number that rings their phone.
+   */
+  extension?: string;
+  /**
    * The login name.
    */
   id: string;
@@ -11949,7 +12572,7 @@ export type QueueEntry = {
    */
   no_answer_penalty?: number | null;
   /**
-   * Overflow: the number to which callers are sent when the queue is full or closed, when it has
+   * Overflow: the destination to which callers are sent when the queue is full or closed, when it has
    * no agents, or when they have waited too long. Without it they hear why, and the call ends.
    */
   overflow?: string | null;
@@ -12113,7 +12736,7 @@ export type QueueEntryChange = {
    */
   no_answer_penalty?: number | null;
   /**
-   * Overflow: the number to which callers are sent when the queue is full or closed, when it has
+   * Overflow: the destination to which callers are sent when the queue is full or closed, when it has
    * no agents, or when they have waited too long. Without it they hear why, and the call ends.
    */
   overflow?: string | null;
@@ -13126,6 +13749,51 @@ export type RevisionsQuery = {
  * The permissions of a person or program. Each role of a person includes those before it.
  */
 export type Role = "service" | "handler" | "agent" | "supervisor" | "administrator";
+
+/**
+ * An object of the configuration.
+ */
+export type RouteObject = {
+  /**
+   * Its id.
+   */
+  id: string;
+  /**
+   * Its kind, such as `queue`.
+   */
+  kind: string;
+  /**
+   * Its name for people.
+   */
+  name: string;
+};
+
+/**
+ * A step on a call's path.
+ */
+export type RouteStep = {
+  /**
+   * The steps of a branch follow it, and are one deeper.
+   */
+  depth: number;
+  /**
+   * What happens.
+   */
+  kind: RouteStepKind;
+  /**
+   * What the step is about.
+   */
+  objects: Array<RouteObject>;
+  /**
+   * A key, number or text, as `kind` says; or empty.
+   */
+  value: string;
+};
+
+/**
+ * What happens in a step.
+ */
+export type RouteStepKind = "blocked" | "class" | "unknown-number" | "number" | "open" | "closed" | "rule-for-other-times" | "rule-for-other-callers" | "rule-for-other-site" | "rule-matches" | "share" | "flow" | "hears" | "if-key" | "if-no-key" | "depends" | "if-failed" | "queue" | "queue-closed" | "agents" | "no-agents" | "if-unstaffed" | "if-waited" | "if-full" | "person" | "voicemail" | "outside" | "fax" | "echo" | "returns" | "rejected" | "unreachable" | "hang-up";
 
 /**
  * Something that is wrong with a row.
@@ -14576,6 +15244,66 @@ export type Slot = {
 };
 
 /**
+ * An installed solution.
+ */
+export type SolutionInstalled = {
+  /**
+   * What is left for an administrator to do.
+   */
+  left: Array<SolutionTask>;
+};
+
+/**
+ * The solutions.
+ */
+export type SolutionList = {
+  /**
+   * All of them.
+   */
+  items: Array<SolutionView>;
+};
+
+/**
+ * Something to do after an installation.
+ */
+export type SolutionTask = {
+  /**
+   * In English.
+   */
+  message: string;
+  /**
+   * Its stable code, as in errors.
+   */
+  reason?: ErrorReason | null;
+};
+
+/**
+ * A ready-made call centre.
+ */
+export type SolutionView = {
+  /**
+   * Its id.
+   */
+  id: string;
+  /**
+   * Its name in English.
+   */
+  name: string;
+  /**
+   * Its name in Chinese.
+   */
+  name_zh: string;
+  /**
+   * What it has, in English.
+   */
+  summary: string;
+  /**
+   * What it has, in Chinese.
+   */
+  summary_zh: string;
+};
+
+/**
  * What is done for a source.
  */
 export type SourceDuty = "read" | "check" | "write";
@@ -15560,8 +16288,8 @@ export type TrendsQuery = {
  */
 export type Trial = {
   /**
-   * When: `2026-12-24T13:00+01:00`, or `2026-12-24 13:00` in the time of the calendars, if all are
-   * in one zone. Without it: now.
+   * When: `2026-12-24T13:00+01:00`, `2026-12-24T13:00[Europe/Berlin]`, or `2026-12-24 13:00` in the time of
+   * the calendars, if all are in one zone. Without it: now.
    */
   at?: string | null;
   /**
@@ -15594,7 +16322,7 @@ export type TrialEnd = {
 } | {
   end: "number";
   /**
-   * The number.
+   * The number, or a destination such as `person:ID`.
    */
   number: string;
 } | {
@@ -15633,6 +16361,10 @@ export type TrialListening = {
  * A place where a flow waits.
  */
 export type TrialPlace = {
+  /**
+   * The flow to which a transfer has led; missing in the flow under test.
+   */
+  flow?: string | null;
   /**
    * What the caller hears.
    */
@@ -16028,9 +16760,17 @@ export type WayView = {
    */
   at: number;
   /**
+   * Whether the path was cut off after 300 steps.
+   */
+  is_truncated?: boolean;
+  /**
    * The trunks by which the number is reached when a desk or a campaign dials it, each with the number that it is sent.
    */
   outbound?: Record<string, string>;
+  /**
+   * The whole path, with its branches. Only administrators see what is inside flows and queues.
+   */
+  path?: Array<RouteStep>;
   /**
    * Where it ends up.
    */
@@ -16512,3 +17252,340 @@ export type WrittenColumn = {
  * What can be written back.
  */
 export type WrittenValue = "state" | "outcome" | "called-at" | "attempts" | "result" | "amount" | "note" | "agent" | "needs-person" | "answer";
+
+export interface Routes {
+  "GET /access": { takes: { query?: { after?: string | null; agent?: string | null; from?: number | null; limit?: number | null; recording?: string | null; to?: number | null; } }; gives: PageOfAccessView };
+  "GET /agents": { takes: { query?: { linear?: boolean; } }; gives: PageOfAgent };
+  "GET /alarms": { takes: { }; gives: PageOfAlarm };
+  "GET /api-keys": { takes: { }; gives: PageOfApiKeyView };
+  "POST /api-keys": { takes: { json: NewApiKey }; gives: CreatedApiKey };
+  "DELETE /api-keys/{number}": { takes: { path: { number: number; } }; gives: undefined };
+  "GET /articles": { takes: { query?: { after?: number | null; answers?: string | null; caller?: string | null; folder?: string | null; kind?: ArticleKind | null; language?: string | null; library?: number | null; limit?: number | null; prefers?: string | null; public?: boolean; q?: string | null; queue?: string | null; tag?: string | null; tray?: ArticleTray; } }; gives: PageOfArticleItem };
+  "POST /articles": { takes: { json: ArticleDraft }; gives: KnowledgeResult };
+  "GET /articles/{article}": { takes: { path: { article: number; }; query?: { revision?: number | null; } }; gives: ArticleDetail };
+  "POST /articles/{article}": { takes: { path: { article: number; }; json: ArticleAct }; gives: KnowledgeResult };
+  "GET /articles/{article}/files/{hash}": { takes: { path: { article: number; hash: string; } }; gives: undefined };
+  "GET /articles/{article}/readers": { takes: { path: { article: number; } }; gives: Array<ArticleReader> };
+  "GET /attendance": { takes: { query?: { from?: number | null; queue?: string | null; to?: number | null; zone?: string | null; } }; gives: AttendanceReport };
+  "GET /audit": { takes: { }; gives: Report };
+  "GET /audit-log": { takes: { query?: { action?: string | null; after?: string | null; area?: string | null; from?: number | null; key?: string | null; limit?: number | null; person?: string | null; q?: string | null; refused?: boolean | null; to?: number | null; } }; gives: PageOfAuditEntry };
+  "GET /audit-log/export": { takes: { query?: { action?: string | null; after?: string | null; area?: string | null; from?: number | null; key?: string | null; limit?: number | null; person?: string | null; q?: string | null; refused?: boolean | null; to?: number | null; } }; gives: undefined };
+  "GET /backups": { takes: { }; gives: BackupOverview };
+  "POST /backups": { takes: { }; gives: undefined };
+  "POST /backups/verify": { takes: { }; gives: undefined };
+  "GET /bans": { takes: { }; gives: PageOfBanView };
+  "DELETE /bans/{address}": { takes: { path: { address: string; } }; gives: PageOfBanView };
+  "GET /branding": { takes: { }; gives: Branding };
+  "GET /call-limits": { takes: { }; gives: CallLimitsView };
+  "POST /call-limits/raise": { takes: { json: RaiseCallLimit }; gives: CallLimitsView };
+  "GET /call-pages": { takes: { }; gives: PageOfCallPage };
+  "GET /callbacks": { takes: { query?: { from?: number | null; to?: number | null; } }; gives: PageOfCallback };
+  "GET /callers/{number}": { takes: { path: { number: string; }; query?: { limit?: number | null; } }; gives: KnownCaller };
+  "GET /calls": { takes: { query?: { after?: string | null; limit?: number | null; linear?: boolean; to_call_back?: boolean; } }; gives: PageOfCallView };
+  "GET /calls/{id}": { takes: { path: { id: string; } }; gives: CallDetail };
+  "GET /calls/{id}/audio-quality": { takes: { path: { id: string; } }; gives: CallAudioQuality };
+  "GET /calls/{id}/customer": { takes: { path: { id: string; } }; gives: CallCustomer };
+  "PUT /calls/{id}/customer": { takes: { path: { id: string; }; json: CallCustomerChoice }; gives: CallCustomer };
+  "GET /calls/{id}/sip-trace": { takes: { path: { id: string; } }; gives: SipTrace };
+  "GET /calls/{id}/story": { takes: { path: { id: string; } }; gives: Story };
+  "GET /campaigns": { takes: { query?: { after?: number | null; limit?: number | null; } }; gives: PageOfCampaignSummary };
+  "POST /campaigns": { takes: { json: CampaignSettings }; gives: CampaignDetails };
+  "POST /campaigns/calls/{id}/result": { takes: { path: { id: string; }; json: CampaignCallResult }; gives: CampaignWork };
+  "GET /campaigns/choices": { takes: { }; gives: CampaignChoices };
+  "POST /campaigns/do-not-call": { takes: { json: DoNotCallRequest }; gives: DoNotCallEntry };
+  "POST /campaigns/do-not-call/import": { takes: { query?: { answers?: string | null; background?: boolean; country_code?: string; dry_run?: boolean; encoding?: string | null; mapping?: string | null; preview?: boolean; }; body: Blob }; gives: DoNotCallReport | JobView };
+  "DELETE /campaigns/do-not-call/{phone}": { takes: { path: { phone: string; } }; gives: DoNotCallEntry };
+  "GET /campaigns/do-not-call/{phone}": { takes: { path: { phone: string; } }; gives: DoNotCallEntry };
+  "GET /campaigns/live": { takes: { }; gives: PageOfCampaignLive };
+  "GET /campaigns/rule-sets": { takes: { }; gives: CallingRuleSets };
+  "GET /campaigns/work": { takes: { }; gives: CampaignWork };
+  "GET /campaigns/{campaign}": { takes: { path: { campaign: number; } }; gives: CampaignDetails };
+  "PUT /campaigns/{campaign}": { takes: { path: { campaign: number; }; json: CampaignChange }; gives: CampaignDetails };
+  "GET /campaigns/{campaign}/choices": { takes: { path: { campaign: number; }; query?: { limit?: number | null; q?: string; } }; gives: PageOfCampaignLead };
+  "GET /campaigns/{campaign}/consent-values": { takes: { path: { campaign: number; } }; gives: PageOfConsentValue };
+  "PUT /campaigns/{campaign}/consent-values": { takes: { path: { campaign: number; }; json: ConsentDecision }; gives: CampaignDetails };
+  "PUT /campaigns/{campaign}/leads/{lead}/agent": { takes: { path: { campaign: number; lead: number; }; json: CallbackAgent }; gives: CampaignDetails };
+  "DELETE /campaigns/{campaign}/leads/{lead}/claim": { takes: { path: { campaign: number; lead: number; } }; gives: CampaignWork };
+  "DELETE /campaigns/{campaign}/leads/{lead}/consent": { takes: { path: { campaign: number; lead: number; } }; gives: CampaignDetails };
+  "POST /campaigns/{campaign}/leads/{lead}/dial": { takes: { path: { campaign: number; lead: number; } }; gives: CampaignWork };
+  "POST /campaigns/{campaign}/lists": { takes: { path: { campaign: number; }; query?: { allow_unknown_numbers?: boolean; answers?: string | null; background?: boolean; country_code?: string; dry_run?: boolean; encoding?: string | null; mapping?: string | null; name?: string; preview?: boolean; weight?: number | null; }; json: LeadsBody }; gives: ListReport | JobView };
+  "POST /campaigns/{campaign}/lists/import": { takes: { path: { campaign: number; }; query?: { allow_unknown_numbers?: boolean; answers?: string | null; background?: boolean; country_code?: string; dry_run?: boolean; encoding?: string | null; mapping?: string | null; name?: string; preview?: boolean; weight?: number | null; }; body: Blob }; gives: ListReport | JobView };
+  "PUT /campaigns/{campaign}/lists/{list}/dialing": { takes: { path: { campaign: number; list: number; }; json: CampaignListChange }; gives: CampaignDetails };
+  "GET /campaigns/{campaign}/lists/{list}/leads": { takes: { path: { campaign: number; list: number; }; query?: { after?: number | null; limit?: number | null; q?: string; } }; gives: PageOfCampaignLead };
+  "POST /campaigns/{campaign}/next": { takes: { path: { campaign: number; }; query?: { lead?: number | null; } }; gives: CampaignWork };
+  "GET /campaigns/{campaign}/open-leads": { takes: { path: { campaign: number; }; query: { after?: number | null; limit?: number | null; state: OpenLeadState; } }; gives: PageOfCampaignLead };
+  "GET /campaigns/{campaign}/sources": { takes: { path: { campaign: number; } }; gives: ListSources };
+  "POST /campaigns/{campaign}/sources": { takes: { path: { campaign: number; }; json: NewListSource }; gives: ListSourceStatus };
+  "POST /campaigns/{campaign}/sources/preview": { takes: { path: { campaign: number; }; json: NewListSource }; gives: SourcePreview };
+  "PUT /campaigns/{campaign}/sources/{list}": { takes: { path: { campaign: number; list: number; }; json: ListSourceChange }; gives: ListSourceStatus };
+  "POST /campaigns/{campaign}/state": { takes: { path: { campaign: number; }; json: CampaignStateChange }; gives: CampaignDetails };
+  "DELETE /campaigns/{campaign}/unreached-notice": { takes: { path: { campaign: number; } }; gives: UnreachedNoticeStatus };
+  "GET /campaigns/{campaign}/unreached-notice": { takes: { path: { campaign: number; } }; gives: UnreachedNoticeStatus };
+  "PUT /campaigns/{campaign}/unreached-notice": { takes: { path: { campaign: number; }; json: UnreachedNotice }; gives: UnreachedNoticeStatus };
+  "GET /cdrs": { takes: { query?: { after?: string | null; agent?: string | null; call?: string | null; from?: number | null; limit?: number | null; number?: string | null; outcome?: Outcome | null; queue?: string | null; to?: number | null; where?: string | null; } }; gives: PageOfCdrView };
+  "GET /cdrs/export": { takes: { query?: { format?: FileFormat; language?: Language | null; where?: string | null; zone?: string | null; } }; gives: undefined };
+  "GET /channels": { takes: { }; gives: PageOfChannelView };
+  "GET /channels/{id}/chat": { takes: { path: { id: string; }; query?: { before?: number | null; conversation?: number | null; version?: number | null; } }; gives: ChatView };
+  "POST /channels/{id}/chat": { takes: { path: { id: string; }; json: ChatPost }; gives: ConversationResult };
+  "POST /channels/{id}/chat/files": { takes: { path: { id: string; }; body: Blob }; gives: StoredFile };
+  "GET /channels/{id}/chat/files/{hash}": { takes: { path: { id: string; hash: string; } }; gives: undefined };
+  "POST /channels/{id}/form": { takes: { path: { id: string; }; json: { email: string; name?: string; phone?: string; subject?: string; text?: string; } }; gives: undefined };
+  "GET /channels/{id}/hook": { takes: { path: { id: string; } }; gives: undefined };
+  "POST /channels/{id}/hook": { takes: { path: { id: string; }; body: Blob }; gives: undefined };
+  "POST /channels/{id}/test": { takes: { path: { id: string; } }; gives: ChannelTest };
+  "GET /checklist": { takes: { }; gives: PageOfChecklistItem };
+  "GET /clock": { takes: { }; gives: ClockView };
+  "POST /clock": { takes: { }; gives: ClockSet };
+  "POST /commands": { takes: { json: CommandFrame }; gives: ReplyFrame };
+  "GET /configuration": { takes: { }; gives: Edition };
+  "PUT /configuration": { takes: { json: ToPublish }; gives: PublishedAs };
+  "POST /configuration/changes": { takes: { json: ObjectChanges }; gives: EntryChanged };
+  "POST /configuration/draft": { takes: { json: Changes }; gives: Judged };
+  "GET /configuration/objects": { takes: { }; gives: AllObjects };
+  "GET /configuration/objects/{kind}": { takes: { path: { kind: string; }; query?: { after?: string | null; archived?: boolean; limit?: number | null; } }; gives: PageOfObjectView };
+  "DELETE /configuration/objects/{kind}/{id}": { takes: { path: { kind: string; id: string; }; query?: { detach?: boolean; version?: number | null; } }; gives: EntryChanged };
+  "GET /configuration/objects/{kind}/{id}": { takes: { path: { kind: string; id: string; } }; gives: ObjectView };
+  "PUT /configuration/objects/{kind}/{id}": { takes: { path: { kind: string; id: string; }; json: ObjectEdit }; gives: EntryChanged };
+  "POST /configuration/objects/{kind}/{id}/restore": { takes: { path: { kind: string; id: string; }; json: ObjectEdit }; gives: EntryChanged };
+  "GET /configuration/objects/{kind}/{id}/uses": { takes: { path: { kind: string; id: string; } }; gives: PageOfObjectUse };
+  "GET /configuration/objects/{kind}/{id}/versions": { takes: { path: { kind: string; id: string; }; query?: { after?: number | null; limit?: number | null; } }; gives: PageOfObjectVersionView };
+  "GET /configuration/people": { takes: { query?: { after?: string | null; limit?: number | null; } }; gives: PageOfPersonEntry };
+  "POST /configuration/people": { takes: { query?: { answers?: string | null; encoding?: string | null; mapping?: string | null; preview?: boolean; }; body: Blob }; gives: PeopleFile };
+  "DELETE /configuration/people/{id}": { takes: { path: { id: string; }; query?: { detach?: boolean; } }; gives: EntryChanged };
+  "GET /configuration/people/{id}": { takes: { path: { id: string; } }; gives: PersonEntry };
+  "PUT /configuration/people/{id}": { takes: { path: { id: string; }; json: PersonEntryChange }; gives: EntryChanged };
+  "POST /configuration/preview": { takes: { json: ChangesToPreview }; gives: ChangePreview };
+  "GET /configuration/queues": { takes: { query?: { after?: string | null; limit?: number | null; } }; gives: PageOfQueueEntry };
+  "DELETE /configuration/queues/{id}": { takes: { path: { id: string; } }; gives: EntryChanged };
+  "GET /configuration/queues/{id}": { takes: { path: { id: string; } }; gives: QueueEntry };
+  "PUT /configuration/queues/{id}": { takes: { path: { id: string; }; json: QueueEntryChange }; gives: EntryChanged };
+  "GET /configuration/revisions": { takes: { query?: { after?: number | null; limit?: number | null; } }; gives: PageOfRevisionView };
+  "GET /configuration/revisions/{id}": { takes: { path: { id: number; }; query?: { keep_people?: boolean; } }; gives: RevisionText };
+  "GET /configuration/schema": { takes: { }; gives: Record<string, unknown> };
+  "GET /configuration/teams": { takes: { query?: { after?: string | null; limit?: number | null; } }; gives: PageOfTeamEntry };
+  "DELETE /configuration/teams/{id}": { takes: { path: { id: string; } }; gives: EntryChanged };
+  "GET /configuration/teams/{id}": { takes: { path: { id: string; } }; gives: TeamEntry };
+  "PUT /configuration/teams/{id}": { takes: { path: { id: string; }; json: TeamEntryChange }; gives: EntryChanged };
+  "POST /configuration/test": { takes: { json: ObjectToTest }; gives: ObjectTest };
+  "GET /configuration/warnings": { takes: { }; gives: ConfigurationWarnings };
+  "GET /conversations": { takes: { query?: { after?: string | null; agent?: string | null; channel?: string | null; label?: string | null; limit?: number | null; list?: ConversationList; q?: string | null; queue?: string | null; } }; gives: PageOfConversation };
+  "POST /conversations": { takes: { json: NewConversation }; gives: ConversationResult };
+  "GET /conversations/live": { takes: { query: { from: number; } }; gives: LiveConversations };
+  "GET /conversations/setup": { takes: { }; gives: InboxSetup };
+  "DELETE /conversations/{conversation}": { takes: { path: { conversation: number; } }; gives: ConversationResult };
+  "GET /conversations/{conversation}": { takes: { path: { conversation: number; }; query?: { before?: number | null; } }; gives: ConversationDetail };
+  "POST /conversations/{conversation}": { takes: { path: { conversation: number; }; json: ConversationAct }; gives: ConversationResult };
+  "GET /conversations/{conversation}/files/{hash}": { takes: { path: { conversation: number; hash: string; } }; gives: undefined };
+  "GET /cti-schema.json": { takes: { }; gives: Record<string, unknown> };
+  "GET /customer-fields": { takes: { }; gives: CustomerFields };
+  "GET /customers": { takes: { query?: { account?: string | null; after?: number | null; limit?: number | null; linear?: boolean; number?: string | null; order?: CustomerOrder; q?: string | null; } }; gives: PageOfCustomerView };
+  "GET /customers/export": { takes: { query?: { format?: FileFormat; } }; gives: undefined };
+  "POST /customers/import": { takes: { query?: { answers?: string | null; background?: boolean; dry_run?: boolean; encoding?: string | null; mapping?: string | null; preview?: boolean; skip_bad?: boolean; }; body: Blob }; gives: Imported | JobView };
+  "DELETE /customers/{id}": { takes: { path: { id: string; }; query?: { version?: number; } }; gives: undefined };
+  "GET /customers/{id}": { takes: { path: { id: string; }; query?: { linear?: boolean; } }; gives: CustomerView };
+  "PUT /customers/{id}": { takes: { path: { id: string; }; json: CustomerBody }; gives: CustomerView };
+  "POST /customers/{id}/erase": { takes: { path: { id: string; }; query?: { background?: boolean; }; json: CustomerErasureRequest }; gives: ErasureReport | JobView };
+  "POST /customers/{id}/merge": { takes: { path: { id: string; }; json: CustomerMerge }; gives: CustomerView };
+  "GET /customers/{id}/opt-outs": { takes: { path: { id: string; } }; gives: Array<OptOut> };
+  "PUT /customers/{id}/opt-outs": { takes: { path: { id: string; }; json: OptOut }; gives: Array<OptOut> };
+  "GET /customers/{id}/personal-data": { takes: { path: { id: string; } }; gives: PersonalDataExport };
+  "GET /customers/{id}/timeline": { takes: { path: { id: string; }; query?: { after?: string | null; limit?: number | null; } }; gives: PageOfTimelineItem };
+  "GET /demo": { takes: { }; gives: DemoView };
+  "POST /demo": { takes: { }; gives: DemoAt };
+  "POST /demo/lost-node": { takes: { }; gives: LostNode };
+  "GET /event-kinds": { takes: { }; gives: Array<FeatureEvents> };
+  "POST /faxes": { takes: { json: NewFax }; gives: ConversationResult };
+  "POST /faxes/preview": { takes: { json: NewFax }; gives: undefined };
+  "POST /faxes/{message}/cancel": { takes: { path: { message: number; } }; gives: ConversationResult };
+  "POST /file-store/accept-loss": { takes: { }; gives: FileReport };
+  "POST /file-store/check": { takes: { }; gives: FileReport };
+  "POST /files": { takes: { body: Blob }; gives: StoredFile };
+  "GET /flows/databases": { takes: { }; gives: Array<string> };
+  "POST /flows/try": { takes: { json: FlowTrial }; gives: FlowTrialView };
+  "POST /flows/try/query": { takes: { json: DatabaseQuery }; gives: DatabaseAnswer };
+  "POST /flows/try/speech": { takes: { query: { expect: "choice" | "digits" | "sentence"; language: string; phrases?: string; }; body: Blob }; gives: TrialSpeech };
+  "GET /follow-up/choices": { takes: { }; gives: FollowUpChoices };
+  "GET /follow-up/databases/{database}/tables": { takes: { path: { database: string; } }; gives: DatabaseTables };
+  "GET /history": { takes: { query?: { conversation?: number | null; customer?: string | null; phone?: string | null; } }; gives: CustomerHistory };
+  "DELETE /https": { takes: { }; gives: HttpsStatus };
+  "GET /https": { takes: { }; gives: HttpsStatus };
+  "PUT /https": { takes: { json: HttpsChoice }; gives: HttpsStatus };
+  "PUT /https/required": { takes: { json: HttpsRequirement }; gives: HttpsStatus };
+  "GET /https/root": { takes: { }; gives: undefined };
+  "GET /inbox/preferences": { takes: { }; gives: InboxPreferences };
+  "PUT /inbox/preferences": { takes: { json: InboxPreferences }; gives: InboxPreferences };
+  "POST /inbox/rule-trials": { takes: { json: InboxRule }; gives: InboxRuleTrial };
+  "GET /inbox/settings": { takes: { }; gives: InboxSettings };
+  "PUT /inbox/settings": { takes: { json: InboxSettings }; gives: InboxSettings };
+  "GET /jobs": { takes: { query?: { after?: number | null; limit?: number | null; } }; gives: PageOfJobView };
+  "GET /jobs/{job}": { takes: { path: { job: number; } }; gives: JobView };
+  "POST /jobs/{job}/cancel": { takes: { path: { job: number; } }; gives: JobView };
+  "GET /knowledge/answers/{article}": { takes: { path: { article: number; } }; gives: BotAnswer };
+  "GET /knowledge/archive": { takes: { }; gives: undefined };
+  "POST /knowledge/archive": { takes: { query?: { background?: boolean; }; body: Blob }; gives: KnowledgeResult | JobView };
+  "GET /knowledge/candidates": { takes: { query?: { for_agent?: boolean; language?: string; q?: string; } }; gives: Array<BotCandidate> };
+  "POST /knowledge/documents": { takes: { query?: { name?: string; warnings?: boolean; }; body: Blob }; gives: ConvertedDocument };
+  "GET /knowledge/duties": { takes: { }; gives: KnowledgeDuties };
+  "GET /knowledge/feedback": { takes: { query?: { after?: number | null; limit?: number | null; open?: boolean; } }; gives: PageOfKnowledgeFeedback };
+  "POST /knowledge/feedback": { takes: { json: KnowledgeSuggestion }; gives: KnowledgeResult };
+  "POST /knowledge/feedback/{number}": { takes: { path: { number: number; }; json: KnowledgeAnswer }; gives: KnowledgeResult };
+  "POST /knowledge/moves": { takes: { json: LibraryMove }; gives: KnowledgeResult };
+  "POST /knowledge/notes": { takes: { json: KnowledgeNote }; gives: KnowledgeResult };
+  "GET /knowledge/phrasings": { takes: { }; gives: Array<BotProposal> };
+  "POST /knowledge/phrasings": { takes: { json: BotVerdict }; gives: KnowledgeResult };
+  "POST /knowledge/samples": { takes: { json: Array<KnowledgeSample> }; gives: KnowledgeSampled };
+  "POST /leader": { takes: { json: LeaderRequest }; gives: undefined };
+  "GET /learning": { takes: { }; gives: LearningSetup };
+  "POST /learning": { takes: { json: LearningAct }; gives: LearningResult };
+  "GET /learning/banks/{bank}": { takes: { path: { bank: number; } }; gives: ExamQuestions };
+  "GET /learning/banks/{bank}/export.{format}": { takes: { path: { bank: number; format: string; } }; gives: undefined };
+  "POST /learning/banks/{bank}/import": { takes: { path: { bank: number; }; query?: { answers?: string | null; background?: boolean; encoding?: string | null; mapping?: string | null; preview?: boolean; }; body: Blob }; gives: QuestionsImported | JobView };
+  "GET /learning/exams/{exam}": { takes: { path: { exam: number; } }; gives: ExamAnalysis };
+  "POST /learning/samples": { takes: { json: LearningSamples }; gives: LearningResult };
+  "GET /learning/sittings/{sitting}": { takes: { path: { sitting: number; } }; gives: SittingPaper };
+  "GET /learning/trainees": { takes: { }; gives: TraineeList };
+  "GET /learning/trainees/{id}": { takes: { path: { id: string; } }; gives: TraineeFile };
+  "GET /libraries": { takes: { }; gives: Array<LibraryView> };
+  "POST /libraries": { takes: { json: Library }; gives: KnowledgeResult };
+  "DELETE /libraries/{library}": { takes: { path: { library: number; } }; gives: KnowledgeResult };
+  "POST /login": { takes: { json: LoginRequest }; gives: LoginAnswer };
+  "GET /members": { takes: { }; gives: PageOfMemberView };
+  "POST /members": { takes: { json: NewMember }; gives: undefined };
+  "DELETE /members/{node}": { takes: { path: { node: number; }; query?: { accept_loss?: boolean; } }; gives: undefined };
+  "POST /members/{node}/promote": { takes: { path: { node: number; } }; gives: undefined };
+  "GET /messages": { takes: { query?: { after?: string | null; limit?: number | null; queue?: string | null; waiting?: boolean | null; } }; gives: PageOfMessageView };
+  "GET /nodes": { takes: { }; gives: PageOfNodeView };
+  "POST /nodes/{node}/drain": { takes: { path: { node: number; }; query?: { leaves?: boolean; } }; gives: undefined };
+  "POST /nodes/{node}/resume": { takes: { path: { node: number; } }; gives: undefined };
+  "POST /notices": { takes: { json: NewNotice }; gives: ConversationResult };
+  "GET /numbers": { takes: { }; gives: PageOfNumberView };
+  "GET /openapi.json": { takes: { }; gives: Record<string, unknown> };
+  "GET /orders": { takes: { query?: { after?: string | null; descending?: boolean; for_customer?: string | null; from?: number | null; limit?: number | null; major?: boolean | null; offset?: number | null; phone?: string | null; q?: string | null; sort?: OrderSort | null; source?: string | null; state?: OrderState | null; to?: number | null; tray?: Tray; type?: string | null; unit?: string | null; zone?: string | null; } }; gives: PageOfWorkOrder };
+  "POST /orders": { takes: { json: NewOrder }; gives: OrderResult };
+  "GET /orders/counts": { takes: { query?: { after?: string | null; descending?: boolean; for_customer?: string | null; from?: number | null; limit?: number | null; major?: boolean | null; offset?: number | null; phone?: string | null; q?: string | null; sort?: OrderSort | null; source?: string | null; state?: OrderState | null; to?: number | null; tray?: Tray; type?: string | null; unit?: string | null; zone?: string | null; } }; gives: TrayCounts };
+  "GET /orders/export.{format}": { takes: { path: { format: string; }; query?: { after?: string | null; descending?: boolean; for_customer?: string | null; from?: number | null; limit?: number | null; major?: boolean | null; offset?: number | null; phone?: string | null; q?: string | null; sort?: OrderSort | null; source?: string | null; state?: OrderState | null; to?: number | null; tray?: Tray; type?: string | null; unit?: string | null; zone?: string | null; } }; gives: undefined };
+  "POST /orders/import": { takes: { query?: { answers?: string | null; background?: boolean; encoding?: string | null; feedback?: boolean; mapping?: string | null; partner?: string | null; preview?: boolean; type?: string | null; zone?: string | null; }; body: Blob }; gives: OrdersImported | JobView };
+  "GET /orders/setup": { takes: { }; gives: OrderSetup };
+  "DELETE /orders/views": { takes: { query: { name: string; shared?: boolean; } }; gives: Array<SavedView> };
+  "GET /orders/views": { takes: { }; gives: Array<SavedView> };
+  "PUT /orders/views": { takes: { json: SavedView }; gives: Array<SavedView> };
+  "DELETE /orders/{order}": { takes: { path: { order: number; } }; gives: OrderResult };
+  "GET /orders/{order}": { takes: { path: { order: number; } }; gives: OrderDetail };
+  "POST /orders/{order}": { takes: { path: { order: number; }; json: OrderAct }; gives: OrderResult };
+  "GET /orders/{order}/files/{hash}": { takes: { path: { order: number; hash: string; } }; gives: undefined };
+  "POST /partners/{id}": { takes: { path: { id: string; }; json: PartnerMessage }; gives: OrderResult };
+  "PUT /password": { takes: { json: NewPassword }; gives: LoginAnswer };
+  "GET /phones": { takes: { }; gives: PageOfPhoneView };
+  "GET /prompts": { takes: { }; gives: PageOfPromptView };
+  "DELETE /prompts/{id}": { takes: { path: { id: string; } }; gives: undefined };
+  "GET /prompts/{id}": { takes: { path: { id: string; } }; gives: undefined };
+  "PUT /prompts/{id}": { takes: { path: { id: string; }; query?: { replace?: boolean; }; body: Blob }; gives: undefined };
+  "GET /quality/choices": { takes: { }; gives: QualityChoices };
+  "GET /quality/contacts/{kind}/{id}": { takes: { path: { kind: string; id: string; } }; gives: InspectedContact };
+  "GET /quality/findings": { takes: { query?: { after?: number | null; agent?: string | null; from?: number | null; limit?: number | null; rule?: number | null; state?: FindingState | null; to?: number | null; } }; gives: PageOfQualityFinding };
+  "GET /quality/findings/{finding}": { takes: { path: { finding: number; } }; gives: QualityFinding };
+  "POST /quality/findings/{finding}": { takes: { path: { finding: number; }; json: FindingDecision }; gives: QualityResult };
+  "GET /quality/reviews": { takes: { query?: { after?: number | null; agent?: string | null; from?: number | null; limit?: number | null; state?: QualityReviewState | null; to?: number | null; waiting?: boolean; } }; gives: PageOfQualityReview };
+  "POST /quality/reviews": { takes: { json: NewReview }; gives: QualityResult };
+  "GET /quality/reviews/{review}": { takes: { path: { review: number; } }; gives: ReviewDetail };
+  "POST /quality/reviews/{review}": { takes: { path: { review: number; }; json: ReviewStep }; gives: QualityResult };
+  "GET /quality/setup": { takes: { }; gives: QualitySetup };
+  "PUT /quality/setup": { takes: { json: QualitySetup }; gives: QualityResult };
+  "POST /quality/trials": { takes: { json: InspectionRule }; gives: InspectionTrial };
+  "GET /queues": { takes: { query?: { linear?: boolean; } }; gives: PageOfQueueView };
+  "GET /recordings": { takes: { query?: { after?: string | null; agent?: string | null; call?: string | null; from?: number | null; limit?: number | null; number?: string | null; outcome?: Outcome | null; queue?: string | null; to?: number | null; where?: string | null; } }; gives: PageOfKept };
+  "DELETE /recordings/{id}": { takes: { path: { id: string; }; query?: { reason?: string; } }; gives: undefined };
+  "GET /recordings/{id}": { takes: { path: { id: string; }; query?: { download?: boolean; format?: Format; } }; gives: undefined };
+  "DELETE /recordings/{id}/hold": { takes: { path: { id: string; } }; gives: undefined };
+  "POST /recordings/{id}/hold": { takes: { path: { id: string; }; json: Why }; gives: undefined };
+  "GET /recordings/{id}/parts": { takes: { path: { id: string; } }; gives: RecordingView };
+  "GET /recordings/{id}/summary": { takes: { path: { id: string; }; query?: { language?: SummaryLanguage; prose?: boolean; } }; gives: CallSummary };
+  "GET /recordings/{id}/transcript": { takes: { path: { id: string; } }; gives: Transcript };
+  "POST /recordings/{id}/transcript": { takes: { path: { id: string; } }; gives: Transcript };
+  "POST /records/replace": { takes: { json: ReplaceRecords }; gives: undefined };
+  "GET /registrations": { takes: { }; gives: PageOfRegistrationView };
+  "GET /reports/adherence": { takes: { query: { calendar: string; from?: number | null; to?: number | null; } }; gives: PageOfAdherence };
+  "GET /reports/agents": { takes: { query?: { from?: number; grain?: Grain | null; repeat_days?: number; short_seconds?: number; threshold_seconds?: number | null; to?: number | null; zone?: string | null; } }; gives: PageOfAgentReport };
+  "GET /reports/appraisal": { takes: { query?: { from?: number | null; to?: number | null; } }; gives: Appraisal };
+  "PUT /reports/appraisal": { takes: { json: AppraisalFormula }; gives: SavedReportId };
+  "POST /reports/appraisal/close": { takes: { json: AppraisalMonth }; gives: SavedReportId };
+  "POST /reports/appraisal/reopen": { takes: { json: AppraisalMonth }; gives: SavedReportId };
+  "GET /reports/audio-quality": { takes: { query?: { from?: number | null; to?: number | null; } }; gives: PageOfAudioQualityReport };
+  "GET /reports/campaigns": { takes: { query?: { by?: CampaignGrouping; campaign?: number | null; campaigns?: string | null; from?: number; to?: number | null; } }; gives: CampaignReport };
+  "GET /reports/campaigns/answers": { takes: { query?: { campaign?: number | null; campaigns?: string | null; from?: number; to?: number | null; } }; gives: CampaignAnswerReport };
+  "GET /reports/campaigns/compliance": { takes: { query?: { campaign?: number | null; campaigns?: string | null; from?: number; to?: number | null; } }; gives: CampaignComplianceReport };
+  "GET /reports/campaigns/export": { takes: { query?: { by?: CampaignGrouping; campaign?: number | null; campaigns?: string | null; format?: FileFormat; from?: number; sheet?: CampaignSheet; to?: number | null; } }; gives: undefined };
+  "GET /reports/choices": { takes: { query?: { language?: string | null; } }; gives: ReportChoices };
+  "POST /reports/contacts": { takes: { query?: { after?: string | null; limit?: number | null; }; json: ReportRequest }; gives: PageOfReportContact };
+  "GET /reports/conversation-topics": { takes: { query: { from: number; to: number; } }; gives: Array<ConversationTopic> };
+  "GET /reports/conversations": { takes: { query: { from: number; to: number; } }; gives: Array<ChannelFigures> };
+  "GET /reports/forecast": { takes: { query?: { from?: number | null; queue?: string | null; to?: number | null; zone?: string | null; } }; gives: Array<ForecastSlot> };
+  "GET /reports/knowledge": { takes: { query?: { days?: number | null; } }; gives: KnowledgeFigures };
+  "GET /reports/numbers": { takes: { query?: { from?: number | null; of?: NumbersOf; to?: number | null; } }; gives: PageOfNumberReport };
+  "GET /reports/orders": { takes: { query: { by?: Grouping; from: number; to: number; zone?: string | null; } }; gives: OrderFigures };
+  "GET /reports/queues": { takes: { query?: { from?: number; grain?: Grain | null; repeat_days?: number; short_seconds?: number; threshold_seconds?: number | null; to?: number | null; zone?: string | null; } }; gives: PageOfQueueReport };
+  "POST /reports/run": { takes: { json: ReportRequest }; gives: ReportResult };
+  "GET /reports/saved": { takes: { }; gives: Array<StoredReport> };
+  "POST /reports/saved": { takes: { json: SavedReport }; gives: SavedReportId };
+  "DELETE /reports/saved/{report}": { takes: { path: { report: number; } }; gives: SavedReportId };
+  "PUT /reports/saved/{report}": { takes: { path: { report: number; }; json: SavedReport }; gives: SavedReportId };
+  "POST /reports/saved/{report}/mail": { takes: { path: { report: number; } }; gives: SavedReportId };
+  "GET /reports/staffing": { takes: { query?: { conversation_seconds?: number; from?: number | null; target_percent?: number; threshold_seconds?: number; to?: number | null; zone?: string | null; } }; gives: PageOfSlot };
+  "GET /reports/trends": { takes: { query?: { hours?: number | null; } }; gives: Trends };
+  "POST /route": { takes: { json: Trial }; gives: WayView };
+  "GET /sales/customers/{id}": { takes: { path: { id: string; } }; gives: ValueProfile };
+  "POST /sales/import": { takes: { query?: { answers?: string | null; background?: boolean; encoding?: string | null; mapping?: string | null; preview?: boolean; zone?: string | null; }; body: Blob }; gives: SalesImported | JobView };
+  "GET /sales/orders": { takes: { query?: { after?: number | null; balance?: SalesBalance | null; call?: string | null; customer?: string | null; limit?: number | null; state?: SalesState | null; } }; gives: PageOfSalesOrder };
+  "POST /sales/orders": { takes: { json: NewSalesOrder }; gives: SalesOrder };
+  "GET /sales/orders/{order}": { takes: { path: { order: number; } }; gives: SalesOrder };
+  "POST /sales/orders/{order}": { takes: { path: { order: number; }; json: SalesAction }; gives: SalesOrder };
+  "GET /sales/products": { takes: { }; gives: ProductCatalogue };
+  "PUT /sales/products/{id}": { takes: { path: { id: string; }; json: ProductInput }; gives: SalesSaved };
+  "GET /sales/segments": { takes: { }; gives: SegmentOverview };
+  "DELETE /sales/segments/{id}": { takes: { path: { id: string; } }; gives: SalesSaved };
+  "PUT /sales/segments/{id}": { takes: { path: { id: string; }; json: SegmentRule }; gives: SalesSaved };
+  "GET /sales/segments/{id}/members": { takes: { path: { id: string; }; query?: { after?: string | null; limit?: number | null; } }; gives: PageOfSegmentMember };
+  "PUT /sales/thresholds": { takes: { json: ValueThresholds }; gives: SalesSaved };
+  "GET /search": { takes: { query: { limit?: number | null; q: string; } }; gives: Array<FeatureHits> };
+  "PUT /second-factor": { takes: { json: SecondFactorChange }; gives: SecondFactorChanged };
+  "DELETE /session": { takes: { query?: { cookie_only?: boolean; } }; gives: undefined };
+  "GET /session": { takes: { }; gives: LoginAnswer };
+  "GET /shifts": { takes: { query?: { from?: number | null; queue?: string | null; to?: number | null; zone?: string | null; } }; gives: ShiftPlan };
+  "POST /shifts": { takes: { json: ShiftChanges }; gives: ShiftsChanged };
+  "POST /shifts/absences": { takes: { json: AbsenceChanges }; gives: ShiftsChanged };
+  "POST /shifts/codes": { takes: { json: ShiftCodeChanges }; gives: ShiftsChanged };
+  "GET /shifts/coverage": { takes: { query?: { from?: number | null; queue?: string | null; to?: number | null; zone?: string | null; } }; gives: Array<ShiftCoverage> };
+  "PUT /shifts/grace": { takes: { json: ShiftGrace }; gives: ShiftsChanged };
+  "POST /shifts/import": { takes: { query?: { answers?: string | null; encoding?: string | null; mapping?: string | null; preview?: boolean; zone?: string | null; }; body: Blob }; gives: ShiftsImported };
+  "GET /sign-in/accounts": { takes: { }; gives: Array<SignInAccount> };
+  "POST /sign-in/accounts/{id}/end-sessions": { takes: { path: { id: string; } }; gives: undefined };
+  "POST /sign-in/accounts/{id}/link": { takes: { path: { id: string; }; json: NewPasswordLink }; gives: PasswordLink };
+  "POST /sign-in/accounts/{id}/reset": { takes: { path: { id: string; } }; gives: undefined };
+  "GET /sign-in/accounts/{id}/sessions": { takes: { path: { id: string; } }; gives: PageOfSignInSession };
+  "DELETE /sign-in/accounts/{id}/sessions/{session}": { takes: { path: { id: string; session: string; } }; gives: undefined };
+  "POST /sign-in/link": { takes: { json: PasswordLinkUse }; gives: PasswordLinkOwner };
+  "GET /sign-in/me": { takes: { }; gives: SignInAccount };
+  "GET /sign-in/me/sessions": { takes: { }; gives: PageOfSignInSession };
+  "DELETE /sign-in/me/sessions/{session}": { takes: { path: { session: string; } }; gives: undefined };
+  "GET /sign-in/options": { takes: { }; gives: SignInOptions };
+  "GET /sign-in/providers": { takes: { }; gives: Array<ProviderStatus> };
+  "GET /solutions": { takes: { }; gives: SolutionList };
+  "POST /solutions/{id}/install": { takes: { path: { id: string; } }; gives: SolutionInstalled };
+  "GET /status": { takes: { query?: { linear?: boolean; } }; gives: Status };
+  "GET /team": { takes: { }; gives: PageOfColleague };
+  "GET /team/former": { takes: { }; gives: FormerNames };
+  "GET /totals": { takes: { }; gives: Array<FeatureTotals> };
+  "GET /trunks": { takes: { }; gives: PageOfTrunkView };
+  "POST /trunks/{name}/test": { takes: { path: { name: string; } }; gives: TrunkTest };
+  "POST /upgrade/finalise": { takes: { }; gives: UpgradeFinalised };
+  "GET /webhook-events": { takes: { }; gives: WebhookEventTypes };
+  "GET /webhooks": { takes: { }; gives: WebhookEndpoints };
+  "POST /webhooks": { takes: { json: WebhookSettings }; gives: WebhookResult };
+  "DELETE /webhooks/{id}": { takes: { path: { id: number; } }; gives: WebhookResult };
+  "PUT /webhooks/{id}": { takes: { path: { id: number; }; json: WebhookSettings }; gives: WebhookResult };
+  "GET /webhooks/{id}/deliveries": { takes: { path: { id: number; }; query?: { after?: number | null; item?: string | null; state?: WebhookState | null; type?: string | null; } }; gives: WebhookLog };
+  "POST /webhooks/{id}/deliveries/{number}/replay": { takes: { path: { id: number; number: number; } }; gives: WebhookResult };
+  "POST /webhooks/{id}/replay": { takes: { path: { id: number; } }; gives: WebhookResult };
+  "POST /webhooks/{id}/secret": { takes: { path: { id: number; } }; gives: WebhookResult };
+  "POST /webhooks/{id}/test": { takes: { path: { id: number; } }; gives: WebhookResult };
+}

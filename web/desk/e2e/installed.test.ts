@@ -196,12 +196,23 @@ test("a centre of twenty goes live", async () => {
   await agent.getByRole("button", { name: /^Answer/ }).click();
   await Promise.all([pageHears(agent, CUSTOMER), customer.hears(AGENT)]);
   await expect(agent.getByTestId("phone-bar")).toContainText(/0:(0[4-9]|[1-5]\d)/);
+  // That queue has no number of its own.
+  await agent.getByRole("button", { name: /^Transfer/ }).click();
+  await agent.getByLabel("Name or number").fill("Returns");
+  await agent
+    .getByRole("button", { name: /^Transfer/ })
+    .last()
+    .press("Enter");
+  await agent.locator("[data-testid=state][data-state=wrap-up]").waitFor();
   customer.hangsUp();
   await press("Finish setup");
 
   await follow("Back to work");
   await follow("Calls");
   await page.locator('main a[href^="#/calls/"]').first().click();
+  await page.getByText("In flow Main menu").waitFor();
+  await page.getByText("Waited in Returns").waitFor();
+  await press("Play recording");
   await page.getByTestId("wave").waitFor();
   expect(errors).toEqual([]);
 });

@@ -49,6 +49,7 @@ test("an import is cancelled at its progress bar, and both imports are in the li
   const page = await signsIn(await chromium.newContext(), SERVER, "admin");
   await opensAdmin(page, "jobs");
   await page.getByText("No jobs in the last 30 days.").waitFor();
+  await page.getByRole("link", { name: "Back to work" }).click();
   await page.getByRole("link", { name: "Customers" }).click();
   await page.getByRole("button", { name: "Import" }).first().click();
   await imports(page, CUSTOMERS);

@@ -142,7 +142,12 @@ test("a mail to an alias is routed by the rule, and answered to all from that al
   const sent = await mail.next(NORA);
   expect([sent.recipients, sent.header("From")]).toEqual([[NORA, TOM], expect.stringContaining("billing@example.org")]);
   expect(sent.raw).toMatch(/It is corrected.*Ana, Example Lamps.*> See below\./s);
-  replyTo(sent, TOM, "Thank you from me, too.\n\nFrom: Billing\nSent: Monday\nSubject: Invoice 88\n\nIt is corrected.\nNot the tax."); await log(ana).getByTestId("quoted-answers").getByText("Not the tax.").waitFor();
+  replyTo(
+    sent,
+    TOM,
+    "Thank you from me, too.\n\nFrom: Billing\nSent: Monday\nSubject: Invoice 88\n\nIt is corrected.\nNot the tax.",
+  );
+  await log(ana).getByTestId("quoted-answers").getByText("Not the tax.").waitFor();
   await log(ana).getByText("Not the customer", { exact: true }).waitFor();
 });
 

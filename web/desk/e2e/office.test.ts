@@ -259,6 +259,9 @@ test("unsaved work outlives its tab, a setting is found and undone, and a remova
   await new Caller("4714", "127.0.46.4", CUSTOMER).callsFor("3000", TWO, 200);
 
   await opensAdmin(page, "queue/returns");
+  await button("Remove").click();
+  await expect(page.getByRole("dialog")).toContainText(/3000.*still uses “Returns”/);
+  await button("OK").click();
   await page.getByTestId("uses").getByRole("link", { name: "3000" }).click();
   await chooses(page, "Route to", "New announcement…");
   await page.getByRole("textbox", { name: "Message" }).fill("We have moved.");
@@ -273,6 +276,10 @@ test("unsaved work outlives its tab, a setting is found and undone, and a remova
 
 test("hours are drawn, and holidays come from a calendar file", async () => {
   const page = await signsIn(await admins.newContext({ viewport: { width: 1440, height: 900 } }), ONE, "admin");
+  // The state to which the end of this test returns.
+  await opensAdmin(page, "team/new");
+  await writes(page, "Night shift");
+  await saves(page);
   await opensAdmin(page, "calendar/new");
   const friday = (await page.locator("[data-day='4']").boundingBox())!;
   const at = (hour: number) => [friday.x + (friday.width * (hour + 0.1)) / 24, friday.y + friday.height / 2] as const;
@@ -287,4 +294,13 @@ test("hours are drawn, and holidays come from a calendar file", async () => {
   await page.getByRole("link", { name: "Office hours" }).click();
   await expect(page.getByRole("combobox", { name: "Fri to" })).toHaveValue("720");
   await expect(page.getByRole("button", { name: /^25 December/ })).toHaveAttribute("aria-pressed", "true");
+
+  await opensAdmin(page, "history");
+  await page.getByRole("button", { name: "Compare" }).nth(1).click();
+  await page.getByText("Business hours: Office hours will be removed").waitFor();
+  await page.getByRole("button", { name: "Restore" }).click();
+  await page.locator(".ant-modal").getByRole("button", { name: "Restore" }).click();
+  await page.locator(".ant-drawer-open").waitFor({ state: "detached" });
+  await opensAdmin(page, "archive");
+  await page.getByRole("row", { name: "Office hours" }).waitFor();
 });

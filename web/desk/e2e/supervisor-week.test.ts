@@ -104,7 +104,7 @@ test("an administrator imports people, and a custom role sees only its pages", a
   await upload(admin, "Login;Name;Password;Role;Team;Queues\nbo;Bo;bo;agent;Nowhere;Billing\n");
   await admin.getByText("Answer the questions below").waitFor();
   await expect(admin.getByRole("button", { name: /Import now/ })).toHaveCount(0);
-  await choose(admin, "Queues: Billing", "support");
+  await choose(admin, "Queues: Billing", "Support");
   await admin.getByRole("button", { name: "Import now (1)" }).waitFor();
   await admin.getByRole("dialog").getByRole("button", { name: "Close" }).click();
   await upload(

@@ -103,7 +103,7 @@ test("every page while simulated customers call", async () => {
   });
   await admin.goto(`${new URL(desk).origin}/#/admin/menu/new`);
   await admin.getByLabel("Name", { exact: true }).fill("Main menu");
-  for (const [key, queue] of [["Key 1", "Sales"], ["Key 2", "Support"]] as const) {
+  for (const [key, queue] of [["Key 1", "Orders"], ["Key 2", "Support"]] as const) {
     await admin.getByRole("combobox", { name: key, exact: true }).fill(queue);
     await admin.getByTitle(queue, { exact: true }).last().click();
   }

@@ -44,11 +44,12 @@ export class Directory {
     setInterval(() => document.hidden || void this.look(), EVERY_MS);
   }
 
-  /** The former names are long and seldom change, so they are fetched again only when somebody comes or goes. */
+  /** The former names are long and seldom change, so they are fetched again only when people or numbers change. */
   private take(team: Colleague[], numbers: HouseNumber[]): void {
     const before = this.house.get();
     this.house.set({ ...before, team, numbers });
-    if (before.former && before.team.map(({ agent }) => agent).join() === team.map(({ agent }) => agent).join()) return;
+    const idsIn = (of: House): string => [...of.team.map(({ agent }) => agent), ...of.numbers.map(({ number, name }) => number + name)].join();
+    if (before.former && idsIn(before) === idsIn({ team, numbers })) return;
     this.api.ask<Http.FormerNames>("/api/v1/team/former").then((former) => this.house.set({ ...this.house.get(), former }), () => undefined);
   }
 

@@ -8,6 +8,7 @@ import { useGet } from "./query";
 import { isAtLeast } from "./rights";
 
 export interface NamedFloor {
+  flows: Record<string, string>;
   agents: Record<string, { id: string; name: string; role?: string }>;
   queues: Record<string, { id: string; name: string; dispositions: Record<string, string> }>;
 }
@@ -33,6 +34,7 @@ export function useNamedFloor({ everybody = false } = {}): NamedFloor {
   const left = Object.entries(former?.people ?? {}).map(([id, name]) => ({ id, name }));
   const dispositions = names?.["result"] ?? {};
   return {
+    flows: former?.flows ?? {},
     agents: { ...Object.fromEntries([...left, ...colleagues, ...people].map((one) => [one.id, one])), ...floor.agents },
     queues: { ...Object.fromEntries(queues.map(([id, name]) => [id, { id, name, dispositions }])), ...floor.queues },
   };

@@ -70,6 +70,22 @@ test("a menu is a form until the designer adds to it", () => {
   expect(formOf("menu", flow)).toBeUndefined();
 });
 
+test("a renamed queue is renamed in generated greetings only, and two queues cannot share a name", () => {
+  const menu = (id: string, prompts: string) => ({
+    ...object(id, {}),
+    flow: flowOf("menu", { language: "zh", prompts, options: [{ key: "1", to: "queue:sales" }] }) as Entry,
+  });
+  const withMenus = new Catalog({
+    ...catalog.kinds,
+    flow: [menu("made", "销售请按1。"), menu("own", "您好，销售请按1。")],
+  });
+  expect(editing(withMenus, "queue", "sales", { name: "销售" }, { name: "售前" }).changes).toMatchObject([
+    { id: "sales" },
+    { id: "made", value: { flow: { steps: { menu: { prompts: "售前请按1。" } } } } },
+  ]);
+  expect(() => creating(catalog, "queue", { id: "other", name: "销售 " })).toThrow(Taken);
+});
+
 test("the first run removes nothing from a centre that has more than the samples", () => {
   expect(firstRun(catalog, { name: "Acme" }, false).changes.map(({ kind }) => kind)).toEqual(["centre"]);
 });

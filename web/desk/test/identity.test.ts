@@ -24,6 +24,6 @@ test("a returning person loses only what is gone or taken", () => {
 });
 
 test("old records show the name of somebody who has left", () => {
-  const house = { team: [], numbers: [], former: { people: { ana: "Ana Berg" }, queues: {} } };
+  const house = { team: [], numbers: [], former: { people: { ana: "Ana Berg" }, queues: {}, flows: {} } };
   expect(["ana", "constructor"].map((id) => nameIn(house, id))).toEqual(["Ana Berg", "constructor"]);
 });

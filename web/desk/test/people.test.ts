@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 
-import { merge, questionsOf } from "../src/admin/people";
+import { merge, questionsOf, repeatedExtension } from "../src/admin/people";
 
 const entries = {
   agent: [{ id: "ana", name: "Ana", password_hash: "(unchanged)", custom_role: "qa", queues: ["sales"] }],
@@ -46,6 +46,16 @@ test("an unknown role is asked about once, and the answer holds for all its rows
   expect(merge(entries, rows, {}, { "role:rep": "agent" })).toMatchObject({
     edits: [{ value: { role: "agent", email: "bo@example.org" } }, { value: { role: "agent", suspended: true } }],
   });
+});
+
+test("queues are offered by name, and an extension that is taken is named with its line", () => {
+  expect(questionsOf(entries, [{ ...blank, queues: ["x"] }])[0]?.choices).toEqual(["sales", "售后"]);
+  const rows = [
+    { ...blank, extension: "801" },
+    { ...blank, line: 3, id: "bo", extension: "801" },
+  ];
+  expect(repeatedExtension(entries, rows)).toEqual({ line: 3, extension: "801", name: "ana" });
+  expect(repeatedExtension({ agent: [{ id: "ana", extension: "801" }] }, rows.slice(0, 1))).toBeUndefined();
 });
 
 test("an unknown role is named with its line", () => {

@@ -178,7 +178,11 @@ impl Center {
         payers: &Bill,
         number: &str,
     ) -> Option<Limited> {
-        let Destination::Outside(outside) = self.destination(number)? else { return None };
+        let Destination::Outside(outside) =
+            self.named_queue(number).or_else(|| self.destination(number))?
+        else {
+            return None;
+        };
         self.limit_on(at, payers, &outside, None)
     }
 

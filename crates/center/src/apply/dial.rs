@@ -38,7 +38,8 @@ impl Center {
         let Some(device) = self.device_of(&id).cloned() else {
             return Err(Rejected::NoDevice { agent: id });
         };
-        let Some(then) = emergency.or_else(|| self.destination(&to)) else {
+        let Some(then) = self.named_queue(&to).or(emergency).or_else(|| self.destination(&to))
+        else {
             return Err(Rejected::NoWayTo { number: to });
         };
         self.check_new_call(call, owner)?;

@@ -43,6 +43,12 @@ impl Center {
         }
     }
 
+    /// Staff reach a queue as `queue:ID`, because one behind a menu may have no number.
+    pub(super) fn named_queue(&self, dialled: &str) -> Option<Destination> {
+        let route = Route::named(dialled).filter(|_| self.version() >= 6)?;
+        self.directory.queues.contains_key(route.queue()?).then_some(Destination::Inside(route))
+    }
+
     /// Sends a call to a number that was dialled here.
     pub(super) fn send_to(&mut self, turn: &mut Turn, id: CallId, destination: Destination) {
         match destination {

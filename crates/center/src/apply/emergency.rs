@@ -66,7 +66,9 @@ impl Center {
 
     /// Where a number leads that an agent has chosen.
     pub(super) fn destination_for(&self, agent: &AgentId, dialled: &str) -> Option<Destination> {
-        self.emergency_destination(agent, dialled).or_else(|| self.destination(dialled))
+        self.named_queue(dialled)
+            .or_else(|| self.emergency_destination(agent, dialled))
+            .or_else(|| self.destination(dialled))
     }
 
     /// Whether an ordinary route would take the first digits of an emergency number for its prefix.

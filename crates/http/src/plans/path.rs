@@ -170,10 +170,13 @@ impl Walk<'_> {
 
     fn wait(&mut self, id: &str, queue: &QueueConfig) {
         let (directory, rules) = (self.directory, &queue.distribution);
+        let people = self.question.config.into_iter().flat_map(|config| &config.agent);
+        let suspended = Vec::from_iter(people.filter(|of| of.suspended).map(|of| of.id.as_str()));
         let agents = Vec::from_iter(
             directory
                 .agents
                 .iter()
+                .filter(|(person, _)| !suspended.contains(&person.as_str()))
                 .filter(|(_, agent)| agent.queues.iter().any(|own| own.as_str() == id)),
         );
         let named =

@@ -36,7 +36,8 @@ tandem_center::diagnostics! {
     will_drop_callers(queue, count): "Callers waiting in {queue}: {count}. They will go to its overflow, or be disconnected.", "有 {count} 位来电者正在 {queue} 排队，他们将转到溢出目标或被挂断。";
     will_strand_voicemail(queue, count): "Unhandled voicemails in {queue}: {count}. Its agents will no longer see them.", "{queue} 有 {count} 条留言未处理，其坐席将无法再看到。";
     will_sign_out_in_call(name): "{name} is in a call, and will be signed out.", "{name} 正在通话，将被签出。";
-    will_not_ring(name, numbers): "Calls to {numbers} go to {name}, who will not be able to answer.", "号码 {numbers} 的来电会转给 {name}，但此人将无法接听。";
+    will_not_ring(name, numbers): "Calls to {numbers} go to {name}, who will not be able to answer.", "{numbers} 的来电会转给 {name}，但此人将无法接听。";
+    will_clash_with_emergency(numbers): "Staff who dial the extension {numbers} will reach the emergency service.", "分机号 {numbers} 是紧急号码，拨打它会接通报警或急救电话。";
     will_affect_trunk_calls(trunk, count): "Calls in progress on {trunk}: {count}. The change may interrupt them.", "中继 {trunk} 上有 {count} 个通话正在进行，此修改可能导致通话中断。";
     will_break_users(name, users): "These campaigns or inbox rules still use {name}: {users}.", "以下外呼任务或收件箱规则仍在使用 {name}：{users}。";
     pub will_have_unknown_effects(): "The records cannot be read now, so the effect on stored data is unknown.", "当前无法读取记录，因此无法确定对已存数据的影响。";
@@ -205,10 +206,22 @@ impl Proposal {
         let queues = after.queue.iter().map(|queue| queue.id.as_str());
         let deserted = queues.filter(|id| old.contains(id) && !new.contains(id));
         found.extend(self.titles("queue", deserted).map(will_have_no_agents));
-        let numbers = objects::of_kind(&self.checked.objects, "number");
-        let numbers = Objects::from_iter(numbers.map(|(key, of)| (key.clone(), of.clone())));
+        let [old, new] = [before, after].map(|config| {
+            let routes = config.emergency_routes();
+            let extensions =
+                config.agent.iter().filter_map(|of| Some(of.extension.as_ref()?.as_str()));
+            BTreeSet::from_iter(extensions.filter(|number| routes.contains_key(*number)))
+        });
+        found.extend(listed(new.difference(&old)).map(will_clash_with_emergency));
+        let routing = ["number", "flow", "queue"]
+            .into_iter()
+            .flat_map(|kind| objects::of_kind(&self.checked.objects, kind));
+        let routing = Objects::from_iter(routing.map(|(key, of)| (key.clone(), of.clone())));
         for key in self.withdrawn().iter().filter(|key| &*key.kind == PERSON) {
-            let own = listed(BTreeSet::from_iter(uses(&numbers, key).into_iter().map(|of| of.id)));
+            let own = uses(&routing, key).into_iter().filter(|of| of.key != "member");
+            let own = listed(BTreeSet::from_iter(
+                own.map(|of| self.title(&ObjectKey::new(&of.kind, &of.id))),
+            ));
             found.extend(own.map(|own| will_not_ring(self.title(key), own)));
         }
         found

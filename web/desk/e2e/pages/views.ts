@@ -156,7 +156,7 @@ export const VIEWS: Record<string, View[]> = {
     clicking("reports/builder", "rbSave"),
   ],
   admin: [
-    ...each("admin/", ["telephony", "queue", "agent", "queue/sales", ...OTHER_ADMIN_PAGES]),
+    ...each("admin/", ["telephony", "queue", "agent", "queue/orders", ...OTHER_ADMIN_PAGES]),
     ...SECTIONS.map((section) => ({
       at: `admin/${section}/new`,
       steps: [unfold],

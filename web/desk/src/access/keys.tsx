@@ -37,7 +37,7 @@ export default function KeysPage(): ReactElement {
         .then(again, (error: unknown) => void message.error(wrong(error)));
     return (
       <div className="row">
-        <Button href={`#/audit-log?key=${encodeURIComponent(name)}`}>{t("auditLog")}</Button>
+        <Button href={`#/admin/audit-log?key=${encodeURIComponent(name)}`}>{t("auditLog")}</Button>
         <Popconfirm title={t("apiKeyRevokeAsk", { name })} okText={t("apiKeyRevoke")} onConfirm={revoke}>
           <Button danger>{t("apiKeyRevoke")}</Button>
         </Popconfirm>

@@ -104,6 +104,19 @@ export const area = {
     "The import has stopped. People saved: {count}. You can import the file again.",
     "导入已停止，已保存 {count} 人。可以重新导入此文件。",
   ],
+  adminExtensionRepeated: [
+    "Line {line}: {name} has the extension {extension} already. Correct the file, and choose it again.",
+    "第 {line} 行：分机号 {extension} 已属于 {name}。请修改文件后重新选择。",
+  ],
+  adminStillUsed: ["it still uses “{name}”. Change that first.", "仍在使用“{name}”，请先修改此处。"],
+  adminWillAdd: ["{name} will be added", "将添加 {name}"],
+  adminWillRemove: ["{name} will be removed", "将删除 {name}"],
+  adminWillChange: ["{name} will change", "将修改 {name}"],
+  adminChangedLines: ["Changed lines", "文本差异"],
+  adminRemoveMembersAsk: [
+    "Remove “{name}”? Its members ({count}) will be taken out of it.",
+    "要删除“{name}”吗？其中的 {count} 名成员将被移出。",
+  ],
   holidaysTaken: [
     "Days off: {closed}. Extra working days: {working}.",
     "已导入 {closed} 个休息日、{working} 个调休工作日。",

@@ -4,9 +4,10 @@
 
 import type { Http } from "tandem-client";
 
+import { destinationName } from "./destinations";
 import { nameKey } from "./entries";
 import { type Catalog, formValue, LISTS, SINGLES, storedKind, WHOLE } from "./objects";
-import { flowOf, SIMPLE_FLOWS } from "./simple-flows";
+import { flowOf, greetingOf, SIMPLE_FLOWS } from "./simple-flows";
 import type { Entry } from "./types";
 import { changedKeys, isSame, listIn, patched, patchOf } from "./values";
 
@@ -72,8 +73,30 @@ function listPlan(catalog: Catalog, kind: string, before: Entry | undefined, aft
 /** What was being edited has been removed or replaced. */
 export class Gone extends Error {}
 
-/** The id is in use. */
+/** The id or the name is in use. */
 export class Taken extends Error {}
+
+/** Lists of choices show only names. Two people may have the same one. */
+function checkName(catalog: Catalog, kind: string, id: string, { label, name }: Entry): void {
+  const wanted = String(label ?? name ?? "").trim();
+  const isUsed = catalog.options(kind).some((other) => other.value !== id && other.label.trim() === wanted);
+  if (isUsed && !["agent", "announcement"].includes(kind)) throw new Taken();
+}
+
+/** Generated greetings follow a renamed destination. */
+function greetingChanges(catalog: Catalog, kind: string, id: string, name: unknown): Http.ObjectChange[] {
+  const types: Record<string, string[]> = { queue: ["queue", "voicemail"], agent: ["person"], flow: ["flow"] };
+  const renamed = (types[storedKind(kind)] ?? []).map((type) => `${type}:${id}`);
+  if (typeof name !== "string") return [];
+  return catalog.all("menu").flatMap((menu) => {
+    const old = (to: string): string => destinationName(menu.value["language"] === "zh" ? "zh" : "en", catalog, to);
+    const prompts = greetingOf(menu.value, (to) =>
+      renamed.includes(to) ? old(to).replace(catalog.title(kind, id), () => name) : old(to),
+    );
+    const isGenerated = menu.value["prompts"] === greetingOf(menu.value, old) && !renamed.includes(`flow:${menu.id}`);
+    return isGenerated && prompts !== menu.value["prompts"] ? setting(catalog, "menu", menu.id, { prompts }) : [];
+  });
+}
 
 /** People type these ids themselves, and may want a removed one again. */
 const REUSABLE = ["number", "template", "phone", "capacity"];
@@ -81,6 +104,7 @@ const REUSABLE = ["number", "template", "phone", "capacity"];
 export function creating(catalog: Catalog, kind: string, entry: Entry): Plan {
   if (LISTS.includes(kind)) return listPlan(catalog, kind, undefined, entry);
   const id = String(entry[nameKey(kind)]);
+  checkName(catalog, kind, id, entry);
   const old = catalog.stored(kind, id);
   if (old && !(old.archived && REUSABLE.includes(kind))) throw new Taken();
   const change = setting(catalog, kind, id, patchOf((old && formValue(kind, old)) ?? {}, ownKeys(entry)));
@@ -100,6 +124,7 @@ export function editing(catalog: Catalog, kind: string, id: string, before: Entr
   const present = catalog.value(kind, id) ?? (id === WHOLE ? {} : undefined);
   if (!present) throw new Gone();
   const patch = patchOf(ownKeys(before), ownKeys(after));
+  checkName(catalog, kind, id, patch);
   const keys = changedKeys(before, present).filter((key) => key in patch && !isSame(present[key], after[key]));
   // The node drops a custom role when it is sent a preset alone.
   if ("role" in patch && after["custom_role"]) patch["custom_role"] = after["custom_role"];
@@ -107,5 +132,5 @@ export function editing(catalog: Catalog, kind: string, id: string, before: Entr
     RENAMEABLE.includes(kind) && nameKey(kind) in patch
       ? [...removing(catalog, kind, id).changes, ...creating(catalog, kind, patched(present, patch)).changes]
       : [setting(catalog, kind, id, patch), ...memberChanges(catalog, kind, id, before, after)];
-  return { changes, overwrites: { kind, keys } };
+  return { changes: [...changes, ...greetingChanges(catalog, kind, id, patch["name"])], overwrites: { kind, keys } };
 }

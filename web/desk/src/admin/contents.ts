@@ -16,7 +16,7 @@ export const CONTENTS: Group[] = [
     icon: "customers",
     pages: {
       agent:
-        "users agents staff employees invite invitation import extension suspend leave offboarding 用户 坐席 座席 员工 账号 邀请 导入 分机 停用 离职",
+        "users agents staff employees invite invitation import extension suspend leave offboarding 用户 坐席 座席 员工 账号 邀请 导入 修改密码 分机 停用 离职",
       team: "groups departments 小组 团队 部门",
       custom_role: "permissions rights access 权限",
       reasons: "pause codes break away status aux 小休 置忙 状态",
@@ -34,7 +34,7 @@ export const CONTENTS: Group[] = [
       queue: "ACD skill groups ring groups hunt groups hold music SLA 技能组 排队 等待音乐",
       calendar: "opening hours office hours schedule holidays iCalendar ics 工作时间 上班时间 假期 日历 调休",
       announcement: "greeting message 欢迎语 播报",
-      flow: "IVR designer dial plan script bot 设计器 机器人",
+      flow: "IVR designer dial plan script bot survey CSAT 满意度 设计器 机器人",
       sounds: "recordings wav mp3 upload 语音文件 音频",
       trunk: "SIP trunk provider carrier gateway outbound routes 911 112 110 线路 运营商 网关",
       routing: "route test simulate trace 路由测试 模拟",

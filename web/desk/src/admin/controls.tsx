@@ -129,7 +129,7 @@ export function Given({ label, value, change }: Of<string | undefined>) {
 /** An address without what every one begins with. */
 export function Address({ label, value, change }: Of<string | undefined>) {
   const full = (text: string) => (text === "" ? undefined : /^sips?:/.test(text) ? text : `sip:${text}`);
-  return <Input aria-label={label} value={(value ?? "").replace(/^sip:/, "")} onChange={(event) => change(full(event.target.value.trim()))} />;
+  return <Input aria-label={label} value={(value ?? "").replace(/^sip:/, "")} onChange={(event) => change(full(event.target.value.normalize("NFKC").replaceAll("。", ".").trim()))} />;
 }
 
 /** Why a call is refused, as its caller is told. */

@@ -8,7 +8,7 @@ import { type Catalog, LISTS } from "./objects";
 import { masked } from "./secrets";
 import type { MenuOption } from "./simple-flows";
 import type { Entry } from "./types";
-import { isTable, UNCHANGED } from "./values";
+import { isSame, isTable, listIn, UNCHANGED } from "./values";
 import { isWord, word, wordOf } from "./words";
 
 const KINDS: Record<string, string> = {
@@ -68,4 +68,22 @@ export function titleOf(language: Language, catalog: Catalog, kind: string, entr
   if (kind === "retention") return describe(language, catalog, kind, "queue", entry) || say(language, "adminAllCalls");
   if (kind === "second_factor") return describe(language, catalog, kind, "role", entry);
   return called(kind, entry) || (LISTS.includes(kind) ? word(language, `section:${kind}`) : "");
+}
+
+/** One changed key, as "name: old → new". */
+export function changeLine(
+  language: Language,
+  catalog: Catalog,
+  kind: string,
+  key: string,
+  before: Entry,
+  after: Entry,
+): string {
+  const isList = key === "entries" || key === "customer_fields";
+  const only = (one: Entry, other: Entry): Entry =>
+    isList ? { [key]: listIn(one, key).filter((item) => !listIn(other, key).some((kept) => isSame(kept, item))) } : one;
+  const sides = [only(before, after), only(after, before)].map(
+    (side) => describe(language, catalog, kind, key, side) || "—",
+  );
+  return (key === "entries" ? "" : wordOf(language, kind, key) + say(language, "colon")) + sides.join(" → ");
 }

@@ -1,5 +1,6 @@
-// Entries of the configuration by what they are for people: their names, and what refers to them. Pure.
+// Entries of the configuration by what they are for people: their names, and what refers to them.
 
+import { pageLanguage } from "../errors";
 import type { Entry, FlowFile } from "./types";
 
 export type Entries = Record<string, Entry[] | Entry>;
@@ -28,7 +29,7 @@ export const listOf = (entries: Entries, section: string): Entry[] => {
 
 /** What people call it. */
 export function called(section: string, entry: Entry): string {
-  return String(entry["label"] ?? entry["name"] ?? entry["login"] ?? entry[nameKey(section)] ?? "");
+  return String((pageLanguage() === "zh" ? entry["name_zh"] : undefined) ?? entry["label"] ?? entry["name"] ?? entry["login"] ?? entry[nameKey(section)] ?? "");
 }
 
 /** What can be chosen for a key, if it names other entries. */

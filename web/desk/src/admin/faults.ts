@@ -7,24 +7,26 @@ import { type Catalog, WHOLE } from "./objects";
 import type { Fault } from "./types";
 import { word, wordOf } from "./words";
 
-export function faultText(language: Language, fault: Fault): string {
+export function faultText(language: Language, catalog: Catalog, fault: Fault): string {
+  // A login that is taken is quoted as it was typed.
+  const nameOf = (id: string): string => (fault.key === "login" ? id : catalog.anyTitle(id));
   const isKey = (value: string): boolean => keysOf(fault.kind ?? "").includes(value);
   return sentence(
-    errorText(language, fault, (value) => (isKey(value) ? wordOf(language, fault.kind ?? "", value) : value)),
+    errorText(language, fault, (value) => (isKey(value) ? wordOf(language, fault.kind ?? "", value) : nameOf(value))),
   );
 }
 
 /** With the object and the field, for a list. */
 export function faultLine(language: Language, catalog: Catalog, fault: Fault): string {
   const { kind, id, key } = fault;
-  if (!kind) return faultText(language, fault);
+  if (!kind) return faultText(language, catalog, fault);
   const isNamed = id && id !== WHOLE && catalog.stored(kind, id);
   const place = [
     word(language, `section:${catalog.formKind(kind, id ?? "")}`),
     isNamed && catalog.title(kind, id),
     key && wordOf(language, kind, key),
   ];
-  return place.filter(Boolean).join(" › ") + say(language, "colon") + faultText(language, fault);
+  return place.filter(Boolean).join(" › ") + say(language, "colon") + faultText(language, catalog, fault);
 }
 
 /** The field of a form, as `key` or `table.key`. A fault in a channel's table names its key in a parameter. */

@@ -67,10 +67,10 @@ export function completed(catalog: Catalog, kind: string, before: Entry, typed: 
   if (key && isNew && typed[key] !== before[key]) {
     next[nameKey(kind)] = idFrom(String(typed[key] ?? ""), catalog.taken(kind), randomId(kind));
   }
-  if (kind === "number" && typed["number"])
+  if (kind === "number" && typed["number"] && typed["number"] !== before["number"])
     next["number"] = String(typed["number"])
       .normalize("NFKC")
-      .replace(/[\s()]/g, "");
+      .replace(/[\s()]|(?<=^[+\d\s()-]{3,})-/g, "");
   const greeting = (form: Entry): unknown =>
     greetingOf(form, (to) => destinationName(form["language"] === "zh" ? "zh" : "en", catalog, to));
   if (kind === "menu" && [before, typed].every(({ prompts }) => prompts === greeting(before)))

@@ -7,7 +7,7 @@ import type { Http } from "tandem-client";
 import { useText } from "../context";
 import { wrong } from "../desk";
 import { When } from "../parts";
-import { useCall } from "../routes";
+import { useCall, useRoute } from "../routes";
 import { useCatalog } from "./objects";
 
 /** The node waits for the mail server. */
@@ -20,6 +20,12 @@ interface Sent {
   error?: string;
 }
 
+/** Who has a password. One that a person has chosen is not in their object. */
+export function useWithPassword(isNeeded = true): Set<string> | undefined {
+  const { answer } = useRoute("GET /sign-in/accounts", isNeeded ? {} : undefined, { everyMs: 30_000 });
+  return answer && new Set(answer.filter((account) => account.has_password).map(({ id }) => id));
+}
+
 /** Of several people, only those without a password are invited. One person alone can get a link to reset theirs. */
 export function InviteButton({ ids }: { ids: string[] }): ReactElement {
   const { t, language } = useText();
@@ -27,9 +33,10 @@ export function InviteButton({ ids }: { ids: string[] }): ReactElement {
   const [sent, setSent] = useState<Sent[]>();
   const [isBusy, setBusy] = useState(false);
   const has = (id: string, key: string): boolean => !!catalog.value("agent", id)?.[key];
-  const isReset = ids.length === 1 && ids.every((id) => has(id, "password"));
+  const withPassword = useWithPassword();
+  const isReset = ids.length === 1 && ids.every((id) => withPassword?.has(id));
   const invited = ids.filter(
-    (id) => !has(id, "identity") && !has(id, "suspended") && (isReset || !has(id, "password")),
+    (id) => !has(id, "identity") && !has(id, "suspended") && (isReset || !withPassword?.has(id)),
   );
   const title = t(isReset ? "linkReset" : "linkInvite");
   async function invite(): Promise<void> {
@@ -66,7 +73,7 @@ export function InviteButton({ ids }: { ids: string[] }): ReactElement {
   const problems = new Set(links.flatMap((link) => link.mail_problem ?? []));
   return (
     <>
-      <Button disabled={invited.length === 0} onClick={invite}>
+      <Button disabled={!withPassword || invited.length === 0} onClick={invite}>
         {title}
       </Button>
       {sent && (

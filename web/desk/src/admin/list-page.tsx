@@ -9,6 +9,7 @@ import { Head, Sheet, Vacant } from "../parts";
 import { withMembers } from "./changes";
 import { describe, titleOf } from "./describe";
 import { help } from "./help";
+import { useWithPassword } from "./invitations";
 import { COLUMNS } from "./layout";
 import { ObjectHistory } from "./object-history";
 import { LISTS, useCatalog, WHOLE } from "./objects";
@@ -49,11 +50,16 @@ export function ListPage({ kind }: { kind: string }): ReactElement {
   );
   const chosen = found.map(({ id }) => id).filter((id) => selected.includes(id));
   const isPeople = kind === "agent";
+  const withPassword = useWithPassword(isPeople);
   const query = field ? `?${new URLSearchParams({ field })}` : "";
   const short = (text = ""): string =>
     text.length > CELL_CHARACTERS_MAX ? `${text.slice(0, CELL_CHARACTERS_MAX)}…` : text;
-  const state = ({ id, value }: Row): ReactElement =>
-    isPeople ? <PersonState person={value} /> : <EntryStatus id={id} />;
+  const state = ({ id, value }: Row): ReactElement | undefined =>
+    isPeople ? (
+      withPassword && <PersonState person={value} hasPassword={withPassword.has(id)} />
+    ) : (
+      <EntryStatus id={id} />
+    );
   const columns: TableColumnsType<Row> = [
     {
       title: kind === "number" ? t("number") : wordOf(language, isPeople ? kind : "queue", "name"),

@@ -8,12 +8,11 @@ import { useText } from "../context";
 import { Hint, Sheet, When } from "../parts";
 import { useRoute } from "../routes";
 import { editing } from "./changes";
-import { describe } from "./describe";
+import { changeLine } from "./describe";
 import { formValue, storedKind, useCatalog } from "./objects";
 import { useSave } from "./save";
 import type { Entry, FlowFile } from "./types";
-import { changedKeys, isSame, listIn } from "./values";
-import { wordOf } from "./words";
+import { changedKeys, isSame } from "./values";
 
 const [FIRST_PAGE, PAGE_MAX] = [5, 999];
 
@@ -35,17 +34,6 @@ export function ObjectHistory({ kind, id, onUndone }: Props): ReactElement {
   const read = (version: Http.ObjectView | undefined): Entry | undefined =>
     version && formValue(kind, { ...version, secrets: [] });
 
-  function line(key: string, before: Entry, after: Entry): string {
-    const isList = key === "entries" || key === "customer_fields";
-    const only = (one: Entry, other: Entry): Entry =>
-      isList
-        ? { [key]: listIn(one, key).filter((item) => !listIn(other, key).some((kept) => isSame(kept, item))) }
-        : one;
-    const sides = [only(before, after), only(after, before)].map(
-      (side) => describe(language, catalog, kind, key, side) || "—",
-    );
-    return (key === "entries" ? "" : wordOf(language, kind, key) + t("colon")) + sides.join(" → ");
-  }
   function lines(version: Http.ObjectView, previous: Http.ObjectView | undefined): string[] {
     if (!previous) return [t("adminCreated")];
     if (version.archived !== previous.archived) return [t(version.archived ? "adminRemoved" : "adminRestored")];
@@ -55,7 +43,9 @@ export function ObjectHistory({ kind, id, onUndone }: Props): ReactElement {
       return [t("adminStepsChanged", { steps: changedKeys(old, now).join(", ") || "—" })];
     }
     const keys = changedKeys(before, after);
-    return keys.length > 0 ? keys.map((key) => line(key, before, after)) : [t("adminSecretChanged")];
+    return keys.length > 0
+      ? keys.map((key) => changeLine(language, catalog, kind, key, before, after))
+      : [t("adminSecretChanged")];
   }
   return (
     <Sheet title={t("adminHistory")} data-testid="history">

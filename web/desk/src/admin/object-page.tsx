@@ -108,12 +108,15 @@ export function ObjectPage({ kind, id }: { kind: string; id: string | undefined 
     : isNew
       ? t("addOne", { what: word(language, `one:${kind}`) })
       : titleOf(language, catalog, kind, before);
+  const count = listIn(before, "+crew").length + listIn(before, "+members").length;
   const [removal, question] =
-    kind === "agent" ? (["adminLeave", "adminLeaveAsk"] as const) : (["remove", "adminRemoveAsk"] as const);
+    kind === "agent"
+      ? (["adminLeave", "adminLeaveAsk"] as const)
+      : (["remove", count > 0 ? "adminRemoveMembersAsk" : "adminRemoveAsk"] as const);
   async function remove(): Promise<void> {
     if (
       !(await save((now) => removing(now, kind, ownId, before), {
-        question: [t(question, { name: title }), t(removal)],
+        question: [t(question, { name: title, count }), t(removal)],
       }))
     )
       return;
@@ -132,7 +135,7 @@ export function ObjectPage({ kind, id }: { kind: string; id: string | undefined 
   const others = faults.filter((fault) => {
     const isOwn = fault.kind === kind && (isListed || !fault.id || [ownId, after[nameKey(kind)]].includes(fault.id));
     const key = isOwn && fieldOf(fault);
-    const text = fault.reason?.code === "channel-setting-missing" ? t("isNeeded") : faultText(language, fault);
+    const text = fault.reason?.code === "channel-setting-missing" ? t("isNeeded") : faultText(language, catalog, fault);
     if (key && !(text === t("isNeeded") && isFilled(shown, key))) byField[key] = [...(byField[key] ?? []), text];
     return !key;
   });

@@ -92,6 +92,24 @@ export class Catalog {
     return (object?.flow as FlowFile | undefined)?.title || called(kind, object?.value ?? {}) || id;
   }
 
+  /** For an id in a message, whose kind is not known. */
+  anyTitle(id: string): string {
+    const kinds = [
+      "queue",
+      "flow",
+      "agent",
+      "calendar",
+      "trunk",
+      "team",
+      "custom_role",
+      "channel",
+      "unit",
+      "order_type",
+    ];
+    const [kind, ...others] = kinds.filter((one) => this.value(one, id));
+    return kind && others.length === 0 && !/^\d+$/.test(id) ? this.title(kind, id) : id;
+  }
+
   /** For a flow, whether it is a menu or an announcement. */
   formKind(kind: string, id: string): string {
     return (kind === "flow" && SIMPLE_FLOWS.find((simple) => this.value(simple, id))) || kind;

@@ -15,10 +15,10 @@ import type { Entry } from "./types";
 import { listIn } from "./values";
 import { word } from "./words";
 
-export function PersonState({ person }: { person: Entry }): ReactElement {
+export function PersonState({ person, hasPassword }: { person: Entry; hasPassword: boolean }): ReactElement {
   const { t } = useText();
   if (person["suspended"]) return <Mark>{t("accountSuspended")}</Mark>;
-  return person["password"] || person["identity"] ? (
+  return hasPassword || person["identity"] ? (
     <Mark tone="free">{t("accountActive")}</Mark>
   ) : (
     <Mark tone="held">{t("adminNoPassword")}</Mark>

@@ -1,6 +1,6 @@
 // Imports people from a spreadsheet.
 
-import { App } from "antd";
+import { Alert, App } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
@@ -8,7 +8,7 @@ import { useText } from "../context";
 import { ImportButton } from "../imports/button";
 import { useCall } from "../routes";
 import { Catalog, useCatalog } from "./objects";
-import { changesOf, merge, questionsOf } from "./people";
+import { changesOf, merge, questionsOf, repeatedExtension } from "./people";
 import { useSave } from "./save";
 
 /** Changes in one request, and passwords, which take a node some time to hash. */
@@ -46,6 +46,10 @@ export function PeopleImport({ done }: { done: (ids: string[]) => void }): React
       route="/api/v1/configuration/people"
       limitMib={8}
       ask={({ people }) => questionsOf(catalog.entries, people)}
+      question={({ people }) => {
+        const repeated = repeatedExtension(catalog.entries, people);
+        return repeated && <Alert type="error" showIcon title={t("adminExtensionRepeated", repeated)} />;
+      }}
       run={(_path, _file, preview, answers) => take(preview, answers)}
     />
   );

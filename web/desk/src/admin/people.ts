@@ -32,6 +32,9 @@ function find(entries: Entry[], text: string): string | undefined {
     | undefined;
 }
 
+/** Spreadsheets capitalise the first letter of a cell, and turn 007 into 7. */
+const spelling = (id: string): string => id.toLowerCase().replace(/^0+(?=\d+$)/, "");
+
 function presetOf(role: string): string | undefined {
   return Object.keys(PRESETS).find((preset) => [preset, ...(PRESETS[preset] ?? [])].includes(role.toLowerCase()));
 }
@@ -50,7 +53,12 @@ export function questionsOf(entries: Entries, rows: Http.PersonRow[]): Http.Impo
     );
     return {
       topic,
-      choices: [...presets, ...idsOf(entries, section)],
+      choices: [
+        ...presets,
+        ...known.map((entry) =>
+          String(find(known, String(entry["name"])) === entry["id"] ? entry["name"] : entry["id"]),
+        ),
+      ],
       words: words.slice(0, WORDS_MAX).map(([key, text]) => ({ key, text })),
     };
   }
@@ -59,6 +67,22 @@ export function questionsOf(entries: Entries, rows: Http.PersonRow[]): Http.Impo
   return [question("role", "custom_role", roles, Object.keys(PRESETS)), question("queues", "queue", queues, [])].filter(
     ({ words }) => words.length > 0,
   );
+}
+
+/** The first row whose extension is in an earlier row, or stays with somebody whom the file does not name. */
+export function repeatedExtension(
+  entries: Entries,
+  rows: Http.PersonRow[],
+): { line: number; extension: string; name: string } | undefined {
+  const logins = new Set(rows.map(({ id }) => spelling(id)));
+  const others = listOf(entries, "agent").filter((person) => !logins.has(spelling(loginOf(person))));
+  const owners = new Map(others.map((person) => [person["extension"], String(person["name"] ?? loginOf(person))]));
+  for (const { line, extension, ...row } of rows) {
+    const name = owners.get(extension);
+    if (extension && name) return { line, extension, name };
+    owners.set(extension, row.name || row.id);
+  }
+  return undefined;
 }
 
 /** Teams come first and their leads last, so that a long list can be saved in parts. */
@@ -86,8 +110,6 @@ export function merge(
   const places = new Map(people.map((person, place) => [loginOf(person), place]));
   const taken = [...idsOf(entries, "agent"), ...(removed["agent"] ?? [])];
   const merged: Merged = { edits: [], added: 0, changed: 0, teams: 0, withoutPassword: 0 };
-  // Spreadsheets capitalise the first letter of a cell, and turn 007 into 7.
-  const spelling = (id: string): string => id.toLowerCase().replace(/^0+(?=\d+$)/, "");
   const spellings = new Map([...places.keys()].map((id) => [spelling(String(id)), String(id)]));
   for (const { id } of rows) if (/^0\d+$/.test(id)) spellings.delete(spelling(id));
   for (const { line, id: login, name, password, team, queues, email, extension, suspended, ...row } of rows) {

@@ -10,9 +10,9 @@ import { usePages } from "../paging";
 import { Head, Sheet, Vacant, When } from "../parts";
 import { refresh } from "../query";
 import { urlOf, useRoute } from "../routes";
+import { Comparison } from "./comparison";
 import { useCatalog, WHOLE } from "./objects";
 import { useSave } from "./save";
-import { TextDifference } from "./text-difference";
 import type { Texts } from "./types";
 import { word } from "./words";
 
@@ -98,7 +98,7 @@ export default function Revisions(): ReactElement {
       >
         <p className="soft">{t("restoreKeepsPeople")}</p>
         <Wrong error={old.error} />
-        {texts && held && <TextDifference before={textsOf(held)} after={texts} />}
+        {texts && held && <Comparison held={held} draft={texts} />}
       </Drawer>
     </>
   );

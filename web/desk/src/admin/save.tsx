@@ -102,6 +102,7 @@ export function useSave(): Saving {
     try {
       if (!(await commit())) return false;
       await Promise.all([refresh("/api/v1/configuration/objects"), loadBranding(desk.api)]);
+      void refresh("/api/v1/sign-in/accounts");
       void refresh("/api/v1/configuration/warnings");
       void message.success({ key: "saved", content: t("adminSaved") });
       return true;
@@ -123,6 +124,17 @@ export function useSave(): Saving {
           t("adminOverwrites", { what: wordOf(language, overwrites.kind, key) }),
         );
         const preview = await call("POST /configuration/preview", { json: { changes } }, TIMEOUT_MS);
+        // The node checks the result, in which a removed object is simply missing.
+        const faults = preview.faults.map((fault): Fault => {
+          const named = Object.values(fault.reason?.params ?? {});
+          const used = changes.find(
+            ({ action, id }) => action === "archive" && fault.kind && fault.id !== id && named.includes(id),
+          );
+          return used
+            ? { ...fault, reason: null, message: t("adminStillUsed", { name: shown.title(used.kind, used.id) }) }
+            : fault;
+        });
+        if (faults.length > 0) return refuse(faults, options);
         return (
           (await isAccepted(preview, options, notes)) &&
           call("POST /configuration/changes", { json: { changes } }, TIMEOUT_MS)

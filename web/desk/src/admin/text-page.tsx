@@ -1,6 +1,5 @@
 // The whole configuration as TOML, to export, import or edit.
 
-import { useQuery } from "@tanstack/react-query";
 import { Alert, Button, Spin, Upload } from "antd";
 import { applyPatch, structuredPatch } from "diff";
 import type { ReactElement } from "react";
@@ -11,16 +10,16 @@ import { ExportButton } from "../export-button";
 import { readUtf8 } from "../imports/utf8";
 import { Head, Sheet } from "../parts";
 import { refresh } from "../query";
-import { useCall, useRoute } from "../routes";
+import { useRoute } from "../routes";
+import { Comparison, useChecked } from "./comparison";
 import { Editor } from "./editor";
 import { useSave, useTries } from "./save";
-import { TextDifference } from "./text-difference";
 import { useUnsaved } from "./unsaved";
 import { word } from "./words";
 
 export default function TextPage(): ReactElement {
   const { t, language } = useText();
-  const [call, tries, { replace, isSaving }] = [useCall(), useTries(), useSave()];
+  const [tries, { replace, isSaving }] = [useTries(), useSave()];
   const { answer: held, error } = useRoute("GET /configuration", {});
   const [work, setWork] = useUnsaved<{ before: string; toml: string }>("text");
   const before = work?.before ?? held?.text ?? "";
@@ -30,11 +29,7 @@ export default function TextPage(): ReactElement {
       ? applyPatch(held.text, structuredPatch("", "", before, work.toml))
       : work?.toml;
   const draft = { text: merged || (work?.toml ?? before), flows: held?.flows ?? {} };
-  const checked = useQuery({
-    queryKey: ["text", draft.text],
-    enabled: !!work && !!held,
-    queryFn: () => call("POST /configuration/draft", { json: { draft, edits: [] } }),
-  });
+  const checked = useChecked(draft, !!work && !!held);
   if (!held) return error ? <Alert type="error" showIcon title={error} /> : <Spin />;
   const faults = checked.data?.faults ?? [];
   const write = (toml: string): void =>
@@ -71,14 +66,16 @@ export default function TextPage(): ReactElement {
           {t("adminSave")}
         </Button>
       </Head>
-      <div className="stack">
-        <Editor label={t("text")} text={draft.text} faults={faults.filter(({ flow }) => !flow)} write={write} />
-        {lines.map((line) => (
-          <Alert key={line} type="error" showIcon title={line} />
-        ))}
+      <div className="admin-object">
+        <div className="stack">
+          <Editor label={t("text")} text={draft.text} faults={faults.filter(({ flow }) => !flow)} write={write} />
+          {lines.map((line) => (
+            <Alert key={line} type="error" showIcon title={line} />
+          ))}
+        </div>
         {work && (
           <Sheet title={t("adminUnsaved")}>
-            <TextDifference before={{ ...draft, text: held.text }} after={draft} />
+            <Comparison held={held} draft={draft} />
           </Sheet>
         )}
       </div>

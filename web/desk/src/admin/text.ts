@@ -33,7 +33,7 @@ export const admin = {
   redoStep: ["Redo", "重做"],
   upload: ["Upload", "上传"],
   withdraw: ["Revert to the configuration files", "恢复使用配置文件"],
-  withdrawAsk: ["Each node will use its configuration files instead of the settings saved here. Continue?", "各节点将改用自己的配置文件，不再使用此处保存的设置。确定吗？"],
+  withdrawAsk: ["All people, numbers, trunks and other settings saved in the browser stop working, and each node uses its configuration files. Continue?", "在浏览器中保存的人员、号码、中继等全部设置都将失效，各节点改用自己的配置文件。确定吗？"],
   objectArchive: ["Archive", "归档"],
   objectArchiveHint: ["People who have left, and settings that were removed. Their records stay theirs.", "已离职的人员和已移除的设置。相关记录仍归其所有。"],
   objectRestore: ["Restore", "恢复"],

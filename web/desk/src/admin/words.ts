@@ -284,6 +284,7 @@ const WORDS: Record<string, [string, string]> = {
   "centre.hidden_modules": ["Hidden modules", "已关闭的模块"],
   "centre.setting_up": ["Checklist at sign-in", "登录后打开上线检查"],
   "centre.backups": ["Backup schedule", "定时备份"],
+  every_hours: ["Hours between backups", "间隔小时数"], hour: ["Hour", "整点"], "customer_fields.key": ["Stored as", "存储名称"], "=yes-no": ["Yes or no", "是/否"],
   "centre.customer_fields": ["Customer fields", "客户字段"],
   "=en": ["English", "English"],
   "=zh": ["中文", "中文"],

@@ -41,7 +41,7 @@ export function Whom({ name, act, children }: { name: string; act: (to: string, 
       .map(({ agent, name, state }) => ({ value: agent, name, says: <Mark tone={STATES[state]}>{t(keyOf("s", state))}</Mark> })),
     ...house.numbers
       .filter(({ name }) => name)
-      .map(({ number, name, ready }) => ({ value: number, name, says: ready === undefined ? number : <Mark tone={ready ? "free" : "away"}>{t("freeThere", { count: ready })}</Mark> })),
+      .map(({ number, name, ready }) => ({ value: number.startsWith("queue:") && meant(house, name) === number ? name : number, name, says: ready === undefined ? number : <Mark tone={ready ? "free" : "away"}>{t("freeThere", { count: ready })}</Mark> })),
   ];
   const like = typed.trim().toLowerCase();
   const fits = ({ value, name }: Offered) => `${value} ${name}`.toLowerCase().includes(like);

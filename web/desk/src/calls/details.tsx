@@ -43,7 +43,7 @@ interface Story {
 
 export function Details({ call, tellsAll, remote }: { call: Cdr; tellsAll: boolean; remote?: RefObject<Remote> }) {
   const { t } = useText();
-  const { queues, agents } = useNamedFloor({ everybody: true });
+  const { queues, agents, flows } = useNamedFloor({ everybody: true });
   const { number } = customer(call);
   const knowsCaller = isAtLeast(useDesk().person, "agent", "customers") && !number.startsWith("erased-");
   const { answer: story } = useGet<Story>(tellsAll ? `/api/v1/calls/${call.call}/story` : undefined);
@@ -78,7 +78,7 @@ export function Details({ call, tellsAll, remote }: { call: Cdr; tellsAll: boole
             return (
               <li key={place} style={{ "--tone": colour(kind?.tone ?? "away") } as CSSProperties}>
                 <span className="number soft">+{clock(segment.began - call.arrived)}</span>
-                <b>{whom.startsWith("announcement:") ? t("toldWhyCallEnds") : kind ? t(kind.text, { with: queues[whom]?.name ?? agents[whom]?.name ?? whom }) : segment.kind}</b>
+                <b>{whom.startsWith("announcement:") ? t("toldWhyCallEnds") : kind ? t(kind.text, { with: (segment.kind === "ivr" ? flows[whom] : undefined) ?? queues[whom]?.name ?? agents[whom]?.name ?? whom }) : segment.kind}</b>
                 <span className="number">{clock(lasted(segment, call))}{segment.held_ms > 0 && ` (${t("callHeld", { time: clock(segment.held_ms) })})`}</span>
               </li>
             );

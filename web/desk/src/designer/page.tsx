@@ -79,7 +79,7 @@ export default function DesignerPage() {
   const faults = draft.faults.filter((fault) => fault.flow === flow);
   // A step that was just added has no errors until it is edited or left.
   const isUnfilled = !isText && added !== undefined && Object.keys(file.steps?.[added] ?? {}).length === 1;
-  const errors = [draft.error ?? [], isUnfilled ? [] : faults.map((fault) => faultText(language, fault))].flat();
+  const errors = [draft.error ?? [], isUnfilled ? [] : faults.map((fault) => faultText(language, catalog, fault))].flat();
   const hasSpeech = Object.values(file.steps ?? {}).some(listens) || [...SPOKEN_TARGETS, "announce"].some((key) => key in file);
   const id = idFrom(name, [...flows, ...catalog.taken("flow")], "flow");
 

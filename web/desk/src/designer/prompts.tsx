@@ -59,7 +59,7 @@ export function Prompts({ label, name, value, change }: { label: string; name: s
           <div key={place} className="set-rows">
             <div className="set-line">
               <Select<Kind> size="small" aria-label={`${which}: ${t("promptKind")}`} value={kind} onChange={(kind) => at(place, { kind })} options={KINDS.map((value) => ({ value, label: word(language, `prompt:${value}`) }))} style={{ flex: 1 }} />
-              {kind !== "file" && <AutoComplete size="small" aria-label={`${which}: ${word(language, "language")}`} placeholder={word(language, "language")} value={spoken} onChange={(language: string) => at(place, { language })} options={LANGUAGES.map((value) => ({ value }))} style={{ width: 90 }} />}
+              {kind !== "file" && <AutoComplete size="small" aria-label={`${which}: ${word(language, "language")}`} placeholder={word(language, "language")} value={spoken} onChange={(language: string) => at(place, { language })} options={LANGUAGES.map((value) => ({ value }))} style={{ width: 110 }} />}
               <Button type="text" size="small" aria-label={`${t("remove")} ${which}`} onClick={() => put(rows.filter((_, number) => number !== place))}>✕</Button>
             </div>
             {kind === "file" ? (

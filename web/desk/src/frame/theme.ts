@@ -53,6 +53,8 @@ export function themeOf(isDark: boolean, own?: string | null): ThemeConfig {
       colorBgLayout: of.paper, colorBgContainer: of.sheet, colorBgElevated: of.sheet, colorBorderSecondary: of.line,
       colorText: of.ink, colorTextSecondary: of.soft, colorTextTertiary: of.soft, colorTextDescription: of.soft, colorTextPlaceholder: of.soft,
       colorError: of.talks, colorSuccess: of.free, colorWarning: of.held, colorInfo: of.rings,
+      controlItemBgActive: of.wash, controlItemBgActiveHover: of.wash,
+      colorErrorBg: mixed(of.sheet, of.talks, 0.06), colorSuccessBg: mixed(of.sheet, of.free, 0.06), colorWarningBg: mixed(of.sheet, DARK.held, 0.14), colorInfoBg: mixed(of.sheet, of.rings, 0.06),
       boxShadowTertiary: "none",
     },
     components: { Button: { primaryShadow: "none", defaultShadow: "none", dangerShadow: "none" }, Table: { headerBg: "transparent", headerColor: of.soft, headerSplitColor: "transparent", cellPaddingInlineSM: 8 } },

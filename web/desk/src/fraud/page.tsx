@@ -29,7 +29,7 @@ export default function FraudPage(): ReactElement {
   return (
     <>
       <Head title={t("fraud")}>
-        <Button href="#/configuration/call_limit">{t("fraudEdit")}</Button>
+        <Button href="#/admin/call_limit">{t("fraudEdit")}</Button>
       </Head>
       <div className="stack">
         <Usage />

@@ -37,7 +37,7 @@ export default function LinesPage() {
 function Trunks() {
   const { t } = useText();
   const { person } = useDesk();
-  const { items: trunks, isStale, refresh } = useList<Trunk & { label?: string | null }>("/api/v1/trunks");
+  const { items: trunks, isStale, refresh } = useList<Trunk>("/api/v1/trunks");
   const load = ({ calls, calls_max }: Load) => (calls_max > 0 ? t("callsOf", { calls, max: calls_max }) : String(calls));
   return (
     <Sheet title={t("trunks")} extra={isStale && <Stale />} data-testid="trunks">

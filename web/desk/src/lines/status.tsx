@@ -19,6 +19,7 @@ export interface Load {
 
 export interface Trunk {
   name: string;
+  label?: string | null;
   prefix: string;
   incoming: Load;
   outgoing: Load;
@@ -58,8 +59,6 @@ const verdictOf = (ok: boolean) => (ok ? ({ tone: "free", verdict: "testPassed" 
 interface Props {
   /** Called after a test, which may have changed the status. */
   refresh: () => void;
-  /** The settings on the screen are not the ones that a test would use. */
-  isEdited?: boolean;
 }
 
 export function TrunkStatus({ trunk, ...props }: Props & { trunk: Trunk }) {
@@ -82,7 +81,7 @@ export function TrunkStatus({ trunk, ...props }: Props & { trunk: Trunk }) {
   }
   const error = trunk.last_error;
   return (
-    <Status name={trunk.name} state={state} test={test} {...props}>
+    <Status name={trunk.label ?? trunk.name} state={state} test={test} {...props}>
       {trunk.unregistered && !error?.reason.includes(trunk.unregistered) && <div className="soft small">{trunk.unregistered}</div>}
       {error && <LastError at={error.at} reason={error.reason} />}
     </Status>
@@ -110,7 +109,7 @@ function LastError({ at, part, reason }: { at: number; part?: string; reason: st
   return <div className="soft small">{t("lastError")} <When at={at} />{part && ` · ${part}`}{t("colon")}{reason}</div>;
 }
 
-function Status({ name, state, test, refresh, isEdited = false, children }: Props & { name: string; state: (hasFailedTest: boolean) => ReactNode; test: () => Promise<Outcome>; children: ReactNode }) {
+function Status({ name, state, test, refresh, children }: Props & { name: string; state: (hasFailedTest: boolean) => ReactNode; test: () => Promise<Outcome>; children: ReactNode }) {
   const { t } = useText();
   const { person } = useDesk();
   const [outcome, setOutcome] = useState<Outcome & { at: number }>();
@@ -128,9 +127,8 @@ function Status({ name, state, test, refresh, isEdited = false, children }: Prop
       <div>
         {state(outcome?.verdict === "testFailed")}
         {children}
-        {isEdited && <div className="small">{t("publishToTest")}</div>}
         <div role="status">
-          {outcome && !isEdited && (
+          {outcome && (
             <div className="line-test small">
               <Mark tone={outcome.tone}>{t(outcome.verdict)}</Mark> <span className="soft"><When at={outcome.at} /></span>
               {outcome.details.map((detail, place) => <div key={place}>{detail}</div>)}
@@ -138,7 +136,7 @@ function Status({ name, state, test, refresh, isEdited = false, children }: Prop
           )}
         </div>
       </div>
-      {roleIn(person, "system") === "administrator" && <Button size="small" aria-label={`${t("testLine")}${t("colon")}${name}`} disabled={isEdited} loading={isRunning} onClick={() => void run()}>{t("testLine")}</Button>}
+      {roleIn(person, "system") === "administrator" && <Button size="small" aria-label={`${t("testLine")}${t("colon")}${name}`} loading={isRunning} onClick={() => void run()}>{t("testLine")}</Button>}
     </div>
   );
 }

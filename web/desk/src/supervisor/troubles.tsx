@@ -30,9 +30,9 @@ export function Troubles({ live, isWall = false }: { live: Live; isWall?: boolea
   const [moreAlarms, moreQueues] = [kinds.length - ROWS_MAX, found.length - ROWS_MAX];
   function buttonFor(alarm: string) {
     if (alarm === "emergency-call") return null;
-    if (alarm.startsWith("call-limit")) return roleIn(person, "system") === "administrator" && <Button href="#/fraud">{t("fraud")}</Button>;
-    if (alarm.startsWith("backup-")) return roleIn(person, "system") === "administrator" && <Button href="#/admin/backups">{t("backupsTitle")}</Button>;
-    if (alarm === "holidays-unknown") return roleIn(person, "system") === "administrator" && <Button href="#/admin/calendar">{t("configuration")}</Button>;
+    if (alarm.startsWith("call-limit")) return roleIn(person, "system") === "administrator" && <Button href="#/admin/fraud">{t("fraud")}</Button>;
+    if (alarm.startsWith("backup-")) return roleIn(person, "system") === "administrator" && <Button href="#/admin/backups">{t("adminArea")}</Button>;
+    if (alarm === "holidays-unknown") return roleIn(person, "system") === "administrator" && <Button href="#/admin/calendar">{t("adminArea")}</Button>;
     return /^(trunk|channel)-/.test(alarm) ? <Button href="#/lines">{t("lines")}</Button> : <Button href="#/cluster">{t("nodes")}</Button>;
   }
   if (found.length + alarms.length + failures.length === 0) return null;

@@ -111,16 +111,16 @@ export const workforce = {
   shiftGraceHint: ["Minutes up to which nobody is late or leaves early", "不计为迟到或早退的分钟数"],
   peopleImport: ["Import people", "导入人员"],
   peopleImportHint: [
-    "A file needs a column Login. Name, Password, Role, Team and Queues are optional, and an empty cell changes nothing.",
-    "文件需要“登录名”列，可选“姓名”“密码”“角色”“班组”“队列”，空单元格不会修改原值。",
+    "To import, use a spreadsheet with a column Login or Email. Name, Extension, Role, Team, Queues and Password are optional.",
+    "导入的表格需要“登录名”或“邮箱”列，可选“姓名”“分机”“角色”“班组”“队列”“密码”。",
   ],
   peopleImported: [
-    "Added to the draft: {added} new people, {changed} existing ones, {teams} new teams. Check them, and publish.",
-    "已加入草稿：新增 {added} 人，更新 {changed} 人，新增班组 {teams} 个。请检查后发布。",
+    "Saved: {added} new people, {changed} existing ones, {teams} new teams.",
+    "已保存：新增 {added} 人，更新 {changed} 人，新增班组 {teams} 个。",
   ],
   peopleWithoutPassword: [
-    "New people who cannot sign in until they have a password: {count}.",
-    "{count} 名新人员没有密码，暂时无法登录。",
+    "New people who need an invitation to sign in: {count}.",
+    "{count} 名新人员没有密码，请邀请他们。",
   ],
   peopleUnknown: [
     "Line {line}: there is no role or queue “{name}”. Nothing was imported.",

@@ -93,7 +93,7 @@ impl State {
             salt,
             owner: self.node.id,
             home: self.station.home.map(|home| (home, epoch)),
-            trunk,
+            trunk: trunk.or_else(|| self.node.trunk_by_server(&peer).filter(|_| phone.is_none())),
             phone,
             caller,
             called: called.into(),

@@ -158,6 +158,7 @@ async fn fetch_bindings(node: &Node, trunk: &Trunk, station: &Station, to: Hop) 
         let refused = trunk_account_refused(status, tidied(&response.reason()));
         let credentials = match (status, &trunk.credentials) {
             (200..=299, _) => return Some(Ok(trunk_account_accepted())),
+            (403, _) if !challenged.is_empty() => return Some(Err(trunk_account_wrong())),
             _ if challenged.contains(&status) => return Some(Err(trunk_account_wrong())),
             (401 | 407, None) => return Some(Err(trunk_account_missing())),
             (401 | 407, Some(credentials)) => credentials,

@@ -55,7 +55,7 @@ export function Prerequisites(): ReactElement {
   const isAdministrator = roleIn(useDesk().person, "campaigns") === "administrator";
   const lacking = (text: Key, section: string): ReactElement => {
     const remedy = isAdministrator ? (
-      <a href={`#/admin/${section}`}>{t("configuration")}</a>
+      <a href={`#/admin/${section}`}>{t("adminArea")}</a>
     ) : (
       t("planAskAdministrator")
     );

@@ -51,7 +51,7 @@ const FIXES: [codes: string[], label: Key, address: string][] = [
   [["no-flow"], "planFixSettings", "/questions?field=flow"],
   [["lines-full"], "planFixSettings", "/settings?field=lines"],
   [["no-caller-id", "no-route", "calls-refused"], "planFixTrunks", "#/admin/trunk"],
-  [["call-limit"], "fraudCheck", "#/fraud"],
+  [["call-limit"], "fraudCheck", "#/admin/fraud"],
   [["held-up", "trunks-down"], "planFixLines", "#/lines"],
   [["no-agents", "agents-busy", "inbound-first"], "planFixAgents", "#/floor"],
   [["no-node", "dialer-error"], "planFixCluster", "#/cluster"],
