@@ -1350,7 +1350,7 @@ export type BackupNode = {
    */
   disk?: DiskForecast | null;
   /**
-   * A failure that no later run has settled.
+   * The latest failure that no later run has settled.
    */
   failure?: BackupFailure | null;
   /**
@@ -1388,7 +1388,7 @@ export type BackupOverview = {
    */
   items: Array<ListedBackup>;
   /**
-   * When a listed backup was last found intact, in Unix milliseconds.
+   * When a listed backup was last found intact, in Unix milliseconds. None while a node cannot open its place.
    */
   last_verified?: number | null;
   /**
@@ -6605,9 +6605,13 @@ export type ForecastSlot = {
 export type Format = "wav" | "alaw" | "opus" | "mp3" | "gsm" | "adpcm";
 
 /**
- * The names behind ids that only old records have.
+ * The names behind ids that only records have.
  */
 export type FormerNames = {
+  /**
+   * Of the flows in force.
+   */
+  flows: Record<string, string>;
   /**
    * Of the people who have left.
    */
@@ -9665,7 +9669,7 @@ export type NumberView = {
    */
   name: string;
   /**
-   * The number to dial.
+   * What to dial. For a queue without a number, it is `queue:ID`.
    */
   number: string;
   /**
@@ -11921,7 +11925,7 @@ export type PersonEntryChange = {
  */
 export type PersonRemoval = {
   /**
-   * Also removes the numbers that lead to them, their `member` settings in queues, and their lead of teams.
+   * Also removes the numbers that lead to them, and takes them off queues, teams, units and capacities.
    */
   detach?: boolean;
 };
@@ -16492,6 +16496,10 @@ export type TrunkView = {
    * Calls that come in here.
    */
   incoming: Load;
+  /**
+   * What people call it.
+   */
+  label?: string | null;
   /**
    * The latest failure of a registration, of probes or of a call that the provider refused. It stays when the
    * trunk works again.

@@ -7,6 +7,8 @@ import { findSettings } from "../src/admin/find";
 import { firstRun } from "../src/admin/first-run";
 import { Catalog } from "../src/admin/objects";
 import { flowOf, formOf } from "../src/admin/simple-flows";
+import { summary } from "../src/admin/summary";
+import "../src/admin/texts";
 import type { Entry } from "../src/admin/types";
 import { withoutSecrets } from "../src/admin/unsaved";
 import { contrast, readableOn } from "../src/frame/accent";
@@ -84,6 +86,15 @@ test("a renamed queue is renamed in generated greetings only, and two queues can
     { id: "made", value: { flow: { steps: { menu: { prompts: "售前请按1。" } } } } },
   ]);
   expect(() => creating(catalog, "queue", { id: "other", name: "销售 " })).toThrow(Taken);
+});
+
+test("an older configuration names the people that it removes, an empty queue and a lost backup schedule", () => {
+  const held = { steps: {}, entries: { agent: [{ id: "cy", name: "Cy" }], centre: { backups: { every_hours: 24 } } } };
+  expect(summary("en", catalog, held, { steps: {}, entries: { queue: [{ id: "old", name: "Care" }] } })).toEqual([
+    "People: Cy will be removed",
+    "Centre settings will change\nBackup schedule: Hours between backups: 24 → —",
+    "Queues: Care will be added without agents. Nobody answers it until you choose some.",
+  ]);
 });
 
 test("the first run removes nothing from a centre that has more than the samples", () => {

@@ -117,6 +117,12 @@ export const area = {
     "Remove “{name}”? Its members ({count}) will be taken out of it.",
     "要删除“{name}”吗？其中的 {count} 名成员将被移出。",
   ],
+  adminWillAddEmpty: [
+    "{name} will be added without agents. Nobody answers it until you choose some.",
+    "将添加 {name}，但其中没有坐席，安排坐席之前无人接听。",
+  ],
+  adminNoteImport: ["Imported or edited as text", "导入或编辑配置文本"],
+  adminNoteRollBack: ["Returned to an earlier state", "恢复到之前的状态"],
   holidaysTaken: [
     "Days off: {closed}. Extra working days: {working}.",
     "已导入 {closed} 个休息日、{working} 个调休工作日。",

@@ -35,6 +35,7 @@ export function describe(language: Language, catalog: Catalog, kind: string, key
     if (typeof value !== "string") return String(value);
     if (value === UNCHANGED || key === "logo") return say(language, "adminIsSet");
     if (isDestination(kind, key)) return nameOf(value);
+    if (key === "duties") return catalog.choices(key)?.find((choice) => choice.value === value)?.label ?? value;
     if (KINDS[key]) return catalog.title(KINDS[key], value);
     const isChoice = !FREE_TEXT.includes(key) && (isWord(`=${value}`) || isWord(`${key}.=${value}`));
     return isChoice ? wordOf(language, key, `=${value}`) : masked(`"${value}"`).slice(1, -1).replace(/^sip:/, "");

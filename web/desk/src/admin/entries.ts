@@ -35,9 +35,13 @@ export function called(section: string, entry: Entry): string {
 /** What can be chosen for a key, if it names other entries. */
 export function choicesFor(entries: Entries, key: string): Choice[] | undefined {
   if (key === "duties") {
-    const values = listOf(entries, "order_type").flatMap((type) => ((type["field"] ?? []) as Entry[]).flatMap((field) => (field["values"] ?? []) as string[]));
-    const branches = values.flatMap((value) => value.split(" / ").map((_, level, all) => all.slice(0, level + 1).join(" / ")));
-    return [...choicesFor(entries, "types")!, ...[...new Set(branches)].map((value) => ({ value, label: value }))];
+    const fields = listOf(entries, "order_type").flatMap((type) => (type["field"] ?? []) as { values?: string[]; values_zh?: string[] }[]);
+    const branches = (value: string): string[] => value.split(" / ").map((_, level, all) => all.slice(0, level + 1).join(" / "));
+    const labels = new Map(fields.flatMap(({ values = [], values_zh: chinese }) => values.flatMap((value, at) => {
+      const shown = branches((pageLanguage() === "zh" && chinese?.[at]) || value);
+      return branches(value).map((branch, level) => [branch, shown[level] ?? branch] as const);
+    })));
+    return [...choicesFor(entries, "types")!, ...[...labels].map(([value, label]) => ({ value, label }))];
   }
   const section = REFERENCES[key];
   return section === undefined ? undefined : listOf(entries, section).map((entry) => ({ value: String(entry[nameKey(section)]), label: called(section, entry) }));

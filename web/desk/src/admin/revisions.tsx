@@ -31,7 +31,7 @@ export default function Revisions(): ReactElement {
   );
   const texts = old.answer && textsOf(old.answer);
   async function goBack(draft: Texts | null, ...question: [string, string]): Promise<void> {
-    if (await replace(held?.revision ?? 0, draft, { question })) setId(undefined);
+    if (held && (await replace(held, draft, t("adminNoteRollBack"), { question }))) setId(undefined);
     await refresh("/api/v1/configuration");
   }
   /** A node's note lists the changed objects by their ids. */

@@ -3,6 +3,8 @@
 import { App } from "antd";
 import { useRef, useState } from "react";
 
+import type { Http } from "tandem-client";
+
 import { loadBranding } from "../branding";
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
@@ -12,6 +14,7 @@ import { type Gives, useCall } from "../routes";
 import { Gone, type Plan, setting, Taken } from "./changes";
 import { faultLine } from "./faults";
 import { Catalog, useCatalog, WHOLE } from "./objects";
+import { summary } from "./summary";
 import type { Entry, Fault, Texts } from "./types";
 import { wordOf } from "./words";
 
@@ -30,8 +33,8 @@ export interface Options {
 export interface Saving {
   /** `plan` gets the objects as they are now. */
   save: (plan: (catalog: Catalog) => Plan, options?: Options) => Promise<boolean>;
-  /** Replaces the whole configuration, unless it has changed since that revision. Null returns to the nodes' files. */
-  replace: (over: number, draft: Texts | null, options: Options) => Promise<boolean>;
+  /** Replaces the whole configuration, unless it has changed since it was read. Null returns to the nodes' files. */
+  replace: (held: Http.Edition, draft: Texts | null, note: string, options: Options) => Promise<boolean>;
   isSaving: boolean;
 }
 
@@ -140,14 +143,17 @@ export function useSave(): Saving {
           call("POST /configuration/changes", { json: { changes } }, TIMEOUT_MS)
         );
       }),
-    replace: (over, draft, options) =>
+    replace: (held, draft, note, options) =>
       run(options, async () => {
         const preview = draft
           ? await call("POST /configuration/preview", { json: { draft } }, TIMEOUT_MS)
           : { faults: [], consequences: [] };
+        const parsed = draft
+          ? await call("POST /configuration/draft", { json: { draft, edits: [] } }, TIMEOUT_MS)
+          : held;
         return (
-          (await isAccepted(preview, options)) &&
-          call("PUT /configuration", { json: { over, draft, note: "" } }, TIMEOUT_MS)
+          (await isAccepted(preview, options, summary(language, shown, held, parsed))) &&
+          call("PUT /configuration", { json: { over: held.revision, draft, note } }, TIMEOUT_MS)
         );
       }),
   };

@@ -36,8 +36,9 @@ export default function TextPage(): ReactElement {
     setWork(toml === held.text ? undefined : { before: merged === false ? before : held.text, toml });
   const apply = async (): Promise<void> => {
     const isSaved = await replace(
-      held.revision,
+      held,
       draft,
+      t("adminNoteImport"),
       merged === false ? { question: [t("adminTextClash"), t("adminSaveAnyway")] } : {},
     );
     await refresh("/api/v1/configuration");
