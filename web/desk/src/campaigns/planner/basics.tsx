@@ -54,11 +54,7 @@ export function Prerequisites(): ReactElement {
   const { answer, error } = useChoices();
   const isAdministrator = roleIn(useDesk().person, "campaigns") === "administrator";
   const lacking = (text: Key, section: string): ReactElement => {
-    const remedy = isAdministrator ? (
-      <a href={`#/admin/${section}`}>{t("adminArea")}</a>
-    ) : (
-      t("planAskAdministrator")
-    );
+    const remedy = isAdministrator ? <a href={`#/admin/${section}`}>{t("adminArea")}</a> : t("planAskAdministrator");
     return <Alert type="warning" showIcon title={t(text)} description={remedy} />;
   };
   return (
