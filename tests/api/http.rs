@@ -69,7 +69,9 @@ async fn every_route_is_served_and_refuses_those_who_may_not() {
             let Some(role) = operation["x-role"].as_str() else {
                 let answer = request().send().await.unwrap();
                 if answer.status() == StatusCode::NOT_FOUND {
-                    assert!(answer.text().await.unwrap().contains("no such channel"), "{path}");
+                    let is_root = path == "/api/v1/https/root";
+                    let missing = if is_root { "https-no-root" } else { "no such channel" };
+                    assert!(answer.text().await.unwrap().contains(missing), "{path}");
                 }
                 continue;
             };

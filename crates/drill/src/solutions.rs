@@ -120,7 +120,7 @@ macro_rules! with_channels {
 pub const ALL: [Solution; 6] = [
     Solution {
         profile: &Profile {
-            title: ["Public hotline", "政务服务热线"],
+            title: ["Public hotline", "交通政务热线（12328）"],
             summary: [
                 "Complaints and enquiries become work orders with deadlines. With web chat, articles and satisfaction calls.",
                 "投诉和咨询生成工单并限时办理，含在线客服、知识库和满意度回访。",

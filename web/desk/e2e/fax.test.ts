@@ -111,7 +111,8 @@ test("a fax is received, annotated and answered", async () => {
   test.setTimeout(300_000);
   await addCustomer();
   const [ana, wang] = [await inbox(SHOP.host, "en"), await inbox(CUSTOMER.host, "zh")];
-  await button(wang, "发传真").click();
+  await button(wang, "会话选项").click();
+  await wang.getByRole("menuitem", { name: "发传真" }).click();
   const form = wang.getByRole("dialog");
   await form.getByLabel("传真号码").fill("前台");
   await form

@@ -61,7 +61,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
 ];
 
 tandem_protocol::errors! {
-    https_set_in_file(): Conflict, "this is set by [https] in the node's file, which only the server's operator can change", "此项由节点配置文件中的 [https] 决定，只能由服务器运维人员修改";
+    https_set_in_file(): Conflict, "the node's file sets this under [https], which only the server's operator can change", "此项由节点配置文件中的 [https] 决定，只能由服务器运维人员修改";
     https_not_confirmed(): WrongState, "connect over HTTPS first, so that you cannot lock yourself out", "请先通过 HTTPS 连接，以免自己无法访问";
     https_choice_invalid(): BadRequest, "expected JSON with the method authority and names, upload and pem, or acme and order", "请求应为 JSON：method 为 authority（含 names）、upload（含 pem）或 acme（含 order）";
     https_no_root(): NotFound, "the centre has no authority of its own", "本中心没有自有的证书颁发机构";
