@@ -203,7 +203,7 @@ fn a_new_centre_installs_a_solution_over_http_in_its_language() {
         |who: &Person, id: &str| who.tries("POST", &format!("solutions/{id}/install"), "");
     assert_eq!(install(&Person::at(node.http, "sue"), "hotline").0, 403);
     assert_eq!(install(&admin, "bakery").0, 404);
-    assert_eq!(admin.gets("solutions")["items"][0]["name_zh"], "政务服务热线");
+    assert_eq!(admin.gets("solutions")["items"][0]["name_zh"], "交通政务热线（12328）");
 
     let (status, answer) = install(&admin, "hotline");
     assert_eq!(status, 200, "{answer}");
