@@ -98,7 +98,10 @@ fn an_old_revision_gets_its_secrets_back_and_revives_nobody() {
     assert_eq!(asks(&root, "PUT", "agent/ben", &json!({})), "object-archived");
     let now = root.gets("configuration");
     assert_eq!(now["archived"], json!({ "agent": ["ben"], "trunk": ["main"] }));
-    assert_eq!(root.gets("team/former"), json!({ "people": { "ben": "Ben" }, "queues": {} }));
+    assert_eq!(
+        root.gets("team/former"),
+        json!({ "people": { "ben": "Ben" }, "queues": {}, "flows": { "voicemail": "voicemail" } })
+    );
     let restores = |query: &str| {
         let draft = root.gets(&format!("configuration/revisions/{old}{query}"));
         root.tries(

@@ -448,6 +448,8 @@ fn shows_events_and_totals(cluster: &Cluster, node: usize, admin: &Person) {
         "access",
         "sign-in",
         "database",
+        "backups",
+        "solutions",
     ];
     assert_eq!(column(&totals, "feature"), json!(features));
     assert_eq!(column(&events, "feature"), json!([&features[..], &["jobs"]].concat()));

@@ -37,7 +37,7 @@ const ANALYST: [(&str, &str); 5] = [
     ),
     ("orders", "agent"),
     (
-        "agents calls commands totals articles attendance callers campaigns channels conversations customers follow-up history inbox \
+        "agents calls commands totals articles attendance callers campaigns channels conversations customer follow-up history inbox \
          faxes knowledge learning libraries notices sales shifts",
         "handler",
     ),

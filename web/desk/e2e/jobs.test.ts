@@ -68,6 +68,7 @@ test("an import is cancelled at its progress bar, and both imports are in the li
   expect(await serious(page)).toEqual([]);
 
   const chinese = await signsIn(await chromium.newContext(), SERVER, "admin", "zh");
+  await chinese.locator(".rail").getByRole("link", { name: "管理中心" }).click();
   await chinese.getByRole("link", { name: "后台任务" }).click();
   await chinese.getByRole("row", { name: /导入客户.*已取消/ }).waitFor();
 });

@@ -169,6 +169,8 @@ pub enum ColumnMeaning {
     /// See its fields.
     Queues,
     /// See its fields.
+    Extension,
+    /// See its fields.
     Date,
     /// See its fields.
     Start,
