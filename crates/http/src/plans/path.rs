@@ -1,6 +1,6 @@
 //! Follows a possible call through screening, rules, flows and queues, with a branch for each key and each overflow.
 //!
-//! Rules and flows are decided by the code that decides real calls. Who is signed in or waiting is not considered.
+//! Rules and flows are decided by the code that decides real calls. Agent states and waiting callers are ignored.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
