@@ -45,6 +45,7 @@ mod failover;
 mod fax;
 mod fraud;
 mod hours;
+mod invite;
 mod ivr;
 mod legs;
 mod metering;

@@ -8,8 +8,8 @@
 
 use std::sync::Arc;
 
-use super::arrive::Invitation;
 use super::end::End;
+use super::invite::Invitation;
 use crate::call::{CallBack, FlowKey, Meanwhile, Stage};
 use crate::directory::{CallBacks, Destination};
 use crate::event::{Happened, OfferEnd};

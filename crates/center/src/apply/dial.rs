@@ -6,8 +6,8 @@
 
 use std::sync::Arc;
 
-use super::arrive::Invitation;
 use super::check_text;
+use super::invite::Invitation;
 use super::offer::CONNECT_SECONDS;
 use crate::agent::{Disposal, LastCall};
 use crate::directory::{AnswersOn, Destination};

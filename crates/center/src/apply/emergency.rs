@@ -5,8 +5,8 @@
 
 use std::sync::Arc;
 
-use super::arrive::Invitation;
 use super::at_most;
+use super::invite::Invitation;
 use crate::call::Reach;
 use crate::directory::{Destination, Outside};
 use crate::emergency::{

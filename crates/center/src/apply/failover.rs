@@ -6,10 +6,10 @@
 
 use std::sync::Arc;
 
-use super::arrive::Invitation;
 use super::call_limits::FORBIDDEN;
 use super::check_text;
 use super::end::End;
+use super::invite::Invitation;
 use super::trunks::{awaits, called_at};
 use crate::dial_failure::{DialFailure, FailureReason, InviteFailure};
 use crate::fraud::Limited;

@@ -1,8 +1,8 @@
 //! Agents and calls find each other: an offer is made, accepted, returned or withdrawn.
 
-use super::arrive::Invitation;
 use super::campaign_calls::AUTO_ANSWER_SECONDS;
 use super::end::End;
+use super::invite::Invitation;
 use crate::agent::{ALWAYS_READY_PAUSE_SECONDS, After, reasons};
 use crate::call::{LEG_NUMBERS_MAX, LegState, Offer, Stage};
 use crate::dialer::Progress;

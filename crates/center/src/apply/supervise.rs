@@ -5,9 +5,9 @@
 //! those whose queues they supervise. A supervision lasts as long as its agent is in the
 //! conversation: whatever ends that, [`Center::settle_supervisions`] sees it.
 
-use super::arrive::Invitation;
 use super::dial::OWN_RING_SECONDS;
 use super::end::End;
+use super::invite::Invitation;
 use super::offer::CONNECT_SECONDS;
 use crate::agent::reasons;
 use crate::call::LEG_NUMBERS_MAX;

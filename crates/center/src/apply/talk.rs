@@ -9,11 +9,11 @@
 
 use std::sync::Arc;
 
-use super::arrive::Invitation;
 use super::call_limits::Bill;
 use super::check_text;
 use super::desk::GIVEN_UP;
 use super::end::End;
+use super::invite::Invitation;
 use super::offer::RING_SECONDS;
 use crate::call::{Consultation, LEG_NUMBERS_MAX, LegState, PARTIES_MAX, Reach};
 use crate::directory::Destination;

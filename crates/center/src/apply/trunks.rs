@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::arrive::Invitation;
 use super::call_limits::Bill;
 use super::check_text;
+use super::invite::Invitation;
 use crate::call::{LEG_NUMBERS_MAX, Reach, Role};
 use crate::directory::{OutboundRule, Outside, TrunkConfig};
 use crate::leg::{Attempt, Elsewhere};
