@@ -52,7 +52,7 @@ fn staffed() -> Center {
             queues: (0..10).map(|of| queue(number + of * 97)).collect(),
             shows: None,
             skills: Default::default(),
-            supervises: Vec::new(),
+            supervises: Vec::new(), forwarding: None,
         };
         directory.agents.insert(agent(number), config);
     }

@@ -33,6 +33,8 @@ pub mod reasons {
     pub const DECLINED: &str = "declined";
     /// The phone refused or could not be reached.
     pub const PHONE_FAILED: &str = "phone failed";
+    /// Dialled the code for a pause.
+    pub const PAUSED: &str = "paused at the phone";
     /// Signed out.
     pub const SIGNED_OUT: &str = "signed out";
     /// The desk was gone for longer than the grace.
@@ -69,6 +71,9 @@ pub struct Agent {
     pub shift: Shift,
     /// The phone of the desk at which they sit, until they are logged out. None: their own.
     pub phone: Option<AgentId>,
+    /// Signed in by a code at the phone, and so there without a session.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not", with = "tandem_codec::added")]
+    pub at_phone: bool,
 }
 
 /// What an agent did since signing in; one who needs no desk, since being configured.
@@ -253,6 +258,7 @@ impl Agent {
             calls: 0,
             shift: Shift::default(),
             phone: None,
+            at_phone: false,
         }
     }
 

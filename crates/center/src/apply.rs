@@ -16,6 +16,8 @@
 //! what is for the records, `tasks` takes what these want distributed.
 //! `campaigns` guards the calls of campaigns, `campaign_calls` follows them, and `campaign_mailboxes` leaves their messages.
 //! `call_limits`, `metering` and `fraud` limit and count outgoing calls, and keep bans.
+//! `direct` follows calls to a person, `voicemail` takes and plays their messages, `missed` lists whom to call back, `reconnect` keeps
+//! a customer whose agent is lost, `mobile` reaches agents through trunks, `phone_codes` and `pick_up` obey what phones dial.
 //! `clock` notices and corrects a wrong time. `registrations`, `passwords` and `served` keep where phones are, what
 //! people log in with, and who talked with whom.
 
@@ -36,6 +38,7 @@ mod control;
 mod desk;
 mod dial;
 mod dialled;
+mod direct;
 mod dispatch;
 mod elsewhere;
 mod emergency;
@@ -49,14 +52,19 @@ mod invite;
 mod ivr;
 mod legs;
 mod metering;
+mod missed;
+mod mobile;
 mod nodes;
 mod objects;
 mod offer;
 mod park;
 mod passwords;
+mod phone_codes;
 mod phones;
+mod pick_up;
 mod publish;
 mod recall;
+mod reconnect;
 mod recordings;
 mod refer;
 mod registrations;
@@ -68,8 +76,10 @@ mod supervise;
 mod talk;
 mod tasks;
 mod time;
+mod trunk_refer;
 mod trunk_status;
 mod trunks;
+mod voicemail;
 mod wait;
 mod wrap_up;
 
@@ -88,7 +98,7 @@ impl Call {
     #[must_use]
     pub fn screen_variables(&self) -> std::collections::BTreeMap<String, String> {
         let note = self.variables.iter().filter(|(name, _)| {
-            [control::NOTE, control::NOTE_BY, crate::flow::CALLER_VERSTAT].contains(name)
+            [control::NOTE, control::NOTE_BY, reconnect::CUT_OFF_FROM, crate::flow::CALLER_VERSTAT].contains(name)
         });
         let mut shown = self.data.clone();
         shown.extend(note.map(|(name, value)| (name.to_owned(), value.to_owned())));

@@ -164,6 +164,21 @@ pub struct Call {
     /// Of a campaign's call: why it still listens for a mailbox's beep.
     #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
     pub beep: Option<crate::dialer::Beep>,
+    /// The people whose direct numbers it has tried in a row. All but the last have forwarded it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty", with = "tandem_codec::added")]
+    pub tried_people: Vec<AgentId>,
+    /// Who gets the voicemail or the missed-call entry, unless somebody answers.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub missed_by: Option<AgentId>,
+    /// The agent whose side was lost, until the customer talks with somebody again.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub cut_off_from: Option<AgentId>,
+    /// What its agent has written down so far.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub agent_note: Option<Arc<str>>,
+    /// The voicemail that is being played to its caller: when it was left, and its name.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub voicemail: Option<(Millis, RecordingId)>,
 }
 
 /// What a call is doing.
@@ -375,7 +390,8 @@ impl Call {
     pub fn deadline(&self) -> Option<Millis> {
         let supervision = self.supervision.as_ref().and_then(Supervision::deadline);
         let act = self.in_flow().map(|place| place.until);
-        supervision.into_iter().chain(act).chain(self.deadline_of_phase()).min()
+        let lost_agent = self.unreachable_agent().map(|(_, until)| until);
+        [supervision, act, lost_agent, self.deadline_of_phase()].into_iter().flatten().min()
     }
 
     fn deadline_of_phase(&self) -> Option<Millis> {

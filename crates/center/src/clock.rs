@@ -56,6 +56,7 @@ impl Call {
             if let LegState::Answered { at } = &mut leg.state {
                 times.push(at);
             }
+            times.extend(&mut leg.unreachable);
         }
         if let Some(SupervisionStage::Called { until }) =
             self.supervision.as_mut().map(|supervision| &mut supervision.stage)

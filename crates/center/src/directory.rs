@@ -12,6 +12,7 @@ mod hours;
 mod mend;
 mod numbers;
 mod patch;
+mod phone_codes;
 mod plan;
 mod route;
 
@@ -28,6 +29,7 @@ pub use distribution::{
     Staffing, WEIGHT_MAX, meets,
 };
 pub use patch::{DirectoryPatch, differences};
+pub use phone_codes::{PHONE_CODE_FLOW, PhoneCode};
 pub use plan::{Asked, Choice, Misfit, Plan, Rule};
 pub use route::{NumberPattern, Route};
 
@@ -277,6 +279,32 @@ pub struct AgentConfig {
     pub skills: Skills,
     /// The queues whose agents and callers a supervisor supervises. Empty: all.
     pub supervises: Vec<QueueId>,
+    /// Where direct calls go that the person does not take. None: nowhere.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub forwarding: Option<Box<Forwarding>>,
+}
+
+/// What a person's `device` begins with if it is a mobile phone. The number follows as it is dialled.
+pub const MOBILE: &str = "tel:";
+
+/// Where a person's direct calls go when they are not taken.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Forwarding {
+    /// The person is in a call or its wrap-up, or declines.
+    pub busy: Option<Route>,
+    /// The phone rang in vain.
+    pub no_answer: Option<Route>,
+    /// The person is signed out, or their phone cannot be reached.
+    pub signed_out: Option<Route>,
+    /// Where there is no route, the caller can leave a message.
+    pub voicemail: bool,
+}
+
+impl Forwarding {
+    /// The routes that are set.
+    pub fn routes(&self) -> impl Iterator<Item = &Route> {
+        [&self.busy, &self.no_answer, &self.signed_out].into_iter().flatten()
+    }
 }
 
 impl AgentConfig {
@@ -467,7 +495,9 @@ impl Directory {
             | Route::Reject(_) => None,
         };
         let planned = self.plans.values().flat_map(Plan::routes);
-        self.numbers.values().chain(planned).filter_map(leads).collect()
+        let people = self.agents.values().filter_map(|person| person.forwarding.as_deref());
+        let forwarded = people.flat_map(Forwarding::routes);
+        self.numbers.values().chain(planned).chain(forwarded).filter_map(leads).collect()
     }
 
     /// The trunks of a prefix, in the order of the configuration.

@@ -42,6 +42,12 @@ pub struct Leg {
     /// How many owners it had in another call, from which it came, until its far end has been told
     /// where it is now and that is committed. 0: it is at home here.
     pub lives_elsewhere: u32,
+    /// Its far end does not respond. If it is an agent's, the caller may be given to a colleague from this time on.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub unreachable: Option<Millis>,
+    /// The value of the Replaces header in its INVITE (RFC 3891).
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub replaces: Option<Arc<str>>,
 }
 
 /// Keys for a far end, sent as telephone-events (RFC 4733).
@@ -134,6 +140,25 @@ impl Leg {
     #[must_use]
     pub fn trunk(&self) -> Option<&Arc<str>> {
         self.attempt.as_ref()?.tried.iter().rfind(|name| !name.is_empty())
+    }
+
+    /// Whether it is an agent's mobile phone, which is called through a trunk.
+    #[must_use]
+    pub fn is_mobile(&self) -> bool {
+        self.role.agent().is_some() && self.attempt.is_some()
+    }
+
+    /// Whether it is a mobile phone whose agent has not pressed the key that accepts the call.
+    #[must_use]
+    pub fn awaits_key(&self) -> bool {
+        self.is_mobile() && matches!(self.state, LegState::Dialing | LegState::Ringing)
+    }
+
+    /// The role that says how its target is reached: for a mobile phone, that of the trunk.
+    #[must_use]
+    pub fn reached_as(&self) -> Role {
+        let trunk = self.trunk().filter(|_| self.is_mobile());
+        trunk.map_or_else(|| self.role.clone(), |name| Role::Trunk(Arc::clone(name)))
     }
 
     /// Whether its side holds the other, at the phone or at the desk.

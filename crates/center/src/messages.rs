@@ -1,10 +1,11 @@
-//! Messages that callers left and nobody has dealt with yet, by queue.
+//! Voicemail and missed calls that nobody has dealt with yet, by mailbox.
 //!
 //! Owns when what a caller says is a message, and who may deal with it. Its audio is a recording of
 //! the same name, which is the nodes' business; what has been dealt with is in the records only.
 
 use crate::event::{Audience, Event, Happened};
 use crate::flow::{Action, BEEP_MS};
+use crate::mailbox::PERSONAL_VOICEMAIL;
 use crate::record::{Handled, Message};
 use crate::timeline::What;
 use crate::turn::Turn;
@@ -14,16 +15,19 @@ use crate::{AgentId, Call, CallId, Center, Millis, QueueId, Record, RecordingId,
 /// It stays in the records, and its recording where it is.
 pub const MESSAGES_OF_QUEUE_MAX: usize = 1_000;
 
+/// The same for a person's mailbox.
+const MESSAGES_OF_PERSON_MAX: usize = 200;
+
 impl Center {
     /// The messages of a queue that nobody has dealt with, by name.
     pub fn messages(&self, queue: &QueueId) -> impl Iterator<Item = &Message> {
         self.messages.get(queue).into_iter().flat_map(|messages| messages.values())
     }
 
-    /// How many there are.
+    /// How many of them are voicemail.
     #[must_use]
     pub fn message_count(&self, queue: &QueueId) -> usize {
-        self.messages.get(queue).map_or(0, |messages| messages.len())
+        self.messages(queue).filter(|message| message.is_voicemail()).count()
     }
 
     /// The caller says something to the step that records.
@@ -58,13 +62,16 @@ impl Center {
         let name = call.message().filter(|_| is_said || call.has_spoken())?;
         let place = call.in_flow()?;
         let Action::Record { queue, .. } = &place.act.action else { return None };
-        let queue = QueueId::parse(queue).ok()?;
+        let queue = match call.missed_by.as_ref().filter(|_| &*place.flow.name == PERSONAL_VOICEMAIL) {
+            Some(person) => QueueId::mailbox_of(person)?,
+            None => QueueId::parse(queue).ok()?,
+        };
         let heard_ms = u64::from(place.position.offset_ms) + at.since_ms(place.heard_at);
         let message = Message {
             id: name.clone(),
             call: id,
             queue: queue.clone(),
-            from: call.caller.clone(),
+            from: if self.version() >= 6 { call.customer() } else { call.caller.clone() },
             left: at,
             length_ms: heard_ms.saturating_sub(BEEP_MS.into()),
         };
@@ -75,20 +82,27 @@ impl Center {
             call.messages = call.messages.saturating_add(1);
             call.timeline.note(at, What::LeftMessage { queue: queue.clone() });
         });
+        self.add_message(turn, message);
+        Some(name)
+    }
+
+    /// Puts a message into its mailbox. In a full one, missed calls give way before voicemail.
+    pub(crate) fn add_message(&mut self, turn: &mut Turn, message: Message) {
+        let (name, queue) = (message.id.clone(), message.queue.clone());
         turn.outcome.records.push(Record::Message(Box::new(message.clone())));
         turn.outcome.touched.messages.insert((queue.clone(), name.clone()));
         let waiting = self.messages.entry(queue.clone()).or_default();
         waiting.insert(name.clone(), message);
-        if waiting.len() > MESSAGES_OF_QUEUE_MAX
-            && let Some(oldest) = waiting.values().min_by_key(|message| message.left)
+        let max = queue.person().map_or(MESSAGES_OF_QUEUE_MAX, |_| MESSAGES_OF_PERSON_MAX);
+        if waiting.len() > max
+            && let Some(oldest) = waiting.values().min_by_key(|of| (of.id == name, of.is_voicemail(), of.left))
         {
             let oldest = oldest.id.clone();
             self.end_message(turn, &queue, oldest, None);
         }
-        let waiting = crate::apply::count(self.message_count(&queue));
-        let what = Happened::MessageLeft { message: name.clone(), queue, waiting };
-        turn.outcome.events.push(Event { audience: Audience::Everybody, what });
-        Some(name)
+        let (audience, waiting) = (audience_of(&queue), crate::apply::count(self.message_count(&queue)));
+        let what = Happened::MessageLeft { message: name, queue, waiting };
+        turn.outcome.events.push(Event { audience, what });
     }
 
     /// An agent has dealt with a message.
@@ -104,7 +118,7 @@ impl Center {
         let Some(queue) = found.map(|(queue, _)| queue.clone()) else {
             return Err(Rejected::NoSuchMessage { message });
         };
-        if config.hears_messages_of().is_some_and(|queues| !queues.contains(&queue)) {
+        if !config.may_open(&agent, &queue) {
             return Err(Rejected::NotYourMessage { message, queue, agent });
         }
         self.end_message(turn, &queue, message, Some(agent));
@@ -128,8 +142,9 @@ impl Center {
         let handled = Handled { message: message.clone(), by: by.clone(), at: turn.at };
         turn.outcome.records.push(Record::Handled(handled));
         let (queue, waiting) = (queue.clone(), crate::apply::count(self.message_count(queue)));
+        let audience = audience_of(&queue);
         let what = Happened::MessageHandled { message, queue, by, waiting };
-        turn.outcome.events.push(Event { audience: Audience::Everybody, what });
+        turn.outcome.events.push(Event { audience, what });
     }
 }
 
@@ -145,4 +160,8 @@ impl Call {
     pub fn has_spoken(&self) -> bool {
         self.in_flow().is_some_and(|place| place.position.spoken)
     }
+}
+
+fn audience_of(mailbox: &QueueId) -> Audience {
+    mailbox.person().map_or(Audience::Everybody, Audience::Agent)
 }

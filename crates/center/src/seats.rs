@@ -270,7 +270,7 @@ impl Center {
         let Some(config) = self.config_of(&agent.id) else { return false };
         let is_there = match agent.session.and_then(|session| self.sessions.get(&session)) {
             Some(session) => session.link == Link::Live,
-            None => config.always_ready,
+            None => config.always_ready || agent.at_phone,
         };
         is_there && self.can_ring(&agent.id)
     }

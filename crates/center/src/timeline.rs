@@ -183,6 +183,16 @@ pub enum What {
     EndAnnounced { by: Side, cause: Cause, result: CallResult },
     /// An agent or a shared phone dialled an emergency number. From version 6 on.
     Emergency { by: AgentId, number: Arc<str> },
+    /// A leg's far end does not respond, or does again. This and the following are from version 6 on.
+    Unreachable { leg: LegNumber, unreachable: bool },
+    /// This agent's side was lost, and the customer is kept.
+    Reconnects { agent: AgentId },
+    /// The settings or the phone of this person send it on.
+    Forwarded { agent: AgentId, to: Arc<str> },
+    /// It was to be forwarded to or by this person, and is not.
+    NotForwarded { agent: AgentId, why: Arc<str> },
+    /// An agent takes it while it rings for somebody else.
+    PickedUpRinging { by: AgentId },
 }
 
 /// Why this agent was chosen.
@@ -338,6 +348,7 @@ impl Timeline {
             | What::Consults { to: text, .. }
             | What::Transfers { to: Some(text), .. }
             | What::Deflected { to: text, .. }
+            | What::Forwarded { to: text, .. }
             | What::NoTrunkFree { number: text }
             | What::Planned { to: text, .. }
             | What::ToBeCalledBack { to: text }
@@ -408,6 +419,15 @@ impl fmt::Display for What {
             Self::Dropped { leg, by } => write!(f, "{by} removes leg {leg} from the conversation"),
             Self::EndedByHand { by } => write!(f, "{by} ends the call"),
             Self::Emergency { by, number } => write!(f, "{by} dials the emergency number {number}"),
+            Self::Unreachable { leg, unreachable: true } => write!(f, "leg {leg} does not respond"),
+            Self::Unreachable { leg, .. } => write!(f, "leg {leg} responds again"),
+            Self::Reconnects { agent } => write!(f, "cut off from {agent}, to be reconnected"),
+            Self::Forwarded { agent, to } => write!(f, "{agent} forwards it to {to}"),
+            Self::NotForwarded { agent, why } => write!(f, "forwarding stops at {agent}: {why}"),
+            Self::PickedUpRinging { by } => write!(f, "{by} picks it up while it rings"),
+            Self::LeftMessage { queue } if let Some(person) = queue.person() => {
+                write!(f, "the caller left a message for {person}")
+            }
             Self::Limited { limited } => limited.fmt(f),
             Self::DialFailed { failure } => write!(f, "the outgoing call failed: {failure}"),
             Self::Redirected { leg, targets } => {

@@ -162,8 +162,8 @@ impl TrunkMarks {
     pub(crate) fn of(call: &Call) -> Self {
         let incoming = call.came_by.clone().filter(|_| !call.has_ended());
         let alive = call.legs.values().filter(|leg| leg.state.is_alive());
-        let outgoing = alive.filter_map(|leg| match &leg.role {
-            Role::Trunk(name) => Some(name.clone()),
+        let outgoing = alive.filter_map(|leg| match leg.reached_as() {
+            Role::Trunk(name) => Some(name),
             Role::Caller | Role::Agent(_) | Role::Target => None,
         });
         Self { incoming, outgoing: outgoing.collect() }

@@ -16,6 +16,7 @@ use crate::call::{
 };
 use crate::dialer::Listen;
 use crate::flow::Action;
+use crate::notice::Notice;
 use crate::ids::LegNumber;
 use crate::supervision::{Supervision, SupervisionMode};
 
@@ -91,6 +92,8 @@ pub enum Hears {
     Prompts { seq: u32 },
     /// Itself.
     Echo,
+    /// A built-in announcement, again and again.
+    Notice(Notice),
 }
 
 impl Hears {
@@ -109,7 +112,7 @@ impl Hears {
         let (one, more) = match self {
             Self::Leg(number) => (Some(*number), None),
             Self::Mix(legs) => (None, Some(legs)),
-            Self::Nothing | Self::Music | Self::Ringback | Self::Prompts { .. } | Self::Echo => {
+            Self::Nothing | Self::Music | Self::Ringback | Self::Prompts { .. } | Self::Echo | Self::Notice(_) => {
                 (None, None)
             }
         };
@@ -195,7 +198,7 @@ impl Call {
             LegState::Arriving => self.wants_of_arriving_leg(),
             LegState::Answering | LegState::Answered { .. } => LegWant::Answered,
             LegState::Dialing | LegState::Ringing => LegWant::Invited {
-                role: leg.role.clone(),
+                role: leg.reached_as(),
                 target: leg.target.clone(),
                 shows: leg.shows.clone(),
                 auto_answer: leg.auto_answer,
@@ -227,6 +230,9 @@ impl Call {
             Some(supervision) => self.hears_supervised(number, supervision),
             None => self.hears_apart(number),
         };
+        if let Some(notice) = self.notice_for(number, &hears) {
+            return Hears::Notice(notice);
+        }
         let is_muted = |leg: LegNumber| self.legs.get(&leg).is_some_and(|leg| leg.muted);
         if hears.voices().any(is_muted) {
             return Hears::these(hears.voices().filter(|leg| !is_muted(*leg)));

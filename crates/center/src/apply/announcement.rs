@@ -13,12 +13,13 @@ use crate::record::{ANNOUNCEMENT, SegmentKind};
 use crate::state::FlowEntry;
 use crate::timeline::What;
 use crate::turn::Turn;
-use crate::{Call, CallResult, Cause, Center, Direction, Phase, Role};
+use crate::{Call, CallId, CallResult, Cause, Center, Direction, Directory, Phase, Role};
 
-struct Announcement {
-    name: &'static str,
-    english: &'static str,
-    chinese: &'static str,
+/// A built-in text. It has no apostrophe, because it stands in a TOML literal.
+pub(super) struct Announcement {
+    pub(super) name: &'static str,
+    pub(super) english: &'static str,
+    pub(super) chinese: &'static str,
 }
 
 const CLOSED: Announcement = Announcement {
@@ -40,25 +41,25 @@ const FAILED: Announcement = Announcement {
 };
 
 impl Announcement {
+    /// The steps that say it, to follow a step that has no `next` yet. The last one has none either.
     /// Each language has its own step, so that a missing voice does not silence the other.
-    fn flow_text(&self, country: &str) -> Arc<str> {
-        let (english, chinese) = (("en", self.english), ("zh", self.chinese));
-        let prompts = match country {
-            "" => vec![english, chinese],
-            "86" => vec![chinese, english],
-            _ => vec![english],
-        };
-        let mut text =
-            "title = 'Announcement'\nstart = 'answer'\n[steps.answer]\ndo = 'answer'\n".to_owned();
-        text.extend(prompts.iter().map(|(language, words)| {
+    pub(super) fn steps(&self, directory: &Directory, barge_in: bool) -> String {
+        let (name, spoken) = (self.name, directory.in_its_languages(self.english, self.chinese));
+        let step = |(language, words): (&str, &str)| {
             format!(
-                "next = 'say_{language}'\n[steps.say_{language}]\ndo = 'play'\nbarge_in = false\n\
+                "next = '{name}_{language}'\n[steps.{name}_{language}]\ndo = 'play'\nbarge_in = {barge_in}\n\
                  prompts = [{{ text = '{words}', language = '{language}' }}]\n"
             )
-        }));
-        (text + "next = 'end'\n[steps.end]\ndo = 'hang_up'\n").into()
+        };
+        spoken.into_iter().map(step).collect()
     }
 }
+
+/// The beginning of a built-in flow, up to where its first step says what is next.
+pub(super) const ANSWER: &str = "title = 'Announcement'\nstart = 'answer'\n[steps.answer]\ndo = 'answer'\n";
+
+/// Its end.
+pub(super) const HANG_UP: &str = "next = 'end'\n[steps.end]\ndo = 'hang_up'\n";
 
 impl Call {
     fn hears_announcement(&self) -> bool {
@@ -83,7 +84,8 @@ impl Call {
         let is_fax = self.act().is_some_and(|act| matches!(act.action, Action::Fax { .. }));
         // A desk shows the reason, and campaigns have their own messages until a lead is transferred.
         let has_dialled = self.direction == Direction::Inbound || self.dialled_by.is_some();
-        if !(has_dialled || is_lead)
+        let was_promised = self.cut_off_from.is_some() && result == CallResult::Failed;
+        if !(has_dialled || is_lead || self.cut_off_from.is_some())
             || is_fax
             || self.conversation().is_some()
             || self.hears_announcement()
@@ -91,7 +93,7 @@ impl Call {
             return None;
         }
         // Before the answer, the caller's own network plays a tone or a message for our status.
-        let is_cut_off = (leg.role == Role::Caller || is_lead)
+        let is_cut_off = was_promised || (leg.role == Role::Caller || is_lead)
             && leg.state.is_answered()
             && matches!(
                 cause,
@@ -128,26 +130,29 @@ impl Center {
             (call.phase, call.recall, call.beep) = (Phase::Arriving, None, None);
         });
         self.release_others(turn, call, cause);
-        let (key, flow) = self.flow_of_announcement(turn, &announcement);
-        // The record goes on naming the flow that the caller came through.
+        self.announce(turn, id, &announcement);
+        true
+    }
+
+    /// Answers the served leg, says this, and hangs up.
+    pub(super) fn announce(&mut self, turn: &mut Turn, id: CallId, announcement: &Announcement) {
+        let text = [ANSWER, &announcement.steps(&self.directory, false), HANG_UP].concat();
+        self.begin_built_in_flow(turn, id, &format!("{ANNOUNCEMENT}{}", announcement.name), text);
+    }
+
+    /// The flow is kept until its last call leaves it. The record goes on naming the flow that the caller came through.
+    pub(super) fn begin_built_in_flow(&mut self, turn: &mut Turn, id: CallId, name: &str, text: String) {
+        let key = FlowKey { name: name.into(), version: FlowVersion::of(&text) };
+        let entry = self.flows.entry(key.clone()).or_insert_with(|| {
+            turn.outcome.touched.flows.insert(key.clone());
+            let flow = Flow::parse(&key.name, &text).expect("the built-in texts are valid flows");
+            FlowEntry { text: text.into(), flow: Arc::new(flow), calls: 0 }
+        });
+        let (flow, at) = (Arc::clone(&entry.flow), turn.at);
         let next = self.walk(turn, id, |call, context| {
             call.begin_segment(SegmentKind::Ivr(key.name.clone()), at);
             flow::start_after(&flow, &mut call.variables, context)
         });
         self.follow(turn, id, key, next);
-        true
-    }
-
-    /// The flow is kept until its last call leaves it.
-    fn flow_of_announcement(&mut self, turn: &mut Turn, of: &Announcement) -> (FlowKey, Arc<Flow>) {
-        let text = of.flow_text(self.directory.numbering.as_ref().map_or("", |rule| &rule.country));
-        let name = format!("{ANNOUNCEMENT}{}", of.name).into();
-        let key = FlowKey { name, version: FlowVersion::of(&text) };
-        let entry = self.flows.entry(key.clone()).or_insert_with(|| {
-            turn.outcome.touched.flows.insert(key.clone());
-            let flow = Flow::parse(&key.name, &text).expect("the built-in texts are valid flows");
-            FlowEntry { text, flow: Arc::new(flow), calls: 0 }
-        });
-        (key, Arc::clone(&entry.flow))
     }
 }

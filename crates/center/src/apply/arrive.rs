@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::end::End;
 use super::invite::Invitation;
 use super::{check_text, check_wire, count};
-use crate::call::{CALLS_MAX, LegState, Meanwhile, Party};
+use crate::call::{CALLS_MAX, LegState, Meanwhile};
 use crate::directory::{Destination, Directory, QueueConfig, SKILLS_MAX, Skills};
 use crate::event::Happened;
 use crate::flow::Variables;
@@ -16,7 +16,7 @@ use crate::timeline::{Timeline, What};
 use crate::turn::Turn;
 use crate::{
     AgentId, Arrived, Call, CallId, CallResult, Cause, Center, Direction, Index, Leg, LegNumber,
-    Millis, Phase, Queue, QueueId, Rejected, Reply, Role, Route, Side,
+    Millis, Phase, Queue, QueueId, Rejected, Reply, Role, Route, Side, Wire,
 };
 
 /// Routes that a call may follow within one command: a flow that transfers to a number that
@@ -90,6 +90,34 @@ impl Call {
             fax_channel: None,
             beep: None,
             last_dial_failure: None,
+            tried_people: Vec::new(),
+            missed_by: None,
+            cut_off_from: None,
+            agent_note: None,
+            voicemail: None,
+        }
+    }
+}
+
+impl Leg {
+    /// The leg of an INVITE that came in.
+    pub(super) fn arriving(role: Role, wire: Wire) -> Self {
+        Self {
+            role,
+            target: "".into(),
+            shows: crate::Party::default(),
+            state: LegState::Arriving,
+            auto_answer: false,
+            ring_seconds: 0,
+            attempt: None,
+            held: false,
+            held_at_desk: false,
+            wire,
+            muted: false,
+            keys: None,
+            lives_elsewhere: 0,
+            unreachable: None,
+            replaces: None,
         }
     }
 }
@@ -132,26 +160,13 @@ impl Center {
             call.needs = Arc::new(class.skills.clone());
             call.timeline.note(turn.at, What::Classed { class: class.name.clone() });
         }
-        let dials = arrived.phone.filter(|agent| self.can_dial(agent).is_ok());
+        let code = self.phone_code(&call);
+        let dials = arrived.phone.filter(|agent| code.is_none() && self.can_dial(agent).is_ok());
         if let Some(agent) = &dials {
             (call.direction, call.agent) = (Direction::Outbound, Some(agent.clone()));
             call.timeline.note(turn.at, What::Dialled { agent: agent.clone() });
         }
-        call.add_leg(Leg {
-            role: dials.clone().map_or(Role::Caller, Role::Agent),
-            target: "".into(),
-            shows: Party::default(),
-            state: LegState::Arriving,
-            auto_answer: false,
-            ring_seconds: 0,
-            attempt: None,
-            held: false,
-            held_at_desk: false,
-            wire: arrived.wire,
-            muted: false,
-            keys: None,
-            lives_elsewhere: 0,
-        });
+        call.add_leg(Leg::arriving(dials.clone().map_or(Role::Caller, Role::Agent), arrived.wire));
         let id = call.id;
         let screen = self.screen(turn, &call);
         turn.announce(Happened::CallBegan { call: screen });
@@ -172,9 +187,10 @@ impl Center {
             self.refuse(turn, id, 503);
             return Ok(Reply::Done);
         }
-        match emergency {
-            Some(destination) => self.send_to(turn, id, destination),
-            None => self.leads_on(turn, id, &arrived.called),
+        match (emergency, code) {
+            (Some(destination), _) => self.send_to(turn, id, destination),
+            (None, Some((agent, code))) => self.run_phone_code(turn, id, &agent, code),
+            (None, None) => self.leads_on(turn, id, &arrived.called),
         }
         Ok(Reply::Done)
     }
@@ -276,6 +292,9 @@ impl Center {
         self.edit_call(turn, id, |call| {
             call.close_ring(at);
             call.phase = phase(call);
+            if kind != SegmentKind::Ringing {
+                call.tried_people.clear();
+            }
             call.begin_segment(kind, at);
         });
     }
@@ -301,7 +320,7 @@ impl Center {
         self.enqueue_at(turn, id, queue, (priority, Some(place)));
     }
 
-    fn enqueue_at(
+    pub(super) fn enqueue_at(
         &mut self,
         turn: &mut Turn,
         id: CallId,
@@ -320,7 +339,9 @@ impl Center {
         let class_priority = self.calls.get(&id).map_or(0, |call| call.class_priority);
         let priority = priority.saturating_add(config.priority).saturating_add(class_priority);
         self.count_entry(turn, queue);
-        let live = self.queues.get(queue).filter(|_| !is_away);
+        // A customer who was cut off is served even after closing time.
+        let resumes = before.is_some() && self.is_cut_off(id);
+        let live = self.queues.get(queue).filter(|_| !is_away && !resumes);
         let refusal = live.and_then(|live| closed_or_deserted(&directory, config, live, turn.at));
         if let Some(refusal) = refusal {
             return self.turn_away(turn, id, queue, refusal);
@@ -341,11 +362,11 @@ impl Center {
         let call_back_max = config.call_backs.wait_seconds_max;
         let patience = if is_away { call_back_max } else { config.max_wait_seconds };
         let until = (patience > 0).then(|| at.plus_seconds(patience));
-        let wanted = self.waits_for_last_agent(id, queue, config);
+        let wanted = self.waits_for_last_agent(id, queue, config).filter(|_| !resumes);
         let (ring, next) = config.distribution.ring_at(since, at);
         let last_agent_until = at.plus_seconds(config.distribution.last_agent_seconds);
         let widens = if wanted.is_some() { Some(last_agent_until) } else { next };
-        let closes = config.closes(&directory, at).filter(|_| !is_away);
+        let closes = config.closes(&directory, at).filter(|_| !is_away && !resumes);
         self.enter(turn, id, SegmentKind::Queue(queue.clone()), |call| {
             call.priority = priority;
             call.queue = Some(queue.clone());
@@ -368,7 +389,7 @@ impl Center {
             }
         });
         turn.announce(Happened::CallQueued { call: id, queue: queue.clone(), ahead });
-        if !self.waits_briefly(turn, id, queue) {
+        if !resumes && !self.waits_briefly(turn, id, queue) {
             self.begin_waiting_flow(turn, id);
         }
     }

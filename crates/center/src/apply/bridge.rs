@@ -49,7 +49,7 @@ impl Center {
             if talker.is_some() {
                 call.agent = talker;
             }
-            call.recall = None;
+            (call.recall, call.missed_by, call.cut_off_from) = (None, None, None);
             call.parties_most = call.parties_most.max(2);
             Phase::Bridged { parties: vec![a, b], held_since: None, consultation: None }
         });
@@ -83,6 +83,7 @@ impl Center {
             agent.last_call = Some(LastCall { call: id, queue, disposal });
         });
         self.remember_served(turn, &call, agent);
+        self.clear_missed_calls(turn, &call, agent);
     }
 
     /// An agent talks with somebody in the call.

@@ -44,7 +44,7 @@ impl Bill {
         Self::of(taker.agent().filter(|_| matches!(taker, Taker::Asking(_))), None)
     }
 
-    fn by_trunk(mut self, name: &str) -> Self {
+    pub(super) fn by_trunk(mut self, name: &str) -> Self {
         let trunk = Scope::Trunk.account(name);
         self.counted.retain(|account| account.scope != Scope::Trunk || *account == trunk);
         if !self.counted.contains(&trunk) {
@@ -70,6 +70,14 @@ impl Center {
 
     /// The accounts that are charged, besides the trunk, if this call is sent outside now.
     pub(super) fn payers(&self, call: &Call) -> Bill {
+        let mut bill = self.payers_before_forwarding(call);
+        let forwarder = call.tried_people.last().map(|by| Scope::Agent.account(by.as_str()));
+        let forwarder = forwarder.filter(|account| !bill.new.contains(account));
+        bill.new.extend(forwarder);
+        bill
+    }
+
+    fn payers_before_forwarding(&self, call: &Call) -> Bill {
         if let Some(agent) = &call.recall {
             return Bill::of(Some(agent), None);
         }
@@ -129,7 +137,7 @@ impl Center {
         self.within_limits(at, payers.by_trunk(trunk), number.split(';').next().unwrap_or_default())
     }
 
-    fn within_limits(&self, at: Millis, bill: Bill, number: &str) -> Result<Bill, Limited> {
+    pub(super) fn within_limits(&self, at: Millis, bill: Bill, number: &str) -> Result<Bill, Limited> {
         let numbering = self.directory.numbering.clone().unwrap_or_default();
         let accounts = || bill.new.iter().chain(&bill.counted);
         let mut exempt = accounts().filter_map(|of| self.limit_of(of)).flat_map(|of| &of.exempt);

@@ -283,7 +283,7 @@ impl Center {
         let directory = Arc::clone(&self.directory);
         for (id, config) in people.iter().filter_map(|id| directory.agents.get_key_value(id)) {
             let Some(agent) = self.agents.get(id) else { continue };
-            if agent.session.is_some() || agent.state.call().is_some() {
+            if agent.is_attended() || agent.state.call().is_some() {
                 continue;
             }
             let is_logged_out = matches!(agent.state, AgentState::LoggedOut { .. });

@@ -179,13 +179,14 @@ impl Center {
         id: CallId,
         agent: &AgentId,
     ) -> crate::call::Offer {
-        let leg = self.invite_phone(turn, id, agent, CONNECT_SECONDS);
+        let seconds = self.time_to_answer(agent, CONNECT_SECONDS);
+        let leg = self.invite_phone(turn, id, agent, seconds);
         self.edit_call(turn, id, |call| {
             if let Some(leg) = call.legs.get_mut(&leg) {
-                leg.auto_answer = true;
+                leg.auto_answer = !leg.is_mobile();
             }
         });
-        let until = turn.at.plus_seconds(CONNECT_SECONDS);
+        let until = turn.at.plus_seconds(seconds);
         let (agent, since) = (agent.clone(), turn.at);
         crate::call::Offer { agent, since, until, stage: Stage::Accepted(leg) }
     }

@@ -58,14 +58,15 @@ impl Center {
         let at = turn.at;
         self.note(turn, id, What::Accepted { agent: agent.clone() });
         self.withdraw_others(turn, id, agent);
-        let leg = self.invite_phone(turn, id, agent, CONNECT_SECONDS);
+        let seconds = self.time_to_answer(agent, CONNECT_SECONDS);
+        let leg = self.invite_phone(turn, id, agent, seconds);
         self.edit_call(turn, id, |call| {
             if let Some(leg) = call.legs.get_mut(&leg) {
-                leg.auto_answer = true;
+                leg.auto_answer = !leg.is_mobile();
             }
             if let Some(offer) = call.offer_to_mut(agent) {
                 offer.stage = Stage::Accepted(leg);
-                offer.until = at.plus_seconds(CONNECT_SECONDS);
+                offer.until = at.plus_seconds(seconds);
             }
         });
         self.set_agent(turn, agent, AgentState::Reserved { since: at, call: id });
@@ -201,6 +202,7 @@ impl Center {
             return Err(Rejected::NoSuchDisposition { disposition, queue: queue.clone() });
         }
         let at = turn.at;
+        self.keep_agent_note(turn, call, &id, note.as_ref());
         let said = disposition.clone();
         turn.tell(&id, Happened::Disposed { agent: id.clone(), call, disposition: said });
         let row = Disposition { call, agent: id.clone(), queue, disposition, note, at };

@@ -80,6 +80,7 @@ impl Center {
         let of_campaign = self.terms_of(call).and_then(|terms| terms.auto_answer);
         let by_itself = of_campaign.unwrap_or(config.answers_on != AnswersOn::Phone);
         let ring_seconds = if by_itself { CONNECT_SECONDS } else { OWN_RING_SECONDS };
+        let ring_seconds = self.time_to_answer(&id, ring_seconds);
         let until = turn.at.plus_seconds(ring_seconds);
         let own_phone = Invitation {
             shows: Some(to),

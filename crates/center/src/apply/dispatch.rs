@@ -171,6 +171,13 @@ impl Center {
             }
             Seen::Beep => self.beep_heard(turn, call),
             Seen::TalksOn => self.talks_on(turn, call),
+            Seen::LegUnreachable { leg, unreachable } => {
+                self.leg_unreachable(turn, (call, leg), unreachable)
+            }
+            Seen::Forwarded { leg, to } => self.phone_forwards(turn, (call, leg), to),
+            Seen::ReferredByTrunk { leg, to, replaces } => {
+                self.referred_by_trunk(turn, (call, leg), to, replaces)
+            }
             Seen::FaxTone => self.fax_tone(turn, call),
             Seen::HandedOver => Ok(self.handed_over(turn, call)),
         }

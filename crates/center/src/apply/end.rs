@@ -50,6 +50,7 @@ impl Center {
             if has_secret_input {
                 call.variables.forget_secrets();
                 call.variables.forget_bot();
+                call.agent_note = None;
             }
             call.close_hold(at);
             call.close_ring(at);
@@ -76,6 +77,9 @@ impl Center {
         let failure = ended.dial_failure();
         turn.announce(Happened::CallEnded { call: id, queue, agent, result, by, cause, failure });
         self.free_agents(turn, &call, by, cause);
+        if !has_message {
+            self.list_missed_call(turn, &call, (by, cause));
+        }
         if let Some(cdr) = of_campaign {
             self.end_attempt(turn, &cdr, failure);
         }

@@ -8,7 +8,7 @@ use crate::leg::Attempt;
 use crate::record::SegmentKind;
 use crate::timeline::What;
 use crate::turn::Turn;
-use crate::{CallId, Center, Leg, LegNumber, LegState, Party, Phase, Role, Wire};
+use crate::{Call, CallId, Center, Direction, Leg, LegNumber, LegState, Party, Phase, Role, Wire};
 
 /// Whom to invite, and how.
 pub(super) struct Invitation {
@@ -47,34 +47,28 @@ impl Center {
     ) -> LegNumber {
         let at = turn.at;
         let Invitation { role, target, shows, auto_answer, ring_seconds, attempt, bill } =
-            invitation;
-        let trunk = match &role {
-            Role::Trunk(name) => Some(name.clone()),
+            self.through_trunk_if_mobile(turn, id, invitation);
+        let mut leg = Leg {
+            target: target.clone(),
+            state: LegState::Dialing,
+            auto_answer,
+            ring_seconds,
+            attempt,
+            ..Leg::arriving(role, Wire::default())
+        };
+        leg.shows = self.shown_on(id, &leg, shows);
+        let trunk = match leg.reached_as() {
+            Role::Trunk(name) => Some(name),
             Role::Caller | Role::Agent(_) | Role::Target => None,
         };
         if let Some(name) = &trunk {
             self.take_one_out(turn, name);
         }
         let leg = self.edit_call(turn, id, |call| {
-            if let Role::Trunk(trunk) = &role {
+            if let Role::Trunk(trunk) = &leg.role {
                 call.trunk = Some(trunk.clone());
             }
-            let shows = shows.map(|number| Party { number, name: None });
-            let leg = call.add_leg(Leg {
-                role,
-                target: target.clone(),
-                shows: shows.unwrap_or_else(|| call.caller.clone()),
-                state: LegState::Dialing,
-                auto_answer,
-                ring_seconds,
-                attempt,
-                held: false,
-                held_at_desk: false,
-                wire: Wire::default(),
-                muted: false,
-                keys: None,
-                lives_elsewhere: 0,
-            });
+            let leg = call.add_leg(leg);
             call.last_dial_failure = None;
             call.timeline.note(at, What::Invited { leg, target });
             if let Some(trunk) = trunk {
@@ -84,5 +78,38 @@ impl Center {
         });
         self.charge(turn, (id, leg), bill);
         leg
+    }
+
+    /// What a new leg's phone displays. An agent's shows the customer, after the name of the queue that offers the call.
+    fn shown_on(&self, id: CallId, leg: &Leg, number: Option<Arc<str>>) -> Party {
+        let Some(call) = self.calls.get(&id) else { return Party::default() };
+        let chosen = number.map(|number| Party { number, name: None });
+        if self.version() < 6 || leg.role.agent().is_none() || leg.is_mobile() {
+            return chosen.unwrap_or_else(|| call.caller.clone());
+        }
+        let Party { number, name } = chosen.unwrap_or_else(|| call.customer());
+        let queue = call.queue.as_ref().filter(|_| call.is_queued());
+        let label = queue.and_then(|queue| Some(&self.directory.queues.get(queue)?.label));
+        let name = match label.filter(|label| !label.is_empty()) {
+            Some(label) => Some(format!("{label}: {}", name.as_ref().unwrap_or(&number)).into()),
+            None => name,
+        };
+        Party { number, name }
+    }
+}
+
+impl Call {
+    /// Who called, or the party outside whom an outbound call has reached.
+    pub(crate) fn customer(&self) -> Party {
+        let has_answered = |leg: &&Leg| {
+            self.direction == Direction::Outbound
+                && leg.role.is_outside()
+                && (leg.state.is_answered() || self.has_talked())
+        };
+        let mut legs = self.legs.get(&self.served).into_iter().chain(self.legs.values());
+        let Some(leg) = legs.find(has_answered) else { return self.caller.clone() };
+        let dialled = leg.attempt.as_ref().filter(|_| leg.role != Role::Target);
+        let number = dialled.map_or(&self.called, |attempt| &attempt.outside.number);
+        Party { number: Arc::clone(number), name: None }
     }
 }

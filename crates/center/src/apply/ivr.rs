@@ -186,6 +186,7 @@ impl Center {
             },
             None => action,
         };
+        let action = self.with_voicemail(id, &key, action);
         let action = if self.version() < 5 { action.without_speech() } else { action };
         let action = match action {
             Action::Feature(request) if self.version() < 5 => Action::Http(request.for_version_4()),
@@ -305,6 +306,9 @@ impl Center {
                     }
                     None => self.fail_flow(turn, id, &self.no_way_to(&number)),
                 }
+            }
+            Next::HangUp { .. } if &*key.name == super::voicemail::MENU => {
+                self.voicemail_was_played(turn, id);
             }
             Next::HangUp { cause, .. } => self.end_by_flow(turn, id, cause),
             // It was looked at before.

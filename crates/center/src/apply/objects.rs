@@ -101,6 +101,7 @@ impl Center {
         if let Some(session) = self.agents.get(&person).and_then(|agent| agent.session) {
             self.log_out(turn, session, SessionEnd::Reconfigured, reasons::SIGNED_OUT);
         }
+        self.sign_out_of_phone(turn, &person, reasons::SIGNED_OUT);
         if self.registrations.remove(&person).is_some() {
             turn.outcome.touched.registrations.insert(person.clone());
             self.move_agent(turn, &person);

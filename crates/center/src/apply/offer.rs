@@ -8,7 +8,7 @@ use crate::call::{LEG_NUMBERS_MAX, LegState, Offer, Stage};
 use crate::dialer::Progress;
 use crate::directory::{AnswersOn, QueueConfig, Strategy};
 use crate::event::{Happened, OfferEnd};
-use crate::record::{SegmentKind, Stint};
+use crate::record::Stint;
 use crate::timeline::{Returned, What, Why};
 use crate::turn::Turn;
 use crate::{
@@ -48,38 +48,6 @@ impl Center {
         self.hold_agent_for(turn, id, agent);
     }
 
-    /// Offers a call to the agent whose number was dialled, if that agent is free.
-    pub(super) fn offer_directly(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId) {
-        let Some(found) = self.agents.get(agent) else {
-            self.refuse(turn, id, 404);
-            return;
-        };
-        let status = match &found.state {
-            AgentState::Ready { .. } | AgentState::NotReady { .. }
-                if self.can_be_offered(found) =>
-            {
-                None
-            }
-            // RFC 3261 §21.4.18: unavailable now; §21.4.24: busy here.
-            AgentState::Ready { .. }
-            | AgentState::NotReady { .. }
-            | AgentState::LoggedOut { .. } => Some((480, CallResult::NoAnswer)),
-            AgentState::Reserved { .. }
-            | AgentState::Ringing { .. }
-            | AgentState::Talking { .. }
-            | AgentState::Held { .. }
-            | AgentState::WrapUp { .. } => Some((486, CallResult::Busy)),
-        };
-        if let Some((status, result)) = status {
-            self.end_call(turn, id, End(Side::System, Cause::Refused { status }, result));
-            return;
-        }
-        self.note_offer(turn, id, agent.clone(), Why::Called);
-        let offer = self.make_offer(turn, id, agent, RING_SECONDS);
-        self.enter(turn, id, SegmentKind::Ringing, |_| Phase::Direct { offer });
-        self.hold_agent_for(turn, id, agent);
-    }
-
     /// Invites the phone, or rings the desk. An agent without a desk has only the phone.
     pub(super) fn make_offer(
         &mut self,
@@ -91,6 +59,7 @@ impl Center {
         if self.progress_of(id) == Some(Progress::Waiting) {
             return self.connect_at_once(turn, id, agent);
         }
+        let ring_seconds = self.time_to_answer(agent, ring_seconds);
         let until = turn.at.plus_seconds(ring_seconds);
         let has_desk = self.agents.get(agent).is_some_and(|agent| agent.session.is_some());
         let answers_on = self.config_of(agent).map(|config| config.answers_on);
@@ -166,7 +135,7 @@ impl Center {
         let at = turn.at;
         self.edit_agent(turn, id, |agent| {
             if matches!(state, AgentState::LoggedOut { .. }) {
-                agent.phone = None;
+                (agent.phone, agent.at_phone) = (None, false);
             }
             agent.state = state;
             agent.entered = at;
@@ -231,19 +200,7 @@ impl Center {
             self.consultation_ends(turn, id, why.cause());
         }
         if let Some(Phase::Direct { .. }) = self.calls.get(&id).map(|call| &call.phase) {
-            let (by, cause, result) = match why {
-                Returned::NoAnswer => (Side::System, Cause::NoAnswer, CallResult::NoAnswer),
-                Returned::Refused { status } => {
-                    (Side::Called, Cause::Refused { status }, result_of(status))
-                }
-                Returned::Declined => {
-                    (Side::Agent, Cause::Refused { status: 603 }, CallResult::Rejected)
-                }
-                Returned::SignedOut | Returned::Reconfigured | Returned::NotReached { .. } => {
-                    (Side::System, Cause::Refused { status: 480 }, CallResult::NoAnswer)
-                }
-            };
-            self.end_call(turn, id, End(by, cause, result));
+            self.direct_offer_failed(turn, id, &agent, why);
         }
     }
 
@@ -289,7 +246,7 @@ impl Center {
                 return;
             }
         };
-        let has_desk = self.agents.get(id).is_some_and(|agent| agent.session.is_some());
+        let has_desk = self.agents.get(id).is_some_and(|agent| agent.is_attended());
         let is_always_ready = self.config_of(id).is_some_and(|config| config.always_ready);
         if !has_desk && !is_always_ready {
             self.release_agent(turn, id, None);
@@ -366,7 +323,7 @@ impl Center {
             return;
         };
         let since = turn.at;
-        if agent.session.is_none() {
+        if !agent.is_attended() {
             if !config.always_ready {
                 let reason = reasons::CONNECTION_LOST.into();
                 self.set_agent(turn, id, AgentState::LoggedOut { since, reason });
@@ -403,6 +360,11 @@ pub(super) struct WrapUp {
 }
 
 impl Agent {
+    /// Somebody has signed in, at a desk or at the phone, who can say when they are ready.
+    pub(super) fn is_attended(&self) -> bool {
+        self.session.is_some() || self.at_phone
+    }
+
     /// A call is about to bind the agent: what they are goes on afterwards. From a wrap-up goes on what
     /// they wished for before it.
     pub(super) fn is_called_on(&mut self) {
@@ -497,7 +459,7 @@ mod tests {
             queues: vec![queue.clone()],
             shows: None,
             skills: BTreeMap::new(),
-            supervises: Vec::new(),
+            supervises: Vec::new(), forwarding: None,
         };
         let directory = Directory {
             numbers: BTreeMap::from([("q".into(), Route::Queue(queue.clone()))]),

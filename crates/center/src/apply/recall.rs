@@ -91,6 +91,7 @@ impl Center {
     }
 
     fn goes_back(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId, way: WayBack) {
+        self.edit_call(turn, id, |call| call.tried_people.clear());
         match way {
             WayBack::Agent => {
                 self.note(turn, id, What::Recalled { agent: agent.clone() });

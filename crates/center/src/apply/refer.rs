@@ -1,7 +1,7 @@
 //! What an agent's phone asks for by itself: a transfer by REFER (RFC 3515), to a number, or to whom
 //! it has reached in another call of its own (Replaces, RFC 3891; RFC 5589 §7).
 //!
-//! Phones of agents may what their desks may; others nothing, since they are not ours. Which dialog
+//! An agent's phone may do what their desk may. Trunks are in `trunk_refer`, and anybody else is refused. Which dialog
 //! a Replaces names is the node's business; whose call it is, and whether it can be taken over, is
 //! decided here. The leg of who was reached moves into the first call, with its dialog: one call, one
 //! owner and one record go on with the customer, and the other call ends. No moment has both.
@@ -21,7 +21,7 @@ use crate::record::SegmentKind;
 use crate::timeline::What;
 use crate::turn::Turn;
 use crate::{
-    AgentId, Call, CallId, CallResult, Cause, Center, Index, Leg, LegNumber, Millis, QueueId,
+    AgentId, Call, CallId, CallResult, Cause, Center, Index, Leg, LegNumber, LegState, Millis, QueueId,
     Rejected, Reply, Role, Side,
 };
 
@@ -99,7 +99,10 @@ impl Center {
         let wrong = |needs| Rejected::WrongPhase { call: other, is: call.phase_name(), needs };
         let is_answered =
             |leg: LegNumber| call.legs.get(&leg).is_some_and(|leg| leg.state.is_answered());
-        // RFC 3891 §3: an early dialog is not replaced by who is called.
+        let rings = call.legs.get(&LegNumber::FIRST).is_some_and(|leg| leg.state == LegState::Arriving);
+        if rings && self.version() >= 6 {
+            return Ok(Reached::Number);
+        }
         if !is_answered(LegNumber::FIRST) || call.served != LegNumber::FIRST {
             return Err(wrong("to be answered and with the phone that dialled"));
         }
@@ -135,7 +138,11 @@ impl Center {
         (other, asked): (CallId, LegNumber),
     ) {
         let Some(before) = self.calls.get(&id).cloned() else { return };
-        let Some(leg) = self.moves_out(turn, id, (other, asked)) else { return };
+        let moved = self.moves_out(turn, id, (other, asked), CallResult::Answered);
+        let Some(mut leg) = moved else { return };
+        if self.version() >= 6 && leg.role.agent().is_some() {
+            leg.shows = before.customer();
+        }
         turn.tell(agent, transferred(id, agent, None));
         self.move_charge(turn, (other, asked), (id, LegNumber(before.next_leg)));
         let (at, talker) = (turn.at, leg.role.agent().cloned());
@@ -176,11 +183,12 @@ impl Center {
     }
 
     /// Takes a leg out of its call, which ends. Its dialog goes on where it goes.
-    fn moves_out(
+    pub(super) fn moves_out(
         &mut self,
         turn: &mut Turn,
         id: CallId,
         (other, asked): (CallId, LegNumber),
+        result: CallResult,
     ) -> Option<Leg> {
         let leg = self.edit_call(turn, other, |call| {
             call.moved = Some(asked);
@@ -188,7 +196,7 @@ impl Center {
             let lives_elsewhere = leg.lives_elsewhere.saturating_add(call.epoch).saturating_add(1);
             Some(Leg { lives_elsewhere, muted: false, held_at_desk: false, keys: None, ..leg })
         });
-        self.gives_up(turn, id, other, CallResult::Answered);
+        self.gives_up(turn, id, other, result);
         leg
     }
 
@@ -264,7 +272,8 @@ impl Center {
         }
         self.check_limits(turn.at, agent, &to)?;
         // Before that, so that an agent who rings there is free to be asked again.
-        self.gives_up(turn, id, other, CallResult::IvrCompleted);
+        let rings = self.version() >= 6 && self.looked_up(other)?.answered.is_none();
+        self.gives_up(turn, id, other, if rings { CallResult::NoAnswer } else { CallResult::IvrCompleted });
         self.transfer_to(turn, (agent, id), talk, to)
     }
 }

@@ -133,7 +133,7 @@ pub(crate) mod tests {
             queues: Vec::new(),
             shows: None,
             skills: crate::directory::Skills::new(),
-            supervises: Vec::new(),
+            supervises: Vec::new(), forwarding: None,
         }
     }
 

@@ -218,6 +218,7 @@ impl Center {
         self.edit_call(turn, id, |call| {
             let act = Act { seq: call.next_act, action };
             call.next_act += 1;
+            call.tried_people.clear();
             let place = Box::new(InFlow { flow, position, act, heard_at: at, until });
             if let Phase::Queued { meanwhile, .. } = &mut call.phase {
                 meanwhile.becomes(Meanwhile::InFlow(place));

@@ -38,7 +38,7 @@ impl Center {
             self.end_session(turn, previous, SessionEnd::SignedInElsewhere);
         }
         let since = turn.at;
-        self.edit_agent(turn, id, |agent| agent.session = Some(session));
+        self.edit_agent(turn, id, |agent| (agent.session, agent.at_phone) = (Some(session), false));
         let new = Session { id: session, agent: id.clone(), node, since, link: Link::Live };
         self.insert_session(turn, new);
         turn.tell(id, Happened::SignedIn { agent: id.clone(), session });

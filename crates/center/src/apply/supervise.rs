@@ -170,7 +170,7 @@ impl Center {
         Ok(Invitation {
             shows: Some(of.as_str().into()),
             auto_answer,
-            ring_seconds: if auto_answer { CONNECT_SECONDS } else { OWN_RING_SECONDS },
+            ring_seconds: self.time_to_answer(by, if auto_answer { CONNECT_SECONDS } else { OWN_RING_SECONDS }),
             ..Invitation::to(Role::Agent(by.clone()), device.clone())
         })
     }
@@ -324,6 +324,11 @@ impl Center {
     ) -> Result<Reply, Rejected> {
         self.check_supervisor(by, of)?;
         let agent = self.agent_of(of)?;
+        if agent.at_phone {
+            forced(turn, by, of, None);
+            self.sign_out_of_phone(turn, of, reasons::FORCED_OUT);
+            return Ok(Reply::Done);
+        }
         let Some(session) = agent.session else {
             let (is, needs) = (agent.state.name(), "a session");
             return Err(Rejected::WrongState { agent: of.clone(), is, needs });

@@ -192,6 +192,7 @@ impl Center {
 
     fn set_consultation(&mut self, turn: &mut Turn, id: CallId, by: LegNumber, reach: Reach) {
         self.edit_call(turn, id, |call| {
+            call.tried_people.clear();
             if let Phase::Bridged { consultation, .. } = &mut call.phase {
                 *consultation = Some(Consultation { by, reach, aside: true });
             }
@@ -436,7 +437,8 @@ impl Center {
         let asked = consultation.filter(|consultation| consultation.by != number);
         let asked = asked.and_then(|consultation| consultation.reach.talking());
         if let (&[alone], None, Side::Agent) = (others.as_slice(), asked, by)
-            && self.goes_on_after(turn, id, (number, cause), alone)
+            && (self.reconnects(turn, &call, (number, cause), alone)
+                || self.goes_on_after(turn, id, (number, cause), alone))
         {
             return;
         }
@@ -543,6 +545,7 @@ impl Center {
             call.transfers = call.transfers.saturating_add(1);
             call.timeline.note(at, What::Transfers { leg: number, to });
             call.served = served;
+            call.tried_people.clear();
             if let Some(leg) = call.legs.get_mut(&served) {
                 leg.held_at_desk = false;
             }

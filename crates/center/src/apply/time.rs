@@ -52,6 +52,9 @@ impl Center {
         if call.in_flow().is_some_and(|place| place.until <= turn.at) {
             return self.act_is_due(turn, id);
         }
+        if let Some((leg, _)) = call.unreachable_agent().filter(|(_, until)| *until <= turn.at) {
+            return self.agent_is_overdue(turn, &call, leg);
+        }
         match &call.phase {
             Phase::Queued { queue, offers, until, closes, .. } if offers.is_empty() => {
                 let is_due = |time: Option<Millis>| time.is_some_and(|time| time <= turn.at);

@@ -118,6 +118,12 @@ pub enum Seen {
     Beep,
     /// The far end keeps talking after the first verdict, as a mailbox's greeting does.
     TalksOn,
+    /// The far end of an answered leg does not respond to a re-INVITE; or it has responded after all.
+    LegUnreachable { leg: LegNumber, unreachable: bool },
+    /// An agent's phone redirects its call to this number (302).
+    Forwarded { leg: LegNumber, to: Arc<str> },
+    /// A trusted trunk asks for a transfer to this number, with the Replaces header for the new call if it is attended.
+    ReferredByTrunk { leg: LegNumber, to: Arc<str>, replaces: Option<Arc<str>> },
 }
 
 impl Seen {

@@ -231,6 +231,9 @@ impl Directory {
                 self.check_has_queue(|| format!("agent {id}"), queue)?;
             }
             check_skills(format_args!("agent {id}"), &agent.skills)?;
+            for route in agent.forwarding.iter().flat_map(|forwarding| forwarding.routes()) {
+                self.check_route(|| format!("the forwarding of agent {id}"), route)?;
+            }
         }
         Ok(())
     }

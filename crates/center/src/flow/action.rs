@@ -154,6 +154,8 @@ pub enum Prompt {
     File(String),
     /// Text to be spoken; the language is a tag like `en` or `zh`.
     Text { language: String, text: String },
+    /// A voicemail. Only the centre asks for one, for a phone whose user may hear it. Since version 6.
+    Voicemail(crate::RecordingId),
 }
 
 /// A request to a web service, with all variables already put in.

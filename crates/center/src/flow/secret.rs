@@ -214,9 +214,10 @@ fn seems_secret(name: &str, step: &Step) -> bool {
     let unset = super::Variables::default();
     if let Step::Collect(collect) = step {
         let prompts = super::render::said(&collect.listen.prompts, &unset);
-        texts.extend(
-            prompts.into_iter().map(|(Prompt::File(text) | Prompt::Text { text, .. })| text),
-        );
+        texts.extend(prompts.into_iter().filter_map(|prompt| match prompt {
+            Prompt::File(text) | Prompt::Text { text, .. } => Some(text),
+            Prompt::Voicemail(_) => None,
+        }));
     } else if let Step::Feature(ask) = step {
         texts.extend(ask.arguments.values().map(|text| text.render(&unset)));
     }

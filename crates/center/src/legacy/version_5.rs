@@ -27,6 +27,13 @@ const IS_NEW: &[fn(&Command) -> bool] = &[
     |command| matches!(command, Command::Entry(entry) if NEW_RULES.contains(&&*entry.subject)),
     |command| matches!(command.seen(), Some(Seen::Ivr { result: IvrResult::Turn(_), .. })),
     |command| matches!(command.seen(), Some(Seen::Beep | Seen::TalksOn)),
+    |command| {
+        matches!(
+            command.seen(),
+            Some(Seen::LegUnreachable { .. } | Seen::Forwarded { .. } | Seen::ReferredByTrunk { .. })
+        )
+    },
+    has_mobile_phones,
     |command| matches!(command, Command::Dialer(command) if is_new_to_dialer(command)),
 ];
 
@@ -38,6 +45,11 @@ pub(super) fn has(command: &Command) -> bool {
 fn has_new_flow_keys(command: &Command) -> bool {
     let directory = super::version_4::directory(command);
     directory.into_iter().flat_map(super::version_4::flows).any(|flow| flow.needs_version_6())
+}
+
+fn has_mobile_phones(command: &Command) -> bool {
+    let mut people = super::version_4::directory(command).into_iter().flat_map(|of| of.agents.values());
+    people.any(|person| person.device.starts_with(crate::directory::MOBILE))
 }
 
 fn is_new_to_dialer(command: &DialerCommand) -> bool {

@@ -176,7 +176,9 @@ impl Fold {
             What::NotTakenBack { .. } => "coming back".to_owned(),
             What::ToBeCalledBack { to } => format!("keeping its place, to be called back at {to}"),
             What::SupervisorTakes { by, .. } => format!("talking with {by}"),
-            What::Deflected { to, .. } => {
+            What::Reconnects { agent } => format!("cut off from {agent}"),
+            What::PickedUpRinging { by } => return self.offered = Some(by.to_string()),
+            What::Deflected { to, .. } | What::Forwarded { to, .. } => {
                 self.offered = None;
                 format!("on its way to {to}")
             }
@@ -225,6 +227,8 @@ impl Fold {
             | What::LeftMessage { .. }
             | What::TakesPlaceOf { .. }
             | What::AnsweredBy { .. }
+            | What::Unreachable { .. }
+            | What::NotForwarded { .. }
             | What::TakenOver { .. } => return,
         };
         self.place = place;
@@ -254,6 +258,8 @@ impl Fold {
             | What::ActionFailed { .. }
             | What::SentOn { .. }
             | What::Recalled { .. }
+            | What::Reconnects { .. }
+            | What::NotForwarded { .. }
             | What::NotTakenBack { .. }
             | What::Classed { .. }
             | What::GoesBy { .. }
@@ -291,6 +297,7 @@ impl Fold {
             | What::LegEnded { leg, .. }
             | What::Held { leg, .. }
             | What::Muted { leg, .. }
+            | What::Unreachable { leg, .. }
             | What::Pressed { leg, .. }
             | What::Dropped { leg, .. }
             | What::Consults { leg, .. }
@@ -302,6 +309,8 @@ impl Fold {
             | What::Retrieved { leg } => (of_leg(leg), Lane::Node),
             What::RecordingPaused { .. }
             | What::Deflected { .. }
+            | What::Forwarded { .. }
+            | What::PickedUpRinging { .. }
             | What::Parked { .. }
             | What::PickedUp { .. }
             | What::Supervises { .. }

@@ -9,10 +9,14 @@ use std::sync::Arc;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
+use tandem_center::directory::Forwarding;
+use tandem_center::flow::Prompt;
+use tandem_center::ids::NAME_BYTES_MAX;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::flow::{Flow, FlowName, Step, StepName, Surroundings};
 use tandem_center::{AgentId, Directory, Route, fax};
 
+use super::entries::Agent;
 use super::centre::Language;
 use super::check::Whole;
 use super::entries::Queue;
@@ -30,7 +34,21 @@ const OUTSIDE_DIGITS_MIN: usize = 7;
 /// Own numbers that may lead to each other in a row.
 const CHAIN_MAX: usize = 8;
 
+/// Addresses to which one queue's voicemail is mailed.
+const ADDRESSES_MAX: usize = 10;
+
 tandem_center::diagnostics! {
+    mobile_beside_device():
+        "a person has either a mobile number or a phone's address: remove one", "手机号码和话机地址只能填写一个";
+    mobile_not_outside(number):
+        "{number} is a number of this centre: a mobile number must lead outside", "{number} 是本中心的号码：手机号码须为外线号码";
+    music_invalid(file): "\"{file}\" is not the name of a file among the prompts", "{file} 不是有效的提示音文件名";
+    voicemail_addresses_invalid(max):
+        "list at most {max} mail addresses, each like name@example.com", "最多填写 {max} 个邮箱地址，格式如 name@example.com";
+    voicemail_without_address():
+        "voicemail cannot be mailed to a person without an email address", "此人没有邮箱地址，无法通过邮件发送留言";
+    voicemail_id_too_long(max):
+        "voicemail needs an id of at most {max} characters", "启用语音信箱时，编号不能超过 {max} 个字符";
     pub(super) destination_invalid(value):
         "\"{value}\" is not a destination: write queue:ID, person:ID, flow:NAME, voicemail:QUEUE or a number",
         "{value} 不是有效的去向：请选择队列、人员、流程或语音信箱，或填写号码";
@@ -136,6 +154,15 @@ impl Config {
                 all.extend(to.iter().map(|to| (("queue", index, key.to_owned()), to)));
             }
         }
+        for (index, person) in self.agent.iter().enumerate() {
+            for (key, to) in [
+                ("forward_busy", &person.forward_busy),
+                ("forward_no_answer", &person.forward_no_answer),
+                ("forward_signed_out", &person.forward_signed_out),
+            ] {
+                all.extend(to.iter().map(|to| (("agent", index, key.to_owned()), to)));
+            }
+        }
         for (index, service) in self.service.iter().enumerate() {
             all.push((("service", index, "fallback".to_owned()), &service.fallback));
         }
@@ -145,6 +172,18 @@ impl Config {
     /// The route of a destination that has been checked.
     pub(super) fn route_to(&self, to: &Destination) -> Route {
         self.resolve(to).unwrap_or(Route::Reject(404))
+    }
+
+    /// None for a person without any, whose entry in the directory is then what version 5 makes.
+    pub(super) fn forwarding_of(&self, person: &Agent) -> Option<Box<Forwarding>> {
+        let route = |to: &Option<Destination>| to.as_ref().map(|to| self.route_to(to));
+        let forwarding = Forwarding {
+            busy: route(&person.forward_busy),
+            no_answer: route(&person.forward_no_answer),
+            signed_out: route(&person.forward_signed_out),
+            voicemail: person.voicemail,
+        };
+        (forwarding != Forwarding::default()).then(|| Box::new(forwarding))
     }
 
     fn resolve(&self, first: &Destination) -> Result<Route, Diagnostic> {
@@ -252,7 +291,44 @@ impl Whole<'_> {
             };
             self.note((section, Some(index), &key), problem);
         }
+        for (index, person) in config.agent.iter().enumerate() {
+            if let Some((key, problem)) = phone_problem(config, person) {
+                self.note(("agent", Some(index), key), problem);
+            }
+        }
+        for (index, queue) in config.queue.iter().enumerate() {
+            if let Some(file) = queue.music.as_ref().filter(|file| Prompt::file(file).is_none()) {
+                self.note(("queue", Some(index), "music"), music_invalid(file));
+            }
+            let addresses = &queue.voicemail_email;
+            if addresses.len() > ADDRESSES_MAX || !addresses.iter().all(|address| is_address(address)) {
+                self.note(("queue", Some(index), "voicemail_email"), voicemail_addresses_invalid(ADDRESSES_MAX));
+            }
+        }
     }
+}
+
+fn phone_problem(config: &Config, person: &Agent) -> Option<(&'static str, Diagnostic)> {
+    if person.voicemail_by_email && person.email.is_none() {
+        return Some(("voicemail_by_email", voicemail_without_address()));
+    }
+    if person.voicemail && person.id.as_str().len() >= NAME_BYTES_MAX {
+        return Some(("voicemail", voicemail_id_too_long(NAME_BYTES_MAX - 1)));
+    }
+    let number = person.mobile.as_ref()?.as_str();
+    let is_ours = config.number.iter().any(|entry| entry.number.as_str() == number);
+    let problem = match config.resolve_unlisted(number) {
+        _ if person.device.is_some() => mobile_beside_device(),
+        Ok(Route::Outside(_)) if !is_ours => return None,
+        Ok(_) => mobile_not_outside(number),
+        Err(problem) => problem,
+    };
+    Some(("mobile", problem))
+}
+
+fn is_address(text: &str) -> bool {
+    let is_plain = |part: &str| !part.is_empty() && !part.contains(|it: char| it <= ' ' || "@<>,;".contains(it));
+    text.len() <= 254 && text.split_once('@').is_some_and(|(user, host)| is_plain(user) && is_plain(host))
 }
 
 /// The steps of a flow that transfer to a destination other than a number.

@@ -175,7 +175,11 @@ impl Config {
                 entries::Role::Administrator => Role::Administrator,
             },
             password,
-            device: self.device(&agent.id, if agent.suspended { &None } else { &agent.device }),
+            device: match &agent.mobile {
+                _ if agent.suspended => self.device(&agent.id, &None),
+                Some(number) => format!("{}{}", center::MOBILE, number.as_str()).into(),
+                None => self.device(&agent.id, &agent.device),
+            },
             answers_on: match agent.answers_on {
                 entries::AnswersOn::Phone => AnswersOn::Phone,
                 entries::AnswersOn::Desk => AnswersOn::Desk,
@@ -186,6 +190,7 @@ impl Config {
             shows: agent.shows.as_ref().map(|number| number.as_str().into()),
             skills: skills(&agent.skills),
             supervises: agent.supervises.iter().map(queue_id).collect(),
+            forwarding: self.forwarding_of(agent),
         }
     }
 

@@ -260,6 +260,12 @@ pub struct Queue {
     /// The flow that callers hear while they wait: announcements, keys, music. Without it they hear
     /// music.
     pub waiting_flow: Option<Name>,
+    /// The file among the prompts that its callers hear while they wait or are on hold. Without it, that of `[media]`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub music: Option<String>,
+    /// Up to 10 addresses to which its voicemail is mailed, with the audio and a transcript.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub voicemail_email: Vec<String>,
     /// How long to wait before calling back again a customer who did not answer. Below 5 minutes
     /// the line is often still busy with the same call; above 60 the customer may have called
     /// another company.
@@ -368,6 +374,25 @@ pub struct Agent {
     pub queues: Vec<Name>,
     /// The phone's address; without it, the place from which `id` registered.
     pub device: Option<SipUri>,
+    /// A number outside, as an agent would dial it, at which the person works instead of at a SIP phone. It is called
+    /// through a trunk, and the person presses 1 to take each call.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mobile: Option<Dialled>,
+    /// Where direct calls go while the person is in another call, or when they decline.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forward_busy: Option<Destination>,
+    /// Where direct calls go that have rung in vain.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forward_no_answer: Option<Destination>,
+    /// Where direct calls go while the person is signed out, or their phone cannot be reached.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forward_signed_out: Option<Destination>,
+    /// Whether direct calls that are neither taken nor forwarded go to the person's voicemail.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub voicemail: bool,
+    /// Whether that voicemail is also mailed to `email`, with the audio and a transcript.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub voicemail_by_email: bool,
     /// The number shown to people whom this person calls; without it, the trunk's.
     pub shows: Option<Dialled>,
     /// What takes an offered call.
@@ -466,6 +491,12 @@ impl AgentRange {
                 site: None,
                 queues: self.queues.clone(),
                 device: device.transpose().ok()?,
+                mobile: None,
+                forward_busy: None,
+                forward_no_answer: None,
+                forward_signed_out: None,
+                voicemail: false,
+                voicemail_by_email: false,
                 shows: None,
                 answers_on: self.answers_on,
                 always_ready: self.always_ready,

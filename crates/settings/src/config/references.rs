@@ -29,6 +29,7 @@ const REFERENCES: &[(&str, &str, &str)] = &[
     ("queue", "calendar", "calendar"),
     ("queue", FLOW, "after_flow waiting_flow"),
     (PERSON, "queue", "queues supervises"),
+    (PERSON, DESTINATION, "forward_busy forward_no_answer forward_signed_out"),
     (PERSON, "team", "team"),
     (PERSON, "custom_role", "custom_role"),
     ("agent_range", "queue", "queues"),

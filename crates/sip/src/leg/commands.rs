@@ -146,6 +146,11 @@ impl Leg {
         }
     }
 
+    /// Our re-INVITEs name this party, a name-addr, in the two headers by which phones update their display.
+    pub fn set_connected_party(&mut self, party: String) {
+        self.line.connected_party = Some(party).filter(|party| !party.contains(['\r', '\n']));
+    }
+
     /// Sends a re-INVITE; an empty SDP asks the far end for an offer. It waits while another
     /// INVITE is under way, and a newer one takes its place.
     pub fn reoffer(&mut self, now: Instant, sdp: Vec<u8>) -> Result<(), WrongState> {

@@ -53,6 +53,9 @@ pub(super) struct Line {
     /// cancelled with it.
     #[serde(skip)]
     former_sent_by: Option<String>,
+    /// See [`super::Leg::set_connected_party`].
+    #[serde(skip)]
+    pub(super) connected_party: Option<String>,
     /// Where requests go whose target names no address.
     pub(super) peer: Peer,
     /// For a leg that goes on from this one.
@@ -217,6 +220,7 @@ impl Line {
             call_id: call_id.into(),
             identity,
             former_sent_by: None,
+            connected_party: None,
             peer,
             hops_left: b2bua::MAX_FORWARDS,
             requests: 0,

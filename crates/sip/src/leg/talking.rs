@@ -230,6 +230,10 @@ impl Talking {
         compose::push_capabilities(&mut headers, &line.identity, "User-Agent");
         let settings = &line.identity.settings;
         session::push_request(&mut headers, settings, self.session.as_ref(), self.min_se);
+        if let Some(party) = &line.connected_party {
+            headers.extend(format!("P-Asserted-Identity: {party}\r\n").bytes());
+            headers.extend(format!("Remote-Party-ID: {party};party=calling\r\n").bytes());
+        }
         let draft = Draft {
             method: Method::Invite,
             purpose: Purpose::Invite,

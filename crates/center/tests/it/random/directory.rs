@@ -248,7 +248,7 @@ pub(crate) fn directory(variant: u64) -> Directory {
             queues: serves,
             shows: None,
             skills: skill(1 + n as u8),
-            supervises: Vec::new(),
+            supervises: Vec::new(), forwarding: None,
         };
         if name != "dan" || variant & 4 == 0 {
             agents.insert(agent(name), config);

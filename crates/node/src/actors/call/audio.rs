@@ -13,7 +13,7 @@ use tandem_audio::media_engine::{
 use tandem_audio::recordings::PartId;
 use tandem_center::call::Keys;
 use tandem_center::dialer::Answerer;
-use tandem_center::{Direction, Hears, LegNumber, RecordingId, Role, Seen, Wants};
+use tandem_center::{Direction, Hears, LegNumber, Notice, RecordingId, Role, Seen, Wants};
 use tandem_settings::config::trunk::Dtmf;
 use tandem_sip::leg::LegStatus;
 use tandem_sip::sdp::{self, Meaning, Negotiated};
@@ -87,7 +87,7 @@ impl State {
                     .map(|Keys { seq, keys, .. }| SendDigits { seq: *seq, digits: keys.clone() }),
                 ..PortPlan::new(codec(agreed))
             };
-            let plan = if number == self.served() { self.fax.plan(plan) } else { plan };
+            let plan = self.fax_plan(number, plan);
             plans.push((port_key(self.id, number), plan));
         }
         self.node.engine.apply_under(self.confirmed, plans);
@@ -118,6 +118,7 @@ impl State {
             leg.audio.agreed.as_ref().is_some_and(|agreed| agreed.telephone_event.is_some())
         };
         wants.act.is_some()
+            || self.awaits_key(number)
             || wants.media.iter().any(|(hearer, hears)| {
                 let role = self.call.as_ref().and_then(|call| call.legs.get(hearer));
                 hears.voices().any(|voice| voice == number)
@@ -128,13 +129,13 @@ impl State {
 
     /// Whether a leg is on a trunk that takes keys in INFO only.
     fn wants_info(&self, number: LegNumber) -> bool {
-        let trunk = self.call.as_ref().and_then(|call| match &call.legs.get(&number)?.role {
+        let trunk = self.call.as_ref().and_then(|call| match call.legs.get(&number)?.reached_as() {
             Role::Trunk(name) => Some(name),
-            Role::Caller => call.came_by.as_ref(),
+            Role::Caller => call.came_by.clone(),
             Role::Agent(_) | Role::Target => None,
         });
         trunk.is_some_and(|name| {
-            self.node.in_force().routes.trunk(name).is_some_and(|trunk| trunk.dtmf == Dtmf::Info)
+            self.node.in_force().routes.trunk(&name).is_some_and(|trunk| trunk.dtmf == Dtmf::Info)
         })
     }
 
@@ -166,7 +167,13 @@ impl State {
                 let without = left_out.map(|number| port_key(self.id, *number)).collect();
                 Source::Mix { conference: self.conference(), without }
             }
-            Hears::Music => repeated(MUSIC, &self.node.music),
+            Hears::Music => self.music(),
+            Hears::Notice(notice @ Notice::Reconnecting) => {
+                self.notice(me, *notice).unwrap_or_else(|| self.music())
+            }
+            Hears::Notice(notice @ Notice::PressToAccept) => {
+                self.notice(me, *notice).unwrap_or(Source::Silence)
+            }
             Hears::Ringback => match self.early_leg() {
                 Some((number, leg)) => Source::Early {
                     from: port_key(self.id, number),
@@ -178,6 +185,10 @@ impl State {
             Hears::Prompts { .. } => self.performer.source(),
             Hears::Echo => Source::Echo,
         }
+    }
+
+    fn music(&self) -> Source {
+        self.own_music().unwrap_or_else(|| repeated(MUSIC, &self.node.music))
     }
 
     /// A leg that is not answered but may send early media: its tones and announcements are better

@@ -1,4 +1,4 @@
-//! Phones of agents that dial outside: with their password only.
+//! Phones of agents that dial outside, or dial a code: with their password only.
 //!
 //! Calls outside cost money, and both From and the address of a datagram can be forged. So a phone that
 //! dials such a number is challenged (RFC 3261 §22.2), and the centre hears of it only when it has said
@@ -23,11 +23,18 @@ impl State {
     ) -> Result<Option<AgentId>, Box<Response>> {
         let agent = self.phone_of(invite, peer);
         let is_challenged = self.node.must_authenticate(invite, peer, agent.is_some())
-            || agent.is_some() && self.leads_outside(called);
+            || agent.is_some() && (self.leads_outside(called) || self.is_phone_code(called));
         if !is_challenged {
             return Ok(agent);
         }
         Ok(self.agent_at(&self.node.authenticate(invite, peer, called)?))
+    }
+
+    fn is_phone_code(&self, called: &str) -> bool {
+        self.node.replica.read_local(|machine| {
+            let directory = machine.center().directory();
+            directory.phone_code(&directory.tidied(&called.into())).is_some()
+        })
     }
 
     fn leads_outside(&self, called: &str) -> bool {

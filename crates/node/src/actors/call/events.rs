@@ -43,7 +43,7 @@ impl State {
             }
             LegEvent::ReofferAnswered { sdp: None } => self.is_there(number),
             LegEvent::ReofferRefused { status } => {
-                self.fax_refused(now);
+                self.fax_refused(now, number, status);
                 if self.legs.get(&number).is_some_and(|leg| leg.untold.is_some()) {
                     self.reoffer_refused(now, number, status);
                 } else {
@@ -134,6 +134,20 @@ impl State {
             return self.propose(Seen::LegFailed { leg: number, status: 488 }.of(call));
         }
         leg.far = Far::Talking;
+        let wire = self.awaits_key(number).then(|| self.legs.get(&number)).flatten();
+        match wire.map(|leg| leg.committed(now).encode(self.node.version())) {
+            // It may be the mobile phone's mailbox.
+            Some(wire) => {
+                let command = Seen::WireChanged { leg: number, wire }.of(call);
+                self.propose_then(command, Message::AnswerKept(number));
+            }
+            None => self.report_answer(now, number),
+        }
+    }
+
+    /// Somebody has taken the call on this leg.
+    pub(super) fn report_answer(&mut self, now: Instant, number: LegNumber) {
+        let (call, Some(leg)) = (self.id, self.legs.get(&number)) else { return };
         let codec = leg.codec();
         let mut wires = vec![(number, leg.committed(now).encode(self.node.version()))];
         wires.extend(self.caller_prepared_for(now, number, codec));
@@ -256,7 +270,7 @@ impl State {
         }
         if !over {
             self.report_last_answer();
-            self.ended(number, Cause::HungUp);
+            self.ended(number, if self.broken.contains(&number) { Cause::Lost } else { Cause::HungUp });
         }
     }
 

@@ -3,7 +3,8 @@
 //! Owns the reading of the response: status, Q.850 cause, whether it rang before, and where else the
 //! call could go. What is tried next is decided in `center`.
 
-use tandem_center::{Command, Elsewhere, InviteFailure, LegNumber, Role, Seen};
+use tandem_center::call::TEXT_BYTES_MAX;
+use tandem_center::{Command, Elsewhere, InviteFailure, Leg, LegNumber, Role, Seen};
 use tandem_sip::b2bua::{q850_cause, redirect_targets, relayed_status};
 use tandem_sip::leg::Refused;
 use tandem_sip::wire::{Scheme, Transport, Uri};
@@ -32,7 +33,7 @@ impl State {
             leg.report_refusal(&self.node, status);
         }
         if !self.role_of(number).is_some_and(Role::is_outside) {
-            return Seen::LegFailed { leg, status: relayed }.of(call);
+            return self.refusal_of_agent(number, refused).of(call);
         }
         let retry_after_seconds = refused.retry_after_seconds;
         let mut report = InviteFailure {
@@ -58,6 +59,21 @@ impl State {
         match report.alternatives.into_iter().next().filter(|_| version >= 4) {
             Some(to) => Seen::LegElsewhere { leg, status, relayed, to }.of(call),
             None => Seen::TrunkFailed { leg, status, relayed, retry_after_seconds }.of(call),
+        }
+    }
+
+    /// Of a redirect, only the number counts: a phone does not choose which host is called.
+    fn refusal_of_agent(&self, leg: LegNumber, refused: &Refused) -> Seen {
+        let (status, relayed) = (refused.status, relayed_status(refused.status));
+        if self.call.as_ref().and_then(|call| call.legs.get(&leg)).is_some_and(Leg::is_mobile) {
+            return Seen::TrunkFailed { leg, status, relayed, retry_after_seconds: None };
+        }
+        let is_redirect = matches!(status, 300..=302) && self.node.version() >= 6;
+        let contact = redirect_targets(&refused.contacts).into_iter().next().filter(|_| is_redirect);
+        let to = contact.and_then(|uri| super::refer::called_number(uri.as_str()));
+        match to.filter(|to| to.len() <= TEXT_BYTES_MAX) {
+            Some(to) => Seen::Forwarded { leg, to },
+            None => Seen::LegFailed { leg, status: relayed },
         }
     }
 

@@ -109,6 +109,11 @@ impl Line {
 }
 
 impl State {
+    /// The plan for a leg's port, as its fax needs it.
+    pub(super) fn fax_plan(&self, number: LegNumber, voice: PortPlan) -> PortPlan {
+        if number == self.served() { self.fax.plan(voice) } else { voice }
+    }
+
     /// Gives the call to the fax feature.
     pub(super) fn begin_fax(&mut self, seq: u32, channel: &str, resumes: bool) {
         let Some(call) = self.call.as_ref().filter(|_| !resumes) else {
@@ -259,7 +264,7 @@ impl State {
     }
 
     /// A re-INVITE of ours was refused, and the audio goes on as before.
-    pub(super) fn fax_refused(&mut self, now: Instant) {
+    pub(super) fn fax_refused(&mut self, now: Instant, _number: LegNumber, _status: u16) {
         if self.fax.line.as_mut().is_some_and(|line| line.offer.take().is_some()) {
             self.ensure_g711(now);
         }

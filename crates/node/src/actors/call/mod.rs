@@ -24,6 +24,7 @@ mod hand_over;
 mod invite;
 mod leg;
 mod moved;
+mod notices;
 mod performer;
 mod phones;
 mod progress;
@@ -78,6 +79,8 @@ pub enum Message {
     Rejected(Box<Command>, Rejected),
     /// The prompts of an IVR action are ready to be played.
     Prompts { playing: u64, clips: Result<Vec<Clip>, String> },
+    /// A notice or a queue's music is ready to be played.
+    Sound { index: usize, clips: Result<Vec<Clip>, String> },
     /// An IVR action ended outside the call: a web service has answered.
     ActEnded { seq: u32, result: IvrResult },
     /// The speech process tells of a turn.
@@ -166,6 +169,9 @@ pub struct State {
     place: Option<StrangersPlace>,
     legs: BTreeMap<LegNumber, LiveLeg>,
     performer: Performer,
+    sounds: notices::Sounds,
+    /// Agents' legs whose BYE says that the connection has failed.
+    broken: BTreeSet<LegNumber>,
     transcribed: transcription::Transcribed,
     greeting: greeting::Greeting,
     fax: fax::Fax,
@@ -313,6 +319,8 @@ impl State {
             place: None,
             legs,
             performer,
+            sounds: notices::Sounds::default(),
+            broken: BTreeSet::new(),
             transcribed: BTreeMap::new(),
             greeting: greeting::Greeting::Ignored,
             fax: fax::Fax::default(),
@@ -345,6 +353,7 @@ impl State {
             Message::AnswerKept(number) => self.answer_kept(number),
             Message::InviteKept(number) => self.invite_kept(number),
             Message::Prompts { playing, clips } => self.prompts_ready(playing, clips),
+            Message::Sound { index, clips } => self.sound_is_ready(index, clips),
             Message::Speech { seq, event } => self.speech(seq, *event),
             Message::Fax(message) => self.handle_fax(now, message),
             Message::Greeting(verdict) => self.greeting_is(verdict),
@@ -484,6 +493,7 @@ impl State {
         if *request.method() == Method::Invite {
             self.refuse_if_late(now);
         }
+        self.note_broken_connection(number, &request);
         let Some(leg) = self.legs.get_mut(&number) else { return };
         // The answer would carry the leg's keys in clear. An ACK has none.
         if leg.dialog.peer().transport.is_encrypted() && !peer.transport.is_encrypted() {

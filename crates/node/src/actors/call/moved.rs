@@ -21,6 +21,9 @@ use crate::node::contact;
 const TELLINGS_MAX: u8 = 3;
 const TELL_AGAIN: Duration = Duration::from_secs(1);
 
+/// Time for the re-INVITE and one repetition. After that the other side of a conversation hears a notice instead of silence.
+const RESPONDS_WITHIN: Duration = Duration::from_secs(1);
+
 impl State {
     /// The far end of this leg knows an address that is not ours.
     pub(super) fn move_leg(
@@ -40,6 +43,11 @@ impl State {
         let status = live.dialog.status();
         live.dialog.move_to(now, contact(&names, station), station.host.clone(), station.sip);
         live.sip = station.sip;
+        // A phone whose leg came from another call displays whom it has now.
+        let came = call.legs.get(&number).filter(|leg| leg.lives_elsewhere > 0 && leg.role.agent().is_some());
+        if let Some(leg) = came.filter(|leg| !leg.is_mobile() && self.node.version() >= 6) {
+            live.dialog.set_connected_party(self.node.from_header(&leg.shows, station));
+        }
         let key = port_key(self.id, number);
         match self.node.open_port(key, station.media_ip) {
             Ok(port) => live.rtp_port = port,
@@ -92,6 +100,7 @@ impl State {
     fn tell(&self, now: Instant, number: LegNumber, live: &mut LiveLeg) {
         let Some(left) = live.untold.filter(|left| *left > 0) else { return };
         live.untold = Some(left - 1);
+        drop(self.me.send_after(RESPONDS_WITHIN, move || Message::StillQuiet(number)));
         expected(live.offer_again(now, self.here(), port_key(self.id, number)));
     }
 

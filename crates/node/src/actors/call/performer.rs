@@ -345,8 +345,7 @@ impl State {
     /// Something happened at a media port.
     pub(super) fn media(&mut self, event: PortEvent) {
         match event {
-            PortEvent::Digit { key, digit } if key.leg == self.served().0 => self.digit(digit),
-            PortEvent::Digit { .. } => (),
+            PortEvent::Digit { key, digit } => self.key_pressed(LegNumber(key.leg), digit),
             PortEvent::Signal { key, digit } => {
                 if let Some(leg) = self.legs.get_mut(&LegNumber(key.leg)) {
                     let _may_not_talk = leg.dialog.send_key(Instant::now(), digit);

@@ -132,7 +132,7 @@ impl State {
         (number, committed): (LegNumber, &Leg),
         mut live: LiveLeg,
     ) {
-        let (role, target) = (&committed.role, &committed.target);
+        let (role, target) = (&committed.reached_as(), &committed.target);
         live.set_trunk(self.node.in_force().routes.trunk_of_leg(
             role,
             target,
@@ -209,6 +209,8 @@ impl State {
         self.transcribe(&wants);
         self.listen_to_greeting(&wants);
         self.follow_fax(now, &wants);
+        self.fetch_sounds(&wants);
+        self.check_unreachable_legs();
         self.arrange_audio(&wants);
         if has_ended {
             self.give_up_place();

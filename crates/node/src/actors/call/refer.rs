@@ -43,6 +43,15 @@ impl State {
     /// A phone asks for a transfer.
     pub(super) fn far_refers(&mut self, now: Instant, number: LegNumber, refer: &Refer) {
         let call = self.id;
+        let trunk = self.legs.get(&number).and_then(|leg| leg.trunk.as_deref());
+        let is_trusted = trunk.is_some_and(|trunk| trunk.trusted) && self.node.version() >= 6;
+        let leg = self.call.as_ref().and_then(|call| call.legs.get(&number));
+        if leg.is_some_and(|leg| leg.is_mobile()) && !is_trusted {
+            return self.refuse_refer(now, number, 403);
+        }
+        if is_trusted && leg.is_some_and(|leg| matches!(leg.role, Role::Caller | Role::Trunk(_))) {
+            return self.trunk_refers(now, number, refer);
+        }
         if let Some(replaces) = &refer.replaces {
             return match self.call_replaced(number, replaces) {
                 Ok(other) => self.propose(Seen::ReferredWith { leg: number, other }.of(call)),
@@ -55,23 +64,36 @@ impl State {
         }
     }
 
+    /// The dialog that a trunk's Replaces names is its own, so the header goes back to it in the new INVITE.
+    fn trunk_refers(&mut self, now: Instant, leg: LegNumber, refer: &Refer) {
+        let replaces = refer.replaces.as_ref().map(|Replaces { call_id, to_tag, from_tag, early_only }| {
+            let early = if *early_only { ";early-only" } else { "" };
+            Arc::<str>::from(format!("{call_id};to-tag={to_tag};from-tag={from_tag}{early}"))
+        });
+        let is_text = replaces.as_ref().is_none_or(|value| value.bytes().all(|byte| byte.is_ascii_graphic()));
+        match called_number(&refer.target).filter(|_| is_text) {
+            Some(to) => self.propose(Seen::ReferredByTrunk { leg, to, replaces }.of(self.id)),
+            None => self.refuse_refer(now, leg, 400),
+        }
+    }
+
     /// The call that the phone of this leg is in with the dialog that is to be replaced. Else a status:
     /// that others have such a dialog is nobody's business, so theirs and none are refused alike.
     fn call_replaced(&self, number: LegNumber, replaces: &Replaces) -> Result<CallId, u16> {
         let leg = self.call.as_ref().and_then(|call| call.legs.get(&number));
         let agent = leg.and_then(|leg| leg.role.agent()).ok_or(403_u16)?;
-        let dialled: Vec<(CallId, Wire)> = self.node.replica.read_local(|machine| {
+        let dialled: Vec<(CallId, Wire, bool)> = self.node.replica.read_local(|machine| {
             let calls = machine.center().calls();
             let dialled = calls.filter(|call| call.dialled_by.as_ref() == Some(agent));
             let first =
                 dialled.filter_map(|call| Some((call.id, call.legs.get(&LegNumber::FIRST)?)));
-            first.map(|(call, leg)| (call, leg.wire.clone())).collect()
+            first.map(|(call, leg)| (call, leg.wire.clone(), leg.state.is_answered())).collect()
         });
-        let found = dialled.into_iter().find(|(_, wire)| is_dialog(wire, replaces));
+        let found = dialled.into_iter().find(|(_, wire, _)| is_dialog(wire, replaces));
         match found {
             // RFC 3891 §3: whoever asks for that comes too late.
-            Some(_) if replaces.early_only => Err(486),
-            Some((call, _)) => Ok(call),
+            Some((.., true)) if replaces.early_only => Err(486),
+            Some((call, ..)) => Ok(call),
             None => Err(404),
         }
     }
@@ -96,9 +118,10 @@ fn is_dialog(wire: &Wire, replaces: &Replaces) -> bool {
 }
 
 /// The number that a SIP URI names, as it would be dialled.
-fn called_number(uri: &str) -> Option<Arc<str>> {
+pub(super) fn called_number(uri: &str) -> Option<Arc<str>> {
     let user = Uri::parse(uri.as_bytes()).ok()?.user_unescaped()?;
-    let user = String::from_utf8(user).ok()?;
+    // Parameters may follow a number (RFC 3966 §3).
+    let user = str::from_utf8(&user).ok()?.split(';').next()?;
     (!user.is_empty()).then(|| user.into())
 }
 

@@ -11,8 +11,10 @@ use std::time::{Duration, Instant};
 use tandem_audio::media_engine::PortEvent;
 use tandem_center::{Call, Cause, LegNumber, Phase, Seen};
 use tandem_settings::config::types::WaitSeconds;
+use tandem_sip::b2bua::q850_cause;
 use tandem_sip::leg::LegStatus;
 use tandem_sip::sdp::Direction;
+use tandem_sip::wire::{HeaderName, Method, Request};
 
 use crate::actors::call::leg::{LiveLeg, StillThere, expected};
 use crate::actors::call::reconcile::port_key;
@@ -27,6 +29,9 @@ const ANSWERS_WITHIN: Duration = Duration::from_secs(2);
 
 /// Nothing could be sent to it (RFC 3261 §8.1.3.1).
 const UNREACHABLE: u16 = 503;
+
+/// Q.850: network out of order, temporary failure, and a timer that has expired.
+const BROKEN_CONNECTION: [u8; 3] = [38, 41, 102];
 
 impl State {
     /// How long a leg may be silent before it is asked; none: for ever. Only who is in a call is asked:
@@ -80,8 +85,47 @@ impl State {
 
     /// Who has not answered by now may be gone: no agent is given them until they do.
     pub(in crate::actors::call) fn still_quiet(&self, number: LegNumber) {
-        if self.legs.get(&number).is_some_and(|leg| leg.asked == StillThere::Now) {
+        let Some(leg) = self.legs.get(&number) else { return };
+        if leg.asked == StillThere::Now {
             self.report_silence(number, true);
+        }
+        if is_in_doubt(leg) {
+            self.report_unreachable(number, true);
+        }
+    }
+
+    /// In a conversation, the other side is told to hold.
+    fn report_unreachable(&self, number: LegNumber, unreachable: bool) {
+        let is_news = |call: &Call| {
+            call.legs.get(&number).is_some_and(|leg| leg.unreachable.is_some() != unreachable)
+                && (!unreachable || call.conversation().is_some())
+        };
+        if self.node.version() >= 6 && self.call.as_deref().is_some_and(is_news) {
+            self.propose(Seen::LegUnreachable { leg: number, unreachable }.of(self.id));
+        }
+    }
+
+    /// The report that a leg is unreachable may have crossed its response, or be that of a former owner.
+    pub(in crate::actors::call) fn check_unreachable_legs(&mut self) {
+        let Some(call) = self.call.clone() else { return };
+        for (&number, _) in call.legs.iter().filter(|(_, leg)| leg.unreachable.is_some()) {
+            match self.legs.get(&number).filter(|leg| !is_in_doubt(leg)).map(|leg| leg.asked) {
+                Some(StillThere::Answered) => self.report_unreachable(number, false),
+                Some(StillThere::Never) => self.is_quiet(number, 0),
+                Some(StillThere::Now) | None => (),
+            }
+        }
+    }
+
+    /// A phone, or the network before it, says in its BYE when it gives up for lack of a connection (RFC 3326).
+    pub(in crate::actors::call) fn note_broken_connection(&mut self, number: LegNumber, request: &Request) {
+        let is_agent = self.role_of(number).is_some_and(|role| role.agent().is_some());
+        if *request.method() != Method::Bye || !is_agent || self.node.version() < 6 {
+            return;
+        }
+        let reasons = request.values(HeaderName::Reason).filter_map(|value| str::from_utf8(value).ok());
+        if reasons.filter_map(q850_cause).any(|cause| BROKEN_CONNECTION.contains(&cause)) {
+            self.broken.insert(number);
         }
     }
 
@@ -91,6 +135,7 @@ impl State {
             leg.asked = StillThere::Answered;
         }
         self.report_silence(number, false);
+        self.report_unreachable(number, false);
     }
 
     fn report_silence(&self, number: LegNumber, silent: bool) {
@@ -121,6 +166,11 @@ impl State {
             self.ended(number, Cause::Lost);
         }
     }
+}
+
+/// Whether a re-INVITE of ours waits for the far end's first sign of life.
+fn is_in_doubt(leg: &LiveLeg) -> bool {
+    leg.asked == StillThere::Now || leg.untold.is_some() && leg.asked == StillThere::Never
 }
 
 fn limit(seconds: WaitSeconds) -> Option<Duration> {

@@ -1,0 +1,56 @@
+//! Whom to call back: a person's missed calls, and customers whose connection was lost. Since version 6.
+//!
+//! They are entries in the mailboxes, beside voicemail. The next conversation with that number clears them.
+
+use crate::record::Message;
+use crate::turn::Turn;
+use crate::{AgentId, Call, Cause, Center, MessageKind, Phase, QueueId, RecordingId, Side};
+
+impl Center {
+    /// A call has ended without a voicemail. `call` is what it was before.
+    pub(super) fn list_missed_call(&mut self, turn: &mut Turn, call: &Call, (by, cause): (Side, Cause)) {
+        if self.version() < 6 || cause == Cause::Transferred {
+            return;
+        }
+        // Who is lost in a menu has reached nobody yet, and who is lost in a survey has been served.
+        let is_lost = cause == Cause::Lost
+            && !matches!(call.phase, Phase::Ivr(_))
+            && (by == Side::Caller || by == Side::Called && call.has_talked());
+        let (kind, mailbox) = if let Some(person) = &call.missed_by {
+            (MessageKind::MissedCall, QueueId::mailbox_of(person))
+        } else if (is_lost || call.cut_off_from.is_some()) && !call.customer().is_hidden() {
+            let queue = call.queue.clone().filter(|queue| self.queues.contains(queue));
+            (MessageKind::CutOff, queue.or_else(|| QueueId::mailbox_of(call.agent.as_ref()?)))
+        } else {
+            return;
+        };
+        let Some(queue) = mailbox else { return };
+        let (id, from, left) = (kind.entry_of(call.id), call.customer(), turn.at);
+        self.add_message(turn, Message { id, call: call.id, queue, from, left, length_ms: 0 });
+    }
+
+    /// An agent talks with this call's customer, so nobody in their queues has to call back.
+    pub(super) fn clear_missed_calls(&mut self, turn: &mut Turn, call: &Call, agent: &AgentId) {
+        if self.messages.is_empty() || self.version() < 6 {
+            return;
+        }
+        let (customer, own) = (call.customer(), QueueId::mailbox_of(agent));
+        let queues = self.config_of(agent).into_iter().flat_map(|config| &config.queues);
+        let entries = queues.chain(&own).flat_map(|mailbox| self.messages(mailbox));
+        let mut entries = entries.filter(|entry| !entry.is_voicemail()).peekable();
+        if customer.is_hidden() || entries.peek().is_none() {
+            return;
+        }
+        let number = self.directory.number(&customer.number);
+        let writings: Vec<&str> = number.writings().collect();
+        // An agent may have dialled the trunk's prefix before the number.
+        let is_theirs = |from: &str| {
+            writings.contains(&from) || from.len() >= crate::numbering::DIGITS_MIN && customer.number.ends_with(from)
+        };
+        let entries = entries.filter(|entry| is_theirs(&entry.from.number));
+        let done: Vec<(QueueId, RecordingId)> = entries.map(|of| (of.queue.clone(), of.id.clone())).collect();
+        for (mailbox, entry) in done {
+            self.end_message(turn, &mailbox, entry, Some(agent.clone()));
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! A caller whose agent is lost, agents on a mobile, a trunk's REFER and a queue's music.
+
+use std::fs;
+
+use crate::support::inside::Inside;
+use crate::support::line::Line;
+use crate::support::office::agent;
+use crate::support::side::{Side, both_hear, is_kept_from};
+use crate::support::{fresh_directory, softphone};
+
+const SALES: &str = "[[number]]\nnumber = 'sales'\nqueue = 'sales'\n\
+    [[queue]]\nid = 'sales'\nwrap_up_seconds = 0\n";
+
+/// What a proxy or a gateway says when it has lost the phone.
+const TIMER_EXPIRED: &str = "Q.850;cause=102";
+
+#[test]
+fn a_caller_whose_agent_is_lost_gets_them_again_or_the_front_of_the_queue() {
+    let ip = "127.0.162.1";
+    let ana = agent("ana", (ip, 5070), "queues = ['sales']");
+    let bob = agent("bob", (ip, 5071), "queues = ['sales']\nextension = '202'");
+    let node = Inside::newest(ip, &[SALES, &ana, &bob].concat());
+    let [ana, bob] = [5070, 5071].map(|port| node.phone_at(port));
+    let other = node.is_dialled("other", "202");
+    let mut bob = bob.takes_a_call();
+    let mut other = other.gets_through();
+    let mut caller = node.is_dialled("alice", "sales").gets_through();
+    let mut ana = ana.takes_a_call();
+    both_hear(&mut caller, &mut ana);
+    let _later = node.is_dialled("later", "sales").gets_through();
+    node.until_a_call("somebody waits", |call| call.phase_name() == "waiting");
+
+    ana.line.hangs_up_because(TIMER_EXPIRED);
+    let invite = ana.line.rings();
+    assert!(invite.header("From").contains("alice"), "{invite:?}");
+    caller.hears_a_sound();
+    let mut ana = ana.line.accepts(&invite);
+    both_hear(&mut caller, &mut ana);
+
+    // Now her phone stays out of order. She is tried for this caller, and once by the queue.
+    ana.line.hangs_up_because(TIMER_EXPIRED);
+    ana.line.refuses_a_call(503);
+    caller.hears_a_sound();
+    other.line.hangs_up();
+    bob.line.is_hung_up();
+    if node.state_of("ana") != "not ready" {
+        ana.line.refuses_a_call(503);
+    }
+    let invite = bob.line.rings();
+    assert!(invite.header("From").contains("alice"), "{invite:?}");
+    let mut bob = bob.line.accepts(&invite);
+    both_hear(&mut caller, &mut bob);
+    node.until_a_call("bob sees whose call it was", |call| {
+        call.variables.get("cut_off_from") == Some("ana")
+    });
+
+    bob.line.hangs_up_because("Q.850;cause=16");
+    caller.line.is_hung_up();
+}
+
+#[test]
+fn a_mobile_is_called_through_the_trunk_and_gets_the_customer_only_after_key_1() {
+    let ip = "127.0.162.2";
+    let entries = format!(
+        "{SALES}[[agent]]\nid = 'ana'\nmobile = '92025550188'\nalways_ready = true\nqueues = ['sales']\n\
+         [[trunk]]\nname = 'carrier'\naddress = 'sip:{ip}:5090'\nprefix = '9'\nstrip_prefix = true\n\
+         shows = '2025550100'\nidentity = 'asserted'\n"
+    );
+    let node = Inside::newest(ip, &entries);
+    let mut carrier = node.phone_at(5090);
+    let mut caller = node.is_dialled("alice", "sales").gets_through();
+    let invite = carrier.rings();
+    assert!(invite.target().starts_with("sip:2025550188@"), "{invite:?}");
+    for header in ["From", "P-Asserted-Identity"] {
+        assert!(invite.header(header).contains("sip:2025550100@"), "{invite:?}");
+    }
+
+    // So far it may be her mailbox.
+    let mut mobile = carrier.accepts(&invite);
+    mobile.hears_a_sound();
+    mobile.line.presses('2');
+    is_kept_from(&mut caller, &mut mobile);
+    is_kept_from(&mut mobile, &mut caller);
+    assert_eq!(node.state_of("ana"), "ringing");
+
+    mobile.line.presses('1');
+    both_hear(&mut caller, &mut mobile);
+    assert_eq!(node.state_of("ana"), "talking");
+    caller.line.hangs_up();
+    mobile.line.is_hung_up();
+
+    // A mailbox hangs up in the end, and the caller goes on waiting.
+    let mut caller = node.is_dialled("carol", "sales").gets_through();
+    let mut mailbox = mobile.line.takes_a_call();
+    mailbox.hears_a_sound();
+    mailbox.line.hangs_up();
+    node.until("the offer is over", |center| center.calls().all(|call| call.offers().is_empty()));
+    node.until_a_call("carol waits", |call| call.phase_name() == "waiting");
+    caller.hears_a_sound();
+    assert_eq!(caller.line.unasked(), [""; 0]);
+}
+
+/// A caller whose number leads to this trunk, and the party who answers there.
+fn talks_through(node: &Inside, trunk: Line, number: &str) -> (Side, Side) {
+    let caller = node.is_dialled("alice", number);
+    let mut far = trunk.takes_a_call();
+    let mut caller = caller.gets_through();
+    both_hear(&mut caller, &mut far);
+    (caller, far)
+}
+
+#[test]
+fn a_trusted_trunk_transfers_by_refer_and_another_is_refused() {
+    let ip = "127.0.162.3";
+    let entries = format!(
+        "[[number]]\nnumber = 'office'\noutside = '84711'\n\
+         [[number]]\nnumber = 'out'\noutside = '94711'\n\
+         [[trunk]]\nname = 'pbx'\naddress = 'sip:{ip}:5090'\nprefix = '8'\ntrusted = true\n\
+         sources = ['{ip}:5090']\n\
+         [[trunk]]\nname = 'carrier'\naddress = 'sip:{ip}:5091'\nprefix = '9'\n{}",
+        agent("bob", (ip, 5071), "extension = '202'")
+    );
+    let node = Inside::newest(ip, &entries);
+    let [pbx, carrier, bob] = [5090, 5091, 5071].map(|port| node.phone_at(port));
+    let refers = |far: &mut Side, to: &str| {
+        far.line.refers(&format!("sip:{to}@{ip}"), "Refer-Sub: false\r\n");
+        far.line.is_answered().status()
+    };
+
+    let (mut caller, mut far) = talks_through(&node, carrier, "out");
+    assert_eq!(refers(&mut far, "202"), 403);
+    both_hear(&mut caller, &mut far);
+
+    // A number that is not ours goes back to the same trunk.
+    let (mut caller, mut far) = talks_through(&node, pbx, "office");
+    assert_eq!(refers(&mut far, "4712"), 202);
+    let invite = far.line.rings();
+    assert!(invite.target().starts_with("sip:4712@"), "{invite:?}");
+    let mut far = far.line.accepts(&invite);
+    both_hear(&mut caller, &mut far);
+
+    assert_eq!(refers(&mut far, "202"), 202);
+    both_hear(&mut caller, &mut bob.takes_a_call());
+}
+
+#[test]
+fn callers_hear_the_music_of_their_queue_while_they_wait_and_on_hold() {
+    let (ip, prompts) = ("127.0.162.4", fresh_directory("music"));
+    for (name, hertz) in [("jazz.wav", 500.0), ("waltz.wav", 800.0)] {
+        fs::rename(softphone::voice(&prompts, hertz), prompts.join(name)).unwrap();
+    }
+    let entries = format!(
+        "{SALES}music = 'jazz.wav'\n[[number]]\nnumber = 'support'\nqueue = 'support'\n\
+         [[queue]]\nid = 'support'\nmusic = 'waltz.wav'\n{}",
+        agent("ana", (ip, 5070), "queues = ['sales']")
+    );
+    let node = Inside::start_with_prompts(ip, "", &entries, &[], &prompts);
+    node.wait_for_newest_version();
+    let ana = node.phone_at(5070);
+    let [mut first, second] =
+        ["sales", "support"].map(|queue| node.is_dialled("alice", queue).gets_through());
+    first.line.hears_tone(&[500], || ());
+    second.line.hears_tone(&[800], || ());
+
+    let mut ana = ana.takes_a_call();
+    both_hear(&mut first, &mut ana);
+    let hold = ana.line.sdp("sendonly");
+    ana.line.reinvites(&hold);
+    ana.line.is_told(200);
+    ana.line.acks("");
+    first.line.hears_tone(&[500], || ());
+}
