@@ -4,6 +4,7 @@
 //! for taking another call. Owns no state of a call.
 
 mod no_place;
+mod phones;
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, AtomicUsize, Ordering};
@@ -16,8 +17,7 @@ use tandem_audio::speech::PromptStore;
 use tandem_center::flow::IvrResult;
 use tandem_center::flow::{HttpRequest, Prompt};
 use tandem_center::{
-    AgentId, CallId, Center, Command, Directory, HomeId, Millis, NodeId, Party, Rejected, Reply,
-    Role,
+    CallId, Center, Command, Directory, HomeId, Millis, NodeId, Party, Rejected, Reply,
 };
 use tandem_history::Copier;
 use tandem_protocol::instructions::WhatNext;
@@ -32,16 +32,15 @@ use tandem_settings::stations::{ServiceAddress, Station, Stations};
 use tandem_settings::zones::HOLDS_MS_MIN;
 use tandem_sip::auth::Authenticator;
 use tandem_sip::leg::{Identity, Settings, answer_stray};
-use tandem_sip::registrar::Registered;
 use tandem_sip::sdp::Capabilities;
-use tandem_sip::wire::{NameAddr, Peer, Request, Uri};
+use tandem_sip::wire::{NameAddr, Peer, Request, Transport, Uri};
 
 pub use self::no_place::NoPlace;
 use crate::actors::call::LegNames;
 use crate::actors::replica::{CenterMachine, Message as ReplicaMessage};
 use crate::actors::router::Router;
 use crate::actors::sip_sockets::SipSockets;
-use crate::actors::sip_transport::{Dispatcher, Lag, Leaseless};
+use crate::actors::sip_transport::{Dispatcher, Lag, Leaseless, Relays};
 use crate::actors::supervisor::Actors;
 use crate::alarms::Alarms;
 use crate::certificate::Shown;
@@ -50,8 +49,6 @@ use crate::in_force::{InForce, own_flows};
 use crate::ivr_http::IvrHttp;
 use crate::own_files::OwnFiles;
 use crate::refused_phones::RefusedPhones;
-use crate::registrations;
-use crate::routes::{RouteError, Way};
 use crate::strangers::{Strangers, StrangersPlace};
 use crate::trunks::Prober;
 
@@ -160,6 +157,9 @@ pub struct Node {
     pub(crate) writes: AtomicU8,
     /// The cluster knows that this process is up, or is being told.
     pub(crate) announced: AtomicBool,
+    /// All that was committed before this process started is applied. The cache alone may be behind.
+    pub(crate) caught_up: AtomicBool,
+    pub(crate) relays: Relays,
     /// The calls that the node had before this process started have their actors again.
     pub(crate) calls_restored: AtomicBool,
     /// Its rows.
@@ -203,6 +203,14 @@ impl Node {
     /// # Errors
     /// Why not.
     pub fn admit(&self) -> Result<(), NoPlace> {
+        self.admit_over(Transport::Udp)
+    }
+
+    /// The same for a call that comes over this transport.
+    ///
+    /// # Errors
+    /// Why not.
+    pub fn admit_over(&self, transport: Transport) -> Result<(), NoPlace> {
         let ended = self.router.calls_ended();
         if self.draining.load(Ordering::Relaxed) || crate::drain::refuses_calls(self) {
             Err(NoPlace::Draining)
@@ -215,7 +223,7 @@ impl Node {
         } else if ended >= CALLS_ENDED_MAX {
             Err(NoPlace::Unacknowledged)
         } else if self.arrivals_uncommitted.load(Ordering::Relaxed) >= ARRIVALS_UNCOMMITTED_MAX
-            || self.lag.get() > self.config.limits.task_delay_ms_max.duration()
+            || self.lag.over(transport) > self.config.limits.task_delay_ms_max.duration()
         {
             Err(NoPlace::Overload)
         } else {
@@ -232,8 +240,9 @@ impl Node {
     ///
     /// # Errors
     /// As for [`Self::admit`], or that address has its share.
-    pub fn admit_from(&self, sender: SocketAddr) -> Result<Option<StrangersPlace>, NoPlace> {
-        self.admit()?;
+    pub fn admit_from(&self, peer: &Peer) -> Result<Option<StrangersPlace>, NoPlace> {
+        let sender = peer.remote;
+        self.admit_over(peer.transport)?;
         if self.in_force().routes.trunk_of(sender).is_some() {
             return Ok(None);
         }
@@ -257,35 +266,6 @@ impl Node {
         Arriving { node: Arc::clone(self) }
     }
 
-    /// The way to what a leg invites, from that address of the station that faces it. A phone that
-    /// has registered is called from where it did; one behind a router also when that is another
-    /// service address, since the router passes nothing else on.
-    ///
-    /// # Errors
-    /// There is none.
-    pub fn way(&self, role: &Role, target: &str, from: SocketAddr) -> Result<Way, RouteError> {
-        let mut registered_at = None;
-        let way = self.in_force().routes.way(role, target, from, |user| {
-            let registered = self.registrations(&AgentId::parse(user).ok()?)?;
-            let contact = registrations::contact(&registered, unix_ms())?;
-            registered_at = Some((contact.peer.local, contact.pinned));
-            Some(contact)
-        });
-        let mut way = self.trunk_way(role, way, from)?;
-        let station = self.stations.at(from);
-        let same = registered_at.filter(|(at, pinned)| *pinned || station.listens.contains(at));
-        way.peer.local = same.map_or_else(|| station.facing(way.peer.remote), |(at, _)| at);
-        Ok(way)
-    }
-
-    /// The replicated bindings of an agent's phones.
-    pub fn registrations(&self, agent: &AgentId) -> Option<Registered> {
-        let contacts = self.replica.read_local(|machine| {
-            machine.center().registration(agent).map(|registration| registration.contacts.clone())
-        })?;
-        registrations::decode(&contacts)
-    }
-
     /// The id of a new call: unique over nodes and restarts, since it names the node and the
     /// millisecond, and at most 65,536 calls begin in one.
     pub fn new_call_id(&self) -> CallId {
@@ -298,7 +278,7 @@ impl Node {
     pub fn send_sip(&self, peer: &Peer, bytes: Vec<u8>) {
         self.metrics.count_sent(&bytes);
         self.capture_sent(&bytes, peer);
-        if peer.transport == tandem_sip::wire::Transport::Sealed {
+        if peer.transport == Transport::Sealed {
             for datagram in self.seal_sip(bytes) {
                 self.sockets.send_datagram(peer.local, peer.remote, &datagram);
             }
@@ -411,13 +391,13 @@ impl Node {
 
     /// Fetches prompts; `then` runs on the runtime.
     pub fn fetch_prompts(
-        &self,
+        self: &Arc<Self>,
         prompts: Vec<Prompt>,
         then: impl FnOnce(Result<Vec<Clip>, String>) + Send + 'static,
     ) {
-        let store = Arc::clone(&self.prompts);
+        let node = Arc::clone(self);
         tokio::spawn(async move {
-            then(store.clips(&prompts).await.map_err(|error| error.to_string()));
+            then(node.clips(&prompts).await.map_err(|error| error.to_string()));
         });
     }
 
@@ -560,7 +540,12 @@ impl Node {
         let node = Arc::clone(self);
         tokio::spawn(async move {
             match node.replica.read_linear(|_| ()).await {
-                Ok(()) => node.propose_then(&command, then),
+                Ok(()) => {
+                    if !node.caught_up.swap(true, Ordering::AcqRel) {
+                        node.actors.tell_replica(ReplicaMessage::LookAtAll);
+                    }
+                    node.propose_then(&command, then);
+                }
                 Err(_) => then(Err(ProposalError::NoLeader)),
             }
         });

@@ -15,6 +15,9 @@ use crate::routes::Contact;
 const VERSION: u8 = 1;
 const WITH_PATHS: u8 = 2;
 
+/// Since version 6: a count and [`Binding::node`] of each binding, which `center` reads too, and then one of the others.
+const WITH_NODES: u8 = 3;
+
 /// Bindings and, in the same order, the path of each (RFC 3327).
 #[derive(Serialize, Deserialize)]
 struct WithPaths {
@@ -32,12 +35,19 @@ pub fn encode(registered: &Registered) -> Wire {
     if registered.bindings.is_empty() {
         return Wire::default();
     }
+    let nodes = Vec::from_iter(registered.bindings.iter().map(|binding| binding.node));
+    let mut head = match u8::try_from(nodes.len()) {
+        Ok(count) if nodes.iter().any(|node| *node != 0) => [&[WITH_NODES, count], &nodes[..]].concat(),
+        Ok(_) | Err(_) => Vec::new(),
+    };
     let bytes = if registered.bindings.iter().all(|binding| binding.path.is_empty()) {
-        postcard::to_extend(registered, vec![VERSION])
+        head.push(VERSION);
+        postcard::to_extend(registered, head)
     } else {
         let paths = registered.bindings.iter().map(|binding| binding.path.clone()).collect();
         let registered = registered.clone();
-        postcard::to_extend(&WithPaths { registered, paths }, vec![WITH_PATHS])
+        head.push(WITH_PATHS);
+        postcard::to_extend(&WithPaths { registered, paths }, head)
     };
     Wire::from(bytes.expect("a Vec takes all bytes, and every field has a postcard form"))
 }
@@ -65,7 +75,15 @@ pub fn is_missing(node: &crate::node::Node, agent: &AgentId) -> bool {
 /// Reads what [`encode`] wrote; none if another build wrote it differently: the phone registers
 /// again within minutes.
 pub fn decode(wire: &Wire) -> Option<Registered> {
-    let (version, bytes) = wire.0.split_first()?;
+    let [WITH_NODES, count, rest @ ..] = &*wire.0 else { return decode_bindings(&wire.0) };
+    let (nodes, bytes) = rest.split_at_checked(usize::from(*count))?;
+    let mut registered = decode_bindings(bytes)?;
+    registered.bindings.iter_mut().zip(nodes).for_each(|(binding, node)| binding.node = *node);
+    Some(registered)
+}
+
+fn decode_bindings(bytes: &[u8]) -> Option<Registered> {
+    let (version, bytes) = bytes.split_first()?;
     match *version {
         VERSION => postcard::from_bytes(bytes).ok(),
         WITH_PATHS => {
@@ -89,9 +107,14 @@ pub fn contacts(registered: &Registered, now_ms: u64) -> impl Iterator<Item = Co
         uri: binding.uri().as_str().to_owned(),
         peer: binding.peer,
         path: binding.path.clone(),
-        // Its router lets in nothing else, or it has opened a connection there.
-        pinned: binding.is_translated() || binding.peer.connection.is_some(),
+        pinned: is_pinned(binding),
     })
+}
+
+/// Whether a phone is reached only from the address at which it registered: its router lets in nothing else, or it has
+/// opened a connection there.
+pub fn is_pinned(binding: &Binding) -> bool {
+    binding.is_translated() || binding.peer.connection.is_some()
 }
 
 /// One binding for each phone of those that are preferred most, the newest first.
@@ -117,28 +140,43 @@ fn phones(registered: &Registered, now_ms: u64) -> Vec<&Binding> {
 /// Where the phone is now that says of itself that it is at `target`, and was seen at `seen`. None if
 /// it is not registered, or still there.
 pub fn found(registered: &Registered, target: &Uri, seen: Peer, now_ms: u64) -> Option<Peer> {
+    let peer = binding_of(registered, (target, seen), now_ms, |_| false)?.peer;
+    (peer != seen).then_some(peer)
+}
+
+/// The binding by which that phone is reached now, which is none that `is_lost`.
+pub fn binding_of<'a>(
+    registered: &'a Registered,
+    (target, seen): (&Uri, Peer),
+    now_ms: u64,
+    is_lost: impl Fn(&Binding) -> bool,
+) -> Option<&'a Binding> {
     let alive = registered.bindings.iter().filter(|binding| binding.expires_at_ms > now_ms);
-    let alive: Vec<&Binding> = alive.collect();
+    let usable = Vec::from_iter(alive.clone().filter(|binding| !is_lost(binding)));
     let address = |uri: &Uri| (uri.host().to_ascii_lowercase(), uri.port());
-    let named = alive.iter().filter(|binding| address(&binding.uri()) == address(target));
-    let newest = named.max_by_key(|binding| binding.updated_at_ms);
-    // With a new connection, its Contact may have another port.
-    let newest = newest.map(|known| {
-        let is_later = |binding: &&&Binding| {
-            binding.peer.transport.is_reliable()
-                && binding.is_of_same_phone(known)
-                && binding.updated_at_ms > known.updated_at_ms
+    let named = alive.filter(|binding| address(&binding.uri()) == address(target));
+    let named = named.max_by_key(|binding| binding.updated_at_ms);
+    // With a new connection, or at another node, its Contact may have another port.
+    let newest = named.and_then(|known| {
+        let is_lost = is_lost(known);
+        let follows = |binding: &&Binding| {
+            let is_later =
+                binding.peer.transport.is_reliable() && binding.updated_at_ms > known.updated_at_ms;
+            binding.is_of_same_phone(known) && (is_lost || is_later)
         };
-        alive.iter().filter(is_later).max_by_key(|binding| binding.updated_at_ms).unwrap_or(known)
+        let next = usable.iter().copied().filter(follows).max_by_key(|it| it.updated_at_ms);
+        next.or((!is_lost).then_some(known))
     });
     // One that has another address since, and says that it is the same user of the same phone.
-    let is_same = |binding: &&&Binding| alive.len() == 1 && binding.uri().user() == target.user();
-    let only = alive.first().filter(is_same);
+    let is_same = |binding: &&Binding| {
+        let uri = binding.uri();
+        uri.user() == target.user() && (named.is_none() || uri.host() == target.host())
+    };
+    let only = usable.first().copied().filter(|_| usable.len() == 1).filter(is_same);
     // Only a browser's phone is reached this way, and a person has one of those.
     let is_browser = |peer: Peer| peer.transport == tandem_sip::wire::Transport::Sealed;
-    let browser = alive.iter().find(|binding| is_browser(seen) && is_browser(binding.peer));
-    let peer = newest.or(only).or(browser)?.peer;
-    (peer != seen).then_some(peer)
+    let browser = usable.iter().find(|binding| is_browser(seen) && is_browser(binding.peer));
+    newest.or(only).or(browser.copied())
 }
 
 #[cfg(test)]

@@ -146,6 +146,8 @@ impl Running {
             call_counter: Default::default(),
             writes: AtomicU8::new(OLDEST),
             announced: AtomicBool::new(false),
+            caught_up: AtomicBool::new(false),
+            relays: Default::default(),
             calls_restored: AtomicBool::new(false),
             search: Arc::new(Search::beside(records.file(), features.catalog.clone())),
             records,
@@ -239,7 +241,7 @@ fn place(config: &Config, id: NodeId) -> anyhow::Result<Place> {
     advice::advice(config, &machine).iter().for_each(|advice| tracing::warn!("{advice}"));
     let mut address = ServiceAddress::of_config(config, &machine);
     let tls_port = config.sip.tls_port.map(u16::from);
-    let sockets = SipSockets::new(shares_addresses(config), tls_port);
+    let sockets = SipSockets::new(shares_addresses(config), tls_port, config.sip.dscp);
     if backend.is_none() {
         // Port 0 is any that is free.
         address.sip = sockets
@@ -257,7 +259,7 @@ fn nowhere(config: &Config) -> anyhow::Result<Place> {
     let listen = config.cluster.listen.context("members need cluster.listen")?;
     let address = ServiceAddress { sip: vec![listen], media: None, names: Names::default() };
     let own = Station::new(None, &address).context("members need cluster.listen")?;
-    Ok(Place { backend: None, sockets: SipSockets::new(false, None), home: None, own })
+    Ok(Place { backend: None, sockets: SipSockets::new(false, None, tandem_settings::dscp::Dscp::CS3), home: None, own })
 }
 
 /// Nodes on one machine can bind each other's addresses, even those of a process that is stopped.
@@ -279,6 +281,7 @@ fn start_engine(
         lease,
         node: config.node.id.get().into(),
         directory,
+        dscp: media.dscp,
     };
     Ok(Engine::start(settings, move |event| {
         recordings.hear(&event);

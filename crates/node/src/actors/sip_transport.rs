@@ -5,12 +5,14 @@
 //! there is no place for more. Keeps no state of any call; the sockets and the routing table
 //! outlive this actor, so its death loses at most the datagram at hand.
 
+mod lag;
 mod mappings;
 mod relay;
+mod waiting;
 
 use std::io;
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -26,7 +28,11 @@ use super::{call, registrar};
 use crate::call_encryption::Failure;
 use crate::node::{NoPlace, Node};
 use crate::sip_tls::{self, TlsClient};
+use lag::LAG_EVERY;
+pub use lag::{Lag, Leaseless};
 use relay::Carried;
+pub(crate) use relay::Relays;
+use waiting::Waiting;
 
 /// What we do with a request outside of calls: what a leg does, since a call begins there, and
 /// REGISTER and SUBSCRIBE.
@@ -50,12 +56,6 @@ pub const ABILITIES: Abilities = Abilities {
 
 /// Seconds after which a refused caller may try again (RFC 3261 §20.33).
 const RETRY_AFTER_SECONDS: &str = "2";
-
-/// How often the delay of the runtime's tasks is measured.
-const LAG_EVERY: Duration = Duration::from_millis(50);
-
-/// A task that runs so late was not kept from it by load: the process was stopped.
-const STOPPED: Duration = Duration::from_secs(1);
 
 /// How often the answers to BYEs that nobody can repeat any more are given up.
 const ANSWERS_FORGOTTEN_EVERY: Duration = Duration::from_secs(1);
@@ -129,6 +129,7 @@ async fn measure_lag(node: Arc<Node>) {
         tokio::time::sleep_until(due).await;
         node.lag.observe(due.elapsed());
         node.leaseless.observe(node.lease.holds());
+        node.dispatcher().serve_waiting();
     }
 }
 
@@ -137,60 +138,7 @@ async fn forget_answers(node: Arc<Node>) {
     loop {
         tokio::time::sleep(ANSWERS_FORGOTTEN_EVERY).await;
         node.router.forget_answers();
-    }
-}
-
-/// For how long the node has been awake without a lease. While the process is stopped another node
-/// may have taken its addresses, and nothing is known of that when it wakes up: it is not cut off
-/// for that.
-#[derive(Debug, Default)]
-pub struct Leaseless {
-    ticks: AtomicU32,
-}
-
-impl Leaseless {
-    fn observe(&self, holds: bool) {
-        let before = self.ticks.load(Ordering::Relaxed);
-        self.ticks.store(if holds { 0 } else { before.saturating_add(1) }, Ordering::Relaxed);
-    }
-
-    /// To a twentieth of a second.
-    pub fn get(&self) -> Duration {
-        LAG_EVERY * self.ticks.load(Ordering::Relaxed)
-    }
-}
-
-/// The delay of the runtime's tasks, smoothed.
-#[derive(Debug, Default)]
-pub struct Lag {
-    micros: AtomicU64,
-    /// The last one as it was seen.
-    last: AtomicU64,
-}
-
-impl Lag {
-    /// Rises with the second late task in a row, falls by halves: one alone is a stall that is over,
-    /// and whoever is refused for it could have been served; load that was just shed should not come
-    /// back at once. A process that was stopped has no load, and what it read before may be another
-    /// node's.
-    fn observe(&self, late: Duration) {
-        if late > STOPPED {
-            return;
-        }
-        let late = u64::try_from(late.as_micros()).unwrap_or(u64::MAX);
-        let lasting = late.min(self.last.swap(late, Ordering::Relaxed));
-        let before = self.micros.load(Ordering::Relaxed);
-        self.micros.store(lasting.max(before / 2), Ordering::Relaxed);
-    }
-
-    /// A socket can hold seconds of messages while every task still runs on time, so its backlog counts as a delay too.
-    fn observe_backlog(&self, lasted: Duration) {
-        self.micros.fetch_max(lasted.min(STOPPED).as_micros() as u64, Ordering::Relaxed);
-    }
-
-    /// The present delay.
-    pub fn get(&self) -> Duration {
-        Duration::from_micros(self.micros.load(Ordering::Relaxed))
+        relay::forget_ended(&node);
     }
 }
 
@@ -200,12 +148,13 @@ pub struct Dispatcher {
     node: Arc<Node>,
     /// Held while a call is started. A finished actor may hand on an INVITE just as a socket reads its retransmission.
     starting: Mutex<()>,
+    waiting: Waiting,
 }
 
 impl Dispatcher {
     /// For this node.
     pub fn new(node: Arc<Node>) -> Self {
-        Self { node, starting: Mutex::default() }
+        Self { node, starting: Mutex::default(), waiting: Waiting::default() }
     }
 
     /// Hands a request to its call, or answers it.
@@ -222,7 +171,7 @@ impl Dispatcher {
             }
             return;
         }
-        if request.to_tag().is_some()
+        if relay::may_go_back(&self.node, &request)
             && relay::send_back(&self.node, request.call_id(), &peer, request.as_bytes())
         {
             return;
@@ -259,24 +208,54 @@ impl Dispatcher {
             | Method::Refer
             | Method::Message
             | Method::Update
-            | Method::Other(_) => self.stray(&request, &peer),
+            | Method::Other(_) => self.stray(request, peer),
         }
     }
 
-    /// No actor has the dialog. If one may still come, here or at another node, the request is dropped and will be repeated.
-    fn stray(&self, request: &Request, peer: &Peer) {
-        if self.node.calls_restored.load(Ordering::Acquire)
+    /// No actor has the dialog, but one may still come, here or at another node.
+    fn stray(&self, request: Request, peer: Peer) {
+        if self.is_unknown(&request, &peer) {
+            self.node.answer_unknown_dialog(&request, &peer);
+        } else {
+            self.put_off(request, peer);
+        }
+    }
+
+    /// Whether it is certain that no call of this node has the request's dialog.
+    fn is_unknown(&self, request: &Request, peer: &Peer) -> bool {
+        self.node.calls_restored.load(Ordering::Acquire)
             && self.node.knows_dialogs_at(peer.local)
             && !(may_be_of_a_call(request) && self.is_coming(request))
-        {
-            self.node.answer_unknown_dialog(request, peer);
+    }
+
+    /// Over a connection a request is not repeated, so it is kept. A datagram is kept only while the node starts:
+    /// later it may be meant for another node, which will get its retransmission.
+    fn put_off(&self, request: Request, peer: Peer) {
+        if peer.transport.is_reliable() || !self.node.calls_restored.load(Ordering::Acquire) {
+            self.waiting.keep(request, peer);
+        }
+    }
+
+    /// Serves the kept requests whose call has an actor by now, or is known not to exist.
+    fn serve_waiting(&self) {
+        let is_due = |request: &Request, peer: &Peer| {
+            self.node.router.by_sip_call_id(request.call_id().as_bytes()).is_some()
+                || self.is_unknown(request, peer)
+        };
+        for (request, peer) in self.waiting.take(is_due) {
+            self.request(request, peer);
         }
     }
 
     fn arrival(&self, invite: Request, peer: Peer) {
         // With a lease or without: a node that wakes up has sockets full of what another one has
         // answered meanwhile.
-        let Some((station, epoch)) = self.node.served_at(peer.local) else { return };
+        let Some((station, epoch)) = self.node.served_at(peer.local) else {
+            if peer.transport.is_reliable() {
+                self.put_off(invite, peer);
+            }
+            return;
+        };
         let starting = self.starting.lock().unwrap_or_else(PoisonError::into_inner);
         if self.node.router.by_sip_call_id(invite.call_id().as_bytes()).is_some() {
             drop(starting);
@@ -285,7 +264,7 @@ impl Dispatcher {
         if self.is_coming(&invite) {
             return;
         }
-        let place = match self.node.admit_from(peer.remote) {
+        let place = match self.node.admit_from(&peer) {
             Ok(place) => place,
             // Without a majority it could not be committed, and a prompt refusal lets the phone try another server.
             Err(_) if !self.node.is_cut_off() && self.node.is_emergency_call(&invite, &peer) => {
@@ -317,7 +296,7 @@ impl Dispatcher {
 
     fn options(&self, request: &Request, peer: &Peer) {
         // RFC 3261 §11.2: the status is the one that an INVITE would get.
-        let response = match self.node.admit() {
+        let response = match self.node.admit_over(peer.transport) {
             Ok(()) => Response::to_request(request, 200, Some(&tag_of(request))),
             Err(no_place) => no_place_for(request, no_place),
         };
@@ -337,6 +316,13 @@ impl Dispatcher {
             self.node.send_sip(&peer, bytes);
             true
         })
+    }
+
+    /// An address that has moved on is not ours to speak from.
+    fn send_for_another(&self, peer: &Peer, bytes: Vec<u8>) {
+        if !bytes.is_empty() && self.node.sockets.is_open(peer.local) && self.node.lease.holds() {
+            self.node.send_sip(peer, bytes);
+        }
     }
 
     fn respond(&self, response: &Response, request: &Request, peer: &Peer) {
@@ -399,6 +385,7 @@ impl Inbound for Dispatcher {
     fn unreachable(&self, call_id: &str, peer: Peer) {
         match self.node.router.by_sip_call_id(call_id.as_bytes()) {
             Some(call) => drop(call.send_message(call::Message::Unreachable(peer))),
+            None if relay::report_unreachable(&self.node, call_id, peer) => (),
             None => self.node.prober.unreachable(&self.node, call_id),
         }
     }
@@ -426,10 +413,14 @@ impl Inbound for Dispatcher {
 
     fn carried(&self, datagram: &[u8], from: Peer) {
         match relay::open(&self.node, datagram) {
-            // An address that has moved on is not ours to speak from.
-            Some(Carried::Out(peer, bytes)) if self.node.sockets.is_open(peer.local) => {
-                if self.node.lease.holds() {
-                    self.node.send_sip(&peer, bytes);
+            Some(Carried::Out(peer, bytes)) => self.send_for_another(&peer, bytes),
+            Some(Carried::OutOf(sender, sip_call_id, peer, bytes)) => {
+                self.node.relays.remember(sip_call_id, sender);
+                self.send_for_another(&peer, bytes);
+            }
+            Some(Carried::Unreachable(sip_call_id, peer)) => {
+                if let Some(call) = self.node.router.by_sip_call_id(sip_call_id.as_bytes()) {
+                    drop(call.send_message(call::Message::Unreachable(peer)));
                 }
             }
             Some(Carried::In(peer, bytes)) => {
@@ -441,7 +432,7 @@ impl Inbound for Dispatcher {
                 }
             }
             Some(Carried::Direct(bytes)) => self.message(SipMessage::parse(&bytes), from),
-            Some(Carried::Out(..)) | None => (),
+            None => (),
         }
     }
 }
@@ -501,30 +492,5 @@ fn known_method(method: &Method) -> &str {
         | Method::Refer
         | Method::Message
         | Method::Update => method.as_str(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn one_late_task_is_no_load_and_two_in_a_row_are() {
-        let lag = Lag::default();
-        let after = |late: u64| {
-            lag.observe(Duration::from_millis(late));
-            lag.get().as_millis()
-        };
-        assert_eq!([after(0), after(180), after(1), after(200)], [0, 0, 1, 1]);
-        assert_eq!([after(300), after(2), after(0)], [200, 100, 50], "it falls by halves");
-    }
-
-    #[test]
-    fn a_backlog_counts_at_once_and_is_forgotten_soon_however_long_it_was() {
-        let lag = Lag::default();
-        lag.observe_backlog(Duration::from_secs(60));
-        assert_eq!(lag.get(), Duration::from_secs(1));
-        (0..3).for_each(|_| lag.observe(Duration::ZERO));
-        assert_eq!(lag.get(), Duration::from_millis(125));
     }
 }

@@ -227,6 +227,9 @@ fn invite(
     session::push_request(&mut out, &identity.settings, None, 0);
     for (name, value) in &outgoing.headers {
         compose::push_foreign(&mut out, name, value);
+        if name == "Replaces" {
+            out.extend(b"Require: replaces\r\n");
+        }
     }
     compose::push_body(&mut out, compose::SDP, &outgoing.sdp);
     out

@@ -111,6 +111,12 @@ impl Leg {
         }
     }
 
+    /// Like [`Self::hang_up`], but the BYE says that nobody chose to (RFC 3326, Q.850 cause 102).
+    pub fn hang_up_as_lost(&mut self, now: Instant) {
+        self.line.is_lost = true;
+        self.hang_up(now);
+    }
+
     /// Outgoing: somebody else has taken the call, so that whoever rings in vain has not missed it. To
     /// be said before [`Self::hang_up`].
     pub fn is_taken_elsewhere(&mut self) {

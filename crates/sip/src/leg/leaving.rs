@@ -61,7 +61,8 @@ impl Leaving {
         mut dialog: Dialog,
         untold: Option<Untold>,
     ) -> Self {
-        line.request(now, &mut dialog, Draft::bye(Purpose::Bye));
+        let headers: &[u8] = if line.is_lost { b"Reason: Q.850;cause=102\r\n" } else { b"" };
+        line.request(now, &mut dialog, Draft { headers, ..Draft::bye(Purpose::Bye) });
         Self::Ours { dialog, attempts: 0, untold }
     }
 

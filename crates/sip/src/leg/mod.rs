@@ -378,8 +378,23 @@ impl Leg {
     /// What was lost with the old one goes there once more. Nothing changes where proxies are in the
     /// way.
     pub fn is_at(&mut self, peer: Peer) {
-        if self.dialog().is_some_and(|dialog| !dialog.is_routed()) {
-            self.line.finds(peer);
+        if self.dialog().is_none_or(Dialog::is_routed) {
+            return;
+        }
+        // First, since a far end that lacks our 2xx would not understand a re-INVITE.
+        if let Phase::Talking(talking) = &mut self.phase
+            && let Some(answer) = talking.unacked.as_mut().and_then(|it| it.redirect(peer))
+        {
+            self.line.send(peer, answer);
+        }
+        self.line.finds(peer);
+    }
+
+    /// Outgoing, before the answer: the phone that was called at `was` is reached at `peer` now. It gets
+    /// the INVITE or its CANCEL once more, and later the ACK.
+    pub fn callee_is_at(&mut self, was: Peer, peer: Peer) {
+        if matches!(self.phase, Phase::Calling(_)) {
+            self.line.redirect(peer, |called| called == was);
         }
     }
 }

@@ -33,7 +33,7 @@ const TRYING_AFTER_MS: u64 = 200;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Talking {
     pub(super) dialog: Dialog,
-    unacked: Option<Unacked>,
+    pub(super) unacked: Option<Unacked>,
     exchange: Exchange,
     /// An offer that waits until the line is free for it.
     #[serde(with = "serde_bytes")]

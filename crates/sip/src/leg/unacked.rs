@@ -123,6 +123,14 @@ impl Unacked {
         (self.peer, self.bytes.clone())
     }
 
+    /// The far end is at `peer` now. Returns the 2xx, unless it was made for another transport.
+    pub(super) fn redirect(&mut self, peer: Peer) -> Option<Vec<u8>> {
+        (self.peer.transport == peer.transport).then(|| {
+            self.peer = peer;
+            self.bytes.clone()
+        })
+    }
+
     /// Whether this is the ACK.
     pub(super) fn is_of(&self, ack: &Request) -> bool {
         self.cseq == ack.cseq().number

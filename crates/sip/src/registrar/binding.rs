@@ -24,6 +24,9 @@ pub struct Binding {
     /// a binding keeps them beside it: its form is older than they are.
     #[serde(skip)]
     pub path: Vec<String>,
+    /// The node of a cluster that alone reaches it, or 0 if every node does. Kept beside it, like the path.
+    #[serde(skip)]
+    pub node: u8,
 }
 
 impl Binding {

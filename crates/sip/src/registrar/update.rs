@@ -137,6 +137,7 @@ impl Change {
             call_id: request.call_id().to_owned(),
             cseq: request.cseq().number,
             path: path.to_vec(),
+            node: 0,
         }
     }
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_audio::media_engine::{CodecKind, PortKey};
-use tandem_center::{CallId, Command};
+use tandem_center::{AgentId, CallId, Command};
 use tandem_settings::stations::Station;
 use tandem_sip::leg::{Leg, LegStatus, WrongState, cseq_skip};
 use tandem_sip::sdp::{self, Capabilities, Local, Negotiated, SdpError, Versions};
@@ -54,6 +54,10 @@ pub(super) struct LiveLeg {
     pub(super) onward: Onward,
     /// The trunk at its far end, as it was configured when this actor took the leg.
     pub(super) trunk: Option<Arc<Trunk>>,
+    /// The name under which its far end registers. It is needed for the last request, when the call has forgotten the leg.
+    pub(super) phone: Option<AgentId>,
+    /// When that phone had last registered, as far as the leg has seen.
+    pub(super) registered_at_ms: Option<u64>,
 }
 
 /// Whether a far end that is not heard is there.
@@ -189,6 +193,8 @@ impl LiveLeg {
             unheard_until: None,
             onward: Onward::default(),
             trunk: None,
+            phone: None,
+            registered_at_ms: None,
         }
     }
 

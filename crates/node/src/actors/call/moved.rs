@@ -35,13 +35,16 @@ impl State {
     ) {
         let names = LegNames::derive(self.id, call.salt, number);
         let peer = live.dialog.peer();
-        if peer.transport.is_reliable() {
+        if live.phone.is_some() {
             self.seek_phones(now);
         }
-        let local = self.station.facing(peer.remote);
+        let kept = self.is_registered_through(live, peer).then_some(peer.local);
+        let local = kept.filter(|local| self.station.listens.contains(local));
+        let local = local.unwrap_or_else(|| self.station.facing(peer.remote));
         let station = &self.station.toward(&Peer { local, ..peer });
         let status = live.dialog.status();
-        live.dialog.move_to(now, contact(&names, station), station.host.clone(), station.sip);
+        let from = kept.unwrap_or(station.sip);
+        live.dialog.move_to(now, contact(&names, station), station.host.clone(), from);
         live.sip = station.sip;
         // A phone whose leg came from another call displays whom it has now.
         let came = call.legs.get(&number).filter(|leg| leg.lives_elsewhere > 0 && leg.role.agent().is_some());

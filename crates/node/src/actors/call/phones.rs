@@ -7,13 +7,13 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_center::{AgentId, Center, LegNumber, Role};
+use tandem_center::{AgentId, Call, Center, LegNumber, Role, Seen};
 use tandem_settings::clock::unix_ms;
 use tandem_sip::leg::{Callee, LegStatus};
-use tandem_sip::registrar::Registered;
+use tandem_sip::registrar::{Binding, Registered};
 use tandem_sip::sdp::{self, CodecKind};
 use tandem_sip::transaction::GIVE_UP_MS;
-use tandem_sip::wire::Peer;
+use tandem_sip::wire::{Peer, Transport, Uri};
 
 use super::invite::Invitation;
 use super::leg::{LiveLeg, expected, local, prefer};
@@ -50,10 +50,12 @@ impl State {
         (number, invitation, names): (LegNumber, Invitation<'_>, &LegNames),
         codec: Option<CodecKind>,
     ) {
-        if invitation.auto_answer || !self.may_ring_several() {
-            return;
+        let Some(registered) = self.phones_of(live).filter(|_| self.may_ring_several()) else { return };
+        if invitation.auto_answer {
+            let called = registrations::contact(&registered, unix_ms());
+            let called = called.filter(|phone| is_browser(&phone.uri));
+            return live.onward.browsers.extend(called.map(|phone| phone.peer.remote));
         }
-        let Some(registered) = self.phones_at(invitation.target) else { return };
         live.onward.browsers.extend(browser(&registered).map(|phone| phone.peer.remote));
         for phone in registrations::contacts(&registered, unix_ms()).skip(1) {
             self.ring(now, live, (number, names, codec), phone);
@@ -89,8 +91,8 @@ impl State {
         for number in Vec::from_iter(
             self.legs.iter().filter(|(_, live)| rings(live)).map(|(number, _)| *number),
         ) {
-            let phone = self.phones_of(number).as_ref().and_then(browser);
             let Some(mut live) = self.legs.remove(&number) else { continue };
+            let phone = self.phones_of(&live).as_ref().and_then(browser);
             let moved = phone.filter(|phone| live.onward.browsers.insert(phone.peer.remote));
             let has_moved = moved.is_some();
             if let Some(phone) = moved {
@@ -139,24 +141,32 @@ impl State {
         expected(live.dialog.ring_too(now, &callee));
     }
 
-    /// What has registered as the user that this URI names.
-    fn phones_at(&self, target: &str) -> Option<Registered> {
-        self.node.registrations(&registrations::name_in(target, &self.node.config.sip.realm)?)
-    }
-
-    /// What has registered as the phone of this leg.
-    fn phones_of(&self, number: LegNumber) -> Option<Registered> {
-        let call = self.call.as_ref()?;
-        let leg = call.legs.get(&number)?;
+    /// The name under which the phone of this leg registers.
+    pub(super) fn phone_name(&self, call: &Call, number: LegNumber) -> Option<AgentId> {
+        let (leg, realm) = (call.legs.get(&number)?, &self.node.config.sip.realm);
         if let Role::Agent(_) | Role::Target = leg.role {
-            return self.phones_at(&leg.target);
+            return registrations::name_in(&leg.target, realm);
         }
         let dialled_by = call.dialled_by.as_ref().filter(|_| number == LegNumber::FIRST)?;
         let device = self
             .node
             .replica
             .read_local(|machine| machine.center().device_of(dialled_by).cloned())?;
-        self.phones_at(&device)
+        registrations::name_in(&device, realm)
+    }
+
+    /// What has registered as the phone of this leg, and can be reached.
+    fn phones_of(&self, live: &LiveLeg) -> Option<Registered> {
+        self.node.reachable_phones(live.phone.as_ref()?)
+    }
+
+    /// Whether the leg's phone is reached only from this peer's address of ours, and a live node has that address.
+    pub(super) fn is_registered_through(&self, live: &LiveLeg, peer: Peer) -> bool {
+        let is_it = |binding: &Binding| binding.peer.local == peer.local && registrations::is_pinned(binding);
+        self.node.version() >= 6
+            && peer.transport != Transport::Sealed
+            && self.phones_of(live).is_some_and(|phones| phones.bindings.iter().any(is_it))
+            && (self.node.sockets.is_open(peer.local) || self.node.relay_at(peer.local).is_some())
     }
 
     /// Watches the registrations for as long as a request can wait. [`phone_registered`] is not enough, because it
@@ -169,6 +179,9 @@ impl State {
 
     pub(super) fn seek_again(&mut self, now: Instant) {
         self.find_phones(now);
+        if self.legs.values().any(rings_over_connection) {
+            self.seek_phones(now);
+        }
         if self.seeks_phone_until.take_if(|until| *until <= now).is_none() {
             drop(self.me.send_after(SEEK_EVERY, || Message::SeekPhones));
         }
@@ -176,32 +189,82 @@ impl State {
 
     /// Goes on with phones where they are registered now.
     pub(super) fn find_phones(&mut self, now: Instant) {
-        let mut found = Vec::new();
-        for (&number, live) in &self.legs {
-            if let Some(target) = live.dialog.target().filter(|_| is_in_a_dialog(live))
-                && let Some(registered) = self.phones_of(number)
-                && let Some(peer) =
-                    registrations::found(&registered, target, live.dialog.peer(), unix_ms())
-                && (peer.transport.is_encrypted() || !live.dialog.peer().transport.is_encrypted())
-            {
-                found.push((number, peer));
+        for number in Vec::from_iter(self.legs.keys().copied()) {
+            let Some(mut live) = self.legs.remove(&number) else { continue };
+            let has_moved = match live.dialog.status() {
+                LegStatus::Calling | LegStatus::Cancelling => self.find_callees(now, number, &mut live),
+                LegStatus::Arriving if self.seeks_phone_until.is_none() => false,
+                LegStatus::Arriving | LegStatus::Talking | LegStatus::ByeReceived | LegStatus::HangingUp => {
+                    self.find_phone(&mut live)
+                }
+                LegStatus::Over | LegStatus::Terminated => false,
+            };
+            self.legs.insert(number, live);
+            if has_moved {
+                self.commit_wires(now, &[number]);
             }
         }
-        for (number, peer) in found {
-            if let Some(live) = self.legs.get_mut(&number) {
-                live.dialog.is_at(peer);
-            }
-            self.commit_wires(now, &[number]);
+    }
+
+    /// Where the phone with this URI has last registered and when, if that is as safe as the way to `seen`.
+    fn registration_of(&self, live: &LiveLeg, target: &Uri, seen: Peer) -> Option<(Peer, u64)> {
+        let registered = self.node.registrations(live.phone.as_ref()?)?;
+        let is_lost = |binding: &Binding| self.node.is_binding_lost(binding);
+        let binding = registrations::binding_of(&registered, (target, seen), unix_ms(), is_lost)?;
+        let is_safe = binding.peer.transport.is_encrypted() || !seen.transport.is_encrypted();
+        is_safe.then_some((binding.peer, binding.updated_at_ms))
+    }
+
+    /// Follows the phone of a dialog. Whether it has moved.
+    fn find_phone(&self, live: &mut LiveLeg) -> bool {
+        let seen = live.dialog.peer();
+        let found = live.dialog.target().and_then(|target| self.registration_of(live, target, seen));
+        let Some((peer, at_ms)) = found else { return false };
+        // A REGISTER opens the phone's router, even if the phone is seen at the same port as before.
+        let is_renewed = live.registered_at_ms.replace(at_ms).is_some_and(|before| before != at_ms);
+        if peer != seen || is_renewed && live.untold.is_some() {
+            self.node.listen_through(&peer, &live.sip_call_id);
+            live.dialog.is_at(peer);
         }
+        peer != seen
+    }
+
+    /// Follows the phones that have not answered yet. Whether one has moved. If all were called through nodes that are
+    /// lost, their answer cannot come back, so the leg fails at once.
+    fn find_callees(&mut self, now: Instant, number: LegNumber, live: &mut LiveLeg) -> bool {
+        let invites = Vec::from_iter(live.dialog.unanswered_invites());
+        let rings = live.dialog.status() == LegStatus::Calling;
+        let is_lost = !invites.is_empty() && invites.iter().all(|(_, peer)| self.node.is_relay_lost(peer.local));
+        if rings && is_lost && live.farewell.is_none() {
+            let failed = Seen::LegFailed { leg: number, status: 503 }.of(self.id);
+            live.farewell = Some(failed.clone());
+            self.propose(failed);
+            self.seek_phones(now);
+        }
+        if self.seeks_phone_until.is_none() {
+            return false;
+        }
+        let mut has_moved = false;
+        // Over UDP a phone answers to where the INVITE came from, but it takes a CANCEL from anywhere.
+        let can_move = |was: &Peer| was.transport.is_reliable() || was.transport == Transport::Udp && !rings;
+        for (invite, was) in invites.into_iter().filter(|(_, was)| can_move(was)) {
+            let found = self.registration_of(live, &invite.uri(), was);
+            if let Some((peer, _)) = found.filter(|(peer, _)| *peer != was && peer.transport == was.transport) {
+                live.dialog.callee_is_at(was, peer);
+                has_moved = true;
+            }
+        }
+        has_moved
     }
 
     /// Nothing reaches this peer. A phone that registers may open another connection at any moment,
     /// and has until the request is given up anyway; whoever else is there no more is gone.
     pub(super) fn unreachable(&mut self, now: Instant, peer: Peer) {
-        let waits = |number: &LegNumber, live: &LiveLeg| {
-            is_in_a_dialog(live) && self.phones_of(*number).is_some()
+        let waits = |live: &LiveLeg| {
+            let is_sought = self.seeks_phone_until.is_some() && live.dialog.status() == LegStatus::Cancelling;
+            (is_in_a_dialog(live) || is_sought) && self.phones_of(live).is_some()
         };
-        let gone = self.legs.iter().filter(|(number, live)| !waits(number, live));
+        let gone = self.legs.iter().filter(|(_, live)| !waits(live));
         let gone: Vec<LegNumber> = gone.map(|(number, _)| *number).collect();
         if gone.len() < self.legs.len() {
             self.seek_phones(now);
@@ -213,6 +276,13 @@ impl State {
         }
         self.find_phones(now);
     }
+}
+
+/// Whether a phone calls or is called over TCP or TLS, and there is no answer yet.
+pub(super) fn rings_over_connection(live: &LiveLeg) -> bool {
+    matches!(live.dialog.status(), LegStatus::Arriving | LegStatus::Calling)
+        && live.phone.is_some()
+        && live.dialog.peer().transport.is_reliable()
 }
 
 fn browser(registered: &Registered) -> Option<Contact> {

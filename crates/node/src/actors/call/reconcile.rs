@@ -94,6 +94,7 @@ impl State {
             let is_over = matches!(committed.state, LegState::Ended { .. });
             if !is_over && self.came.insert(number) && !self.legs.contains_key(&number) {
                 self.take_up_leg(now, call, (number, committed));
+                self.find_phones(now);
             }
         }
     }
@@ -138,6 +139,10 @@ impl State {
             target,
             call.came_by.as_deref(),
         ));
+        live.phone = self.phone_name(call, number);
+        if super::phones::rings_over_connection(&live) {
+            self.seek_phones(now);
+        }
         if live.dialog.awaits_reanswer() {
             // Its event was told to an actor that is gone, which may have answered.
             live.was_answered();
@@ -195,6 +200,10 @@ impl State {
         let has_ended = call.has_ended();
         if let Some(moved) = wants.moved {
             self.let_go(moved);
+        }
+        if self.call.is_none() {
+            let phone = self.phone_name(&call, LegNumber::FIRST);
+            self.with_leg(LegNumber::FIRST, |leg| leg.phone = phone);
         }
         self.take_up_new(now, &call);
         self.call = Some(call);
@@ -307,6 +316,7 @@ impl State {
         let make = invite::Invite { names: names.clone(), key, invitation, other };
         match invite::invite(now, self.here(), make) {
             Ok(mut live) => {
+                live.phone = self.phone_name(call, number);
                 self.ring_others(now, &mut live, (number, invitation, &names), codec);
                 self.node.router.bind(live.sip_call_id.as_bytes(), self.id);
                 live.unsaid = !self.node.is_alone();

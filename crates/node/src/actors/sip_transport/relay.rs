@@ -2,19 +2,23 @@
 //!
 //! A router lets in what comes from where its phone has sent something: the address at which it
 //! registered. A call that lives on another node hands its messages to whoever has that address, by
-//! the sockets of SIP, and gets back what the phone answers. Nothing of it is kept: each datagram says
-//! where it goes, so this goes on when either address moves.
+//! the sockets of SIP, and gets back what the phone answers. The replicated state says who has a service
+//! address, and a phone's binding says who has one that stays. The node in between remembers only which
+//! call and node last sent in each dialog, so this goes on when the call or an address moves.
 //!
 //! Owns the seal of such datagrams: only a node of the cluster may have something sent. The keyring encrypts them.
 
+use std::collections::HashMap;
 use std::net::SocketAddr;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
 
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;
-use tandem_center::{CallId, Center, HomeId};
+use tandem_center::{CallId, Center, HomeId, NodeId};
 use tandem_settings::stations::ServiceAddress;
-use tandem_sip::wire::{Message, Peer};
+use tandem_sip::wire::{Message, Peer, Request};
 
 use crate::actors::sip_sockets::MARK;
 use crate::node::Node;
@@ -25,6 +29,12 @@ const PURPOSE: &[u8] = b"tandem sip relay 1";
 /// Bytes of the seal.
 const SEAL: usize = 32;
 
+/// Dialogs of other nodes' calls that are remembered. Past it, what their phones send is not passed back.
+const DIALOGS_MAX: usize = 65_536;
+
+/// How long a dialog is remembered whose call is unknown here: this node may be behind the sender.
+const UNKNOWN_CALL_MAX: Duration = Duration::from_secs(2);
+
 /// What is carried.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Carried {
@@ -34,9 +44,80 @@ pub(super) enum Carried {
     In(Peer, Vec<u8>),
     /// Between a call and a browser phone, which may be on different nodes.
     Direct(Vec<u8>),
+    /// Since version 6: `Out`, and who gets what comes back with this Call-ID. There may be nothing to send.
+    OutOf(Sender, String, Peer, Vec<u8>),
+    /// Since version 6: a request with this Call-ID did not reach the peer.
+    Unreachable(String, Peer),
+}
+
+/// A call that sends through this node, and where it is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Sender {
+    call: CallId,
+    node: NodeId,
+    address: SocketAddr,
+}
+
+/// What the relay has learnt. A node that restarts learns it again.
+#[derive(Debug, Default)]
+pub(crate) struct Relays {
+    /// The owners of addresses that do not move: as many entries as the nodes have SIP addresses.
+    nodes: Mutex<HashMap<SocketAddr, NodeId>>,
+    /// By SIP Call-ID.
+    dialogs: Mutex<HashMap<String, (Instant, Sender)>>,
+}
+
+impl Relays {
+    pub(crate) fn learn(&self, address: SocketAddr, node: NodeId) {
+        locked(&self.nodes).insert(address, node);
+    }
+
+    pub(super) fn remember(&self, sip_call_id: String, sender: Sender) {
+        let mut dialogs = locked(&self.dialogs);
+        if dialogs.len() < DIALOGS_MAX || dialogs.contains_key(&sip_call_id) {
+            dialogs.insert(sip_call_id, (Instant::now(), sender));
+        } else {
+            tracing::warn!(call = %sender.call, "too many dialogs are relayed for other nodes");
+        }
+    }
+
+    fn sender(&self, sip_call_id: &str) -> Option<Sender> {
+        locked(&self.dialogs).get(sip_call_id).map(|(_, sender)| *sender)
+    }
+
+    fn owner(&self, address: SocketAddr) -> Option<NodeId> {
+        locked(&self.nodes).get(&address).copied()
+    }
+}
+
+fn locked<T>(table: &Mutex<T>) -> MutexGuard<'_, T> {
+    table.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Node {
+    /// The other node that sends from this address for us, if it is up.
+    pub(crate) fn relay_at(&self, local: SocketAddr) -> Option<NodeId> {
+        let owner = self.relays.owner(local);
+        let relay = self.replica.read_local(|machine| {
+            let center = machine.center();
+            let holder = home_at(center, local).map(|(_, holder)| holder);
+            holder.or(owner.filter(|owner| center.is_up(*owner)))
+        });
+        relay.filter(|relay| *relay != self.id)
+    }
+
+    /// Whether this address was lost with another node.
+    pub(crate) fn is_relay_lost(&self, local: SocketAddr) -> bool {
+        self.relays.owner(local).is_some_and(|owner| owner != self.id) && self.relay_at(local).is_none()
+    }
+
+    /// A phone has moved to another node, which is to pass on what it sends in this dialog.
+    pub(crate) fn listen_through(&self, peer: &Peer, sip_call_id: &str) {
+        if self.version() >= 6 && !self.sockets.is_open(peer.local) {
+            send_in_dialog(self, peer, sip_call_id, &[]);
+        }
+    }
+
     /// The datagrams that carry a message of `Transport::Sealed`: one for each member, all for the same address. Either end may
     /// have just moved to another node, and that node opens its own.
     pub fn seal_sip(&self, message: Vec<u8>) -> Vec<Vec<u8>> {
@@ -59,29 +140,74 @@ impl Node {
 
 /// A call's message goes to a phone that another node reaches. Whether it was given to that node.
 pub(super) fn send_out(node: &Node, peer: &Peer, bytes: &[u8]) -> bool {
-    let Some(call) = Message::parse(bytes).ok().and_then(|sip| call_of(sip.head().call_id()))
-    else {
+    Message::parse(bytes).is_ok_and(|sip| send_in_dialog(node, peer, sip.head().call_id(), bytes))
+}
+
+fn send_in_dialog(node: &Node, peer: &Peer, sip_call_id: &str, bytes: &[u8]) -> bool {
+    let names_sender = node.version() >= 6;
+    let bound = node.router.bound(sip_call_id.as_bytes()).filter(|_| names_sender);
+    let Some((call, relay)) = bound.or(call_of(sip_call_id)).zip(node.relay_at(peer.local)) else {
         return false;
     };
     // What lives on an address that has moved away is said by whoever has it now, or by nobody.
-    let is_reached = node.replica.read_local(|machine| {
+    let lives_elsewhere = node.replica.read_local(|machine| {
         let center = machine.center();
-        let home = home_at(center, peer.local).filter(|(_, holder)| *holder != node.id);
-        home.is_some_and(|(home, _)| center.call(call).is_some_and(|call| call.home != Some(home)))
+        let home = home_at(center, peer.local).map(|(home, _)| home);
+        center.call(call).is_some_and(|call| home.is_none() || call.home != home)
     });
-    is_reached && give(node, peer.local, &Carried::Out(*peer, bytes.to_vec()))
+    let sender = Sender { call, node: node.id, address: node.stations.own().facing(peer.local) };
+    let carried = if names_sender {
+        Carried::OutOf(sender, sip_call_id.to_owned(), *peer, bytes.to_vec())
+    } else {
+        Carried::Out(*peer, bytes.to_vec())
+    };
+    lives_elsewhere && give(node, (relay, peer.local), &carried)
+}
+
+/// Whether a request can be of another node's call. Without a To tag that is the INVITE of a phone whose leg has moved
+/// there, or its CANCEL. An INVITE of ours that a provider routes back is a new call.
+pub(super) fn may_go_back(node: &Node, request: &Request) -> bool {
+    let is_phones = |sender: Sender| call_of(request.call_id()) != Some(sender.call);
+    request.to_tag().is_some()
+        || super::may_be_of_a_call(request) && node.relays.sender(request.call_id()).is_some_and(is_phones)
 }
 
 /// A message came here that may be of another node's call. Whether it was given to that node.
 pub(super) fn send_back(node: &Node, sip_call_id: &str, peer: &Peer, bytes: &[u8]) -> bool {
-    let Some(call) = call_of(sip_call_id) else { return false };
-    let lives_at = node.replica.read_local(|machine| {
+    way_back(node, sip_call_id).is_some_and(|to| give(node, to, &Carried::In(*peer, bytes.to_vec())))
+}
+
+/// A request that may be of another node's call did not reach its peer. Whether that node was told.
+pub(super) fn report_unreachable(node: &Node, sip_call_id: &str, peer: Peer) -> bool {
+    let to = node.relays.sender(sip_call_id).and_then(|_| way_back(node, sip_call_id));
+    to.is_some_and(|to| give(node, to, &Carried::Unreachable(sip_call_id.to_owned(), peer)))
+}
+
+/// The other node that has the call with this Call-ID, and its address.
+fn way_back(node: &Node, sip_call_id: &str) -> Option<(NodeId, SocketAddr)> {
+    let sender = node.relays.sender(sip_call_id);
+    let call = sender.map(|sender| sender.call).or(call_of(sip_call_id))?;
+    node.replica.read_local(|machine| {
         let center = machine.center();
-        let call = center.call(call).filter(|call| call.owner != node.id)?;
-        let (_, home) = center.homes().find(|(id, _)| Some(*id) == call.home)?;
-        ServiceAddress::decode(&home.address)?.sip.first().copied()
+        let call = center.call(call);
+        if call.is_some_and(|call| call.owner == node.id) {
+            return None;
+        }
+        let Some(home) = call.and_then(|call| call.home) else {
+            return sender.map(|sender| (sender.node, sender.address));
+        };
+        let (_, home) = center.homes().find(|(id, it)| *id == home && center.is_up(it.holder))?;
+        Some((home.holder, *ServiceAddress::decode(&home.address)?.sip.first()?))
+    })
+}
+
+/// Forgets the dialogs of calls that the cluster has forgotten.
+pub(super) fn forget_ended(node: &Node) {
+    node.replica.read_local(|machine| {
+        locked(&node.relays.dialogs).retain(|_, (at, sender)| {
+            machine.center().call(sender.call).is_some() || at.elapsed() < UNKNOWN_CALL_MAX
+        });
     });
-    lives_at.is_some_and(|at| give(node, at, &Carried::In(*peer, bytes.to_vec())))
 }
 
 /// Reads what another node has sent.
@@ -91,21 +217,19 @@ pub(super) fn open(node: &Node, datagram: &[u8]) -> Option<Carried> {
     secrets.iter().find_map(|secret| unseal(secret, &sealed))
 }
 
-fn give(node: &Node, to: SocketAddr, carried: &Carried) -> bool {
+fn give(node: &Node, (holder, to): (NodeId, SocketAddr), carried: &Carried) -> bool {
     let secrets = node.config.cluster.node_secrets();
     let Some(secret) = secrets.first() else { return false };
-    let holder = node.replica.read_local(|machine| home_at(machine.center(), to));
-    let Some((_, holder)) = holder else { return false };
     // Without a link to that node it is lost, as the network might lose it.
     let Some(sealed) = node.replica.keyring().seal(holder.0, &seal(secret, carried)) else {
         return true;
     };
     let datagram = [&MARK[..], &sealed].concat();
-    node.sockets.send_datagram(node.stations.own().sip, to, &datagram);
+    node.sockets.send_datagram(node.stations.own().facing(to), to, &datagram);
     true
 }
 
-fn home_at(center: &Center, local: SocketAddr) -> Option<(HomeId, tandem_center::NodeId)> {
+fn home_at(center: &Center, local: SocketAddr) -> Option<(HomeId, NodeId)> {
     let is_it = |home: &tandem_center::Home| {
         ServiceAddress::decode(&home.address).is_some_and(|address| address.sip.contains(&local))
     };

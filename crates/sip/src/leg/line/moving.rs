@@ -3,7 +3,7 @@
 
 use std::net::SocketAddr;
 
-use super::Line;
+use super::{Line, Purpose};
 use crate::leg::reach::Seen;
 use crate::wire::Peer;
 
@@ -24,8 +24,7 @@ impl Line {
         }
     }
 
-    /// The far end is elsewhere, and what waits for its answer is for it there. Over a stream nothing
-    /// is repeated by itself, so that goes again now.
+    /// The far end is elsewhere, and everything that is open continues there.
     pub(in crate::leg) fn finds(&mut self, peer: Peer) {
         let seen = self.seen();
         self.sees(Seen { peer, ..seen });
@@ -34,20 +33,29 @@ impl Line {
             was == seen.peer.remote
                 || peer.transport.is_reliable() && was.ip() == seen.peer.remote.ip()
         };
-        let moves = |was: Peer| was.transport == peer.transport && is_same(was.remote);
+        self.redirect(peer, |was| was.transport == peer.transport && is_same(was.remote));
+    }
+
+    /// The transactions whose peer `moves` continue with `peer`. Our unanswered requests go there at once:
+    /// over a stream nothing repeats them, and over UDP the next retransmission may be 16 s away.
+    pub(in crate::leg) fn redirect(&mut self, peer: Peer, moves: impl Fn(Peer) -> bool) {
         let mut again = Vec::new();
         for client in self.clients.iter_mut().filter(|client| moves(client.peer)) {
             client.peer = peer;
             again.extend(client.machine.request().map(<[u8]>::to_vec));
         }
+        let cancels = self.clients.iter().filter(|client| client.news.purpose == Purpose::Cancel);
         for client in self.invite_clients.iter_mut().filter(|client| moves(client.peer)) {
             client.peer = peer;
-            again.extend(client.machine.invite().map(<[u8]>::to_vec));
+            if cancels.clone().all(|cancel| cancel.branch != client.branch) {
+                again.extend(client.machine.invite().map(<[u8]>::to_vec));
+            }
         }
-        self.acks.iter_mut().filter(|ack| moves(ack.peer)).for_each(|ack| ack.peer = peer);
-        if peer.transport.is_reliable() {
-            again.into_iter().for_each(|bytes| self.send(peer, bytes));
-        }
+        let servers = self.servers.iter_mut().map(|server| &mut server.reply.peer);
+        let invited = self.invite_servers.iter_mut().map(|server| &mut server.reply.peer);
+        let acks = self.acks.iter_mut().map(|ack| &mut ack.peer);
+        servers.chain(invited).chain(acks).filter(|was| moves(**was)).for_each(|was| *was = peer);
+        again.into_iter().for_each(|bytes| self.send(peer, bytes));
     }
 
     /// Whether the leg is not where it began, as far as this machine knows.
