@@ -9,7 +9,7 @@ use tandem_center::{
     CallId, CallResult, Cause, Cdr, Direction, LegNumber, Millis, NodeId, Party, Side,
 };
 use tandem_records::audit::journal::{FILE_BYTES_MAX, FILES_MAX, Journal, hashed, names};
-use tandem_records::audit::wire::{Recorded, SETTLE_MS, Wire};
+use tandem_records::audit::wire::{Recorded, SETTLE_MS, Wire, doubles_between};
 use tandem_sip::wire::{Message, Request};
 
 const BEGAN: u64 = 1_764_000_000_000;
@@ -60,7 +60,7 @@ fn a_call_is_three_lines_and_holds_no_customers_data() {
     let expected = [
         "1 node 1".to_owned(),
         "start".to_owned(),
-        format!("accepted {id} {hash} 100"),
+        format!("accepted {id} {hash} 100 {}", hashed("secret@home a 1 z9hG4bK1")),
         format!("final {id} 200"),
         format!("bye {id} seen"),
         "stop".to_owned(),
@@ -190,4 +190,21 @@ fn the_wire_accuses_nobody_where_it_saw_only_a_part() {
     assert_eq!(found(&[], Some(record(true, |cdr| cdr.direction = Direction::Outbound))), "");
     let fresh = Millis(BEGAN + 60_000 - SETTLE_MS + 1);
     assert_eq!(found(&[], Some(record(true, |cdr| cdr.ended = fresh))), "", "too fresh to judge");
+}
+
+#[test]
+fn two_calls_from_one_invite_are_found_at_one_node_and_between_nodes() {
+    let accepted = |id: CallId, ms: u64, invite: &str| format!("{} accepted {id} 00 100 {invite}", BEGAN + ms);
+    let alive = BTreeSet::from([call(1), call(2)]);
+    let found = |ms, invite| {
+        let lines = [accepted(call(1), 0, "aa"), accepted(call(2), ms, invite)];
+        Vec::from_iter(wire(&lines).compare(&alive, &BTreeMap::new()).into_iter().map(|it| it.what))
+    };
+    let double = format!("its INVITE also started call {}", call(1));
+    assert_eq!(found(500, "aa"), [double.as_str()]);
+    assert_eq!(found(500, "bb"), [""; 0], "the same Call-ID, routed back to us");
+    assert_eq!(found(33_000, "aa"), [""; 0], "too late for a retransmission");
+    let elsewhere = CallId::new(NodeId(2), Millis(BEGAN), 1);
+    let wires = [wire(&[accepted(call(1), 0, "aa")]), wire(&[accepted(elsewhere, 500, "aa")])];
+    assert_eq!(Vec::from_iter(doubles_between(&wires).into_iter().map(|it| it.what)), [double]);
 }

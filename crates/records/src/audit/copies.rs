@@ -18,12 +18,16 @@ use tandem_store::Catalog;
 
 use super::offline::{Places, scratch};
 use super::report::{Finding, Report};
+use super::wire::{Wire, doubles_between};
 use crate::scope::scope;
 use crate::{Row, Sink};
 
-/// Adds to `report` whether the directories have the same rows. If they cannot be compared, that is a
-/// finding, too.
+/// Adds to `report` whether the directories have the same rows, and INVITEs that started calls at two of them. If the
+/// rows cannot be compared, that is a finding, too.
 pub fn compare(folders: &[PathBuf], catalog: &Catalog, report: &mut Report) {
+    // The audit of each directory reports a journal that cannot be read.
+    let wires = folders.iter().filter_map(|data| Wire::read(&Places::of(data).journal).ok());
+    report.add(doubles_between(&Vec::from_iter(wires)));
     if let Err(error) = try_compare(folders, catalog, report) {
         report.add([Finding::records(None, format!("the rows cannot be compared: {error:#}"))]);
     }

@@ -51,7 +51,7 @@ pub const ENDING: &str = "journal";
 #[derive(Debug)]
 enum Event {
     /// A new INVITE came; it is not answered yet.
-    Invited { call: CallId, sip_call_id: Box<str> },
+    Invited { call: CallId, sip_call_id: Box<str>, transaction: String },
     /// It is refused before it was a call.
     Uncommitted { call: CallId },
     /// Another actor or node answered, or was about to.
@@ -102,7 +102,10 @@ impl Journal {
 
     /// A new INVITE is looked at.
     pub fn invited(&self, call: CallId, invite: &Request) {
-        self.tell(Event::Invited { call, sip_call_id: invite.call_id().into() });
+        // A retry has another CSeq, and a call that is routed back to us another branch.
+        let (tag, branch) = (invite.from_tag().unwrap_or_default(), invite.branch().unwrap_or_default());
+        let transaction = format!("{} {tag} {} {branch}", invite.call_id(), invite.cseq().number);
+        self.tell(Event::Invited { call, sip_call_id: invite.call_id().into(), transaction });
     }
 
     /// An INVITE is refused that the cluster never knew.
@@ -173,6 +176,7 @@ pub fn hashed(sip_call_id: &str) -> String {
 #[derive(Debug, Default)]
 struct Open {
     sip_call_id: Option<Box<str>>,
+    transaction: String,
     is_told: bool,
     is_uncommitted: bool,
     is_final: bool,
@@ -224,8 +228,8 @@ impl Writer {
             self.told = dropped;
         }
         match event {
-            Event::Invited { call, sip_call_id } => {
-                let open = Open { sip_call_id: Some(sip_call_id), ..Open::default() };
+            Event::Invited { call, sip_call_id, transaction } => {
+                let open = Open { sip_call_id: Some(sip_call_id), transaction, ..Open::default() };
                 self.watch(call, open);
             }
             Event::TakenUp { call } => {
@@ -263,7 +267,7 @@ impl Writer {
         let Some(open) = self.open.get_mut(&call) else { return Ok(()) };
         let hash = open.sip_call_id.as_deref().map(hashed).unwrap_or_default();
         let (is_first, is_final) = (!open.is_told, status >= 200 && !open.is_final);
-        let is_uncommitted = open.is_uncommitted;
+        let (is_uncommitted, transaction) = (open.is_uncommitted, std::mem::take(&mut open.transaction));
         open.is_told = true;
         open.is_final |= is_final;
         if is_final && status >= 300 {
@@ -273,7 +277,7 @@ impl Writer {
             return self.files.line(&format!("{at} refused {call} {hash} {status}"));
         }
         if is_first {
-            self.files.line(&format!("{at} accepted {call} {hash} {status}"))?;
+            self.files.line(&format!("{at} accepted {call} {hash} {status} {}", hashed(&transaction)))?;
         }
         if is_final {
             self.files.line(&format!("{at} final {call} {status}"))?;

@@ -9,6 +9,7 @@ use std::io;
 use std::path::Path;
 
 use tandem_center::{CallId, Cdr, Direction, NodeId};
+use tandem_sip::transaction::GIVE_UP_MS;
 
 use super::journal::{HEADER, names};
 use super::report::Finding;
@@ -24,6 +25,8 @@ const GAPS_MAX: usize = 1_024;
 pub struct WireCall {
     /// When it was first answered, and with which status.
     pub accepted: Option<(u64, u16)>,
+    /// The hash of its INVITE's transaction. Earlier releases did not write it.
+    pub invite: Option<u64>,
     /// When it was refused before it was a call, and with which status.
     pub refused: Option<(u64, u16)>,
     /// The final responses to its INVITE; one, if all is well.
@@ -128,6 +131,7 @@ impl Wire {
                 let status = words.nth(1)?.parse().ok()?;
                 let seen = if what == "accepted" { &mut call.accepted } else { &mut call.refused };
                 seen.get_or_insert((at, status));
+                call.invite = call.invite.or(words.next().and_then(|hash| u64::from_str_radix(hash, 16).ok()));
             }
             "final" => {
                 let call = self.calls.entry(CallId::parse(words.next()?).ok()?).or_default();
@@ -166,7 +170,7 @@ impl Wire {
         alive: &BTreeSet<CallId>,
         records: &BTreeMap<CallId, Recorded>,
     ) -> Vec<Finding> {
-        let mut found = Vec::new();
+        let mut found = doubles(std::slice::from_ref(self), |_, _| true);
         let mut say = |call: CallId, what: String| found.push(Finding::wire(call, what));
         for (&id, call) in &self.calls {
             let is_known = alive.contains(&id) || records.contains_key(&id);
@@ -222,6 +226,25 @@ impl Wire {
             Some(_) => None,
         }
     }
+}
+
+/// INVITEs that started calls at two of these nodes.
+#[must_use]
+pub fn doubles_between(wires: &[Wire]) -> Vec<Finding> {
+    doubles(wires, |first, second| first.first_node() != second.first_node())
+}
+
+/// Calls that were accepted for the same INVITE within the time in which it is repeated.
+fn doubles(wires: &[Wire], counts: impl Fn(CallId, CallId) -> bool) -> Vec<Finding> {
+    let calls = wires.iter().flat_map(|wire| &wire.calls);
+    let mut calls = Vec::from_iter(calls.filter_map(|(id, call)| Some((call.invite?, call.accepted?.0, *id))));
+    calls.sort_unstable();
+    let double = |pair: &[(u64, u64, CallId)]| {
+        let [(invite, at, first), (same, later, second)] = *pair else { return None };
+        (invite == same && later - at <= GIVE_UP_MS && counts(first, second))
+            .then(|| Finding::wire(second, format!("its INVITE also started call {first}")))
+    };
+    calls.windows(2).filter_map(double).collect()
 }
 
 /// The time in a call's id, of which it has the lower 40 bits: 34 years.
