@@ -74,6 +74,24 @@ fn count(data: &Path, rows: &str) -> usize {
     count as usize
 }
 
+/// If the test fails, prints the leads that are still open, with their attempts.
+struct OpenLeads<'a>(&'a Path);
+
+impl Drop for OpenLeads<'_> {
+    fn drop(&mut self) {
+        let open = "SELECT group_concat(json_array(lead.number, lead.state, lead.due_ms, attempt.outcome, attempt.trunk_fault,
+                      attempt.sip_status, attempt.ended_ms), char(10))
+                    FROM campaign_lead lead LEFT JOIN campaign_attempt attempt ON attempt.call = lead.last_call
+                    WHERE lead.state IN ('waiting', 'calling')";
+        if std::thread::panicking() {
+            let file = self.0.join("replica/records.sqlite");
+            let leads = Connection::open_with_flags(file, OpenFlags::SQLITE_OPEN_READ_ONLY)
+                .and_then(|records| records.query_row(open, [], |row| row.get::<_, Option<String>>(0)));
+            drop(std::io::Write::write_all(&mut std::io::stderr(), format!("open leads: {leads:?}\n").as_bytes()));
+        }
+    }
+}
+
 /// The Call-IDs of the INVITEs that the trunk got for each number. A repeated INVITE is the same call.
 fn invitations(trace: &Path) -> BTreeMap<String, BTreeSet<String>> {
     let (text, mut calls) =
@@ -143,6 +161,7 @@ fn a_predictive_campaign_dials_everybody_once_and_keeps_its_guards_when_the_lead
     // The pacer runs there, unless it has just become the leader.
     has_dialled(26);
     cluster.nodes[job_leader - 1].kill();
+    let _explains = OpenLeads(&data);
     wait_until("no lead is left", TWO_MINUTES, || {
         count(&data, "campaign_lead WHERE state IN ('waiting', 'calling')") == 0
     });

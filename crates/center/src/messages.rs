@@ -95,7 +95,7 @@ impl Center {
         waiting.insert(name.clone(), message);
         let max = queue.person().map_or(MESSAGES_OF_QUEUE_MAX, |_| MESSAGES_OF_PERSON_MAX);
         if waiting.len() > max
-            && let Some(oldest) = waiting.values().min_by_key(|of| (of.id == name, of.is_voicemail(), of.left))
+            && let Some(oldest) = waiting.values().min_by_key(|of| (of.is_voicemail(), of.left))
         {
             let oldest = oldest.id.clone();
             self.end_message(turn, &queue, oldest, None);

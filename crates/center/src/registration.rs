@@ -24,4 +24,11 @@ impl Registration {
     pub fn nowhere() -> Self {
         Self { contacts: Wire::from(&[0][..]), until: Millis(0) }
     }
+
+    /// For each phone, the only node that reaches it, or 0 if every node does. Empty if no phone depends on a node.
+    /// Since version 6, contacts may begin with the byte 3, a count and this list.
+    pub(crate) fn nodes(&self) -> &[u8] {
+        let [3, count, rest @ ..] = &*self.contacts.0 else { return &[] };
+        rest.get(..usize::from(*count)).unwrap_or_default()
+    }
 }

@@ -84,6 +84,9 @@ impl Center {
         });
         self.remember_served(turn, &call, agent);
         self.clear_missed_calls(turn, &call, agent);
+        if call.agent_note.is_some() {
+            self.edit_call(turn, id, |call| call.agent_note = None);
+        }
     }
 
     /// An agent talks with somebody in the call.

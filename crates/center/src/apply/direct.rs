@@ -1,6 +1,6 @@
 //! Calls to one person: they ring there, or go where the person's settings or phone forward them.
 //!
-//! Forwarding is from version 6 on. A forwarded call that leaves by a trunk counts against the limits of who forwards it.
+//! Forwarding is from version 6 on. A call is forwarded outside only within the call limits of the person who forwards it.
 
 use std::sync::Arc;
 
@@ -19,6 +19,10 @@ use crate::{
 
 /// People whom one call may try in a row.
 const PEOPLE_MAX: usize = 5;
+
+/// Forwarded calls of one person that may ring outside at once. A number that leads back to the person makes a new call in each
+/// round, which nothing else would stop.
+const RINGING_OUTSIDE_MAX: usize = 3;
 
 /// RFC 3261 §21.4.18.
 const UNAVAILABLE: u16 = 480;
@@ -107,6 +111,8 @@ impl Center {
 
     /// The one agent who was asked has not taken the call, and has been released.
     pub(super) fn direct_offer_failed(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId, why: Returned) {
+        // One command may end many offers, and no route leads back here.
+        turn.routes = 0;
         if self.forwards(turn, id, agent, Miss::of(why)) || self.reconnects_elsewhere(turn, id) {
             return;
         }
@@ -150,9 +156,19 @@ impl Center {
 
     /// Whether the person's call limits allow this number. If not, the timeline says so.
     fn may_forward_to(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId, number: &str) -> bool {
-        let Err(Rejected::Limited(limited)) = self.check_limits(turn.at, agent, number) else { return true };
-        self.note_limited(turn, id, limited);
-        false
+        if let Err(Rejected::Limited(limited)) = self.check_limits(turn.at, agent, number) {
+            self.note_limited(turn, id, limited);
+            return false;
+        }
+        let rings_outside = |call: &&Arc<Call>| {
+            call.tried_people.last() == Some(agent) && matches!(call.phase, Phase::Dialing { .. })
+        };
+        let is_full = self.calls.values().filter(rings_outside).count() >= RINGING_OUTSIDE_MAX;
+        if is_full {
+            let why = format!("{RINGING_OUTSIDE_MAX} forwarded calls are still ringing, which may be a loop");
+            self.note(turn, id, What::NotForwarded { agent: agent.clone(), why: why.into() });
+        }
+        !is_full
     }
 
     /// The call is about to be routed, within this command.
@@ -219,10 +235,16 @@ impl Center {
         } else if call.tried_people.last() != Some(agent) {
             return Err("a phone forwards only direct calls".into());
         }
-        if self.emergency_route(to).is_some() || crate::fraud::is_emergency(to) && !self.directory.is_ours(to) {
+        let is_emergency = self.trunks_to(to).iter().any(|(_, sent)| self.is_emergency_number(sent));
+        if is_emergency || self.is_emergency_number(to) && !self.directory.is_ours(to) {
             return Err("no call is forwarded to an emergency number".into());
         }
         self.destination(to).ok_or_else(|| "the phone's forwarding number leads nowhere".into())
+    }
+
+    /// Whether a trunk that is sent this number reaches an emergency service.
+    pub(super) fn is_emergency_number(&self, sent: &str) -> bool {
+        crate::fraud::is_emergency(sent) || self.emergency_route(sent).is_some()
     }
 
     fn ring_instead(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId, to: Destination) {

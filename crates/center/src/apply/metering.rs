@@ -7,7 +7,7 @@ use crate::clock::Jump;
 use crate::fraud::{Account, Charge, Key, Limited, Meter, Reason, Scope, day_ends};
 use crate::state::Due;
 use crate::turn::Turn;
-use crate::{CallId, Center, LegNumber, LegState, Millis, Side};
+use crate::{CallId, Cause, Center, LegNumber, LegState, Millis, Side};
 
 type LegId = (CallId, LegNumber);
 
@@ -125,8 +125,13 @@ impl Center {
                     Limited { account: account.clone(), reason: Reason::Minutes, dialled_by: None };
                 turn.dial_failure = Some((id, self.note_limited(turn, id, limited)));
                 turn.routes = 0;
-                self.edit_call(turn, id, |call| call.drop_leg(number, FORBIDDEN));
-                self.left(turn, id, number, (Side::System, FORBIDDEN));
+                let is_mobile = self.edit_call(turn, id, |call| {
+                    call.drop_leg(number, FORBIDDEN);
+                    call.legs.get(&number).is_some_and(crate::Leg::is_mobile)
+                });
+                // An agent's customer is kept.
+                let end = if is_mobile { (Side::Agent, Cause::Lost) } else { (Side::System, FORBIDDEN) };
+                self.left(turn, id, number, end);
             }
             self.settle_charge(turn, (id, number));
         }

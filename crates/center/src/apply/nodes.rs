@@ -49,6 +49,7 @@ impl Center {
         }
         if !was_up {
             turn.announce(Happened::NodeChanged { node, up: true });
+            self.follow_phones_at(turn, node);
         }
         self.adopt_orphans(turn, 0);
         Ok(Reply::Done)
@@ -62,6 +63,7 @@ impl Center {
         known.reads = Reads::default();
         turn.outcome.touched.nodes.insert(node);
         turn.announce(Happened::NodeChanged { node, up: false });
+        self.follow_phones_at(turn, node);
         self.lose_sessions_of(turn, node);
         self.adopt_orphans(turn, silent_ms);
         Reply::Done

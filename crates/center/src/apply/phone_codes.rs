@@ -8,7 +8,7 @@ use crate::directory::{PHONE_CODE_FLOW, PhoneCode, Role};
 use crate::event::SessionEnd;
 use crate::timeline::Returned;
 use crate::turn::Turn;
-use crate::{AgentId, AgentState, Call, CallId, Center};
+use crate::{AgentId, AgentState, Call, CallId, Center, Link};
 
 /// Calls come after this time, when the phone has been put down. Until then it might answer that it is busy.
 const READY_AFTER_SECONDS: u32 = 6;
@@ -55,6 +55,11 @@ impl Center {
     }
 
     fn ready_by_code(&mut self, turn: &mut Turn, id: &AgentId) -> Announcement {
+        // The session of a desk that was just closed would sign them out again.
+        let session = self.agents.get(id).and_then(|agent| self.sessions.get(&agent.session?));
+        if let Some(lost) = session.filter(|session| session.link != Link::Live).map(|session| session.id) {
+            self.log_out(turn, lost, SessionEnd::ConnectionLost, reasons::CONNECTION_LOST);
+        }
         if self.agents.get(id).is_some_and(|agent| !agent.is_signed_in()) {
             self.edit_agent(turn, id, |agent| agent.shift = Shift::default());
         }
@@ -66,7 +71,9 @@ impl Center {
     fn set_by_code(&mut self, turn: &mut Turn, id: &AgentId, after: After) {
         let Some(agent) = self.agents.get(id).cloned() else { return };
         let is_ready = after == After::Ready;
-        self.edit_agent(turn, id, |agent| (agent.after, agent.at_phone) = (after, agent.session.is_none()));
+        let needs_no_sign_in = is_ready && self.config_of(id).is_some_and(|config| config.always_ready);
+        let at_phone = agent.session.is_none() && !needs_no_sign_in;
+        self.edit_agent(turn, id, |agent| (agent.after, agent.at_phone) = (after, at_phone));
         if agent.state.call().is_some() || self.check_disposed(&agent).is_err() {
             return;
         }

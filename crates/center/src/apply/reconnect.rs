@@ -114,18 +114,19 @@ impl Center {
             call.timeline.note(at, What::Reconnects { agent: agent.clone() });
             call.hand_over_note(agent);
             call.tried_people.clear();
-            (call.served, call.recall, call.cut_off_from) = (alone, None, Some(agent.clone()));
+            (call.served, call.cut_off_from) = (alone, Some(agent.clone()));
             // Until it is routed, within this command.
             call.phase = Phase::Arriving;
         });
         // The next caller would ring in vain. The agent says when the phone works again.
-        let is_paused = is_silent && before.queue.is_some();
+        let is_again = before.variables.get(CUT_OFF_FROM) == Some(agent.as_str());
+        let is_paused = (is_silent || is_again) && before.queue.is_some();
         if is_paused && self.agents.get(agent).is_some_and(|agent| agent.after == After::Ready) {
             let after = After::NotReady { reason: reasons::PHONE_FAILED.into() };
             self.edit_agent(turn, agent, |agent| agent.after = after);
         }
         self.freed_by_leaving(turn, before, lost, cause);
-        if !is_paused && self.can_take_over(agent, id) && before.next_leg < LEG_NUMBERS_MAX {
+        if !is_paused && !is_again && self.can_take_over(agent, id) && before.next_leg < LEG_NUMBERS_MAX {
             self.ring_person(turn, id, agent, Why::LastAgent);
         } else {
             self.reconnects_elsewhere(turn, id);
@@ -140,6 +141,7 @@ impl Center {
         let Some(call) = self.calls.get(&id).filter(waits) else { return false };
         match call.queue.clone().filter(|queue| self.queues.contains(queue)) {
             Some(queue) => {
+                self.edit_call(turn, id, |call| call.recall = None);
                 let place = (turn.index, turn.at);
                 self.enqueue_at(turn, id, &queue, (u8::MAX, Some(place)));
             }

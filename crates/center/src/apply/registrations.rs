@@ -1,12 +1,12 @@
 //! Phones register, leave and expire, and their agents are offered calls or none.
 //!
-//! Does not read the contacts: those are the node's.
+//! Of the contacts it reads only which nodes reach them.
 
 use crate::call::WIRE_BYTES_MAX;
 use crate::directory::Directory;
 use crate::registration::Registration;
 use crate::turn::Turn;
-use crate::{AgentId, Center, Rejected, Reply};
+use crate::{AgentId, Center, NodeId, Rejected, Reply};
 
 impl Center {
     /// The registered phones of an agent. Some of them may have expired.
@@ -26,7 +26,24 @@ impl Center {
         let desk = self.agents.get(agent).and_then(|agent| agent.phone.as_ref());
         let known = self.registrations.get(desk.unwrap_or(agent));
         self.device_of(agent).is_some()
-            && known.is_none_or(|known| *known != Registration::nowhere())
+            && known.is_none_or(|known| *known != Registration::nowhere() && self.reaches(known))
+    }
+
+    fn reaches(&self, known: &Registration) -> bool {
+        let is_up = |node: &u8| *node == 0 || self.is_up(NodeId((*node).into()));
+        self.version() < 6 || known.nodes().is_empty() || known.nodes().iter().any(is_up)
+    }
+
+    /// A node is lost or back, and with it the phones that only it reaches.
+    pub(super) fn follow_phones_at(&mut self, turn: &mut Turn, node: NodeId) {
+        let is_there = |known: &Registration| known.nodes().iter().any(|at| u64::from(*at) == node.0);
+        let phones = self.registrations.iter().filter(|(_, known)| self.version() >= 6 && is_there(known));
+        for phone in Vec::from_iter(phones.map(|(phone, _)| phone.clone())) {
+            if let Some(user) = self.user_of(&phone).map(|(user, _)| user.clone()) {
+                self.move_agent(turn, &user);
+            }
+            turn.outcome.touched.registrations.insert(phone);
+        }
     }
 
     pub(crate) fn registered(

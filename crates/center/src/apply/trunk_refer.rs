@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use super::call_limits::Bill;
 use super::check_text;
 use super::invite::Invitation;
 use crate::directory::Outside;
@@ -64,10 +65,16 @@ impl Center {
     }
 
     fn back_through(&self, at: Millis, call: &Call, trunk: &Arc<str>, to: &Arc<str>) -> Result<Invitation, Rejected> {
-        if self.emergency_route(to).is_some() || crate::fraud::is_emergency(to) {
-            return Err(Rejected::NoWayTo { number: Arc::clone(to) });
-        }
-        let bill = self.within_limits(at, self.payers(call).by_trunk(trunk), to).map_err(Rejected::Limited)?;
+        // The number may begin with the routing code that this trunk's rules add.
+        let rules = self.directory.outbound.iter().filter(|rule| rule.trunk == *trunk && !rule.add.starts_with('+'));
+        let mut readings = rules.filter_map(|rule| to.strip_prefix(&*rule.add)).chain([&**to]);
+        let payers = self.payers(call).by_trunk(trunk);
+        let bill = readings.try_fold(Bill::default(), |_, number| {
+            if self.is_emergency_number(number) {
+                return Err(Rejected::NoWayTo { number: Arc::clone(to) });
+            }
+            self.within_limits(at, payers.clone(), number).map_err(Rejected::Limited)
+        })?;
         let config = self.directory.trunks.get(trunk).filter(|config| self.takes_one_out(at, trunk, config));
         let config = config.ok_or_else(|| Rejected::NoTrunkFree { number: Arc::clone(to) })?;
         let outside = Outside { prefix: NO_RULE.into(), number: Arc::clone(to) };

@@ -8,7 +8,7 @@ use crate::flow::{BOT_EVENTS, IvrResult};
 use crate::{Command, Seen};
 
 /// Rules that came with version 6.
-const NEW_RULES: [&str; 7] = [
+const NEW_RULES: [&str; 8] = [
     "backups",
     "bots",
     BOT_EVENTS,
@@ -16,6 +16,7 @@ const NEW_RULES: [&str; 7] = [
     "campaign-leads",
     "campaign-opt-outs",
     "campaign-results",
+    "voicemail-mail",
 ];
 
 /// Each of these recognises commands that came with version 6.

@@ -31,6 +31,7 @@ tandem_center::diagnostics! {
     unit_would_widen(unit):
         "without its last order type, unit {unit} would see all orders: give it another type, or remove its roles",
         "删除最后一个工单类型后，单位 {unit} 将能看到所有工单：请为其指定其他类型，或取消其岗位";
+    config_music_unknown(file): "there is no prompt file {file} for the queue's music: upload it first", "没有用作队列音乐的提示音文件 {file}：请先上传";
     config_too_large(bytes, max): "the text has {bytes} bytes, at most {max} are published", "文本有 {bytes} 字节，最多 {max} 字节";
     config_person_left(id):
         "{id} is the id of somebody who has left: restore them from the archive, or give a newcomer another id with this login",
@@ -92,6 +93,7 @@ impl Publisher {
         keeps_an_administrator(current, &config)?;
         let directory = checked_directory(&objects, &config)?;
         self.strands_no_work(current, &config)?;
+        self.has_the_music(current, &config)?;
         self.breaks_no_reference(current, &directory, &config)?;
         let has_older_nodes =
             |version| current.format_version < version && !self.node.is_alone_and_final();
@@ -117,6 +119,15 @@ impl Publisher {
             .check(&config, in_text.map(|(_, of)| of.body.0.len() + 1).sum())?;
         self.passes_dialogues(&changed)?;
         Ok(Checked { objects, config, directory })
+    }
+
+    /// Only new choices are checked: a file that was deleted since must not block other changes.
+    fn has_the_music(&self, current: &Current, config: &Config) -> Result<(), Vec<Fault>> {
+        let is_new = |file: &&String| {
+            current.in_force.config.queue.iter().all(|queue| queue.music.as_ref() != Some(*file))
+        };
+        let chosen = config.queue.iter().filter_map(|queue| queue.music.as_ref()).filter(is_new);
+        refuse(chosen.filter(|file| !self.node.prompts.files().contains(*file)).map(config_music_unknown))
     }
 
     /// A reference that is broken already blocks nothing, because earlier releases accepted it.

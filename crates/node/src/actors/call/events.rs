@@ -6,7 +6,7 @@
 
 mod vanished;
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_center::{Cause, Command, LegNumber, LegWant, Role, Seen, Wire};
 use tandem_sip::leg::{EndCause, LegEvent, Refused};
@@ -14,6 +14,9 @@ use tandem_sip::leg::{EndCause, LegEvent, Refused};
 use super::leg::{Far, Here, expected};
 use super::reconcile::port_key;
 use super::{Message, State};
+
+/// Until an ACK is committed, a node that takes the call over repeats the 200. The delay spares short calls that commit.
+const ACK_COMMITTED_AFTER: Duration = Duration::from_secs(1);
 
 impl State {
     pub(super) fn leg_event(&mut self, now: Instant, number: LegNumber, event: LegEvent) {
@@ -32,7 +35,10 @@ impl State {
                 self.ended(number, Cause::Cancelled);
             }
             LegEvent::Acked { sdp: Some(answer) } => self.late_answer(now, number, answer),
-            LegEvent::Acked { sdp: None } => (),
+            LegEvent::Acked { sdp: None } if self.node.is_alone() => (),
+            LegEvent::Acked { sdp: None } => {
+                drop(self.me.send_after(ACK_COMMITTED_AFTER, move || Message::CommitAck(number)));
+            }
             LegEvent::Reoffered { sdp } => self.far_reoffers(now, number, sdp),
             LegEvent::ReofferAnswered { sdp: Some(answer) } => {
                 if let Some(leg) = self.legs.get_mut(&number) {

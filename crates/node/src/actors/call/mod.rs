@@ -100,6 +100,8 @@ pub enum Message {
     AnswerKept(LegNumber),
     /// What the INVITE of this leg says is committed.
     InviteKept(LegNumber),
+    /// It is time to commit that our 200 on this leg was acknowledged.
+    CommitAck(LegNumber),
     /// The answer to a re-INVITE on this leg is committed.
     Reanswer(LegNumber),
     /// This leg was asked a while ago whether it is still there.
@@ -351,6 +353,8 @@ impl State {
             }
             Message::Rejected(command, why) => self.rejected(now, &command, &why),
             Message::AnswerKept(number) => self.answer_kept(number),
+            Message::CommitAck(_) if self.has_ended() => (),
+            Message::CommitAck(number) => self.commit_wires(now, &[number]),
             Message::InviteKept(number) => self.invite_kept(number),
             Message::Prompts { playing, clips } => self.prompts_ready(playing, clips),
             Message::Sound { index, clips } => self.sound_is_ready(index, clips),
