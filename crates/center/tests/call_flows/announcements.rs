@@ -39,7 +39,7 @@ fn is_told(words: &str, change: fn(&mut QueueConfig), case: fn(&mut Script) -> C
     let [(silence, before), (heard, after)] = [5, 6].map(|version| {
         let mut script = centre(version, change);
         let call = case(&mut script);
-        (listens(&mut script, call), script.cdr().clone())
+        (listens(&mut script, call), script.record_of(call).clone())
     });
     assert_eq!(silence, "");
     assert!(heard.starts_with(words), "{heard}");

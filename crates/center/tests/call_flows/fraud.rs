@@ -23,15 +23,15 @@ use crate::campaigns::terms;
 use crate::script::{Script, agent, directory, leg};
 use crate::trunks::{ana_calls, goes_by, trunks};
 
-fn calls(max: u32) -> Limit {
+pub(crate) fn calls(max: u32) -> Limit {
     Limit { calls: Some(max), ..Limit::default() }
 }
 
-fn minutes(max: u32) -> Limit {
+pub(crate) fn minutes(max: u32) -> Limit {
     Limit { minutes: Some(max), ..Limit::default() }
 }
 
-fn closed() -> Limit {
+pub(crate) fn closed() -> Limit {
     Limit { closes_international: true, closes_premium: true, ..Limit::default() }
 }
 
@@ -54,7 +54,7 @@ impl Script {
         script
     }
 
-    fn limits(&mut self, scope: Scope, limit: Limit) {
+    pub(crate) fn limits(&mut self, scope: Scope, limit: Limit) {
         self.gives(Command::Fraud(FraudCommand::SetLimits([(scope.account(""), limit)].into())));
     }
 
@@ -67,7 +67,7 @@ impl Script {
     }
 
     /// Calls and seconds, as a node has them that starts from a snapshot.
-    fn used(&mut self, scope: Scope, name: &str) -> (u32, u64) {
+    pub(crate) fn used(&mut self, scope: Scope, name: &str) -> (u32, u64) {
         self.center = Center::load(&self.center.save()).expect("it loads");
         let meter = self.center.meter(&scope.account(name), self.now);
         (meter.calls, meter.talk_ms / 1_000)

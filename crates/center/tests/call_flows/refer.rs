@@ -14,7 +14,12 @@ impl Script {
         self.tries(Seen::Referred { leg: leg(number), to: to.into() }.of(call))
     }
 
-    fn refers_with(&mut self, call: CallId, number: u16, other: CallId) -> Result<Reply, Rejected> {
+    pub(crate) fn refers_with(
+        &mut self,
+        call: CallId,
+        number: u16,
+        other: CallId,
+    ) -> Result<Reply, Rejected> {
         self.tries(Seen::ReferredWith { leg: leg(number), other }.of(call))
     }
 

@@ -53,7 +53,8 @@ pub(crate) fn person(answers_on: AnswersOn, queues: &[&str]) -> AgentConfig {
         queues: queues.iter().map(|name| queue(name)).collect(),
         shows: None,
         skills: BTreeMap::new(),
-        supervises: Vec::new(), forwarding: None,
+        supervises: Vec::new(),
+        forwarding: None,
     }
 }
 
