@@ -8,7 +8,7 @@ mod dovecot;
 mod providers;
 pub(crate) mod services;
 #[path = "../../crates/channels/tests/it/mail/sink.rs"]
-mod sink;
+pub(crate) mod sink;
 mod status;
 mod storm;
 

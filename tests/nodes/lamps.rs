@@ -306,3 +306,19 @@ fn baresip_shows_the_voicemail_of_its_agents_queues_until_it_is_handled() {
     );
     shows("0/0");
 }
+
+#[test]
+fn the_lamp_counts_a_persons_own_voicemail_but_not_their_missed_calls() {
+    let entries = "[numbering]\ncountry_code = '44'\n[[number]]\nnumber = '202'\nagent = 'ben'\n\
+        [[agent]]\nid = 'ben'\nphone_password = 'ben'\nvoicemail = true\n";
+    let node = Inside::newest("127.0.113.61", entries);
+    let mut ben = Key::at(node.sip());
+    assert_eq!(ben.subscribes("ben", "Event: message-summary\r\n"), 200);
+    ben.shows("Voice-Message: 0/0");
+    // Hanging up during the greeting leaves a missed call.
+    node.is_dialled("yann", "202").gets_through().line.hangs_up();
+    crate::mailboxes::speaks_to(&node, "202").0.hangs_up();
+    ben.shows("Voice-Message: 1/0");
+    let mailbox = tandem_center::QueueId::parse("@ben").unwrap();
+    assert_eq!(node.looks_at(|center| center.messages(&mailbox).count()), 2);
+}

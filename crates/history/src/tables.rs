@@ -171,11 +171,11 @@ const SCORE: Table = Table {
     ],
 };
 
-/// Its last two columns are written later: see [`super::rows::handled`].
+/// Only the voicemail of queues. Its last two columns are written later: see [`super::rows::handled`].
 const MESSAGE: Table = Table {
     name: "message",
     says: "Messages that callers left for the agents of queues",
-    from: "message",
+    from: "(SELECT * FROM message WHERE queue NOT GLOB '@*' AND recording GLOB '*[0-9]') AS message",
     index: "log_index",
     place: "recording",
     key: "recording",

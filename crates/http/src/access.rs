@@ -10,8 +10,9 @@ use std::sync::Arc;
 use actix_web::{HttpRequest, HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tandem_center::record::SegmentKind;
 use tandem_center::recordings::{Action, Doing, Reading, Use};
-use tandem_center::{Cdr, Center, Command, Millis, RecordingId};
+use tandem_center::{Cdr, Center, Command, MessageKind, Millis, RecordingId};
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::{Role, word};
@@ -39,6 +40,9 @@ const REMEMBERED_MAX: usize = 256;
 
 /// Bytes of a question in an entry; the rest is cut.
 const DETAIL_BYTES_MAX: usize = 500;
+
+/// The flow that records for a person's mailbox, as call records name it.
+const PERSONAL_VOICEMAIL: &str = "built-in:voicemail";
 
 /// Somebody who asks for recordings, and from where.
 #[derive(Debug)]
@@ -121,6 +125,9 @@ impl<'a> Viewer<'a> {
         if self.who.role < needed {
             return Err(self.refused(action, id).await);
         }
+        if MessageKind::of(id) != MessageKind::Voicemail {
+            return Err(ErrorBody::not_found(format!("{id} has no recording")));
+        }
         if !self.may_have(id).await? {
             return Err(self.refused(action, id).await);
         }
@@ -130,14 +137,26 @@ impl<'a> Viewer<'a> {
         }
     }
 
-    /// A message is for those who serve or supervise its queue, whoever talked in its call.
+    /// A message is for those who may open its mailbox, whoever talked in its call.
     async fn may_have(&self, id: &RecordingId) -> Result<bool, ErrorBody> {
         let message = may_hear(self.api, self.who, id).await?;
         if let Some(may) = message {
             return Ok(may || self.who.role == Role::Administrator);
         }
+        if self.who.role != Role::Administrator && self.may_be_personal(id).await? {
+            return Ok(false);
+        }
         let Some(scope) = self.scope() else { return Ok(true) };
         Ok(scope.holds(&self.record(id).await?, Annotations::default()))
+    }
+
+    /// A person's voicemail is in no mailbox yet while it is being recorded.
+    async fn may_be_personal(&self, id: &RecordingId) -> Result<bool, ErrorBody> {
+        if id.call().is_none_or(|call| call.to_string() == *id.0) {
+            return Ok(false);
+        }
+        let voicemail = SegmentKind::Ivr(PERSONAL_VOICEMAIL.into());
+        Ok(self.record(id).await?.segments.iter().any(|segment| segment.kind == voicemail))
     }
 
     pub(crate) async fn refused(&self, action: Action, id: &RecordingId) -> ErrorBody {

@@ -16,7 +16,7 @@ use tandem_protocol::words::{Role, word};
 use super::audit;
 use super::backend::{Applied, Freshness, read};
 use super::endpoint::{Area, Permission};
-use super::messages::heard_by;
+use super::messages::{heard_by, may_open_mailbox_of};
 use super::principal::Principal;
 use super::request_ids::for_center;
 use super::shared::Api;
@@ -236,12 +236,15 @@ async fn authorize(api: &Api, who: &Principal, effect: &ClientCommand) -> Result
     let ClientCommand::HandleMessage(of) = effect else { return Ok(()) };
     // Voicemail is listed in the area of calls, and handled in that of the phone.
     let who = std::cmp::max_by_key(who.clone(), who.in_area(Area::Calls), |who| who.role);
-    let Some(queues) = heard_by(api, &who).await? else { return Ok(()) };
+    let queues = heard_by(api, &who).await?;
     let message = RecordingId(of.message.as_str().into());
     let refusal = read(&*api.backend, Freshness::Local, move |center| {
-        let mut others =
-            center.directory().queues.keys().filter(|id| !queues.contains(&id.to_string()));
-        let queue = others.find(|id| center.messages(id).any(|left| left.id == message))?.clone();
+        let directory = center.directory();
+        let is_closed = |id: &&QueueId| queues.as_ref().is_some_and(|own| !own.contains(&id.to_string()));
+        let people = directory.agents.keys().filter(|id| !may_open_mailbox_of(&who, id.as_str()));
+        let closed = directory.queues.keys().filter(is_closed).cloned();
+        let mut closed = closed.chain(people.filter_map(QueueId::mailbox_of));
+        let queue = closed.find(|id| center.messages(id).any(|left| left.id == message))?;
         Some(Rejected::NotYourMessage { message, queue, agent: who.agent_id() })
     });
     refusal.await?.map_or(Ok(()), |refusal| Err(refusal.into()))

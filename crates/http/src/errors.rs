@@ -36,6 +36,7 @@ tandem_protocol::errors! {
     pub(crate) node_needs_draining(node): Conflict, "node {node} takes calls or leads: drain it first", "节点 {node} 仍在处理通话或担任主节点，请先排空";
     pub(crate) removal_loses_majority(without, heard, left): Unavailable, "without node {without} no majority is left: {heard} of {left} voters are heard", "移除节点 {without} 后将失去多数：{left} 个投票节点中只有 {heard} 个在线";
     pub(crate) voicemail_forbidden(queue): WrongRole, "only agents and supervisors of queue {queue} may access its messages", "只有队列 {queue} 的坐席和主管才能访问其留言";
+    pub(crate) mailbox_forbidden(person): WrongRole, "only {person} and administrators may open this mailbox", "只有 {person} 本人和管理员可以查看该留言箱";
     pub(crate) node_already_draining(node): Conflict, "node {node} is draining already", "节点 {node} 已在排空";
     pub(crate) drain_loses_majority(node, left, voters): Conflict, "without node {node} no majority is left: {left} of {voters}", "排空节点 {node} 后将失去多数：{voters} 个节点中只剩 {left} 个";
     pub(crate) prompt_not_found(name): NotFound, "there is no uploaded prompt {name}", "没有名为 {name} 的已上传提示音";

@@ -1,18 +1,18 @@
-//! Messages that callers left: the list, and who may hear them.
+//! Voicemail, missed calls and cut-off customers: the list, and who may see and hear them.
 //!
-//! Owns that nobody sees or hears a message of a queue that they neither serve nor supervise. A
-//! message is dealt with by a command, as everything that changes.
+//! A queue's mailbox is for those who serve or supervise it, and a person's for them and administrators. A client that does not
+//! ask for more gets only the voicemail of queues.
 
 use std::collections::BTreeSet;
 
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_center::{Center, QueueId, RecordingId};
+use tandem_center::{AgentId, Center, Happened, MessageKind, QueueId, RecordingId};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::scope::Scope;
 use tandem_protocol::words::Role;
-use tandem_records::messages::{MessageQuery, MessageView, messages, queue_of};
+use tandem_records::messages::{MessageQuery, MessageView, messages, owner_of, queue_of};
 
 use super::backend::{Freshness, read};
 use super::page::{Page, rows};
@@ -20,6 +20,7 @@ use super::principal::Principal;
 use super::records::reader;
 use super::routes::Who;
 use super::shared::Api;
+use super::subscription::Wanted;
 use crate::errors;
 
 /// Which messages.
@@ -28,6 +29,12 @@ use crate::errors;
 pub(super) struct MessagesQuery {
     /// For this queue only.
     queue: Option<String>,
+    /// Of this kind only; `voicemail` by default.
+    kind: MessageKindFilter,
+    /// `true`: also those in your own mailbox.
+    personal: bool,
+    /// Those in this person's mailbox instead of those of queues. Only administrators may name somebody else.
+    person: Option<String>,
     /// `true`: only unhandled ones; `false`: only handled ones; both by default.
     waiting: Option<bool>,
     /// The number of rows, 1,000 at most; 100 by default.
@@ -36,13 +43,35 @@ pub(super) struct MessagesQuery {
     after: Option<String>,
 }
 
+/// Which kinds of messages are listed.
+#[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+enum MessageKindFilter {
+    /// Those with a recording.
+    #[default]
+    Voicemail,
+    /// Calls to a person that nobody answered.
+    MissedCall,
+    /// Customers whose connection was lost.
+    CutOff,
+    /// All of these.
+    All,
+}
+
 pub(super) async fn list(
     api: web::Data<Api>,
     who: Who,
     query: web::Query<MessagesQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let mut queues = heard_by(&api, &who.0).await?;
-    if let Some(queue) = &query.queue {
+    let mut person = query.personal.then(|| who.0.agent.clone());
+    if let Some(named) = &query.person {
+        let named = AgentId::parse(named)?.to_string();
+        if !may_open_mailbox_of(&who.0, &named) {
+            return Err(errors::mailbox_forbidden(named));
+        }
+        (person, queues) = (Some(named), Some(Vec::new()));
+    } else if let Some(queue) = &query.queue {
         let queue = QueueId::parse(queue)?.to_string();
         if queues.as_ref().is_some_and(|queues| !queues.contains(&queue)) {
             return Err(not_yours(&queue));
@@ -51,16 +80,47 @@ pub(super) async fn list(
     }
     let limit = rows(query.limit);
     let after = query.after.as_deref().map(read_cursor).transpose()?;
+    let kind = match query.kind {
+        MessageKindFilter::Voicemail => Some(MessageKind::Voicemail),
+        MessageKindFilter::MissedCall => Some(MessageKind::MissedCall),
+        MessageKindFilter::CutOff => Some(MessageKind::CutOff),
+        MessageKindFilter::All => None,
+    };
     // One more tells whether there is a next page.
-    let ask = MessageQuery { queues, waiting: query.waiting, after, limit: limit + 1 };
+    let ask = MessageQuery { queues, person, kind, waiting: query.waiting, after, limit: limit + 1 };
     let reader = reader(&api).await?;
     let found = reader.ask(move |from| messages(from, &ask)).await?;
     let cursor = |message: &MessageView| format!("{}-{}", message.left, message.id);
     Ok(HttpResponse::Ok().json(Page::of(found.into_iter(), limit, cursor)))
 }
 
-/// Whether somebody may hear this recording as a message to a queue that they serve or supervise;
-/// nothing if it is no message.
+/// Whether somebody may open a person's mailbox.
+pub(super) fn may_open_mailbox_of(who: &Principal, person: &str) -> bool {
+    who.role == Role::Administrator || who.role >= Role::Agent && who.agent == person
+}
+
+/// Whether a WebSocket gets an event. Those of a person's mailbox are for that person alone, and only a client that asks for
+/// changes gets more than the voicemail of queues.
+pub(super) fn is_told(
+    who: &Principal,
+    wants_changes: bool,
+    wanted: Option<&Wanted>,
+    what: &Happened,
+) -> bool {
+    if let Happened::MessageLeft { message, queue, .. }
+    | Happened::MessageHandled { message, queue, .. } = what
+    {
+        if let Some(owner) = queue.person() {
+            return wants_changes && owner.as_str() == who.agent;
+        }
+        if !wants_changes && MessageKind::of(message) != MessageKind::Voicemail {
+            return false;
+        }
+    }
+    wanted.is_none_or(|wanted| wanted.has_event(what))
+}
+
+/// Whether somebody may hear this recording as a message; nothing if it is no message.
 pub(super) async fn may_hear(
     api: &Api,
     who: &Principal,
@@ -69,6 +129,9 @@ pub(super) async fn may_hear(
     let Some(reader) = api.backend.records() else { return Ok(None) };
     let id = recording.to_string();
     let Some(queue) = reader.ask(move |from| queue_of(from, &id)).await? else { return Ok(None) };
+    if let Some(owner) = owner_of(&queue) {
+        return Ok(Some(may_open_mailbox_of(who, owner)));
+    }
     let queues = heard_by(api, who).await?;
     Ok(Some(queues.is_none_or(|queues| queues.contains(&queue))))
 }

@@ -250,7 +250,7 @@ const TABLE: &[Endpoint] = &[
     .needs(Permission::ReadOwnCalls)
     .asks(|schemas| schemas.subschema_for::<CdrsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CdrView>>())),
-    get("/api/v1/messages", "Voicemail messages for your queues, the newest first", || {
+    get("/api/v1/messages", "Voicemail and calls to return, the newest first", || {
         web::get().to(messages::list)
     })
     .named("listVoicemails")

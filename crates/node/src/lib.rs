@@ -57,6 +57,7 @@ pub mod subscriptions;
 pub mod trunks;
 pub mod uploaded_prompts;
 pub mod version_hold;
+pub mod voicemail_audio;
 mod voices;
 pub mod webhook;
 pub mod workers;

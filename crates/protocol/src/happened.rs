@@ -2,7 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::{Event, Happened};
+use tandem_center::{Event, Happened, MessageKind};
 
 use super::instructions::WhatNext;
 use super::view::{ScreenPop, StateChange, TalkerView};
@@ -357,6 +357,21 @@ pub enum EventView {
         /// Its priority now: the highest is served first.
         priority: u8,
     },
+    /// A missed call, a cut-off customer or your own voicemail was added or handled. Only for clients that ask for changes.
+    MailboxChanged {
+        /// The id of the entry.
+        message: String,
+        /// `voicemail`, `missed-call` or `cut-off`.
+        kind: String,
+        /// The queue, if it is in a queue's mailbox.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        queue: Option<String>,
+        /// The person, if it is in a person's mailbox.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        person: Option<String>,
+        /// Whether it waits no more.
+        handled: bool,
+    },
 }
 
 impl EventView {
@@ -497,6 +512,19 @@ impl EventView {
             }
             Happened::StateForced { agent, by } => {
                 Self::StateForced { agent: agent.to_string(), by: by.to_string() }
+            }
+            Happened::MessageLeft { message, queue, .. }
+            | Happened::MessageHandled { message, queue, .. }
+                if queue.person().is_some()
+                    || MessageKind::of(message) != MessageKind::Voicemail =>
+            {
+                Self::MailboxChanged {
+                    message: message.to_string(),
+                    kind: MessageKind::of(message).name().to_owned(),
+                    queue: queue.person().is_none().then(|| queue.to_string()),
+                    person: queue.person().map(|person| person.to_string()),
+                    handled: matches!(event.what, Happened::MessageHandled { .. }),
+                }
             }
             Happened::MessageLeft { message, queue, waiting } => Self::MessageLeft {
                 message: message.to_string(),

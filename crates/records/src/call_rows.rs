@@ -346,6 +346,9 @@ pub(crate) fn write_message(entry: Entry<'_>, message: &Message) -> rusqlite::Re
             message.left.0 as i64,
             message.length_ms as i64,
         ])?;
+    if !message.is_voicemail() {
+        return Ok(());
+    }
     if added > 0 {
         entry.emit(message.left, &[Event::VoicemailLeft { recording: &message.id.0 }])?;
     }

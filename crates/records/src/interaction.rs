@@ -1,6 +1,7 @@
 //! A call that has ended, as an [`Interaction`].
 
 use rusqlite::Connection;
+use tandem_center::directory::PHONE_CODE_FLOW;
 use tandem_center::record::Ended;
 use tandem_center::timeline::{Returned, What};
 use tandem_store::all;
@@ -73,7 +74,7 @@ pub(crate) fn needs_timeline(note: &What) -> bool {
     matches!(note, What::Dialled { .. } | What::OfferReturned { .. })
 }
 
-/// None if the call has no record, or carried a fax, which counts as a conversation.
+/// None if the call has no record, only dialled a phone code, or carried a fax, which counts as a conversation.
 ///
 /// # Errors
 /// The rows cannot be read.
@@ -116,8 +117,8 @@ impl<'a> Call<'a> {
     fn read(db: &Connection, id: &'a str) -> rusqlite::Result<Option<Self>> {
         let text = "SELECT direction, from_number, coalesce(queue, ''), coalesce(agent, ''), arrived_ms, ended_ms, outcome, transfers,
                            redirects > 0 OR direction = 'outbound' AND trunk IS NULL, trunk NOT NULL, variables
-                    FROM cdr WHERE call = ?1 AND coalesce(flow, '') NOT GLOB 'fax:*'";
-        let found = all(db, text, [id], |row| {
+                    FROM cdr WHERE call = ?1 AND coalesce(flow, '') NOT GLOB 'fax:*' AND flow IS NOT ?2";
+        let found = all(db, text, [id, PHONE_CODE_FLOW], |row| {
             let (
                 direction,
                 number,

@@ -376,6 +376,7 @@ impl Desk {
             | EventView::QueueChanged { .. }
             | EventView::NodeChanged { .. }
             | EventView::ToBeCalledBack { .. }
+            | EventView::MailboxChanged { .. }
             | EventView::Reconfigured
             | EventView::Prioritised { .. }
             | EventView::Asked(_)

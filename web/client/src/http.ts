@@ -10388,7 +10388,12 @@ export type MemberView = {
 };
 
 /**
- * A voicemail message.
+ * Which kinds of messages are listed.
+ */
+export type MessageKindFilter = "voicemail" | "missed-call" | "cut-off" | "all";
+
+/**
+ * A voicemail, a missed call or a customer who was cut off.
  */
 export type MessageView = {
   /**
@@ -10404,9 +10409,13 @@ export type MessageView = {
    */
   handled_by?: string | null;
   /**
-   * Its id, which is also that of its recording.
+   * Its id. That of a voicemail is also the id of its recording.
    */
   id: string;
+  /**
+   * `voicemail`, `missed-call` or `cut-off`. Only voicemail has a recording.
+   */
+  kind: string;
   /**
    * When it was left, in Unix milliseconds.
    */
@@ -10424,7 +10433,11 @@ export type MessageView = {
    */
   number: string;
   /**
-   * The queue.
+   * The person, if it is in a person's mailbox.
+   */
+  person?: string | null;
+  /**
+   * The queue; empty in a person's mailbox.
    */
   queue: string;
 };
@@ -10448,9 +10461,21 @@ export type MessagesQuery = {
    */
   after?: string | null;
   /**
+   * Of this kind only; `voicemail` by default.
+   */
+  kind?: MessageKindFilter;
+  /**
    * The number of rows, 1,000 at most; 100 by default.
    */
   limit?: number | null;
+  /**
+   * Those in this person's mailbox instead of those of queues. Only administrators may name somebody else.
+   */
+  person?: string | null;
+  /**
+   * `true`: also those in your own mailbox.
+   */
+  personal?: boolean;
   /**
    * For this queue only.
    */
@@ -13187,6 +13212,18 @@ export type PersonEntry = {
    */
   extension?: string | null;
   /**
+   * Where direct calls go while the person is in another call, or when they decline.
+   */
+  forward_busy?: string | null;
+  /**
+   * Where direct calls go that have rung in vain.
+   */
+  forward_no_answer?: string | null;
+  /**
+   * Where direct calls go while the person is signed out, or their phone cannot be reached.
+   */
+  forward_signed_out?: string | null;
+  /**
    * The permanent id, by which records and other entries refer to this person. Their phone registers under it.
    */
   id: string;
@@ -13198,6 +13235,11 @@ export type PersonEntry = {
    * The name to sign in with, in any script; without it, the id. It can change, and pass to somebody else.
    */
   login?: string | null;
+  /**
+   * A number outside, as an agent would dial it, at which the person works instead of at a SIP phone. It is called
+   * through a trunk, and the person presses 1 to take each call.
+   */
+  mobile?: string | null;
   /**
    * The name for people, at most 200 characters; without it, the id.
    */
@@ -13239,6 +13281,14 @@ export type PersonEntry = {
    * The person's team.
    */
   team?: string | null;
+  /**
+   * Whether direct calls that are neither taken nor forwarded go to the person's voicemail.
+   */
+  voicemail?: boolean;
+  /**
+   * Whether that voicemail is also mailed to `email`, with the audio and a transcript.
+   */
+  voicemail_by_email?: boolean;
 };
 
 /**
@@ -13270,6 +13320,18 @@ export type PersonEntryChange = {
    */
   extension?: string | null;
   /**
+   * Where direct calls go while the person is in another call, or when they decline.
+   */
+  forward_busy?: string | null;
+  /**
+   * Where direct calls go that have rung in vain.
+   */
+  forward_no_answer?: string | null;
+  /**
+   * Where direct calls go while the person is signed out, or their phone cannot be reached.
+   */
+  forward_signed_out?: string | null;
+  /**
    * If given, it must be the id in the path.
    */
   id?: string;
@@ -13281,6 +13343,11 @@ export type PersonEntryChange = {
    * The name to sign in with, in any script; without it, the id. It can change, and pass to somebody else.
    */
   login?: string | null;
+  /**
+   * A number outside, as an agent would dial it, at which the person works instead of at a SIP phone. It is called
+   * through a trunk, and the person presses 1 to take each call.
+   */
+  mobile?: string | null;
   /**
    * The name for people, at most 200 characters; without it, the id.
    */
@@ -13336,6 +13403,14 @@ export type PersonEntryChange = {
    * The person's team.
    */
   team?: string | null;
+  /**
+   * Whether direct calls that are neither taken nor forwarded go to the person's voicemail.
+   */
+  voicemail?: boolean;
+  /**
+   * Whether that voicemail is also mailed to `email`, with the audio and a transcript.
+   */
+  voicemail_by_email?: boolean;
 };
 
 /**
@@ -14003,6 +14078,10 @@ export type QueueEntry = {
    */
   member?: Array<QueueMember>;
   /**
+   * The file among the prompts that its callers hear while they wait or are on hold. Without it, that of `[media]`.
+   */
+  music?: string | null;
+  /**
    * Its name for people, at most 200 characters; without it, the id.
    */
   name?: string | null;
@@ -14064,6 +14143,10 @@ export type QueueEntry = {
    * How it chooses an agent.
    */
   strategy?: QueueStrategy;
+  /**
+   * Up to 10 addresses to which its voicemail is mailed, with the audio and a transcript.
+   */
+  voicemail_email?: Array<string>;
   /**
    * How long a caller waits before the call is ended. 0 is without limit.
    */
@@ -14167,6 +14250,10 @@ export type QueueEntryChange = {
    */
   member?: Array<QueueMember>;
   /**
+   * The file among the prompts that its callers hear while they wait or are on hold. Without it, that of `[media]`.
+   */
+  music?: string | null;
+  /**
    * Its name for people, at most 200 characters; without it, the id.
    */
   name?: string | null;
@@ -14228,6 +14315,10 @@ export type QueueEntryChange = {
    * How it chooses an agent.
    */
   strategy?: QueueStrategy;
+  /**
+   * Up to 10 addresses to which its voicemail is mailed, with the audio and a transcript.
+   */
+  voicemail_email?: Array<string>;
   /**
    * How long a caller waits before the call is ended. 0 is without limit.
    */
@@ -19141,7 +19232,7 @@ export interface Routes {
   "POST /members": { takes: { json: NewMember }; gives: undefined };
   "DELETE /members/{node}": { takes: { path: { node: number; }; query?: { accept_loss?: boolean; } }; gives: undefined };
   "POST /members/{node}/promote": { takes: { path: { node: number; } }; gives: undefined };
-  "GET /messages": { takes: { query?: { after?: string | null; limit?: number | null; queue?: string | null; waiting?: boolean | null; } }; gives: PageOfMessageView };
+  "GET /messages": { takes: { query?: { after?: string | null; kind?: MessageKindFilter; limit?: number | null; person?: string | null; personal?: boolean; queue?: string | null; waiting?: boolean | null; } }; gives: PageOfMessageView };
   "GET /nodes": { takes: { }; gives: PageOfNodeView };
   "POST /nodes/{node}/drain": { takes: { path: { node: number; }; query?: { leaves?: boolean; } }; gives: undefined };
   "POST /nodes/{node}/resume": { takes: { path: { node: number; } }; gives: undefined };

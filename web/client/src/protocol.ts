@@ -1415,6 +1415,28 @@ export type EventView = {
    * The queue.
    */
   queue: string;
+} | {
+  event: "mailbox-changed";
+  /**
+   * Whether it waits no more.
+   */
+  handled: boolean;
+  /**
+   * `voicemail`, `missed-call` or `cut-off`.
+   */
+  kind: string;
+  /**
+   * The id of the entry.
+   */
+  message: string;
+  /**
+   * The person, if it is in a person's mailbox.
+   */
+  person?: string | null;
+  /**
+   * The queue, if it is in a queue's mailbox.
+   */
+  queue?: string | null;
 };
 
 /**

@@ -74,6 +74,8 @@ export interface Floor {
   last?: Last | undefined;
   /** The number that the person at this desk did not reach, until their next call. */
   failed?: { to: string; failure: DialFailure } | undefined;
+  /** Counts changes of one's own mailbox, and of the calls to return in one's queues. */
+  mailboxChanges?: number;
 }
 
 export function emptyFloor(me: string): Floor {
@@ -278,6 +280,8 @@ function happened(floor: Floor, event: EventView, at: number): Floor {
       const changed = known && { ...known, messages: event.waiting };
       return changed ? { ...floor, queues: { ...floor.queues, [event.queue]: changed } } : floor;
     }
+    case "mailbox-changed":
+      return event.queue && !floor.queues[event.queue] ? floor : { ...floor, mailboxChanges: (floor.mailboxChanges ?? 0) + 1 };
     case "prioritised":
       return edit(floor, event.call, (call) => ({ ...call, priority: event.priority }));
     case "to-be-called-back":

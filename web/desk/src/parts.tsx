@@ -53,6 +53,7 @@ export const STATES: Record<Agent["state"], Colour> = {
 /** Why the centre itself sets somebody not ready. */
 const REASONS: Record<string, Key> = {
   "signed in": "r_signedIn", "no answer": "r_noAnswer", declined: "r_declined", "phone failed": "r_phoneFailed", "disposition missing": "r_noResult",
+  "paused at the phone": "r_pausedAtPhone",
 };
 
 /** Why somebody is not ready: the centre's own reasons are words, those that are configured have labels. */

@@ -42,11 +42,13 @@ export interface Cdr {
   segments: Segment[];
 }
 
-/** What a caller has said to a queue. */
+/** A voicemail or a call to return, in the mailbox of a queue or a person. */
 export interface Message {
   call: string;
   id: string;
+  kind: "voicemail" | "missed-call" | "cut-off";
   queue: string;
+  person?: string | null;
   number: string;
   name?: string | null;
   left: number;

@@ -121,6 +121,7 @@ export const terms = {
   r_signedIn: ["Just signed in", "刚登录"],
   r_noAnswer: ["Did not answer", "未接听"],
   r_declined: ["Declined a call", "拒接来电"],
+  r_pausedAtPhone: ["Paused at the phone", "已在话机上暂停"],
   r_phoneFailed: ["Phone not reached", "话机无法接通"],
   r_noResult: ["Call result missing", "未填写通话小结"],
   s_loggedOut: ["Signed out", "未登录"],

@@ -1090,6 +1090,21 @@ pub enum EventView {
         /// The queue.
         queue: String,
     },
+    /// A missed call, a cut-off customer or your own voicemail was added or handled. Only for clients that ask for changes.
+    MailboxChanged {
+        /// Whether it waits no more.
+        handled: bool,
+        /// `voicemail`, `missed-call` or `cut-off`.
+        kind: String,
+        /// The id of the entry.
+        message: String,
+        /// The person, if it is in a person's mailbox.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        person: Option<String>,
+        /// The queue, if it is in a queue's mailbox.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        queue: Option<String>,
+    },
     /// Something that a newer node says.
     #[serde(other)]
     Unknown,

@@ -310,6 +310,8 @@ impl PromptStore {
                 let key = Key::Text { voice: voice.to_owned(), text: text.clone() };
                 self.made(&key, self.speak(voice, text)).await
             }
+            // The node reads recordings.
+            Prompt::Voicemail(id) => Err(PromptError::BadName { name: id.to_string() }),
         }
     }
 

@@ -2,12 +2,14 @@
 //!
 //! Recordings are deleted by the centre, which knows the legal holds, before the rows are changed.
 
+use std::sync::Arc;
+
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_center::erasure::{ERASED, FORGOTTEN_NUMBERS_MAX};
 use tandem_center::record::Ended;
 use tandem_center::recordings::{DELETED_MAX, Doing, Use};
-use tandem_center::{Cdr, Command, Direction, Millis, RecordingId};
+use tandem_center::{Cdr, Command, Direction, MessageKind, Millis, RecordingId};
 use tandem_records::customer_links::{self, Selection, WITHHELD};
 use tandem_records::unpack;
 use tandem_store::bus::Event;
@@ -65,12 +67,11 @@ pub(crate) fn find(
     rows.calls =
         with_pseudonyms("call, call, iif(direction = 'inbound', from_number, to_number) FROM cdr")?;
     rows.voicemail = with_pseudonyms("recording, call, number FROM message")?;
-    let numbers: Vec<_> = subject.numbers.iter().map(|number| number.as_str().into()).collect();
-    let mut commands = Vec::new();
-    if after == 0 {
-        let parts = numbers.chunks(FORGOTTEN_NUMBERS_MAX);
-        commands.extend(parts.map(|numbers| Command::ForgetCaller { numbers: numbers.to_vec() }));
-    }
+    let mut numbers = prefixed_numbers(db, subject, &calls)?;
+    numbers.extend(subject.numbers.iter().filter(|_| after == 0).map(|number| number.as_str().into()));
+    let parts = numbers.chunks(FORGOTTEN_NUMBERS_MAX);
+    let mut commands =
+        Vec::from_iter(parts.map(|numbers| Command::ForgetCaller { numbers: numbers.to_vec() }));
     for some in recordings(db, &rows)?.chunks(DELETED_MAX) {
         let recordings =
             some.iter().map(|id| (RecordingId(id.as_str().into()), Millis(0))).collect();
@@ -85,6 +86,18 @@ pub(crate) fn find(
         rows.of_others = customer_links::calls_of_others(db, subject, ROWS_MAX)?;
     }
     Ok(Erasable { batch: Batch::of(&rows), commands, next: (!is_done).then_some(scan.through) })
+}
+
+/// The person's numbers as they stand in waiting entries of these calls: an agent may have dialled a trunk's prefix first.
+fn prefixed_numbers(
+    db: &Connection,
+    subject: &DataSubject,
+    calls: &[String],
+) -> rusqlite::Result<Vec<Arc<str>>> {
+    let text = "SELECT DISTINCT message.number FROM message, json_each(?2) AS own
+                WHERE handled_ms IS NULL AND call IN (SELECT value FROM json_each(?1)) AND recording GLOB '*-cut-off'
+                  AND substr(message.number, -length(own.value)) = own.value";
+    all(db, text, [json(&calls), json(&subject.numbers)], |row| row.get(0))
 }
 
 /// A call from a borrowed, shared or former number gets a pseudonym of its own.
@@ -134,7 +147,8 @@ pub(crate) fn erase(
     }
     rows.of_others.into_iter().for_each(|call| report.keep(OTHER_CALLER, Some(call)));
     report.count("calls", rows.calls.len());
-    report.count("voicemail", rows.voicemail.len());
+    let kinds = rows.voicemail.iter().map(|(id, _)| MessageKind::of(&RecordingId(id.as_str().into())));
+    report.count("voicemail", kinds.filter(|kind| *kind == MessageKind::Voicemail).count());
     report.count("access-log-texts", rows.accesses.len());
     Ok(())
 }

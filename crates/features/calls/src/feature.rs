@@ -50,10 +50,10 @@ impl Data for Calls {
         &self,
         db: &Connection,
         subject: &DataSubject,
-        _: &Requester,
+        who: &Requester,
         data: &mut PersonalData,
     ) -> rusqlite::Result<()> {
-        timeline::export(db, subject, data)
+        timeline::export(db, (subject, who), data)
     }
 
     fn erasable(

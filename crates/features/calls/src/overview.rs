@@ -1,6 +1,7 @@
 //! Calls in the search across features and in the live totals.
 
 use rusqlite::Connection;
+use tandem_center::directory::PHONE_CODE_FLOW;
 use tandem_center::{CallId, Center, Direction, Queue};
 use tandem_protocol::words::Role;
 use tandem_records::cdrs;
@@ -36,7 +37,8 @@ pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Resu
 
 pub(crate) fn waiting(center: &Center) -> Vec<WaitingItems> {
     let of_queue = |queue: &Queue| {
-        let oldest = center.messages(&queue.id).map(|message| message.left).min();
+        let voicemail = center.messages(&queue.id).filter(|message| message.is_voicemail());
+        let oldest = voicemail.map(|message| message.left).min();
         [
             ("call", queue.length(), queue.first_since()),
             ("voicemail", center.message_count(&queue.id), oldest),
@@ -55,6 +57,6 @@ pub(crate) fn waiting(center: &Center) -> Vec<WaitingItems> {
 pub(crate) fn totals(db: &Connection, now: i64) -> rusqlite::Result<Totals> {
     let text = "SELECT count(*) AS ended_last_hour, count(*) FILTER (WHERE outcome = 'answered') AS answered_last_hour,
                        count(*) FILTER (WHERE outcome = 'abandoned') AS abandoned_last_hour
-                FROM cdr INDEXED BY cdr_by_arrival WHERE arrived_ms >= ?1 - 3600000";
-    views::totals(db, text, [now])
+                FROM cdr INDEXED BY cdr_by_arrival WHERE arrived_ms >= ?1 - 3600000 AND flow IS NOT ?2";
+    views::totals(db, text, (now, PHONE_CODE_FLOW))
 }

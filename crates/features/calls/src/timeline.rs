@@ -1,6 +1,7 @@
 //! A customer's calls, in their timeline and in the export of their data.
 
 use rusqlite::Connection;
+use serde_json::Value;
 use tandem_center::numbering::is_number;
 use tandem_http::cdr_view::CdrView;
 use tandem_protocol::customer::LinkSource;
@@ -8,9 +9,10 @@ use tandem_protocol::words::word;
 use tandem_records::cdr;
 use tandem_records::condition::{Annotations, Condition};
 use tandem_records::customer_links::{self, Selection};
+use tandem_records::messages::{IS_VOICEMAIL, is_private};
 use tandem_records::query::CdrRow;
-use tandem_store::views::{TimelineItem, TimelineQuery, preview};
-use tandem_store::{DataSubject, PersonalData, all, json};
+use tandem_store::views::{Requester, TimelineItem, TimelineQuery, preview};
+use tandem_store::{DataSubject, PersonalData, all, json, of_json};
 
 /// Every agent sees a caller's calls and notes, as when the phone rings. Recordings are named only to those who may open the call.
 pub(crate) fn page(
@@ -24,14 +26,13 @@ pub(crate) fn page(
         let Some(row) = cdr(db, &call)? else { continue };
         let may_open =
             readable.as_ref().is_none_or(|of| of.holds(&row.cdr, Annotations::default()));
-        let kept = "SELECT recording FROM recording WHERE call = ?1 AND deleted_ms IS NULL AND ?2 ORDER BY 1";
         let call = CdrView::of(&row);
         let notes = call.other_notes.into_iter().map(|other| other.note).chain(call.note);
         let note = Vec::from_iter(notes).join("; ");
         let text = preview(&note);
         items.push(TimelineItem {
             kind: "call",
-            recordings: all(db, kept, (&call.call, may_open), |row| row.get(0))?,
+            recordings: if may_open { recordings(db, &call.call, query.requester)? } else { Vec::new() },
             id: call.call,
             at: call.arrived as i64,
             category: word(&call.direction),
@@ -49,24 +50,28 @@ pub(crate) fn page(
     Ok(items)
 }
 
+/// The recordings of a call, without the voicemail for other people.
+fn recordings(db: &Connection, call: &str, who: &Requester) -> rusqlite::Result<Vec<String>> {
+    let text = "SELECT recording FROM recording WHERE call = ?1 AND deleted_ms IS NULL ORDER BY 1";
+    let open = |row: &rusqlite::Row<'_>| {
+        let recording: String = row.get(0)?;
+        Ok((!is_private(db, &recording, who)?).then_some(recording))
+    };
+    Ok(all(db, text, [call], open)?.into_iter().flatten().collect())
+}
+
 pub(crate) fn export(
     db: &Connection,
-    subject: &DataSubject,
+    (subject, who): (&DataSubject, &Requester),
     data: &mut PersonalData,
 ) -> rusqlite::Result<()> {
     let notes = "SELECT json_object('call', call, 'at', at_ms, 'agent', agent, 'disposition', disposition, 'note', note)
                  FROM disposition WHERE call = ?1 ORDER BY log_index";
-    let recordings = "SELECT json_object('call', call, 'recording', recording) FROM recording
-                      WHERE call = ?1 AND deleted_ms IS NULL ORDER BY recording";
-    let voicemail = "SELECT json_object('call', call, 'recording', recording, 'queue', queue, 'number', number, 'name', name,
-                       'left', left_ms, 'length_ms', length_ms)
-                     FROM message WHERE call IN (SELECT value FROM json_each(?1)) ORDER BY left_ms";
-    let add = |data: &mut PersonalData, section, query, key: &str| {
-        let records: Vec<serde_json::Value> =
-            all(db, query, [key], |row| tandem_store::of_json(row, 0))?;
-        records.iter().for_each(|record| data.add(section, record));
-        Ok::<_, rusqlite::Error>(())
-    };
+    let messages = format!(
+        "SELECT json_object('call', call, 'recording', recording, 'queue', queue, 'number', number, 'name', name,
+           'left', left_ms, 'length_ms', length_ms), recording
+         FROM message WHERE call IN (SELECT value FROM json_each(?1)) AND {IS_VOICEMAIL} ORDER BY left_ms"
+    );
     let calls = customer_links::all_calls_of(db, subject)?;
     for call in &calls {
         if let Some(row) = cdr(db, call)? {
@@ -74,10 +79,20 @@ pub(crate) fn export(
             record["link"] = serde_json::json!(link(db, subject, &row)?);
             data.add("calls", &record);
         }
-        add(data, "call-notes", notes, call)?;
-        add(data, "recordings", recordings, call)?;
+        for note in all(db, notes, [call], |row| of_json::<Value>(row, 0))? {
+            data.add("call-notes", &note);
+        }
+        for recording in recordings(db, call, who)? {
+            data.add("recordings", &serde_json::json!({ "call": call, "recording": recording }));
+        }
     }
-    add(data, "voicemail", voicemail, &json(&calls))
+    let read = |row: &rusqlite::Row<'_>| Ok((of_json::<Value>(row, 0)?, row.get::<_, String>(1)?));
+    for (message, id) in all(db, &messages, [json(&calls)], read)? {
+        if !is_private(db, &id, who)? {
+            data.add("voicemail", &message);
+        }
+    }
+    Ok(())
 }
 
 /// A call from a web chat needs no link, because it belongs to the chat's customer.

@@ -49,6 +49,7 @@ mod secret_input;
 pub mod service_level;
 pub mod setup;
 pub mod shared;
+pub mod staff_mail;
 mod subscriber;
 #[cfg(test)]
 mod tests;

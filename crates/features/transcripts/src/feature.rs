@@ -8,11 +8,13 @@ use serde_json::json;
 use tandem_center::Center;
 use tandem_http::endpoint::{Area, Endpoint};
 use tandem_http::feature::Feature;
-use tandem_node::features::Service;
+use tandem_node::features::{Later, Service};
 use tandem_node::node::Node;
 use tandem_node::speech;
 use tandem_node::workers::{Place, Worker};
+use tandem_protocol::alarm::Kind;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
+use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, OutboundDelivery};
 use tandem_store::views::{
     self, EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals,
     WaitingItems,
@@ -21,8 +23,9 @@ use tandem_store::{
     Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction, all,
 };
 
+use crate::mail::rules::VoicemailMail;
 use crate::transcript::Transcript;
-use crate::{Transcripts, http, live, rules, search, second_pass};
+use crate::{Transcripts, http, live, mail, rules, search, second_pass};
 
 /// Each fault that the audit looks for, with the query for the first 100 that have it.
 const FAULTS: [(&str, &str); 2] = [
@@ -44,7 +47,7 @@ impl Data for Transcripts {
     }
 
     fn rules(&self) -> Vec<Handler> {
-        vec![Handler::of::<Self>()]
+        vec![Handler::of::<Self>(), Handler::of::<VoicemailMail>()]
     }
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
@@ -68,12 +71,15 @@ impl Data for Transcripts {
         &self,
         db: &Connection,
         subject: &DataSubject,
-        _: &Requester,
+        who: &Requester,
         data: &mut PersonalData,
     ) -> rusqlite::Result<()> {
         let text = "SELECT recording, call FROM transcript WHERE call IN (SELECT value FROM json_each(?1)) ORDER BY number";
         let calls = tandem_store::json(&tandem_records::customer_links::all_calls_of(db, subject)?);
         for (recording, call) in all(db, text, [calls], |row| <(String, String)>::try_from(row))? {
+            if tandem_records::messages::is_private(db, &recording, who)? {
+                continue;
+            }
             let lines = Transcript::read(db, &recording)?.lines;
             data.add(
                 "transcripts",
@@ -139,7 +145,21 @@ impl Service for Transcripts {
                 Box::pin(live::commit_lines(node))
             }),
             Worker::new("second-pass", Place::Outbound, |node| Box::pin(second_pass::run(node))),
+            Worker::new("voicemail-mails", Place::Outbound, |node| Box::pin(mail::run(node))),
         ]
+    }
+
+    fn deliver(
+        &self,
+        node: &Arc<Node>,
+        attempt: DeliveryAttempt,
+        delivery: &OutboundDelivery,
+    ) -> Option<Later<'static, DeliveryStatus>> {
+        Some(Box::pin(mail::deliver(node, attempt, delivery)?))
+    }
+
+    fn problems(&self, db: &Connection, now: i64) -> rusqlite::Result<Vec<(Kind, String)>> {
+        Ok(Vec::from_iter(mail::rules::failure(db, now)?.map(|why| (Kind::ChannelFailing, why))))
     }
 
     fn transcribed(&self, node: &Arc<Node>, line: &speech::Line) {

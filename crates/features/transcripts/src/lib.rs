@@ -3,11 +3,13 @@
 //! `live` puts each recognised utterance into the log. When a recording has ended, `second_pass` recognises it again with the
 //! accurate model, and its lines replace the live ones. `rules` stores both, `transcript` reads them, and `summary` condenses
 //! them. A transcript has no rights and no lifetime of its own: both are those of its recording (see `schema.sql`).
+//! `mail` sends voicemail with its transcript to those who want it.
 
 mod errors;
 mod feature;
 mod http;
 mod live;
+mod mail;
 pub mod rules;
 mod search;
 mod second_pass;

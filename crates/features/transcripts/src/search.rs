@@ -11,9 +11,9 @@ use tandem_store::{Document, Rules as _, all};
 use crate::Transcripts;
 use crate::transcript::{Transcript, clock};
 
-/// A voicemail is for those who serve or supervise its queue, whoever talked in its call.
+/// A voicemail is for those who may open its mailbox, whoever talked in its call.
 const MARKS: &str = "
-    SELECT 'voicemail' FROM message WHERE recording = ?1
+    SELECT iif(queue GLOB '@*', 'personal voicemail', 'voicemail') FROM message WHERE recording = ?1
     UNION SELECT 'voicemail for ' || queue FROM message WHERE recording = ?1
     UNION SELECT 'call' FROM cdr WHERE call = ?1
     UNION SELECT 'agent ' || agent FROM cdr WHERE call = ?1 AND agent IS NOT NULL
@@ -46,6 +46,10 @@ fn audible(who: &Requester) -> Vec<String> {
         Some(queues) => marks.extend(queues.iter().map(|queue| format!("voicemail for {queue}"))),
         None => marks.push("voicemail".to_owned()),
     }
+    marks.push(match who.role == Role::Administrator {
+        true => "personal voicemail".to_owned(),
+        false => format!("voicemail for @{}", who.user),
+    });
     marks
 }
 

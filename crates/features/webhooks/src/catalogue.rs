@@ -27,8 +27,10 @@ const CALL: Payload = Query("SELECT call, direction, from_number AS [from], from
      recording FROM cdr WHERE call = ?1");
 const WRAP_UP: Payload =
     Query("SELECT call, agent, queue, disposition, note FROM disposition WHERE log_index = ?1");
+/// A person's voicemail is private.
 const VOICEMAIL: Payload = Query(
-    "SELECT call, recording, queue, number AS [from], name AS from_name, length_ms FROM message WHERE recording = ?1",
+    "SELECT call, recording, queue, number AS [from], name AS from_name, length_ms FROM message
+     WHERE recording = ?1 AND queue NOT GLOB '@*'",
 );
 const RECORDING: Payload = Query("SELECT call, recording FROM recording WHERE recording = ?1");
 const TRANSCRIPT: Payload = Query(tandem_transcripts::shared::TRANSCRIPT.0);

@@ -275,8 +275,10 @@ impl Walk<'_> {
         if let Action::Play { prompts, .. } | Action::Collect { prompts, .. } =
             action.without_speech()
         {
-            let texts =
-                prompts.into_iter().map(|(Prompt::File(text) | Prompt::Text { text, .. })| text);
+            let texts = prompts.into_iter().filter_map(|prompt| match prompt {
+                Prompt::File(text) | Prompt::Text { text, .. } => Some(text),
+                Prompt::Voicemail(_) => None,
+            });
             self.add(Kind::Hears, Vec::from_iter(texts).join(" "), []);
         }
         match flow.step(name) {

@@ -353,6 +353,7 @@ impl Call {
         let word = |prompt: &Prompt| match prompt {
             Prompt::File(name) => name.clone(),
             Prompt::Text { language, text } => format!("{language}: {text}"),
+            Prompt::Voicemail(id) => id.to_string(),
         };
         prompts.iter().map(word).collect()
     }

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use tandem_center::{AgentId, Center, Direction, LegNumber, Role, Route};
+use tandem_center::{AgentId, Center, Direction, LegNumber, QueueId, Role, Route};
 
 /// The event packages, for Allow-Events.
 pub(crate) const EVENTS: &str = "dialog, message-summary";
@@ -14,7 +14,7 @@ pub(crate) const EVENTS: &str = "dialog, message-summary";
 pub(super) enum Topic {
     /// The calls of an extension, an agent or a shared phone (RFC 4235).
     Dialog(String),
-    /// The voicemail that the user of this phone may hear (RFC 3842).
+    /// The voicemail of this phone's user, and of the queues that they may hear (RFC 3842).
     Voicemail(String),
 }
 
@@ -69,11 +69,14 @@ impl Topic {
                 )
             }
             Self::Voicemail(phone) => {
-                let person = user_of(phone)?.and_then(|agent| directory.agents.get(agent));
+                let user = user_of(phone)?;
+                let own = user.and_then(QueueId::mailbox_of);
+                let person = user.and_then(|agent| directory.agents.get(agent));
                 let queues = person.into_iter().flat_map(|person| {
                     person.hears_messages_of().unwrap_or_else(|| directory.queues.keys().collect())
                 });
-                Some(Lamp::Messages(queues.map(|queue| center.message_count(queue)).sum()))
+                let mailboxes = queues.chain(&own);
+                Some(Lamp::Messages(mailboxes.map(|mailbox| center.message_count(mailbox)).sum()))
             }
         }
     }

@@ -19,7 +19,7 @@ import { Callable } from "./callable";
 import { editCustomer } from "./customer-drafts";
 
 /** Variables of flows that say what the page says elsewhere. */
-export const OF_EVERY_FLOW = ["channel", "message", "written_in", "signed_in_as", "caller_number", "caller_name", "caller_verstat", "called_number", "queue", "agent", "queue_position", "queue_wait_minutes", "handover_note", "handover_by", ...OF_SPEECH];
+export const OF_EVERY_FLOW = ["channel", "message", "written_in", "signed_in_as", "caller_number", "caller_name", "caller_verstat", "called_number", "queue", "agent", "queue_position", "queue_wait_minutes", "handover_note", "handover_by", "cut_off_from", ...OF_SPEECH];
 
 export function Customer({ call, known, learn }: { call: Call; known: Http.CallCustomer | undefined; learn: (known: KnownCaller) => void }) {
   const { t } = useText();

@@ -1,4 +1,4 @@
-// The note that the previous agent left with a transferred call.
+// What came before a call reached this agent: the note of a transfer, or a lost connection.
 
 import type { ReactNode } from "react";
 
@@ -9,12 +9,21 @@ import { useShown } from "../shown";
 
 export function HandedOver({ call }: { call: Call }): ReactNode {
   const { t } = useText();
-  const house = useShown(useDesk().directory.house);
-  const { handover_note: note, handover_by: by = "" } = call.variables;
-  if (!note) return null;
+  const { directory, person } = useDesk();
+  const house = useShown(directory.house);
+  const { handover_note: note, handover_by: by = "", cut_off_from: lost } = call.variables;
   return (
-    <p className="note-of">
-      <b>{t("handedOver", { who: nameIn(house, by) })}</b> <bdi>{note}</bdi>
-    </p>
+    <>
+      {lost && (
+        <p className="note-of">
+          <b>{lost === person.agent ? t("cutOffFromYou") : t("cutOffFrom", { who: nameIn(house, lost) })}</b>
+        </p>
+      )}
+      {note && (
+        <p className="note-of">
+          <b>{t("handedOver", { who: nameIn(house, by) })}</b> <bdi>{note}</bdi>
+        </p>
+      )}
+    </>
   );
 }

@@ -8,6 +8,8 @@ export const agent = {
   echo: ["Test audio", "回声测试"],
   expected: ["expected wait", "预计等待"],
   extend: ["+1 minute", "延长一分钟"],
+  cutOffFrom: ["The customer's call with {who} was cut off.", "客户与 {who} 的通话刚才中断了。"],
+  cutOffFromYou: ["Your call with this customer was cut off.", "您与该客户的通话刚才中断了。"],
   handedOver: ["From {who}:", "{who} 的转接备注："],
   handover: ["Note for the next agent", "给下一位坐席的转接备注"],
   hold: ["Hold", "保持"],

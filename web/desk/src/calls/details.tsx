@@ -37,6 +37,13 @@ const KINDS: Record<string, { tone: Colour; text: Key }> = {
   talk: { tone: "free", text: "talksWith" }, park: { tone: "away", text: "inPark" }, echo: { tone: "away", text: "p_echo" },
 };
 
+/** The centre's own flows, by the beginning of their names. The first that fits is taken. */
+const BUILT_IN: [string, Key][] = [
+  ["built-in:voicemail-menu", "heardVoicemail"], ["built-in:voicemail", "inPersonalVoicemail"],
+  ...["ready", "paused", "signed_out", "sign_in_first", "no_call", "no_messages", "no_more_messages"].map((name): [string, Key] => [`announcement:${name}`, "answeredPhoneCode"]),
+  ["announcement:", "toldWhyCallEnds"],
+];
+
 interface Story {
   steps: { at: number; what: string; why?: string | string[] | null }[];
 }
@@ -75,10 +82,11 @@ export function Details({ call, tellsAll, remote }: { call: Cdr; tellsAll: boole
           {timeline(call).map((segment, place) => {
             const kind = KINDS[segment.kind];
             const whom = segment.with ?? "";
+            const builtIn = BUILT_IN.find(([name]) => whom.startsWith(name))?.[1];
             return (
               <li key={place} style={{ "--tone": colour(kind?.tone ?? "away") } as CSSProperties}>
                 <span className="number soft">+{clock(segment.began - call.arrived)}</span>
-                <b>{whom.startsWith("announcement:") ? t("toldWhyCallEnds") : kind ? t(kind.text, { with: (segment.kind === "ivr" ? flows[whom] : undefined) ?? queues[whom]?.name ?? agents[whom]?.name ?? whom }) : segment.kind}</b>
+                <b>{builtIn ? t(builtIn) : kind ? t(kind.text, { with: (segment.kind === "ivr" ? flows[whom] : undefined) ?? queues[whom]?.name ?? agents[whom]?.name ?? whom }) : segment.kind}</b>
                 <span className="number">{clock(lasted(segment, call))}{segment.held_ms > 0 && ` (${t("callHeld", { time: clock(segment.held_ms) })})`}</span>
               </li>
             );

@@ -6,6 +6,7 @@ import { lazy, type ComponentType } from "react";
 
 import type { Person } from "../api";
 import { Count } from "../inbox/count";
+import { MessageCount } from "../messages/count";
 import { type Area, isAtLeast } from "../rights";
 import type { Key } from "../text";
 import type { IconName } from "./icons";
@@ -44,7 +45,7 @@ export const GROUPS: { title: Key; pages: PageEntry[] }[] = [
       { path: "inbox", title: "inbox", least: "agent", area: "conversations", Shows: lazy(() => import("../inbox/page")), Count },
       { path: "orders", title: "orders", least: "handler", area: "work-orders", Shows: lazy(() => import("../orders/page")) },
       { path: "sales", title: "salesTitle", least: "agent", area: "campaigns", Shows: lazy(() => import("../sales/page")) },
-      { path: "messages", title: "messages", least: "agent", area: "calls", Shows: lazy(() => import("../messages/page")) },
+      { path: "messages", title: "messages", least: "agent", area: "calls", Shows: lazy(() => import("../messages/page")), Count: MessageCount },
       { path: "customers", title: "customers", least: "agent", area: "customers", Shows: lazy(() => import("../customers/page")) },
       { path: "calls", title: "calls", least: "agent", area: "calls", Shows: lazy(() => import("../calls/page")) },
     ],

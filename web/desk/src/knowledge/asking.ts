@@ -22,7 +22,7 @@ const TYPING_MS = 80;
 const MEANT_MS = 1_500;
 
 /** Variables of every flow, which say nothing of the matter. */
-const KNOWN = /^(caller_|called_|queue|(agent|dialogue|heard|announced|bot_language|bot_status)$)/;
+const KNOWN = /^(caller_|called_|queue|(agent|cut_off_from|dialogue|heard|announced|bot_language|bot_status)$)/;
 
 /** Counts what this desk has changed: readers get no news, not even of their own deeds. */
 const deeds = new Shown(0);

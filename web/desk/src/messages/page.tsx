@@ -1,4 +1,4 @@
-// Voicemail and missed calls of the queues that somebody serves or supervises.
+// Voicemail and calls to return: one's own, and those of the queues that one serves or supervises.
 
 import "./messages.css";
 
@@ -22,12 +22,13 @@ import { refresh } from "../query";
 import type { Callback, Message } from "../records";
 import { TabBar } from "../tab-bar";
 import { clock } from "../text";
+import { ALL, MESSAGES, useMailboxSign, WAITING } from "./count";
 
-const MESSAGES = "/api/v1/messages";
 const EVERY_MS = 30_000;
 const WEEK_MS = 7 * 24 * 3_600_000;
 /** The server lists no more missed calls than this. */
 const CALLBACKS_MAX = 1_000;
+const KINDS = { "missed-call": "messageMissedCall", "cut-off": "messageCutOff" } as const;
 
 /** A list that is also fetched again when `sign` changes. */
 function useList<T>(path: string, sign: unknown): Paged<T> {
@@ -41,12 +42,11 @@ function useList<T>(path: string, sign: unknown): Paged<T> {
 
 export default function VoicemailPage(): ReactElement {
   const { t } = useText();
-  const { queues, last } = useFloor();
+  const { last } = useFloor();
   const [filters, setFilters] = useFilters();
   const tab = ["all", "callbacks"].find((name) => name === filters["tab"]) ?? "new";
   const [from] = useState(() => Date.now() - WEEK_MS);
   const callbacks = useList<Callback>(`/api/v1/callbacks?from=${from}`, last?.call.id);
-  const waiting = Object.values(queues).reduce((sum, queue) => sum + (queue.messages ?? 0), 0);
   const counted = (label: string, count?: number): string => (count ? `${label} (${count})` : label);
   return (
     <>
@@ -68,23 +68,20 @@ export default function VoicemailPage(): ReactElement {
           </div>
         </Sheet>
       )}
-      {tab === "callbacks" ? (
-        <Callbacks list={callbacks} />
-      ) : (
-        <Voicemail key={tab} isAll={tab === "all"} waiting={waiting} />
-      )}
+      {tab === "callbacks" ? <Callbacks list={callbacks} /> : <Voicemail key={tab} isAll={tab === "all"} />}
     </>
   );
 }
 
-function Voicemail({ isAll, waiting }: { isAll: boolean; waiting: number }): ReactElement {
+function Voicemail({ isAll }: { isAll: boolean }): ReactElement {
   const { t } = useText();
   const { queues } = useFloor();
   const command = useCommand();
   const house = useShown(useDesk().directory.house);
-  const list = useList<Message>(isAll ? MESSAGES : `${MESSAGES}?waiting=true`, waiting);
+  const list = useList<Message>(isAll ? ALL : WAITING, useMailboxSign());
 
-  function row({ id, call, number, name, left, queue, length_ms, handled, handled_by }: Message): ReactElement {
+  function row(message: Message): ReactElement {
+    const { id, kind, call, number, name, left, queue, person, length_ms, handled, handled_by } = message;
     const who = name ?? number;
     const handle = (): void => void command({ do: "handle-message", message: id }).then(() => refresh(MESSAGES));
     return (
@@ -93,11 +90,12 @@ function Voicemail({ isAll, waiting }: { isAll: boolean; waiting: number }): Rea
         <div className="voicemail-who">
           <CallerLink caller={{ number, ...(name && { name }) }} call={call} />
           <div className="soft">
-            <ChannelIcon kind="voicemail" />
-            <When at={left} /> · {queues[queue]?.name ?? queue} · <span className="number">{clock(length_ms)}</span>
+            <ChannelIcon kind={kind === "voicemail" ? "voicemail" : "call"} />
+            <When at={left} /> · {person ? t("messageForYou") : (queues[queue]?.name ?? queue)} ·{" "}
+            {kind === "voicemail" ? <span className="number">{clock(length_ms)}</span> : t(KINDS[kind])}
           </div>
         </div>
-        <Recording id={id} label={who} showsTranscript={!isAll} />
+        {kind === "voicemail" && <Recording id={id} label={who} showsTranscript={!isAll} />}
         <CallBack number={number} who={who} />
         {handled ? (
           <span className="soft">

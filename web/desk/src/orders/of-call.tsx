@@ -22,7 +22,7 @@ import { Lines } from "./parts";
 import { useWords } from "./words";
 
 /** Variables of every flow that say what the order says elsewhere. */
-const KNOWN = /^(caller_|called_|queue|agent$)/;
+const KNOWN = /^(caller_|called_|queue|(agent|cut_off_from)$)/;
 
 /** The same number finds its draft again; a hidden number only during its call. */
 function ownerOf(call: Call): string {

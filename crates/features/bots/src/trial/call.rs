@@ -190,6 +190,7 @@ fn place(position: &Position, action: Action) -> TrialPlace {
     let hears = prompts.into_iter().map(|prompt| match prompt {
         Prompt::File(text) => TrialPrompt { text, language: None },
         Prompt::Text { language, text } => TrialPrompt { text, language: Some(language) },
+        Prompt::Voicemail(id) => TrialPrompt { text: id.to_string(), language: None },
     });
     TrialPlace {
         flow: None,

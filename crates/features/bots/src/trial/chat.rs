@@ -256,6 +256,7 @@ fn texts(action: &Action, is_voice: bool) -> Vec<String> {
     let texts = prompts.iter().filter_map(|prompt| match prompt {
         Prompt::Text { text, .. } => Some(text.clone()),
         Prompt::File(name) => is_voice.then(|| format!("♪ {name}")),
+        Prompt::Voicemail(_) => None,
     });
     texts.collect()
 }

@@ -88,7 +88,7 @@ impl Channels {
     }
 }
 
-pub(super) async fn adapter(node: &Node, id: &str) -> anyhow::Result<Arc<dyn Adapter>> {
+pub(crate) async fn adapter(node: &Node, id: &str) -> anyhow::Result<Arc<dyn Adapter>> {
     let in_force = node.in_force();
     let channel = in_force.config.channel(id).context("it is configured no more")?;
     let (made, open) = (

@@ -162,7 +162,7 @@ async fn send(
 }
 
 /// Gives the adapter all the time that it asks for, and keeps other nodes from repeating the message meanwhile.
-async fn send_leased(
+pub(crate) async fn send_leased(
     node: &Node,
     adapter: &dyn Adapter,
     message: Outgoing,
@@ -181,7 +181,7 @@ async fn send_leased(
 }
 
 /// Renews the lease of an attempt, and returns when it is lost.
-async fn keep_lease(node: &Node, of: DeliveryAttempt) {
+pub(crate) async fn keep_lease(node: &Node, of: DeliveryAttempt) {
     let mut pause = RENEW_EVERY;
     loop {
         sleep(pause).await;

@@ -40,7 +40,10 @@ fn words(action: &Action) -> String {
     else {
         panic!("{action:?}")
     };
-    let texts = prompts.into_iter().map(|(Prompt::Text { text, .. } | Prompt::File(text))| text);
+    let texts = prompts.into_iter().map(|prompt| match prompt {
+        Prompt::Text { text, .. } | Prompt::File(text) => text,
+        Prompt::Voicemail(id) => panic!("a survey plays the voicemail {id}"),
+    });
     texts.collect::<Vec<_>>().join(" ")
 }
 

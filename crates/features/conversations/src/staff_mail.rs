@@ -1,0 +1,41 @@
+//! Sends another feature's mail to the centre's own staff, from the first mailbox. It makes no conversation, where agents could
+//! read it.
+
+pub use tandem_channels::{Attachment, Outgoing};
+use tandem_channels::Sent;
+use tandem_node::node::Node;
+use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus};
+
+use crate::workers::channels::adapter;
+use crate::workers::channels::status::note_send;
+use crate::workers::deliveries::{keep_lease, send_leased};
+
+/// Makes one attempt at a delivery of the outbox. If `mail` fails, it is tried again later.
+pub async fn send(
+    node: &Node,
+    attempt: DeliveryAttempt,
+    mail: impl Future<Output = anyhow::Result<Outgoing>>,
+) -> DeliveryStatus {
+    let in_force = node.in_force();
+    let Some(channel) = in_force.config.channel.iter().find(|of| of.mail.is_some()) else {
+        return DeliveryStatus::Refused("there is no mail channel to send it".to_owned());
+    };
+    let channel = channel.id.as_str();
+    let prepare = async { anyhow::Ok((adapter(node, channel).await?, mail.await?)) };
+    let (adapter, mail) = tokio::select! {
+        prepared = prepare => match prepared {
+            Ok(prepared) => prepared,
+            Err(error) => return DeliveryStatus::Later(format!("{error:#}")),
+        },
+        () = keep_lease(node, attempt) => return DeliveryStatus::Later("its lease has ended".to_owned()),
+    };
+    let mail = Outgoing { is_automatic: true, ..mail };
+    let (result, status) = match send_leased(node, &*adapter, mail, attempt, true).await {
+        Sent::Accepted(_) | Sent::Altered(..) => ("accepted", DeliveryStatus::Accepted),
+        Sent::Refused(why) => ("refused", DeliveryStatus::Refused(why)),
+        Sent::Later(why) => ("later", DeliveryStatus::Later(why)),
+        Sent::Unknown(why) => ("unknown", DeliveryStatus::Unknown(why)),
+    };
+    node.metrics.channel_sends_total.with_label_values(&[channel, result]).inc();
+    note_send(node, channel, status)
+}
