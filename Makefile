@@ -14,7 +14,7 @@ TEST_PACKAGES  := $(RUN_PACKAGES) sip-tester baresip-core opus-tools prometheus 
                   kamailio kamailio-tls-modules kamailio-websocket-modules rtpengine-daemon linphone-cli postgresql pgbouncer mariadb-server-core \
                   dovecot-imapd dovecot-submissiond python3-venv fonts-wqy-zenhei fontconfig img2pdf libtiff-tools \
                   libreoffice-writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui tesseract-ocr tesseract-ocr-chi-sim \
-                  default-jre-headless
+                  default-jre-headless coturn
 PACK_PACKAGES  := $(RUN_PACKAGES) binutils xz-utils
 BENCH_PACKAGES := $(TEST_PACKAGES) etcd-server
 DRILL_PACKAGES := $(RUN_PACKAGES) iproute2 iptables libfaketime

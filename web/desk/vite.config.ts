@@ -1,5 +1,5 @@
 // Builds the pages into dist/pages, each file compressed: so they are in the program, and so they are sent.
-// The web chat and the loader of the embedded phone are one script each, for other sites.
+// The web chat and the loader of the embedded phone are one script each, for other sites. So is the service worker.
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -49,6 +49,6 @@ function compressed(): Plugin {
 }
 
 export default defineConfig({
-  plugins: [react(), script("chat", "chat/main.ts"), script("embed", "src/embed/loader.ts"), compressed()],
+  plugins: [react(), script("chat", "chat/main.ts"), script("embed", "src/embed/loader.ts"), script("worker", "src/worker.ts"), compressed()],
   build: { outDir: out, emptyOutDir: true, assetsInlineLimit: 0, chunkSizeWarningLimit: 2_000, rolldownOptions: { input: ["index.html", "embed.html", "reference.html"] } },
 });

@@ -34,6 +34,7 @@ use super::endpoint::Area;
 use super::following::Feed;
 use super::frames_in;
 use super::guests::Guest;
+use super::messages::is_told;
 use super::principal::Principal;
 use super::rights::{self, Lost, Standing};
 use super::sessions::{servers, sign_in};
@@ -408,7 +409,9 @@ impl Conversation {
                 self.mind_rights(socket).await?;
             }
             for at_index in events.chunk_by(|left, right| left.index == right.index) {
-                let mut told = frame_of(at_index, self.wanted.as_ref());
+                let (wants_changes, wanted) = (self.changes.is_some(), self.wanted.as_ref());
+                let mut told =
+                    frame_of(at_index, |what| is_told(&self.who, wants_changes, wanted, what));
                 self.sees_anew |=
                     told.events.iter().any(|of| matches!(of, EventView::Reconfigured));
                 if !told.events.is_empty() && self.who.role != Role::Handler {
@@ -547,10 +550,9 @@ impl Conversation {
     }
 }
 
-fn frame_of(at_index: &[Arc<Logged>], wanted: Option<&Wanted>) -> Events {
-    let is_wanted =
-        |logged: &&Arc<Logged>| wanted.is_none_or(|wanted| wanted.has_event(&logged.event.what));
-    let events = at_index.iter().filter(is_wanted).map(|logged| EventView::of(&logged.event));
+fn frame_of(at_index: &[Arc<Logged>], is_told: impl Fn(&Happened) -> bool) -> Events {
+    let told = at_index.iter().filter(|logged| is_told(&logged.event.what));
+    let events = told.map(|logged| EventView::of(&logged.event));
     Events { index: at_index[0].index, at: at_index[0].at.0, events: events.collect() }
 }
 

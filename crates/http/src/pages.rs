@@ -44,6 +44,7 @@ pub(super) fn configure(config: &mut web::ServiceConfig) {
         .route("/embed/status", web::get().to(embedding::status))
         .route("/embed/sign-in", page(embedding::FRAME))
         .route("/embed.js", web::get().to(async || script("embed.js.gz")))
+        .route("/worker.js", web::get().to(worker))
         .route("/assets/{name}", web::get().to(asset))
         .route("/chat.js", web::get().to(async || script("chat.js.gz")))
         .route("/chat/{id}", web::get().to(chat))
@@ -80,6 +81,19 @@ fn script(file: &str) -> Result<HttpResponse, ErrorBody> {
         .insert_header(("Cross-Origin-Resource-Policy", "cross-origin"))
         .insert_header(("Access-Control-Allow-Origin", "*"))
         .insert_header((CACHE_CONTROL, "public, max-age=300, stale-while-revalidate=86400"))
+        .body(file.data))
+}
+
+/// The desk's service worker. Its policy lets it ask the other nodes, and an upgrade replaces it at the next page load.
+async fn worker(api: web::Data<Api>) -> Result<HttpResponse, ErrorBody> {
+    let file = Files::get("worker.js.gz")
+        .ok_or_else(|| ErrorBody::not_found("this program was built without its pages"))?;
+    Ok(HttpResponse::Ok()
+        .insert_header((CONTENT_SECURITY_POLICY, policy(&api, NOBODY)))
+        .insert_header((CONTENT_TYPE, "text/javascript; charset=utf-8"))
+        .insert_header((CONTENT_ENCODING, "gzip"))
+        .insert_header((X_CONTENT_TYPE_OPTIONS, "nosniff"))
+        .insert_header((CACHE_CONTROL, "no-cache"))
         .body(file.data))
 }
 

@@ -6,7 +6,7 @@ import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
 import { expect, test } from "./harness";
 import { browser, Caller, cleanUp, goesReady, pageHears, signsIn } from "./world";
 
-const [ONE, TWO] = SERVERS as [string, string];
+const [ONE] = SERVERS as [string];
 
 /** What the microphone and the caller play, in hertz. */
 const ANA = 600;
@@ -50,10 +50,8 @@ test("the agent can still answer, and the record shows the takeover and the hold
   await customer.hears(ANA, false);
   await ana.getByRole("button", { name: "Resume" }).click();
   await ana.getByRole("button", { name: "Hang up", exact: true }).click();
-  // The dead node cannot serve the scripts of a page that was not open yet.
-  const elsewhere = await signsIn(await chromium.newContext(), TWO, "ana");
-  await elsewhere.getByTestId("own-calls").locator("a[href^='#/calls/']").click();
-  await elsewhere.getByText("Moves to another server during this call: 1").waitFor();
-  await elsewhere.getByText(/\(0:\d\d on hold\)/).waitFor();
+  await ana.getByTestId("own-calls").locator("a[href^='#/calls/']").click();
+  await ana.getByText("Moves to another server during this call: 1").waitFor();
+  await ana.getByText(/\(0:\d\d on hold\)/).waitFor();
   customer.end();
 });

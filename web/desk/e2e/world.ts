@@ -208,6 +208,11 @@ export class Caller {
     this.phone.stdin!.write("/hangup\n");
   }
 
+  /** Whether any call of this phone has ended. */
+  hasEndedCall(): boolean {
+    return /terminated|session closed/.test(readFileSync(join(this.home, "log"), "utf8"));
+  }
+
   /** This tone is, or is not, in what comes from now on. */
   async hears(hertz: number, does = true): Promise<void> {
     let from: number | undefined;

@@ -13,6 +13,7 @@ import { after, emptyFloor, ownCall, type Floor, type Last } from "./floor";
 import { Directory } from "./house";
 import { Notes } from "./notes";
 import { BrowserPhone, KEPT, RINGS_AT, type PhoneState } from "./phone";
+import { rememberNodes } from "./reloading";
 import { usableServers } from "./servers";
 import { isAtLeast } from "./rights";
 import { Shown } from "./shown";
@@ -339,6 +340,7 @@ export class Desk {
       if (session) sessionStorage.setItem(SESSION, session);
       const known = usableServers(urlsBeside(news.server, servers));
       this.api.servers = [news.server, ...known.filter((at) => at !== news.server)];
+      if (!IS_EMBEDDED) rememberNodes(known);
       this.phone.follow(news.server);
       this.light({ connection: "connected", server: news.server });
     } else if (news.is === "disconnected") {

@@ -1,6 +1,7 @@
 import { createRoot } from "react-dom/client";
 
-import { App } from "./frame/app";
+import { App, api } from "./frame/app";
 import "./frame/style.css";
+import { findNode } from "./reloading";
 
-createRoot(document.getElementById("page")!).render(<App />);
+void findNode(api).finally(() => createRoot(document.getElementById("page")!).render(<App />));

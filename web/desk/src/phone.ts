@@ -20,13 +20,15 @@ export type PhoneState =
   | { is: "failed"; why: string };
 
 type Said =
-  | { type: "ready"; answer: string; resumes: boolean }
+  | { type: "ready"; answer: string; resumes: boolean; ice_servers?: RTCIceServer[] }
   | { type: "rings"; from: string }
   | { type: "talks"; kept: string }
   | { type: "idle" }
   | { type: "pong" }
   | { type: "refused"; error: { message: string } }
   | { type: "taken-over" };
+
+type Action = "answer" | "decline" | "hang-up";
 
 /** During a call the node is asked whether it is there so often, and given up after so long. */
 const PING_MS = 500;
@@ -37,6 +39,9 @@ const CONNECT_MS = 3_000;
 
 /** Audio that is not connected for so long is reported. */
 const AUDIO_MS = 10_000;
+
+/** An Answer or Decline that a lost node did not confirm holds for the same caller's next ring within this time. */
+const REPEAT_MS = 10_000;
 
 export const KEPT = "tandem.phone";
 /** The node at which a call rings. After a reload, that node hands the call over without ringing anew. */
@@ -76,6 +81,9 @@ export class BrowserPhone {
   /** Kept over reconnections, as a failed connection is replaced by one that may fail too. */
   private unconnectedSince: number | undefined;
   private hasNoAudio = false;
+  private offer: RTCSessionDescriptionInit | undefined;
+  /** What the person did last, until the phone shows its effect. It is repeated at the next node. */
+  private unconfirmed: { type: Action; from: string | undefined; at: number } | undefined;
 
   constructor(private readonly options: PhoneOptions) {
     this.output = new AudioOutput(options.speaker, SPEAKER);
@@ -105,6 +113,7 @@ export class BrowserPhone {
 
   private turnOff(state: PhoneState): void {
     this.isOn = false;
+    this.unconfirmed = undefined;
     this.disconnect();
     this.microphone.close();
     navigator.mediaDevices?.removeEventListener("devicechange", this.restoreDevices);
@@ -118,15 +127,20 @@ export class BrowserPhone {
 
   /** Lifts the phone. */
   answer(): void {
-    this.say({ type: "answer" });
+    this.act("answer");
   }
 
   decline(): void {
-    this.say({ type: "decline" });
+    this.act("decline");
   }
 
   hangUp(): void {
-    this.say({ type: "hang-up" });
+    this.act("hang-up");
+  }
+
+  private act(type: Action): void {
+    this.unconfirmed = { type, from: this.state.is === "ringing" ? this.state.from : undefined, at: Date.now() };
+    this.say({ type });
   }
 
   /** Speaks through another microphone from now on. */
@@ -175,17 +189,18 @@ export class BrowserPhone {
       if (connectionState === "failed") this.again();
     };
     // The node is found by its address and finds us by our checks: no candidate is waited for.
-    await connection.setLocalDescription(await connection.createOffer());
+    const offer = await connection.createOffer();
     const token = await this.options.token();
     if (connection !== this.connection) return;
     if (token === undefined) return this.stop();
+    this.offer = offer;
     this.options.speaker.dataset["server"] = server;
     const socket = new WebSocket(server.replace(/^http/, "ws") + "/phone?wait_for_audio=true");
     this.socket = socket;
     this.heard = Date.now() + CONNECT_MS - SILENCE_MS;
     socket.onopen = () => {
       const kept = sessionStorage.getItem(KEPT);
-      this.say({ type: "hello", token, offer: connection.localDescription!.sdp, ...(kept ? { kept } : {}) });
+      this.say({ type: "hello", token, offer: offer.sdp, ...(kept ? { kept } : {}) });
     };
     socket.onmessage = ({ data }) => {
       if (socket !== this.socket) return;
@@ -214,7 +229,10 @@ export class BrowserPhone {
   private looks(): void {
     // A page that was busy has sent no pings, so the time alone says nothing about the node.
     this.silentBeats += 1;
-    if (this.silentBeats * PING_MS > SILENCE_MS && Date.now() - this.heard > SILENCE_MS) return this.again();
+    if (this.silentBeats * PING_MS > SILENCE_MS && Date.now() - this.heard > SILENCE_MS) {
+      sessionStorage.removeItem(RINGS_AT);
+      return this.again();
+    }
     if (this.socket?.readyState === WebSocket.OPEN) this.say({ type: "ping" });
     if (this.connection?.remoteDescription) this.noteAudio(this.connection.connectionState === "connected" && this.microphone.isLive);
     if (this.isOn && !this.microphone.isLive) this.reopenMicrophone();
@@ -233,21 +251,29 @@ export class BrowserPhone {
     switch (said.type) {
       case "ready":
         this.tries = 0;
-        void this.connection?.setRemoteDescription({ type: "answer", sdp: said.answer });
+        void this.connectAudio(said.answer, said.ice_servers);
         this.speaks(said.resumes);
+        if (said.resumes && this.unconfirmed?.type === "hang-up") this.hangUp();
         if (said.resumes) return;
+        if (this.unconfirmed?.type === "hang-up") this.unconfirmed = undefined;
         sessionStorage.removeItem(KEPT);
         this.tell({ is: "connecting" });
         this.awaitsAudio = true;
         return;
-      case "rings":
+      case "rings": {
         sessionStorage.setItem(RINGS_AT, this.options.speaker.dataset["server"]!);
+        const last = this.unconfirmed;
+        if (last?.from === said.from && Date.now() - last.at < REPEAT_MS) return this.say({ type: last.type });
+        this.unconfirmed = undefined;
         return this.tell({ is: "ringing", from: said.from });
+      }
       case "talks":
+        if (this.unconfirmed?.type !== "hang-up") this.unconfirmed = undefined;
         sessionStorage.setItem(KEPT, said.kept);
         this.speaks(true);
         return this.tell({ is: "talking" });
       case "idle":
+        this.unconfirmed = undefined;
         sessionStorage.removeItem(KEPT);
         this.speaks(false);
         return this.tell({ is: "ready" });
@@ -258,6 +284,20 @@ export class BrowserPhone {
       case "pong":
         return;
     }
+  }
+
+  /** The browser looks for paths once it has its own offer, so it gets that only after the TURN servers. */
+  private async connectAudio(sdp: string, iceServers?: RTCIceServer[]): Promise<void> {
+    const { connection, offer } = this;
+    if (!connection) return;
+    try {
+      if (iceServers) connection.setConfiguration({ ...connection.getConfiguration(), iceServers });
+    } catch (error) {
+      console.warn("This browser refuses the TURN servers:", error);
+    }
+    connection.onicecandidateerror = ({ url, errorCode, errorText }) => console.warn(`${url}: ${errorCode} ${errorText}`);
+    await connection.setLocalDescription(offer);
+    if (connection === this.connection) await connection.setRemoteDescription({ type: "answer", sdp });
   }
 
   /** The microphone stays open, or the browser lets the page sleep; it is heard only during calls. */

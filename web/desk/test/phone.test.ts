@@ -37,7 +37,7 @@ class Connection {
   connectionState = "connected";
   localDescription = {};
   remoteDescription = {};
-  createOffer = vi.fn();
+  createOffer = async () => ({});
   setLocalDescription = vi.fn();
   setRemoteDescription = () => new Promise((done) => setTimeout(done, 5));
   close = vi.fn();
@@ -51,7 +51,13 @@ class Connection {
 class Socket {
   onmessage?: (event: { data: string }) => void;
   close = vi.fn();
-  send = () => receive("pong");
+  send = (text: string) => {
+    const { type } = JSON.parse(text) as { type: string };
+    if (type === "ping") receive("pong");
+    else this.actions.push(type);
+  };
+  actions: string[] = [];
+  onclose?: () => void;
   constructor() {
     sockets.push(this);
   }
@@ -61,13 +67,14 @@ let devices: Devices;
 let sockets: Socket[];
 let phone: BrowserPhone;
 let state: string;
+let from: string;
 /** The microphone that the customer hears. */
 let sent: string | undefined;
 
 const settle = () => vi.advanceTimersByTimeAsync(1_000);
 
 function receive(...types: string[]): void {
-  for (const type of types) sockets.at(-1)?.onmessage?.({ data: JSON.stringify({ type, kept: "call" }) });
+  for (const type of types) sockets.at(-1)?.onmessage?.({ data: JSON.stringify({ type, kept: "call", from }) });
 }
 
 async function start(...frames: string[]): Promise<void> {
@@ -88,7 +95,7 @@ function storage(): Partial<Storage> {
 
 beforeEach(() => {
   vi.useFakeTimers();
-  [devices, sockets, sent] = [new Devices(), [], undefined];
+  [devices, sockets, sent, from] = [new Devices(), [], undefined, "4711"];
   vi.stubGlobal("navigator", { mediaDevices: devices });
   vi.stubGlobal("RTCPeerConnection", Connection);
   vi.stubGlobal("WebSocket", Socket);
@@ -136,6 +143,23 @@ test("a page that was busy keeps its connection, and leaves a node that is silen
   for (const socket of sockets) socket.send = vi.fn();
   await vi.advanceTimersByTimeAsync(2_010);
   expect(sockets.length).toBe(2);
+});
+
+test.each([
+  ["the same caller", "4711", [], 0, ["answer"]],
+  ["another caller", "4712", [], 0, []],
+  ["the same caller much later", "4711", [], 10_000, []],
+  ["a call after the answered one", "4711", ["talks", "idle"], 0, []],
+])("an Answer at a node that is then lost, and %s rings at the next", async (_, caller, confirmed, wait, repeated) => {
+  await start("rings");
+  phone.answer();
+  receive(...confirmed);
+  await vi.advanceTimersByTimeAsync(wait);
+  sockets[0]!.onclose?.();
+  await settle();
+  from = caller;
+  receive("ready", "rings");
+  expect([sockets[1]!.actions, state === "ringing"]).toEqual([repeated, repeated.length === 0]);
 });
 
 test("the chosen microphone is used whenever it is plugged in", async () => {

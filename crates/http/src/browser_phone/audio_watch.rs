@@ -7,6 +7,9 @@ use super::registering::Binding;
 /// A phone without audio for this long gets no calls. Browsers send a check every 4 to 6 s at least (RFC 7675 §5.1).
 const TIMEOUT: Duration = Duration::from_secs(10);
 
+/// So much later its conversation is given up. The binding is gone by then, so the caller is not sent to this phone again.
+const LOST_AFTER: Duration = Duration::from_secs(2);
+
 /// The audio connection of one phone.
 #[derive(Debug)]
 pub(super) struct AudioWatch {
@@ -31,9 +34,14 @@ impl AudioWatch {
         if now < self.deadline { self.binding } else { Binding::Remove }
     }
 
-    /// When the binding changes by itself.
+    /// Whether a conversation has been without audio for too long to wait any more.
+    pub(super) fn is_lost(&self, now: Instant) -> bool {
+        self.deadline + LOST_AFTER <= now
+    }
+
+    /// When the binding or [`Self::is_lost`] changes by itself.
     pub(super) fn deadline(&self, now: Instant) -> Option<Instant> {
-        (now < self.deadline).then_some(self.deadline)
+        [self.deadline, self.deadline + LOST_AFTER].into_iter().find(|due| now < *due)
     }
 }
 
@@ -51,7 +59,9 @@ mod tests {
             assert_eq!([9, 10].map(|time| watch.binding(at(time))), [first, Remove]);
             watch.heard(at(20));
             assert_eq!([29, 30].map(|time| watch.binding(at(time))), [Add, Remove]);
-            assert_eq!([29, 30].map(|time| watch.deadline(at(time))), [Some(at(30)), None]);
+            let deadlines = [29, 30, 32].map(|time| watch.deadline(at(time)));
+            assert_eq!(deadlines, [Some(at(30)), Some(at(32)), None]);
+            assert_eq!([31, 32].map(|time| watch.is_lost(at(time))), [false, true]);
         }
     }
 }

@@ -3,6 +3,8 @@
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::ErrorBody;
 
+use super::turn::IceServer;
+
 /// Bytes of a frame from a page. A browser's offer has 2,000 to 8,000.
 pub(crate) const FRAME_BYTES_MAX: usize = 48 << 10;
 
@@ -40,6 +42,9 @@ pub(crate) enum PhoneSays {
         answer: String,
         /// The call of `kept` goes on.
         resumes: bool,
+        /// TURN servers, with credentials for this connection.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        ice_servers: Vec<IceServer>,
     },
     /// A call comes.
     Rings {

@@ -187,7 +187,7 @@ impl Line {
 
     /// The dialog as a value; none while there is nothing that could go on.
     pub(super) fn keep(&self, now: Instant) -> Option<SavedLine> {
-        (self.leg.status() == LegStatus::Talking).then(|| SavedLine {
+        self.is_talking().then(|| SavedLine {
             leg: self.leg.export(now),
             said: self.said.clone(),
             session: self.session,
@@ -215,16 +215,26 @@ impl Line {
         }
     }
 
-    /// Nobody does: the next agent is asked.
+    /// Nobody does: the next agent is asked. A 6xx also ends the call at the person's other phones (RFC 3261 §16.7).
+    /// After a 486 it would wait for them until the ring time is over, even for one whose node has died.
     pub(super) fn decline(&mut self, now: Instant) {
         if self.leg.status() == LegStatus::Arriving {
-            let _taken = self.leg.refuse(now, 486, "", &[]);
+            let _taken = self.leg.refuse(now, 603, "", &[]);
         }
     }
 
     /// Ends the call, whatever it is doing.
     pub(super) fn hang_up(&mut self, now: Instant) {
         self.leg.hang_up(now);
+    }
+
+    /// The same, although nobody chose to: the BYE has `Reason: Q.850;cause=102`.
+    pub(super) fn hang_up_as_lost(&mut self, now: Instant) {
+        self.leg.hang_up_as_lost(now);
+    }
+
+    pub(super) fn is_talking(&self) -> bool {
+        self.leg.status() == LegStatus::Talking
     }
 
     /// Nobody has lifted the phone yet.

@@ -7,7 +7,7 @@
 //!
 //! Owns the socket to which all browsers send, and who is behind which of them. Read in this order:
 //! `frames` (what page and phone say), `session` (one phone), `peer` and `line` (its two sides),
-//! `kept`, `registering`, `seam`, `tcp`.
+//! `kept`, `registering`, `seam`, `tcp`, `turn`.
 //!
 //! WebRTC in the media engine would be a second kind of leg, which every takeover would have to restore
 //! with keys that may not be used twice. SIP in the page (RFC 7118) would need a registration that
@@ -23,6 +23,7 @@ mod saved;
 mod seam;
 mod session;
 mod tcp;
+mod turn;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -39,6 +40,7 @@ use tokio::net::UdpSocket;
 use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
+pub use self::crypto::provider as crypto_provider;
 use self::frames::{PageSays, PhoneSays};
 pub use self::peer::PeerError;
 use self::peer::{Peer, Ways};
@@ -147,6 +149,7 @@ impl BrowserPhones {
         let at = config.http.listen;
         let socket =
             UdpSocket::bind(at).await.map_err(|source| StartError::Socket { at, source })?;
+        config.media.dscp.mark(&socket);
         let codec = CodecKind::from(config.browser_phone.codec);
         // A node of its own keeps one, or the calls of its pages would end with each restart.
         let is_alone = config.cluster.token_secrets().is_empty();

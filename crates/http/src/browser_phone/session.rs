@@ -23,10 +23,11 @@ use super::frames::{PageSays, PhoneSays};
 use super::line::{self, Line, Place, answer_to_stranger, hop, new_call};
 use super::peer::{self, Peer, datagram};
 use super::registering::{Binding, register, transport};
+use super::turn::ice_servers;
 use super::{BrowserPhones, DATAGRAM_BYTES_MAX, Datagram};
 
 /// How long a phone waits for its page: a person reloads it, or it goes to another node and the call
-/// learns that. Then the phone hangs up.
+/// learns that. Then the phone gives its call up as lost.
 const LINGERS: Duration = Duration::from_secs(12);
 
 /// How often the phone says where it is, and renews what the page keeps.
@@ -170,23 +171,25 @@ impl Session {
     }
 
     fn begin(&mut self, answer: String, kept: Option<String>) {
+        let (now, now_ms) = (Instant::now(), unix_ms());
+        let ice_servers = ice_servers(&self.phones.node.config.turn, self.agent.as_str(), now_ms);
         if let Some(from) = self.line.as_ref().map(|line| line.from.clone()) {
-            self.tell(PhoneSays::Ready { answer, resumes: false });
+            self.tell(PhoneSays::Ready { answer, resumes: false, ice_servers });
             self.tell(PhoneSays::Rings { from });
             return self.registers();
         }
-        let (now, now_ms) = (Instant::now(), unix_ms());
         let kept = kept.and_then(|kept| self.phones.seal.open(&self.agent, now_ms, &kept));
         self.line =
             kept.and_then(|kept| Line::goes_on(now, (self.agent.as_str(), self.place), kept));
         let resumes = self.line.is_some();
-        self.tell(PhoneSays::Ready { answer, resumes });
+        self.tell(PhoneSays::Ready { answer, resumes, ice_servers });
         self.registers();
     }
 
     /// Does all that the two machines want; until when nothing is to be done, or none when it is over.
     async fn settle(&mut self) -> Option<Instant> {
         let now = Instant::now();
+        self.give_up_if_lost(now);
         while let Some(effect) = self.line.as_mut().and_then(|line| line.poll(now)) {
             match effect {
                 line::Effect::Send(to, bytes) => self.send(to, bytes).await,
@@ -225,7 +228,8 @@ impl Session {
             return None;
         }
         let line = self.line.as_ref().and_then(Line::poll_timeout);
-        [Some(peer), line, self.ends, Some(self.beat), self.audio.deadline(now)]
+        let ends = self.ends.map(|end| if now < end { end } else { end + FAREWELL });
+        [Some(peer), line, ends, Some(self.beat), self.audio.deadline(now)]
             .into_iter()
             .flatten()
             .min()
@@ -330,9 +334,6 @@ impl Session {
         self.peer.handle_timeout(now);
         if let Some(line) = &mut self.line {
             line.handle_timeout(now);
-            if self.ends.is_some_and(|end| end <= now) {
-                line.hang_up(now);
-            }
         }
         if self.beat <= now {
             self.registers();
@@ -340,11 +341,20 @@ impl Session {
         }
     }
 
+    /// Ends a call whose page or audio has not come back. An agent's BYE says so, and the caller is then kept.
+    fn give_up_if_lost(&mut self, now: Instant) {
+        let Some(line) = &mut self.line else { return };
+        let has_no_page = self.ends.is_some_and(|end| end <= now);
+        if has_no_page || line.is_talking() && self.audio.is_lost(now) {
+            if self.dials.is_some() { line.hang_up(now) } else { line.hang_up_as_lost(now) }
+        }
+    }
+
     /// Says where the phone is, or that it has no audio, without waiting for it.
     fn registers(&mut self) {
         self.beat = Instant::now() + BEAT;
         self.binding = self.audio.binding(Instant::now());
-        if self.page.is_some() && self.dials.is_none() {
+        if (self.page.is_some() || self.binding == Binding::Remove) && self.dials.is_none() {
             let (node, agent) = (Arc::clone(&self.phones.node), self.agent.clone());
             let (binding, at) = (self.binding, self.place.sip);
             tokio::spawn(async move { register(&node, &agent, binding, at).await });

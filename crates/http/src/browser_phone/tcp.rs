@@ -60,6 +60,7 @@ impl BrowserPhones {
     async fn serve(&self, stream: std::net::TcpStream, check: Bytes) -> io::Result<()> {
         let mut stream = TcpStream::from_std(stream)?;
         stream.set_nodelay(true)?;
+        self.node.config.media.dscp.mark(&stream);
         let source = stream.peer_addr()?;
         let name = named(&check).ok_or(io::ErrorKind::InvalidData)?.to_owned();
         let mut waiting = self.attach(&name, source).ok_or(io::ErrorKind::ConnectionRefused)?;

@@ -60,6 +60,7 @@ pub mod staff;
 mod templates;
 pub mod trunk;
 pub mod trunk_headers;
+pub mod turn;
 pub mod types;
 pub mod web;
 
@@ -121,6 +122,8 @@ pub struct Config {
     pub media: Media,
     /// Phones in browsers.
     pub browser_phone: BrowserPhone,
+    /// TURN servers for phones in browsers.
+    pub turn: turn::Turn,
     /// The other nodes.
     pub cluster: Cluster,
     /// How other nodes take over the calls of a lost node.

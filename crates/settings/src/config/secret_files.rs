@@ -11,6 +11,7 @@ use super::Config;
 use super::check::Whole;
 use super::sections::Cluster;
 use super::speech::Speech;
+use super::turn::Turn;
 use super::types::Secret;
 
 /// A secret that several machines share must not be guessable: 16 bytes are 128 bits if random.
@@ -86,6 +87,7 @@ impl Whole<'_> {
         self.secret(place, folder, model.secret_file.as_deref(), &mut model.secret);
         self.read_secrets_of_speech(&mut config.speech, folder);
         self.read_client_secrets(config, folder);
+        self.read_turn(&mut config.turn, folder);
         for (index, trunk) in config.trunk.iter_mut().enumerate() {
             let place = ("trunk", Some(index), "password_file");
             self.secret(place, folder, trunk.password_file.as_deref(), &mut trunk.password);
@@ -96,6 +98,16 @@ impl Whole<'_> {
         for (index, provider) in config.identity_provider.iter_mut().enumerate() {
             let place = ("identity_provider", Some(index), "secret_file");
             self.secret(place, folder, provider.secret_file.as_deref(), &mut provider.secret);
+        }
+    }
+
+    fn read_turn(&mut self, turn: &mut Turn, folder: Option<&Path>) {
+        let file = turn.secret_file.as_deref();
+        self.secret(("turn", None, "secret_file"), folder, file, &mut turn.secret);
+        let key = if file.is_some() { "secret_file" } else { "secret" };
+        self.check_secret(("turn", None, key), turn.secret.as_ref());
+        for (key, message) in turn.problems() {
+            self.note(("turn", None, key), message);
         }
     }
 

@@ -29,7 +29,7 @@ function onHashChange(changed: () => void): () => void {
   return () => removeEventListener("hashchange", changed);
 }
 
-const api = new Api();
+export const api = new Api();
 
 const BRANDING_EVERY_MS = 300_000;
 

@@ -15,7 +15,8 @@ use str0m::crypto::dtls::{
 use str0m::crypto::{CryptoError, CryptoProvider, Sha1HmacProvider, Sha1Provider, Sha256Provider};
 
 /// What every WebRTC connection of a node encrypts with.
-pub(super) fn provider() -> CryptoProvider {
+#[must_use]
+pub fn provider() -> CryptoProvider {
     CryptoProvider {
         srtp_provider: &Provider,
         sha1_hmac_provider: &Provider,
