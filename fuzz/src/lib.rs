@@ -104,7 +104,7 @@ fn rtp_packet(bytes: &[u8]) {
 }
 
 fn srtp_packet(bytes: &[u8]) {
-    let keys = srtp::Keys { send: [1; 30], receive: [1; 30], tag_bytes: 10 };
+    let keys = srtp::Keys { send: [1; 30], receive: [1; 30], tag_bytes: 10, mki_bytes: 0 };
     _ = black_box(srtp::Session::new(keys, 3).unprotect(&mut bytes.to_vec()));
     let (mut session, mut buffer) = (srtp::Session::new(keys, 0), [0; srtp::PROTECTED_BYTES_MAX]);
     let Some(mut sent) = session.protect(bytes, &mut buffer).map(<[u8]>::to_vec) else { return };

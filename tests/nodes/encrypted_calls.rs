@@ -163,6 +163,7 @@ fn keys(ours: u8, answer: &Message) -> Keys {
         send: [ours; 30],
         receive: STANDARD.decode(theirs).unwrap().try_into().unwrap(),
         tag_bytes: 4,
+        mki_bytes: 0,
     }
 }
 

@@ -97,7 +97,8 @@ impl Node {
 
 /// The keys of a description, as the media engine takes them.
 pub fn engine_keys(keys: SrtpKeys) -> Keys {
-    Keys { send: keys.ours.0, receive: keys.theirs.0, tag_bytes: keys.tag_bytes }
+    let mki_bytes = keys.mki_bytes.map_or(0, usize::from);
+    Keys { send: keys.ours.0, receive: keys.theirs.0, tag_bytes: keys.tag_bytes, mki_bytes }
 }
 
 /// Settings of trunks that protect less than they seem to, or will not work.

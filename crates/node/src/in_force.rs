@@ -193,6 +193,8 @@ pub(crate) fn trunk_of(config: &Config, trunk: &config::trunk::Trunk) -> anyhow:
         user_phone: trunk.user_phone,
         codecs: trunk.codecs.iter().map(|codec| (*codec).into()).collect(),
         headers: trunk.headers.iter().map(|of| (of.name().into(), of.value().into())).collect(),
+        headers_in: trunk.headers_in.clone(),
+        headers_out: trunk.headers_out.clone(),
         trusted: trunk.trusted,
         registers: trunk.register_seconds.map(|it| Duration::from_secs(it.get().into())),
         ..Trunk::new(trunk.name.as_str(), read(&trunk.address)?, answers_within)

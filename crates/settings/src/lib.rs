@@ -6,6 +6,7 @@
 pub mod address;
 pub mod clock;
 pub mod config;
+pub mod dscp;
 pub mod password_rule;
 pub mod passwords;
 pub mod private;

@@ -105,7 +105,7 @@ mod tests {
             ptime_ms: 20,
         };
         let plan = |key| PortPlan {
-            srtp: Some(Keys { send: [0; 30], receive: [key; 30], tag_bytes: 10 }),
+            srtp: Some(Keys { send: [0; 30], receive: [key; 30], tag_bytes: 10, mki_bytes: 0 }),
             ..PortPlan::new(codec)
         };
         let mut port = new_port(PortKey { call: 1, leg: 0 }, plan(1), None, Instant::now());

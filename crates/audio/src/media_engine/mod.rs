@@ -40,6 +40,7 @@ pub use tandem_media::port::{
 };
 use tandem_replica::Lease;
 use tandem_replica::directory_lease::DirectoryLease;
+use tandem_settings::dscp::Dscp;
 
 pub use self::counters::EngineStats;
 pub use self::encryption::SrtpEvent;
@@ -75,6 +76,8 @@ pub struct EngineConfig {
     pub node: u64,
     /// While it does not hold, nothing is recorded.
     pub directory: DirectoryLease,
+    /// The mark on its packets.
+    pub dscp: Dscp,
 }
 
 impl Default for EngineConfig {
@@ -86,6 +89,7 @@ impl Default for EngineConfig {
             lease: Lease::for_ever(),
             node: 0,
             directory: DirectoryLease::alone(),
+            dscp: Dscp::EF,
         }
     }
 }
@@ -134,7 +138,7 @@ impl Engine {
         events: impl Fn(PortEvent) + Send + Sync + 'static,
     ) -> Result<Self, StartError> {
         let system = |what| move |source| StartError::System { what, source };
-        let pool = PortPool::new(config.ports.clone(), config.shared)?;
+        let pool = PortPool::new(config.ports.clone(), config.shared, config.dscp)?;
         let events: Arc<dyn Fn(PortEvent) + Send + Sync> = Arc::new(events);
         let counters = Arc::new(Counters::default());
         let (recorder, writer) = Recorder::start(

@@ -17,6 +17,7 @@ use std::time::{Duration, Instant};
 use rustix::io::Errno;
 use rustix::net::{AddressFamily, RecvFlags, SocketFlags, SocketType};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+use tandem_settings::dscp::Dscp;
 use thiserror::Error;
 
 /// How long a pair rests before it is given out again while fresh ports are left: late packets
@@ -146,6 +147,7 @@ pub(super) struct PortPool {
     bound_max: usize,
     /// Ports are bound although a process that is stopped may hold them; see [`PortPool::new`].
     shared: bool,
+    dscp: Dscp,
     addresses: Mutex<BTreeMap<IpAddr, Address>>,
 }
 
@@ -169,7 +171,7 @@ struct Address {
 impl PortPool {
     /// `shared`: on one machine, the ports of a process that is stopped can be taken over; the
     /// kernel gives datagrams to the socket that was bound last.
-    pub(super) fn new(ports: RangeInclusive<u16>, shared: bool) -> Result<Arc<Self>, StartError> {
+    pub(super) fn new(ports: RangeInclusive<u16>, shared: bool, dscp: Dscp) -> Result<Arc<Self>, StartError> {
         let (first, last) = ports.into_inner();
         let no_pairs = StartError::NoPairs { first, last };
         let even = u32::from(first).next_multiple_of(2);
@@ -180,6 +182,7 @@ impl PortPool {
                 pairs: pairs as usize,
                 bound_max: raise_descriptors(2 * pairs as usize) / 2,
                 shared,
+                dscp,
                 addresses: Mutex::default(),
             })),
             Ok(_) | Err(_) => Err(no_pairs),
@@ -264,6 +267,8 @@ impl PortPool {
     fn open(&self, ip: IpAddr, rtp_port: u16) -> Result<Pair, Errno> {
         let rtp = socket(SocketAddr::new(ip, rtp_port), self.shared)?;
         let rtcp = socket(SocketAddr::new(ip, rtp_port + 1), self.shared)?;
+        self.dscp.mark(&rtp);
+        self.dscp.mark(&rtcp);
         Ok(Pair { ip, rtp_port, rtp, rtcp })
     }
 
@@ -444,7 +449,7 @@ mod tests {
     #[test]
     fn a_takeover_does_not_reuse_a_socket_that_the_frozen_node_has_bound_since() {
         let (ip, port) = (IpAddr::V4(Ipv4Addr::LOCALHOST), 29_900);
-        let [adopter, frozen] = [(); 2].map(|()| PortPool::new(port..=port + 1, true).unwrap());
+        let [adopter, frozen] = [(); 2].map(|()| PortPool::new(port..=port + 1, true, Dscp::EF).unwrap());
         adopter.forget(ip);
         drop(adopter.reserve(ip).unwrap());
         let _still_bound = frozen.reserve(ip).unwrap();

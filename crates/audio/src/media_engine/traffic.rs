@@ -11,7 +11,7 @@ use std::time::Duration;
 use tandem_media::frame::{FRAME_SAMPLES_8K, FRAME_SAMPLES_MAX, Rate};
 use tandem_media::mix::Mixer;
 use tandem_media::port::{
-    FaxOutput, FaxTransport, Heard, PACKET_BYTES_MAX, Port, Refused, Source, What,
+    FaxInput, FaxOutput, FaxTransport, Heard, PACKET_BYTES_MAX, Port, PortKey, Refused, Source, What,
 };
 use tandem_media::rtcp::REPORT_BYTES_MAX;
 use tandem_media::rtp::DATAGRAM_BYTES_MAX;
@@ -159,7 +159,7 @@ impl Worker {
             let key = slot.key;
             if let Some(input) = slot.port.handle_fax(datagram, source, self.now) {
                 self.round.packets_in += 1;
-                self.tell(PortEvent::Fax { key, input });
+                self.pass_fax(index, key, input);
             }
             return;
         }
@@ -189,6 +189,19 @@ impl Worker {
         self.working = index;
         if let Some(slot) = self.slot(index) {
             slot.listeners = listeners;
+        }
+    }
+
+    /// T.38 goes to the port that this one relays, if there is one. Everything else is for the call's modem.
+    fn pass_fax(&mut self, index: u32, key: PortKey, input: FaxInput) {
+        let source = self.slot(index).map(|slot| slot.port.plan().source.clone());
+        match (input, source) {
+            (FaxInput::Udptl(datagram), Some(Source::Relay(other))) => {
+                if let Some(other) = self.links.index(other) {
+                    self.send_fax(other, vec![FaxOutput::Udptl(datagram)]);
+                }
+            }
+            (input, _) => self.tell(PortEvent::Fax { key, input }),
         }
     }
 
@@ -400,11 +413,11 @@ impl Worker {
         let Some(slot) = slot_mut(&mut self.slots, index) else {
             return;
         };
+        slot.port.handle_timeout(now);
         // A T.38 peer would misread reports and keep-alives.
         if slot.port.plan().fax == Some(FaxTransport::T38) {
             return;
         }
-        slot.port.handle_timeout(now);
         let news =
             slot.encryption.poll_event().map(|event| PortEvent::Srtp { key: slot.key, event });
         if let Some(bytes) = slot.port.poll_report(&mut buffers.report, ntp, false, now) {

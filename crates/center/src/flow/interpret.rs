@@ -29,10 +29,12 @@ pub struct Context<'a> {
     pub rated: &'a mut Vec<Rated>,
 }
 
-/// Begins a flow for a call. The flow's own variables are set first.
+/// Begins a flow for a call. The flow's own variables are set first, except those that came in SIP headers.
 pub fn start(flow: &Flow, variables: &mut Variables, context: Context<'_>) -> Next {
     for (name, value) in &flow.variables {
-        variables.set(name, value);
+        if !variables.came_in_header(name) {
+            variables.set(name, value);
+        }
     }
     Walk::new(flow, (variables, context), false, String::new()).run(flow.start.clone())
 }

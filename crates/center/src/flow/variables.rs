@@ -25,6 +25,10 @@ const BOT_STATE: &str = "#state";
 const BOT_URGENT: &str = "#urgent";
 const HAND_OVER: &str = "#hand_over ";
 
+/// The key that lists, with commas, the variables that came in a trunk's headers. Flows and people do not see it. Since
+/// version 6.
+pub const FROM_HEADERS: &str = "<headers";
+
 /// The variable that holds the caller's number when a flow begins.
 pub const CALLER_NUMBER: &str = "caller_number";
 
@@ -96,7 +100,8 @@ impl Variables {
     /// name, or one more than [`VARIABLES_MAX`], is not.
     pub fn set(&mut self, name: &str, value: &str) -> bool {
         let is_new = !self.0.contains_key(name);
-        if !is_variable_name(name) || is_new && self.len() >= VARIABLES_MAX {
+        let is_good = is_variable_name(name) || name == FROM_HEADERS;
+        if !is_good || is_new && self.len() >= VARIABLES_MAX {
             return false;
         }
         self.0.insert(name.to_owned(), cut(value));
@@ -106,7 +111,12 @@ impl Variables {
     /// All variables, by name.
     pub fn iter(&self) -> impl Iterator<Item = (&str, &str)> {
         let all = self.0.iter().map(|(name, value)| (name.as_str(), value.as_str()));
-        all.filter(|(name, _)| !name.starts_with(OF_BOT))
+        all.filter(|(name, _)| !name.starts_with(OF_BOT) && *name != FROM_HEADERS)
+    }
+
+    /// Whether the call brought this variable in a SIP header.
+    pub(super) fn came_in_header(&self, name: &str) -> bool {
+        self.get(FROM_HEADERS).is_some_and(|names| names.split(',').any(|its| its == name))
     }
 
     /// What the dialogue engine remembers; empty before its first turn.
@@ -186,6 +196,18 @@ pub fn is_variable_name(name: &str) -> bool {
     name.len() <= NAME_BYTES_MAX
         && bytes.next().is_some_and(|b| b.is_ascii_lowercase() || b == b'_')
         && bytes.all(|b| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'_')
+}
+
+/// Whether the centre sets this variable, or relies on who set it. No SIP header may write such a one.
+#[must_use]
+pub fn is_built_in(name: &str) -> bool {
+    use super::speech::{ANNOUNCED, DIALOGUE, HEARD};
+    let of_calls = [CALLER_NUMBER, CALLER_NAME, CALLER_VERSTAT, CALLED_NUMBER, AGENT];
+    let of_queues = [QUEUE, QUEUE_POSITION, QUEUE_WAIT_MINUTES];
+    let of_speech = [ANNOUNCED, DIALOGUE, HEARD, super::BOT_LANGUAGE, crate::dialer::OPT_OUT];
+    let of_agents = ["handover_note", "handover_by", "cut_off_from"];
+    let all: [&[&str]; 5] = [&of_calls, &of_queues, &of_speech, &of_agents, &OF_CONVERSATIONS];
+    name.starts_with('_') || all.iter().any(|names| names.contains(&name))
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! A port that carries a fax: packets pass between the peer and a modem, without buffering or concealment.
+//! A port that carries a fax: packets pass between the peer and a modem or another port, without buffering or concealment.
 
 use std::net::SocketAddr;
 use std::time::Instant;
@@ -7,6 +7,7 @@ use super::say::split;
 use super::{PACKET_BYTES_MAX, Port, What};
 use crate::codec::{CodecKind, g711};
 use crate::frame::{FRAME_MS, FRAME_SAMPLES_8K};
+use crate::rtp::DATAGRAM_BYTES_MAX;
 use crate::session::Verdict;
 
 /// How a fax travels.
@@ -45,11 +46,21 @@ impl Port {
         now: Instant,
     ) -> Option<FaxInput> {
         if self.plan.fax? == FaxTransport::T38 {
+            // Audio that is still on its way would look like UDPTL with a very high sequence number.
+            let ssrc = self.receiver.ssrc().map(u32::to_be_bytes);
+            let is_audio = datagram.first().is_some_and(|first| first >> 6 == 2)
+                && ssrc.is_some_and(|ssrc| datagram.get(8..12) == Some(&ssrc[..]));
+            if is_audio || datagram.len() > DATAGRAM_BYTES_MAX {
+                return None;
+            }
             // Peers pause for whole pages, in which no other host may take their place.
             let is_same_host = self.latch.peer().is_none_or(|peer| peer.ip() == source.ip());
             let may_be_peer = is_same_host || self.plan.remote == Some(source);
             let is_peer = may_be_peer && self.latch.judge(source, 0, now) == Verdict::Accept;
-            return is_peer.then(|| FaxInput::Udptl(datagram.to_vec()));
+            return is_peer.then(|| {
+                self.is_alive(now);
+                FaxInput::Udptl(datagram.to_vec())
+            });
         }
         let heard = self.handle_rtp(datagram, source, now).ok()?;
         let decode = match heard.codec {
@@ -74,7 +85,11 @@ impl Port {
     /// The datagram for the modem's output. None if the call has another transport by now.
     pub fn send_fax(&mut self, output: FaxOutput, now: Instant) -> Option<Vec<u8>> {
         let pcm = match (output, self.plan.fax?) {
-            (FaxOutput::Udptl(datagram), FaxTransport::T38) => return Some(datagram),
+            (FaxOutput::Udptl(datagram), FaxTransport::T38) => {
+                // A receiver is silent for whole pages, so only a fax that stands still counts as silence.
+                self.is_alive(now);
+                return Some(datagram);
+            }
             (FaxOutput::Audio(pcm), FaxTransport::G711) => pcm,
             (FaxOutput::Udptl(_) | FaxOutput::Audio(_), _) => return None,
         };

@@ -264,7 +264,7 @@ impl Port {
         }
     }
 
-    fn is_alive(&mut self, now: Instant) {
+    pub(super) fn is_alive(&mut self, now: Instant) {
         (self.silence.alive, self.silence.told) = (now, None);
     }
 

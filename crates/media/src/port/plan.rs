@@ -70,7 +70,7 @@ pub struct PortPlan {
     pub record: Option<RecordTap>,
     /// Digits to send to the peer.
     pub digits: Option<SendDigits>,
-    /// The port carries a fax: what arrives goes to the modem only.
+    /// The port carries a fax: what arrives goes to the modem, or as T.38 to the port that this one relays.
     pub fax: Option<FaxTransport>,
     /// The keys, if the audio is encrypted.
     pub srtp: Option<crate::srtp::Keys>,

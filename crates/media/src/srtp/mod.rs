@@ -41,6 +41,8 @@ pub struct Keys {
     pub receive: [u8; 30],
     /// The length of an RTP packet's authentication tag: 10 or 4.
     pub tag_bytes: usize,
+    /// The length of the MKI before the tag of each received packet, or 0. There is only one key, so its value is not read.
+    pub mki_bytes: usize,
 }
 
 /// Why a packet was not accepted.
@@ -142,8 +144,10 @@ impl Session {
         if is_rtcp(packet) {
             return self.unprotect_rtcp(packet);
         }
-        let length = packet.len().checked_sub(self.keys.tag_bytes).ok_or(Rejected::Malformed)?;
-        let (body, tag) = packet.split_at_mut(length);
+        let Keys { tag_bytes, mki_bytes, .. } = self.keys;
+        let length = packet.len().checked_sub(mki_bytes + tag_bytes).ok_or(Rejected::Malformed)?;
+        let (body, trailer) = packet.split_at_mut(length);
+        let tag = &trailer[mki_bytes..];
         let (ssrc, sequence, payload_at) = header(body).ok_or(Rejected::Malformed)?;
         let (cipher, streams) = (&self.receive[0], &mut self.received[0]);
         let fits = |rollover: &u32| cipher.verify(body, *rollover, tag);
@@ -169,10 +173,11 @@ impl Session {
     }
 
     fn unprotect_rtcp(&mut self, packet: &mut [u8]) -> Result<usize, Rejected> {
-        let length = packet.len().checked_sub(4 + RTCP_TAG_BYTES).ok_or(Rejected::Malformed)?;
+        let tag_at = 4 + self.keys.mki_bytes;
+        let length = packet.len().checked_sub(tag_at + RTCP_TAG_BYTES).ok_or(Rejected::Malformed)?;
         let (body, trailer) = packet.split_at_mut(length);
         let (ssrc, flagged) = word(body, 4).zip(word(trailer, 0)).ok_or(Rejected::Malformed)?;
-        if !self.receive[1].verify(body, flagged, &trailer[4..]) {
+        if !self.receive[1].verify(body, flagged, &trailer[tag_at..]) {
             return Err(Rejected::Unauthentic);
         }
         let index = u64::from(flagged & !RTCP_ENCRYPTED);

@@ -10,7 +10,7 @@ fn hex(text: &str) -> Vec<u8> {
 }
 
 fn keys(tag_bytes: usize) -> Keys {
-    Keys { send: [7; 30], receive: [7; 30], tag_bytes }
+    Keys { send: [7; 30], receive: [7; 30], tag_bytes, mki_bytes: 0 }
 }
 
 fn rtp(ssrc: u32, sequence: u16) -> Vec<u8> {

@@ -27,6 +27,7 @@ use tracing::{debug, warn};
 
 use crate::sip_tls::TlsClient;
 use streams::bind_tcp;
+use tandem_settings::dscp::Dscp;
 use tandem_sip::wire::{Malformed, Message, Peer, Transport};
 
 /// The largest datagram there is.
@@ -93,6 +94,7 @@ pub struct SipSockets {
     /// kernel gives datagrams to the socket that was bound last.
     shared: bool,
     tls_port: Option<u16>,
+    dscp: Dscp,
     connections: Mutex<HashMap<u64, Connection>>,
     connection_next: AtomicU64,
     connections_max: usize,
@@ -176,11 +178,12 @@ enum NotTaken {
 
 impl SipSockets {
     /// No address is open yet. `shared`: an address may be opened that a stopped process holds.
-    pub fn new(shared: bool, tls_port: Option<u16>) -> Arc<Self> {
+    pub fn new(shared: bool, tls_port: Option<u16>, dscp: Dscp) -> Arc<Self> {
         Arc::new(Self {
             bound: RwLock::default(),
             shared,
             tls_port,
+            dscp,
             connections: Mutex::default(),
             // A number is committed with its leg, and must name no other connection of whoever adopts it.
             connection_next: AtomicU64::new(rand::random()),
@@ -201,6 +204,7 @@ impl SipSockets {
                 continue;
             }
             let udp = bind_udp(address, self.shared)?;
+            self.dscp.mark(&udp);
             let address = udp.local_addr()?;
             let has_tls =
                 self.bound().iter().chain(&new).any(|bound| bound.address.ip() == address.ip());
@@ -209,7 +213,7 @@ impl SipSockets {
             for (transport, port) in [(Transport::Tcp, address.port())].into_iter().chain(tls) {
                 let mut address = address;
                 address.set_port(port);
-                let socket = match bind_tcp(address) {
+                let socket = match bind_tcp(address, self.dscp) {
                     Err(error) if self.shared && error.kind() == io::ErrorKind::AddrInUse => None,
                     bound => Some(Arc::new(bound?)),
                 };
@@ -229,7 +233,7 @@ impl SipSockets {
         let (mut opened, mut missing) = (false, false);
         let listeners = all.iter_mut().flat_map(|bound| &mut bound.listeners);
         for listener in listeners.filter(|listener| listener.socket.is_none()) {
-            listener.socket = bind_tcp(listener.address).ok().map(Arc::new);
+            listener.socket = bind_tcp(listener.address, self.dscp).ok().map(Arc::new);
             opened |= listener.socket.is_some();
             missing |= listener.socket.is_none();
         }
@@ -415,7 +419,7 @@ impl SipSockets {
         let peer = Peer { connection: Some(id), ..peer };
         let (sockets, inbound) = (Arc::clone(self), Arc::clone(inbound));
         tokio::spawn(async move {
-            opening::serve(accepted, peer, (&mut to_send, &has_spoken), &inbound).await;
+            opening::serve(accepted, (peer, sockets.dscp), (&mut to_send, &has_spoken), &inbound).await;
             to_send.close();
             sockets.dropped.fetch_add(to_send.len() as u64, Ordering::Relaxed);
             let ended = {

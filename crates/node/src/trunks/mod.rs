@@ -8,6 +8,7 @@
 mod accounts;
 mod brought;
 mod diagnosis;
+mod headers;
 mod probe;
 mod registered_route;
 mod registration;

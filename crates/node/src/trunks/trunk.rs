@@ -3,6 +3,7 @@
 //! Owns the From and the identity headers of calls that leave by a trunk (RFC 3323, RFC 3325), and who
 //! forwarded them (RFC 5806, RFC 7044). Does not choose trunks: that is decided in [`tandem_center`].
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -52,6 +53,10 @@ pub struct Trunk {
     pub codecs: Vec<CodecKind>,
     /// Extra headers of the INVITE that begins a call.
     pub headers: Vec<(String, String)>,
+    /// Headers of its calls, each with the variable that gets it.
+    pub headers_in: BTreeMap<String, String>,
+    /// Headers of calls to it, each with the variable that fills it.
+    pub headers_out: BTreeMap<String, String>,
     /// What it says of its callers counts, and it hears of ours what they hide from others.
     pub trusted: bool,
     /// How long a registration is to hold; none: it is not registered with.
@@ -102,6 +107,8 @@ impl Trunk {
             user_phone: false,
             codecs: Vec::new(),
             headers: Vec::new(),
+            headers_in: BTreeMap::new(),
+            headers_out: BTreeMap::new(),
             trusted: false,
             registers: None,
             contact: String::new(),

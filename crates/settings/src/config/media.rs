@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use tandem_sip::sdp::CodecKind;
 
 use super::types::{MediaThreads, RtpPort, WaitSeconds};
+use crate::dscp::Dscp;
 
 /// A codec by its name in SDP.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
@@ -86,6 +87,8 @@ pub struct Media {
     pub silence_talking_seconds: WaitSeconds,
     /// The same for a phone that holds the call or is on hold. Many phones send nothing then.
     pub silence_held_seconds: WaitSeconds,
+    /// The DSCP mark on audio and fax packets, by which routers can give them priority. 46 is EF. 0: no mark.
+    pub dscp: Dscp,
 }
 
 impl Default for Media {
@@ -102,6 +105,7 @@ impl Default for Media {
             silence_waiting_seconds: WaitSeconds::of::<60>(),
             silence_talking_seconds: WaitSeconds::of::<60>(),
             silence_held_seconds: WaitSeconds::of::<300>(),
+            dscp: Dscp::EF,
         }
     }
 }

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::types::{RegisterSeconds, SessionSeconds, TraceMegabytes};
 use crate::address::names::Advertised;
 use crate::address::network::{Network, Reach};
+use crate::dscp::Dscp;
 
 const LOOPBACK: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 
@@ -68,6 +69,8 @@ pub struct Sip {
     /// The address of a capture server such as Homer, as `"10.0.0.9:9060"`. It gets a copy of every SIP
     /// message as HEP 3 over UDP. Secrets are blanked, but the copies are not encrypted.
     pub hep: Option<SocketAddr>,
+    /// The DSCP mark on SIP packets, by which routers can give them priority. 24 is CS3. 0: no mark.
+    pub dscp: Dscp,
 }
 
 impl Default for Sip {
@@ -88,6 +91,7 @@ impl Default for Sip {
             session_seconds: SessionSeconds::of::<1800>(),
             trace_mb: TraceMegabytes::of::<16>(),
             hep: None,
+            dscp: Dscp::CS3,
         }
     }
 }

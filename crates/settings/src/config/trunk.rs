@@ -1,5 +1,6 @@
 //! `[[trunk]]`: ways out, and the providers behind them.
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use schemars::JsonSchema;
@@ -9,7 +10,7 @@ use tandem_center::diagnostic::Diagnostic;
 use super::media::Codec;
 use super::messages;
 use super::spoken::asks_for_tls;
-use super::trunk_headers::Header;
+use super::trunk_headers::{Header, headers_in, headers_out};
 use super::types::{
     AccountSeconds, CallsPerSecond, Dialled, EmergencyNumber, Host, Name, ProbeMisses,
     ProbeSeconds, RefuseStatus, ResponseSeconds, RingSeconds, Secret, SipUri, Source,
@@ -223,6 +224,14 @@ pub struct Trunk {
     /// desk shows them to administrators.
     #[serde(default)]
     pub headers: Vec<Header>,
+    /// Headers of its incoming calls that become variables of the flow, as `{ "X-Customer" = "customer" }`: at most 8.
+    /// User-to-User is decoded to text. A value of more than 256 bytes is dropped and logged.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "headers_in")]
+    pub headers_in: BTreeMap<String, String>,
+    /// Headers of its outgoing calls that carry variables of the call, as `{ "X-Customer" = "customer" }`: at most 8.
+    /// User-to-User is encoded as hex. Empty variables and secret input are not sent.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "headers_out")]
+    pub headers_out: BTreeMap<String, String>,
     /// Registers this node with the provider, so that it knows where to send calls, and asks for
     /// this duration. One node of a cluster does it. The provider may grant another duration; with
     /// a shorter one, a dead connection is noticed sooner. Without it, the node is not registered.

@@ -1,11 +1,14 @@
-//! The extra SIP headers of a trunk. Refuses a header that would be left out of the INVITE, or would
-//! appear in it twice.
+//! The extra SIP headers of a trunk, and those that it exchanges with variables. Refuses a header that would be left out
+//! of the INVITE, or would appear in it twice.
 
 use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
-use serde::{Deserialize, Serialize};
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize};
 use tandem_center::diagnostic::Diagnostic;
+use tandem_center::flow::{is_built_in, is_variable_name};
 use tandem_sip::leg::{HeaderError, check_header};
 
 use super::messages;
@@ -14,6 +17,7 @@ use super::trunk::{Forwarded, Trunk};
 /// Headers of a trunk, and bytes of each. An INVITE should fit one datagram (RFC 3261 §18.1.1).
 const HEADERS_MAX: usize = 8;
 const HEADER_BYTES_MAX: usize = 256;
+const NAME_BYTES_MAX: usize = 64;
 
 /// A header line: `Name: value`.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
@@ -69,6 +73,58 @@ impl JsonSchema for Header {
     }
 }
 
+/// Header names, each with its variable.
+type Table = BTreeMap<String, String>;
+
+pub(super) fn headers_in<'de, D: Deserializer<'de>>(from: D) -> Result<Table, D::Error> {
+    table(from, |header, variable| {
+        if check_header(header, "") == Err(HeaderError::Name) {
+            Some(HeaderError::Name.to_string())
+        } else if is_among(header, &["Authorization", "Proxy-Authorization"]) {
+            Some("it holds credentials".to_owned())
+        } else {
+            is_built_in(variable).then(|| format!("Tandem sets the variable {variable} itself"))
+        }
+    })
+}
+
+pub(super) fn headers_out<'de, D: Deserializer<'de>>(from: D) -> Result<Table, D::Error> {
+    table(from, |header, _| {
+        let own = is_among(header, &["User-Agent", "Replaces"]).then_some(HeaderError::Reserved);
+        check_header(header, "").err().or(own).map(|error| error.to_string())
+    })
+}
+
+fn table<'de, D: Deserializer<'de>>(
+    from: D,
+    problem: impl Fn(&str, &str) -> Option<String>,
+) -> Result<Table, D::Error> {
+    let table = Table::deserialize(from)?;
+    if table.len() > HEADERS_MAX {
+        return Err(D::Error::custom(format!("at most {HEADERS_MAX} headers can be listed")));
+    }
+    let mut seen = BTreeSet::new();
+    for (header, variable) in &table {
+        let why = if header.len() > NAME_BYTES_MAX {
+            Some(format!("its name is longer than {NAME_BYTES_MAX} bytes"))
+        } else if !seen.insert(header.to_ascii_lowercase()) {
+            Some("it is listed twice".to_owned())
+        } else if is_variable_name(variable) {
+            problem(header, variable)
+        } else {
+            Some(format!("{variable:?} is not a variable: use small letters, digits and _"))
+        };
+        if let Some(why) = why {
+            return Err(D::Error::custom(format!("invalid header {header:?}: {why}")));
+        }
+    }
+    Ok(table)
+}
+
+fn is_among(header: &str, names: &[&str]) -> bool {
+    names.iter().any(|name| name.eq_ignore_ascii_case(header))
+}
+
 impl Trunk {
     /// What is wrong with its headers as a whole.
     pub(super) fn header_problem(&self) -> Option<Diagnostic> {
@@ -83,11 +139,14 @@ impl Trunk {
         let identity = self.identity.header();
         let privacy = identity.map(|_| "Privacy");
         let written = [("identity", identity), ("identity", privacy), ("forwarded", forwarding)];
-        written.into_iter().find_map(|(key, name)| {
+        let fixed: Vec<&str> = self.headers.iter().map(Header::name).collect();
+        let variable: Vec<&str> = self.headers_out.keys().map(String::as_str).collect();
+        let twice = written.into_iter().find_map(|(key, name)| {
             let name = name?;
-            let is_twice = self.headers.iter().any(|of| of.name().eq_ignore_ascii_case(name));
-            is_twice.then(|| messages::trunk_header_twice(key, name))
-        })
+            (is_among(name, &fixed) || is_among(name, &variable)).then_some((key, name))
+        });
+        let in_both = || Some(("headers_out", *fixed.iter().find(|of| is_among(of, &variable))?));
+        twice.or_else(in_both).map(|(key, name)| messages::trunk_header_twice(key, name))
     }
 }
 

@@ -7,12 +7,14 @@
 mod caller;
 mod forwarded;
 mod refusal;
+mod user_to_user;
 
 use crate::wire::{HeaderName, Request};
 
 pub use caller::{Caller, called_of, caller_of};
 pub use forwarded::{diversions, history};
 pub use refusal::{q850_cause, redirect_targets};
+pub use user_to_user::{user_to_user_text, user_to_user_value};
 
 /// Hops of a call that does not say (RFC 3261 §8.1.1.6).
 pub const MAX_FORWARDS: u8 = 70;

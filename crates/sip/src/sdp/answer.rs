@@ -42,7 +42,9 @@ pub fn answer(
     negotiated.may_send.clone_from(&lines.0);
     add_meanings(&mut negotiated.may_send, &formats);
     let mut out = Writer::session(local, &times(&offer));
-    if let Some((srtp, theirs)) = capabilities.srtp.zip(stream.keys().next()) {
+    // Nodes of format version 5 can take over only a call without an MKI.
+    let key = stream.keys().min_by_key(|key| key.mki_bytes.is_some());
+    if let Some((srtp, theirs)) = capabilities.srtp.zip(key) {
         let ours = srtp.answer(theirs);
         (out.keys, negotiated.srtp) = (vec![ours], ours.with(theirs));
     }

@@ -26,7 +26,7 @@ pub use codec::{Codec, CodecKind, TelephoneEvent};
 pub use direction::Direction;
 pub use error::{SDP_BYTES_MAX, STREAMS_MAX, SdpError};
 pub use offer::{offer, reoffer};
-pub use sdes::{MasterKey, Sdes, SrtpKeys, has_keys};
+pub use sdes::{MasterKey, Sdes, SrtpKeys, has_keys, mki_bytes};
 pub use t38::T38;
 pub use terms::{Capabilities, Local, Meaning, Negotiated, PTIME_MS_USUAL};
 pub use versions::{Versions, compare_versions};

@@ -31,13 +31,14 @@ pub fn offer(capabilities: &Capabilities, local: &Local) -> Vec<u8> {
 
 /// Makes a later offer from what we said last, offer or answer: the same streams in their order,
 /// those without us still disabled, and no payload type with another meaning (RFC 3264 §8).
+/// After T.38 it offers audio again.
 pub fn reoffer(
     last: &[u8],
     capabilities: &Capabilities,
     local: &Local,
 ) -> Result<Vec<u8>, SdpError> {
     let last = Description::parse(last)?;
-    let (audio, stream) = last.audio().ok_or(SdpError::NoAudio)?;
+    let Some((audio, stream)) = last.audio() else { return after_fax(&last, capabilities, local) };
     let taken: Vec<(u8, Meaning)> = stream
         .formats()
         .iter()
@@ -49,6 +50,25 @@ pub fn reoffer(
         if at == audio {
             out.profile.clone_from(&stream.media().proto);
             out.keys = stream.keys().collect();
+            out.audio(local, &formats, capabilities.ptime_ms, local.direction);
+        } else {
+            out.disabled(&stream.media().media, &stream.media().proto, &stream.media().fmt);
+        }
+    }
+    Ok(out.text.into_bytes())
+}
+
+fn after_fax(
+    last: &Description,
+    capabilities: &Capabilities,
+    local: &Local,
+) -> Result<Vec<u8>, SdpError> {
+    let audio = super::t38::place_of_audio(last).ok_or(SdpError::NoAudio)?;
+    let formats = Formats::of(capabilities, &[]);
+    // T.38 runs only on legs without encryption, so there are no keys to keep.
+    let mut out = Writer::session(local, "t=0 0\r\n");
+    for (at, stream) in last.streams().enumerate() {
+        if at == audio {
             out.audio(local, &formats, capabilities.ptime_ms, local.direction);
         } else {
             out.disabled(&stream.media().media, &stream.media().proto, &stream.media().fmt);

@@ -1,7 +1,7 @@
 //! Keys for SRTP in `a=crypto` lines (SDES, RFC 4568).
 //!
-//! The two suites with AES-128 and HMAC-SHA1 are supported. A line with an MKI, several keys, or a parameter that
-//! changes the encryption is passed over.
+//! The two suites with AES-128 and HMAC-SHA1 are supported. A line with several keys, or a parameter that changes the
+//! encryption, is passed over. The far end's key may have an MKI. Ours never has, so our packets carry none.
 
 use std::fmt;
 
@@ -35,6 +35,9 @@ pub struct SrtpKeys {
     pub theirs: MasterKey,
     /// The length of an RTP packet's authentication tag.
     pub tag_bytes: usize,
+    /// The length of the master key identifier (MKI) in their packets.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub mki_bytes: Option<u8>,
 }
 
 /// One supported `a=crypto` line.
@@ -44,6 +47,7 @@ pub(super) struct Crypto {
     /// An index into [`SUITES`].
     suite: usize,
     key: MasterKey,
+    pub(super) mki_bytes: Option<u8>,
 }
 
 impl fmt::Debug for MasterKey {
@@ -65,12 +69,12 @@ impl Sdes {
     pub(super) fn offer(&self) -> Vec<Crypto> {
         (1..)
             .zip(0..SUITES.len())
-            .map(|(tag, suite)| Crypto { tag, suite, key: self.keys[suite] })
+            .map(|(tag, suite)| Crypto { tag, suite, key: self.keys[suite], mki_bytes: None })
             .collect()
     }
 
     pub(super) fn answer(&self, offered: Crypto) -> Crypto {
-        Crypto { key: self.keys[offered.suite], ..offered }
+        Crypto { key: self.keys[offered.suite], mki_bytes: None, ..offered }
     }
 }
 
@@ -79,18 +83,23 @@ impl Crypto {
         let mut words = value.split_ascii_whitespace();
         let (tag, name) = (words.next()?.parse().ok()?, words.next()?);
         let suite = SUITES.iter().position(|(known, _)| known.eq_ignore_ascii_case(name))?;
-        let inline =
-            words.next()?.strip_prefix("inline:").filter(|rest| !rest.contains([':', ';']))?;
+        let inline = words.next()?.strip_prefix("inline:").filter(|rest| !rest.contains(';'))?;
+        // The MKI comes last, as its value and its length (RFC 4568 §6.1).
+        let mki_bytes = match inline.split_once(':') {
+            Some((_, bytes)) => Some(bytes.parse().ok().filter(|bytes| (1..=128).contains(bytes))?),
+            None => None,
+        };
         // A lifetime may follow. The sender changes the key before it ends.
         let key = STANDARD.decode(inline.split('|').next()?).ok()?.try_into().ok()?;
         let is_harmless =
             |parameter: &str| parameter.starts_with("WSH=") || parameter.starts_with('-');
-        words.all(is_harmless).then_some(Self { tag, suite, key: MasterKey(key) })
+        words.all(is_harmless).then_some(Self { tag, suite, key: MasterKey(key), mki_bytes })
     }
 
     /// None if the lines do not belong together.
     pub(super) fn with(self, theirs: Self) -> Option<SrtpKeys> {
-        let keys = SrtpKeys { ours: self.key, theirs: theirs.key, tag_bytes: SUITES[self.suite].1 };
+        let (tag_bytes, mki_bytes) = (SUITES[self.suite].1, theirs.mki_bytes);
+        let keys = SrtpKeys { ours: self.key, theirs: theirs.key, tag_bytes, mki_bytes };
         // Some phones number their answer anew. We offer each suite once, so the suite is enough.
         (self.suite == theirs.suite).then_some(keys)
     }
@@ -108,6 +117,13 @@ impl Crypto {
 /// Whether a description's audio has a key that we could use.
 pub fn has_keys(description: &[u8]) -> bool {
     !lines(description).is_empty()
+}
+
+/// The length of the MKI that a description gives this key.
+pub fn mki_bytes(description: &[u8], key: MasterKey) -> Option<u8> {
+    let description = Description::parse(description).ok()?;
+    let lines = description.streams().flat_map(|stream| stream.keys().collect::<Vec<_>>());
+    lines.filter(|line| line.key == key).min_by_key(|line| line.mki_bytes.is_some())?.mki_bytes
 }
 
 fn lines(description: &[u8]) -> Vec<Crypto> {
@@ -179,7 +195,7 @@ mod tests {
              a=crypto:4 AES_CM_128_HMAC_SHA1_80 inline:c2hvcnQ=\na=crypto:5 AES_CM_128_HMAC_SHA1_32 KEY|2^31",
         );
         let (first, agreed) = answer(&offered, &side(Some(false), 1, b""), &LOCAL).unwrap();
-        let keys = SrtpKeys { ours: MasterKey([2; 30]), theirs: MasterKey([9; 30]), tag_bytes: 4 };
+        let keys = SrtpKeys { ours: MasterKey([2; 30]), theirs: MasterKey([9; 30]), tag_bytes: 4, mki_bytes: None };
         assert_eq!((agreed.remote_rtp.port(), agreed.srtp), (5002, Some(keys)));
         let later = side(Some(true), 5, &first);
         assert_eq!(answer(&offered, &later, &LOCAL).unwrap().0, first);
@@ -188,6 +204,25 @@ mod tests {
             again.iter().map(|line| (line.tag, line.key)).collect::<Vec<_>>(),
             [(5, keys.ours)]
         );
+    }
+
+    #[test]
+    fn a_key_may_have_an_mki_of_1_to_128_bytes_and_ours_has_none() {
+        for (key, expected) in [
+            ("KEY|2^31|1:1", Some(1)),
+            ("KEY|7:128", Some(128)),
+            ("KEY|1:0", None),
+            ("KEY|1:129", None),
+            ("KEY|1:1;KEY|2:1", None),
+        ] {
+            let media = format!("m=audio 5000 RTP/SAVP 0\na=crypto:1 AES_CM_128_HMAC_SHA1_80 {key}");
+            let offered = described(&media);
+            let answered = answer(&offered, &side(Some(true), 1, b""), &LOCAL).ok();
+            assert!(answered.iter().all(|(ours, _)| !ours.contains(&b'|')));
+            let agreed = answered.map(|(_, agreed)| agreed.srtp.unwrap().mki_bytes);
+            assert_eq!(agreed, expected.map(Some), "{key}");
+            assert_eq!(mki_bytes(&offered, MasterKey([9; 30])), expected, "{key}");
+        }
     }
 
     #[test]

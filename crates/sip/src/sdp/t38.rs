@@ -11,6 +11,13 @@ const BIT_RATE_MAX: u32 = 14_400;
 /// The largest datagram that we take, and what we assume of a far end that names none.
 const DATAGRAM_BYTES_MAX: u32 = 400;
 
+/// The largest datagram that is relayed: a port's buffer holds 1,500 bytes.
+const RELAYED_BYTES_MAX: u32 = 1_400;
+
+/// Parameters that are passed on, and bytes of each.
+const PARAMETERS_MAX: usize = 16;
+const PARAMETER_BYTES_MAX: usize = 80;
+
 /// What the far end has said about its T.38 stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct T38 {
@@ -38,6 +45,28 @@ impl T38 {
     /// Our description with T.38 as its only active stream. `before` is the offer to answer, or our last description
     /// if this is an offer. Its streams keep their places (RFC 3264 §6, §8).
     pub fn describe(before: &[u8], local: &Local) -> Result<Vec<u8>, SdpError> {
+        Self::write(before, local, |stream| {
+            format!(
+                "a=T38FaxVersion:0\r\na=T38MaxBitRate:{}\r\n\
+                 a=T38FaxRateManagement:transferredTCF\r\na=T38FaxMaxBuffer:2000\r\n\
+                 a=T38FaxMaxDatagram:{DATAGRAM_BYTES_MAX}\r\na=T38FaxUdpEC:t38UDPRedundancy\r\n",
+                bit_rate(stream)
+            )
+        })
+    }
+
+    /// The same with the parameters of the `other` leg's description, for a fax that only passes through.
+    pub fn relay(before: &[u8], other: &[u8], local: &Local) -> Result<Vec<u8>, SdpError> {
+        let other = Description::parse(other)?;
+        let stream = other.streams().find(is_active_fax).ok_or(SdpError::NoAudio)?;
+        Self::write(before, local, |_| parameters(&stream))
+    }
+
+    fn write(
+        before: &[u8],
+        local: &Local,
+        attributes: impl Fn(&Stream<'_>) -> String,
+    ) -> Result<Vec<u8>, SdpError> {
         let before = Description::parse(before)?;
         let audio = before.audio().map(|(at, _)| at);
         let place = before.streams().position(|stream| is_active_fax(&stream)).or(audio);
@@ -48,16 +77,34 @@ impl T38 {
                 out.disabled(&stream.media().media, &stream.media().proto, &stream.media().fmt);
                 continue;
             }
-            out.text += &format!(
-                "m=image {} udptl t38\r\na=T38FaxVersion:0\r\na=T38MaxBitRate:{}\r\n\
-                 a=T38FaxRateManagement:transferredTCF\r\na=T38FaxMaxBuffer:2000\r\n\
-                 a=T38FaxMaxDatagram:{DATAGRAM_BYTES_MAX}\r\na=T38FaxUdpEC:t38UDPRedundancy\r\n",
-                local.rtp_port,
-                bit_rate(&stream)
-            );
+            out.text += &format!("m=image {} udptl t38\r\n{}", local.rtp_port, attributes(&stream));
         }
         Ok(out.text.into_bytes())
     }
+}
+
+/// The lines of a stream's T.38 parameters.
+fn parameters(stream: &Stream<'_>) -> String {
+    let is_large = number(stream, "T38FaxMaxDatagram").is_some_and(|max| max > RELAYED_BYTES_MAX);
+    let lines = stream.media().attributes.iter().map(|line| match (&line.attribute, &line.value) {
+        (name, _) if is_large && name.eq_ignore_ascii_case("T38FaxMaxDatagram") => {
+            format!("{name}:{RELAYED_BYTES_MAX}")
+        }
+        (name, Some(value)) => format!("{name}:{value}"),
+        (name, None) => name.clone(),
+    });
+    let passes = |line: &String| {
+        line.get(..3).is_some_and(|start| start.eq_ignore_ascii_case("T38"))
+            && line.len() <= PARAMETER_BYTES_MAX
+            && !line.contains(char::is_control)
+    };
+    lines.filter(passes).take(PARAMETERS_MAX).map(|line| format!("a={line}\r\n")).collect()
+}
+
+/// Where audio goes in an offer that ends T.38: into its old place if that was kept, or else into that of the fax.
+pub(super) fn place_of_audio(last: &Description) -> Option<usize> {
+    let fax = last.streams().position(|stream| is_active_fax(&stream))?;
+    Some(last.streams().position(|stream| stream.media().media == "audio").unwrap_or(fax))
 }
 
 fn is_active_fax(stream: &Stream<'_>) -> bool {

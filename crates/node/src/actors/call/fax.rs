@@ -2,6 +2,10 @@
 //!
 //! The modem always starts in audio, so a refused re-INVITE needs no fallback. Its state cannot move to another node: an
 //! actor that finds a fax in progress ends the call, and the fax feature goes on from the committed pages.
+//!
+//! A fax between two parties needs no modem: see [`relay`].
+
+mod relay;
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -44,6 +48,8 @@ pub enum FaxMessage {
     Ended { failure: Option<String> },
     /// The feature has recorded the outcome, so the call can end.
     Done,
+    /// T.38 between two parties may need a next step.
+    FollowRelay,
 }
 
 #[derive(Debug, Default)]
@@ -54,6 +60,7 @@ pub(super) struct Fax {
     /// A T.38 offer that came before the modem. Only the modem's mode says how to answer it.
     early_offer: Option<Vec<u8>>,
     line: Option<Box<Line>>,
+    relay: relay::Relay,
 }
 
 #[derive(Debug)]
@@ -111,7 +118,8 @@ impl Line {
 impl State {
     /// The plan for a leg's port, as its fax needs it.
     pub(super) fn fax_plan(&self, number: LegNumber, voice: PortPlan) -> PortPlan {
-        if number == self.served() { self.fax.plan(voice) } else { voice }
+        let plan = if self.fax.is_running() { voice } else { self.relay_plan(number, voice) };
+        if number == self.served() { self.fax.plan(plan) } else { plan }
     }
 
     /// Gives the call to the fax feature.
@@ -145,6 +153,7 @@ impl State {
         if wants.act.is_none() {
             self.fax.line = None;
         }
+        self.follow_relay(now);
         let Some(call) = self.call.as_ref().filter(|call| call.answered.is_some()) else { return };
         if call.flow != self.fax.flow {
             self.fax.flow.clone_from(&call.flow);
@@ -171,6 +180,7 @@ impl State {
                     expected(leg.dialog.refuse_reoffer(now, 488));
                 }
             }
+            (FaxMessage::FollowRelay, _) => self.follow_relay(now),
             (_, None) => {}
             (FaxMessage::Started { modem, mode }, _) => self.modem_started(now, modem, mode),
             (FaxMessage::Offer, _) => self.offer_t38(now),
@@ -197,6 +207,11 @@ impl State {
         number: LegNumber,
         sdp: Option<&[u8]>,
     ) -> bool {
+        self.modem_reoffered(now, number, sdp)
+            || !self.fax.is_running() && self.relay_reoffered(now, number, sdp)
+    }
+
+    fn modem_reoffered(&mut self, now: Instant, number: LegNumber, sdp: Option<&[u8]>) -> bool {
         if number != self.served() {
             return false;
         }
@@ -238,6 +253,9 @@ impl State {
 
     /// Takes the answer to a T.38 offer of ours. False if it answers something else.
     pub(super) fn fax_answered(&mut self, now: Instant, number: LegNumber, answer: &[u8]) -> bool {
+        if !self.fax.is_running() {
+            return self.relay_answered(now, number, answer);
+        }
         let is_served = number == self.served();
         let line = self
             .fax
@@ -264,7 +282,8 @@ impl State {
     }
 
     /// A re-INVITE of ours was refused, and the audio goes on as before.
-    pub(super) fn fax_refused(&mut self, now: Instant, _number: LegNumber, _status: u16) {
+    pub(super) fn fax_refused(&mut self, now: Instant, number: LegNumber, status: u16) {
+        self.relay_refused(now, number, status);
         if self.fax.line.as_mut().is_some_and(|line| line.offer.take().is_some()) {
             self.ensure_g711(now);
         }

@@ -114,6 +114,7 @@ pub(super) fn invite(
     let relayed = other.map_or(&[][..], |other| &other.onward.relayed);
     let here = Here { node, station };
     let CallerIdentity { from, mut headers } = says(here, key, (invitation, &way, relayed));
+    headers.extend(replaces(node, key).map(|dialog| ("Replaces".into(), dialog)));
     if invitation.auto_answer {
         // Two spellings that phones know; RFC 5373 has a third, which few do.
         headers.push(("Call-Info".into(), format!("<sip:{}>;answer-after=0", station.host)));
@@ -152,6 +153,14 @@ fn response_time_of_redirect(node: &Node, key: PortKey) -> Option<Duration> {
     Some(node.in_force().routes.trunk(&trunk)?.answers_within)
 }
 
+/// The dialog that a leg is to replace at its far end (RFC 3891). The leg adds `Require: replaces` itself.
+fn replaces(node: &Node, key: PortKey) -> Option<String> {
+    node.replica.read_local(|machine| {
+        let call = machine.center().call(CallId(key.call))?;
+        call.legs.get(&LegNumber(key.leg))?.replaces.as_deref().map(str::to_owned)
+    })
+}
+
 /// Who calls, and what else the called hears of how the call came.
 fn says(
     here: Here<'_>,
@@ -164,13 +173,17 @@ fn says(
         return CallerIdentity { from, headers: relayed.to_vec() };
     };
     let mut said = trunk.says(invitation.shows, &station.host);
+    let of_variables = node.headers_out(CallId(key.call), trunk);
+    let is_uui = |(name, _): &&(String, String)| name.eq_ignore_ascii_case("User-to-User");
+    // The caller's other headers are for people, and make the INVITE larger than a datagram should be.
+    if !of_variables.iter().any(|header| is_uui(&header)) {
+        said.headers.extend(relayed.iter().filter(is_uui).cloned());
+    }
+    said.headers.extend(of_variables);
     // IMS networks say whether their early media is to be played only if asked (RFC 5009).
     if !said.headers.iter().any(|(name, _)| name.eq_ignore_ascii_case("P-Early-Media")) {
         said.headers.push(("P-Early-Media".into(), "supported".into()));
     }
-    // The other headers are for people, and make the INVITE larger than a datagram should be.
-    let goes_on = |(name, _): &&(String, String)| name.eq_ignore_ascii_case("User-to-User");
-    said.headers.extend(relayed.iter().filter(goes_on).cloned());
     if let Some(by) = forwards(node, CallId(key.call), invitation.shows) {
         let call = Forwarding { by: &by, to: &way.target, before: relayed };
         said.headers.extend(trunk.hears_who_forwards(call, &station.host));

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
+use tandem_settings::dscp::Dscp;
 use tandem_sip::wire::{Peer, Transport};
 use tokio::net::TcpStream;
 use tokio::sync::mpsc::Receiver;
@@ -26,14 +27,14 @@ const CLIENT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Serves a connection until it ends. Without an accepted stream, opens one.
 pub(super) async fn serve(
     accepted: Option<TcpStream>,
-    peer: Peer,
+    (peer, dscp): (Peer, Dscp),
     (to_send, has_spoken): (&mut Receiver<Vec<u8>>, &AtomicBool),
     inbound: &Arc<impl Inbound>,
 ) {
     if peer.transport == Transport::Tcp {
         let stream = match accepted {
             Some(stream) => Some(stream),
-            None => connect(peer).await,
+            None => connect(peer, dscp).await,
         };
         if let Some(stream) = stream {
             let _ended = serve_stream(stream, peer, (to_send, has_spoken), inbound).await;
@@ -46,7 +47,7 @@ pub(super) async fn serve(
             opened = accept_tls(stream, inbound) => opened,
             _ = to_send.recv() => return,
         },
-        None => connect_tls(peer, inbound).await,
+        None => connect_tls(peer, dscp, inbound).await,
     };
     let failure = match opened {
         // In TLS 1.3, a server refuses our certificate after the handshake.
@@ -60,8 +61,8 @@ pub(super) async fn serve(
     failure.iter().for_each(|error| inbound.tls_failed(peer.remote, error));
 }
 
-async fn connect(peer: Peer) -> Option<TcpStream> {
-    timeout(CONNECT_TIMEOUT, open_tcp(peer.local, peer.remote)).await.ok()?.ok()
+async fn connect(peer: Peer, dscp: Dscp) -> Option<TcpStream> {
+    timeout(CONNECT_TIMEOUT, open_tcp(peer.local, peer.remote, dscp)).await.ok()?.ok()
 }
 
 /// None if the client sends nothing, as a load balancer's health check does.
@@ -78,11 +79,12 @@ async fn accept_tls(
 /// None if TCP cannot be opened.
 async fn connect_tls(
     peer: Peer,
+    dscp: Dscp,
     inbound: &Arc<impl Inbound>,
 ) -> io::Result<Option<TlsStream<TcpStream>>> {
     let client = inbound.tls_client(peer.remote)?;
     for remote in [peer.remote].into_iter().chain(client.fallback) {
-        if let Some(stream) = connect(Peer { remote, ..peer }).await {
+        if let Some(stream) = connect(Peer { remote, ..peer }, dscp).await {
             return Ok(Some(timeout(SERVER_TIMEOUT, client.connect(stream)).await??.into()));
         }
     }

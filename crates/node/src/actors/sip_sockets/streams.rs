@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use socket2::{Domain, Socket, Type};
+use tandem_settings::dscp::Dscp;
 use tandem_sip::wire::{Peer, StreamFramer};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
@@ -133,11 +134,12 @@ impl Patience {
 }
 
 /// Connects from this address of ours, at any port: the far end is to see where the call lives.
-pub(super) async fn open_tcp(local: SocketAddr, remote: SocketAddr) -> io::Result<TcpStream> {
+pub(super) async fn open_tcp(local: SocketAddr, remote: SocketAddr, dscp: Dscp) -> io::Result<TcpStream> {
     let socket = Socket::new(Domain::for_address(remote), Type::STREAM, None)?;
     socket.set_nonblocking(true)?;
     socket.set_tcp_user_timeout(Some(UNREAD))?;
     socket.set_tcp_nodelay(true)?;
+    dscp.mark(&socket);
     if local.is_ipv4() == remote.is_ipv4() {
         let mut from = local;
         from.set_port(0);
@@ -146,11 +148,12 @@ pub(super) async fn open_tcp(local: SocketAddr, remote: SocketAddr) -> io::Resul
     TcpSocket::from_std_stream(socket.into()).connect(remote).await
 }
 
-pub(super) fn bind_tcp(address: SocketAddr) -> io::Result<TcpListener> {
+pub(super) fn bind_tcp(address: SocketAddr, dscp: Dscp) -> io::Result<TcpListener> {
     let socket = Socket::new(Domain::for_address(address), Type::STREAM, None)?;
     socket.set_reuse_address(true)?;
     socket.set_nonblocking(true)?;
     // Accepted sockets inherit these.
+    dscp.mark(&socket);
     socket.set_tcp_nodelay(true)?;
     socket.set_tcp_user_timeout(Some(UNREAD))?;
     socket.bind(&address.into())?;
@@ -179,9 +182,9 @@ mod tests {
 
     #[tokio::test]
     async fn who_does_not_read_is_not_written_to_for_ever() {
-        let listener = bind_tcp("127.0.82.2:0".parse().unwrap()).unwrap();
+        let listener = bind_tcp("127.0.82.2:0".parse().unwrap(), Dscp::CS3).unwrap();
         let remote = listener.local_addr().unwrap();
-        let ours = open_tcp("127.0.82.3:0".parse().unwrap(), remote).await.unwrap();
+        let ours = open_tcp("127.0.82.3:0".parse().unwrap(), remote, Dscp::CS3).await.unwrap();
         let (accepted, _) = listener.accept().await.unwrap();
         for stream in [&ours, &accepted] {
             assert_eq!(socket2::SockRef::from(stream).tcp_user_timeout().unwrap(), Some(UNREAD));

@@ -24,7 +24,7 @@ async fn in_time<T>(what: impl Future<Output = T>) -> T {
 async fn what_leaves_by_tcp_leaves_from_the_address_that_its_call_lives_on() {
     let listener = TcpListener::bind("127.0.0.41:0").await.unwrap();
     let remote = listener.local_addr().unwrap();
-    let (sockets, inbound) = (SipSockets::new(false, None), Arc::new(Nobody));
+    let (sockets, inbound) = (SipSockets::new(false, None, Dscp::CS3), Arc::new(Nobody));
     let mut streams = Vec::new();
     for (local, open) in [("127.0.0.42:5060", 1), ("127.0.0.43:5060", 2)] {
         let local: SocketAddr = local.parse().unwrap();
@@ -44,7 +44,7 @@ async fn what_leaves_by_tcp_leaves_from_the_address_that_its_call_lives_on() {
 
 #[tokio::test]
 async fn who_has_opened_a_connection_is_reached_by_it_from_each_address() {
-    let (sockets, inbound) = (SipSockets::new(false, None), Arc::new(Nobody));
+    let (sockets, inbound) = (SipSockets::new(false, None, Dscp::CS3), Arc::new(Nobody));
     let opened = sockets.open(&["127.0.0.44:0".parse().unwrap()]).unwrap();
     let _reading = sockets.read(&inbound);
     let mut phone = in_time(TcpStream::connect(opened[0])).await.unwrap();
@@ -63,7 +63,7 @@ async fn who_has_opened_a_connection_is_reached_by_it_from_each_address() {
 
 #[tokio::test]
 async fn a_message_for_a_lost_connection_does_not_reach_the_next_phone_at_its_address() {
-    let (sockets, inbound) = (SipSockets::new(false, None), Arc::new(Nobody));
+    let (sockets, inbound) = (SipSockets::new(false, None, Dscp::CS3), Arc::new(Nobody));
     let opened = sockets.open(&["127.0.0.47:0".parse().unwrap()]).unwrap();
     let _reading = sockets.read(&inbound);
     let mut phone = in_time(TcpStream::connect(opened[0])).await.unwrap();
@@ -83,7 +83,7 @@ async fn a_message_for_a_lost_connection_does_not_reach_the_next_phone_at_its_ad
 
 /// Sockets with room for so many connections, and where a phone connects.
 fn room_for(connections_max: usize, address: &str) -> (Arc<SipSockets>, SocketAddr, Reading) {
-    let sockets = SipSockets::new(false, None);
+    let sockets = SipSockets::new(false, None, Dscp::CS3);
     let mut sockets = Arc::into_inner(sockets).unwrap();
     sockets.connections_max = connections_max;
     let sockets = Arc::new(sockets);
@@ -142,7 +142,7 @@ impl Inbound for Flood {
 #[tokio::test]
 async fn a_socket_that_never_runs_empty_reports_a_backlog_unless_the_sender_is_banned() {
     for is_banned in [false, true] {
-        let sockets = SipSockets::new(false, None);
+        let sockets = SipSockets::new(false, None, Dscp::CS3);
         let opened = sockets.open(&["127.0.0.46:0".parse().unwrap()]).unwrap();
         let sender = std::net::UdpSocket::bind("127.0.0.46:0").unwrap();
         sender.connect(opened[0]).unwrap();
