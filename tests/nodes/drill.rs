@@ -93,6 +93,12 @@ fn no_answered_call_is_lost_when_its_node_is_killed_and_its_address_stays_dead()
     passes(&["reinvite-killed"]);
 }
 
+/// UDP, TLS and browser agents, each at the killed node and at another one.
+#[test]
+fn no_caller_is_lost_in_the_cloud_when_a_node_is_killed_and_its_address_stays_dead() {
+    passes_with(&["cloud"], &["--calls", "6"]);
+}
+
 #[test]
 fn no_call_is_lost_on_a_lossy_network() {
     passes(&["lossy-network"]);
@@ -140,7 +146,7 @@ fn an_interrupted_drill_leaves_no_nodes_and_no_data() {
 }
 
 fn passes(drills: &[&str]) {
-    passes_with(drills, &["--calls", "24"]);
+    passes_with(drills, &["--calls", "25"]);
 }
 
 pub(crate) fn passes_with(drills: &[&str], options: &[&str]) {

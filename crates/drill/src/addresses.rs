@@ -21,14 +21,20 @@ pub(crate) struct Addresses {
 /// How far a node's service address is from its machine's, where they differ.
 const SERVICE: u8 = 3;
 
+/// The public address of the trunk outside the cloud. Each round has its own network there.
+pub(crate) const TRUNK: Ipv4Addr = Ipv4Addr::new(203, 0, 113, 2);
+
 impl Addresses {
     /// Node 0, 1 or 2: its machine, for the cluster and the API.
     pub(crate) fn node(self, node: usize) -> Ipv4Addr {
         self.at_site(node, self.at(node as u8))
     }
 
-    /// Where its calls are.
+    /// Where its calls are. In the cloud, its public address.
     pub(crate) fn service(self, node: usize) -> Ipv4Addr {
+        if self.means == Means::Cloud {
+            return Ipv4Addr::new(198, 51, 100, self.first.saturating_add(node as u8));
+        }
         self.at_site(
             node,
             self.at(node as u8 + if self.means.has_machines() { SERVICE } else { 0 }),

@@ -81,6 +81,8 @@ pub(crate) struct Times {
     pub(crate) begun: Option<Instant>,
     pub(crate) rang: Option<Instant>,
     pub(crate) answered: Option<Instant>,
+    /// The callee's answer was acknowledged.
+    pub(crate) picked_up: Option<Instant>,
     /// The caller's hold was accepted.
     pub(crate) held: Option<Instant>,
     pub(crate) retrieved: Option<Instant>,
@@ -272,6 +274,9 @@ impl Cast {
                 | Phase::Conference
                 | Phase::Supervised
                 | Phase::AtHome
+                | Phase::Mobile
+                | Phase::Voicemail
+                | Phase::Forwarded
                 | Phase::Urgent
                 | Phase::Patient => carrier,
             };
@@ -290,6 +295,7 @@ impl Cast {
         let dials = match plan.dials {
             Dials::Shared(number) | Dials::Queue(number) => number.to_owned(),
             Dials::Target(number) => format!("{number}{index:04}"),
+            Dials::Person(_) => format!("person{index:04}"),
         };
         if let (Some(callee), false) = (plan.callee, plan.is_served_by_all()) {
             self.add_callee(addresses, index, &plan, callee)?;
@@ -346,7 +352,7 @@ impl Cast {
     ) -> io::Result<()> {
         let queue = match plan.dials {
             Dials::Queue(queue) => Some(queue),
-            Dials::Shared(_) | Dials::Target(_) => None,
+            Dials::Shared(_) | Dials::Target(_) | Dials::Person(_) => None,
         };
         // One agent serves all of a queue whose order is judged.
         let has_one = |agent: &Agent| queue.is_some_and(|queue| agent.queues.contains(&queue));
@@ -364,6 +370,7 @@ impl Cast {
             (None, Dials::Target(number)) => {
                 self.targets.push((format!("{number}{index:04}"), phone));
             }
+            (None, Dials::Person(_)) => self.targets.push((format!("phone{index:04}"), phone)),
             (None, Dials::Shared(_) | Dials::Queue(_)) => (),
         }
         Ok(())

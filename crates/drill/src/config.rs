@@ -15,7 +15,7 @@ use super::audio::rising_tone;
 use super::cast::Cast;
 use super::encryption::TLS_PORT;
 use super::means::Means;
-use super::phases::{AT_HOME, KEYS, PATIENT, SUPERVISED, URGENT};
+use super::phases::{AT_HOME, Dials, KEYS, PATIENT, Person, SUPERVISED, URGENT};
 
 /// The password of everybody who logs in. The nodes are on loopback and end with the drill.
 pub(crate) const PASSWORD: &str = "drill";
@@ -123,7 +123,7 @@ pub(crate) fn data(folder: &Path, node: usize) -> PathBuf {
 }
 
 /// What is different at each node.
-fn own(folder: &Path, (addresses, with_calls): (Addresses, usize), node: usize) -> String {
+pub(crate) fn own(folder: &Path, (addresses, with_calls): (Addresses, usize), node: usize) -> String {
     let (ip, service) = (addresses.node(node), addresses.service(node));
     let mut text = format!(
         "[node]\nid = {}\ndata = {:?}\ndrain_seconds = 0\n\n\
@@ -132,15 +132,20 @@ fn own(folder: &Path, (addresses, with_calls): (Addresses, usize), node: usize) 
         data(folder, node),
     );
     if node < with_calls {
-        let tls = if addresses.means == Means::Encrypted {
+        let tls = if matches!(addresses.means, Means::Encrypted | Means::Cloud) {
             format!("tls_port = {TLS_PORT}\n")
         } else {
             String::new()
         };
+        let (bound, advertised, music) = if addresses.means == Means::Cloud {
+            (ip, format!("advertised = \"{service}\"\n"), "")
+        } else {
+            (service, String::new(), "music = \"music.wav\"\n")
+        };
         let _ = write!(
             text,
-            "[sip]\n{tls}udp = [\"{service}:{SIP_PORT}\"]\ntcp = [\"{service}:{SIP_PORT}\"]\n\n\
-             [media]\ncodecs = [\"pcmu\"]\nmusic = \"music.wav\"\n\n"
+            "[sip]\n{tls}{advertised}udp = [\"{bound}:{SIP_PORT}\"]\ntcp = [\"{bound}:{SIP_PORT}\"]\n\n\
+             [media]\ncodecs = [\"pcmu\"]\n{music}\n"
         );
     }
     let _ = write!(text, "[cluster]\nlisten = \"{ip}:{CLUSTER_PORT}\"\nsecret = \"{SECRET}\"\n\n");
@@ -208,6 +213,41 @@ fn shared(cast: &Cast, hash: &str) -> String {
             agent.id, agent.queues, agent.phone
         );
     }
+    text + &people(cast) + &observers(hash)
+}
+
+/// Those who are called directly, each with their number.
+fn people(cast: &Cast) -> String {
+    let mut text = String::new();
+    for (index, call) in cast.calls.iter().enumerate() {
+        let Dials::Person(person) = call.plan.dials else { continue };
+        let (id, phone) = (&call.dials, format!("phone{index:04}"));
+        let keys = match person {
+            Person::OnMobile => format!("mobile = '8{index:04}555'\nalways_ready = true"),
+            Person::HasVoicemail => "voicemail = true".to_owned(),
+            Person::Forwards => format!("forward_signed_out = '{phone}'"),
+        };
+        let _ = write!(text, "[[number]]\nnumber = '{id}'\nagent = '{id}'\n\n[[agent]]\nid = '{id}'\n{keys}\n\n");
+        let is_mobile = |(number, _): &&(String, _)| person == Person::OnMobile && *number == phone;
+        if let Some((_, address)) = cast.targets.iter().find(is_mobile) {
+            // A callee tells the calls apart by the number that it is shown.
+            let _ = write!(
+                text,
+                "[[trunk]]\nname = '{phone}'\naddress = 'sip:{address}'\nprefix = '8{index:04}'\nshows = '{}'\n\n",
+                call.number
+            );
+        }
+    }
+    if !text.is_empty() {
+        // With a voice, each round would wait ten seconds for the voicemail's greeting to end.
+        text.push_str("[speech]\ncommand = 'false'\n\n");
+    }
+    text
+}
+
+/// The supervisor and the administrator, with this hash of their password.
+pub(crate) fn observers(hash: &str) -> String {
+    let mut text = String::new();
     for (name, role) in [(SUPERVISOR, "supervisor"), (ADMINISTRATOR, "administrator")] {
         let _ = write!(
             text,
@@ -234,7 +274,7 @@ mod tests {
         for file in &files[..2] {
             let config = Config::load(file).unwrap();
             assert_eq!(config.queue.len(), QUEUES.len());
-            assert_eq!(config.agent.iter().filter(|agent| agent.always_ready).count(), 17);
+            assert_eq!(config.agent.iter().filter(|agent| agent.always_ready).count(), 18);
         }
     }
 }

@@ -59,6 +59,13 @@ impl Srtp {
         Self { key: rand::random(), session: None, skips: 0 }
     }
 
+    /// That of a callee, which skips nothing: its first packets may overtake its key.
+    pub(crate) fn answering(offer: &str) -> Self {
+        let mut srtp = Self { skips: SKIPS, ..Self::new() };
+        srtp.learn(offer);
+        srtp
+    }
+
     /// Adds our key to a plain description.
     pub(crate) fn describe(&self, plain: &str) -> String {
         let (secure, key) = (plain.replace("RTP/AVP", "RTP/SAVP"), STANDARD.encode(self.key));
@@ -72,7 +79,7 @@ impl Srtp {
             .and_then(|(_, rest)| STANDARD.decode(rest.get(..40)?).ok()?.try_into().ok());
         if let (None, Some(receive)) = (&self.session, key) {
             self.session =
-                Some(Box::new(Session::new(Keys { send: self.key, receive, tag_bytes: 10 }, 0)));
+                Some(Box::new(Session::new(Keys { send: self.key, receive, tag_bytes: 10, mki_bytes: 0 }, 0)));
         }
     }
 

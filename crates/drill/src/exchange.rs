@@ -11,6 +11,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use tandem_center::Notice;
+
 use super::cast::{Call, Cast, Party, Role, Session};
 use super::encryption::Srtp;
 use super::leg::{Event, Leg, Phase as Dialog};
@@ -274,9 +276,11 @@ impl Exchange {
             let now = Instant::now();
             session.leg.handle_timeout(now);
             let picks_up = match callee {
-                Callee::Answers | Callee::AtDesk | Callee::AnswersBriefly | Callee::Supervises => {
-                    session.invited + PICK_UP
-                }
+                Callee::Answers
+                | Callee::AtDesk
+                | Callee::AnswersBriefly
+                | Callee::Supervises
+                | Callee::Accepts => session.invited + PICK_UP,
                 Callee::Rings | Callee::RingsWithAudio => {
                     change.map_or(now + PICK_UP, |change| change.max(session.invited) + PICK_UP)
                 }
@@ -293,6 +297,10 @@ impl Exchange {
             }
             if session.leg.phase == Dialog::Early && picks_up <= now {
                 session.leg.answer(now);
+            }
+            if callee == Callee::Accepts && change.is_some() && call.times.pressed.is_none() {
+                party.mouth.press(&Notice::ACCEPT_KEY.to_string());
+                call.times.pressed = Some(now);
             }
             let brief = callee == Callee::AnswersBriefly
                 && session.leg.phase == Dialog::Talking
@@ -419,6 +427,7 @@ fn is_settled(call: &Call) -> bool {
     match call.plan.settled {
         Settled::AtOnce => true,
         Settled::Ringing => call.times.rang.is_some(),
+        Settled::PickedUp => call.times.picked_up.is_some(),
         Settled::Answered => {
             let is_joined = call
                 .plan
@@ -471,7 +480,10 @@ fn hear_caller(call: &mut Call, event: &Event, now: Instant) {
 
 fn hear_callee(session: &mut Session, call: &mut Call, event: &Event, now: Instant) {
     match event {
-        Event::Answered => session.answered = session.answered.or(Some(now)),
+        Event::Answered => {
+            session.answered = session.answered.or(Some(now));
+            call.times.picked_up = session.answered;
+        }
         Event::Ended { by } => {
             if call.times.ended.is_none() {
                 call.losses.push((now, format!("a stray {by} came to the callee")));

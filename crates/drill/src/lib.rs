@@ -12,6 +12,7 @@ mod addresses;
 mod audio;
 mod busy;
 mod cast;
+mod cloud;
 mod cluster;
 mod commands;
 mod config;
@@ -83,6 +84,8 @@ enum Drill {
     NoQuorum(&'static str, Survivor),
     /// One node's records are damaged under calls: [`damage`].
     Damage(&'static str, damage::Damage),
+    /// A node is lost behind NAT, where no address can move: [`cloud`].
+    Cloud,
     /// Node after node is started with another build: [`upgrade`].
     Upgrade,
     /// All features at once for a long time, with many faults: [`day`]. Not one of [`ALL`].
@@ -90,7 +93,7 @@ enum Drill {
 }
 
 /// All drills.
-const DRILLS: [Drill; 44] = [
+const DRILLS: [Drill; 45] = [
     calls("node-killed", Fault::Killed, Place::Carrier),
     calls("node-frozen", Fault::Frozen, Place::Carrier),
     calls("node-cut-off", Fault::CutOff, Place::Carrier),
@@ -130,6 +133,7 @@ const DRILLS: [Drill; 44] = [
     calls_by(Means::Hook, "hook-frozen", Fault::Frozen, Place::Carrier),
     calls_by(Means::Reinvite, "reinvite-killed", Fault::Killed, Place::Carrier),
     calls_by(Means::Reinvite, "reinvite-frozen", Fault::Frozen, Place::Carrier),
+    Drill::Cloud,
     site_lost("site-lost", Place::LeadingCarrier),
     site_lost("following-site-lost", Place::Carrier),
     Drill::Upgrade,
@@ -181,6 +185,7 @@ impl Drill {
             Self::Busy(drill) => drill.name,
             Self::SharedStorage(drill) => drill.name,
             Self::NoQuorum(name, _) | Self::Damage(name, _) => name,
+            Self::Cloud => cloud::NAME,
             Self::Upgrade => upgrade::NAME,
             Self::Day => day::NAME,
         }
@@ -194,7 +199,7 @@ impl Drill {
                     || drill.under.needs_namespace()
                     || drill.means.has_machines()
             }
-            Self::Day => true,
+            Self::Cloud | Self::Day => true,
             Self::Queue(_)
             | Self::Commands(_)
             | Self::Busy(_)
@@ -219,6 +224,7 @@ impl Drill {
             | Self::SharedStorage(_)
             | Self::NoQuorum(..)
             | Self::Damage(..) => None,
+            Self::Cloud => fault::cut_off::impossible().or_else(machines::impossible),
             Self::Upgrade => {
                 let none = order.other.is_none() && order.earlier.is_none();
                 none.then(|| "there is no other build; name its program with --other".to_owned())
@@ -235,6 +241,7 @@ impl Drill {
             | Self::SharedStorage(_)
             | Self::NoQuorum(..)
             | Self::Damage(..)
+            | Self::Cloud
             | Self::Upgrade => true,
             Self::Busy(_) | Self::Day => false,
         }
@@ -248,6 +255,7 @@ impl Drill {
             | Self::SharedStorage(_)
             | Self::NoQuorum(..)
             | Self::Damage(..)
+            | Self::Cloud
             | Self::Upgrade => false,
             Self::Commands(_) | Self::Busy(_) | Self::Day => true,
         }
@@ -259,6 +267,10 @@ impl Drill {
             Self::Calls(drill) => Bounds {
                 gap: drill.gap_max().map_or(Gap::NoneAdded, Gap::Within),
                 decision: Some(drill.decision_max()),
+            },
+            Self::Cloud => Bounds {
+                gap: Gap::Within(cloud::SILENCE),
+                decision: Some((cloud::RECONNECTED, cloud::RECONNECTED)),
             },
             Self::Queue(_) => Bounds { gap: Gap::NotJudged, decision: Some(queue::FREE) },
             Self::Commands(_) => Bounds { gap: Gap::NotJudged, decision: Some(judge::DECISION) },
@@ -275,6 +287,7 @@ impl Drill {
     fn means(self) -> Means {
         match self {
             Self::Calls(drill) => drill.means,
+            Self::Cloud => Means::Cloud,
             Self::Queue(_)
             | Self::Commands(_)
             | Self::Busy(_)
@@ -309,6 +322,7 @@ impl Drill {
             Self::SharedStorage(drill) => {
                 shared_storage::play(drill, round, (order.calls, addresses), folder).await
             }
+            Self::Cloud => cloud::play(round, (order.calls, addresses), folder).await,
             Self::Day => day::play(round, (order, addresses), folder, says).await,
             Self::Damage(name, how) => damage::play((name, how), round, addresses, folder).await,
             Self::NoQuorum(name, survivor) => {

@@ -106,6 +106,11 @@ impl Line {
         }
     }
 
+    /// Whether its connection has broken, and no other one has been opened yet.
+    pub(crate) fn is_lost(&self) -> bool {
+        matches!(self, Self::Stream(stream) if stream.again.is_some())
+    }
+
     /// The next message, and where it came from.
     pub(crate) fn receive(&mut self, buffer: &mut [u8]) -> Option<(usize, SocketAddr)> {
         match self {

@@ -1,6 +1,7 @@
 //! Machines with a network of their own: each a network namespace with a cable to one switch, on
 //! which the parties are, too, or behind a router that stands there. At sites of their own, all cables
-//! lead to the router of [`super::wan`] instead.
+//! lead to the router of [`super::wan`] instead. In the cloud, a gateway on the switch gives each machine a
+//! public address, and the parties are outside.
 //!
 //! Owns the namespaces, which have no names: a process that waits holds each of them, so nothing
 //! is left when the drill is gone. A process that dies leaves its machine: the kernel of it goes on
@@ -16,7 +17,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail};
 use rustix::thread::{LinkNameSpaceType, move_into_link_name_space};
 
-use super::addresses::{Addresses, NODES};
+use super::addresses::{Addresses, NODES, TRUNK};
 use super::means::Means;
 use super::wan::Wan;
 
@@ -29,6 +30,9 @@ const HELD_WITHIN: Duration = Duration::from_secs(10);
 /// The address of everybody at home, which nobody outside can reach.
 const AT_HOME: Ipv4Addr = Ipv4Addr::new(192, 168, 77, 2);
 
+/// The public address of the agents' router, outside the cloud.
+const AGENTS: Ipv4Addr = Ipv4Addr::new(192, 0, 2, 2);
+
 /// See the file.
 #[derive(Debug)]
 pub(crate) struct Machines {
@@ -39,10 +43,11 @@ pub(crate) struct Machines {
     holders: Vec<Child>,
 }
 
-/// A place behind a router that translates addresses, and forgets them.
+/// A place in another network, mostly behind a router that translates addresses.
 #[derive(Clone, Debug)]
 pub(crate) struct Home {
     namespace: PathBuf,
+    address: Ipv4Addr,
 }
 
 impl Home {
@@ -53,7 +58,7 @@ impl Home {
                 let namespace = File::open(&self.namespace).expect("its holder lives");
                 move_into_link_name_space(namespace.as_fd(), Some(LinkNameSpaceType::Network))
                     .expect("a drill with machines is root's");
-                what(AT_HOME)
+                what(self.address)
             });
             thread.join().expect("what is done there does not panic")
         })
@@ -88,7 +93,52 @@ impl Machines {
             let mut router = machines.command(NODES, Path::new("iptables"));
             run(router.arg("-w").args(translates).arg("--random"))?;
         }
+        if addresses.means == Means::Cloud {
+            machines.lay_cloud()?;
+        }
         Ok(machines)
+    }
+
+    /// A gateway with 1:1 NAT for the nodes, and beyond it the agents' router and the trunk.
+    fn lay_cloud(&mut self) -> anyhow::Result<()> {
+        let (addresses, gateway, home) = (self.addresses, NODES, NODES + 1);
+        self.add(addresses.router())?;
+        self.holders.extend([hold_namespace()?, hold_namespace()?]);
+        let at = |machine: usize, line: &str| {
+            let (program, arguments) = line.split_once(' ').unwrap_or((line, ""));
+            run(self.command(machine, Path::new(program)).args(arguments.split(' ')))
+        };
+        self.at(gateway, AGENTS).inside(|_| std::fs::write("/proc/sys/net/ipv4/ip_forward", "1"))?;
+        for node in 0..NODES {
+            let (private, public) = (addresses.node(node), addresses.service(node));
+            at(node, &format!("ip route add default via {}", addresses.router()))?;
+            at(gateway, &format!("iptables -w -t nat -A PREROUTING -d {public} -j DNAT --to {private}"))?;
+            at(gateway, &format!("iptables -w -t nat -A POSTROUTING -s {private} -j SNAT --to {public}"))?;
+        }
+        // Nobody outside reaches a private address.
+        at(gateway, "iptables -w -A FORWARD -o eth0 -m conntrack ! --ctstate DNAT,ESTABLISHED,RELATED -j DROP")?;
+        for (machine, address) in [(home, AGENTS), (home + 1, TRUNK)] {
+            let (way, place) = (Ipv4Addr::from(u32::from(address) - 1), self.place(machine));
+            at(gateway, &format!("ip link add name out{machine} up type veth peer name eth0 netns {place}"))?;
+            at(gateway, &format!("ip address add {way}/24 dev out{machine}"))?;
+            at(machine, "ip link set lo up")?;
+            at(machine, "ip link set eth0 up")?;
+            at(machine, &format!("ip address add {address}/24 dev eth0"))?;
+            at(machine, &format!("ip route add default via {way}"))?;
+        }
+        at(home, &format!("ip address add {AT_HOME}/32 dev lo"))?;
+        at(home, "iptables -w -t nat -A POSTROUTING -o eth0 -j MASQUERADE")?;
+        // Port-restricted: only an address and port to which a phone has sent gets in.
+        at(home, "iptables -w -A INPUT -i eth0 -m conntrack --ctstate NEW -j DROP")
+    }
+
+    /// Where the agents and the trunk are, outside the cloud.
+    pub(crate) fn outside(&self) -> (Home, Home) {
+        (self.at(NODES + 1, AT_HOME), self.at(NODES + 2, TRUNK))
+    }
+
+    fn at(&self, machine: usize, address: Ipv4Addr) -> Home {
+        Home { namespace: self.place(machine).into(), address }
     }
 
     /// A subnet for each node and one for the parties, with the router between them.
@@ -123,7 +173,7 @@ impl Machines {
             ip_at(Some(node), &format!("route add default via {gateway}"))?;
             ip_at(None, &format!("route add {subnet}/24 via {}", addresses.router()))?;
         }
-        let wan = Home { namespace: router.into() }.inside(|_| Wan::start());
+        let wan = self.at(NODES, addresses.router()).inside(|_| Wan::start());
         self.wan = Some(wan.context("the router between the sites cannot start")?);
         Ok(())
     }
@@ -143,7 +193,7 @@ impl Machines {
 
     /// Where the callers are, if they are behind a router.
     pub(crate) fn home(&self) -> Option<Home> {
-        self.addresses.means.has_router().then(|| Home { namespace: self.place(NODES).into() })
+        self.addresses.means.has_router().then(|| self.at(NODES, AT_HOME))
     }
 
     /// A program on this machine.

@@ -30,13 +30,15 @@ pub(crate) enum Means {
     Reinvite,
     /// Each node at a site and in a subnet of its own, where the others' service addresses cannot work.
     Sites,
+    /// Re-INVITEs, with each node on a machine of its own behind 1:1 NAT.
+    Cloud,
 }
 
 impl Means {
     /// Whether each node is on a machine of its own.
     pub(crate) fn has_machines(self) -> bool {
         match self {
-            Self::Interface | Self::InterfaceFromHome | Self::Hook | Self::Sites => true,
+            Self::Interface | Self::InterfaceFromHome | Self::Hook | Self::Sites | Self::Cloud => true,
             Self::Loopback | Self::Encrypted | Self::Reinvite => false,
         }
     }
@@ -57,8 +59,10 @@ impl Means {
                 | Phase::DialingOut
                 | Phase::EarlyMedia
                 | Phase::Transferred
+                | Phase::Mobile
+                | Phase::Forwarded
         );
-        !matches!(self, Self::Reinvite | Self::Sites) || !is_unanswered
+        !matches!(self, Self::Reinvite | Self::Sites | Self::Cloud) || !is_unanswered
     }
 
     /// Why it cannot be drilled here, if it cannot.
@@ -94,6 +98,7 @@ impl Means {
                 format!("[takeover]\nmode = \"hook\"\nhook = {:?}\n\n", folder.join(HOOK))
             }
             Self::Reinvite => "[takeover]\nmode = \"reinvite\"\n\n".to_owned(),
+            Self::Cloud => Self::Reinvite.section(folder) + super::encryption::SECTION,
         }
     }
 
@@ -102,7 +107,7 @@ impl Means {
     pub(crate) fn network(self, first: u8) -> Ipv4Addr {
         match self {
             Self::Loopback | Self::Encrypted | Self::Reinvite => Ipv4Addr::new(127, 0, 0, 0),
-            Self::Interface | Self::InterfaceFromHome | Self::Hook | Self::Sites => {
+            Self::Interface | Self::InterfaceFromHome | Self::Hook | Self::Sites | Self::Cloud => {
                 Ipv4Addr::new(10, 77, first, 0)
             }
         }

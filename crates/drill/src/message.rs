@@ -66,6 +66,20 @@ impl Message {
         format!("{}:{port}", value("c=IN IP4 ")?.trim()).parse().ok()
     }
 
+    /// A response to it outside any dialog. Responses and ACKs get none.
+    pub(crate) fn reply(&self, status: &str) -> Option<String> {
+        if self.status().is_some() || self.method() == "ACK" {
+            return None;
+        }
+        let vias: String = self.headers("Via").map(|via| format!("Via: {via}\r\n")).collect();
+        let [from, to, call, cseq] = ["From", "To", "Call-ID", "CSeq"].map(|name| self.header(name));
+        let tag = if to.contains("tag=") { "" } else { ";tag=busy" };
+        Some(format!(
+            "SIP/2.0 {status}\r\n{vias}From: {from}\r\nTo: {to}{tag}\r\nCall-ID: {call}\r\n\
+             CSeq: {cseq}\r\nContent-Length: 0\r\n\r\n"
+        ))
+    }
+
     /// How an answer to the description in this message is directed (RFC 3264 §6.1).
     pub(crate) fn answer_direction(&self) -> &'static str {
         let has = |direction: &str| self.body().lines().any(|line| line.trim() == direction);

@@ -118,6 +118,7 @@ pub(crate) async fn play(
             observer: Log::default(),
             desks: Vec::new(),
             records,
+            messages: Vec::new(),
             times: Moments { begin, fault, change, undone, back, release },
             fault_at: others[0],
             tries: Vec::new(),

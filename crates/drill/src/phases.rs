@@ -26,6 +26,12 @@ pub(crate) enum Phase {
     Supervised,
     /// Its caller was let go, and is called when an agent is free (virtual hold).
     AtHome,
+    /// An agent's mobile phone has answered, and the agent has yet to press the key.
+    Mobile,
+    /// Its caller is speaking into a person's voicemail.
+    Voicemail,
+    /// A call to a person rings where it was forwarded to.
+    Forwarded,
     /// A call that comes after the fault, to a node that has none: how long a decision takes.
     Probe,
     /// Callers of a drill of the queues.
@@ -65,6 +71,19 @@ pub(crate) enum Dials {
     Target(&'static str),
     /// A queue, whose agents are the callees.
     Queue(&'static str),
+    /// The direct number of a person who is there for this call only.
+    Person(Person),
+}
+
+/// What becomes of a direct call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Person {
+    /// The callee is their mobile phone, behind a trunk.
+    OnMobile,
+    /// They are signed out, and have voicemail.
+    HasVoicemail,
+    /// They are signed out, and forward to the callee.
+    Forwards,
 }
 
 /// When a call begins.
@@ -89,6 +108,8 @@ pub(crate) enum Callee {
     AnswersBriefly,
     /// A supervisor with a desk, whose phone is called into the conversation of another; answers.
     Supervises,
+    /// An agent on a mobile phone: answers, and accepts the call with a key at the change.
+    Accepts,
 }
 
 /// What a desk does with a call before the fault, and at the change: the callee's, or a supervisor's.
@@ -126,6 +147,8 @@ impl Hands {
 pub(crate) enum Settled {
     AtOnce,
     Ringing,
+    /// The callee has answered, but the caller does not know.
+    PickedUp,
     Answered,
     Held,
     LetGo,
@@ -173,7 +196,7 @@ pub(crate) enum Hears {
 }
 
 /// Calls are spread over these, one after the other.
-pub(crate) const SPREAD: [Phase; 18] = [
+pub(crate) const SPREAD: [Phase; 21] = [
     Phase::Bridged,
     Phase::Offered,
     Phase::Prompt,
@@ -192,6 +215,9 @@ pub(crate) const SPREAD: [Phase; 18] = [
     Phase::Supervised,
     Phase::AtHome,
     Phase::Inviting,
+    Phase::Mobile,
+    Phase::Voicemail,
+    Phase::Forwarded,
 ];
 
 impl Plan {
@@ -355,6 +381,27 @@ impl Phase {
                 during: Plan::SILENT,
                 changes: true,
                 ..Plan::TALK
+            },
+            Self::Mobile => Plan {
+                name: "waiting for a mobile agent's key",
+                dials: Dials::Person(Person::OnMobile),
+                callee: Some(Callee::Accepts),
+                settled: Settled::PickedUp,
+                during: [Hears::Nothing, Hears::Played],
+                changes: true,
+                ..Plan::TALK
+            },
+            Self::Voicemail => Plan {
+                name: "leaving a voicemail",
+                dials: Dials::Person(Person::HasVoicemail),
+                during: Plan::SILENT,
+                at_end: Plan::SILENT,
+                ..Plan::PLAYED
+            },
+            Self::Forwarded => Plan {
+                name: "forwarded",
+                dials: Dials::Person(Person::Forwards),
+                ..Self::DialingOut.plan()
             },
             Self::Queued => Plan {
                 name: "waiting in a queue",

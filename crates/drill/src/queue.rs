@@ -84,6 +84,7 @@ pub(crate) async fn play(
         observer: observer.read(Log::clone),
         desks: Vec::new(),
         records,
+        messages: Vec::new(),
         times: Moments { begin, fault: begun, change: last, undone: last, back: last, release },
         fault_at: leader,
         tries: Vec::new(),

@@ -7,19 +7,21 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, bail, ensure};
+use tandem_center::version::NEWEST;
 use tandem_http::cdr_view::CdrView;
 use tandem_http::client::Server;
 use tandem_http::page::Page;
 use tandem_protocol::frame::{ClientCommand, Disposition, OfCall, Whom};
 use tandem_protocol::happened::EventView;
+use tandem_records::messages::MessageView;
 use tandem_settings::config::types::Secret;
 use tokio::time::sleep;
 
 use super::addresses::{Addresses, NODES};
 use super::cast::Cast;
 use super::cluster::Cluster;
-use super::config::{self, PASSWORD, SUPERVISOR};
+use super::config::{self, ADMINISTRATOR, PASSWORD, SUPERVISOR};
 use super::desks::{Desk, Log};
 use super::exchange::{Cue, Exchange, Progress, Seen};
 use super::fault::{Fault, Place};
@@ -31,6 +33,7 @@ use super::moving_desk::MovingDesk;
 use super::phases::Phase;
 use super::tries::{Trier, Try};
 use super::under::{Set, Under};
+use super::upgrade::agreed;
 use super::web::Web;
 
 /// How long the calls may take until each is where the fault is to find it.
@@ -132,6 +135,7 @@ pub(crate) struct Evidence {
     pub(crate) desks: Vec<Log>,
     /// The records that each node has.
     pub(crate) records: Vec<Vec<CdrView>>,
+    pub(crate) messages: Vec<MessageView>,
     pub(crate) times: Moments,
     /// The node with the fault, and calls that were tried at all nodes where that is of interest.
     pub(crate) fault_at: usize,
@@ -216,9 +220,7 @@ pub(crate) async fn play(
     let (program, places) = (std::env::current_exe()?, (machines, environments));
     let mut cluster = Cluster::start_in(&program, places, &configs, addresses, groups)?;
     cluster.with_calls = with_calls;
-    for node in 0..NODES {
-        cluster.wait_ready(node).await?;
-    }
+    wait_until_up(&mut cluster).await?;
     let leader = cluster.leader().await?;
     let follower = (leader + 1) % with_calls;
     let (carrier, fault_at) = match drill.place {
@@ -258,10 +260,11 @@ pub(crate) async fn play(
     let records = records(&cluster, accepted).await?;
     let seen = parties.stop()?;
     Ok(Evidence {
-        seen,
         observer: desks.observer.read(Log::clone),
         desks: desks.logs(),
         records,
+        messages: voicemail(&cluster, (fault_at + 1) % with_calls, &seen.cast).await?,
+        seen,
         times: Moments { begin, fault, change, undone, back, release },
         fault_at,
         tries: trier.map(Trier::stop).transpose()?.unwrap_or_default(),
@@ -439,6 +442,38 @@ pub(super) async fn records(
 ) -> anyhow::Result<Vec<Vec<CdrView>>> {
     let nodes = (0..NODES).map(|node| records_of(cluster, node, accepted));
     futures_util::future::try_join_all(nodes).await
+}
+
+/// Waits until all nodes are ready and write the newest format, which a new cluster does a moment later.
+pub(super) async fn wait_until_up(cluster: &mut Cluster) -> anyhow::Result<()> {
+    for node in 0..NODES {
+        cluster.wait_ready(node).await?;
+    }
+    let deadline = Instant::now() + SETTLE_WITHIN;
+    for node in 0..cluster.with_calls {
+        while agreed(cluster, node).await? < NEWEST {
+            ensure!(Instant::now() < deadline, "node {} does not write version {NEWEST}", node + 1);
+            sleep(LOOK).await;
+        }
+    }
+    Ok(())
+}
+
+/// The voicemail or callback entries that this query finds at a node.
+pub(super) async fn messages(cluster: &Cluster, node: usize, query: &str) -> anyhow::Result<Vec<MessageView>> {
+    let mut server = Server::new(&cluster.base(node))?;
+    server.log_in(ADMINISTRATOR, &Secret::new(PASSWORD)).await?;
+    let path = format!("/api/v1/messages?{query}&limit={RECORDS_MAX}");
+    Ok(server.get::<Page<MessageView>>(&path).await?.items)
+}
+
+/// What is in the mailboxes of the people who were called.
+async fn voicemail(cluster: &Cluster, node: usize, cast: &Cast) -> anyhow::Result<Vec<MessageView>> {
+    let mut all = Vec::new();
+    for call in cast.calls.iter().filter(|call| call.phase == Phase::Voicemail) {
+        all.extend(messages(cluster, node, &format!("person={}", call.dials)).await?);
+    }
+    Ok(all)
 }
 
 async fn records_of(

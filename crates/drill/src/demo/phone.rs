@@ -170,17 +170,7 @@ pub(crate) fn next_message(sip: &UdpSocket) -> Option<(Message, SocketAddr)> {
 
 /// Refuses a request without keeping anything of it. Responses and ACKs get no answer.
 pub(crate) fn refuse(sip: &UdpSocket, request: &Message, source: SocketAddr, status: &str) {
-    if request.status().is_some() || request.method() == "ACK" {
-        return;
+    if let Some(reply) = request.reply(status) {
+        let _lost = sip.send_to(reply.as_bytes(), source);
     }
-    let vias: String = request.headers("Via").map(|via| format!("Via: {via}\r\n")).collect();
-    let answer = format!(
-        "SIP/2.0 {status}\r\n{vias}From: {}\r\nTo: {};tag=busy\r\nCall-ID: {}\r\nCSeq: {}\r\n\
-         Content-Length: 0\r\n\r\n",
-        request.header("From"),
-        request.header("To"),
-        request.header("Call-ID"),
-        request.header("CSeq"),
-    );
-    let _lost = sip.send_to(answer.as_bytes(), source);
 }

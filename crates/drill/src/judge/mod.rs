@@ -210,6 +210,7 @@ pub(crate) fn judge(drill: Drill, round: usize, evidence: &Evidence) -> Judged {
         calls::nobody_is_offered_twice(evidence),
         calls::nothing_is_stray(evidence),
         records::each_call_has_one(evidence),
+        records::voicemail_is_kept(evidence),
         records::commands_act_once(evidence),
     ]);
     claims

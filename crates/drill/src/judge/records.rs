@@ -10,11 +10,32 @@ use tandem_protocol::words::word;
 
 use super::super::cast::Call;
 use super::super::desks::{Asked, Log};
+use super::super::phases::Phase;
 use super::super::round::{Evidence, Moments};
 use super::{Claim, title, when};
 
 /// How far a record's duration may be from what was seen on the wire.
 const DURATION_OFF_MAX: Duration = Duration::from_secs(1);
+
+/// How much shorter than its call a voicemail may be: by the tone, the gap, and what was not yet on the disk.
+const VOICEMAIL_SHORT_MAX: Duration = Duration::from_secs(4);
+
+/// Each caller who spoke into a voicemail has left one message, with what they said before and after the fault.
+pub(super) fn voicemail_is_kept(evidence: &Evidence) -> Claim {
+    let text = "a voicemail is kept, from before the fault to its end";
+    let calls = evidence.seen.cast.calls.iter().filter(|call| call.phase == Phase::Voicemail);
+    if calls.clone().count() == 0 {
+        return Claim::skipped(text, "nobody left one");
+    }
+    let wrong = |call: &Call| {
+        let own = evidence.messages.iter().filter(|message| message.number == call.number);
+        let lengths = Vec::from_iter(own.map(|message| Duration::from_millis(message.length_ms)));
+        let (wire, _) = length_of(call, &evidence.times).unwrap_or_default();
+        let is_whole = matches!(lengths[..], [length] if length + VOICEMAIL_SHORT_MAX >= wire);
+        (!is_whole).then(|| format!("{}: messages of {lengths:?} after {wire:.1?}", title(call)))
+    };
+    Claim::against(text, calls.filter_map(wrong).collect())
+}
 
 /// One record for each call on each node, and as long as the call was.
 pub(super) fn each_call_has_one(evidence: &Evidence) -> Claim {

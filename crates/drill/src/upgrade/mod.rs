@@ -146,7 +146,7 @@ fn pages(folder: &Path) -> anyhow::Result<Vec<String>> {
     Ok(found)
 }
 
-async fn agreed(cluster: &Cluster, node: usize) -> anyhow::Result<u8> {
+pub(super) async fn agreed(cluster: &Cluster, node: usize) -> anyhow::Result<u8> {
     let status: Status = operator(cluster, node).await?.get("/api/v1/status?linear=false").await?;
     Ok(status.agreed)
 }
