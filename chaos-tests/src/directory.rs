@@ -157,7 +157,8 @@ fn person(answers_on: AnswersOn, queues: &[&str]) -> AgentConfig {
         queues: queues.iter().map(|name| queue(name)).collect(),
         shows: None,
         skills: BTreeMap::new(),
-        supervises: Vec::new(), forwarding: None,
+        supervises: Vec::new(),
+        forwarding: None,
     }
 }
 

@@ -62,6 +62,10 @@ pub(crate) enum Asks {
     Refer(Arc<str>),
     /// That the other party get whom the phone has reached in this other call.
     ReferWith(CallId),
+    /// A trusted trunk asks that the other party be sent to this number.
+    ReferAsTrunk(Arc<str>),
+    /// Not a request: the node finds that it does not respond, or does again.
+    Responds(bool),
 }
 
 /// What a far end says.
@@ -234,6 +238,14 @@ impl End {
             Far::Talks | Far::Answers => self.become_(now, Far::HangsUp),
             Far::Rings => self.become_(now, Far::Refuses(486)),
             Far::Refuses(_) | Far::Cancels | Far::HangsUp | Far::Gone => (),
+        }
+    }
+
+    /// It is gone from a call without a word. Its node finds that out when it refreshes the session.
+    pub(crate) fn vanish(&mut self, now: Micros) {
+        if self.far == Far::Talks {
+            self.lost_some = true;
+            self.become_(now, Far::Gone);
         }
     }
 

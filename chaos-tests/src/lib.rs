@@ -17,6 +17,7 @@
 //! | a call that gets another owner keeps who talks, who is asked, parked or supervised | `claims::talks`, after each commit |
 //! | each hears whom they talk with, and nobody but the agent a whisper | after each commit |
 //! | who leaves a call to another is out of it, and nobody else is hung up on | after each commit, and each signal |
+//! | from version 6 on, a customer whose agent is lost is told so and waits for an agent, if their queue still exists | `claims::phones`, after each commit |
 //! | a trunk carries no more calls than it may | `claims::trunks`, after each commit |
 //! | one record for each call, with the times of its commits; the caller heard the answer and the end within 1 s of them, and talked for as long, where all was well at those moments | `claims::wire` |
 //! | an acknowledged command stays, a repeated one acts once | after each commit, and at the end |
@@ -35,7 +36,8 @@
 //! signal until the first beat of a peer tells it, or until its lease ends by its own clock: what it
 //! signals until then is counted ([`Counts::unaware`]) and not held against it.
 //!
-//! Read in this order: [`claims`] (what must be true), `ends`, `desk` (the people, and what they do), `server`
+//! Read in this order: [`claims`] (what must be true), `ends`, `desk` (the people, and what they do), `telephony`
+//! (what version 6 adds to that), `server`
 //! (what serves a call on its node), `node`, `disks`, `network`, `presence` (who is there), `homes`
 //! (who is reached at which address), `turn` (a node's turn), `event` and `world` (what happens),
 //! [`schedule`], `nemesis` (what goes wrong how often) and `faults` (what that does), `story`
@@ -64,11 +66,12 @@ pub mod schedule;
 mod server;
 pub mod shrink;
 mod story;
+mod telephony;
 mod trace;
 mod turn;
 mod world;
 
-pub use claims::{Broken, Counts, Talks};
+pub use claims::{Broken, Counts, Phones, Talks};
 pub use mutants::Mutant;
 pub use network::Ways;
 pub use schedule::Schedule;

@@ -98,6 +98,7 @@ impl World {
                 true => Temper::of_phone(random, *auto_answer),
                 false => self.nemesis.temper_of_phone(*auto_answer),
             };
+            let temper = self.temper_by_version(id, target).unwrap_or(temper);
             let mut phone = End::phone(now, (of, leg), at, temper);
             phone.called = target.clone();
             self.ends.insert(id, phone);
@@ -130,7 +131,7 @@ impl World {
     }
 
     /// A phone that is in a call asks for something there.
-    fn phone_asks(&mut self, id: EndId, asks: Asks) {
+    pub(crate) fn phone_asks(&mut self, id: EndId, asks: Asks) {
         let Some(end) = self.ends.get(&id).filter(|end| end.far == Far::Talks) else { return };
         let (at, call) = (end.at, end.call);
         self.trace.note(self.now, "asks", [id.number(), 0], || format!("{id:?}: {asks:?}"));
@@ -402,6 +403,9 @@ impl World {
             }
             return Ok(());
         }
+        if self.desks[desk].habit == Habit::Busy {
+            self.phone_acts(desk, id);
+        }
         let clock = self.nodes[id as usize - 1].clock_ms(now);
         let Some(running) = &mut self.nodes[id as usize - 1].running else { return Ok(()) };
         let new_call = running.new_call(id, clock);
@@ -475,12 +479,13 @@ impl World {
 impl Running {
     /// The call that a phone is in, by what is committed.
     fn call_with(&self, end: EndId) -> Option<CallId> {
+        // A phone that has dialled is on another leg than the first if it has picked up that call.
+        let is_phone = |number| matches!(end, EndId::Phone(..)) || number != LegNumber::FIRST;
         let is_there = |call: &&Arc<Call>| {
             let mut alive = call.legs.iter().filter(|(_, leg)| leg.state.is_alive());
-            alive.any(|(number, _)| end_of(call, *number) == end)
+            alive.any(|(number, _)| is_phone(*number) && end_of(call, *number) == end)
         };
-        let is_phone = matches!(end, EndId::Phone(..));
-        self.center.calls().filter(|_| is_phone).find(is_there).map(|call| call.id)
+        self.center.calls().find(is_there).map(|call| call.id)
     }
 }
 

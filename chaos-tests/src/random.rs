@@ -34,6 +34,10 @@ pub(crate) enum Of {
     Service(EndId),
     /// What a node's probes find.
     Probe(u64),
+    /// What happens at the phone of a desk.
+    Phone(usize),
+    /// Whether a phone forwards its call.
+    Forwarding(EndId),
 }
 
 /// All streams of a world.
@@ -77,6 +81,8 @@ impl Of {
             Self::Disk(node) => (11, node, 0),
             Self::Link(from, to) => (12, from, to),
             Self::Probe(node) => (13, node, 0),
+            Self::Phone(desk) => (14, desk as u64, 0),
+            Self::Forwarding(id) => end(15, id),
         }
     }
 }

@@ -25,6 +25,8 @@ pub struct Schedule {
     pub seed: u64,
     /// Voters.
     pub nodes: u64,
+    /// The cluster's format version. A text that names none has the oldest.
+    pub version: u8,
     /// How long until all faults end.
     pub time: Micros,
     /// What is built in wrongly.

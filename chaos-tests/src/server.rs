@@ -11,6 +11,7 @@ use tandem_center::call::Act;
 use tandem_center::{Call, CallId, Cause, Command, LegNumber, LegState, LegWant, Role, Seen, Wire};
 
 use crate::ends::{Asks, EndId, Far, Says, SipAction};
+use crate::telephony;
 
 /// What a server wants done.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -262,6 +263,12 @@ impl Server {
             Says::Asks(Asks::Hold(held)) => Seen::LegHeld { leg, held }.of(call),
             Says::Asks(Asks::Refer(to)) => Seen::Referred { leg, to }.of(call),
             Says::Asks(Asks::ReferWith(other)) => Seen::ReferredWith { leg, other }.of(call),
+            Says::Asks(Asks::ReferAsTrunk(to)) => {
+                Seen::ReferredByTrunk { leg, to, replaces: None }.of(call)
+            }
+            Says::Asks(Asks::Responds(responds)) => {
+                Seen::LegUnreachable { leg, unreachable: !responds }.of(call)
+            }
         };
         self.deeds.push(Deed::Propose(report));
     }
@@ -305,6 +312,9 @@ impl Server {
     /// A trunk that is not there for anybody wants to be left alone for a while.
     fn failure(&self, leg: LegNumber, status: u16) -> Command {
         let (call, value) = (self.id, self.call.as_ref().and_then(|call| call.legs.get(&leg)));
+        if status == telephony::MOVED {
+            return Seen::Forwarded { leg, to: telephony::forwards_to(call, leg) }.of(call);
+        }
         if value.is_none_or(|leg| !matches!(leg.role, Role::Trunk(_))) {
             return Seen::LegFailed { leg, status }.of(call);
         }

@@ -19,7 +19,7 @@ use crate::random::Of;
 use crate::schedule::Ending;
 use crate::server::{Deed, Server};
 use crate::world::{HOUSEKEEPING, TICK, World};
-use crate::{MILLISECOND, Micros, SECOND};
+use crate::{MILLISECOND, Micros, SECOND, telephony};
 
 /// A proposal that was not seen committed for so long has an unknown fate.
 const UNKNOWN_AFTER: Micros = 5 * SECOND;
@@ -415,7 +415,7 @@ impl World {
             let proposal = ProposalId { node: id, sequence };
             let term = running.driver.role().term;
             let version = running.center.version();
-            let data = command.encode(version).expect("every version has them all");
+            let data = command.encode(version).expect("only its version's commands are given");
             let waiting = Waiting { waiter, command, since: now, term };
             if is_full {
                 self.resolve(id, waiting, Fate::NotTaken);
@@ -537,7 +537,10 @@ impl World {
             return None;
         }
         // The hash is that of a directory that is known, so it is not made for each look.
-        let directory = directory::directory(self.configured);
+        let mut directory = directory::directory(self.configured);
+        if self.plan.version >= telephony::SINCE {
+            telephony::configure(&mut directory, self.configured);
+        }
         (running.center.directory_hash() != directory.hash()).then_some(directory)
     }
 }

@@ -4,7 +4,8 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 use std::sync::Arc;
 
-use tandem_center::{AgentId, HomeId, NodeId, Seen};
+use tandem_center::version::{NEWEST, OLDEST};
+use tandem_center::{AgentId, Center, HomeId, NodeId, Seen};
 use tandem_cluster::MemoryLog;
 use tandem_cluster::driver::{begin, genesis};
 use tandem_cluster::presence::Timing;
@@ -36,6 +37,8 @@ pub struct Plan {
     pub nodes: u64,
     /// Everything follows from it.
     pub seed: u64,
+    /// The format version that the cluster has from its beginning.
+    pub version: u8,
     /// Callers of a thousand seconds.
     pub callers_per_1000_s: u64,
     /// Faults come about every so often. None: never.
@@ -76,11 +79,13 @@ impl Checks {
 }
 
 impl Plan {
-    /// Three nodes, a call every other second, and a fault every three.
+    /// Three nodes, a call every other second, and a fault every three. Every third seed has the oldest version, and
+    /// the others the newest.
     pub fn seeded(seed: u64) -> Self {
         Self {
             nodes: 3,
             seed,
+            version: if seed.is_multiple_of(3) { OLDEST } else { NEWEST },
             callers_per_1000_s: 600,
             fault_every: Some(3 * SECOND),
             mutant: None,
@@ -94,6 +99,7 @@ impl Plan {
     pub fn of(schedule: &Schedule) -> Self {
         Self {
             nodes: schedule.nodes,
+            version: schedule.version,
             callers_per_1000_s: 0,
             fault_every: None,
             mutant: schedule.mutant,
@@ -142,7 +148,8 @@ pub struct World {
 impl World {
     /// So many voters, with nobody calling and nothing going wrong.
     pub fn of_nodes(nodes: u64) -> Self {
-        Self::new(Plan { nodes, callers_per_1000_s: 0, fault_every: None, ..Plan::seeded(1) })
+        let quiet = Plan { callers_per_1000_s: 0, fault_every: None, ..Plan::seeded(1) };
+        Self::new(Plan { nodes, version: OLDEST, ..quiet })
     }
 
     /// The same with another seed. To be said first.
@@ -192,7 +199,9 @@ impl World {
             plan,
         };
         let voters: BTreeMap<_, _> = (1..=world.plan.nodes).map(|id| (id, Vec::new())).collect();
-        let genesis = genesis(&voters, seal(&tandem_center::Center::new(), &Ledger::new()));
+        let mut center = Center::new();
+        center.begin(world.plan.version);
+        let genesis = genesis(&voters, seal(&center, &Ledger::new()));
         for id in 1..=world.plan.nodes {
             let mut disk = MemoryLog::new();
             begin(&mut disk, &genesis).expect("an empty disk in memory takes a snapshot");
@@ -214,6 +223,7 @@ impl World {
         Schedule {
             seed: self.plan.seed,
             nodes: self.plan.nodes,
+            version: self.plan.version,
             time,
             mutant: self.plan.mutant,
             lost: self.lost,

@@ -17,6 +17,8 @@ pub struct Counts {
     pub no_answers: u64,
     /// What agents and supervisors did with them.
     pub talks: Talks,
+    /// What phones did, in worlds of version 6.
+    pub phones: Phones,
     /// Trunks that were tried in place of one that failed.
     pub reserves: u64,
     /// Calls that a trunk brought.
@@ -87,5 +89,30 @@ pub struct Talks {
     /// Of them, those who took the agent's place.
     pub taken_over: u64,
     /// Consultations, conferences, parked and supervised calls that got another owner.
+    pub moved: u64,
+}
+
+/// What happened at phones.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Phones {
+    /// Phones that stopped responding in a conversation.
+    pub unreachable: u64,
+    /// Customers of a queue whose agent was lost.
+    pub reconnected: u64,
+    /// Calls that a person's settings or phone sent on.
+    pub forwarded: u64,
+    /// Forwarding that was not followed, such as a loop.
+    pub not_forwarded: u64,
+    /// Messages for a person.
+    pub voicemails: u64,
+    /// Codes that were dialled.
+    pub codes: u64,
+    /// Of them, those that took a ringing or parked call.
+    pub picked_up: u64,
+    /// Calls that an agent took on a mobile phone.
+    pub mobiles: u64,
+    /// Transfers that a trunk asked for.
+    pub trunk_transfers: u64,
+    /// Calls that got another owner while they were interrupted, forwarded, or on a mobile phone.
     pub moved: u64,
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use tandem_center::event::{Happened, OfferEnd};
-use tandem_center::{AgentId, Call, CallId, Center, Leg, LegNumber, Phase, SupervisionMode};
+use tandem_center::{AgentId, Call, CallId, Center, Hears, Leg, LegNumber, Phase, SupervisionMode};
 
 use super::{Broken, Step, Talks, broken};
 use crate::ends::EndId;
@@ -172,7 +172,10 @@ fn who_talk_hear_each_other(step: &Step<'_>, call: &Call) -> Result<(), Broken> 
                 (false, true) => !holds(call, other) && hears_supervisor(me),
                 (false, false) => hears(call, me, other),
             };
-            if heard.voices().any(|voice| voice == other) == (hears_them && !leg.muted) {
+            // A notice takes the place of those who do not respond.
+            let is_replaced = matches!(heard, Hears::Notice(_)) && leg.unreachable.is_some();
+            let is_heard = hears_them && !leg.muted && !is_replaced;
+            if heard.voices().any(|voice| voice == other) == is_heard {
                 continue;
             }
             let claim = match Some(other) == supervisor {

@@ -37,7 +37,8 @@ pub(super) fn check(
 
 fn a_trunk_carries_no_more_than_it_may(step: &Step<'_>) -> Result<(), Broken> {
     for (name, config) in &step.center.directory().trunks {
-        let leaves = |leg: &&Leg| leg.state.is_alive() && leg.role == Role::Trunk(name.clone());
+        let leaves =
+            |leg: &&Leg| leg.state.is_alive() && leg.reached_as() == Role::Trunk(name.clone());
         let carried = step.calls().flat_map(|call| call.legs.values()).filter(leaves).count();
         let comes = |call: &&Arc<Call>| call.came_by.as_ref() == Some(name) && !call.has_ended();
         let brought = step.calls().filter(comes).count();

@@ -12,7 +12,7 @@ use tandem_center::{Call, CallId, LegNumber, Millis};
 use super::{Broken, Step, broken};
 use crate::ends::{EndId, Far};
 use crate::world::World;
-use crate::{MILLISECOND, Micros, SECOND};
+use crate::{MILLISECOND, Micros, SECOND, telephony};
 
 /// How far a record may be from the wire.
 const APART_MAX: Micros = SECOND;
@@ -133,7 +133,8 @@ impl World {
                 continue;
             };
             let (Some(from), Some(until)) = (end.talked_from, end.talked_until) else { continue };
-            if wire.let_go.contains(&call) {
+            // A phone that picks up a call is not its caller.
+            if wire.let_go.contains(&call) || telephony::is_pick_up(&end.called) {
                 continue;
             }
             let (Some(answered), Some(ended)) = (wire.answered.get(&call), wire.ended.get(&call))

@@ -4,15 +4,20 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
 
+use tandem_center::version::OLDEST;
+
 use super::{Ending, Fault, Schedule, Step, Unreadable, What, Whom};
 use crate::directory::PEOPLE;
 use crate::mutants::Mutant;
 use crate::network::Ways;
 
 pub(super) fn write(schedule: &Schedule, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-    let Schedule { seed, nodes, time, mutant, lost, desks, steps, breaks } = schedule;
+    let Schedule { seed, nodes, version, time, mutant, lost, desks, steps, breaks } = schedule;
     let desks: Vec<_> = desks.iter().filter_map(|desk| PEOPLE.get(*desk).copied()).collect();
     write!(f, "storm seed={seed} nodes={nodes} time={time} lost={lost}")?;
+    if *version != OLDEST {
+        write!(f, " version={version}")?;
+    }
     if !desks.is_empty() {
         write!(f, " desks={}", desks.join(","))?;
     }
@@ -132,6 +137,7 @@ fn storm(words: &Words<'_>) -> Result<Schedule, String> {
     Ok(Schedule {
         seed: words.get("seed")?,
         nodes: words.get("nodes")?,
+        version: words.maybe("version")?.unwrap_or(OLDEST),
         time: words.get("time")?,
         mutant: mutant.map(find).transpose()?,
         lost: words.get("lost")?,

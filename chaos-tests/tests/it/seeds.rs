@@ -2,7 +2,7 @@
 
 #![allow(clippy::print_stdout, reason = "whoever replays a seed wants to read it")]
 
-use chaos_tests::{Counts, Plan, Talks, replay, secs};
+use chaos_tests::{Counts, Phones, Plan, Talks, replay, secs};
 
 /// How long each storm lasts.
 const STORM: u64 = secs(40);
@@ -53,6 +53,9 @@ fn too_rare(passed: &[Counts]) -> Vec<&'static str> {
     let of_ten = |of: fn(&Talks) -> u64| {
         passed.iter().map(|counts| of(&counts.talks) * 10).sum::<u64>() / seeds
     };
+    let of_hundred = |of: fn(&Phones) -> u64| {
+        passed.iter().map(|counts| of(&counts.phones) * 100).sum::<u64>() / seeds
+    };
     let checks = [
         (sum(|counts| counts.calls) >= 15, "calls of a seed"),
         (sum(|counts| counts.answered) >= 5, "answered calls of a seed"),
@@ -86,6 +89,16 @@ fn too_rare(passed: &[Counts]) -> Vec<&'static str> {
         (of_ten(|talks| talks.supervised) >= 15, "a supervisor is in a conversation"),
         (of_ten(|talks| talks.taken_over) >= 4, "the supervisor takes it over"),
         (of_ten(|talks| talks.moved) >= 5, "one of these gets another owner"),
+        (of_hundred(|phones| phones.unreachable) >= 10, "a phone stops responding"),
+        (of_hundred(|phones| phones.reconnected) >= 10, "a customer's agent is lost"),
+        (of_hundred(|phones| phones.forwarded) >= 10, "a call is forwarded"),
+        (of_hundred(|phones| phones.not_forwarded) >= 10, "forwarding is not followed"),
+        (of_hundred(|phones| phones.voicemails) >= 3, "a message is left for a person"),
+        (of_hundred(|phones| phones.codes) >= 10, "a code is dialled"),
+        (of_hundred(|phones| phones.picked_up) >= 10, "a code picks up a call"),
+        (of_hundred(|phones| phones.mobiles) >= 5, "a mobile phone takes a call"),
+        (of_hundred(|phones| phones.trunk_transfers) >= 3, "a trunk transfers"),
+        (of_hundred(|phones| phones.moved) >= 5, "such a call gets another owner"),
     ];
     checks.into_iter().filter_map(|(holds, what)| (!holds).then_some(what)).collect()
 }
