@@ -22,7 +22,7 @@ const ANA_HZ: u32 = 600;
 const CUSTOMER: &str = "2025550123";
 
 /// With a country, announcements are in one language and half as long.
-const QUEUES: &str = "[numbering]\ncountry_code = '1'\n\
+const QUEUES: &str = "[numbering]\ncountry_code = '1'\nnational_digits = 10\n\
     [[queue]]\nid = 'sales'\nname = 'Sales'\nwrap_up_seconds = 0\n\
     [[queue]]\nid = 'support'\nwrap_up_seconds = 0\n\
     [[number]]\nnumber = 'sales'\nqueue = 'sales'\n\
@@ -253,6 +253,7 @@ fn a_phones_302_is_followed_for_direct_calls_within_limits_and_loops_end() {
         "strip_prefix = true\n[[call_limit]]\nper = 'agent'\nclosed_numbers = ['+1303*']\n",
     ];
     let node = Inside::newest(ip, &entries.concat());
+    node.until("the limits are in force", |center| !center.call_limits().is_empty());
     let [mut ana, bob, carrier] = [5070, 5071, 5090].map(|port| node.phone_at(port));
     let mut forwards = |called: &str, to: &str| {
         node.until_no_call();

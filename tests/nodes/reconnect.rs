@@ -17,10 +17,17 @@ const TIMER_EXPIRED: &str = "Q.850;cause=102";
 #[test]
 fn a_caller_whose_agent_is_lost_gets_them_again_or_the_front_of_the_queue() {
     let ip = "127.0.162.1";
-    let ana = agent("ana", (ip, 5070), "queues = ['sales']");
+    let ana = format!(
+        "[[agent]]\nid = 'ana'\ndevice = 'sip:ana@{ip}:5070'\nphone_password = 'ana'\nqueues = ['sales']\n"
+    );
     let bob = agent("bob", (ip, 5071), "queues = ['sales']\nextension = '202'");
     let node = Inside::newest(ip, &[SALES, &ana, &bob].concat());
-    let [ana, bob] = [5070, 5071].map(|port| node.phone_at(port));
+    let [mut ana, bob] = [5070, 5071].map(|port| node.phone_at(port));
+    let offer = ana.sdp("sendrecv");
+    ana.calls_as(("ana", "ana"), "*45", &offer);
+    let mut ana = ana.gets_through().line;
+    ana.hangs_up();
+    node.until_state("ana", "ready");
     let other = node.is_dialled("other", "202");
     let mut bob = bob.takes_a_call();
     let mut other = other.gets_through();
@@ -37,15 +44,12 @@ fn a_caller_whose_agent_is_lost_gets_them_again_or_the_front_of_the_queue() {
     let mut ana = ana.line.accepts(&invite);
     both_hear(&mut caller, &mut ana);
 
-    // Now her phone stays out of order. She is tried for this caller, and once by the queue.
+    // A phone that fails twice is given up.
     ana.line.hangs_up_because(TIMER_EXPIRED);
-    ana.line.refuses_a_call(503);
+    node.until_state("ana", "not ready");
     caller.hears_a_sound();
     other.line.hangs_up();
     bob.line.is_hung_up();
-    if node.state_of("ana") != "not ready" {
-        ana.line.refuses_a_call(503);
-    }
     let invite = bob.line.rings();
     assert!(invite.header("From").contains("alice"), "{invite:?}");
     let mut bob = bob.line.accepts(&invite);

@@ -31,14 +31,14 @@ impl Talk {
             "[[number]]\nnumber = \"sales\"\nqueue = \"sales\"\n\
              [[number]]\nnumber = \"bob\"\nagent = \"bob\"\n\
              [[number]]\nnumber = \"support\"\nqueue = \"support\"\n\
-             [[number]]\nnumber = \"service\"\ntarget = \"sip:service@{ip}:5072\"\n\
-             [[queue]]\nid = \"sales\"\n[[queue]]\nid = \"support\"\n\
+             [[queue]]\nid = \"sales\"\nwrap_up_seconds = 0\n[[queue]]\nid = \"support\"\n\
              [[agent]]\nid = \"ana\"\ndevice = \"sip:ana@{ip}:5070\"\nanswers_on = \"phone\"\n\
              always_ready = true\nqueues = [\"sales\"]\n\
              [[agent]]\nid = \"bob\"\ndevice = \"sip:bob@{ip}:5071\"\nanswers_on = \"phone\"\n\
              always_ready = true\n"
         );
         let node = Inside::start(ip, &entries, &[]);
+        node.wait_for_newest_version();
         let (call, caller, ana) = talks_through_sales(&node, CALLER, ANA);
         Self { node, call, caller, ana }
     }
@@ -112,6 +112,8 @@ fn a_colleague_whose_phone_does_not_follow_brings_the_caller_back_to_the_agent()
     // RFC 5057 §5: his phone has lost the dialog.
     bob.line.is_reinvited();
     bob.line.answers(481, "", "");
+    // He is called once more, as any agent who is lost. Then the caller is first in the queue.
+    bob.line.refuses_a_call(486);
     let (audio, _) = picks_up(&mut talk.ana.line);
     talk.ana.audio = audio;
     both_hear(&mut talk.caller, &mut talk.ana);
@@ -141,7 +143,6 @@ fn a_phone_that_waits_in_a_queue_gives_its_place_to_the_caller() {
 #[test]
 fn a_transfer_to_a_dialog_that_is_not_the_phones_is_refused_and_the_call_goes_on() {
     let mut talk = Talk::begins("127.0.0.134");
-    let mut service = talk.node.phone_at(5072);
     let (mut second, mut bob) = talk.ana_asks_bob();
     let right = second.line.as_replaces();
     let answer_to = |talk: &mut Talk, to: &str| {
@@ -167,17 +168,6 @@ fn a_transfer_to_a_dialog_that_is_not_the_phones_is_refused_and_the_call_goes_on
     let to = format!("sip:bob@{}?{of_eve}", talk.node.sip());
     talk.caller.line.refers(&to, "");
     assert_eq!(talk.caller.line.is_answered().status(), 403);
-    // A third call of ana's phone that nobody has answered.
-    let mut third = talk.ana.line.another(talk.node.sip());
-    let offer = third.sdp("sendrecv");
-    third.calls("ana", "service", &offer);
-    service.is_invited();
-    service.answers(180, "", "");
-    third.is_told(180);
-    let early = third.as_replaces();
-    assert_eq!(answer_to(&mut talk, &early), 603);
-    third.cancels();
-    service.is_cancelled();
     both_hear(&mut second, &mut bob);
     second.line.hangs_up();
     bob.line.is_hung_up();

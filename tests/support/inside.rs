@@ -38,13 +38,24 @@ impl Inside {
 
     /// The same with further lines in `[sip]`.
     pub fn start_with(ip: &str, sip: &str, entries: &str, flows: &[(&str, &str)]) -> Self {
+        let prompts = Path::new(env!("CARGO_MANIFEST_DIR")).join("config/prompts");
+        Self::start_with_prompts(ip, sip, entries, flows, &prompts)
+    }
+
+    /// The same with this folder of prompts.
+    pub fn start_with_prompts(
+        ip: &str,
+        sip: &str,
+        entries: &str,
+        flows: &[(&str, &str)],
+        prompts: &Path,
+    ) -> Self {
         let folder = fresh_directory("inside");
         let place = folder.join("flows");
         fs::create_dir(&place).unwrap();
         for (name, text) in flows {
             fs::write(place.join(format!("{name}.toml")), text).unwrap();
         }
-        let prompts = Path::new(env!("CARGO_MANIFEST_DIR")).join("config/prompts");
         let text = format!(
             "[node]\nid = 1\ndata = {:?}\n[sip]\nudp = [\"{ip}:5060\"]\ntcp = [\"{ip}:5060\"]\n\
              {sip}\n[media]\naddress = \"{ip}\"\n[prompts]\ndirectory = {prompts:?}\n\

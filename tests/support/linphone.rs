@@ -22,6 +22,13 @@ impl Linphone {
         Self::start(host, (name, node), (transport, "sip_port=5060"), hertz)
     }
 
+    /// The same over UDP, but it rings until it is told what to do.
+    pub fn manual_on(host: &Host, name: &str, node: &str, hertz: f64) -> Self {
+        let mut phone = Self::of_agent_on(host, name, node, "udp", hertz);
+        phone.types("autoanswer disable");
+        phone
+    }
+
     /// The same over TCP, with UDP switched off.
     pub fn tcp_only_on(host: &Host, name: &str, node: &str, hertz: f64) -> Self {
         Self::start(host, (name, node), ("tcp", "sip_port=0"), hertz)
@@ -73,7 +80,12 @@ impl Linphone {
 
     /// Ends its call.
     pub fn hangs_up(&mut self) {
-        self.child.stdin.as_mut().expect("stdin is a pipe").write_all(b"terminate\n").unwrap();
+        self.types("terminate");
+    }
+
+    /// A command of linphonec.
+    pub fn types(&mut self, command: &str) {
+        writeln!(self.child.stdin.as_mut().expect("stdin is a pipe"), "{command}").unwrap();
     }
 
     /// Waits until the tone is, or is not, in what comes from now on.

@@ -18,6 +18,7 @@ pub mod inside;
 pub mod line;
 pub mod linphone;
 pub mod network;
+pub mod office;
 pub mod person;
 pub mod s3;
 pub mod side;

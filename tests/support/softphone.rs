@@ -34,6 +34,12 @@ impl Softphone {
         Self::start((name, &account), address, node, hertz)
     }
 
+    /// The same, but it rings until `/accept` is typed.
+    pub fn manual(name: &str, address: &str, node: SocketAddr, hertz: f64) -> Self {
+        let account = format!("auth_user={name};auth_pass={name};regint=60");
+        Self::start((name, &account), address, node, hertz)
+    }
+
     /// The phone of this agent on another machine, over `udp` or `tcp`.
     pub fn of_agent_on(
         host: &Host,

@@ -26,6 +26,13 @@ impl Line {
         self.socket.send_to(self.last.as_bytes(), self.node).unwrap();
     }
 
+    /// Calls with further headers, each of which ends with CR LF.
+    pub fn calls_with(&mut self, (from, number): (&str, &str), headers: &str, sdp: &str) {
+        headers.clone_into(&mut self.referring);
+        self.calls(from, number, sdp);
+        self.referring.clear();
+    }
+
     /// Waits for a new call, and ignores what is left of the previous one.
     pub fn is_called_within(&mut self, time: Duration) -> Message {
         let (deadline, mut buffer) = (Instant::now() + time, [0; 65_536]);
@@ -50,6 +57,21 @@ impl Line {
         self.waits_for(method, |message| {
             message.is_request() && message.method() == method && message.cseq() > after
         })
+    }
+
+    /// Sends a BYE with this Reason (RFC 3326), and waits for its 200.
+    pub fn hangs_up_because(&mut self, reason: &str) {
+        self.referring = format!("Reason: {reason}\r\n");
+        self.hangs_up();
+        self.referring.clear();
+    }
+
+    /// Answers the INVITE with a 302 whose only Contact is this number at the node, and waits for the ACK.
+    pub fn redirects(&mut self, number: &str) {
+        let contact = format!("Contact: <sip:{number}@{}>\r\nContent-Length", self.node);
+        self.answered = self.invited.answer(302).replace("Content-Length", &contact);
+        self.socket.send_to(self.answered.as_bytes(), self.node).unwrap();
+        self.is_acked();
     }
 
     /// Responds to a request, without a body.
