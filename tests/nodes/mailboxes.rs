@@ -84,7 +84,9 @@ fn is_missed(node: &Inside, number: &str) {
 fn adds_zelda(admin: &Person) {
     let zelda = json!({ "name": "Zelda", "contacts": [{ "channel": "phone", "address": ZELDA }] });
     let (status, answer) = admin.tries("PUT", CUSTOMER, &zelda.to_string());
-    assert_eq!(status, 200, "{answer}");
+    // A request that was repeated after a timeout meets its own first try.
+    assert!([200, 409].contains(&status), "{answer}");
+    admin.sees(CUSTOMER, "/name", "Zelda");
 }
 
 fn kinds(who: &Person, path: &str) -> Vec<String> {
