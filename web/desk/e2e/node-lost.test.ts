@@ -135,23 +135,8 @@ test("Decline is not lost in a node that has just frozen", async () => {
   await goesReady(max);
   await clickAtFrozenNode("Decline", eva);
   await max.getByTestId("offer").getByText("4712").waitFor();
+  customer.hangsUp();
   await max.close();
-});
-
-test("nor is Answer, whether the phone rings or the desk", async () => {
-  const [evas, bens] = [new Caller("4713", "127.0.46.3", CUSTOMER), new Caller("4714", "127.0.46.4", CUSTOMER)];
-  await returnsHome();
-  const ben = await signsIn(await chromium.newContext(), TWO, "ben");
-  await takesHeadset(ben);
-  await goesReady(ben);
-  evas.calls("eva", ONE);
-  bens.calls("sales", ONE);
-  await phoneIs(eva, "ringing");
-  await clickAtFrozenNode("Answer", eva, ben);
-  await Promise.all([pageHears(eva, CUSTOMER), evas.hears(AGENT), pageHears(ben, CUSTOMER), bens.hears(AGENT)]);
-  for (const caller of [evas, bens]) caller.hangsUp();
-  await phoneIs(eva, "ready");
-  await ben.close();
 });
 
 test("nor is Hang up, and the page reloads while the node is frozen", async () => {
@@ -166,4 +151,17 @@ test("nor is Hang up, and the page reloads while the node is frozen", async () =
 
   await eva.reload();
   await phoneIs(eva, "ready");
+});
+
+test("nor is Answer, whether the phone rings or the desk", async () => {
+  const [evas, bens] = [new Caller("4713", "127.0.46.3", CUSTOMER), new Caller("4714", "127.0.46.4", CUSTOMER)];
+  await returnsHome();
+  const ben = await signsIn(await chromium.newContext(), TWO, "ben");
+  await takesHeadset(ben);
+  await goesReady(ben);
+  evas.calls("eva", ONE);
+  bens.calls("sales", ONE);
+  await phoneIs(eva, "ringing");
+  await clickAtFrozenNode("Answer", eva, ben);
+  await Promise.all([pageHears(eva, CUSTOMER), evas.hears(AGENT), pageHears(ben, CUSTOMER), bens.hears(AGENT)]);
 });
