@@ -146,3 +146,21 @@ test("a team is given members, who are then changed together", async () => {
   await admin.getByRole("menuitem", { name: "support" }).click();
   await expect(admin.getByRole("row", { name: "support" })).toHaveCount(2);
 });
+
+test("a person's forwarding and voicemail are saved", async () => {
+  const admin = await signsIn(await chromium.newContext(), SERVER, "admin");
+  await opensAdmin(admin, "agent/new");
+  await admin.getByRole("textbox", { name: "Username", exact: true }).fill("dora");
+  await admin.getByRole("textbox", { name: "E-mail", exact: true }).fill("dora@example.com");
+  await admin.getByText("Forwarding and voicemail").click();
+  await admin.getByRole("combobox", { name: "When busy" }).click();
+  await admin.locator(".ant-select-dropdown:visible").getByTitle("support", { exact: true }).click();
+  await admin.getByRole("switch", { name: "Personal voicemail" }).click();
+  await admin.getByRole("switch", { name: "Send voicemail by email" }).click();
+  await saves(admin);
+  await admin.reload();
+  await admin.getByText("Forwarding and voicemail").click();
+  await expect(admin.locator('[data-field="forward_busy"]')).toContainText("support");
+  await expect(admin.getByRole("switch", { name: "Personal voicemail" })).toBeChecked();
+  await expect(admin.getByRole("switch", { name: "Send voicemail by email" })).toBeChecked();
+});

@@ -18,6 +18,9 @@ export const TECHNICAL = ["target", "echo", "reject"];
 
 export function isDestination(kind: string, key: string): boolean {
   const others = [
+    "agent.forward_busy",
+    "agent.forward_no_answer",
+    "agent.forward_signed_out",
     "service.fallback",
     "menu.otherwise",
     "announcement.afterwards",

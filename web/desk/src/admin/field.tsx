@@ -27,6 +27,7 @@ export interface Schema {
   description?: string;
   properties?: Record<string, Schema>;
   patternProperties?: Record<string, Schema>;
+  additionalProperties?: Schema | boolean;
   items?: Schema;
   oneOf?: { const: string }[];
   /** An optional choice: the choice, and null. */
@@ -213,8 +214,8 @@ export function Field({ of, name, schema, value, change }: Props) {
       />
     );
   }
-  if (schema.patternProperties) {
-    const values = Object.values(schema.patternProperties)[0]!;
+  const values = Object.values(schema.patternProperties ?? {})[0] ?? schema.additionalProperties;
+  if (typeof values === "object") {
     const held = (value ?? {}) as Record<string, unknown>;
     const put = (to: Record<string, unknown>) => change(Object.keys(to).length > 0 ? to : undefined);
     if (["dispositions", "reasons"].includes(name)) return <Labels label={label} value={held as Record<string, string>} change={put} />;

@@ -16,6 +16,10 @@ const OTHER_NAMES: Record<string, string> = {
   service_seconds: "service level SLA 服务水平",
   overflow_wait: "no answer timeout 无人接听",
   waiting_flow: "music on hold MOH position 等待音乐",
+  music: "music on hold MOH 保持音乐",
+  forward_busy: "call forwarding divert CFB 呼叫转移 呼叫前转",
+  forward_no_answer: "call forwarding divert CFNA 呼叫转移 呼叫前转",
+  mobile: "cell phone remote agent 手机坐席",
 };
 
 const plain = (text: string): string => text.normalize("NFKC").toLowerCase().replace(/[-_]/g, "");

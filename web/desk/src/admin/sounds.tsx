@@ -97,14 +97,14 @@ function Bring({ upload, prompts, done }: { upload: (sound: Blob, called: string
 }
 
 /** Chooses one where it is used, or brings it there. */
-export function Sound({ label, value, change }: { label: string; value: string; change: (name: string) => void }) {
+export function Sound({ label, value, change, isOptional = false }: { label: string; value: string; change: (name: string) => void; isOptional?: boolean }) {
   const { t } = useText();
   const { prompts, upload, play } = useSounds();
   const names = [...new Set([...(value ? [value] : []), ...prompts.map((prompt) => prompt.name)])];
   return (
     <div className="set-rows">
       <div className="set-line">
-        <Select aria-label={label} style={{ flex: 1 }} value={value || null} onChange={change} options={names.map((value) => ({ value, label: value }))} />
+        <Select aria-label={label} style={{ flex: 1 }} allowClear={isOptional} value={value || null} onChange={(name) => change(name ?? "")} options={names.map((value) => ({ value, label: value }))} />
         {value && prompts.some((prompt) => prompt.name === value) && <Button aria-label={`${t("play")} ${value}`} onClick={() => play(value)}>▶</Button>}
       </div>
       <Bring upload={upload} prompts={prompts} done={change} />

@@ -11,6 +11,7 @@ import { TOGETHER } from "./layout";
 import { useCatalog } from "./objects";
 import { PROVIDERS } from "./providers";
 import { Answer, MenuOptions, WhenClosed } from "./routing-fields";
+import { Sound } from "./sounds";
 import type { Entry } from "./types";
 import { listIn } from "./values";
 import { Week } from "./week";
@@ -113,6 +114,7 @@ export const SPECIAL: Record<string, ComponentType<Special>> = {
   "centre.colour": Accent,
   "+modules": Modules,
   "centre.time_zone": ({ label, entry, set }) => <ZoneSelect isOptional label={label} value={entry["time_zone"] as string | undefined} change={(time_zone) => set({ time_zone })} />,
+  "queue.music": ({ label, entry, set }) => <Sound isOptional label={label} value={String(entry["music"] ?? "")} change={(music) => set({ music })} />,
   "+provider": Provider,
   "+kind": Kind,
   "+entrance": Entrance,
