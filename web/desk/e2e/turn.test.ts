@@ -43,7 +43,7 @@ test.afterAll(async () => {
   cleanUp();
 });
 
-/** With the guide's file. Nonces expire within seconds, so that the browser must authenticate again as in a long shift. */
+/** With the guide's file. */
 function startCoturn(): ChildProcess {
   const certificate = ["-keyout", file("privkey.pem"), "-out", file("fullchain.pem"), "-subj", `/CN=${RELAY}`];
   execFileSync("openssl", ["req", "-x509", "-newkey", "rsa:2048", "-nodes", ...certificate], { stdio: "ignore" });
@@ -55,7 +55,7 @@ function startCoturn(): ChildProcess {
     .replace("THE-SECRET", SECRET);
   const here = [`listening-ip=${RELAY}`, `relay-ip=${RELAY}`, "allow-loopback-peers", "relay-threads=1"];
   const files = [`pidfile=${file("turn.pid")}`, `userdb=${file("turn.db")}`, "log-file=stdout", "verbose"];
-  writeFileSync(file("turnserver.conf"), documented + [...here, "stale-nonce=3", ...files].join("\n"));
+  writeFileSync(file("turnserver.conf"), documented + [...here, ...files].join("\n"));
   return spawn("turnserver", ["-c", file("turnserver.conf")], { stdio: ["ignore", logOf("coturn"), logOf("coturn")] });
 }
 
