@@ -22,7 +22,10 @@ fn a_transfer_while_the_colleague_rings_lets_the_customer_ring_there() {
     let (mut script, call, other) = ana_rings_cyd(6);
     assert_eq!(script.refers_with(call, 1, other), Ok(Reply::Done));
     let cdr = script.cdr();
-    assert_eq!((cdr.call, cdr.result, cdr.cause), (other, CallResult::NoAnswer, Cause::Transferred));
+    assert_eq!(
+        (cdr.call, cdr.result, cdr.cause),
+        (other, CallResult::NoAnswer, Cause::Transferred)
+    );
     assert_eq!(script.wants(call, 1), Some(LegWant::Gone { cause: Cause::Transferred }));
     assert_eq!(script.display(call, 2), ("100".into(), Some("Alice".into())));
     assert_eq!(script.hears(call, 0), Some(Hears::Ringback));

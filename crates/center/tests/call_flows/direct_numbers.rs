@@ -3,7 +3,9 @@
 use tandem_center::directory::AnswersOn;
 use tandem_center::flow::IvrResult;
 use tandem_center::fraud::Scope;
-use tandem_center::{CallId, CallResult, Command, Directory, LegWant, Reply, Route, Seen, SessionId};
+use tandem_center::{
+    CallId, CallResult, Command, Directory, LegWant, Reply, Route, Seen, SessionId,
+};
 
 use crate::fraud::{calls, closed};
 use crate::people::{config_of, extensions, forwarding_of};
@@ -58,7 +60,8 @@ fn each_reason_has_its_own_destination() {
     let centre = || {
         Script::changed(|all| {
             let cyd = forwarding_of(all, "cyd");
-            (cyd.busy, cyd.no_answer, cyd.signed_out) = (outside("01"), outside("02"), outside("03"));
+            (cyd.busy, cyd.no_answer, cyd.signed_out) =
+                (outside("01"), outside("02"), outside("03"));
         })
     };
     for (case, wanted) in cases {

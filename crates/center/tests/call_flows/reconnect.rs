@@ -44,7 +44,10 @@ fn the_customer_hears_a_notice_and_gets_the_same_agent_again() {
         script.is_ready("bob");
         script.after_seconds(10);
         script.gives(Seen::LegEnded { leg: leg(1), cause }.of(call));
-        assert_eq!((script.wants(call, 0), script.hears(call, 0)), (Some(LegWant::Answered), NOTICE));
+        assert_eq!(
+            (script.wants(call, 0), script.hears(call, 0)),
+            (Some(LegWant::Answered), NOTICE)
+        );
         script.after_seconds(3);
         let again = script.takes("ana", call);
         assert_eq!(script.hears(call, 0), Some(Hears::Leg(leg(again))));

@@ -102,7 +102,8 @@ fn person(name: &str, role: Role) -> AgentConfig {
         queues: Vec::new(),
         shows: None,
         skills: Skills::new(),
-        supervises: Vec::new(), forwarding: None,
+        supervises: Vec::new(),
+        forwarding: None,
     }
 }
 

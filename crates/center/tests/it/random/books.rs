@@ -16,8 +16,10 @@ pub(crate) struct Books {
     came_to: BTreeMap<QueueId, BTreeMap<SegmentEnd, u64>>,
     /// Until when each agent's time is recorded.
     until: BTreeMap<AgentId, Millis>,
-    /// Messages that wait; all are for the queue `sales`.
+    /// Messages that wait.
     messages: BTreeSet<RecordingId>,
+    /// The mailboxes that ever had one.
+    mailboxes: BTreeSet<QueueId>,
     /// A call had more segments than are kept, so that its sums are not those of its queues.
     is_cut: bool,
 }
@@ -56,6 +58,7 @@ impl Books {
             }
             Record::Message(message) => {
                 assert!(self.messages.insert(message.id.clone()), "{message:?} is left twice");
+                self.mailboxes.insert(message.queue.clone());
             }
             Record::Handled(handled) => {
                 assert!(self.messages.remove(&handled.message), "{handled:?} does not wait");
@@ -78,7 +81,8 @@ impl Books {
     /// The messages that wait are those that were left and not handled.
     pub(crate) fn wait_as_recorded(&self, center: &Center) {
         let sales = queue("sales");
-        let waiting = center.messages(&sales).map(|message| message.id.clone());
+        let waiting = self.mailboxes.iter().chain([&sales]).flat_map(|of| center.messages(of));
+        let waiting = waiting.map(|message| message.id.clone());
         assert_eq!(waiting.collect::<BTreeSet<_>>(), self.messages);
     }
 

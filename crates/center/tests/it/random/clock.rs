@@ -9,7 +9,12 @@ pub(crate) fn check_setting_back(center: &Center) {
     let to = Millis(center.at().0 - DECADE_MS);
     center.apply(center.index() + 1, to, Command::SetClock).expect("the clock can always be set");
     // Timelines quote since when agents were idle, as the reason of a decision that was made.
-    let calls = center.calls().map(|call| Call { timeline: <_>::default(), ..Call::clone(call) });
+    // `voicemail` names a message by the time when it was left, which stays.
+    let calls = center.calls().map(|call| Call {
+        timeline: <_>::default(),
+        voicemail: None,
+        ..Call::clone(call)
+    });
     let text = format!(
         "{:?}",
         (

@@ -212,6 +212,10 @@ fn queues(variant: u64) -> BTreeMap<QueueId, QueueConfig> {
     queues
 }
 
+fn to_carrier() -> OutboundRule {
+    OutboundRule { prefix: "0".into(), trunk: "carrier".into(), strip: 0, add: "".into() }
+}
+
 /// One of several directories that differ in what exists.
 pub(crate) fn directory(variant: u64) -> Directory {
     let queues = queues(variant);
@@ -248,15 +252,14 @@ pub(crate) fn directory(variant: u64) -> Directory {
             queues: serves,
             shows: None,
             skills: skill(1 + n as u8),
-            supervises: Vec::new(), forwarding: None,
+            supervises: Vec::new(),
+            forwarding: None,
         };
         if name != "dan" || variant & 4 == 0 {
             agents.insert(agent(name), config);
         }
     }
     let trunk = TrunkConfig { record: true, wrap_up_seconds: 2, ..TrunkConfig::default() };
-    let (prefix, carrier) = ("0".into(), "carrier".into());
-    let rule = OutboundRule { prefix, trunk: carrier, strip: 0, add: "".into() };
     let comment = format!("# version {}\n", variant & 16);
     let gold = CallerClass {
         name: "gold".into(),
@@ -271,7 +274,7 @@ pub(crate) fn directory(variant: u64) -> Directory {
         queues,
         agents,
         trunks: BTreeMap::from([("carrier".into(), trunk)]),
-        outbound: vec![rule],
+        outbound: vec![to_carrier()],
         flows: [("menu", &*(comment + FLOW)), ("wait", WAIT), ("ask", ASK)]
             .map(|(name, text)| (name.into(), text.into()))
             .into(),

@@ -1,20 +1,16 @@
 //! The same random commands under tight call limits: no leg to a trunk escapes the meters, and a call can be cut in any phase.
 
 use tandem_center::fraud::{FraudCommand, Limit, Scope};
-use tandem_center::version::NEWEST;
 use tandem_center::{Command, Role};
 
 use super::World;
-use super::directory::directory;
 
 #[test]
 fn every_answered_leg_to_a_trunk_is_metered() {
     let seeds = std::env::var("SEEDS").map_or(4, |seeds| seeds.parse().unwrap());
     let mut metered = 0;
     for seed in 0..seeds {
-        let mut world = World::new(seed);
-        [&mut world.center, &mut world.replica].into_iter().for_each(|center| center.begin(NEWEST));
-        world.apply(Command::Configure(Box::new(directory(0))));
+        let mut world = World::with_phones(seed);
         for step in 0..1_000 {
             if step % 40 == 0 {
                 let scope = *world.dice.pick(&[Scope::Agent, Scope::Flow, Scope::Trunk]);
@@ -24,7 +20,7 @@ fn every_answered_leg_to_a_trunk_is_metered() {
                 world.apply(Command::Tick);
                 world.check();
             }
-            let command = world.any_command();
+            let command = world.any_command_with_phones();
             world.apply(command);
             world.now = world.now.plus_ms(world.dice.below(600));
             let legs = world.center.calls().flat_map(|call| call.legs.values());

@@ -11,6 +11,7 @@ mod directory;
 mod ivr;
 mod limits;
 mod people;
+mod phones;
 mod reached;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -2,7 +2,7 @@
 //! gets there checks nothing.
 
 use tandem_center::timeline::What;
-use tandem_center::{Happened, Outcome, Record};
+use tandem_center::{Call, Happened, Leg, MessageKind, Outcome, Record};
 
 use super::World;
 
@@ -32,10 +32,21 @@ impl World {
             let parked = matches!(event.what, Happened::Parked { .. });
             self.reached.extend(parked.then_some("parked"));
         }
+        for call in outcome.touched.calls.iter().filter_map(|id| self.center.call(*id)) {
+            let fresh = call.timeline.notes().filter(|note| note.index == self.index);
+            self.reached.extend(fresh.filter_map(|note| of_phones(call, &note.what)));
+        }
         for record in &outcome.records {
             self.reached.extend(match record {
                 Record::Score(_) => Some("rated"),
-                Record::Message(_) => Some("left a message"),
+                Record::Message(message) => Some(match MessageKind::of(&message.id) {
+                    MessageKind::Voicemail if message.queue.person().is_some() => {
+                        "personal voicemail"
+                    }
+                    MessageKind::Voicemail => "left a message",
+                    MessageKind::MissedCall => "missed call",
+                    MessageKind::CutOff => "callback entry",
+                }),
                 Record::Handled(_) => Some("handled"),
                 Record::Cdr(_)
                 | Record::Disposition(_)
@@ -53,4 +64,21 @@ impl World {
             });
         }
     }
+}
+
+/// What a new note in a call's timeline says that phones have done.
+fn of_phones(call: &Call, what: &What) -> Option<&'static str> {
+    let is = |number, kind: fn(&Leg) -> bool| call.legs.get(number).is_some_and(kind);
+    let found = [
+        (matches!(what, What::Unreachable { .. }), "unreachable"),
+        (matches!(what, What::Forwarded { .. }), "forwarded"),
+        (matches!(what, What::NotForwarded { .. }), "forwarding stopped"),
+        (matches!(what, What::PickedUpRinging { .. }), "picked up by a code"),
+        (matches!(what, What::Answered { leg } if is(leg, Leg::is_mobile)), "answered on a mobile"),
+        (
+            matches!(what, What::Transfers { leg, .. } if is(leg, |leg| leg.role.agent().is_none())),
+            "transferred by a trunk",
+        ),
+    ];
+    found.into_iter().find_map(|(is_so, name)| is_so.then_some(name))
 }
