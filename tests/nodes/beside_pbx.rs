@@ -85,7 +85,9 @@ fn start(media: &str) -> (Node, Line, Line) {
 fn cluster(takeover: &str) -> (Cluster, usize) {
     let flows = flows();
     let cluster = Cluster::start_with("127.0.61.1", 15, |_, text| {
-        text.replace("[flows]\n", &format!("[flows]\ndirectory = {flows:?}\n# ")) + takeover + ENTRIES
+        text.replace("[flows]\n", &format!("[flows]\ndirectory = {flows:?}\n# "))
+            + takeover
+            + ENTRIES
     });
     let [owner, _] = others(cluster.leader());
     Person::at(cluster.http(owner), "admin").sees("status", "/agreed", NEWEST);
@@ -217,7 +219,8 @@ impl Fax {
 
 /// Where a description takes T.38.
 fn image(message: &Message) -> SocketAddr {
-    Message::read(format!("\r\n\r\n{}", message.body().replace("m=image", "m=audio")).as_bytes()).audio()
+    Message::read(format!("\r\n\r\n{}", message.body().replace("m=image", "m=audio")).as_bytes())
+        .audio()
 }
 
 /// The PBX calls the adapter. Returns where each sends its audio.
@@ -323,7 +326,8 @@ fn a_refusal_of_t38_is_passed_back_and_the_call_stays_in_audio() {
         talk(&mut pbx, &mut adapter, ports, sample);
     }
     // Both offer at once, and the first offer has audio too.
-    let (both, crossing) = (pbx.sdp("sendrecv") + &fax.stream(), Fax::of(&adapter).sdp(&mut adapter));
+    let (both, crossing) =
+        (pbx.sdp("sendrecv") + &fax.stream(), Fax::of(&adapter).sdp(&mut adapter));
     pbx.reinvites(&both);
     adapter.is_reinvited();
     adapter.answers(491, "", "");

@@ -86,8 +86,13 @@ impl Drop for OpenLeads<'_> {
         if std::thread::panicking() {
             let file = self.0.join("replica/records.sqlite");
             let leads = Connection::open_with_flags(file, OpenFlags::SQLITE_OPEN_READ_ONLY)
-                .and_then(|records| records.query_row(open, [], |row| row.get::<_, Option<String>>(0)));
-            drop(std::io::Write::write_all(&mut std::io::stderr(), format!("open leads: {leads:?}\n").as_bytes()));
+                .and_then(|records| {
+                    records.query_row(open, [], |row| row.get::<_, Option<String>>(0))
+                });
+            drop(std::io::Write::write_all(
+                &mut std::io::stderr(),
+                format!("open leads: {leads:?}\n").as_bytes(),
+            ));
         }
     }
 }

@@ -309,7 +309,8 @@ fn linphone_forwards_a_direct_call_to_a_colleague() {
 #[test]
 fn a_direct_number_forwards_when_busy_unanswered_and_signed_out() {
     let ip = "127.0.161.8";
-    let forwarding = "extension = '201'\nforward_busy = 'person:bob'\nforward_no_answer = 'queue:sales'";
+    let forwarding =
+        "extension = '201'\nforward_busy = 'person:bob'\nforward_no_answer = 'queue:sales'";
     let entries = [
         QUEUES,
         &agent("ana", (ip, 5070), forwarding),

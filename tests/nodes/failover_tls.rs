@@ -37,13 +37,16 @@ fn cluster(prefix: &str, mode: &str) -> (Cluster, PathBuf) {
         agent("kim", 1),
         agent("lee", 2)
     );
-    let cluster =
-        Cluster::start_with(prefix, 15, |_, text| format!("{}\n{entries}", text.replacen("[sip]\n", &sections, 1)));
+    let cluster = Cluster::start_with(prefix, 15, |_, text| {
+        format!("{}\n{entries}", text.replacen("[sip]\n", &sections, 1))
+    });
     for node in 1..=3 {
         wait_until("the node acts, in the newest version", A_MINUTE, || {
             let token = cluster.log_in(node, "admin");
-            let (_, status) = get(cluster.http(node), "/api/v1/status", token.as_deref()).unwrap_or_default();
-            serde_json::from_str::<serde_json::Value>(&status).unwrap_or_default()["agreed"] == NEWEST
+            let (_, status) =
+                get(cluster.http(node), "/api/v1/status", token.as_deref()).unwrap_or_default();
+            serde_json::from_str::<serde_json::Value>(&status).unwrap_or_default()["agreed"]
+                == NEWEST
                 && cluster.metric(node, "tandem_lease_held") == Some(1.0)
         });
     }
@@ -117,7 +120,8 @@ fn a_phone_that_was_lost_with_the_node_of_its_call_is_reinvited_when_it_register
 #[test]
 fn a_phone_whose_node_is_lost_gets_no_calls_until_it_registers_again() {
     let (mut cluster, authority) = cluster("127.0.61.3", "reinvite");
-    let [mut kim, mut lee] = ["kim", "lee"].map(|user| Phone::new(user, Transport::Udp, &authority));
+    let [mut kim, mut lee] =
+        ["kim", "lee"].map(|user| Phone::new(user, Transport::Udp, &authority));
     kim.register(cluster.sip(3));
     lee.register(cluster.sip(2));
     let mut first = caller(&cluster, 1, "help");
@@ -146,7 +150,8 @@ fn a_phone_whose_node_is_lost_gets_no_calls_until_it_registers_again() {
 fn a_phone_picks_up_a_call_of_another_node_over_its_own_connection() {
     for (prefix, mode) in [("127.0.61.4", "reinvite"), ("127.0.61.5", "loopback")] {
         let (cluster, authority) = cluster(prefix, mode);
-        let [mut kim, mut lee] = ["kim", "lee"].map(|user| Phone::new(user, Transport::Tls, &authority));
+        let [mut kim, mut lee] =
+            ["kim", "lee"].map(|user| Phone::new(user, Transport::Tls, &authority));
         kim.register(cluster.sip(2));
         lee.register(cluster.sip(3));
         let mut alice = caller(&cluster, 1, "help");
@@ -173,7 +178,8 @@ fn a_phone_picks_up_a_call_of_another_node_over_its_own_connection() {
 #[test]
 fn an_unanswered_call_between_tls_phones_goes_on_over_their_new_connections() {
     let (mut cluster, authority) = cluster("127.0.61.6", "loopback");
-    let [mut kim, mut ben] = ["kim", "ben"].map(|user| Phone::new(user, Transport::Tls, &authority));
+    let [mut kim, mut ben] =
+        ["kim", "ben"].map(|user| Phone::new(user, Transport::Tls, &authority));
     kim.register(cluster.sip(2));
     ben.register(cluster.sip(2));
     ben.call("help");
@@ -242,7 +248,9 @@ fn a_backlog_of_datagrams_refuses_calls_over_udp_but_not_over_tcp() {
     let (_flooding, ended) = std::sync::mpsc::channel::<()>();
     // What the reader of a flooded socket reports.
     std::thread::spawn(move || {
-        while ended.recv_timeout(Duration::from_millis(2)) == Err(std::sync::mpsc::RecvTimeoutError::Timeout) {
+        while ended.recv_timeout(Duration::from_millis(2))
+            == Err(std::sync::mpsc::RecvTimeoutError::Timeout)
+        {
             dispatcher.backlog(Duration::from_secs(1));
         }
     });

@@ -194,7 +194,8 @@ fn the_wire_accuses_nobody_where_it_saw_only_a_part() {
 
 #[test]
 fn two_calls_from_one_invite_are_found_at_one_node_and_between_nodes() {
-    let accepted = |id: CallId, ms: u64, invite: &str| format!("{} accepted {id} 00 100 {invite}", BEGAN + ms);
+    let accepted =
+        |id: CallId, ms: u64, invite: &str| format!("{} accepted {id} 00 100 {invite}", BEGAN + ms);
     let alive = BTreeSet::from([call(1), call(2)]);
     let found = |ms, invite| {
         let lines = [accepted(call(1), 0, "aa"), accepted(call(2), ms, invite)];

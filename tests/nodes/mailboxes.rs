@@ -146,14 +146,21 @@ fn a_persons_voicemail_is_theirs_alone_and_is_mailed_when_its_transcript_is_done
 
     ana.sees(EVERYTHING, "/items/0/person", "ana");
     assert_eq!(kinds(&admin, "messages?person=ana"), ["voicemail"]);
-    for (who, path) in [(&ana, "messages"), (&admin, "messages"), (&sue, EVERYTHING), (&sue, "messages?queue=@ana")] {
+    for (who, path) in [
+        (&ana, "messages"),
+        (&admin, "messages"),
+        (&sue, EVERYTHING),
+        (&sue, "messages?queue=@ana"),
+    ] {
         assert_eq!(kinds(who, path), [""; 0], "{path}");
     }
     assert_eq!(sue.tries("GET", "messages?person=ana", "").0, 403);
     let result = PassResult { lines: vec![line], ..PassResult::default() };
     transcribe(Command::Finish { recording: id.clone(), result });
     for who in [&ana, &admin] {
-        wait_until("it is found", A_MINUTE, || who.gets("search?q=boiler").to_string().contains(&id));
+        wait_until("it is found", A_MINUTE, || {
+            who.gets("search?q=boiler").to_string().contains(&id)
+        });
         assert_eq!(download(at, &id, &who.token).0, 200);
     }
     admin.sees(&format!("{CUSTOMER}/timeline"), "/items/0/recordings/0", id.as_str());
@@ -197,7 +204,9 @@ fn a_missed_call_reaches_only_its_person_if_they_ask_and_is_erased_with_its_call
     assert_eq!((&entry["queue"], &entry["number"]), (&json!(""), &json!(ZELDA)));
     assert_eq!(download(at, entry["id"].as_str().unwrap(), &ben.token).0, 404);
     let timeline = admin.gets(&format!("{CUSTOMER}/timeline")).to_string();
-    assert!(timeline.contains(entry["call"].as_str().unwrap()) && !timeline.contains("missed-call"));
+    assert!(
+        timeline.contains(entry["call"].as_str().unwrap()) && !timeline.contains("missed-call")
+    );
 
     // The queue's voicemail is to be mailed, and there is no mail channel.
     let alarm = "voicemail was not mailed to team@example.com: there is no mail channel";

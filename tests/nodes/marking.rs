@@ -57,7 +57,8 @@ fn audio_and_sip_are_marked_over_ipv4_and_ipv6_udp_and_tcp() {
         let _network = Network::lay();
         let all = Protocol::from_raw(NonZero::new(u32::from(3_u16.to_be())).unwrap());
         let flags = SocketFlags::CLOEXEC | SocketFlags::NONBLOCK;
-        let capture = socket_with(AddressFamily::PACKET, SocketType::DGRAM, flags, Some(all)).unwrap();
+        let capture =
+            socket_with(AddressFamily::PACKET, SocketType::DGRAM, flags, Some(all)).unwrap();
         enlarge_buffer(&capture);
         let _trunks = ["127.0.0.1:5090", "[::1]:5090"].map(|at| TcpListener::bind(at).unwrap());
         let file = fresh_directory("marks").join("node.toml");
@@ -81,7 +82,8 @@ fn audio_and_sip_are_marked_over_ipv4_and_ipv6_udp_and_tcp() {
             stream.read_exact(&mut [0; 2]).unwrap();
             (line, stream)
         });
-        let kinds = [("SIP over UDP", sip), ("accepted TCP", sip), ("opened TCP", sip), ("audio", audio)];
+        let kinds =
+            [("SIP over UDP", sip), ("accepted TCP", sip), ("opened TCP", sip), ("audio", audio)];
         let expected: BTreeSet<_> =
             kinds.into_iter().flat_map(|(kind, mark)| [(4, kind, mark), (6, kind, mark)]).collect();
         let (mut seen, mut packet) = (BTreeSet::new(), [0; 64]);
@@ -145,7 +147,8 @@ fn a_call_whose_key_has_an_mki_is_heard_before_and_after_a_takeover() {
         wait_until("the echo comes", A_MINUTE, || {
             sequence += 1;
             let time = (u32::from(sequence) * 160).to_be_bytes();
-            let packet = [&[0x80, 0][..], &sequence.to_be_bytes(), &time, b"ssrc", &[sample; 160]].concat();
+            let packet =
+                [&[0x80, 0][..], &sequence.to_be_bytes(), &time, b"ssrc", &[sample; 160]].concat();
             let (body, tag) = session.protect(&packet, &mut buffer).unwrap().split_at(packet.len());
             socket.send_to(&[body, &[0, 1], tag].concat(), answer.audio()).unwrap();
             socket.recv(&mut buffer).is_ok_and(|length| {
@@ -164,8 +167,10 @@ fn a_leg_keeps_its_mki_in_every_version_and_its_released_bytes() {
     let node = Inside::start("127.0.61.31", &format!("{ECHO}{SBC}"), &[]);
     node.wait_for_newest_version();
     let _call = calls_with_an_mki(node.sip());
-    let wire = node.looks_at(|center| center.calls().next().unwrap().legs[&LegNumber::FIRST].wire.clone());
-    let mki = |wire: &Wire| CommittedLeg::decode(wire).unwrap().agreed.unwrap().srtp.unwrap().mki_bytes;
+    let wire =
+        node.looks_at(|center| center.calls().next().unwrap().legs[&LegNumber::FIRST].wire.clone());
+    let mki =
+        |wire: &Wire| CommittedLeg::decode(wire).unwrap().agreed.unwrap().srtp.unwrap().mki_bytes;
     let mut leg = CommittedLeg::decode(&wire).unwrap();
     let released = leg.encode(5);
     assert_eq!([mki(&leg.encode(NEWEST)), mki(&released)], [Some(2); 2]);
@@ -176,7 +181,8 @@ fn a_leg_keeps_its_mki_in_every_version_and_its_released_bytes() {
 /// Writes `NAME.key`, and `NAME.pem` as gateways have it: self-signed, of version 1, without a host name.
 fn make_certificate(folder: &Path, name: &str, kind: &str) {
     let openssl = |words: String| {
-        let done = Command::new("openssl").args(words.split(' ')).current_dir(folder).output().unwrap();
+        let done =
+            Command::new("openssl").args(words.split(' ')).current_dir(folder).output().unwrap();
         assert!(done.status.success(), "{done:?}");
         String::from_utf8_lossy(&[done.stdout, done.stderr].concat()).into_owned()
     };
@@ -223,7 +229,8 @@ fn a_pinned_version_1_certificate_is_accepted_only_from_the_holder_of_its_key() 
     let file = |name: &str, ending: &str| folder.join(format!("{name}.{ending}"));
     // What is pinned, what the server shows, and what it signs with.
     let cases = [["rsa"; 3], ["ec"; 3], ["ec", "ec", "other"], ["ec", "other", "other"]];
-    let cases: Vec<_> = (5061..).zip(cases.iter().flat_map(|case| [(case, &TLS12), (case, &TLS13)])).collect();
+    let cases: Vec<_> =
+        (5061..).zip(cases.iter().flat_map(|case| [(case, &TLS12), (case, &TLS13)])).collect();
     let trunk = |(port, ([pinned, ..], _)): &(u16, (&[&str; 3], _))| {
         format!(
             "[[number]]\nnumber = 'to{port}'\noutside = '{port}1'\n[[trunk]]\nname = 't{port}'\nprefix = '{port}'\n\
@@ -233,13 +240,17 @@ fn a_pinned_version_1_certificate_is_accepted_only_from_the_holder_of_its_key() 
     };
     let node = Inside::start("127.0.61.40", &cases.iter().map(trunk).collect::<String>(), &[]);
     for (port, (&[pinned, shown, key], version)) in cases {
-        let (listener, mut caller) = (TcpListener::bind(("127.0.61.41", port)).unwrap(), node.phone());
+        let (listener, mut caller) =
+            (TcpListener::bind(("127.0.61.41", port)).unwrap(), node.phone());
         let offer = caller.sdp("sendrecv");
         caller.calls("ana", &format!("to{port}"), &offer);
         match first_bytes(&listener, version, (&file(shown, "pem"), &file(key, "key"))) {
             Ok(bytes) => assert_eq!((&bytes, key), (b"INVITE", pinned), "{version:?}"),
             Err(error) => {
-                assert!(key != pinned && error.to_string().contains("alert"), "{key} {version:?}: {error}");
+                assert!(
+                    key != pinned && error.to_string().contains("alert"),
+                    "{key} {version:?}: {error}"
+                );
             }
         }
     }

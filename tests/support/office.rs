@@ -14,7 +14,9 @@ const AGENT: u8 = 0x22;
 
 /// An agent who is always ready, with a phone at this port and further keys.
 pub fn agent(id: &str, (ip, port): (&str, u16), keys: &str) -> String {
-    format!("[[agent]]\nid = '{id}'\ndevice = 'sip:{id}@{ip}:{port}'\nalways_ready = true\n{keys}\n")
+    format!(
+        "[[agent]]\nid = '{id}'\ndevice = 'sip:{id}@{ip}:{port}'\nalways_ready = true\n{keys}\n"
+    )
 }
 
 impl Inside {

@@ -138,7 +138,8 @@ fn contact_center() {
                 .collect(),
             shows: None,
             skills: BTreeMap::new(),
-            supervises: Vec::new(), forwarding: None,
+            supervises: Vec::new(),
+            forwarding: None,
         };
         directory.agents.insert(AgentId::parse(&format!("a{a:05}")).expect("good"), config);
     }

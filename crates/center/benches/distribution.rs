@@ -97,7 +97,8 @@ fn directory(strategy: Strategy, agents: u64, queues: u64) -> Directory {
             queues: serves.into_iter().map(queue).collect(),
             shows: None,
             skills: BTreeMap::from([("tax".into(), 1 + (number % 50) as u8)]),
-            supervises: Vec::new(), forwarding: None,
+            supervises: Vec::new(),
+            forwarding: None,
         };
         let id = AgentId::parse(&format!("a{number:05}")).expect("a good name");
         directory.agents.insert(id, config);

@@ -52,7 +52,8 @@ fn staffed() -> Center {
             queues: (0..10).map(|of| queue(number + of * 97)).collect(),
             shows: None,
             skills: Default::default(),
-            supervises: Vec::new(), forwarding: None,
+            supervises: Vec::new(),
+            forwarding: None,
         };
         directory.agents.insert(agent(number), config);
     }

@@ -98,7 +98,8 @@ impl Call {
     #[must_use]
     pub fn screen_variables(&self) -> std::collections::BTreeMap<String, String> {
         let note = self.variables.iter().filter(|(name, _)| {
-            [control::NOTE, control::NOTE_BY, reconnect::CUT_OFF_FROM, crate::flow::CALLER_VERSTAT].contains(name)
+            [control::NOTE, control::NOTE_BY, reconnect::CUT_OFF_FROM, crate::flow::CALLER_VERSTAT]
+                .contains(name)
         });
         let mut shown = self.data.clone();
         shown.extend(note.map(|(name, value)| (name.to_owned(), value.to_owned())));

@@ -93,9 +93,9 @@ pub use ids::{
 pub use invariants::Violation;
 pub use leg::Elsewhere;
 pub use legacy::publication::TextPublication;
-pub use mailbox::MessageKind;
-pub use notice::Notice;
+pub use mailbox::{MessageKind, PERSONAL_VOICEMAIL};
 pub use messages::MESSAGES_OF_QUEUE_MAX;
+pub use notice::Notice;
 pub use outcome::{Outcome, Touched};
 pub use own_password::{OwnPassword, PasswordChange};
 pub use queue::Queue;

@@ -10,7 +10,7 @@ use crate::{AgentId, CallId, QueueId, RecordingId};
 const OF_PERSON: char = '@';
 
 /// The built-in flow that records for a person's mailbox.
-pub(crate) const PERSONAL_VOICEMAIL: &str = "built-in:voicemail";
+pub const PERSONAL_VOICEMAIL: &str = "built-in:voicemail";
 
 /// What waits in a mailbox. Only voicemail has a recording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

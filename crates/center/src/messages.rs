@@ -62,10 +62,11 @@ impl Center {
         let name = call.message().filter(|_| is_said || call.has_spoken())?;
         let place = call.in_flow()?;
         let Action::Record { queue, .. } = &place.act.action else { return None };
-        let queue = match call.missed_by.as_ref().filter(|_| &*place.flow.name == PERSONAL_VOICEMAIL) {
-            Some(person) => QueueId::mailbox_of(person)?,
-            None => QueueId::parse(queue).ok()?,
-        };
+        let queue =
+            match call.missed_by.as_ref().filter(|_| &*place.flow.name == PERSONAL_VOICEMAIL) {
+                Some(person) => QueueId::mailbox_of(person)?,
+                None => QueueId::parse(queue).ok()?,
+            };
         let heard_ms = u64::from(place.position.offset_ms) + at.since_ms(place.heard_at);
         let message = Message {
             id: name.clone(),
@@ -100,7 +101,8 @@ impl Center {
             let oldest = oldest.id.clone();
             self.end_message(turn, &queue, oldest, None);
         }
-        let (audience, waiting) = (audience_of(&queue), crate::apply::count(self.message_count(&queue)));
+        let (audience, waiting) =
+            (audience_of(&queue), crate::apply::count(self.message_count(&queue)));
         let what = Happened::MessageLeft { message: name, queue, waiting };
         turn.outcome.events.push(Event { audience, what });
     }

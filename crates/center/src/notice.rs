@@ -50,7 +50,9 @@ impl Directory {
     /// The same as prompts.
     pub(crate) fn built_in_prompts(&self, english: &str, chinese: &str) -> Vec<Prompt> {
         let texts = self.in_its_languages(english, chinese).into_iter();
-        texts.map(|(language, text)| Prompt::Text { language: language.into(), text: text.into() }).collect()
+        texts
+            .map(|(language, text)| Prompt::Text { language: language.into(), text: text.into() })
+            .collect()
     }
 }
 
@@ -60,7 +62,8 @@ impl Call {
         if self.legs.get(&number)?.awaits_key() {
             return Some(Notice::PressToAccept);
         }
-        let is_lost = |leg: LegNumber| self.legs.get(&leg).is_some_and(|leg| leg.unreachable.is_some());
+        let is_lost =
+            |leg: LegNumber| self.legs.get(&leg).is_some_and(|leg| leg.unreachable.is_some());
         let is_alone = usual.voices().next().is_some() && usual.voices().all(is_lost);
         let waits = self.cut_off_from.is_some()
             && number == self.served

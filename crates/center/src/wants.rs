@@ -16,8 +16,8 @@ use crate::call::{
 };
 use crate::dialer::Listen;
 use crate::flow::Action;
-use crate::notice::Notice;
 use crate::ids::LegNumber;
+use crate::notice::Notice;
 use crate::supervision::{Supervision, SupervisionMode};
 
 /// What a call wants. A leg that exists on the wire and is not mentioned is to be ended like
@@ -112,9 +112,12 @@ impl Hears {
         let (one, more) = match self {
             Self::Leg(number) => (Some(*number), None),
             Self::Mix(legs) => (None, Some(legs)),
-            Self::Nothing | Self::Music | Self::Ringback | Self::Prompts { .. } | Self::Echo | Self::Notice(_) => {
-                (None, None)
-            }
+            Self::Nothing
+            | Self::Music
+            | Self::Ringback
+            | Self::Prompts { .. }
+            | Self::Echo
+            | Self::Notice(_) => (None, None),
         };
         one.into_iter().chain(more.into_iter().flatten().copied())
     }

@@ -123,7 +123,11 @@ pub(crate) fn data(folder: &Path, node: usize) -> PathBuf {
 }
 
 /// What is different at each node.
-pub(crate) fn own(folder: &Path, (addresses, with_calls): (Addresses, usize), node: usize) -> String {
+pub(crate) fn own(
+    folder: &Path,
+    (addresses, with_calls): (Addresses, usize),
+    node: usize,
+) -> String {
     let (ip, service) = (addresses.node(node), addresses.service(node));
     let mut text = format!(
         "[node]\nid = {}\ndata = {:?}\ndrain_seconds = 0\n\n\
@@ -227,7 +231,10 @@ fn people(cast: &Cast) -> String {
             Person::HasVoicemail => "voicemail = true".to_owned(),
             Person::Forwards => format!("forward_signed_out = '{phone}'"),
         };
-        let _ = write!(text, "[[number]]\nnumber = '{id}'\nagent = '{id}'\n\n[[agent]]\nid = '{id}'\n{keys}\n\n");
+        let _ = write!(
+            text,
+            "[[number]]\nnumber = '{id}'\nagent = '{id}'\n\n[[agent]]\nid = '{id}'\n{keys}\n\n"
+        );
         let is_mobile = |(number, _): &&(String, _)| person == Person::OnMobile && *number == phone;
         if let Some((_, address)) = cast.targets.iter().find(is_mobile) {
             // A callee tells the calls apart by the number that it is shown.

@@ -78,8 +78,10 @@ impl Srtp {
             .split_once("inline:")
             .and_then(|(_, rest)| STANDARD.decode(rest.get(..40)?).ok()?.try_into().ok());
         if let (None, Some(receive)) = (&self.session, key) {
-            self.session =
-                Some(Box::new(Session::new(Keys { send: self.key, receive, tag_bytes: 10, mki_bytes: 0 }, 0)));
+            self.session = Some(Box::new(Session::new(
+                Keys { send: self.key, receive, tag_bytes: 10, mki_bytes: 0 },
+                0,
+            )));
         }
     }
 

@@ -108,18 +108,31 @@ impl Machines {
             let (program, arguments) = line.split_once(' ').unwrap_or((line, ""));
             run(self.command(machine, Path::new(program)).args(arguments.split(' ')))
         };
-        self.at(gateway, AGENTS).inside(|_| std::fs::write("/proc/sys/net/ipv4/ip_forward", "1"))?;
+        self.at(gateway, AGENTS)
+            .inside(|_| std::fs::write("/proc/sys/net/ipv4/ip_forward", "1"))?;
         for node in 0..NODES {
             let (private, public) = (addresses.node(node), addresses.service(node));
             at(node, &format!("ip route add default via {}", addresses.router()))?;
-            at(gateway, &format!("iptables -w -t nat -A PREROUTING -d {public} -j DNAT --to {private}"))?;
-            at(gateway, &format!("iptables -w -t nat -A POSTROUTING -s {private} -j SNAT --to {public}"))?;
+            at(
+                gateway,
+                &format!("iptables -w -t nat -A PREROUTING -d {public} -j DNAT --to {private}"),
+            )?;
+            at(
+                gateway,
+                &format!("iptables -w -t nat -A POSTROUTING -s {private} -j SNAT --to {public}"),
+            )?;
         }
         // Nobody outside reaches a private address.
-        at(gateway, "iptables -w -A FORWARD -o eth0 -m conntrack ! --ctstate DNAT,ESTABLISHED,RELATED -j DROP")?;
+        at(
+            gateway,
+            "iptables -w -A FORWARD -o eth0 -m conntrack ! --ctstate DNAT,ESTABLISHED,RELATED -j DROP",
+        )?;
         for (machine, address) in [(home, AGENTS), (home + 1, TRUNK)] {
             let (way, place) = (Ipv4Addr::from(u32::from(address) - 1), self.place(machine));
-            at(gateway, &format!("ip link add name out{machine} up type veth peer name eth0 netns {place}"))?;
+            at(
+                gateway,
+                &format!("ip link add name out{machine} up type veth peer name eth0 netns {place}"),
+            )?;
             at(gateway, &format!("ip address add {way}/24 dev out{machine}"))?;
             at(machine, "ip link set lo up")?;
             at(machine, "ip link set eth0 up")?;

@@ -38,7 +38,9 @@ impl Means {
     /// Whether each node is on a machine of its own.
     pub(crate) fn has_machines(self) -> bool {
         match self {
-            Self::Interface | Self::InterfaceFromHome | Self::Hook | Self::Sites | Self::Cloud => true,
+            Self::Interface | Self::InterfaceFromHome | Self::Hook | Self::Sites | Self::Cloud => {
+                true
+            }
             Self::Loopback | Self::Encrypted | Self::Reinvite => false,
         }
     }

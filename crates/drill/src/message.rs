@@ -72,7 +72,8 @@ impl Message {
             return None;
         }
         let vias: String = self.headers("Via").map(|via| format!("Via: {via}\r\n")).collect();
-        let [from, to, call, cseq] = ["From", "To", "Call-ID", "CSeq"].map(|name| self.header(name));
+        let [from, to, call, cseq] =
+            ["From", "To", "Call-ID", "CSeq"].map(|name| self.header(name));
         let tag = if to.contains("tag=") { "" } else { ";tag=busy" };
         Some(format!(
             "SIP/2.0 {status}\r\n{vias}From: {from}\r\nTo: {to}{tag}\r\nCall-ID: {call}\r\n\

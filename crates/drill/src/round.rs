@@ -460,7 +460,11 @@ pub(super) async fn wait_until_up(cluster: &mut Cluster) -> anyhow::Result<()> {
 }
 
 /// The voicemail or callback entries that this query finds at a node.
-pub(super) async fn messages(cluster: &Cluster, node: usize, query: &str) -> anyhow::Result<Vec<MessageView>> {
+pub(super) async fn messages(
+    cluster: &Cluster,
+    node: usize,
+    query: &str,
+) -> anyhow::Result<Vec<MessageView>> {
     let mut server = Server::new(&cluster.base(node))?;
     server.log_in(ADMINISTRATOR, &Secret::new(PASSWORD)).await?;
     let path = format!("/api/v1/messages?{query}&limit={RECORDS_MAX}");
@@ -468,7 +472,11 @@ pub(super) async fn messages(cluster: &Cluster, node: usize, query: &str) -> any
 }
 
 /// What is in the mailboxes of the people who were called.
-async fn voicemail(cluster: &Cluster, node: usize, cast: &Cast) -> anyhow::Result<Vec<MessageView>> {
+async fn voicemail(
+    cluster: &Cluster,
+    node: usize,
+    cast: &Cast,
+) -> anyhow::Result<Vec<MessageView>> {
     let mut all = Vec::new();
     for call in cast.calls.iter().filter(|call| call.phase == Phase::Voicemail) {
         all.extend(messages(cluster, node, &format!("person={}", call.dials)).await?);

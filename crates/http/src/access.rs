@@ -12,7 +12,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::record::SegmentKind;
 use tandem_center::recordings::{Action, Doing, Reading, Use};
-use tandem_center::{Cdr, Center, Command, MessageKind, Millis, RecordingId};
+use tandem_center::{Cdr, Center, Command, MessageKind, Millis, PERSONAL_VOICEMAIL, RecordingId};
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::{Role, word};
@@ -40,9 +40,6 @@ const REMEMBERED_MAX: usize = 256;
 
 /// Bytes of a question in an entry; the rest is cut.
 const DETAIL_BYTES_MAX: usize = 500;
-
-/// The flow that records for a person's mailbox, as call records name it.
-const PERSONAL_VOICEMAIL: &str = "built-in:voicemail";
 
 /// Somebody who asks for recordings, and from where.
 #[derive(Debug)]

@@ -240,7 +240,8 @@ async fn authorize(api: &Api, who: &Principal, effect: &ClientCommand) -> Result
     let message = RecordingId(of.message.as_str().into());
     let refusal = read(&*api.backend, Freshness::Local, move |center| {
         let directory = center.directory();
-        let is_closed = |id: &&QueueId| queues.as_ref().is_some_and(|own| !own.contains(&id.to_string()));
+        let is_closed =
+            |id: &&QueueId| queues.as_ref().is_some_and(|own| !own.contains(&id.to_string()));
         let people = directory.agents.keys().filter(|id| !may_open_mailbox_of(&who, id.as_str()));
         let closed = directory.queues.keys().filter(is_closed).cloned();
         let mut closed = closed.chain(people.filter_map(QueueId::mailbox_of));

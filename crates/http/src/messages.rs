@@ -87,7 +87,8 @@ pub(super) async fn list(
         MessageKindFilter::All => None,
     };
     // One more tells whether there is a next page.
-    let ask = MessageQuery { queues, person, kind, waiting: query.waiting, after, limit: limit + 1 };
+    let ask =
+        MessageQuery { queues, person, kind, waiting: query.waiting, after, limit: limit + 1 };
     let reader = reader(&api).await?;
     let found = reader.ask(move |from| messages(from, &ask)).await?;
     let cursor = |message: &MessageView| format!("{}-{}", message.left, message.id);

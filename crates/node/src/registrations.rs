@@ -37,7 +37,9 @@ pub fn encode(registered: &Registered) -> Wire {
     }
     let nodes = Vec::from_iter(registered.bindings.iter().map(|binding| binding.node));
     let mut head = match u8::try_from(nodes.len()) {
-        Ok(count) if nodes.iter().any(|node| *node != 0) => [&[WITH_NODES, count], &nodes[..]].concat(),
+        Ok(count) if nodes.iter().any(|node| *node != 0) => {
+            [&[WITH_NODES, count], &nodes[..]].concat()
+        }
         Ok(_) | Err(_) => Vec::new(),
     };
     let bytes = if registered.bindings.iter().all(|binding| binding.path.is_empty()) {

@@ -259,7 +259,12 @@ fn nowhere(config: &Config) -> anyhow::Result<Place> {
     let listen = config.cluster.listen.context("members need cluster.listen")?;
     let address = ServiceAddress { sip: vec![listen], media: None, names: Names::default() };
     let own = Station::new(None, &address).context("members need cluster.listen")?;
-    Ok(Place { backend: None, sockets: SipSockets::new(false, None, tandem_settings::dscp::Dscp::CS3), home: None, own })
+    Ok(Place {
+        backend: None,
+        sockets: SipSockets::new(false, None, tandem_settings::dscp::Dscp::CS3),
+        home: None,
+        own,
+    })
 }
 
 /// Nodes on one machine can bind each other's addresses, even those of a process that is stopped.

@@ -40,17 +40,25 @@ impl Node {
     }
 
     /// `introduction` gives the language.
-    async fn voicemail_clip(&self, id: &RecordingId, introduction: &Prompt) -> anyhow::Result<Clip> {
+    async fn voicemail_clip(
+        &self,
+        id: &RecordingId,
+        introduction: &Prompt,
+    ) -> anyhow::Result<Clip> {
         let error = match self.voicemail_wav(id).await {
             Ok(file) => return Ok(spawn_blocking(move || Clip::from_wav(&file)).await??),
             Err(error) => error,
         };
         tracing::warn!(recording = %id, %error, "a voicemail cannot be played");
-        let (language, text) = match matches!(introduction, Prompt::Text { language, .. } if language == "zh") {
+        let (language, text) = match matches!(introduction, Prompt::Text { language, .. } if language == "zh")
+        {
             true => ("zh", "这条留言暂时无法播放。"),
             false => ("en", "This message cannot be played now."),
         };
-        Ok(self.prompts.clip(&Prompt::Text { language: language.into(), text: text.into() }).await?)
+        Ok(self
+            .prompts
+            .clip(&Prompt::Text { language: language.into(), text: text.into() })
+            .await?)
     }
 
     /// A voicemail as a WAV file with one channel, up to [`SECONDS_MAX`].
@@ -58,7 +66,9 @@ impl Node {
     /// # Errors
     /// It is deleted or lost, or a node that has a part does not answer in time.
     pub async fn voicemail_wav(&self, id: &RecordingId) -> anyhow::Result<Vec<u8>> {
-        timeout(TIMEOUT, self.read_voicemail(id)).await.context("the recording was not read in time")?
+        timeout(TIMEOUT, self.read_voicemail(id))
+            .await
+            .context("the recording was not read in time")?
     }
 
     async fn read_voicemail(&self, id: &RecordingId) -> anyhow::Result<Vec<u8>> {

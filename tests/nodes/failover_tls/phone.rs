@@ -46,13 +46,15 @@ pub(super) struct Dialog {
 impl Dialog {
     /// Of a call to the phone.
     pub(super) fn of_invite(invite: &Request) -> Self {
-        let [from, to] = [HeaderName::To, HeaderName::From].map(|name| invite.header_str(name).unwrap());
+        let [from, to] =
+            [HeaderName::To, HeaderName::From].map(|name| invite.header_str(name).unwrap());
         Self { from: format!("{from};tag=phone"), to: to.into(), call_id: invite.call_id().into() }
     }
 
     /// Of a call that the phone has made.
     pub(super) fn of_answer(answer: &Response) -> Self {
-        let [from, to] = [HeaderName::From, HeaderName::To].map(|name| answer.header_str(name).unwrap().into());
+        let [from, to] =
+            [HeaderName::From, HeaderName::To].map(|name| answer.header_str(name).unwrap().into());
         Self { from, to, call_id: answer.call_id().into() }
     }
 }
@@ -61,7 +63,16 @@ impl Phone {
     pub(super) fn new(user: &'static str, transport: Transport, authority: &Path) -> Self {
         let udp = UdpSocket::bind("127.0.0.202:0").unwrap();
         udp.set_read_timeout(Some(Duration::from_millis(100))).unwrap();
-        Self { user, transport, authority: authority.into(), udp, stream: None, cseq: 0, unread: Vec::new(), known: Vec::new() }
+        Self {
+            user,
+            transport,
+            authority: authority.into(),
+            udp,
+            stream: None,
+            cseq: 0,
+            unread: Vec::new(),
+            known: Vec::new(),
+        }
     }
 
     /// Connects as soon as the node listens.
@@ -82,7 +93,8 @@ impl Phone {
         let stream: Box<dyn Stream> = if self.transport == Transport::Tls {
             let mut roots = RootCertStore::empty();
             roots.add(CertificateDer::from_pem_file(&self.authority).unwrap()).unwrap();
-            let config = ClientConfig::builder().with_root_certificates(roots).with_no_client_auth();
+            let config =
+                ClientConfig::builder().with_root_certificates(roots).with_no_client_auth();
             let tls = ClientConnection::new(Arc::new(config), node.ip().into()).unwrap();
             Box::new(StreamOwned::new(tls, socket))
         } else {
@@ -114,7 +126,11 @@ impl Phone {
 
     fn new_dialog(&self, to: &str, name: &str) -> Dialog {
         let (user, to) = (self.user, format!("<sip:{to}@tandem>"));
-        Dialog { from: format!("<sip:{user}@tandem>;tag=phone"), to, call_id: format!("{user}.{name}") }
+        Dialog {
+            from: format!("<sip:{user}@tandem>;tag=phone"),
+            to,
+            call_id: format!("{user}.{name}"),
+        }
     }
 
     pub(super) fn request(&mut self, method: &Method, dialog: &Dialog, headers: &str) {
@@ -130,7 +146,8 @@ impl Phone {
 
     pub(super) fn respond(&mut self, request: &Request, status: u16) {
         let header = |name| request.header_str(name).unwrap();
-        let (via, from, to) = (header(HeaderName::Via), header(HeaderName::From), header(HeaderName::To));
+        let (via, from, to) =
+            (header(HeaderName::Via), header(HeaderName::From), header(HeaderName::To));
         let tag = if request.to_tag().is_none() { ";tag=phone" } else { "" };
         let head = format!(
             "SIP/2.0 {status} Test\r\nVia: {via}\r\nFrom: {from}\r\nTo: {to}{tag}\r\nCall-ID: {}\r\nCSeq: {}\r\n",
@@ -153,13 +170,16 @@ impl Phone {
 
     fn send(&mut self, head: &str, has_sdp: bool) {
         let audio = match self.transport {
-            Transport::Tls => format!("SAVP 0\r\na=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:{}", "A".repeat(40)),
+            Transport::Tls => {
+                format!("SAVP 0\r\na=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:{}", "A".repeat(40))
+            }
             Transport::Udp | Transport::Tcp | Transport::Sealed => "AVP 0".into(),
         };
         let sdp = format!(
             "v=0\r\no=- 1 1 IN IP4 127.0.0.250\r\ns=-\r\nc=IN IP4 127.0.0.250\r\nt=0 0\r\nm=audio 4000 RTP/{audio}\r\n"
         );
-        let (kind, body) = if has_sdp { ("Content-Type: application/sdp\r\n", &*sdp) } else { ("", "") };
+        let (kind, body) =
+            if has_sdp { ("Content-Type: application/sdp\r\n", &*sdp) } else { ("", "") };
         let text = format!(
             "{head}Contact: <sip:{}@{INSIDE};transport={}>\r\n{kind}Content-Length: {}\r\n\r\n{body}",
             self.user,
@@ -172,10 +192,15 @@ impl Phone {
         }
     }
 
-    pub(super) fn request_where(&mut self, method: &Method, is_it: impl Fn(&Request) -> bool) -> Request {
+    pub(super) fn request_where(
+        &mut self,
+        method: &Method,
+        is_it: impl Fn(&Request) -> bool,
+    ) -> Request {
         let name = |request: &Request| format!("{} {}", request.call_id(), request.cseq());
         let known = self.known.clone();
-        let is_new = |request: &Request| request.method() == method && !known.contains(&name(request));
+        let is_new =
+            |request: &Request| request.method() == method && !known.contains(&name(request));
         let found = self.receive(method.as_str(), |message| {
             matches!(message, Message::Request(request) if is_new(request) && is_it(request))
         });
@@ -194,11 +219,14 @@ impl Phone {
 
     /// The next final response to a request of this method.
     pub(super) fn response(&mut self, method: &Method) -> Response {
-        self.response_where(|response| response.cseq().method == *method && !response.is_provisional())
+        self.response_where(|response| {
+            response.cseq().method == *method && !response.is_provisional()
+        })
     }
 
     pub(super) fn response_where(&mut self, is_it: impl Fn(&Response) -> bool) -> Response {
-        let found = self.receive("a response", |it| matches!(it, Message::Response(it) if is_it(it)));
+        let found =
+            self.receive("a response", |it| matches!(it, Message::Response(it) if is_it(it)));
         found.into_response().unwrap()
     }
 
@@ -214,7 +242,9 @@ impl Phone {
                     }
                     None => {
                         let length = self.udp.recv(&mut buffer).ok();
-                        self.unread.extend(length.map(|length| Message::parse(&buffer[..length]).unwrap()));
+                        self.unread.extend(
+                            length.map(|length| Message::parse(&buffer[..length]).unwrap()),
+                        );
                     }
                 }
             }

@@ -171,7 +171,11 @@ struct Address {
 impl PortPool {
     /// `shared`: on one machine, the ports of a process that is stopped can be taken over; the
     /// kernel gives datagrams to the socket that was bound last.
-    pub(super) fn new(ports: RangeInclusive<u16>, shared: bool, dscp: Dscp) -> Result<Arc<Self>, StartError> {
+    pub(super) fn new(
+        ports: RangeInclusive<u16>,
+        shared: bool,
+        dscp: Dscp,
+    ) -> Result<Arc<Self>, StartError> {
         let (first, last) = ports.into_inner();
         let no_pairs = StartError::NoPairs { first, last };
         let even = u32::from(first).next_multiple_of(2);
@@ -449,7 +453,8 @@ mod tests {
     #[test]
     fn a_takeover_does_not_reuse_a_socket_that_the_frozen_node_has_bound_since() {
         let (ip, port) = (IpAddr::V4(Ipv4Addr::LOCALHOST), 29_900);
-        let [adopter, frozen] = [(); 2].map(|()| PortPool::new(port..=port + 1, true, Dscp::EF).unwrap());
+        let [adopter, frozen] =
+            [(); 2].map(|()| PortPool::new(port..=port + 1, true, Dscp::EF).unwrap());
         adopter.forget(ip);
         drop(adopter.reserve(ip).unwrap());
         let _still_bound = frozen.reserve(ip).unwrap();

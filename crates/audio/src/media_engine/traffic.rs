@@ -11,7 +11,8 @@ use std::time::Duration;
 use tandem_media::frame::{FRAME_SAMPLES_8K, FRAME_SAMPLES_MAX, Rate};
 use tandem_media::mix::Mixer;
 use tandem_media::port::{
-    FaxInput, FaxOutput, FaxTransport, Heard, PACKET_BYTES_MAX, Port, PortKey, Refused, Source, What,
+    FaxInput, FaxOutput, FaxTransport, Heard, PACKET_BYTES_MAX, Port, PortKey, Refused, Source,
+    What,
 };
 use tandem_media::rtcp::REPORT_BYTES_MAX;
 use tandem_media::rtp::DATAGRAM_BYTES_MAX;

@@ -56,7 +56,8 @@ impl Announcement {
 }
 
 /// The beginning of a built-in flow, up to where its first step says what is next.
-pub(super) const ANSWER: &str = "title = 'Announcement'\nstart = 'answer'\n[steps.answer]\ndo = 'answer'\n";
+pub(super) const ANSWER: &str =
+    "title = 'Announcement'\nstart = 'answer'\n[steps.answer]\ndo = 'answer'\n";
 
 /// Its end.
 pub(super) const HANG_UP: &str = "next = 'end'\n[steps.end]\ndo = 'hang_up'\n";
@@ -93,12 +94,13 @@ impl Call {
             return None;
         }
         // Before the answer, the caller's own network plays a tone or a message for our status.
-        let is_cut_off = was_promised || (leg.role == Role::Caller || is_lead)
-            && leg.state.is_answered()
-            && matches!(
-                cause,
-                Cause::Refused { .. } | Cause::NoAnswer | Cause::Failed | Cause::Reconfigured
-            );
+        let is_cut_off = was_promised
+            || (leg.role == Role::Caller || is_lead)
+                && leg.state.is_answered()
+                && matches!(
+                    cause,
+                    Cause::Refused { .. } | Cause::NoAnswer | Cause::Failed | Cause::Reconfigured
+                );
         match result {
             CallResult::Closed => Some(CLOSED),
             CallResult::QueueFull | CallResult::WaitedTooLong => Some(UNAVAILABLE),
@@ -141,7 +143,13 @@ impl Center {
     }
 
     /// The flow is kept until its last call leaves it. The record goes on naming the flow that the caller came through.
-    pub(super) fn begin_built_in_flow(&mut self, turn: &mut Turn, id: CallId, name: &str, text: String) {
+    pub(super) fn begin_built_in_flow(
+        &mut self,
+        turn: &mut Turn,
+        id: CallId,
+        name: &str,
+        text: String,
+    ) {
         let key = FlowKey { name: name.into(), version: FlowVersion::of(&text) };
         let entry = self.flows.entry(key.clone()).or_insert_with(|| {
             turn.outcome.touched.flows.insert(key.clone());

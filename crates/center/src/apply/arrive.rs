@@ -361,6 +361,8 @@ impl Center {
         let (at, ahead) = (turn.at, count(ahead));
         let call_back_max = config.call_backs.wait_seconds_max;
         let patience = if is_away { call_back_max } else { config.max_wait_seconds };
+        let patience =
+            if resumes && patience == 0 { super::reconnect::QUEUE_SECONDS_MAX } else { patience };
         let until = (patience > 0).then(|| at.plus_seconds(patience));
         let wanted = self.waits_for_last_agent(id, queue, config).filter(|_| !resumes);
         let (ring, next) = config.distribution.ring_at(since, at);

@@ -137,7 +137,12 @@ impl Center {
         self.within_limits(at, payers.by_trunk(trunk), number.split(';').next().unwrap_or_default())
     }
 
-    pub(super) fn within_limits(&self, at: Millis, bill: Bill, number: &str) -> Result<Bill, Limited> {
+    pub(super) fn within_limits(
+        &self,
+        at: Millis,
+        bill: Bill,
+        number: &str,
+    ) -> Result<Bill, Limited> {
         let numbering = self.directory.numbering.clone().unwrap_or_default();
         let accounts = || bill.new.iter().chain(&bill.counted);
         let mut exempt = accounts().filter_map(|of| self.limit_of(of)).flat_map(|of| &of.exempt);

@@ -136,7 +136,10 @@ impl Center {
                     | AgentCommand::Transfer { to: Some(to), .. },
                 ..
             }
-            | Command::Report { seen: Seen::Referred { to, .. } | Seen::Forwarded { to, .. }, .. } => dialled(to),
+            | Command::Report {
+                seen: Seen::Referred { to, .. } | Seen::Forwarded { to, .. },
+                ..
+            } => dialled(to),
             Command::Instruct(instruct) => {
                 if let Instruction::Transfer { number } = &mut instruct.instruction {
                     dialled(number);

@@ -24,6 +24,9 @@ const PEOPLE_MAX: usize = 5;
 /// round, which nothing else would stop.
 const RINGING_OUTSIDE_MAX: usize = 3;
 
+/// The same for answered ones: the number may lead back through a flow.
+const ANSWERED_OUTSIDE_MAX: usize = 10;
+
 /// RFC 3261 §21.4.18.
 const UNAVAILABLE: u16 = 480;
 
@@ -60,6 +63,14 @@ impl Miss {
 }
 
 impl Call {
+    /// Whether this person has forwarded it, and it is on its way out or connected there.
+    fn is_outside_for(&self, person: &AgentId) -> bool {
+        let is_theirs =
+            |what: &What| matches!(what, What::Forwarded { agent, .. } if agent == person);
+        self.legs.values().any(|leg| leg.role.is_outside() && leg.state.is_alive())
+            && self.timeline.notes().any(|note| is_theirs(&note.what))
+    }
+
     /// Why it must not be forwarded to or by this person.
     fn forwarding_loop(&self, person: &AgentId) -> Option<Arc<str>> {
         if self.tried_people.contains(person) {
@@ -73,7 +84,9 @@ impl Call {
 impl Center {
     /// Offers a call to the agent whose number was dialled, if that agent is free.
     pub(super) fn offer_directly(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId) {
-        let Some(found) = self.agents.get(agent).cloned() else { return self.refuse(turn, id, 404) };
+        let Some(found) = self.agents.get(agent).cloned() else {
+            return self.refuse(turn, id, 404);
+        };
         if self.version() >= 6 {
             if let Some(why) = self.calls.get(&id).and_then(|call| call.forwarding_loop(agent)) {
                 return self.end_forwarding_loop(turn, id, agent, why);
@@ -84,7 +97,9 @@ impl Center {
             });
         }
         let (miss, status, result) = match &found.state {
-            AgentState::Ready { .. } | AgentState::NotReady { .. } if self.can_be_offered(&found) => {
+            AgentState::Ready { .. } | AgentState::NotReady { .. }
+                if self.can_be_offered(&found) =>
+            {
                 return self.ring_person(turn, id, agent, Why::Called);
             }
             AgentState::Ready { .. }
@@ -110,7 +125,13 @@ impl Center {
     }
 
     /// The one agent who was asked has not taken the call, and has been released.
-    pub(super) fn direct_offer_failed(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId, why: Returned) {
+    pub(super) fn direct_offer_failed(
+        &mut self,
+        turn: &mut Turn,
+        id: CallId,
+        agent: &AgentId,
+        why: Returned,
+    ) {
         // One command may end many offers, and no route leads back here.
         turn.routes = 0;
         if self.forwards(turn, id, agent, Miss::of(why)) || self.reconnects_elsewhere(turn, id) {
@@ -118,8 +139,12 @@ impl Center {
         }
         let (by, cause, result) = match why {
             Returned::NoAnswer => (Side::System, Cause::NoAnswer, CallResult::NoAnswer),
-            Returned::Refused { status } => (Side::Called, Cause::Refused { status }, result_of(status)),
-            Returned::Declined => (Side::Agent, Cause::Refused { status: 603 }, CallResult::Rejected),
+            Returned::Refused { status } => {
+                (Side::Called, Cause::Refused { status }, result_of(status))
+            }
+            Returned::Declined => {
+                (Side::Agent, Cause::Refused { status: 603 }, CallResult::Rejected)
+            }
             Returned::SignedOut | Returned::Reconfigured | Returned::NotReached { .. } => {
                 (Side::System, Cause::Refused { status: UNAVAILABLE }, CallResult::NoAnswer)
             }
@@ -129,7 +154,8 @@ impl Center {
 
     /// Sends a call for this person where their settings say. False if it is not theirs, or they say nothing.
     fn forwards(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId, miss: Miss) -> bool {
-        let is_theirs = self.calls.get(&id).is_some_and(|call| call.tried_people.last() == Some(agent));
+        let is_theirs =
+            self.calls.get(&id).is_some_and(|call| call.tried_people.last() == Some(agent));
         let forwarding = self.config_of(agent).and_then(|config| config.forwarding.clone());
         let Some(forwarding) = forwarding.filter(|_| is_theirs) else { return false };
         let route = miss.route(&forwarding).filter(|route| match route {
@@ -145,7 +171,12 @@ impl Center {
         if route.is_none() && !forwarding.voicemail {
             return false;
         }
-        self.stop_ringing(turn, id, agent, route.map_or("voicemail".into(), |to| to.to_string().into()));
+        self.stop_ringing(
+            turn,
+            id,
+            agent,
+            route.map_or("voicemail".into(), |to| to.to_string().into()),
+        );
         match route {
             Some(route) => self.route(turn, id, route),
             None => self.take_voicemail(turn, id, agent),
@@ -155,18 +186,29 @@ impl Center {
     }
 
     /// Whether the person's call limits allow this number. If not, the timeline says so.
-    fn may_forward_to(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId, number: &str) -> bool {
+    fn may_forward_to(
+        &mut self,
+        turn: &mut Turn,
+        id: CallId,
+        agent: &AgentId,
+        number: &str,
+    ) -> bool {
         if let Err(Rejected::Limited(limited)) = self.check_limits(turn.at, agent, number) {
             self.note_limited(turn, id, limited);
             return false;
         }
-        let rings_outside = |call: &&Arc<Call>| {
-            call.tried_people.last() == Some(agent) && matches!(call.phase, Phase::Dialing { .. })
-        };
-        let is_full = self.calls.values().filter(rings_outside).count() >= RINGING_OUTSIDE_MAX;
+        if !matches!(self.destination(number), Some(Destination::Outside(_))) {
+            return true;
+        }
+        let forwarded =
+            self.calls.values().filter(|call| call.id != id && call.is_outside_for(agent));
+        let (ringing, answered): (Vec<_>, Vec<_>) =
+            forwarded.partition(|call| call.conversation().is_none());
+        let is_full =
+            ringing.len() >= RINGING_OUTSIDE_MAX || answered.len() >= ANSWERED_OUTSIDE_MAX;
         if is_full {
-            let why = format!("{RINGING_OUTSIDE_MAX} forwarded calls are still ringing, which may be a loop");
-            self.note(turn, id, What::NotForwarded { agent: agent.clone(), why: why.into() });
+            let why = "too many forwarded calls are under way, which may be a loop".into();
+            self.note(turn, id, What::NotForwarded { agent: agent.clone(), why });
         }
         !is_full
     }
@@ -188,9 +230,15 @@ impl Center {
     fn end_forwarding_loop(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId, why: Arc<str>) {
         self.note(turn, id, What::NotForwarded { agent: agent.clone(), why });
         let has_voicemail = |person: &&AgentId| {
-            self.config_of(person).and_then(|config| config.forwarding.as_ref()).is_some_and(|of| of.voicemail)
+            self.config_of(person)
+                .and_then(|config| config.forwarding.as_ref())
+                .is_some_and(|of| of.voicemail)
         };
-        match self.calls.get(&id).and_then(|call| call.tried_people.iter().find(has_voicemail).cloned()) {
+        match self
+            .calls
+            .get(&id)
+            .and_then(|call| call.tried_people.iter().find(has_voicemail).cloned())
+        {
             Some(person) => self.take_voicemail(turn, id, &person),
             None => {
                 let cause = Cause::Refused { status: LOOP_DETECTED };
@@ -229,13 +277,19 @@ impl Center {
     }
 
     /// Where the redirect of this agent's phone leads, or why it is not followed.
-    fn forwarded_to(&self, call: &Call, agent: &AgentId, to: &str) -> Result<Destination, Arc<str>> {
+    fn forwarded_to(
+        &self,
+        call: &Call,
+        agent: &AgentId,
+        to: &str,
+    ) -> Result<Destination, Arc<str>> {
         if call.conversation().is_some() {
             call.forwarding_loop(agent).map_or(Ok(()), Err)?;
         } else if call.tried_people.last() != Some(agent) {
             return Err("a phone forwards only direct calls".into());
         }
-        let is_emergency = self.trunks_to(to).iter().any(|(_, sent)| self.is_emergency_number(sent));
+        let is_emergency =
+            self.trunks_to(to).iter().any(|(_, sent)| self.is_emergency_number(sent));
         if is_emergency || self.is_emergency_number(to) && !self.directory.is_ours(to) {
             return Err("no call is forwarded to an emergency number".into());
         }
@@ -249,14 +303,18 @@ impl Center {
 
     fn ring_instead(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId, to: Destination) {
         let why = OfferEnd::Deflected;
-        turn.tell(agent, Happened::OfferEnded { agent: agent.clone(), call: id, why, failure: None });
+        turn.tell(
+            agent,
+            Happened::OfferEnded { agent: agent.clone(), call: id, why, failure: None },
+        );
         self.release_agent(turn, agent, None);
         self.send_to(turn, id, to);
         self.forget_recall_if_arrived(turn, id);
     }
 
     fn consult_instead(&mut self, turn: &mut Turn, before: &Call, agent: &AgentId, to: Arc<str>) {
-        let asks = before.conversation().and_then(|(_, asked)| before.legs.get(&asked?.by)?.role.agent());
+        let asks =
+            before.conversation().and_then(|(_, asked)| before.legs.get(&asked?.by)?.role.agent());
         self.consultation_ends(turn, before.id, Cause::Withdrawn);
         let Some(asks) = asks else { return };
         let tried = [&before.tried_people[..], std::slice::from_ref(agent)].concat();

@@ -150,7 +150,9 @@ impl Center {
                 Ok(Reply::Done)
             }
             LegState::Dialing | LegState::Ringing => {
-                if !self.tries_next_trunk(turn, (id, number), status) && !self.tries_mobile_again(turn, (id, number), status) {
+                if !self.tries_next_trunk(turn, (id, number), status)
+                    && !self.tries_mobile_again(turn, (id, number), status)
+                {
                     let cause = Cause::Refused { status: relayed };
                     self.invitation_failed(turn, id, number, cause);
                 }

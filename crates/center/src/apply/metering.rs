@@ -130,7 +130,8 @@ impl Center {
                     call.legs.get(&number).is_some_and(crate::Leg::is_mobile)
                 });
                 // An agent's customer is kept.
-                let end = if is_mobile { (Side::Agent, Cause::Lost) } else { (Side::System, FORBIDDEN) };
+                let end =
+                    if is_mobile { (Side::Agent, Cause::Lost) } else { (Side::System, FORBIDDEN) };
                 self.left(turn, id, number, end);
             }
             self.settle_charge(turn, (id, number));

@@ -8,7 +8,12 @@ use crate::{AgentId, Call, Cause, Center, MessageKind, Phase, QueueId, Recording
 
 impl Center {
     /// A call has ended without a voicemail. `call` is what it was before.
-    pub(super) fn list_missed_call(&mut self, turn: &mut Turn, call: &Call, (by, cause): (Side, Cause)) {
+    pub(super) fn list_missed_call(
+        &mut self,
+        turn: &mut Turn,
+        call: &Call,
+        (by, cause): (Side, Cause),
+    ) {
         if self.version() < 6 || cause == Cause::Transferred {
             return;
         }
@@ -45,10 +50,12 @@ impl Center {
         let writings: Vec<&str> = number.writings().collect();
         // An agent may have dialled the trunk's prefix before the number.
         let is_theirs = |from: &str| {
-            writings.contains(&from) || from.len() >= crate::numbering::DIGITS_MIN && customer.number.ends_with(from)
+            writings.contains(&from)
+                || from.len() >= crate::numbering::DIGITS_MIN && customer.number.ends_with(from)
         };
         let entries = entries.filter(|entry| is_theirs(&entry.from.number));
-        let done: Vec<(QueueId, RecordingId)> = entries.map(|of| (of.queue.clone(), of.id.clone())).collect();
+        let done: Vec<(QueueId, RecordingId)> =
+            entries.map(|of| (of.queue.clone(), of.id.clone())).collect();
         for (mailbox, entry) in done {
             self.end_message(turn, &mailbox, entry, Some(agent.clone()));
         }

@@ -23,7 +23,12 @@ impl Center {
     }
 
     /// If no trunk takes the call, the invitation stays as it is. The node cannot call that, and reports a failed phone.
-    pub(super) fn through_trunk_if_mobile(&mut self, turn: &mut Turn, id: CallId, to: Invitation) -> Invitation {
+    pub(super) fn through_trunk_if_mobile(
+        &mut self,
+        turn: &mut Turn,
+        id: CallId,
+        to: Invitation,
+    ) -> Invitation {
         let number = to.target.strip_prefix(MOBILE).filter(|_| to.role.agent().is_some());
         let (Some(number), Some(call)) = (number, self.calls.get(&id)) else { return to };
         let payers = Bill::default();
@@ -40,14 +45,30 @@ impl Center {
     }
 
     /// Tries the next trunk for an offer to a mobile phone. False if there is none, or the status is not one to fail over on.
-    pub(super) fn tries_mobile_again(&mut self, turn: &mut Turn, (id, number): (CallId, LegNumber), status: u16) -> bool {
-        let next = self.calls.get(&id).filter(|call| call.next_leg < LEG_NUMBERS_MAX).and_then(|call| {
-            let leg = call.legs.get(&number).filter(|leg| leg.is_mobile() && leg.state == LegState::Dialing)?;
-            self.directory.trunks.get(leg.trunk()?).filter(|trunk| trunk.failover.contains(&status))?;
-            let agent = call.offer_at(number)?.agent.clone();
-            let way = self.way_out(turn.at, call, leg.attempt.as_deref()?.clone(), &Bill::default())?;
-            Some((agent, Invitation { role: leg.role.clone(), ring_seconds: leg.ring_seconds, ..way }))
-        });
+    pub(super) fn tries_mobile_again(
+        &mut self,
+        turn: &mut Turn,
+        (id, number): (CallId, LegNumber),
+        status: u16,
+    ) -> bool {
+        let next =
+            self.calls.get(&id).filter(|call| call.next_leg < LEG_NUMBERS_MAX).and_then(|call| {
+                let leg = call
+                    .legs
+                    .get(&number)
+                    .filter(|leg| leg.is_mobile() && leg.state == LegState::Dialing)?;
+                self.directory
+                    .trunks
+                    .get(leg.trunk()?)
+                    .filter(|trunk| trunk.failover.contains(&status))?;
+                let agent = call.offer_at(number)?.agent.clone();
+                let way =
+                    self.way_out(turn.at, call, leg.attempt.as_deref()?.clone(), &Bill::default())?;
+                Some((
+                    agent,
+                    Invitation { role: leg.role.clone(), ring_seconds: leg.ring_seconds, ..way },
+                ))
+            });
         let Some((agent, invitation)) = next else { return false };
         self.note(turn, id, What::LegFailed { leg: number, status });
         let until = turn.at.plus_seconds(invitation.ring_seconds);

@@ -459,7 +459,8 @@ mod tests {
             queues: vec![queue.clone()],
             shows: None,
             skills: BTreeMap::new(),
-            supervises: Vec::new(), forwarding: None,
+            supervises: Vec::new(),
+            forwarding: None,
         };
         let directory = Directory {
             numbers: BTreeMap::from([("q".into(), Route::Queue(queue.clone()))]),

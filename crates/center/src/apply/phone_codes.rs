@@ -32,9 +32,16 @@ impl Center {
         Some((agent.clone(), self.directory.phone_code(&call.called)?))
     }
 
-    pub(super) fn run_phone_code(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId, code: PhoneCode) {
+    pub(super) fn run_phone_code(
+        &mut self,
+        turn: &mut Turn,
+        id: CallId,
+        agent: &AgentId,
+        code: PhoneCode,
+    ) {
         self.edit_call(turn, id, |call| call.flow = Some(PHONE_CODE_FLOW.into()));
-        let Some(config) = self.config_of(agent).filter(|config| config.role != Role::Handler) else {
+        let Some(config) = self.config_of(agent).filter(|config| config.role != Role::Handler)
+        else {
             return self.refuse(turn, id, 403);
         };
         let is_always_ready = config.always_ready;
@@ -57,7 +64,9 @@ impl Center {
     fn ready_by_code(&mut self, turn: &mut Turn, id: &AgentId) -> Announcement {
         // The session of a desk that was just closed would sign them out again.
         let session = self.agents.get(id).and_then(|agent| self.sessions.get(&agent.session?));
-        if let Some(lost) = session.filter(|session| session.link != Link::Live).map(|session| session.id) {
+        if let Some(lost) =
+            session.filter(|session| session.link != Link::Live).map(|session| session.id)
+        {
             self.log_out(turn, lost, SessionEnd::ConnectionLost, reasons::CONNECTION_LOST);
         }
         if self.agents.get(id).is_some_and(|agent| !agent.is_signed_in()) {
@@ -71,7 +80,8 @@ impl Center {
     fn set_by_code(&mut self, turn: &mut Turn, id: &AgentId, after: After) {
         let Some(agent) = self.agents.get(id).cloned() else { return };
         let is_ready = after == After::Ready;
-        let needs_no_sign_in = is_ready && self.config_of(id).is_some_and(|config| config.always_ready);
+        let needs_no_sign_in =
+            is_ready && self.config_of(id).is_some_and(|config| config.always_ready);
         let at_phone = agent.session.is_none() && !needs_no_sign_in;
         self.edit_agent(turn, id, |agent| (agent.after, agent.at_phone) = (after, at_phone));
         if agent.state.call().is_some() || self.check_disposed(&agent).is_err() {
@@ -81,7 +91,11 @@ impl Center {
             self.become_ready(turn, id);
         } else if !matches!(agent.state, AgentState::Ready { .. }) {
             let (since, until) = (turn.at, Some(turn.at.plus_seconds(READY_AFTER_SECONDS)));
-            self.set_agent(turn, id, AgentState::NotReady { since, reason: reasons::SIGNED_IN.into(), until });
+            self.set_agent(
+                turn,
+                id,
+                AgentState::NotReady { since, reason: reasons::SIGNED_IN.into(), until },
+            );
         }
     }
 
@@ -95,14 +109,22 @@ impl Center {
 
     /// Signs out somebody who signed in by code. A conversation goes on, and they are signed out when it ends.
     pub(super) fn sign_out_of_phone(&mut self, turn: &mut Turn, id: &AgentId, reason: &str) {
-        let Some(agent) = self.agents.get(id).filter(|agent| agent.at_phone).cloned() else { return };
+        let Some(agent) = self.agents.get(id).filter(|agent| agent.at_phone).cloned() else {
+            return;
+        };
         self.edit_agent(turn, id, |agent| agent.at_phone = false);
         if let Some(call) = self.offer_of(&agent) {
             self.return_offer(turn, call, id, Returned::SignedOut);
-        } else if agent.state.call().is_none() && self.config_of(id).is_some_and(|config| config.always_ready) {
+        } else if agent.state.call().is_none()
+            && self.config_of(id).is_some_and(|config| config.always_ready)
+        {
             self.release_agent(turn, id, None);
         } else if agent.state.call().is_none() {
-            self.set_agent(turn, id, AgentState::LoggedOut { since: turn.at, reason: reason.into() });
+            self.set_agent(
+                turn,
+                id,
+                AgentState::LoggedOut { since: turn.at, reason: reason.into() },
+            );
         }
     }
 }

@@ -7,12 +7,13 @@ use std::sync::Arc;
 
 use super::control::{NOTE, NOTE_BY};
 use super::end::End;
-use crate::agent::{After, reasons};
+use crate::agent::{ALWAYS_READY_PAUSE_SECONDS, After, reasons};
 use crate::call::LEG_NUMBERS_MAX;
 use crate::timeline::{What, Why};
 use crate::turn::Turn;
 use crate::{
-    AgentId, Call, CallId, CallResult, Cause, Center, LegNumber, Millis, Phase, Rejected, Reply, Side,
+    AgentId, AgentState, Call, CallId, CallResult, Cause, Center, LegNumber, Millis, Phase,
+    Rejected, Reply, Side,
 };
 
 /// The variable that tells the next agent whose conversation was cut off.
@@ -24,10 +25,19 @@ const WAIT_SECONDS: u32 = 6;
 /// How often it is checked after that whether there is a colleague.
 const CHECK_SECONDS: u32 = 1;
 
+/// The longest wait in a queue that has no limit of its own. It may have closed, so that nobody will come.
+pub(super) const QUEUE_SECONDS_MAX: u32 = 600;
+
 impl Call {
     /// The leg of an agent who does not respond and has left a queue's customer alone, and when it may be given up.
     pub(crate) fn unreachable_agent(&self) -> Option<(LegNumber, Millis)> {
-        let (parties @ [_, _], None) = self.conversation().filter(|_| self.queue.is_some())? else { return None };
+        let (parties @ [_, _], None) = self.conversation().filter(|_| self.queue.is_some())? else {
+            return None;
+        };
+        let is_agent = |number| self.legs.get(number).is_some_and(|leg| leg.role.agent().is_some());
+        if parties.iter().all(is_agent) {
+            return None;
+        }
         parties.iter().find_map(|number| {
             let leg = self.legs.get(number).filter(|leg| leg.role.agent().is_some())?;
             Some((*number, leg.unreachable?))
@@ -39,7 +49,8 @@ impl Call {
         self.variables.set(CUT_OFF_FROM, by.as_str());
         let Some(written) = self.agent_note.take() else { return };
         let earlier = self.variables.get(NOTE).filter(|note| !note.is_empty());
-        let note = earlier.map_or_else(|| written.to_string(), |earlier| format!("{written}\n{earlier}"));
+        let note =
+            earlier.map_or_else(|| written.to_string(), |earlier| format!("{written}\n{earlier}"));
         self.variables.set(NOTE, &note);
         self.variables.set(NOTE_BY, by.as_str());
     }
@@ -51,7 +62,13 @@ impl Center {
     }
 
     /// Keeps the note of an agent who is still talking, in case they are cut off.
-    pub(super) fn keep_agent_note(&mut self, turn: &mut Turn, id: CallId, by: &AgentId, note: Option<&Arc<str>>) {
+    pub(super) fn keep_agent_note(
+        &mut self,
+        turn: &mut Turn,
+        id: CallId,
+        by: &AgentId,
+        note: Option<&Arc<str>>,
+    ) {
         let talks = self.calls.get(&id).is_some_and(|call| call.talking_leg_of(by).is_some());
         if let Some(note) = note.filter(|_| talks && self.version() >= 6) {
             let note = Some(Arc::clone(note)).filter(|note| !note.trim().is_empty());
@@ -74,7 +91,12 @@ impl Center {
         Ok(Reply::Done)
     }
 
-    fn wait_for_leg(&mut self, turn: &mut Turn, (id, number): (CallId, LegNumber), seconds: Option<u32>) {
+    fn wait_for_leg(
+        &mut self,
+        turn: &mut Turn,
+        (id, number): (CallId, LegNumber),
+        seconds: Option<u32>,
+    ) {
         let until = seconds.map(|seconds| turn.at.plus_seconds(seconds));
         self.edit_call(turn, id, |call| {
             if let Some(leg) = call.legs.get_mut(&number) {
@@ -86,7 +108,8 @@ impl Center {
     /// The agent is given up if a colleague is free, or if callers wait, who would otherwise get the next free one.
     pub(super) fn agent_is_overdue(&mut self, turn: &mut Turn, call: &Call, number: LegNumber) {
         let has_colleagues = call.queue.as_ref().is_some_and(|queue| {
-            self.queues.get(queue).is_some_and(|live| live.length() > 0) || self.next_of(queue, call).is_some()
+            self.queues.get(queue).is_some_and(|live| live.length() > 0)
+                || self.next_of(queue, call).is_some()
         });
         if !has_colleagues {
             return self.wait_for_leg(turn, (call.id, number), Some(CHECK_SECONDS));
@@ -105,7 +128,9 @@ impl Center {
     ) -> bool {
         let is_customer = before.legs.get(&alone).is_some_and(|leg| leg.role.agent().is_none());
         let is_lost = matches!(cause, Cause::Lost | Cause::Failed) && self.version() >= 6;
-        let Some(leg) = before.legs.get(&lost).filter(|_| is_customer && is_lost) else { return false };
+        let Some(leg) = before.legs.get(&lost).filter(|_| is_customer && is_lost) else {
+            return false;
+        };
         let Some(agent) = leg.role.agent() else { return false };
         let (id, at, is_silent) = (before.id, turn.at, leg.unreachable.is_some());
         self.edit_call(turn, id, |call| {
@@ -126,7 +151,22 @@ impl Center {
             self.edit_agent(turn, agent, |agent| agent.after = after);
         }
         self.freed_by_leaving(turn, before, lost, cause);
-        if !is_paused && !is_again && self.can_take_over(agent, id) && before.next_leg < LEG_NUMBERS_MAX {
+        // Somebody who is always ready cannot say so, and rests for a moment instead.
+        if is_paused
+            && self
+                .agents
+                .get(agent)
+                .is_some_and(|agent| matches!(agent.state, AgentState::Ready { .. }))
+        {
+            let (reason, until) =
+                (reasons::PHONE_FAILED.into(), Some(at.plus_seconds(ALWAYS_READY_PAUSE_SECONDS)));
+            self.set_agent(turn, agent, AgentState::NotReady { since: at, reason, until });
+        }
+        if !is_paused
+            && !is_again
+            && self.can_take_over(agent, id)
+            && before.next_leg < LEG_NUMBERS_MAX
+        {
             self.ring_person(turn, id, agent, Why::LastAgent);
         } else {
             self.reconnects_elsewhere(turn, id);

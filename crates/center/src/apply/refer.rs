@@ -21,8 +21,8 @@ use crate::record::SegmentKind;
 use crate::timeline::What;
 use crate::turn::Turn;
 use crate::{
-    AgentId, Call, CallId, CallResult, Cause, Center, Index, Leg, LegNumber, LegState, Millis, QueueId,
-    Rejected, Reply, Role, Side,
+    AgentId, Call, CallId, CallResult, Cause, Center, Index, Leg, LegNumber, LegState, Millis,
+    QueueId, Rejected, Reply, Role, Side,
 };
 
 /// What the phone's other call has to give.
@@ -99,7 +99,8 @@ impl Center {
         let wrong = |needs| Rejected::WrongPhase { call: other, is: call.phase_name(), needs };
         let is_answered =
             |leg: LegNumber| call.legs.get(&leg).is_some_and(|leg| leg.state.is_answered());
-        let rings = call.legs.get(&LegNumber::FIRST).is_some_and(|leg| leg.state == LegState::Arriving);
+        let rings =
+            call.legs.get(&LegNumber::FIRST).is_some_and(|leg| leg.state == LegState::Arriving);
         if rings && self.version() >= 6 {
             return Ok(Reached::Number);
         }
@@ -273,7 +274,12 @@ impl Center {
         self.check_limits(turn.at, agent, &to)?;
         // Before that, so that an agent who rings there is free to be asked again.
         let rings = self.version() >= 6 && self.looked_up(other)?.answered.is_none();
-        self.gives_up(turn, id, other, if rings { CallResult::NoAnswer } else { CallResult::IvrCompleted });
+        self.gives_up(
+            turn,
+            id,
+            other,
+            if rings { CallResult::NoAnswer } else { CallResult::IvrCompleted },
+        );
         self.transfer_to(turn, (agent, id), talk, to)
     }
 }

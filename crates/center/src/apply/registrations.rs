@@ -36,8 +36,10 @@ impl Center {
 
     /// A node is lost or back, and with it the phones that only it reaches.
     pub(super) fn follow_phones_at(&mut self, turn: &mut Turn, node: NodeId) {
-        let is_there = |known: &Registration| known.nodes().iter().any(|at| u64::from(*at) == node.0);
-        let phones = self.registrations.iter().filter(|(_, known)| self.version() >= 6 && is_there(known));
+        let is_there =
+            |known: &Registration| known.nodes().iter().any(|at| u64::from(*at) == node.0);
+        let phones =
+            self.registrations.iter().filter(|(_, known)| self.version() >= 6 && is_there(known));
         for phone in Vec::from_iter(phones.map(|(phone, _)| phone.clone())) {
             if let Some(user) = self.user_of(&phone).map(|(user, _)| user.clone()) {
                 self.move_agent(turn, &user);
@@ -150,7 +152,8 @@ pub(crate) mod tests {
             queues: Vec::new(),
             shows: None,
             skills: crate::directory::Skills::new(),
-            supervises: Vec::new(), forwarding: None,
+            supervises: Vec::new(),
+            forwarding: None,
         }
     }
 

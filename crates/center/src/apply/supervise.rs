@@ -170,7 +170,8 @@ impl Center {
         Ok(Invitation {
             shows: Some(of.as_str().into()),
             auto_answer,
-            ring_seconds: self.time_to_answer(by, if auto_answer { CONNECT_SECONDS } else { OWN_RING_SECONDS }),
+            ring_seconds: self
+                .time_to_answer(by, if auto_answer { CONNECT_SECONDS } else { OWN_RING_SECONDS }),
             ..Invitation::to(Role::Agent(by.clone()), device.clone())
         })
     }

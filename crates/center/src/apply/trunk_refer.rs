@@ -38,14 +38,21 @@ impl Center {
             Role::Trunk(name) => Some(name),
             Role::Agent(_) | Role::Target => None,
         };
-        let trunk = trunk.filter(|_| self.version() >= 6).ok_or(Rejected::MayNotRefer { call: id, leg: number })?;
+        let trunk = trunk
+            .filter(|_| self.version() >= 6)
+            .ok_or(Rejected::MayNotRefer { call: id, leg: number })?;
         let Some((&[a, b], None)) = call.conversation() else {
             let needs = "a conversation of two without a consultation";
             return Err(Rejected::WrongPhase { call: id, is: call.phase_name(), needs });
         };
-        super::at_most("number of transfers", usize::from(call.transfers) + 1, TRANSFERS_MAX.into())?;
+        super::at_most(
+            "number of transfers",
+            usize::from(call.transfers) + 1,
+            TRANSFERS_MAX.into(),
+        )?;
         let served = if a == number { b } else { a };
-        let ours = self.directory.route_of(&self.directory.tidied(&to)).filter(|_| replaces.is_none());
+        let ours =
+            self.directory.route_of(&self.directory.tidied(&to)).filter(|_| replaces.is_none());
         if let Some(route) = ours.cloned() {
             self.depart(turn, id, number, (served, Some(to)));
             self.route(turn, id, &route);
@@ -64,9 +71,19 @@ impl Center {
         Ok(Reply::Done)
     }
 
-    fn back_through(&self, at: Millis, call: &Call, trunk: &Arc<str>, to: &Arc<str>) -> Result<Invitation, Rejected> {
+    fn back_through(
+        &self,
+        at: Millis,
+        call: &Call,
+        trunk: &Arc<str>,
+        to: &Arc<str>,
+    ) -> Result<Invitation, Rejected> {
         // The number may begin with the routing code that this trunk's rules add.
-        let rules = self.directory.outbound.iter().filter(|rule| rule.trunk == *trunk && !rule.add.starts_with('+'));
+        let rules = self
+            .directory
+            .outbound
+            .iter()
+            .filter(|rule| rule.trunk == *trunk && !rule.add.starts_with('+'));
         let mut readings = rules.filter_map(|rule| to.strip_prefix(&*rule.add)).chain([&**to]);
         let payers = self.payers(call).by_trunk(trunk);
         let bill = readings.try_fold(Bill::default(), |_, number| {
@@ -75,7 +92,8 @@ impl Center {
             }
             self.within_limits(at, payers.clone(), number).map_err(Rejected::Limited)
         })?;
-        let config = self.directory.trunks.get(trunk).filter(|config| self.takes_one_out(at, trunk, config));
+        let config =
+            self.directory.trunks.get(trunk).filter(|config| self.takes_one_out(at, trunk, config));
         let config = config.ok_or_else(|| Rejected::NoTrunkFree { number: Arc::clone(to) })?;
         let outside = Outside { prefix: NO_RULE.into(), number: Arc::clone(to) };
         let attempt = Attempt { tried: vec![Arc::clone(trunk)], ..Attempt::first(outside, None) };

@@ -23,23 +23,34 @@ const GREETING: Announcement = Announcement {
     english: "The person you called cannot take your call. Please leave a message after the tone.",
     chinese: "您拨打的人员暂时无法接听，请在提示音后留言。",
 };
-const SAVED: Announcement =
-    Announcement { name: "saved", english: "Your message has been saved. Goodbye.", chinese: "您的留言已保存，再见。" };
+const SAVED: Announcement = Announcement {
+    name: "saved",
+    english: "Your message has been saved. Goodbye.",
+    chinese: "您的留言已保存，再见。",
+};
 const NOT_SAVED: Announcement = Announcement {
     name: "not_saved",
     english: "No message was recorded. Goodbye.",
     chinese: "没有录到您的留言，再见。",
 };
-const NO_MORE: Announcement =
-    Announcement { name: "no_more_messages", english: "There are no more messages.", chinese: "没有更多留言。" };
+const NO_MORE: Announcement = Announcement {
+    name: "no_more_messages",
+    english: "There are no more messages.",
+    chinese: "没有更多留言。",
+};
 const NONE: Announcement =
-    Announcement { name: "no_messages", english: "You have no messages.", chinese: "您没有留言。" };
+    Announcement {
+        name: "no_messages", english: "You have no messages.", chinese: "您没有留言。"
+    };
 
 impl Center {
     /// Lets the caller leave a message for this person.
     pub(super) fn take_voicemail(&mut self, turn: &mut Turn, id: CallId, person: &AgentId) {
-        self.edit_call(turn, id, |call| (call.missed_by, call.recall) = (Some(person.clone()), None));
-        let [greeting, saved, not_saved] = [GREETING, SAVED, NOT_SAVED].map(|of| of.steps(&self.directory, false));
+        self.edit_call(turn, id, |call| {
+            (call.missed_by, call.recall) = (Some(person.clone()), None)
+        });
+        let [greeting, saved, not_saved] =
+            [GREETING, SAVED, NOT_SAVED].map(|of| of.steps(&self.directory, false));
         // The step needs a queue, which `leave_message` replaces.
         let text = format!(
             "{ANSWER}{greeting}next = 'message'\n\
@@ -52,22 +63,38 @@ impl Center {
     /// The waiting voicemail of whoever dialled: their own, and that of the queues that they serve.
     fn voicemail_for<'a>(&'a self, call: &'a Call) -> impl Iterator<Item = &'a Message> {
         let person = call.dialled_by.as_ref();
-        let queues = person.and_then(|of| self.config_of(of)).into_iter().flat_map(|config| config.queues.clone());
+        let queues = person
+            .and_then(|of| self.config_of(of))
+            .into_iter()
+            .flat_map(|config| config.queues.clone());
         let mailboxes = queues.chain(person.and_then(QueueId::mailbox_of));
-        let messages = mailboxes.filter_map(|mailbox| self.messages.get(&mailbox)).flat_map(|of| of.values());
+        let messages =
+            mailboxes.filter_map(|mailbox| self.messages.get(&mailbox)).flat_map(|of| of.values());
         messages.filter(|message| message.is_voicemail())
     }
 
     /// Plays the oldest message after the one that was played last.
     pub(super) fn play_next_voicemail(&mut self, turn: &mut Turn, id: CallId) {
         let Some(call) = self.calls.get(&id).cloned() else { return };
-        let messages = self.voicemail_for(&call).map(|message| Some((message.left, message.id.clone())));
-        let Some((left, name)) = messages.filter(|key| *key > call.voicemail).min().flatten() else {
-            return self.announce(turn, id, if call.voicemail.is_some() { &NO_MORE } else { &NONE });
+        let messages =
+            self.voicemail_for(&call).map(|message| Some((message.left, message.id.clone())));
+        let Some((left, name)) = messages.filter(|key| *key > call.voicemail).min().flatten()
+        else {
+            return self.announce(
+                turn,
+                id,
+                if call.voicemail.is_some() { &NO_MORE } else { &NONE },
+            );
         };
-        let what = Doing::Read { how: Reading::Listen, recording: Some(name.clone()), detail: "".into() };
+        let what =
+            Doing::Read { how: Reading::Listen, recording: Some(name.clone()), detail: "".into() };
         // Only texts that are too long are refused.
-        drop(self.use_recordings(turn, Use { by: call.dialled_by.clone(), from: "phone".into(), what }));
+        drop(
+            self.use_recordings(
+                turn,
+                Use { by: call.dialled_by.clone(), from: "phone".into(), what },
+            ),
+        );
         self.edit_call(turn, id, |call| {
             call.voicemail = Some((left, name));
             call.variables.set(DONE, "");
@@ -84,7 +111,9 @@ impl Center {
     /// Puts the message into the menu's prompts.
     pub(super) fn with_voicemail(&self, id: CallId, flow: &FlowKey, mut action: Action) -> Action {
         let call = self.calls.get(&id).filter(|_| &*flow.name == MENU);
-        let (Some(call), Action::Collect { prompts, .. }) = (call, &mut action) else { return action };
+        let (Some(call), Action::Collect { prompts, .. }) = (call, &mut action) else {
+            return action;
+        };
         prompts.clear();
         if let Some(message) = self.voicemail_being_played(call) {
             let digits = message.from.number.chars().filter(char::is_ascii_digit);
@@ -112,7 +141,8 @@ impl Center {
     /// The menu of one message has ended.
     pub(super) fn voicemail_was_played(&mut self, turn: &mut Turn, id: CallId) {
         let Some(call) = self.calls.get(&id).cloned() else { return };
-        let done = self.voicemail_being_played(&call).filter(|_| call.variables.get(DONE) == Some("yes"));
+        let done =
+            self.voicemail_being_played(&call).filter(|_| call.variables.get(DONE) == Some("yes"));
         if let Some(Message { id: name, queue, .. }) = done.cloned() {
             self.end_message(turn, &queue, name, call.dialled_by.clone());
         }

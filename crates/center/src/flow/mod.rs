@@ -59,7 +59,7 @@ pub use speech::{DIALOGUE, Expect, Speech, Spoken, SpokenTurn, Stage, Utterance}
 pub use stream::{StreamRequest, StreamStep};
 pub use template::{Template, TemplateError};
 pub use variables::{
-    AGENT, CALLED_NUMBER, CALLER_NAME, CALLER_NUMBER, CALLER_VERSTAT, FROM_HEADERS, OF_CONVERSATIONS, QUEUE,
-    QUEUE_POSITION, QUEUE_WAIT_MINUTES, SKILLS, VALUE_BYTES_MAX, VARIABLES_MAX, Variables,
-    is_built_in, is_variable_name, skills_asked,
+    AGENT, CALLED_NUMBER, CALLER_NAME, CALLER_NUMBER, CALLER_VERSTAT, FROM_HEADERS,
+    OF_CONVERSATIONS, QUEUE, QUEUE_POSITION, QUEUE_WAIT_MINUTES, SKILLS, VALUE_BYTES_MAX,
+    VARIABLES_MAX, Variables, is_built_in, is_variable_name, skills_asked,
 };

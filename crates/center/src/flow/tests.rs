@@ -538,6 +538,7 @@ fn is_open(calendar: &str) -> bool {
 fn words(prompts: &[Prompt]) -> Vec<String> {
     let word = |prompt: &Prompt| match prompt {
         Prompt::File(name) => name.clone(),
+        Prompt::Voicemail(id) => id.to_string(),
         Prompt::Text { language, text } => format!("{language}: {text}"),
     };
     prompts.iter().map(word).collect()

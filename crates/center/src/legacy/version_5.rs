@@ -31,7 +31,9 @@ const IS_NEW: &[fn(&Command) -> bool] = &[
     |command| {
         matches!(
             command.seen(),
-            Some(Seen::LegUnreachable { .. } | Seen::Forwarded { .. } | Seen::ReferredByTrunk { .. })
+            Some(
+                Seen::LegUnreachable { .. } | Seen::Forwarded { .. } | Seen::ReferredByTrunk { .. }
+            )
         )
     },
     has_mobile_phones,
@@ -49,7 +51,8 @@ fn has_new_flow_keys(command: &Command) -> bool {
 }
 
 fn has_mobile_phones(command: &Command) -> bool {
-    let mut people = super::version_4::directory(command).into_iter().flat_map(|of| of.agents.values());
+    let mut people =
+        super::version_4::directory(command).into_iter().flat_map(|of| of.agents.values());
     people.any(|person| person.device.starts_with(crate::directory::MOBILE))
 }
 

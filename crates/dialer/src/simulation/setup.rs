@@ -88,7 +88,8 @@ fn directory(agents: u32) -> Directory {
         queues: [OUTBOUND, INBOUND].into_iter().map(queue).collect(),
         shows: None,
         skills: BTreeMap::new(),
-        supervises: Vec::new(), forwarding: None,
+        supervises: Vec::new(),
+        forwarding: None,
     };
     let config = QueueConfig { wrap_up_seconds: WRAP_UP_SECONDS_MAX, ..QueueConfig::default() };
     let trunk = |priority| TrunkConfig { priority, failover: vec![503], ..TrunkConfig::default() };

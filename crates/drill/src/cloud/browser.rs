@@ -92,7 +92,8 @@ impl Page {
         let (socket, _) = tungstenite::client(url, stream).map_err(|error| anyhow!("{error}"))?;
         let mut connection = Connection { socket, udp, rtc, mid, offer: Some(pending), frames: 0 };
         let (token, offer, kept) = (&self.token, offer.to_sdp_string(), &self.kept);
-        connection.say(&json!({ "type": "hello", "token": token, "offer": offer, "kept": kept }))?;
+        connection
+            .say(&json!({ "type": "hello", "token": token, "offer": offer, "kept": kept }))?;
         connection.socket.get_ref().set_nonblocking(true)?;
         Ok(connection)
     }
@@ -129,7 +130,8 @@ impl Page {
     fn obey(&mut self, connection: &mut Connection, said: &Value) -> anyhow::Result<()> {
         match said["type"].as_str().unwrap_or_default() {
             "ready" => {
-                let answer = SdpAnswer::from_sdp_string(said["answer"].as_str().unwrap_or_default())?;
+                let answer =
+                    SdpAnswer::from_sdp_string(said["answer"].as_str().unwrap_or_default())?;
                 let offer = connection.offer.take().context("a second answer came")?;
                 connection.rtc.sdp_api().accept_answer(offer, answer)?;
                 self.kept.take_if(|_| said["resumes"] != true);
@@ -169,7 +171,8 @@ impl Connection {
         }
         if let Some(stream) = self.rtc.direct_api().stream_tx_by_mid(self.mid, None) {
             self.frames += 1;
-            let (sequence, time) = (u64::from(self.frames).into(), self.frames * FRAME_BYTES as u32);
+            let (sequence, time) =
+                (u64::from(self.frames).into(), self.frames * FRAME_BYTES as u32);
             stream.write_rtp(RtpWrite::new(0.into(), sequence, time, now, payload));
         }
     }

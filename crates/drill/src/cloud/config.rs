@@ -12,7 +12,11 @@ use crate::addresses::{Addresses, NODES, TRUNK};
 use crate::config::{PASSWORD, observers, own};
 
 /// Writes the nodes' files into `folder`.
-pub(super) fn write(folder: &Path, addresses: Addresses, plans: &[Plan]) -> io::Result<Vec<PathBuf>> {
+pub(super) fn write(
+    folder: &Path,
+    addresses: Addresses,
+    plans: &[Plan],
+) -> io::Result<Vec<PathBuf>> {
     let hash = hash(&Secret::new(PASSWORD));
     let mut shared = format!(
         "[browser_phone]\ncodec = 'pcmu'\n\n\

@@ -44,7 +44,9 @@ impl Party {
 impl Conversation {
     /// The agent with whom the caller talks at this time.
     pub(super) fn partner(&self, at: Instant) -> Option<&Party> {
-        self.agents.iter().find(|agent| agent.hears(&self.caller, at) && self.caller.hears(agent, at))
+        self.agents
+            .iter()
+            .find(|agent| agent.hears(&self.caller, at) && self.caller.hears(agent, at))
     }
 
     fn title(&self) -> String {
@@ -61,14 +63,16 @@ impl Conversation {
     fn loss(&self, release: Instant) -> Option<String> {
         let is_alone = self.partner(release).is_none();
         let state = self.caller.state.lock();
-        let why = state.failure.as_deref().or(is_alone.then_some("it talks with no agent at the end"));
+        let why =
+            state.failure.as_deref().or(is_alone.then_some("it talks with no agent at the end"));
         let why = why.or((!state.is_over).then_some("its BYE was not answered"))?;
         Some(format!("{}: {why}", self.title()))
     }
 }
 
 pub(super) fn judge(round: usize, evidence: &Evidence<'_>) -> Judged {
-    let (dropped, kept): (Vec<_>, Vec<_>) = evidence.conversations.iter().partition(|it| it.plan.is_dropped);
+    let (dropped, kept): (Vec<_>, Vec<_>) =
+        evidence.conversations.iter().partition(|it| it.plan.is_dropped);
     let lost: Vec<String> = kept.iter().filter_map(|it| it.loss(evidence.release)).collect();
     let measure = |fits: fn(Sound) -> bool| {
         Vec::from_iter(kept.iter().map(|it| (*it, it.longest_without(evidence, fits))))
@@ -81,16 +85,33 @@ pub(super) fn judge(round: usize, evidence: &Evidence<'_>) -> Judged {
     let by_colleague = Vec::from_iter(by_colleague.map(|it| it.title()));
     let (count, names) = (by_colleague.len(), by_colleague.join(", "));
     let claims = vec![
-        Claim::against("no answered caller is lost, and each talks with an agent again", lost.clone())
-            .with_figures(format!("{}; a colleague took {count} of {}: {names}", evidence.what, kept.len())),
+        Claim::against(
+            "no answered caller is lost, and each talks with an agent again",
+            lost.clone(),
+        )
+        .with_figures(format!(
+            "{}; a colleague took {count} of {}: {names}",
+            evidence.what,
+            kept.len()
+        )),
         within("a caller hears the agent or an announcement", SILENCE.1, &silences),
         within("a caller hears an agent", RECONNECTED, &waits),
         one_record_each(evidence),
         callbacks(&dropped, &evidence.messages),
     ];
-    let figures = |of: &[(&Conversation, Duration)]| Figures::of(of.iter().map(|(_, length)| *length));
+    let figures =
+        |of: &[(&Conversation, Duration)]| Figures::of(of.iter().map(|(_, length)| *length));
     let (gaps, decisions) = (figures(&silences), figures(&waits));
-    Judged { drill: NAME, round, calls: kept.len(), lost: lost.len(), gaps, decisions, claims, played: None }
+    Judged {
+        drill: NAME,
+        round,
+        calls: kept.len(),
+        lost: lost.len(),
+        gaps,
+        decisions,
+        claims,
+        played: None,
+    }
 }
 
 fn within(what: &str, bound: Duration, lengths: &[(&Conversation, Duration)]) -> Claim {
@@ -105,7 +126,8 @@ fn one_record_each(evidence: &Evidence<'_>) -> Claim {
     let mut against = Vec::new();
     for (node, records) in evidence.records.iter().enumerate() {
         for it in evidence.conversations {
-            let count = records.iter().filter(|record| record.from.number == it.caller.name).count();
+            let count =
+                records.iter().filter(|record| record.from.number == it.caller.name).count();
             if count != 1 {
                 against.push(format!("{}: {count} records on node {}", it.title(), node + 1));
             }
@@ -115,8 +137,12 @@ fn one_record_each(evidence: &Evidence<'_>) -> Claim {
 }
 
 fn callbacks(dropped: &[&Conversation], messages: &[MessageView]) -> Claim {
-    let expected = Vec::from_iter(dropped.iter().map(|it| (it.caller.name.clone(), it.plan.queue())));
+    let expected =
+        Vec::from_iter(dropped.iter().map(|it| (it.caller.name.clone(), it.plan.queue())));
     let found = Vec::from_iter(messages.iter().map(|it| (it.number.clone(), it.queue.clone())));
     let wrong = (found != expected).then(|| format!("{found:?} instead of {expected:?}"));
-    Claim::against("only the caller whom the trunk has dropped gets a callback entry", Vec::from_iter(wrong))
+    Claim::against(
+        "only the caller whom the trunk has dropped gets a callback entry",
+        Vec::from_iter(wrong),
+    )
 }

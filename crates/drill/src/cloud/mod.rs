@@ -171,13 +171,20 @@ pub(crate) async fn play(
 }
 
 impl Stage {
-    async fn set(addresses: Addresses, plans: &[Plan], leads: bool, folder: &Path) -> anyhow::Result<Self> {
+    async fn set(
+        addresses: Addresses,
+        plans: &[Plan],
+        leads: bool,
+        folder: &Path,
+    ) -> anyhow::Result<Self> {
         std::fs::create_dir_all(folder.join("flows"))?;
         let machines = Machines::lay(addresses)?;
         let (home, trunk) = machines.outside();
         let tls = make_certificate(folder, addresses)?;
-        let (program, configs) = (std::env::current_exe()?, config::write(folder, addresses, plans)?);
-        let mut cluster = Cluster::start_in(&program, (Some(machines), Vec::new()), &configs, addresses, false)?;
+        let (program, configs) =
+            (std::env::current_exe()?, config::write(folder, addresses, plans)?);
+        let mut cluster =
+            Cluster::start_in(&program, (Some(machines), Vec::new()), &configs, addresses, false)?;
         wait_until_up(&mut cluster).await?;
         let node = (cluster.leader().await? + usize::from(!leads)) % NODES;
         Ok(Self { cluster, node, home, trunk, tls })
@@ -201,7 +208,11 @@ impl Stage {
         until(STEP_WITHIN, || !conversations.iter().any(|it| is_alone(&it))).await;
         if let Some(Conversation { plan, caller, .. }) = conversations.iter().find(is_alone) {
             let failure = caller.state.lock().failure.take().unwrap_or_default();
-            bail!("before the fault, {} ({}) talks with nobody. {failure}", caller.name, plan.words());
+            bail!(
+                "before the fault, {} ({}) talks with nobody. {failure}",
+                caller.name,
+                plan.words()
+            );
         }
         for Conversation { plan, agents, .. } in &mut conversations {
             agents.push(self.seat(plan.colleague(), plan.device(), plan.survivor()).await?);
@@ -211,7 +222,12 @@ impl Stage {
     }
 
     /// An agent whose phone first tries the node that comes so many after the failing one.
-    async fn seat(&self, who: (String, u16), device: Device, behind: usize) -> anyhow::Result<Party> {
+    async fn seat(
+        &self,
+        who: (String, u16),
+        device: Device,
+        behind: usize,
+    ) -> anyhow::Result<Party> {
         let nodes = (0..NODES).map(|next| (self.node + behind + next) % NODES);
         let servers = Vec::from_iter(nodes.map(|node| self.cluster.sip(node)));
         let (home, voice) = (self.home.clone(), who.1);
@@ -222,7 +238,8 @@ impl Stage {
                 let mut server = Server::new(&self.cluster.base(self.node))?;
                 let login = server.log_in(&who.0, &Secret::new(PASSWORD)).await;
                 let page = Page::new(login.context("an agent cannot sign in")?.token, voice);
-                let servers = Vec::from_iter(servers.iter().map(|at| SocketAddr::new(at.ip(), HTTP_PORT)));
+                let servers =
+                    Vec::from_iter(servers.iter().map(|at| SocketAddr::new(at.ip(), HTTP_PORT)));
                 return Ok(Party::start(who, home, move |ip, state| {
                     page.serve(ip, &servers, state);
                     Ok(())

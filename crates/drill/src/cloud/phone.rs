@@ -33,11 +33,26 @@ impl Phone {
     pub(super) fn new(line: Line, ip: Ipv4Addr, voice: u16) -> std::io::Result<Self> {
         let rtp = datagrams(ip)?;
         let (own, mouth) = ((line.here()?, rtp.local_addr()?), Mouth::new(voice));
-        Ok(Self { line, rtp, own, mouth, leg: None, source: None, registration: None, forgets: false })
+        Ok(Self {
+            line,
+            rtp,
+            own,
+            mouth,
+            leg: None,
+            source: None,
+            registration: None,
+            forgets: false,
+        })
     }
 
     /// Calls `number` at `node` as `from`.
-    pub(super) fn call(mut self, node: SocketAddr, whom: (&str, &str), forgets: bool, state: &Shared) {
+    pub(super) fn call(
+        mut self,
+        node: SocketAddr,
+        whom: (&str, &str),
+        forgets: bool,
+        state: &Shared,
+    ) {
         (self.leg, self.forgets) = (Some(Leg::call(self.own, node, whom, Instant::now())), forgets);
         self.run(state);
     }
@@ -88,7 +103,8 @@ impl Phone {
             self.source = if is_request { Some(source) } else { self.source };
             leg.handle(&message, source, now);
             self.signal(state, now);
-        } else if is_invite && self.registration.is_some() && !message.header("To").contains("tag=") {
+        } else if is_invite && self.registration.is_some() && !message.header("To").contains("tag=")
+        {
             // The agent leaves a call that has gone silent for the one that rings.
             self.source = Some(source);
             self.leg.insert(Leg::called(self.own, source, message)).answer(now);

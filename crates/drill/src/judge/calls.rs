@@ -33,7 +33,9 @@ pub(super) fn losses_of(
             Some("nobody was called for it".to_owned())
         } else if call.plan.caller == Caller::Holds && call.times.retrieved.is_none() {
             Some("it could not be retrieved".to_owned())
-        } else if call.plan.callee == Some(Callee::Accepts) && call.times.answered < call.times.pressed {
+        } else if call.plan.callee == Some(Callee::Accepts)
+            && call.times.answered < call.times.pressed
+        {
             Some("it was connected before the agent's key".to_owned())
         } else if call.times.over.is_none() {
             Some("its end was not answered".to_owned())

@@ -68,7 +68,8 @@ pub(crate) fn find(
         with_pseudonyms("call, call, iif(direction = 'inbound', from_number, to_number) FROM cdr")?;
     rows.voicemail = with_pseudonyms("recording, call, number FROM message")?;
     let mut numbers = prefixed_numbers(db, subject, &calls)?;
-    numbers.extend(subject.numbers.iter().filter(|_| after == 0).map(|number| number.as_str().into()));
+    numbers
+        .extend(subject.numbers.iter().filter(|_| after == 0).map(|number| number.as_str().into()));
     let parts = numbers.chunks(FORGOTTEN_NUMBERS_MAX);
     let mut commands =
         Vec::from_iter(parts.map(|numbers| Command::ForgetCaller { numbers: numbers.to_vec() }));
@@ -147,7 +148,8 @@ pub(crate) fn erase(
     }
     rows.of_others.into_iter().for_each(|call| report.keep(OTHER_CALLER, Some(call)));
     report.count("calls", rows.calls.len());
-    let kinds = rows.voicemail.iter().map(|(id, _)| MessageKind::of(&RecordingId(id.as_str().into())));
+    let kinds =
+        rows.voicemail.iter().map(|(id, _)| MessageKind::of(&RecordingId(id.as_str().into())));
     report.count("voicemail", kinds.filter(|kind| *kind == MessageKind::Voicemail).count());
     report.count("access-log-texts", rows.accesses.len());
     Ok(())

@@ -32,7 +32,11 @@ pub(crate) fn page(
         let text = preview(&note);
         items.push(TimelineItem {
             kind: "call",
-            recordings: if may_open { recordings(db, &call.call, query.requester)? } else { Vec::new() },
+            recordings: if may_open {
+                recordings(db, &call.call, query.requester)?
+            } else {
+                Vec::new()
+            },
             id: call.call,
             at: call.arrived as i64,
             category: word(&call.direction),

@@ -174,7 +174,8 @@ impl Session {
 
     fn unprotect_rtcp(&mut self, packet: &mut [u8]) -> Result<usize, Rejected> {
         let tag_at = 4 + self.keys.mki_bytes;
-        let length = packet.len().checked_sub(tag_at + RTCP_TAG_BYTES).ok_or(Rejected::Malformed)?;
+        let length =
+            packet.len().checked_sub(tag_at + RTCP_TAG_BYTES).ok_or(Rejected::Malformed)?;
         let (body, trailer) = packet.split_at_mut(length);
         let (ssrc, flagged) = word(body, 4).zip(word(trailer, 0)).ok_or(Rejected::Malformed)?;
         if !self.receive[1].verify(body, flagged, &trailer[tag_at..]) {

@@ -143,7 +143,8 @@ impl State {
         let mut registrar = Registrar::restore(rules, Self::named(request, &before));
         let arrival = Arrival { now_ms, peer, user: Some(&user), to_tag: &to_tag };
         let response = registrar.handle_register(request, arrival);
-        let mut after = Vec::from_iter(registrar.export().flat_map(|registered| registered.bindings));
+        let mut after =
+            Vec::from_iter(registrar.export().flat_map(|registered| registered.bindings));
         for binding in after.iter_mut().filter(|binding| binding.updated_at_ms == now_ms) {
             self.node.mark_binding(binding);
         }

@@ -419,7 +419,8 @@ impl SipSockets {
         let peer = Peer { connection: Some(id), ..peer };
         let (sockets, inbound) = (Arc::clone(self), Arc::clone(inbound));
         tokio::spawn(async move {
-            opening::serve(accepted, (peer, sockets.dscp), (&mut to_send, &has_spoken), &inbound).await;
+            opening::serve(accepted, (peer, sockets.dscp), (&mut to_send, &has_spoken), &inbound)
+                .await;
             to_send.close();
             sockets.dropped.fetch_add(to_send.len() as u64, Ordering::Relaxed);
             let ended = {

@@ -127,7 +127,11 @@ impl Publisher {
             current.in_force.config.queue.iter().all(|queue| queue.music.as_ref() != Some(*file))
         };
         let chosen = config.queue.iter().filter_map(|queue| queue.music.as_ref()).filter(is_new);
-        refuse(chosen.filter(|file| !self.node.prompts.files().contains(*file)).map(config_music_unknown))
+        refuse(
+            chosen
+                .filter(|file| !self.node.prompts.files().contains(*file))
+                .map(config_music_unknown),
+        )
     }
 
     /// A reference that is broken already blocks nothing, because earlier releases accepted it.

@@ -103,7 +103,8 @@ impl Journal {
     /// A new INVITE is looked at.
     pub fn invited(&self, call: CallId, invite: &Request) {
         // A retry has another CSeq, and a call that is routed back to us another branch.
-        let (tag, branch) = (invite.from_tag().unwrap_or_default(), invite.branch().unwrap_or_default());
+        let (tag, branch) =
+            (invite.from_tag().unwrap_or_default(), invite.branch().unwrap_or_default());
         let transaction = format!("{} {tag} {} {branch}", invite.call_id(), invite.cseq().number);
         self.tell(Event::Invited { call, sip_call_id: invite.call_id().into(), transaction });
     }
@@ -267,7 +268,8 @@ impl Writer {
         let Some(open) = self.open.get_mut(&call) else { return Ok(()) };
         let hash = open.sip_call_id.as_deref().map(hashed).unwrap_or_default();
         let (is_first, is_final) = (!open.is_told, status >= 200 && !open.is_final);
-        let (is_uncommitted, transaction) = (open.is_uncommitted, std::mem::take(&mut open.transaction));
+        let (is_uncommitted, transaction) =
+            (open.is_uncommitted, std::mem::take(&mut open.transaction));
         open.is_told = true;
         open.is_final |= is_final;
         if is_final && status >= 300 {
@@ -277,7 +279,8 @@ impl Writer {
             return self.files.line(&format!("{at} refused {call} {hash} {status}"));
         }
         if is_first {
-            self.files.line(&format!("{at} accepted {call} {hash} {status} {}", hashed(&transaction)))?;
+            self.files
+                .line(&format!("{at} accepted {call} {hash} {status} {}", hashed(&transaction)))?;
         }
         if is_final {
             self.files.line(&format!("{at} final {call} {status}"))?;

@@ -131,7 +131,9 @@ impl Wire {
                 let status = words.nth(1)?.parse().ok()?;
                 let seen = if what == "accepted" { &mut call.accepted } else { &mut call.refused };
                 seen.get_or_insert((at, status));
-                call.invite = call.invite.or(words.next().and_then(|hash| u64::from_str_radix(hash, 16).ok()));
+                call.invite = call
+                    .invite
+                    .or(words.next().and_then(|hash| u64::from_str_radix(hash, 16).ok()));
             }
             "final" => {
                 let call = self.calls.entry(CallId::parse(words.next()?).ok()?).or_default();
@@ -237,7 +239,8 @@ pub fn doubles_between(wires: &[Wire]) -> Vec<Finding> {
 /// Calls that were accepted for the same INVITE within the time in which it is repeated.
 fn doubles(wires: &[Wire], counts: impl Fn(CallId, CallId) -> bool) -> Vec<Finding> {
     let calls = wires.iter().flat_map(|wire| &wire.calls);
-    let mut calls = Vec::from_iter(calls.filter_map(|(id, call)| Some((call.invite?, call.accepted?.0, *id))));
+    let mut calls =
+        Vec::from_iter(calls.filter_map(|(id, call)| Some((call.invite?, call.accepted?.0, *id))));
     calls.sort_unstable();
     let double = |pair: &[(u64, u64, CallId)]| {
         let [(invite, at, first), (same, later, second)] = *pair else { return None };

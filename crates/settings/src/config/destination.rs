@@ -9,16 +9,16 @@ use std::sync::Arc;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
+use tandem_center::diagnostic::Diagnostic;
 use tandem_center::directory::Forwarding;
 use tandem_center::flow::Prompt;
-use tandem_center::ids::NAME_BYTES_MAX;
-use tandem_center::diagnostic::Diagnostic;
 use tandem_center::flow::{Flow, FlowName, Step, StepName, Surroundings};
+use tandem_center::ids::NAME_BYTES_MAX;
 use tandem_center::{AgentId, Directory, Route, fax};
 
-use super::entries::Agent;
 use super::centre::Language;
 use super::check::Whole;
+use super::entries::Agent;
 use super::entries::Queue;
 use super::types::{Dialled, Name};
 use super::{Config, messages};
@@ -301,8 +301,13 @@ impl Whole<'_> {
                 self.note(("queue", Some(index), "music"), music_invalid(file));
             }
             let addresses = &queue.voicemail_email;
-            if addresses.len() > ADDRESSES_MAX || !addresses.iter().all(|address| is_address(address)) {
-                self.note(("queue", Some(index), "voicemail_email"), voicemail_addresses_invalid(ADDRESSES_MAX));
+            if addresses.len() > ADDRESSES_MAX
+                || !addresses.iter().all(|address| is_address(address))
+            {
+                self.note(
+                    ("queue", Some(index), "voicemail_email"),
+                    voicemail_addresses_invalid(ADDRESSES_MAX),
+                );
             }
         }
     }
@@ -327,8 +332,11 @@ fn phone_problem(config: &Config, person: &Agent) -> Option<(&'static str, Diagn
 }
 
 fn is_address(text: &str) -> bool {
-    let is_plain = |part: &str| !part.is_empty() && !part.contains(|it: char| it <= ' ' || "@<>,;".contains(it));
-    text.len() <= 254 && text.split_once('@').is_some_and(|(user, host)| is_plain(user) && is_plain(host))
+    let is_plain = |part: &str| {
+        !part.is_empty() && !part.contains(|it: char| it <= ' ' || "@<>,;".contains(it))
+    };
+    text.len() <= 254
+        && text.split_once('@').is_some_and(|(user, host)| is_plain(user) && is_plain(host))
 }
 
 /// The steps of a flow that transfer to a destination other than a number.

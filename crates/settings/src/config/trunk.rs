@@ -166,7 +166,7 @@ pub struct Trunk {
     pub sources: Vec<Source>,
     /// Whether its caller information is trusted: P-Asserted-Identity, Privacy and
     /// P-Called-Party-ID. Anybody who can send from its addresses can then forge the number that
-    /// agents see.
+    /// agents see. A trusted trunk may also transfer its calls by REFER, within the call limits.
     #[serde(default)]
     pub trusted: bool,
     /// How many calls may come in here at a time. One more is refused with 503.

@@ -195,7 +195,12 @@ mod tests {
              a=crypto:4 AES_CM_128_HMAC_SHA1_80 inline:c2hvcnQ=\na=crypto:5 AES_CM_128_HMAC_SHA1_32 KEY|2^31",
         );
         let (first, agreed) = answer(&offered, &side(Some(false), 1, b""), &LOCAL).unwrap();
-        let keys = SrtpKeys { ours: MasterKey([2; 30]), theirs: MasterKey([9; 30]), tag_bytes: 4, mki_bytes: None };
+        let keys = SrtpKeys {
+            ours: MasterKey([2; 30]),
+            theirs: MasterKey([9; 30]),
+            tag_bytes: 4,
+            mki_bytes: None,
+        };
         assert_eq!((agreed.remote_rtp.port(), agreed.srtp), (5002, Some(keys)));
         let later = side(Some(true), 5, &first);
         assert_eq!(answer(&offered, &later, &LOCAL).unwrap().0, first);
@@ -215,7 +220,8 @@ mod tests {
             ("KEY|1:129", None),
             ("KEY|1:1;KEY|2:1", None),
         ] {
-            let media = format!("m=audio 5000 RTP/SAVP 0\na=crypto:1 AES_CM_128_HMAC_SHA1_80 {key}");
+            let media =
+                format!("m=audio 5000 RTP/SAVP 0\na=crypto:1 AES_CM_128_HMAC_SHA1_80 {key}");
             let offered = described(&media);
             let answered = answer(&offered, &side(Some(true), 1, b""), &LOCAL).ok();
             assert!(answered.iter().all(|(ours, _)| !ours.contains(&b'|')));

@@ -110,6 +110,7 @@ impl Caller {
 fn texts(prompts: &[Prompt]) -> String {
     let text = |prompt: &Prompt| match prompt {
         Prompt::Text { text, .. } | Prompt::File(text) => text.clone(),
+        Prompt::Voicemail(id) => id.to_string(),
     };
     prompts.iter().map(text).collect::<Vec<_>>().join(" ")
 }

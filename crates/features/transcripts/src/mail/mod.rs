@@ -46,7 +46,8 @@ struct Voicemail {
 
 impl Voicemail {
     fn read(db: &Connection, recording: &str) -> rusqlite::Result<Option<Self>> {
-        let text = "SELECT queue, number, name, left_ms, length_ms FROM message WHERE recording = ?1";
+        let text =
+            "SELECT queue, number, name, left_ms, length_ms FROM message WHERE recording = ?1";
         let read = |row: &rusqlite::Row<'_>| {
             let (mailbox, number, name, left, length_ms) = row.try_into()?;
             let (transcript, recording) = (Transcript::read(db, recording)?, recording.to_owned());
@@ -69,7 +70,9 @@ impl Voicemail {
         let wait = match self.transcript.state {
             TranscriptState::None if !can_transcribe => WAIT_MS_MIN,
             TranscriptState::None | TranscriptState::Live | TranscriptState::Waiting => WAIT_MS_MAX,
-            TranscriptState::Final | TranscriptState::Partial | TranscriptState::Failed => return true,
+            TranscriptState::Final | TranscriptState::Partial | TranscriptState::Failed => {
+                return true;
+            }
         };
         now - self.left >= wait
     }
@@ -123,7 +126,9 @@ async fn write(node: &Node, recording: String, mut mail: Outgoing) -> anyhow::Re
     match node.voicemail_wav(&id).await {
         Ok(content) => mail.files.push(Attachment { name: format!("voicemail-{id}.wav"), content }),
         Err(error) if unix_ms().cast_signed() - voicemail.left < WAIT_MS_MAX => return Err(error),
-        Err(error) => tracing::warn!(recording = %id, %error, "voicemail is mailed without its audio"),
+        Err(error) => {
+            tracing::warn!(recording = %id, %error, "voicemail is mailed without its audio")
+        }
     }
     let directory = node.replica.read_local(|machine| Arc::clone(machine.center().directory()));
     (mail.subject, mail.text) = text::of(&voicemail, &directory, !mail.files.is_empty());

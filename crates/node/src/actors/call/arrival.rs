@@ -80,7 +80,7 @@ impl State {
         self.legs.insert(LegNumber::FIRST, leg);
         // RFC 3261 §21.5.7: what has to be kept of it is more than is kept of any dialog.
         let fits = if wire.0.len() > WIRE_BYTES_MAX { Err(513) } else { Ok(()) };
-        if let Err(status) = prepared.and(fits) {
+        if let Err(status) = self.may_dial(phone.as_ref(), &called).and(prepared).and(fits) {
             return self.refuse_uncommitted(now, status);
         }
         self.node.journal.invited(self.id, invite);

@@ -129,11 +129,12 @@ impl State {
 
     /// Whether a leg is on a trunk that takes keys in INFO only.
     fn wants_info(&self, number: LegNumber) -> bool {
-        let trunk = self.call.as_ref().and_then(|call| match call.legs.get(&number)?.reached_as() {
-            Role::Trunk(name) => Some(name),
-            Role::Caller => call.came_by.clone(),
-            Role::Agent(_) | Role::Target => None,
-        });
+        let trunk =
+            self.call.as_ref().and_then(|call| match call.legs.get(&number)?.reached_as() {
+                Role::Trunk(name) => Some(name),
+                Role::Caller => call.came_by.clone(),
+                Role::Agent(_) | Role::Target => None,
+            });
         trunk.is_some_and(|name| {
             self.node.in_force().routes.trunk(&name).is_some_and(|trunk| trunk.dtmf == Dtmf::Info)
         })
@@ -197,7 +198,11 @@ impl State {
         let is_early = |leg: &LiveLeg| {
             leg.audio.agreed.is_some() && leg.far == Far::Ringing && !leg.progress.barred
         };
-        self.legs.iter().find(|(_, leg)| is_early(leg)).map(|(number, leg)| (*number, leg))
+        // What a mobile network tells whoever calls an agent is not for the customer.
+        self.legs
+            .iter()
+            .find(|(number, leg)| is_early(leg) && !self.awaits_key(**number))
+            .map(|(number, leg)| (*number, leg))
     }
 
     /// Reads what a message says about the early media of a leg that we are calling.

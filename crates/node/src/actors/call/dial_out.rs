@@ -10,13 +10,12 @@ use tandem_settings::config::permissions::Permission;
 use tandem_sip::wire::{Peer, Request, Response};
 
 use super::State;
-use crate::actors::sip_transport::tag_of;
 
 impl State {
     /// The agent whose phone sends this INVITE, if it is one.
     ///
     /// # Errors
-    /// It has to say its password first: the answer that asks for it. Or it dials a code, and its user may not take calls.
+    /// It has to say its password first: the answer that asks for it.
     pub(super) fn dialling_agent(
         &self,
         invite: &Request,
@@ -29,15 +28,18 @@ impl State {
         if !is_challenged {
             return Ok(agent);
         }
-        let agent = self.agent_at(&self.node.authenticate(invite, peer, called)?);
-        if agent.as_ref().is_some_and(|agent| self.is_phone_code(called) && !self.may_take_calls(agent)) {
-            return Err(Box::new(Response::to_request(invite, 403, Some(&tag_of(invite))).build()));
-        }
-        Ok(agent)
+        Ok(self.agent_at(&self.node.authenticate(invite, peer, called)?))
+    }
+
+    /// Codes are only for people who may take calls. The error is the status of the refusal.
+    pub(super) fn may_dial(&self, agent: Option<&AgentId>, called: &str) -> Result<(), u16> {
+        let is_refused = |agent| self.is_phone_code(called) && !self.may_take_calls(agent);
+        if agent.is_some_and(is_refused) { Err(403) } else { Ok(()) }
     }
 
     fn may_take_calls(&self, agent: &AgentId) -> bool {
-        let published = self.node.replica.read_local(|machine| machine.center().published().clone());
+        let published =
+            self.node.replica.read_local(|machine| machine.center().published().clone());
         let rights = self.node.rights_under(&published);
         let own = rights.people.get(agent.as_str());
         own.is_some_and(|own| !own.is_suspended && own.permissions.has(Permission::TakeCalls))

@@ -276,7 +276,10 @@ impl State {
         }
         if !over {
             self.report_last_answer();
-            self.ended(number, if self.broken.contains(&number) { Cause::Lost } else { Cause::HungUp });
+            self.ended(
+                number,
+                if self.broken.contains(&number) { Cause::Lost } else { Cause::HungUp },
+            );
         }
     }
 

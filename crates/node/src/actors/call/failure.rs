@@ -69,7 +69,8 @@ impl State {
             return Seen::TrunkFailed { leg, status, relayed, retry_after_seconds: None };
         }
         let is_redirect = matches!(status, 300..=302) && self.node.version() >= 6;
-        let contact = redirect_targets(&refused.contacts).into_iter().next().filter(|_| is_redirect);
+        let contact =
+            redirect_targets(&refused.contacts).into_iter().next().filter(|_| is_redirect);
         let to = contact.and_then(|uri| super::refer::called_number(uri.as_str()));
         match to.filter(|to| to.len() <= TEXT_BYTES_MAX) {
             Some(to) => Seen::Forwarded { leg, to },

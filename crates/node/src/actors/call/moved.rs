@@ -47,7 +47,10 @@ impl State {
         live.dialog.move_to(now, contact(&names, station), station.host.clone(), from);
         live.sip = station.sip;
         // A phone whose leg came from another call displays whom it has now.
-        let came = call.legs.get(&number).filter(|leg| leg.lives_elsewhere > 0 && leg.role.agent().is_some());
+        let came = call
+            .legs
+            .get(&number)
+            .filter(|leg| leg.lives_elsewhere > 0 && leg.role.agent().is_some());
         if let Some(leg) = came.filter(|leg| !leg.is_mobile() && self.node.version() >= 6) {
             live.dialog.set_connected_party(self.node.from_header(&leg.shows, station));
         }

@@ -55,13 +55,14 @@ impl State {
         }
         let prompts = match &sound {
             Sound::Music(file) => Vec::from_iter(Prompt::file(file)),
-            Sound::Notice(notice) => {
-                notice.prompts(&self.node.replica.read_local(|it| Arc::clone(it.center().directory())))
-            }
+            Sound::Notice(notice) => notice
+                .prompts(&self.node.replica.read_local(|it| Arc::clone(it.center().directory()))),
         };
         let (me, index) = (self.me.clone(), self.sounds.0.len());
         self.sounds.0.push((sound, None));
-        self.node.fetch_prompts(prompts, move |clips| drop(me.send_message(Message::Sound { index, clips })));
+        self.node.fetch_prompts(prompts, move |clips| {
+            drop(me.send_message(Message::Sound { index, clips }))
+        });
     }
 
     pub(super) fn sound_is_ready(&mut self, index: usize, clips: Result<Vec<Clip>, String>) {
@@ -86,7 +87,9 @@ impl State {
         match self.sounds.get(&music) {
             None => Some(Source::Silence),
             Some((_, [])) => None,
-            Some((seq, clips)) => Some(Source::Play { seq, clips: clips.to_vec(), repeat: true, from_ms: 0 }),
+            Some((seq, clips)) => {
+                Some(Source::Play { seq, clips: clips.to_vec(), repeat: true, from_ms: 0 })
+            }
         }
     }
 
@@ -95,7 +98,9 @@ impl State {
         let (seq, words) = self.sounds.get(&Sound::Notice(notice))?;
         let then = match notice {
             Notice::Reconnecting => {
-                let own = self.queue_music().and_then(|music| self.sounds.get(&music)?.1.first().cloned());
+                let own = self
+                    .queue_music()
+                    .and_then(|music| self.sounds.get(&music)?.1.first().cloned());
                 own.unwrap_or_else(|| self.node.music.clone())
             }
             // It starts when the phone is answered, and not with early media.

@@ -50,7 +50,9 @@ impl State {
         (number, invitation, names): (LegNumber, Invitation<'_>, &LegNames),
         codec: Option<CodecKind>,
     ) {
-        let Some(registered) = self.phones_of(live).filter(|_| self.may_ring_several()) else { return };
+        let Some(registered) = self.phones_of(live).filter(|_| self.may_ring_several()) else {
+            return;
+        };
         if invitation.auto_answer {
             let called = registrations::contact(&registered, unix_ms());
             let called = called.filter(|phone| is_browser(&phone.uri));
@@ -162,7 +164,9 @@ impl State {
 
     /// Whether the leg's phone is reached only from this peer's address of ours, and a live node has that address.
     pub(super) fn is_registered_through(&self, live: &LiveLeg, peer: Peer) -> bool {
-        let is_it = |binding: &Binding| binding.peer.local == peer.local && registrations::is_pinned(binding);
+        let is_it = |binding: &Binding| {
+            binding.peer.local == peer.local && registrations::is_pinned(binding)
+        };
         self.node.version() >= 6
             && peer.transport != Transport::Sealed
             && self.phones_of(live).is_some_and(|phones| phones.bindings.iter().any(is_it))
@@ -192,11 +196,14 @@ impl State {
         for number in Vec::from_iter(self.legs.keys().copied()) {
             let Some(mut live) = self.legs.remove(&number) else { continue };
             let has_moved = match live.dialog.status() {
-                LegStatus::Calling | LegStatus::Cancelling => self.find_callees(now, number, &mut live),
-                LegStatus::Arriving if self.seeks_phone_until.is_none() => false,
-                LegStatus::Arriving | LegStatus::Talking | LegStatus::ByeReceived | LegStatus::HangingUp => {
-                    self.find_phone(&mut live)
+                LegStatus::Calling | LegStatus::Cancelling => {
+                    self.find_callees(now, number, &mut live)
                 }
+                LegStatus::Arriving if self.seeks_phone_until.is_none() => false,
+                LegStatus::Arriving
+                | LegStatus::Talking
+                | LegStatus::ByeReceived
+                | LegStatus::HangingUp => self.find_phone(&mut live),
                 LegStatus::Over | LegStatus::Terminated => false,
             };
             self.legs.insert(number, live);
@@ -218,7 +225,8 @@ impl State {
     /// Follows the phone of a dialog. Whether it has moved.
     fn find_phone(&self, live: &mut LiveLeg) -> bool {
         let seen = live.dialog.peer();
-        let found = live.dialog.target().and_then(|target| self.registration_of(live, target, seen));
+        let found =
+            live.dialog.target().and_then(|target| self.registration_of(live, target, seen));
         let Some((peer, at_ms)) = found else { return false };
         // A REGISTER opens the phone's router, even if the phone is seen at the same port as before.
         let is_renewed = live.registered_at_ms.replace(at_ms).is_some_and(|before| before != at_ms);
@@ -234,7 +242,8 @@ impl State {
     fn find_callees(&mut self, now: Instant, number: LegNumber, live: &mut LiveLeg) -> bool {
         let invites = Vec::from_iter(live.dialog.unanswered_invites());
         let rings = live.dialog.status() == LegStatus::Calling;
-        let is_lost = !invites.is_empty() && invites.iter().all(|(_, peer)| self.node.is_relay_lost(peer.local));
+        let is_lost = !invites.is_empty()
+            && invites.iter().all(|(_, peer)| self.node.is_relay_lost(peer.local));
         if rings && is_lost && live.farewell.is_none() {
             let failed = Seen::LegFailed { leg: number, status: 503 }.of(self.id);
             live.farewell = Some(failed.clone());
@@ -246,10 +255,13 @@ impl State {
         }
         let mut has_moved = false;
         // Over UDP a phone answers to where the INVITE came from, but it takes a CANCEL from anywhere.
-        let can_move = |was: &Peer| was.transport.is_reliable() || was.transport == Transport::Udp && !rings;
+        let can_move =
+            |was: &Peer| was.transport.is_reliable() || was.transport == Transport::Udp && !rings;
         for (invite, was) in invites.into_iter().filter(|(_, was)| can_move(was)) {
             let found = self.registration_of(live, &invite.uri(), was);
-            if let Some((peer, _)) = found.filter(|(peer, _)| *peer != was && peer.transport == was.transport) {
+            if let Some((peer, _)) =
+                found.filter(|(peer, _)| *peer != was && peer.transport == was.transport)
+            {
                 live.dialog.callee_is_at(was, peer);
                 has_moved = true;
             }
@@ -261,7 +273,8 @@ impl State {
     /// and has until the request is given up anyway; whoever else is there no more is gone.
     pub(super) fn unreachable(&mut self, now: Instant, peer: Peer) {
         let waits = |live: &LiveLeg| {
-            let is_sought = self.seeks_phone_until.is_some() && live.dialog.status() == LegStatus::Cancelling;
+            let is_sought =
+                self.seeks_phone_until.is_some() && live.dialog.status() == LegStatus::Cancelling;
             (is_in_a_dialog(live) || is_sought) && self.phones_of(live).is_some()
         };
         let gone = self.legs.iter().filter(|(_, live)| !waits(live));

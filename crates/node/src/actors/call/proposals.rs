@@ -78,8 +78,11 @@ impl State {
         } else {
             self.node.report_rejection(why);
             tracing::debug!(call = %self.id, %why, ?command, "the state has moved on");
-            if let Some(&(Seen::Referred { leg, .. } | Seen::ReferredWith { leg, .. } | Seen::ReferredByTrunk { leg, .. })) =
-                command.seen()
+            if let Some(
+                &(Seen::Referred { leg, .. }
+                | Seen::ReferredWith { leg, .. }
+                | Seen::ReferredByTrunk { leg, .. }),
+            ) = command.seen()
             {
                 self.refuse_refer(now, leg, refer::refusal_of_refer(why));
             }

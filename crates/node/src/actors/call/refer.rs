@@ -66,11 +66,13 @@ impl State {
 
     /// The dialog that a trunk's Replaces names is its own, so the header goes back to it in the new INVITE.
     fn trunk_refers(&mut self, now: Instant, leg: LegNumber, refer: &Refer) {
-        let replaces = refer.replaces.as_ref().map(|Replaces { call_id, to_tag, from_tag, early_only }| {
-            let early = if *early_only { ";early-only" } else { "" };
-            Arc::<str>::from(format!("{call_id};to-tag={to_tag};from-tag={from_tag}{early}"))
-        });
-        let is_text = replaces.as_ref().is_none_or(|value| value.bytes().all(|byte| byte.is_ascii_graphic()));
+        let replaces =
+            refer.replaces.as_ref().map(|Replaces { call_id, to_tag, from_tag, early_only }| {
+                let early = if *early_only { ";early-only" } else { "" };
+                Arc::<str>::from(format!("{call_id};to-tag={to_tag};from-tag={from_tag}{early}"))
+            });
+        let is_text =
+            replaces.as_ref().is_none_or(|value| value.bytes().all(|byte| byte.is_ascii_graphic()));
         match called_number(&refer.target).filter(|_| is_text) {
             Some(to) => self.propose(Seen::ReferredByTrunk { leg, to, replaces }.of(self.id)),
             None => self.refuse_refer(now, leg, 400),

@@ -91,7 +91,8 @@ impl State {
 
     pub(super) fn look_at_all(&self) {
         // Before the first lease, `serve` starts no call. A node that is alone has its lease before it has applied its log.
-        let restores_calls = self.node.lease.has_held() && self.node.caught_up.load(Ordering::Acquire);
+        let restores_calls =
+            self.node.lease.has_held() && self.node.caught_up.load(Ordering::Acquire);
         self.look_at_unknown();
         self.node.follow_published();
         let node = self.node.id;

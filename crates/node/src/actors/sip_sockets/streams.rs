@@ -134,7 +134,11 @@ impl Patience {
 }
 
 /// Connects from this address of ours, at any port: the far end is to see where the call lives.
-pub(super) async fn open_tcp(local: SocketAddr, remote: SocketAddr, dscp: Dscp) -> io::Result<TcpStream> {
+pub(super) async fn open_tcp(
+    local: SocketAddr,
+    remote: SocketAddr,
+    dscp: Dscp,
+) -> io::Result<TcpStream> {
     let socket = Socket::new(Domain::for_address(remote), Type::STREAM, None)?;
     socket.set_nonblocking(true)?;
     socket.set_tcp_user_timeout(Some(UNREAD))?;

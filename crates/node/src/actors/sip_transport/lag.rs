@@ -69,7 +69,8 @@ impl Lag {
 
     /// The delay of what arrives over this transport. A connection does not wait behind the datagrams.
     pub fn over(&self, transport: Transport) -> Duration {
-        let backlog = if transport.is_reliable() { 0 } else { self.backlog.load(Ordering::Relaxed) };
+        let backlog =
+            if transport.is_reliable() { 0 } else { self.backlog.load(Ordering::Relaxed) };
         Duration::from_micros(self.micros.load(Ordering::Relaxed).max(backlog))
     }
 }

@@ -108,7 +108,8 @@ impl Node {
 
     /// Whether this address was lost with another node.
     pub(crate) fn is_relay_lost(&self, local: SocketAddr) -> bool {
-        self.relays.owner(local).is_some_and(|owner| owner != self.id) && self.relay_at(local).is_none()
+        self.relays.owner(local).is_some_and(|owner| owner != self.id)
+            && self.relay_at(local).is_none()
     }
 
     /// A phone has moved to another node, which is to pass on what it sends in this dialog.
@@ -169,12 +170,14 @@ fn send_in_dialog(node: &Node, peer: &Peer, sip_call_id: &str, bytes: &[u8]) -> 
 pub(super) fn may_go_back(node: &Node, request: &Request) -> bool {
     let is_phones = |sender: Sender| call_of(request.call_id()) != Some(sender.call);
     request.to_tag().is_some()
-        || super::may_be_of_a_call(request) && node.relays.sender(request.call_id()).is_some_and(is_phones)
+        || super::may_be_of_a_call(request)
+            && node.relays.sender(request.call_id()).is_some_and(is_phones)
 }
 
 /// A message came here that may be of another node's call. Whether it was given to that node.
 pub(super) fn send_back(node: &Node, sip_call_id: &str, peer: &Peer, bytes: &[u8]) -> bool {
-    way_back(node, sip_call_id).is_some_and(|to| give(node, to, &Carried::In(*peer, bytes.to_vec())))
+    way_back(node, sip_call_id)
+        .is_some_and(|to| give(node, to, &Carried::In(*peer, bytes.to_vec())))
 }
 
 /// A request that may be of another node's call did not reach its peer. Whether that node was told.

@@ -99,7 +99,8 @@ fn directory() -> Directory {
         queues: [sales.clone()].into_iter().collect(),
         shows: None,
         skills: BTreeMap::new(),
-        supervises: Vec::new(), forwarding: None,
+        supervises: Vec::new(),
+        forwarding: None,
     };
     let people = [("ana", Role::Agent), ("bob", Role::Agent), ("sue", Role::Supervisor)];
     let trunk =

@@ -118,12 +118,17 @@ impl State {
     }
 
     /// A phone, or the network before it, says in its BYE when it gives up for lack of a connection (RFC 3326).
-    pub(in crate::actors::call) fn note_broken_connection(&mut self, number: LegNumber, request: &Request) {
+    pub(in crate::actors::call) fn note_broken_connection(
+        &mut self,
+        number: LegNumber,
+        request: &Request,
+    ) {
         let is_agent = self.role_of(number).is_some_and(|role| role.agent().is_some());
         if *request.method() != Method::Bye || !is_agent || self.node.version() < 6 {
             return;
         }
-        let reasons = request.values(HeaderName::Reason).filter_map(|value| str::from_utf8(value).ok());
+        let reasons =
+            request.values(HeaderName::Reason).filter_map(|value| str::from_utf8(value).ok());
         if reasons.filter_map(q850_cause).any(|cause| BROKEN_CONNECTION.contains(&cause)) {
             self.broken.insert(number);
         }

@@ -148,7 +148,12 @@ impl State {
     }
 
     /// Takes the answer to a T.38 offer of ours. False if it answers something else.
-    pub(super) fn relay_answered(&mut self, now: Instant, number: LegNumber, answer: &[u8]) -> bool {
+    pub(super) fn relay_answered(
+        &mut self,
+        now: Instant,
+        number: LegNumber,
+        answer: &[u8],
+    ) -> bool {
         self.fax.relay.returning.remove(&number);
         let mut passed = self.fax.relay.passed.take_if(|passed| passed.to == number);
         let Some(leg) = self.legs.get_mut(&number) else { return false };
@@ -259,7 +264,12 @@ impl State {
     }
 
     /// Our next description on a leg, with the streams of `before` and the T.38 parameters of `other`.
-    fn describe_relay(&mut self, number: LegNumber, before: &[u8], other: &[u8]) -> Option<Vec<u8>> {
+    fn describe_relay(
+        &mut self,
+        number: LegNumber,
+        before: &[u8],
+        other: &[u8],
+    ) -> Option<Vec<u8>> {
         let leg = self.legs.get_mut(&number)?;
         let (key, version) = (port_key(self.id, number), leg.audio.versions.raise());
         T38::relay(before, other, &local(&leg.seen(&self.station), leg.rtp_port, key, version)).ok()
