@@ -40,8 +40,12 @@ type Acts = &'static [(u64, Act)];
 
 const TALKS: Acts = &[(6, Act::IsLost), (8, Act::Responds(false)), (12, Act::TrunkRefers)];
 const IS_UNREACHABLE: Acts = &[(15, Act::Responds(true)), (5, Act::IsLost)];
-const IS_IDLE: Acts =
-    &[(1, Act::Dials("*45")), (1, Act::Dials("*46")), (1, Act::Dials("*47")), (2, Act::Dials("*97"))];
+const IS_IDLE: Acts = &[
+    (1, Act::Dials("*45")),
+    (1, Act::Dials("*46")),
+    (1, Act::Dials("*47")),
+    (2, Act::Dials("*97")),
+];
 const HEARS_RINGING: Acts = &[(8, Act::Dials("*8")), (3, Act::Dials("**eve"))];
 const SEES_A_PARKED_CALL: Acts = &[(10, Act::Dials("*85"))];
 
@@ -51,7 +55,8 @@ pub(crate) fn configure(directory: &mut Directory, version: u64) {
     let to = |name| Some(Route::Agent(agent(name)));
     let sales = QueueId::parse("sales").ok().map(Route::Queue);
     let (outside, voicemail) = (Some(Route::Outside("0123".into())), version.is_multiple_of(2));
-    let ana = Forwarding { busy: to("eve"), no_answer: outside, signed_out: to("eve"), voicemail: false };
+    let ana =
+        Forwarding { busy: to("eve"), no_answer: outside, signed_out: to("eve"), voicemail: false };
     let eve = Forwarding { busy: to("ana"), no_answer: sales, signed_out: None, voicemail };
     for (name, person) in &mut directory.agents {
         match name.as_str() {
@@ -93,18 +98,22 @@ fn acts(center: &Center, agent: &Agent) -> Acts {
 impl World {
     /// How a phone behaves that is invited, if not as in the oldest version.
     pub(crate) fn temper_by_version(&mut self, id: EndId, target: &str) -> Option<Temper> {
-        let refuses = |status, after| Temper { patience: Some(after), refuses: Some(status), talks: None };
+        let refuses =
+            |status, after| Temper { patience: Some(after), refuses: Some(status), talks: None };
         if target.starts_with(MOBILE) {
             // No trunk takes the call, so the node reports a failed phone.
             return Some(refuses(503, MILLISECOND));
         }
-        let may_forward = self.plan.version >= SINCE && self.is_open && target.starts_with("sip:phone");
-        (may_forward && self.dice.of(Of::Forwarding(id)).percent(10)).then(|| refuses(MOVED, SECOND / 10))
+        let may_forward =
+            self.plan.version >= SINCE && self.is_open && target.starts_with("sip:phone");
+        (may_forward && self.dice.of(Of::Forwarding(id)).percent(10))
+            .then(|| refuses(MOVED, SECOND / 10))
     }
 
     /// Now and then something happens at the phone of a busy desk, which is connected to this node.
     pub(crate) fn phone_acts(&mut self, desk: usize, node: u64) -> Option<()> {
-        let center = self.nodes[node as usize - 1].center().filter(|_| self.plan.version >= SINCE)?;
+        let center =
+            self.nodes[node as usize - 1].center().filter(|_| self.plan.version >= SINCE)?;
         let agent = Arc::clone(center.agent(&self.desks[desk].agent)?);
         let random = self.dice.of(Of::Phone(desk));
         let act = random.one_of(acts(center, &agent))?;

@@ -63,7 +63,8 @@ fn count(step: &Step<'_>, before: Option<&Arc<Call>>, call: &Call, counts: &mut 
     counts.moved += u64::from(is_moved && is_special);
     for note in call.timeline.notes().filter(|note| note.index == step.entry.index) {
         let what = &note.what;
-        counts.unreachable += u64::from(matches!(what, What::Unreachable { unreachable: true, .. }));
+        counts.unreachable +=
+            u64::from(matches!(what, What::Unreachable { unreachable: true, .. }));
         counts.forwarded += u64::from(matches!(what, What::Forwarded { .. }));
         counts.not_forwarded += u64::from(matches!(what, What::NotForwarded { .. }));
         if let What::LeftMessage { queue } = what {
