@@ -13,7 +13,7 @@ use tandem_center::AgentId;
 use tandem_media::rtp::Header;
 use tandem_media::srtp::PROTECTED_BYTES_MAX;
 use tandem_settings::clock::unix_ms;
-use tandem_sip::wire::{self, Message, Transport};
+use tandem_sip::wire::{self, Message, Method, Transport};
 use tokio::net::UdpSocket;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{sleep_until, timeout};
@@ -303,6 +303,11 @@ impl Session {
             None => (Transport::Udp, bytes),
         };
         let Ok(message) = Message::parse(bytes) else { return };
+        // Without its page, a phone must not accept a new audio address. The call then goes on looking for the page's new phone.
+        let is_reinvite = matches!(&message, Message::Request(it) if *it.method() == Method::Invite && it.to_tag().is_some());
+        if is_reinvite && self.page.is_none() {
+            return;
+        }
         let peer = hop(transport, from, self.place.sip);
         if self.line.as_mut().is_some_and(|line| line.receive(now, &message, peer)) {
             return;
