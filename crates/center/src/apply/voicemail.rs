@@ -47,7 +47,7 @@ impl Center {
     /// Lets the caller leave a message for this person.
     pub(super) fn take_voicemail(&mut self, turn: &mut Turn, id: CallId, person: &AgentId) {
         self.edit_call(turn, id, |call| {
-            (call.missed_by, call.recall) = (Some(person.clone()), None)
+            (call.missed_by, call.recall) = (Some(person.clone()), None);
         });
         let [greeting, saved, not_saved] =
             [GREETING, SAVED, NOT_SAVED].map(|of| of.steps(&self.directory, false));

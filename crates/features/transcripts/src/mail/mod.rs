@@ -127,7 +127,7 @@ async fn write(node: &Node, recording: String, mut mail: Outgoing) -> anyhow::Re
         Ok(content) => mail.files.push(Attachment { name: format!("voicemail-{id}.wav"), content }),
         Err(error) if unix_ms().cast_signed() - voicemail.left < WAIT_MS_MAX => return Err(error),
         Err(error) => {
-            tracing::warn!(recording = %id, %error, "voicemail is mailed without its audio")
+            tracing::warn!(recording = %id, %error, "voicemail is mailed without its audio");
         }
     }
     let directory = node.replica.read_local(|machine| Arc::clone(machine.center().directory()));

@@ -61,7 +61,7 @@ impl State {
         let (me, index) = (self.me.clone(), self.sounds.0.len());
         self.sounds.0.push((sound, None));
         self.node.fetch_prompts(prompts, move |clips| {
-            drop(me.send_message(Message::Sound { index, clips }))
+            drop(me.send_message(Message::Sound { index, clips }));
         });
     }
 
