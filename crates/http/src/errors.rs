@@ -48,6 +48,7 @@ tandem_protocol::errors! {
     pub(crate) call_unknown(id): NotFound, "nothing is known of call {id}", "找不到通话 {id}";
     pub(crate) result_pending(): Unknown, "the result is not recorded yet; repeat the request with the same id", "结果尚未确认，请重试";
     pub(crate) trunk_not_found(name): NotFound, "there is no trunk {name:?}", "中继 {name} 不存在";
+    pub(crate) prompt_is_music(name, queue): BadRequest, "{name} is the music of queue {queue}: choose other music there first", "“{name}”是队列 {queue} 的等待音乐：请先为该队列另选音乐";
     pub(crate) prompt_name_too_long(bytes, limit): BadRequest, "the name has {bytes} bytes, at most {limit} are possible", "名称有 {bytes} 字节，最多 {limit} 字节";
     pub(crate) prompt_name_invalid(name): BadRequest, "{name:?} is no name of a prompt: it ends with .wav, and has no slash in it", "“{name}”不是有效的提示音名称：须以 .wav 结尾，且不含斜杠";
 }

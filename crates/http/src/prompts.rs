@@ -84,6 +84,14 @@ pub(super) async fn remove(
     who: Who,
     name: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
+    let in_force = api.backend.running().map(|node| node.in_force());
+    let mut queues = in_force.iter().flat_map(|in_force| &in_force.config.queue);
+    if let Some(queue) = queues.find(|queue| queue.music.as_ref() == Some(&*name)) {
+        return Err(errors::prompt_is_music(
+            &*name,
+            queue.name.as_deref().unwrap_or(queue.id.as_str()),
+        ));
+    }
     upload(&api, &who, name.into_inner(), Change::Remove).await
 }
 

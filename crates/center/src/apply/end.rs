@@ -2,6 +2,7 @@
 
 use super::offer::WrapUp;
 use crate::dialer::{Beep, OPT_OUT};
+use crate::directory::PHONE_CODE_FLOW;
 use crate::event::{Happened, OfferEnd};
 use crate::record::{RECORD_VARIABLES_BYTES_MAX, SegmentKind};
 use crate::supervision::Supervision;
@@ -194,6 +195,10 @@ impl Call {
             }
             // The flow is over, and only a beep was waited for.
             Phase::Listening { .. } if self.beep == Some(Beep::Likely) => CallResult::IvrCompleted,
+            // A code has done its work before its confirmation is played.
+            Phase::Ivr(_) if self.flow.as_deref() == Some(PHONE_CODE_FLOW) => {
+                CallResult::IvrCompleted
+            }
             // The usual end of a message.
             Phase::Ivr { .. } if self.messages > 0 || self.has_spoken() => CallResult::IvrCompleted,
             Phase::Arriving

@@ -46,12 +46,13 @@ impl Center {
         if customer.is_hidden() || entries.peek().is_none() {
             return;
         }
-        let number = self.directory.number(&customer.number);
-        let writings: Vec<&str> = number.writings().collect();
-        // An agent may have dialled the trunk's prefix before the number.
+        // Either number may have been dialled with a trunk's prefix.
+        let numbering = self.directory.numbering.as_deref().cloned().unwrap_or_default();
+        let plan = self.directory.dial_plan(numbering);
+        let meanings = plan.meanings(&customer.number);
         let is_theirs = |from: &str| {
-            writings.contains(&from)
-                || from.len() >= crate::numbering::DIGITS_MIN && customer.number.ends_with(from)
+            customer.number.ends_with(from) && from.len() >= crate::numbering::DIGITS_MIN
+                || plan.meanings(from).iter().any(|number| meanings.contains(number))
         };
         let entries = entries.filter(|entry| is_theirs(&entry.from.number));
         let done: Vec<(QueueId, RecordingId)> =

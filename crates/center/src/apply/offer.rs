@@ -215,6 +215,18 @@ impl Center {
     /// What becomes of an agent whose offer came back: not ready, so that the call does not come
     /// back at once and the supervisor sees why.
     fn release_returned(&mut self, turn: &mut Turn, call: CallId, id: &AgentId, why: Returned) {
+        // Somebody who lets a call to their own number pass is still there for the queues.
+        let is_direct =
+            self.calls.get(&call).is_some_and(|call| call.tried_people.last() == Some(id));
+        let is_choice = matches!(
+            why,
+            Returned::NoAnswer
+                | Returned::Declined
+                | Returned::Refused { status: 480 | 486 | 600 | 603 }
+        );
+        if is_direct && is_choice {
+            return self.release_agent(turn, id, None);
+        }
         if why == Returned::NoAnswer
             && let Some(penalty) = self.no_answer_penalty(call)
         {

@@ -305,3 +305,18 @@ fn version_5_refuses_the_caller_and_cannot_write_the_new_settings() {
         assert!(Command::Configure(Box::new(all)).encode(5).is_err());
     }
 }
+
+#[test]
+fn a_direct_call_that_is_missed_or_declined_leaves_the_agent_in_the_queues() {
+    let (mut script, _) = cyd_rings();
+    script.after_seconds(20);
+    assert_eq!(script.state("cyd"), "ready");
+
+    let (mut script, call) = cyd_rings();
+    script.fails(call, 1, 486);
+    assert_eq!(script.state("cyd"), "ready");
+
+    let (mut script, call) = cyd_rings();
+    script.fails(call, 1, 500);
+    assert_eq!(script.reason("cyd"), "phone failed");
+}

@@ -1,5 +1,6 @@
 //! Whom to call back: entries for missed calls and lost connections, and what clears them.
 
+use tandem_center::numbering::Numbering;
 use tandem_center::{AgentCommand, Audience, Command, Happened, Rejected, Reply};
 
 use crate::people::{extensions, forwarding_of};
@@ -109,4 +110,20 @@ fn in_a_full_mailbox_missed_calls_give_way_before_voicemail() {
     let entries = script.mailbox("@ana");
     assert_eq!(entries.len(), 200);
     assert_eq!(entries[..2], ["voicemail 100", "missed-call 1001"]);
+}
+
+#[test]
+fn calling_back_behind_a_trunks_prefix_clears_the_entry_of_an_international_number() {
+    let mut script = Script::changed(|all| {
+        (all.outbound[0].prefix, all.outbound[0].add) = ("9".into(), "".into());
+    });
+    let (country, national) = ("49".to_owned(), "0".to_owned());
+    let numbering = Numbering { country, national, ..Numbering::default() };
+    script.gives(Command::Number(Box::new(numbering)));
+    script.dials_from("+49305551601", "ana");
+    script.is_ready("ana");
+    let call = script.phone_dials("ana", "90305551601");
+    assert_eq!(script.mailbox("@ana").len(), 1);
+    script.answers(call, 1);
+    assert_eq!(script.mailbox("@ana"), NOTHING);
 }

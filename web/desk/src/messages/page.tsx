@@ -2,7 +2,7 @@
 
 import "./messages.css";
 
-import { Button } from "antd";
+import { Button, Select } from "antd";
 import { type ReactElement, useEffect, useRef, useState } from "react";
 
 import { useFilters } from "../address";
@@ -20,6 +20,7 @@ import { type Paged, usePages } from "../paging";
 import { Head, Sheet, Vacant, When } from "../parts";
 import { refresh } from "../query";
 import type { Callback, Message } from "../records";
+import { roleIn } from "../rights";
 import { TabBar } from "../tab-bar";
 import { clock } from "../text";
 import { ALL, MESSAGES, useMailboxSign, WAITING } from "./count";
@@ -45,12 +46,15 @@ export default function VoicemailPage(): ReactElement {
   const { last } = useFloor();
   const [filters, setFilters] = useFilters();
   const tab = ["all", "callbacks"].find((name) => name === filters["tab"]) ?? "new";
+  const owner = filters["person"];
   const [from] = useState(() => Date.now() - WEEK_MS);
   const callbacks = useList<Callback>(`/api/v1/callbacks?from=${from}`, last?.call.id);
   const counted = (label: string, count?: number): string => (count ? `${label} (${count})` : label);
   return (
     <>
-      <Head title={t("messages")} />
+      <Head title={t("messages")}>
+        <MailboxChoice owner={owner} choose={(person) => setFilters({ person, recording: undefined })} />
+      </Head>
       <TabBar
         label={t("messages")}
         value={tab}
@@ -68,17 +72,47 @@ export default function VoicemailPage(): ReactElement {
           </div>
         </Sheet>
       )}
-      {tab === "callbacks" ? <Callbacks list={callbacks} /> : <Voicemail key={tab} isAll={tab === "all"} />}
+      {tab === "callbacks" ? (
+        <Callbacks list={callbacks} />
+      ) : (
+        <Voicemail key={`${tab} ${owner}`} isAll={tab === "all"} owner={owner} />
+      )}
     </>
   );
 }
 
-function Voicemail({ isAll }: { isAll: boolean }): ReactElement {
+/** Administrators can open anybody's mailbox, also that of somebody who has left. */
+function MailboxChoice(props: {
+  owner: string | undefined;
+  choose: (person: string | undefined) => void;
+}): ReactElement | null {
+  const { t } = useText();
+  const desk = useDesk();
+  const { team, former } = useShown(desk.directory.house);
+  if (roleIn(desk.person, "system") !== "administrator") return null;
+  const people = [...team.map(({ agent, name }) => [agent, name]), ...Object.entries(former?.people ?? {})];
+  return (
+    <Select<string | null>
+      allowClear
+      showSearch={{ optionFilterProp: "label" }}
+      aria-label={t("personsMailbox")}
+      placeholder={t("personsMailbox")}
+      style={{ width: 220 }}
+      options={people.map(([value, label]) => ({ value, label }))}
+      value={props.owner ?? null}
+      onChange={(person) => props.choose(person ?? undefined)}
+    />
+  );
+}
+
+function Voicemail({ isAll, owner }: { isAll: boolean; owner: string | undefined }): ReactElement {
   const { t } = useText();
   const { queues } = useFloor();
   const command = useCommand();
   const house = useShown(useDesk().directory.house);
-  const list = useList<Message>(isAll ? ALL : WAITING, useMailboxSign());
+  const whose = owner ? `&person=${encodeURIComponent(owner)}` : "";
+  const list = useList<Message>((isAll ? ALL : WAITING) + whose, useMailboxSign());
+  const personal = owner ? nameIn(house, owner) : t("messageForYou");
 
   function row(message: Message): ReactElement {
     const { id, kind, call, number, name, left, queue, person, length_ms, handled, handled_by } = message;
@@ -91,7 +125,7 @@ function Voicemail({ isAll }: { isAll: boolean }): ReactElement {
           <CallerLink caller={{ number, ...(name && { name }) }} call={call} />
           <div className="soft">
             <ChannelIcon kind={kind === "voicemail" ? "voicemail" : "call"} />
-            <When at={left} /> · {person ? t("messageForYou") : (queues[queue]?.name ?? queue)} ·{" "}
+            <When at={left} /> · {person ? personal : (queues[queue]?.name ?? queue)} ·{" "}
             {kind === "voicemail" ? <span className="number">{clock(length_ms)}</span> : t(KINDS[kind])}
           </div>
         </div>

@@ -10,6 +10,7 @@ export const messages = {
   noMessagesHint: ["Voicemail for you and your queues appears here, with your missed calls and customers who were cut off.", "您本人和所在队列的语音留言、您的未接来电以及通话中断的客户会显示在这里。"],
   messagesWaiting: ["{count} waiting", "{count} 条待处理"],
   messageForYou: ["For you", "找您本人"],
+  personsMailbox: ["Open a person's mailbox", "打开某人的信箱"],
   messageMissedCall: ["Missed call", "未接来电"],
   messageCutOff: ["Call was cut off", "通话中断"],
   markHandled: ["Mark as handled", "标为已处理"],
