@@ -28,7 +28,10 @@ export async function askAnyNode(own: Request, others: string[], headStartMs = H
   const asked = [usable, ...elsewhere];
   const first = await Promise.any(asked).catch(() => atHome);
   // An unread answer would keep one of the few connections that a browser opens to a node.
-  for (const one of asked) one.then((found) => found === first || found.response.body?.cancel()).catch(() => undefined);
+  const discard = async (found: Found): Promise<void> => {
+    if (found !== first) await found.response.body?.cancel();
+  };
+  for (const one of asked) one.then(discard).catch(() => undefined);
   return first;
 }
 

@@ -16,3 +16,8 @@ export function copy(text: string): boolean {
   document.removeEventListener("copy", put);
   return isDone;
 }
+
+/** Service workers, if the browser offers them. Some also have none in private windows. */
+export function workers(): ServiceWorkerContainer | undefined {
+  return navigator.serviceWorker;
+}

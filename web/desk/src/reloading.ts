@@ -2,12 +2,10 @@
 
 import { askAnyNode, nodesIn } from "./any-node";
 import type { Api, Person } from "./api";
+import { workers } from "./plain-http";
 
 /** The session, only from the end of one page to the start of the next. The cookie reaches no other node. */
 const CARRIED = "tandem.carried";
-
-/** Browsers offer service workers only over trusted HTTPS and on the machine itself, and some not in private windows. */
-const workers = (): ServiceWorkerContainer | undefined => navigator.serviceWorker;
 
 /** Tells the service worker the cluster's nodes. A single node needs no worker. */
 export function rememberNodes(servers: string[]): void {
