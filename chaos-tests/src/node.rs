@@ -113,6 +113,8 @@ pub(crate) struct Running {
     pub(crate) servers: BTreeMap<CallId, Server>,
     /// The calls that callers' INVITEs became.
     pub(crate) arrivals: BTreeMap<EndId, CallId>,
+    /// The callers whose calls are over and cleared.
+    pub(crate) served_callers: BTreeSet<EndId>,
     /// To be proposed at the end of this turn.
     pub(crate) outbox: Vec<(Waiter, Command)>,
     /// Proposed, and not seen committed.
@@ -359,6 +361,7 @@ impl Running {
             ledger,
             servers: BTreeMap::new(),
             arrivals: BTreeMap::new(),
+            served_callers: BTreeSet::new(),
             outbox: Vec::new(),
             waiting: BTreeMap::new(),
             cleared: BTreeSet::new(),

@@ -21,6 +21,7 @@ use crate::node::{Running, Waiter, Waiting};
 use crate::program;
 use crate::random::Of;
 use crate::server::{Server, end_of, wire_of};
+use crate::telephony;
 use crate::turn::Fate;
 use crate::world::World;
 use crate::{MILLISECOND, Micros, SECOND};
@@ -174,6 +175,7 @@ impl World {
     ) -> Result<(), Broken> {
         let may_act = self.may_act(node);
         let clock = self.nodes[node as usize - 1].clock_ms(self.now);
+        let picks_up = self.ends.get(&end).is_some_and(|end| telephony::is_pick_up(&end.called));
         let Some(running) = &mut self.node(node).running else { return Ok(()) };
         // Before that it would take calls that it has not read yet for unknown ones.
         let is_closed = matches!(to, Where::Home(home) if !running.open.contains(&home));
@@ -197,6 +199,8 @@ impl World {
             return Ok(());
         }
         match far {
+            // A code is dialled with the phone's password, and a node accepts each digest only once.
+            Far::Invites if picks_up && running.served_callers.contains(&end) => (),
             Far::Invites => {
                 let call = running.new_call(node, clock);
                 self.arrive(node, to, call, end);

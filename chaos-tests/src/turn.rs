@@ -481,6 +481,7 @@ impl World {
                     let server = running.servers.remove(&call);
                     if let Some(caller) = server.as_ref().and_then(Server::caller) {
                         running.arrivals.remove(&caller);
+                        running.served_callers.extend(cleared.then_some(caller));
                     }
                     if cleared {
                         running.cleared.insert(call);

@@ -85,6 +85,7 @@ fn a_call_is_forwarded_to_a_colleague_or_a_queue() {
     let mut script = Script::changed(|all| {
         forwarding_of(all, "ana").signed_out = to("cyd");
         forwarding_of(all, "cyd").no_answer = Some(Route::Queue(queue("sales")));
+        config_of(all, "cyd").queues.clear();
     });
     script.is_ready("cyd");
     let call = script.dials("ana");
