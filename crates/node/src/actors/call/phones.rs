@@ -275,7 +275,11 @@ impl State {
         let waits = |live: &LiveLeg| {
             let is_sought =
                 self.seeks_phone_until.is_some() && live.dialog.status() == LegStatus::Cancelling;
-            (is_in_a_dialog(live) || is_sought) && self.phones_of(live).is_some()
+            // A caller whose connection was lost with the former node cannot get our BYE, and will send its own.
+            let misses_bye = self.epoch > 0
+                && live.dialog.status() == LegStatus::HangingUp
+                && live.dialog.peer().transport.is_reliable();
+            misses_bye || (is_in_a_dialog(live) || is_sought) && self.phones_of(live).is_some()
         };
         let gone = self.legs.iter().filter(|(_, live)| !waits(live));
         let gone: Vec<LegNumber> = gone.map(|(number, _)| *number).collect();
