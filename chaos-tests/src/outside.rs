@@ -112,7 +112,9 @@ impl World {
         let far = self.ends.get_mut(&id).map_or(Far::Gone, |end| {
             let before = end.call;
             let far = end.obey(now, call, order);
-            let has_moved = before.is_some() && end.call != before;
+            // A phone that picks up may hear first from the call that it goes on in.
+            let may_move = before.is_some() || telephony::is_pick_up(&end.called);
+            let has_moved = may_move && end.call != before;
             if has_moved || matches!((end.at, at), (Where::Node(_), Where::Node(_))) {
                 end.at = at;
             }
