@@ -283,7 +283,7 @@ fn holders(nodes: &[Node], hash: &str) -> Vec<usize> {
 }
 
 /// Uploads a WAV file that is also a valid text, and returns it.
-fn put_prompt(at: SocketAddr, name: &str) -> String {
+pub(crate) fn put_prompt(at: SocketAddr, name: &str) -> String {
     let format = "fmt \x10\0\0\0\x01\0\x01\0\x40\x1f\0\0\x40\x1f\0\0\x01\0\x08\0";
     let sound = format!("RIFF\x24\x07\0\0WAVE{format}data\0\x07\0\0{}", name.repeat(256));
     let (status, answer) = Person::at(at, "boss").tries("PUT", &format!("prompts/{name}"), &sound);

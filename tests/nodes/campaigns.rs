@@ -146,9 +146,10 @@ fn a_predictive_campaign_dials_everybody_once_and_keeps_its_guards_when_the_lead
     }
     let sue = Person::at(cluster.http(other), "sue");
     // Only a lead whose number was not dialled is tried again, after a minute. So each number gets one call.
+    // A call that a killed node never sent counts as a fault of the trunk, whose default wait is longer than this test.
     let settings = json!({
         "name": "Spring", "queue": "sales", "mode": "predictive", "wrap_up_seconds": 0,
-        "retries": {},
+        "retries": { "congestion": { "after_minutes": 1, "max": 0 } },
     });
     let admin = Person::at(sue.at, "admin");
     crate::webhooks::log_events(&admin, &["campaign.*"]);

@@ -220,6 +220,26 @@ fn a_missed_call_reaches_only_its_person_if_they_ask_and_is_erased_with_its_call
 }
 
 #[test]
+fn an_administrator_is_told_of_a_leavers_missed_calls_and_can_still_handle_them() {
+    let node = start("127.0.161.4", "");
+    let _api = node.serves_http();
+    let admin = Person::at(node.node().config.http.listen, "admin");
+    is_missed(&node, "202");
+    let bens = "messages?kind=all&person=ben";
+    admin.sees(bens, "/items/0/kind", "missed-call");
+
+    let archive = |kind, id| json!({ "action": "archive", "kind": kind, "id": id, "detach": true });
+    let leaves = json!({ "changes": [archive("number", "202"), archive("agent", "ben")] });
+    let preview = admin.posts("configuration/preview", &leaves);
+    let mut reasons = preview["consequences"].as_array().unwrap().iter().map(|of| &of["reason"]);
+    let warning = reasons.find(|reason| reason["code"] == "will-leave-messages");
+    assert_eq!(warning.map(|reason| &reason["params"]["count"]), Some(&json!("1")), "{preview}");
+    admin.posts("configuration/changes", &leaves);
+    let entry = admin.gets(bens)["items"][0].clone();
+    assert_eq!(handles(&admin, entry["id"].as_str().unwrap()), 200);
+}
+
+#[test]
 fn a_code_needs_the_permission_to_take_calls_and_counts_in_no_report() {
     let node = start("127.0.161.3", "");
     let _api = node.serves_http();

@@ -2,11 +2,17 @@
 
 use std::fs;
 
+use serde_json::json;
+use tandem_records::interaction::of_call;
+use tandem_store::interaction::{QueueEnd, Segment, SegmentKind};
+
+use crate::attachments::put_prompt;
 use crate::support::inside::Inside;
 use crate::support::line::Line;
 use crate::support::office::agent;
+use crate::support::person::{A_MINUTE, Person};
 use crate::support::side::{Side, both_hear, is_kept_from};
-use crate::support::{fresh_directory, softphone};
+use crate::support::{fresh_directory, softphone, wait_until};
 
 const SALES: &str = "[[number]]\nnumber = 'sales'\nqueue = 'sales'\n\
     [[queue]]\nid = 'sales'\nwrap_up_seconds = 0\n";
@@ -60,6 +66,49 @@ fn a_caller_whose_agent_is_lost_gets_them_again_or_the_front_of_the_queue() {
 
     bob.line.hangs_up_because("Q.850;cause=16");
     caller.line.is_hung_up();
+}
+
+#[test]
+fn a_phone_that_dies_in_a_call_is_noticed_in_seconds_and_the_caller_counts_once() {
+    let ip = "127.0.162.5";
+    let people = [("ana", 5070), ("bob", 5071)].map(|(id, port)| {
+        agent(id, (ip, port), &format!("queues = ['sales']\nextension = '{port}'"))
+    });
+    let node = Inside::newest(ip, &[SALES, &people.concat()].concat());
+    let [ana, bob] = [5070, 5071].map(|port| node.phone_at(port));
+    let other = node.is_dialled("other", "5071");
+    let mut bob = bob.takes_a_call();
+    let mut other = other.gets_through();
+    let mut caller = node.is_dialled("alice", "sales").gets_through();
+    let ana = ana.takes_a_call();
+    other.line.hangs_up();
+    bob.line.is_hung_up();
+
+    // Her phone sends audio for a while, and then neither that nor any response.
+    ana.line.says(ana.audio, 400);
+    node.until_a_call("the caller hears the notice", |call| {
+        call.legs.values().any(|leg| leg.unreachable.is_some())
+    });
+    node.until_state("bob", "ringing");
+    let mut bob = bob.line.takes_a_call();
+    both_hear(&mut caller, &mut bob);
+    let id = node.looks_at(|center| center.calls().find(|call| !call.has_ended()).unwrap().id);
+    caller.line.hangs_up();
+
+    let segments = || {
+        let read = node.node().ask(move |db| of_call(db, &id.to_string(), 0));
+        node.block_on(read).unwrap().map(|interaction| interaction.segments)
+    };
+    wait_until("the call has its record", A_MINUTE, || segments().is_some());
+    let mut segments = segments().unwrap();
+    segments.retain(Segment::counts);
+    let [wait, first, second] = &segments[..] else { panic!("{segments:?}") };
+    assert!(matches!(wait.kind, SegmentKind::Queue { end: QueueEnd::Answered, .. }), "{wait:?}");
+    let talk = SegmentKind::Talk { held_ms: 0, is_transferred: false };
+    for (segment, person) in [(first, "ana"), (second, "bob")] {
+        assert_eq!((segment.kind, &*segment.queue, &*segment.person), (talk, "sales", person));
+    }
+    assert!(first.to - first.from < 50_000, "sooner than the usual check of a silent phone");
 }
 
 #[test]
@@ -173,4 +222,22 @@ fn callers_hear_the_music_of_their_queue_while_they_wait_and_on_hold() {
     ana.line.is_told(200);
     ana.line.acks("");
     first.line.hears_tone(&[500], || ());
+}
+
+#[test]
+fn music_cannot_be_deleted_while_a_queue_plays_it() {
+    let ip = "127.0.162.6";
+    let boss = "[[agent]]\nid = 'boss'\npassword = 'boss'\nrole = 'administrator'";
+    let node = Inside::newest(ip, &format!("{SALES}{boss}\n[http]\nlisten = '{ip}:8080'"));
+    let _api = node.serves_http();
+    let at = node.node().config.http.listen;
+    put_prompt(at, "old.wav");
+    let boss = Person::at(at, "boss");
+    for (music, status) in [(json!("old.wav"), 400), (json!(null), 204)] {
+        let change =
+            json!({ "action": "set", "kind": "queue", "id": "sales", "value": { "music": music } });
+        boss.posts("configuration/changes", &json!({ "changes": [change] }));
+        let (found, answer) = boss.tries("DELETE", "prompts/old.wav", "");
+        assert_eq!(found, status, "{answer}");
+    }
 }

@@ -71,7 +71,7 @@ pub fn note_repeat(
 
 /// Whether a call's segments depend on this note of its timeline.
 pub(crate) fn needs_timeline(note: &What) -> bool {
-    matches!(note, What::Dialled { .. } | What::OfferReturned { .. })
+    matches!(note, What::Dialled { .. } | What::OfferReturned { .. } | What::Reconnects { .. })
 }
 
 /// None if the call has no record, only dialled a phone code, or carried a fax, which counts as a conversation.
@@ -86,10 +86,12 @@ pub fn of_call(db: &Connection, id: &str, repeat_ms: i64) -> rusqlite::Result<Op
         let (kind, queue, agent, from, to, held_ms, end) = row.try_into()?;
         Ok(Stretch { kind, queue, agent, times: (from, to), held_ms, end })
     })?;
-    let notes = if call.has_notes { notes(db, id)? } else { Vec::new() };
+    let may_be_cut_off =
+        stretches.iter().skip_while(|of| of.kind != "talk").any(|of| of.kind != "talk");
+    let notes = if call.has_notes || may_be_cut_off { notes(db, id)? } else { Vec::new() };
     let is_internal = call.is_internal(&stretches, &notes);
     let mut segments =
-        if is_internal { Vec::new() } else { call.segments(db, &stretches, repeat_ms)? };
+        if is_internal { Vec::new() } else { call.segments(db, &stretches, &notes, repeat_ms)? };
     segments.extend(notes.iter().filter_map(|(at, note)| missed_offer(&stretches, *at, note)));
     add_states(db, id, &mut segments)?;
     crate::presence::remove_outages(db, id, &mut segments)?;
@@ -163,17 +165,29 @@ impl<'a> Call<'a> {
     }
 
     /// The waits in queues and the talks. A call without either has one segment.
+    ///
+    /// A customer who was cut off from an agent has been answered already, so the wait to be reconnected is no new entry.
     fn segments(
         &self,
         db: &Connection,
         stretches: &[Stretch],
+        notes: &[(i64, What)],
         repeat_ms: i64,
     ) -> rusqlite::Result<Vec<Segment>> {
         let has_queues = stretches.iter().any(|of| of.kind == "queue");
+        let is_cut_off = |talk: &Stretch| {
+            notes
+                .iter()
+                .any(|(at, note)| matches!(note, What::Reconnects { .. }) && *at == talk.times.1)
+        };
         let mut segments: Vec<Segment> = Vec::new();
         for (place, stretch) in stretches.iter().enumerate() {
             let later = &stretches[place + 1..];
             if stretch.kind == "queue" {
+                let talk = stretches[..place].iter().rfind(|of| of.kind == "talk");
+                if talk.is_some_and(is_cut_off) {
+                    continue;
+                }
                 let end = queue_end(&stretch.end);
                 let answering = later.first().filter(|_| end == QueueEnd::Answered);
                 let is_repeated = stretches[..place]
@@ -194,7 +208,10 @@ impl<'a> Call<'a> {
             } else if stretch.kind == "talk" && !stretch.agent.is_empty() {
                 let goes_on =
                     later.iter().any(|of| ["queue", "ringing", "talk"].contains(&&*of.kind));
-                let is_transferred = self.transfers > 0 && goes_on && later[0].kind != "park";
+                let is_transferred = self.transfers > 0
+                    && goes_on
+                    && later[0].kind != "park"
+                    && !is_cut_off(stretch);
                 let kind = SegmentKind::Talk { held_ms: stretch.held_ms, is_transferred };
                 // A campaign's call has the campaign's queue without waiting in it.
                 let queue = if has_queues { &stretch.queue } else { &self.queue };
@@ -244,7 +261,7 @@ fn queue_end(word: &str) -> QueueEnd {
     }
 }
 
-/// Who dialled, and the offers, with their times.
+/// Who dialled, the offers, and lost agents, with their times.
 fn notes(db: &Connection, call: &str) -> rusqlite::Result<Vec<(i64, What)>> {
     let whole: Option<Vec<u8>> =
         all(db, "SELECT whole FROM timelines WHERE call = ?1", [call], |row| row.get(0))?.pop();

@@ -23,6 +23,16 @@ test("a returning person loses only what is gone or taken", () => {
   });
 });
 
+test("a returning person keeps only the forwarding that still leads somewhere", () => {
+  const entries = { agent: [{ id: "tom", extension: "801" }], queue: [{ id: "sales" }] };
+  for (const to of ["801", "person:tom", "queue:sales", "voicemail:sales", "02075550100"]) {
+    expect(lostSettings({ forward_busy: to }, entries)).toEqual({});
+  }
+  for (const to of ["803", "person:old", "queue:old", "voicemail:old"]) {
+    expect(lostSettings({ forward_no_answer: to }, entries)).toEqual({ forward_no_answer: null });
+  }
+});
+
 test("old records show the name of somebody who has left", () => {
   const house = { team: [], numbers: [], former: { people: { ana: "Ana Berg" }, queues: {}, flows: {} } };
   expect(["ana", "constructor"].map((id) => nameIn(house, id))).toEqual(["Ana Berg", "constructor"]);

@@ -6,6 +6,7 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::Center;
+use tandem_center::directory::MOBILE;
 use tandem_center::fraud::Scope;
 use tandem_dialer::{Pacer, Wait};
 
@@ -304,6 +305,15 @@ impl RowFacts {
                 &format!("没有中继允许其地区主叫号码 {lost}，因此不会使用该号码。"),
             );
         }
+        if state != CampaignStage::Finished
+            && let Some(name) = self.agent_on_mobile(center)
+        {
+            status.needs_attention = true;
+            status.add(
+                &format!("{name} works on a mobile, which rings only after the customer has answered, so calls will be abandoned. Use the progressive mode or another queue."),
+                &format!("{name} 使用手机接听，客户接听后手机才开始振铃，会造成呼损。请改用渐进式外呼或其他队列。"),
+            );
+        }
         CampaignSummary {
             number,
             name: settings.name.clone(),
@@ -319,6 +329,18 @@ impl RowFacts {
             callbacks_late: self.callbacks.1,
             status,
         }
+    }
+
+    /// The name of an agent on a mobile, if this campaign dials before its agents are on the line.
+    fn agent_on_mobile<'a>(&self, center: &'a Center) -> Option<&'a str> {
+        let settings = &self.campaign.settings;
+        let dials_ahead = matches!(settings.mode, DialingMode::Power | DialingMode::Predictive);
+        let queue = settings.queue.as_deref().filter(|_| dials_ahead)?;
+        let mut agents = center.directory().agents.values();
+        let found = agents.find(|agent| {
+            agent.device.starts_with(MOBILE) && agent.queues.iter().any(|own| own.as_str() == queue)
+        });
+        found.map(|agent| &*agent.name)
     }
 
     fn count(&self, state: LeadState) -> i64 {

@@ -88,6 +88,10 @@ pub(super) struct Ears {
     frame_ms: u32,
 }
 
+/// Audio is steady when it has come for so long without a pause of [`PAUSE`].
+const STEADY: Duration = Duration::from_secs(3);
+const PAUSE: Duration = Duration::from_millis(500);
+
 impl Port {
     /// A datagram at the RTP socket.
     pub fn handle_rtp(
@@ -114,6 +118,10 @@ impl Port {
             Arrival::Newest { lost } => lost,
             Arrival::Late => 0,
         };
+        if now - self.silence.heard > PAUSE {
+            self.silence.steady_since = now;
+        }
+        self.silence.was_steady |= now - self.silence.steady_since >= STEADY;
         self.silence.heard = now;
         self.is_alive(now);
         if !self.plan.direction.receives() {
@@ -256,6 +264,8 @@ impl Port {
         let Some(patience) = self.plan.patience else {
             return;
         };
+        let shorter = self.plan.patience_if_steady.filter(|_| self.silence.was_steady);
+        let patience = shorter.map_or(patience, |shorter| shorter.min(patience));
         let silent = now - self.silence.alive;
         let is_due = |told: Instant| now - told >= patience.max(TOLD_AGAIN);
         if silent >= patience && self.silence.told.is_none_or(is_due) {

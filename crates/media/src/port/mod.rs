@@ -108,6 +108,10 @@ struct Silence {
     heard: Instant,
     /// When there was any sign of it, RTCP too; or since when it is watched.
     alive: Instant,
+    /// Since when its audio has come without a pause.
+    steady_since: Instant,
+    /// Whether that has ever lasted for some seconds.
+    was_steady: bool,
     /// When its silence was told last.
     told: Option<Instant>,
     /// When we last sent something.
@@ -152,7 +156,15 @@ impl Port {
             detection: Detection::Off,
             rtcp_source: None,
             peer_reports: PeerReports::default(),
-            silence: Silence { heard: now, alive: now, told: None, sent: None, reported: None },
+            silence: Silence {
+                heard: now,
+                alive: now,
+                steady_since: now,
+                was_steady: false,
+                told: None,
+                sent: None,
+                reported: None,
+            },
             outputs: VecDeque::new(),
             plan,
         };
@@ -186,7 +198,8 @@ impl Port {
             self.silence.heard = now;
         }
         // Who held in silence has a moment to speak.
-        if (before.patience, before.direction) != (self.plan.patience, self.plan.direction) {
+        let watched = |plan: &PortPlan| (plan.patience, plan.patience_if_steady, plan.direction);
+        if watched(&before) != watched(&self.plan) {
             (self.silence.alive, self.silence.told) = (now, None);
         }
         // The packets that were held back are not to look like a loss.

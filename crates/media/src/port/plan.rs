@@ -66,6 +66,8 @@ pub struct PortPlan {
     pub mutes_keys: bool,
     /// After how long a silence of the peer the call is told, again and again.
     pub patience: Option<Duration>,
+    /// A shorter patience, which holds once the peer has sent audio steadily.
+    pub patience_if_steady: Option<Duration>,
     /// Where what the peer says is recorded.
     pub record: Option<RecordTap>,
     /// Digits to send to the peer.
@@ -98,6 +100,7 @@ impl PortPlan {
             lowered: false,
             mutes_keys: false,
             patience: None,
+            patience_if_steady: None,
             record: None,
             digits: None,
             fax: None,

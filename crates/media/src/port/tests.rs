@@ -263,6 +263,22 @@ fn a_silent_peer_is_told_again_and_again_until_there_is_a_sign_of_it() {
 }
 
 #[test]
+fn steady_audio_that_breaks_off_is_told_sooner() {
+    let soon = Duration::from_secs(5);
+    for (step_ms, packets, is_steady) in [(20, 151, true), (20, 150, false), (600, 20, false)] {
+        let mut leg = Leg::new(Source::Silence);
+        leg.applies(|plan| (plan.patience, plan.patience_if_steady) = (Some(QUIET), Some(soon)));
+        leg.hears(audio(0, b"x")).unwrap();
+        for number in 1..packets {
+            leg.after_ms(step_ms).hears(audio(number, b"x")).unwrap();
+        }
+        let patience = if is_steady { soon } else { QUIET };
+        leg.after_ms(patience.as_millis() as u64 - 1).tells(&[]);
+        leg.after_ms(1).tells(&[Output::Quiet(patience)]);
+    }
+}
+
+#[test]
 fn who_takes_back_has_a_moment_to_speak_and_who_holds_is_watched_too() {
     let mut leg = Leg::new(Source::Silence);
     let (hold, minute) = (Direction::Inactive, Duration::from_secs(60));

@@ -35,6 +35,7 @@ tandem_center::diagnostics! {
     will_have_no_agents(queues): "Nobody will be left to serve {queues}.", "队列 {queues} 将没有坐席。";
     will_drop_callers(queue, count): "Callers waiting in {queue}: {count}. They will go to its overflow, or be disconnected.", "有 {count} 位来电者正在 {queue} 排队，他们将转到溢出目标或被挂断。";
     will_strand_voicemail(queue, count): "Unhandled voicemails in {queue}: {count}. Its agents will no longer see them.", "{queue} 有 {count} 条留言未处理，其坐席将无法再看到。";
+    will_leave_messages(name, count): "Unhandled voicemails and missed calls of {name}: {count}. An administrator can open them under Voicemail.", "{name} 还有 {count} 条留言或未接来电未处理，管理员可在“语音留言”中查看。";
     will_sign_out_in_call(name): "{name} is in a call, and will be signed out.", "{name} 正在通话，将被签出。";
     will_not_ring(name, numbers): "Calls to {numbers} go to {name}, who will not be able to answer.", "{numbers} 的来电会转给 {name}，但此人将无法接听。";
     will_clash_with_emergency(numbers): "Staff who dial the extension {numbers} will reach the emergency service.", "分机号 {numbers} 是紧急号码，拨打它会接通报警或急救电话。";
@@ -278,6 +279,8 @@ fn of_calls(center: &Center, key: &ObjectKey, name: &str) -> Vec<Diagnostic> {
             let call = center.agent(&id).and_then(|agent| center.call(agent.state.call()?));
             let leg = call.and_then(|call| call.talking_leg_of(&id));
             found.extend(leg.map(|_| will_sign_out_in_call(name)));
+            let messages = QueueId::mailbox_of(&id).map_or(0, |own| center.messages(&own).count());
+            found.extend((messages > 0).then(|| will_leave_messages(name, messages)));
         }
         ("trunk", ..) => {
             let calls = center.trunk_calls(&key.id);

@@ -55,6 +55,9 @@ tandem_center::diagnostics! {
     pub(super) destination_flow_unknown(name): "there is no flow {name}", "没有流程 {name}";
     destination_loops(number, max):
         "number {number} leads in a circle, or through more than {max} numbers", "号码 {number} 的去向形成循环，或经过的号码超过 {max} 个";
+    destination_is_own():
+        "calls cannot be forwarded to the same person: choose somebody else, or turn on voicemail",
+        "不能把来电转给本人：请选择其他去向，或开启个人留言";
     destination_has_rules(number):
         "a number with rules cannot lead to {number}, which has rules too: choose a queue, person or menu",
         "带规则的号码不能转到同样带规则的号码 {number}：请选择队列、人员或菜单";
@@ -277,6 +280,11 @@ impl Whole<'_> {
             let problem = match (to.as_str().split_once(':'), config.resolve(to)) {
                 (_, Err(problem)) => problem,
                 (_, Ok(Route::Plan(number))) if has_rules => destination_has_rules(number),
+                (_, Ok(Route::Agent(id)))
+                    if section == "agent" && config.agent[index].id.as_str() == id.as_str() =>
+                {
+                    destination_is_own()
+                }
                 (Some(("queue" | "voicemail", id)), _)
                     if config.queue.iter().all(|queue| queue.id.as_str() != id) =>
                 {
@@ -437,6 +445,12 @@ mod tests {
         }
         assert_eq!(outcome("to = '2'\necho = true"), "number_answered_twice");
         assert_eq!(outcome("to = '3'\nwhen = [{ to = '2' }]"), "destination_has_rules");
+        for (to, expected) in
+            [("person:bob", "destination_is_own"), ("202", "destination_is_own"), ("201", "echo")]
+        {
+            let bob = format!("[[agent]]\nid = 'bob'\nextension = '202'\nforward_busy = '{to}'");
+            assert_eq!(outcome(&format!("echo = true\n{bob}")), expected, "{to}");
+        }
     }
 
     #[test]

@@ -83,7 +83,7 @@ pub struct Media {
     /// cannot be reached, the call ends and is recorded as lost. Silence is no audio and no RTCP: a
     /// phone that suppresses silence, or is muted, answers and stays. 0: no check.
     pub silence_waiting_seconds: WaitSeconds,
-    /// The same for a phone in a conversation.
+    /// The same for a phone in a conversation. An agent's phone whose steady audio breaks off is first checked after 5 s.
     pub silence_talking_seconds: WaitSeconds,
     /// The same for a phone that holds the call or is on hold. Many phones send nothing then.
     pub silence_held_seconds: WaitSeconds,

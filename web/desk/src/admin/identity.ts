@@ -26,7 +26,7 @@ export function withLogin({ login: _old, ...person }: Entry, login: string): Ent
   return login === (person["id"] ?? "") ? person : { ...person, login };
 }
 
-/** The changes that a returning person needs, because their team or queues are gone, or their extension is taken. */
+/** The changes that a returning person needs, because their team, queues or forwarding are gone, or their extension is taken. */
 export function lostSettings(person: Entry, entries: Entries): Entry {
   const changes: Entry = {};
   const { team, extension } = person;
@@ -38,7 +38,22 @@ export function lostSettings(person: Entry, entries: Entries): Entry {
     const kept = had.filter((queue) => idsOf(entries, "queue").includes(queue));
     if (kept.length < had.length) changes[key] = kept;
   }
+  for (const key of ["forward_busy", "forward_no_answer", "forward_signed_out"]) {
+    if (person[key] && isGone(String(person[key]), entries, numbers)) changes[key] = null;
+  }
   return changes;
+}
+
+/** Shorter numbers are never dialled outside. */
+const OUTSIDE_DIGITS_MIN = 7;
+
+const SECTIONS: Record<string, string> = { queue: "queue", voicemail: "queue", person: "agent" };
+
+function isGone(destination: string, entries: Entries, numbers: unknown[]): boolean {
+  const [kind = "", id] = destination.split(":");
+  if (id === undefined) return kind.length < OUTSIDE_DIGITS_MIN && !numbers.includes(kind);
+  const section = SECTIONS[kind];
+  return section !== undefined && !idsOf(entries, section).includes(id);
 }
 
 /** Somebody who becomes a supervisor sees everybody's work only if that is chosen. */

@@ -76,6 +76,7 @@ impl State {
                 lowered: number == self.served() && self.performer.is_interrupted(),
                 mutes_keys: self.mutes_keys(number),
                 patience: self.patience(leg),
+                patience_if_steady: self.patience_with_agent(number, leg),
                 record: wants
                     .record
                     .as_ref()

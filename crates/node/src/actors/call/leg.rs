@@ -41,6 +41,8 @@ pub(super) struct LiveLeg {
     answered_before: bool,
     /// Whether it was asked if it is still there, and what it said.
     pub(super) asked: StillThere,
+    /// It has responded to a check, so its silence says little.
+    pub(super) was_only_quiet: bool,
     /// While the far end does not know our address: how often it may still be told.
     pub(super) untold: Option<u8>,
     /// What was reported of its end. It is reported again as long as the value has the leg alive:
@@ -187,6 +189,7 @@ impl LiveLeg {
             last_answer: None,
             answered_before: false,
             asked: StillThere::Never,
+            was_only_quiet: false,
             untold: None,
             farewell: None,
             unsaid: false,

@@ -254,6 +254,21 @@ fn a_personal_callback_goes_to_its_agent_when_it_is_due() {
 }
 
 #[test]
+fn an_agent_on_a_mobile_is_named_if_the_customer_would_wait_for_it() {
+    for (mode, is_named) in [("predictive", true), ("power", true), ("progressive", false)] {
+        let mut office = Office::running(&json!({ "mode": mode }), vec![lead(1)]);
+        assert!(!office.summary().status.needs_attention);
+        office.configures(|directory| {
+            let ana = directory.agents.get_mut(&office::agent("ana")).unwrap();
+            (ana.name, ana.device) = ("Ana".into(), "tel:+4930555123".into());
+        });
+        let status = office.summary().status;
+        let found = (status.text.contains("Ana works on a mobile"), status.needs_attention);
+        assert_eq!(found, (is_named, is_named), "{mode}: {}", status.text);
+    }
+}
+
+#[test]
 fn changed_settings_need_approval_again_and_the_status_says_what_is_missing() {
     let mut office = Office::running(&json!({}), vec![lead(1)]);
     office.dials();

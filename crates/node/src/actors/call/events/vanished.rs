@@ -24,6 +24,9 @@ use crate::actors::call::{Message, State};
 /// not to be given a caller who is gone.
 const WAITS_FOR_AGENT: Duration = Duration::from_secs(5);
 
+/// How long a customer hears nothing before an agent's phone whose audio broke off is checked.
+const AGENT_BROKE_OFF: Duration = Duration::from_secs(5);
+
 /// Whoever is there answers in this time; nobody is offered to an agent meanwhile who does not.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(2);
 
@@ -56,6 +59,19 @@ impl State {
         let waits_for_agent = matches!(phase, Some(Phase::Queued { .. })) && !is_held;
         let is_first = leg.asked != StillThere::Answered;
         Some(if waits_for_agent && is_first { patience.min(WAITS_FOR_AGENT) } else { patience })
+    }
+
+    /// The shorter patience with an agent's phone in a conversation. One that has responded to a check is only muted, or suppresses
+    /// silence, and gets the usual patience from then on.
+    pub(in crate::actors::call) fn patience_with_agent(
+        &self,
+        number: LegNumber,
+        leg: &LiveLeg,
+    ) -> Option<Duration> {
+        let is_agent = self.role_of(number).is_some_and(|role| role.agent().is_some());
+        let talks = self.call.as_deref().is_some_and(|call| call.conversation().is_some());
+        let sends = leg.audio.agreed.as_ref().is_some_and(|of| of.direction == Direction::SendRecv);
+        (is_agent && talks && sends && !leg.was_only_quiet).then_some(AGENT_BROKE_OFF)
     }
 
     /// A far end with which no audio could be agreed on has no port that listens: an INVITE without a
@@ -137,6 +153,7 @@ impl State {
     /// It has answered, whatever it said.
     pub(super) fn is_there(&mut self, number: LegNumber) {
         if let Some(leg) = self.legs.get_mut(&number) {
+            leg.was_only_quiet |= leg.asked == StillThere::Now;
             leg.asked = StillThere::Answered;
         }
         self.report_silence(number, false);
