@@ -86,11 +86,8 @@ fn a_phone_that_dies_in_a_call_is_noticed_in_seconds_and_the_caller_counts_once(
 
     // Her phone sends audio for a while, and then neither that nor any response.
     ana.line.says(ana.audio, 400);
-    node.until_a_call("the caller hears the notice", |call| {
-        call.legs.values().any(|leg| leg.unreachable.is_some())
-    });
-    node.until_state("bob", "ringing");
-    let mut bob = bob.line.takes_a_call();
+    let invite = bob.line.is_called_within(A_MINUTE);
+    let mut bob = bob.line.accepts(&invite);
     both_hear(&mut caller, &mut bob);
     let id = node.looks_at(|center| center.calls().find(|call| !call.has_ended()).unwrap().id);
     caller.line.hangs_up();

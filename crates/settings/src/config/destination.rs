@@ -445,9 +445,11 @@ mod tests {
         }
         assert_eq!(outcome("to = '2'\necho = true"), "number_answered_twice");
         assert_eq!(outcome("to = '3'\nwhen = [{ to = '2' }]"), "destination_has_rules");
-        for (to, expected) in
-            [("person:bob", "destination_is_own"), ("202", "destination_is_own"), ("201", "echo")]
-        {
+        for (to, expected) in [
+            ("person:bob", "destination_is_own"),
+            ("202", "destination_is_own"),
+            ("201", "the echo"),
+        ] {
             let bob = format!("[[agent]]\nid = 'bob'\nextension = '202'\nforward_busy = '{to}'");
             assert_eq!(outcome(&format!("echo = true\n{bob}")), expected, "{to}");
         }

@@ -259,7 +259,7 @@ fn an_agent_on_a_mobile_is_named_if_the_customer_would_wait_for_it() {
         let mut office = Office::running(&json!({ "mode": mode }), vec![lead(1)]);
         assert!(!office.summary().status.needs_attention);
         office.configures(|directory| {
-            let ana = directory.agents.get_mut(&office::agent("ana")).unwrap();
+            let ana = directory.agents.get_mut(&agent("ana")).unwrap();
             (ana.name, ana.device) = ("Ana".into(), "tel:+4930555123".into());
         });
         let status = office.summary().status;
