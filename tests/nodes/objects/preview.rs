@@ -137,6 +137,22 @@ fn detaching_widens_no_scope_and_no_capacity() {
 }
 
 #[test]
+fn forwarding_to_a_number_that_is_removed_is_not_sent_outside_unnoticed() {
+    let (_node, _api, [root]) = start("127.0.56.39", "", ["root"]);
+    let changes = [
+        set("trunk/main", json!({ "address": "sip:127.0.56.39:5090" })),
+        set("number/2025550101", json!({ "agent": "ana" })),
+        set("agent/ben", json!({ "forward_busy": "2025550101" })),
+    ];
+    assert_eq!(outcome(sends(&root, "changes", &changes)), "done");
+    let removal = json!({ "action": "archive", "kind": "number", "id": "2025550101" });
+    assert_eq!(
+        warns(&root, &[removal]),
+        "will-stop-answering 2025550101; will-dial-outside 2025550101"
+    );
+}
+
+#[test]
 fn risky_changes_have_consequences_and_ordinary_ones_have_none() {
     let more =
         "[[order_type]]\nid = 'repair'\n[[channel]]\nid = 'chat'\nqueue = 'billing'\nchat = {}";

@@ -1,7 +1,7 @@
 // The ids of newcomers, and what a returning person loses.
 
 import { expect, test } from "vitest";
-import { idForLogin, lostSettings } from "../src/admin/identity";
+import { idForLogin, leadsTo, lostSettings } from "../src/admin/identity";
 import { nameIn } from "../src/house";
 
 test("a newcomer never gets a former id, or one that another draft would choose", () => {
@@ -31,6 +31,11 @@ test("a returning person keeps only the forwarding that still leads somewhere", 
   for (const to of ["803", "person:old", "queue:old", "voicemail:old"]) {
     expect(lostSettings({ forward_no_answer: to }, entries)).toEqual({ forward_no_answer: null });
   }
+});
+
+test("a person's direct numbers are found in both notations", () => {
+  const numbers = [{ agent: "ana" }, { to: "person:ana" }, { to: "person:anabel" }, { queue: "ana" }];
+  expect(numbers.map((number) => leadsTo(number, "ana"))).toEqual([true, true, false, false]);
 });
 
 test("old records show the name of somebody who has left", () => {

@@ -32,6 +32,7 @@ tandem_center::diagnostics! {
     will_lose_emergency_route(numbers): "Emergency calls to {numbers} will have no route.", "紧急号码 {numbers} 将无法拨出。";
     will_guess_emergency_route(): "No trunk will list emergency numbers, so their route will be guessed.", "将没有任何中继设置紧急号码，紧急呼叫的路由只能靠推测。";
     will_stop_answering(numbers): "Calls to {numbers} will no longer be answered.", "号码 {numbers} 将不再接听来电。";
+    will_dial_outside(numbers): "Calls are still sent on to {numbers}, which will be dialled as an outside number.", "仍有来电会转到 {numbers}，此后该号码将按外线号码拨出。";
     will_have_no_agents(queues): "Nobody will be left to serve {queues}.", "队列 {queues} 将没有坐席。";
     will_drop_callers(queue, count): "Callers waiting in {queue}: {count}. They will go to its overflow, or be disconnected.", "有 {count} 位来电者正在 {queue} 排队，他们将转到溢出目标或被挂断。";
     will_strand_voicemail(queue, count): "Unhandled voicemails in {queue}: {count}. Its agents will no longer see them.", "{queue} 有 {count} 条留言未处理，其坐席将无法再看到。";
@@ -203,6 +204,11 @@ impl Proposal {
             BTreeSet::from_iter(answered.map(|of| of.number.as_str()))
         });
         found.extend(listed(old.difference(&new)).map(will_stop_answering));
+        let is_ours = |number: &str| after.number.iter().any(|of| of.number.as_str() == number);
+        let removed = BTreeSet::from_iter(old.difference(&new).copied());
+        let targets = after.destinations().into_iter().filter_map(|(_, to)| to.number());
+        let left = targets.filter(|to| removed.contains(to) && !is_ours(to));
+        found.extend(listed(BTreeSet::from_iter(left)).map(will_dial_outside));
         let [old, new] = [before, after].map(Config::staffed_queues);
         let queues = after.queue.iter().map(|queue| queue.id.as_str());
         let deserted = queues.filter(|id| old.contains(id) && !new.contains(id));

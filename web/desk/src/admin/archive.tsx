@@ -6,7 +6,7 @@ import type { Http } from "tandem-client";
 
 import { useText } from "../context";
 import { Head, Sheet, Vacant } from "../parts";
-import { loginOf, lostSettings } from "./identity";
+import { leadsTo, loginOf, lostSettings } from "./identity";
 import { useCatalog, WHOLE } from "./objects";
 import { useSave } from "./save";
 import { word, wordOf } from "./words";
@@ -79,6 +79,10 @@ function Restore({ object, close }: { object: Archived; close: () => void }): Re
   const keys = Object.keys(dropped)
     .map((key) => wordOf(language, kind, key))
     .join(", ");
+  const numbers = (catalog.kinds["number"] ?? [])
+    .filter((number) => kind === "agent" && number.archived && leadsTo(number.value, id))
+    .map((number) => number.id)
+    .join(", ");
   return (
     <Modal
       open
@@ -92,6 +96,7 @@ function Restore({ object, close }: { object: Archived; close: () => void }): Re
         <span>{t(kind === "agent" ? "personRestoreHint" : "objectRestoreHint")}</span>
         {["queue", "team"].includes(kind) && <span>{t("adminRestoreMembers")}</span>}
         {keys && <Alert type="warning" showIcon title={t("personRestoreDrops", { keys })} />}
+        {numbers && <Alert type="warning" showIcon title={t("personRestoreNumbers", { numbers })} />}
         {kind === "agent" && (
           <div>
             <label htmlFor="restored-login">{t("user")}</label>

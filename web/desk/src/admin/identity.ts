@@ -44,6 +44,10 @@ export function lostSettings(person: Entry, entries: Entries): Entry {
   return changes;
 }
 
+/** Whether a number's entry makes it this person's direct number. */
+export const leadsTo = (number: Entry, person: string): boolean =>
+  number["agent"] === person || number["to"] === `person:${person}`;
+
 /** Shorter numbers are never dialled outside. */
 const OUTSIDE_DIGITS_MIN = 7;
 

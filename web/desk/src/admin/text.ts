@@ -40,6 +40,7 @@ export const admin = {
   objectsMore: ["Show more", "显示更多"],
   objectRestoreHint: ["It takes effect at once, with its last settings and passwords.", "将立即按最后的设置和密码生效。"],
   personRestoreHint: ["They can sign in at once, with their last role, password and second factor.", "此人可立即以原来的角色、密码和两步验证登录。"],
+  personRestoreNumbers: ["Their direct numbers stay in the archive until you restore them too: {numbers}", "其直线号码仍在归档中，需另行恢复：{numbers}"],
   personRestoreDrops: ["What was removed or reused since is left out: {keys}", "此后已移除或已被占用的内容不会恢复：{keys}"],
   restoreKeepsPeople: ["Restoring keeps today's people, teams and roles.", "恢复时保留现在的人员、班组和角色。"],
 } as const;

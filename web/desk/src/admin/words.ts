@@ -21,7 +21,7 @@ const WORDS: Record<string, [string, string]> = {
   // What several fields are folded under.
   "group:agents": ["Routing and ringing", "分配与振铃"], "group:waiting": ["While callers wait", "等待期间"],
   "group:elsewhere": ["Overflow", "溢出"], "group:after": ["After-call work", "话后处理"], "group:callBack": ["Callbacks", "回拨"],
-  "group:names": ["Permanent ID", "永久标识"], "group:phone": ["Desk phone", "桌面话机"], "group:skills": ["Skills", "技能"], "group:leads": ["Supervision", "督导范围"],
+  "group:names": ["Permanent ID", "永久标识"], "group:phone": ["Desk phone or mobile", "桌面话机或手机"], "group:skills": ["Skills", "技能"], "group:leads": ["Supervision", "督导范围"],
   "group:sometimes": ["Routing by time or caller", "按时间或主叫路由"], "group:rest": ["Advanced", "高级设置"], "group:dialled": ["Dialling rules", "拨号规则"],
   "group:account": ["Account and addresses", "账号与地址"], "group:incoming": ["Inbound calls", "呼入"], "group:outgoing": ["Outbound calls", "呼出"],
   "group:several": ["Failover and load balancing", "故障切换与负载均衡"], "group:listening": ["Invalid input and timeouts", "输入错误与超时"],

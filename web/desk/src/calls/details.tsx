@@ -59,6 +59,7 @@ export function Details({ call, tellsAll, remote }: { call: Cdr; tellsAll: boole
   const link = useLinkCall(call.call);
 
   const result = queues[call.queue ?? ""]?.dispositions[call.disposition ?? ""] ?? call.disposition;
+  const lostAgent = call.variables?.["cut_off_from"];
   const hint = call.failure && failureHint(call.failure);
   return (
     <div className="details">
@@ -92,6 +93,8 @@ export function Details({ call, tellsAll, remote }: { call: Cdr; tellsAll: boole
             );
           })}
         </ol>
+        {lostAgent && <p>{t("callAgentLost", { who: agents[lostAgent]?.name ?? lostAgent })}</p>}
+        {call.cause === "lost" && <p>{t("callEndedLost")}</p>}
         {call.takeovers ? <p className="soft">{t("callTakeovers", { count: call.takeovers })}</p> : null}
         {story && (
           <details>

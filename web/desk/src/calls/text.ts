@@ -7,6 +7,8 @@ export const calls = {
   dialledTo: ["to {to}", "拨打 {to}"],
   direction: ["Direction", "方向"],
   callHeld: ["{time} on hold", "其中保持 {time}"],
+  callAgentLost: ["The connection to {who} was lost during this call.", "通话期间与 {who} 的连接中断。"],
+  callEndedLost: ["The call ended because a connection was lost. Its last part includes the time until that was noticed.", "通话因连接中断而结束，最后一段包含发现中断之前的时间。"],
   callTakeovers: ["Moves to another server during this call: {count}", "通话期间切换服务器 {count} 次"],
   everyStep: ["Routing log", "路由日志（英文）"],
   inPersonalVoicemail: ["Personal voicemail", "个人语音留言"],

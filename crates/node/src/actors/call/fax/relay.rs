@@ -68,11 +68,7 @@ impl State {
         // The re-INVITE that checks on a silent leg would cross ours.
         let passed = self.fax.relay.passed.as_ref();
         let is_changing = passed.is_some_and(|passed| [passed.from, passed.to].contains(&number));
-        let voice = PortPlan {
-            patience: voice.patience.filter(|_| !is_changing),
-            patience_if_steady: None,
-            ..voice
-        };
+        let voice = PortPlan { patience: voice.patience.filter(|_| !is_changing), ..voice };
         let Some(leg) = self.legs.get(&number).filter(|leg| leg.is_in_t38()) else { return voice };
         let other = self.t38_partner(number).map(|other| port_key(self.id, other));
         PortPlan {
@@ -81,6 +77,7 @@ impl State {
             source: other.map_or(Source::Silence, Source::Relay),
             speaks_in: None,
             digits: None,
+            patience_if_steady: None,
             ..voice
         }
     }
