@@ -132,7 +132,10 @@ fn a_node_is_removed_although_it_is_lost_just_before_it_is_drained() {
         nodes.iter().any(is_lost) && nodes.iter().any(|node| node["leader"] == true)
     });
     drop((held, drains));
-    let said = done(removal);
+    // Standard error may say how far the check of the files is.
+    let output = removal.wait_with_output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    let said = String::from_utf8(output.stdout).unwrap();
     let members: Vec<usize> = said.lines().skip(1).map(|line| line[..1].parse().unwrap()).collect();
     assert_eq!(members, Vec::from_iter((1..=3).filter(|node| *node != lost)), "{said}");
 }

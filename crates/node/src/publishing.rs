@@ -20,11 +20,13 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::directory::{DIRECTORY_BYTES_MAX, DirectoryPatch};
+use tandem_center::flow::Surroundings;
 use tandem_center::objects::{ChangeSet, Derived, ObjectKey, Objects, PERSON};
 use tandem_center::publication::PUBLISHED_BYTES_MAX;
 use tandem_center::{AgentId, Command, CommandId, Directory, Index};
 use tandem_cluster::driver::PROPOSAL_BYTES_MAX;
 use tandem_protocol::error::ErrorReason;
+use tandem_records::prompts;
 use tandem_settings::config::published::{completed, entries, shown};
 use tandem_settings::config::{Config, Problem, objects};
 
@@ -219,8 +221,18 @@ impl Publisher {
     }
 
     /// What flows may name now.
-    pub fn surroundings(&self) -> tandem_center::flow::Surroundings {
-        around(&self.node.in_force().config, &self.node.prompts)
+    pub fn surroundings(&self) -> Surroundings {
+        self.surroundings_of(&self.node.in_force().config)
+    }
+
+    /// A prompt that was just uploaded counts, although its file reaches this node a moment later.
+    fn surroundings_of(&self, config: &Config) -> Surroundings {
+        let mut around = around(config, &self.node.prompts);
+        // Rows that cannot be read raise their own alarm. The files on disk are still valid choices.
+        let uploaded = self.node.records.connect().and_then(|rows| prompts::list(&rows));
+        let names = uploaded.into_iter().flatten().map(|prompt| prompt.name);
+        around.prompts.get_or_insert_default().extend(names);
+        around
     }
 
     /// Whether this node's files can be published as they are: they are what is in force.

@@ -150,7 +150,7 @@ impl Replica {
     }
 
     /// Waits for the end of the thread after [`ReplicaHandle::shutdown`]: state and records are
-    /// on disk then, and another replica can have the address at which it listened for beats.
+    /// on disk then, and another replica can have its address.
     pub fn join(self) {
         drop(self.thread.join());
         self.present.stop();

@@ -27,6 +27,7 @@ use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{SyncSender, TrySendError, sync_channel};
 use std::sync::{Arc, PoisonError};
+use std::thread::JoinHandle;
 use std::time::Duration;
 
 pub(super) use snapshots::SendSnapshot;
@@ -79,7 +80,8 @@ pub(super) struct Links {
     peers: BTreeMap<NodeId, Peer>,
     /// Links to nodes that are not known as members here, and that Raft answers: see [`senders`].
     unlisted: BTreeMap<NodeId, Peer>,
-    listening: Option<SocketAddr>,
+    /// The address that other nodes connect to, and the thread that accepts them.
+    listening: Option<(SocketAddr, JoinHandle<()>)>,
 }
 
 struct Peer {
@@ -100,11 +102,9 @@ impl Links {
         common: Arc<Common>,
         listener: Option<TcpListener>,
     ) -> std::io::Result<Self> {
-        let listening = listener.as_ref().and_then(|listener| listener.local_addr().ok());
-        if let Some(listener) = listener {
-            accept::start(Arc::clone(&common), listener)?;
-        }
-        let copies = Copies::new(listening)?;
+        let address = listener.as_ref().map(TcpListener::local_addr).transpose()?;
+        let thread = listener.map(|listener| accept::start(Arc::clone(&common), listener));
+        let (listening, copies) = (address.zip(thread.transpose()?), Copies::new(address)?);
         Ok(Self { common, copies, peers: BTreeMap::new(), unlisted: BTreeMap::new(), listening })
     }
 
@@ -188,7 +188,7 @@ impl Links {
         &self.common
     }
 
-    /// Ends all threads, soon.
+    /// Frees the listening address. The other threads end soon after.
     pub(super) fn stop(self) {
         self.common.stopped.store(true, Ordering::Relaxed);
         drop((self.peers, self.unlisted));
@@ -197,9 +197,11 @@ impl Links {
             drop(stream.shutdown(std::net::Shutdown::Both));
         }
         drop(open);
-        if let Some(address) = self.listening {
-            // Wakes the thread that accepts, so that it sees that it is over.
-            drop(TcpStream::connect_timeout(&address, Duration::from_millis(200)));
+        // A connection wakes the thread that accepts. Without one, waiting for it could take forever.
+        if let Some((address, thread)) = self.listening
+            && TcpStream::connect_timeout(&address, Duration::from_millis(200)).is_ok()
+        {
+            drop(thread.join());
         }
     }
 }

@@ -17,7 +17,6 @@ use tandem_settings::config::types::Name;
 use tandem_settings::config::{Config, destination, messages};
 
 use super::{Current, Fault, Passwords, Publisher, changed, fault, flow_texts, legacy};
-use crate::in_force::around;
 
 tandem_center::diagnostics! {
     pub(super) config_needs_upgrade(keys): "upgrade all nodes before you use {keys}", "请先升级所有节点，再使用 {keys}";
@@ -60,8 +59,7 @@ impl Publisher {
         config: Result<Config, Vec<Fault>>,
         flows: &BTreeMap<String, String>,
     ) -> Result<Config, Vec<Fault>> {
-        let around =
-            around(config.as_ref().unwrap_or(&current.in_force.config), &self.node.prompts);
+        let around = self.surroundings_of(config.as_ref().unwrap_or(&current.in_force.config));
         let faults = Vec::from_iter(flows.iter().flat_map(|(name, text)| {
             let errors = match name.parse::<Name>() {
                 Ok(_) => Flow::parse_in(name, text, &around).err().unwrap_or_default(),
@@ -127,11 +125,10 @@ impl Publisher {
             current.in_force.config.queue.iter().all(|queue| queue.music.as_ref() != Some(*file))
         };
         let chosen = config.queue.iter().filter_map(|queue| queue.music.as_ref()).filter(is_new);
-        refuse(
-            chosen
-                .filter(|file| !self.node.prompts.files().contains(*file))
-                .map(config_music_unknown),
-        )
+        let is_known = |file: &String| {
+            self.surroundings_of(config).prompts.is_some_and(|files| files.contains(file))
+        };
+        refuse(chosen.filter(|file| !is_known(file)).map(config_music_unknown))
     }
 
     /// A reference that is broken already blocks nothing, because earlier releases accepted it.

@@ -10,12 +10,13 @@ use super::snapshots;
 use super::stream::Stream;
 use std::net::{TcpListener, TcpStream};
 use std::sync::Arc;
+use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 /// After accepting failed (no file descriptors are left, mostly), wait for better times.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(200);
 
-pub(super) fn start(common: Arc<Common>, listener: TcpListener) -> std::io::Result<()> {
+pub(super) fn start(common: Arc<Common>, listener: TcpListener) -> std::io::Result<JoinHandle<()>> {
     let accept = move || {
         while !common.is_stopped() {
             match listener.accept() {
@@ -27,7 +28,7 @@ pub(super) fn start(common: Arc<Common>, listener: TcpListener) -> std::io::Resu
             }
         }
     };
-    std::thread::Builder::new().name("members".to_owned()).spawn(accept).map(drop)
+    std::thread::Builder::new().name("members".to_owned()).spawn(accept)
 }
 
 fn serve(common: &Arc<Common>, stream: TcpStream) {
