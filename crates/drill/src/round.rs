@@ -46,9 +46,9 @@ const BASELINE: Duration = Duration::from_millis(1_500);
 /// its phase, so that the longest gap that is allowed lies within.
 const CHANGE_AFTER: Duration = Duration::from_millis(3_200);
 
-/// From the fault to its end. The last calls have changed a second before, and every lease that the
-/// node had is over for seconds.
-const UNDO_AFTER: Duration = Duration::from_millis(5_200);
+/// From the change to the end of the fault, by when every call must be in its last phase. It does not
+/// count from the fault, because the change waits for the desks' notes, which a busy machine delays.
+const UNDO_AFTER: Duration = Duration::from_secs(2);
 
 /// How long the node is watched after it is back: it gets its address back within a second, and
 /// the longest gap that is allowed lies within the rest.
@@ -243,7 +243,7 @@ pub(crate) async fn play(
 
     let (fault, change) =
         strike(drill, (&mut cluster, fault_at), &parties, (&desks, &web, &set)).await?;
-    sleep(UNDO_AFTER.saturating_sub(fault.elapsed())).await;
+    sleep(UNDO_AFTER.saturating_sub(change.elapsed())).await;
     let undone = Instant::now();
     drill.fault.undo(&mut cluster, fault_at)?;
     set.at_fault(true)?;
