@@ -74,7 +74,7 @@ pub struct Center {
     pub(crate) lanes: Lanes,
     /// What is written, see [`Center::version`]; 0 before the first command.
     pub(crate) version: u8,
-    /// Commands that were applied in version 7: what the rehearsal of an upgrade does differently.
+    /// Commands that were applied in version 8: what the rehearsal of an upgrade does differently.
     #[cfg(feature = "next-version")]
     pub(crate) rehearsed: u64,
     /// Index: the version of each flow that new calls begin with.
@@ -197,10 +197,10 @@ impl Center {
         }
     }
 
-    /// What version 7 does differently begins with the command that agrees on it, on every build.
+    /// What version 8 does differently begins with the command that agrees on it, on every build.
     pub(crate) fn rehearse(&mut self) {
         #[cfg(feature = "next-version")]
-        if self.version() >= 7 {
+        if self.version() >= 8 {
             self.rehearsed += 1;
         }
     }

@@ -119,7 +119,7 @@ pub(crate) mod tag {
     pub(super) const NUMBER: u8 = b'u';
     pub(super) const OBJECT: u8 = b'O';
     pub(super) const SIGN_INS: u8 = b'I';
-    /// Of version 7.
+    /// Of version 8.
     #[cfg(feature = "next-version")]
     pub(super) const REHEARSED: u8 = b'v';
 }
@@ -193,7 +193,7 @@ impl Center {
             pairs.push((vec![tag::CLOCK_JUMP], self.stored(self.clock_jump.as_ref())));
         }
         #[cfg(feature = "next-version")]
-        if self.version() >= 7 {
+        if self.version() >= 8 {
             pairs.push((vec![tag::REHEARSED], Some(self.format().encode(&self.rehearsed))));
         }
         let meta = Meta { version: self.version(), index: self.index, at: self.at };

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 /// The newest version that this build reads, and the newest that it writes.
 ///
 /// The feature `next-version` is the rehearsal of an upgrade: a build of the version that follows.
-pub const NEWEST: u8 = if cfg!(feature = "next-version") { 7 } else { 6 };
+pub const NEWEST: u8 = if cfg!(feature = "next-version") { 8 } else { 7 };
 
 /// The oldest version that was released. What it stored opens in every later build.
 pub const OLDEST: u8 = 3;

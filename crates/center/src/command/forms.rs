@@ -16,9 +16,9 @@ pub struct NotYet {
 /// None if that version has no such command.
 pub(super) fn write(command: &Command, version: u8) -> Option<Vec<u8>> {
     match version {
-        6 => Some(append_tagged(command, vec![version])),
+        6 | 7 => Some(append_tagged(command, vec![version])),
         #[cfg(feature = "next-version")]
-        7 => Some(append_tagged(&rehearsal::Form::of(command), vec![version])),
+        8 => Some(append_tagged(&rehearsal::Form::of(command), vec![version])),
         _ => legacy::write_command(command, version),
     }
 }
@@ -26,16 +26,16 @@ pub(super) fn write(command: &Command, version: u8) -> Option<Vec<u8>> {
 /// Reads the bytes that follow a known version.
 pub(super) fn read(version: u8, bytes: &[u8]) -> Result<Command, String> {
     match version {
-        6 => read_tagged(bytes).map_err(|error| error.to_string()),
+        6 | 7 => read_tagged(bytes).map_err(|error| error.to_string()),
         #[cfg(feature = "next-version")]
-        7 => read_tagged::<rehearsal::Form<Command>>(bytes)
+        8 => read_tagged::<rehearsal::Form<Command>>(bytes)
             .map_err(|error| error.to_string())?
             .command(),
         _ => legacy::read_command(version, bytes),
     }
 }
 
-/// Version 7 of the rehearsal: every command carries a check of itself in front.
+/// Version 8 of the rehearsal: every command carries a check of itself in front.
 #[cfg(feature = "next-version")]
 mod rehearsal {
     use serde::{Deserialize, Serialize};
