@@ -12,8 +12,12 @@ use serde_json::Value;
 
 use crate::support;
 
-const RELEASED: [&str; 3] =
-    ["tests/released/3/programs", "tests/released/4/programs", "tests/released/5/programs"];
+const RELEASED: [&str; 4] = [
+    "tests/released/3/programs",
+    "tests/released/4/programs",
+    "tests/released/5/programs",
+    "tests/released/6/programs",
+];
 
 /// The distinct lines of a list that every release since version 4 has.
 fn listed(name: &str) -> BTreeSet<String> {

@@ -153,6 +153,7 @@ fn a_node_of_each_version_goes_on_with_its_calls_and_has_all_its_records() {
     node_goes_on(3, 1_797_965_495, ["01a29f1827ef0003", "01a29f1827ef0004"]);
     node_goes_on(4, 1_798_262_145, ["01a2b0c6a1710003", "01a2b0c6a1780004"]);
     node_goes_on(5, 1_798_710_188, ["01a2cb7b44bc0003", "01a2cb7b44bd0004"]);
+    node_goes_on(6, 1_799_153_080, ["01a2e5e1463b0003", "01a2e5e1463c0004"]);
 }
 
 /// `killed_at` is in Unix seconds.
@@ -190,10 +191,29 @@ fn node_goes_on(version: u8, killed_at: i64, live: [&str; 2]) {
 }
 
 #[test]
+fn a_backup_of_version_6_is_restored_with_all_its_records() {
+    let (folder, backups) = (unpacked(6, "node.tar.xz"), unpacked(6, "backup.tar.xz"));
+    let before = as_stored(&folder.join("data"));
+    let data = folder.join("restored");
+    let mut restore = Command::new(support::program());
+    let restore = restore.arg("restore").arg(backups.join("backup")).arg("--data").arg(&data);
+    let output = restore.output().unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+
+    let then = at_time(1_799_153_400);
+    let mut node = Node::start_under(&then, &folder.join("node.toml"), "127.0.5.1:8080", &data);
+    node.wait_ready();
+    Person::at(node.http, "admin").sees("status", "/agreed", NEWEST);
+    is_whole(&data, &before);
+    assert_eq!(has_moved(&data), 1, "the prompt is in the file store");
+}
+
+#[test]
 fn a_cluster_of_each_version_starts_and_has_all_its_records() {
     cluster_starts(3);
     cluster_starts(4);
     cluster_starts(5);
+    cluster_starts(6);
 }
 
 #[test]
@@ -293,6 +313,7 @@ fn recording_parts(data: &Path) -> Vec<String> {
 async fn orders_chats_articles_and_exams_of_each_version_are_all_there() {
     subjects_open(4, 1_798_262_040).await;
     subjects_open(5, 1_798_710_148).await;
+    subjects_open(6, 1_799_153_024).await;
 }
 
 async fn subjects_open(version: u8, killed_at: i64) {
@@ -335,19 +356,25 @@ async fn has_all_subjects(node: &Node, version: u8) {
 
 #[test]
 fn campaigns_sales_reviews_shifts_and_keys_of_version_5_are_all_there() {
-    demo_opens("hotline", 1_798_710_600);
-    demo_opens("telesales", 1_798_710_302);
+    demo_opens(5, "hotline", 1_798_710_600);
+    demo_opens(5, "telesales", 1_798_710_302);
 }
 
-fn demo_opens(name: &str, stopped_at: i64) {
-    let folder = unpacked(5, &format!("demo-{name}.tar.xz"));
+#[test]
+fn campaigns_sales_reviews_shifts_and_keys_of_version_6_are_all_there() {
+    demo_opens(6, "hotline", 1_799_153_149);
+    demo_opens(6, "telesales", 1_799_153_140);
+}
+
+fn demo_opens(version: u8, name: &str, stopped_at: i64) {
+    let folder = unpacked(version, &format!("demo-{name}.tar.xz"));
     let (config, data) = (folder.join("node1.toml"), folder.join("data1"));
     let mut node = Node::start_under(&at_time(stopped_at), &config, "127.0.0.1:8080", &data);
     node.wait_ready();
     let admin = Person::at(node.http, "admin");
     admin.sees("status", "/agreed", NEWEST);
 
-    let expected = stored(5, &format!("demo-{name}-expected.json.gz"));
+    let expected = stored(version, &format!("demo-{name}-expected.json.gz"));
     let expected = Command::new("zcat").arg(expected).output().unwrap().stdout;
     let expected: serde_json::Value = serde_json::from_slice(&expected).unwrap();
     let paths: BTreeMap<String, BTreeSet<String>> =
