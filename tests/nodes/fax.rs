@@ -161,6 +161,7 @@ fn a_killed_node_loses_no_confirmed_page_and_repeats_only_the_one_in_progress() 
     refuses_t38(&mut trunk);
     let before = receiving.join().unwrap();
     sending.join().unwrap();
+    a_signal_to_the_group_would_spare_the_modems(&cluster.nodes[victim - 1]);
     cluster.nodes[victim - 1].kill();
 
     let receiver = Machine::with(&[]);
@@ -176,6 +177,17 @@ fn a_killed_node_loses_no_confirmed_page_and_repeats_only_the_one_in_progress() 
     let after = receiving.join().unwrap();
     assert_eq!(before.iter().chain(&after).map(number_of).collect::<Vec<_>>(), [1, 2, 2, 3]);
     is_complete(&office.has_sent(&conversation), &[&before[..1], &after].concat(), false);
+}
+
+/// Ctrl+C signals the node's process group, and faxes go on while the node drains.
+fn a_signal_to_the_group_would_spare_the_modems(node: &Node) {
+    let mut children = std::process::Command::new("ps");
+    children.args(["-o", "pid=,pgid=,args=", "--ppid", &node.pid().to_string()]);
+    let children = String::from_utf8(children.output().unwrap().stdout).unwrap();
+    let modems: Vec<Vec<_>> = (children.lines().filter(|line| line.ends_with("fax-modem")))
+        .map(|line| line.split_whitespace().collect())
+        .collect();
+    assert!(!modems.is_empty() && modems.iter().all(|ids| ids[0] == ids[1]), "{children}");
 }
 
 #[track_caller]

@@ -17,6 +17,16 @@ use crate::support::{fresh_directory, get, program, request, wait_until};
 const IP: &str = "127.12.1.1";
 const VOICE: u8 = 0x2a;
 
+/// The meanings are those of systemd.unit(5) and systemd.kill(5).
+#[test]
+fn systemd_never_gives_up_on_a_node_and_signals_only_the_node() {
+    let unit = include_str!("../../packaging/tandem.service");
+    let (general, service) = unit.split_once("\n[Service]\n").unwrap();
+    let has = |section: &str, line| section.lines().any(|it| it == line);
+    assert!(has(general, "StartLimitIntervalSec=0"));
+    assert!(has(service, "Restart=on-failure") && has(service, "KillMode=mixed"));
+}
+
 #[test]
 fn a_machine_gets_the_package_a_call_an_upgrade_and_is_clean_afterwards() {
     // Making the machine mostly waits for downloads.

@@ -121,6 +121,8 @@ impl FaxCall {
         // This path still names our program after an upgrade has replaced its file.
         let mut command = process::Command::new("/proc/self/exe");
         command.arg0("tandem").arg("fax-modem").env_clear();
+        // Ctrl+C signals the node's whole group, and the modem must work until the node has drained.
+        command.process_group(0);
         command
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())

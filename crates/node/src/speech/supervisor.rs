@@ -82,6 +82,8 @@ async fn run_child(
     let mut command = Command::new("/proc/self/exe");
     command.arg0("tandem").args(["speech", "serve", "--with-parent", "--listen", "127.0.0.1:0"]);
     command.arg("--models").arg(models).args(["--threads", &config.threads.get().to_string()]);
+    // Ctrl+C signals the node's whole group, and calls need speech until the node has drained.
+    command.process_group(0);
     let recognizer = &config.recognizer;
     if let Some(url) = &recognizer.url {
         // Other users can read arguments, and the URL may hold a password.
