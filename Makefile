@@ -60,7 +60,7 @@ help:
 	@echo "make package  a Debian package, an archive, checksums and a list of licences, in target/package"
 	@echo "make image  a container image, with docker or podman; IMAGE=NAME:TAG names it, PACKAGES=… adds Debian packages"
 	@echo "make test-containers  test the image's steps, the Compose files and the Helm chart; needs micromamba"
-	@echo "make generated  write schemas, clients, and the references of the configuration and of errors"
+	@echo "make generated  write schemas, clients, the references of the configuration and of errors, and the chart's files"
 	@echo "make openapi  validate the API with openapi-generator, and run a generated client against a node"
 	@echo "make pipecat  install Pipecat, and test it as an external voice bot"
 	@echo "make bench  every benchmark of speed on one build; the output of each is kept in target/bench"
@@ -123,6 +123,7 @@ generated:
 	$(NPM) --prefix web/client ci --no-audit --no-fund
 	$(NPM) --prefix web/client run generate
 	$(NPM) --prefix web/desk run generate
+	cp packaging/container/cluster.toml grafana/{alerts.yml,dashboard.json} packaging/helm/tandem/files
 
 lint: lint-web lint-rust lint-scripts
 	tests/licences

@@ -20,7 +20,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{/* A volume at /run/secrets would cover the place where Kubernetes mounts tokens. */}}
 {{- define "tandem.configuration" -}}
-{{ required "files/cluster.toml is missing: check the project out with its symbolic links" (.Files.Get "files/cluster.toml") | replace "/run/secrets/" "/run/tandem-secrets/" }}
+{{ .Files.Get "files/cluster.toml" | replace "/run/secrets/" "/run/tandem-secrets/" }}
 {{- end }}
 
 {{/* A value as TOML, on one line. */}}
