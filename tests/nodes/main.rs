@@ -32,6 +32,7 @@ mod control;
 mod conversation;
 mod customer_links;
 mod customers;
+mod damaged_prompt;
 mod database;
 mod demo;
 mod desk_phones;

@@ -51,6 +51,7 @@ use crate::own_files::OwnFiles;
 use crate::refused_phones::RefusedPhones;
 use crate::strangers::{Strangers, StrangersPlace};
 use crate::trunks::Prober;
+use crate::voicemail_audio::Playlist;
 
 /// Arrivals that wait for their commit. Past it callers are told to come again later: at 1,000
 /// calls/s this is a quarter of a second, beyond which the caller repeats the INVITE anyway.
@@ -397,11 +398,11 @@ impl Node {
     pub fn fetch_prompts(
         self: &Arc<Self>,
         prompts: Vec<Prompt>,
-        then: impl FnOnce(Result<Vec<Clip>, String>) + Send + 'static,
+        then: impl FnOnce(Playlist) + Send + 'static,
     ) {
         let node = Arc::clone(self);
         tokio::spawn(async move {
-            then(node.clips(&prompts).await.map_err(|error| error.to_string()));
+            then(node.playlist(&prompts).await);
         });
     }
 

@@ -24,19 +24,39 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 /// Two channels of 16 bits.
 const FRAME_BYTES: usize = 4;
 
+/// The prompts of a list that can be played, in order.
+#[derive(Debug, Default)]
+pub struct Playlist {
+    /// Their audio.
+    pub clips: Vec<Clip>,
+    /// Why the first of the others cannot.
+    pub failure: Option<String>,
+}
+
+impl Playlist {
+    fn add(&mut self, clip: anyhow::Result<Clip>) {
+        match clip {
+            Ok(clip) => self.clips.push(clip),
+            Err(error) => self.failure = self.failure.take().or_else(|| Some(error.to_string())),
+        }
+    }
+}
+
 impl Node {
     /// The clips of some prompts, in order. A voicemail that cannot be read is replaced by a sentence that says so.
-    pub(crate) async fn clips(self: &Arc<Self>, prompts: &[Prompt]) -> anyhow::Result<Vec<Clip>> {
+    pub(crate) async fn playlist(self: &Arc<Self>, prompts: &[Prompt]) -> Playlist {
         let is_stored = |prompt: &Prompt| !matches!(prompt, Prompt::Voicemail(_));
-        let mut clips = Vec::new();
+        let mut playlist = Playlist::default();
         for run in prompts.chunk_by(|one, next| is_stored(one) && is_stored(next)) {
             if let [Prompt::Voicemail(id)] = run {
-                clips.push(self.voicemail_clip(id, &prompts[0]).await?);
+                playlist.add(self.voicemail_clip(id, &prompts[0]).await);
             } else {
-                clips.extend(self.prompts.clips(run).await?);
+                for clip in self.prompts.clips(run).await {
+                    playlist.add(clip.map_err(Into::into));
+                }
             }
         }
-        Ok(clips)
+        playlist
     }
 
     /// `introduction` gives the language.

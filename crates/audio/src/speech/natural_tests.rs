@@ -75,7 +75,7 @@ async fn a_new_sentence_is_joined_from_published_pieces() {
 async fn texts_with_variables_do_not_pile_up() {
     let node = Fixture::own().await;
     let prompts: Vec<_> = (0..40).map(|n| text(&format!("You are number {n}."))).collect();
-    node.store.clips(&prompts).await.unwrap();
+    assert!(node.store.clips(&prompts).await.iter().all(Result::is_ok));
     let warm = node.store.warm([text("Welcome.")]);
     // Sixteen are accepted, and a published prompt always is.
     assert_eq!(tokio::join!(warm, node.speak(17)).0, 0);

@@ -175,15 +175,15 @@ impl PromptStore {
         self.spoken.each_ref().map(|count| count.load(Ordering::Relaxed))
     }
 
-    /// The clips of some prompts, in order; the first that cannot be had is the error.
-    pub async fn clips(&self, prompts: &[Prompt]) -> Result<Vec<Clip>, PromptError> {
+    /// The clips of some prompts, in order.
+    pub async fn clips(&self, prompts: &[Prompt]) -> Vec<Result<Clip, PromptError>> {
         // All wait for the natural voice at once.
         let natural = join_all(prompts.iter().map(|prompt| self.natural_sentences(prompt))).await;
         let mut clips = Vec::with_capacity(prompts.len());
         for (prompt, sentences) in prompts.iter().zip(natural) {
-            clips.push(self.joined(prompt, sentences).await?);
+            clips.push(self.joined(prompt, sentences).await);
         }
-        Ok(clips)
+        clips
     }
 
     /// The clip of a prompt. Many calls may ask for the same at once; it is made once.

@@ -40,7 +40,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use ractor::{Actor, ActorProcessingErr, ActorRef};
-use tandem_audio::media_engine::{Clip, PortEvent};
+use tandem_audio::media_engine::PortEvent;
 use tandem_center::flow::IvrResult;
 use tandem_center::{Call, CallId, Command, LegNumber, Rejected, Wire};
 use tandem_replica::ProposalError;
@@ -50,6 +50,7 @@ use tandem_sip::wire::{Method, Peer, Request, Response};
 
 use crate::node::{Arriving, Node};
 use crate::strangers::StrangersPlace;
+use crate::voicemail_audio::Playlist;
 
 use leg::{Far, LiveLeg};
 use performer::Performer;
@@ -78,9 +79,9 @@ pub enum Message {
     /// The state machine refused a command: the state has moved on since it was proposed.
     Rejected(Box<Command>, Rejected),
     /// The prompts of an IVR action are ready to be played.
-    Prompts { playing: u64, clips: Result<Vec<Clip>, String> },
+    Prompts { playing: u64, playlist: Playlist },
     /// A notice or a queue's music is ready to be played.
-    Sound { index: usize, clips: Result<Vec<Clip>, String> },
+    Sound { index: usize, playlist: Playlist },
     /// An IVR action ended outside the call: a web service has answered.
     ActEnded { seq: u32, result: IvrResult },
     /// The speech process tells of a turn.
@@ -356,8 +357,8 @@ impl State {
             Message::CommitAck(_) if self.has_ended() => (),
             Message::CommitAck(number) => self.commit_wires(now, &[number]),
             Message::InviteKept(number) => self.invite_kept(number),
-            Message::Prompts { playing, clips } => self.prompts_ready(playing, clips),
-            Message::Sound { index, clips } => self.sound_is_ready(index, clips),
+            Message::Prompts { playing, playlist } => self.prompts_ready(playing, playlist),
+            Message::Sound { index, playlist } => self.sound_is_ready(index, playlist),
             Message::Speech { seq, event } => self.speech(seq, *event),
             Message::Fax(message) => self.handle_fax(now, message),
             Message::Greeting(verdict) => self.greeting_is(verdict),

@@ -10,6 +10,7 @@ use tandem_center::{Hears, Leg, LegNumber, Notice, Wants};
 
 use super::leg::Far;
 use super::{Message, State};
+use crate::voicemail_audio::Playlist;
 
 /// Names the playing of the first sound, and the others count down from it. Actions of a flow count up from 0.
 const FIRST_SEQ: u64 = u64::MAX - 2;
@@ -60,17 +61,17 @@ impl State {
         };
         let (me, index) = (self.me.clone(), self.sounds.0.len());
         self.sounds.0.push((sound, None));
-        self.node.fetch_prompts(prompts, move |clips| {
-            drop(me.send_message(Message::Sound { index, clips }));
+        self.node.fetch_prompts(prompts, move |playlist| {
+            drop(me.send_message(Message::Sound { index, playlist }));
         });
     }
 
-    pub(super) fn sound_is_ready(&mut self, index: usize, clips: Result<Vec<Clip>, String>) {
+    pub(super) fn sound_is_ready(&mut self, index: usize, playlist: Playlist) {
         let Some((sound, known)) = self.sounds.0.get_mut(index) else { return };
-        *known = Some(clips.unwrap_or_else(|error| {
+        if let Some(error) = playlist.failure {
             tracing::warn!(call = %self.id, ?sound, %error, "prompt not played");
-            Vec::new()
-        }));
+        }
+        *known = Some(playlist.clips);
         self.refresh_audio();
     }
 

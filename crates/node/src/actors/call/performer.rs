@@ -5,6 +5,7 @@
 //! on in the state machine.
 
 mod bot;
+mod prompts;
 mod secret;
 mod speech;
 mod survey;
@@ -15,7 +16,7 @@ use std::time::{Duration, Instant};
 use tandem_audio::media_engine::{Clip, PortEvent, Source};
 use tandem_audio::sounds;
 use tandem_center::call::Act;
-use tandem_center::flow::{Action, IvrResult, Prompt, StepName};
+use tandem_center::flow::{Action, IvrResult, StepName};
 use tandem_center::{LegNumber, Seen, Wants};
 
 use super::dictation::Dictation;
@@ -25,10 +26,6 @@ use crate::speech::bot::Bot;
 
 /// Digits kept for the next action of the flow. More are dropped: nobody types that far ahead.
 const DIGITS_AHEAD_MAX: usize = 32;
-
-/// Prompts that begin later than this after they were asked for are noted. A caller who is taken
-/// over by another node misses or hears again no more than that.
-const LATE: Duration = Duration::from_millis(250);
 
 /// What is under way of the IVR.
 #[derive(Debug)]
@@ -48,6 +45,8 @@ pub(super) struct Performer {
     began: Option<Instant>,
     /// When its prompts began.
     played: Option<Instant>,
+    /// Why one of them could not be played.
+    unplayed: Option<String>,
     /// How often the prompts of this action have begun again.
     restarts: u16,
     /// The turn, while the caller may speak.
@@ -102,6 +101,7 @@ impl Default for Performer {
             from_ms: 0,
             began: None,
             played: None,
+            unplayed: None,
             restarts: 0,
             listener: None,
             line: speech::LineState::default(),
@@ -184,6 +184,7 @@ impl State {
         // The keys of a secret stay behind with the former node, so its question starts again.
         self.performer.from_ms = if resumes && !self.performer.is_secret() { heard_ms } else { 0 };
         (self.performer.began, self.performer.played) = (Some(Instant::now()), None);
+        self.performer.unplayed = None;
         let from_ms = self.performer.from_ms;
         tracing::debug!(call = %self.id, epoch = self.epoch, seq, resumes, from_ms, "performs");
         self.drop_leading_hash();
@@ -286,57 +287,6 @@ impl State {
     fn message_ends(&mut self, message: Dictation) {
         self.performer.typed.clear();
         self.report(if message.is_said { IvrResult::Finished } else { IvrResult::NoInput });
-    }
-
-    fn prepare(&mut self, prompts: &[Prompt], digits: Option<Digits>) {
-        // The simulated callers of `benches/dialogues` read this line.
-        tracing::trace!(call = %self.id, ?prompts, "plays");
-        let playing = self.performer.playing();
-        self.performer.stage = Stage::Preparing { digits };
-        if prompts.is_empty() {
-            self.prompts_ready(playing, Ok(Vec::new()));
-        } else {
-            let me = self.me.clone();
-            self.node.fetch_prompts(prompts.to_vec(), move |clips| {
-                let _ = me.send_message(Message::Prompts { playing, clips });
-            });
-        }
-    }
-
-    /// The prompts are there: play them.
-    pub(super) fn prompts_ready(&mut self, playing: u64, clips: Result<Vec<Clip>, String>) {
-        let Stage::Preparing { digits } = self.performer.stage else { return };
-        if self.performer.playing() != playing {
-            return;
-        }
-        let clips = clips.unwrap_or_else(|error| {
-            // A menu that cannot be spoken can still be used by who knows it.
-            tracing::warn!(call = %self.id, %error, "prompt not played");
-            Vec::new()
-        });
-        let total_ms: u64 = clips.iter().map(|clip| u64::from(clip.ms())).sum();
-        let silent = total_ms <= u64::from(self.performer.from_ms);
-        self.performer.played = Some(Instant::now());
-        self.note_late_beginning(total_ms);
-        let barge_in = digits.is_some_and(|digits| digits.barge_in);
-        // Pressed while they were fetched.
-        let interrupted = barge_in && !self.performer.typed.is_empty();
-        self.performer.stage = Stage::Playing { clips, barge_in, digits };
-        if silent || interrupted {
-            self.prompts_ended();
-        } else {
-            self.refresh_audio();
-        }
-    }
-
-    /// Another node goes on where the prompts should be if they began with their commit. These
-    /// began later: their text had to be spoken first.
-    fn note_late_beginning(&self, total_ms: u64) {
-        let late = self.performer.began.is_some_and(|began| began.elapsed() > LATE);
-        if late && total_ms > 0 && !self.node.is_alone() {
-            let (call, seq, offset_ms) = (self.id, self.performer.seq, self.performer.from_ms);
-            self.propose(Seen::IvrProgress { seq, offset_ms }.of(call));
-        }
     }
 
     /// The leg that hears prompts and types digits.
@@ -555,6 +505,7 @@ impl State {
         (self.performer.stage, self.performer.listener) = (Stage::Idle, None);
         self.performer.generation += 1;
         let (call, seq) = (self.id, self.performer.seq);
+        let result = self.performer.with_unplayed(result);
         self.propose(Seen::Ivr { seq, result: self.conceal(result) }.of(call));
     }
 }
