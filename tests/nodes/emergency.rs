@@ -68,3 +68,38 @@ fn a_file_without_emergency_numbers_sends_911_whole_from_a_full_node_and_alerts_
     cluster.nodes[2].kill();
     calls(&cluster, "hall", "112").repeats_until(&[503], A_MINUTE);
 }
+
+#[test]
+fn a_single_node_that_is_stopped_waits_for_an_emergency_call() {
+    let mut cluster = Cluster::alone("127.0.211.1");
+    cluster.nodes[0].wait_ready();
+    cluster.nodes[0].end();
+    cluster.edit(1, |text| {
+        let text = text.lines().filter(|line| !line.starts_with("drain_seconds"));
+        let text = Vec::from_iter(text).join("\n").replace("[node]", "[node]\ndrain_seconds = 0");
+        text.replace("127.0.0.1:5090", &format!("{OFFICE}:5090"))
+    });
+    cluster.restart(1);
+    let mut service = Line::at(format!("{OFFICE}:5090").parse().unwrap(), cluster.sip(1));
+    let sue = Person::at(cluster.http(1), "sue");
+    wait_until("the route is in force", A_MINUTE, || {
+        sue.tries("POST", "route", r#"{"from":"","to":"911"}"#).1["outbound"]["loopback"] == "911"
+    });
+    let mut phone = dials(&cluster, ("ben", "ben"), "911");
+    phone.repeats_until(&[100], A_MINUTE);
+    service.is_called_within(A_MINUTE);
+    let answer = service.sdp("sendrecv");
+    service.answers(200, "", &answer);
+    let audio = phone.is_told(200).audio();
+    phone.acks("");
+
+    let node = &mut cluster.nodes[0];
+    node.begin_end();
+    wait_until("the node says why it waits", A_MINUTE, || {
+        node.log_text().contains("stops when its emergency call has ended")
+    });
+    phone.speaks_until(audio, 0x31, || service.has_come(0x31));
+    assert!(!node.has_ended());
+    phone.hangs_up();
+    wait_until("the node ends", A_MINUTE, || node.has_ended());
+}

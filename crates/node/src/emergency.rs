@@ -1,5 +1,7 @@
 //! The node's part in emergency calls: it commits their routes, recognises their INVITEs, and raises the alarm.
 
+use std::time::{Duration, Instant};
+
 use tandem_center::emergency::EmergencyCall;
 use tandem_center::{Center, Command, Millis};
 use tandem_protocol::alarm::Kind;
@@ -13,6 +15,9 @@ use crate::trunks::Brought;
 
 /// The alarm outlasts the call, because help arrives later and a call that failed is over at once.
 const ALARM_SECONDS: u32 = 15 * 60;
+
+/// After this, a node stops in spite of an emergency call. Without a majority, it would never learn that the call has ended.
+const STOP_DELAY_MAX: Duration = Duration::from_secs(30 * 60);
 
 impl Node {
     /// Whether an INVITE is for an emergency number and names one of our phones. It still has to give the password.
@@ -45,6 +50,24 @@ pub(crate) async fn configure(node: &Node) -> anyhow::Result<()> {
 pub(crate) fn advice(config: &Config) -> Vec<Advice> {
     let messages = config.emergency_advice().into_iter().filter(|_| !config.is_witness());
     messages.map(|message| Advice::new("[[trunk]] emergency_numbers", message)).collect()
+}
+
+/// Waits until this node carries no emergency call, because a planned stop must not cut one.
+pub(crate) async fn wait_for_calls(node: &Node) {
+    let is_carried = || {
+        node.replica.read_local(|machine| {
+            let center = machine.center();
+            let mut calls = center.emergency().calls.iter().filter_map(|of| center.call(of.call));
+            calls.any(|call| call.owner == node.id)
+        })
+    };
+    let deadline = Instant::now() + STOP_DELAY_MAX;
+    if is_carried() {
+        tracing::warn!("the node stops when its emergency call has ended");
+    }
+    while is_carried() && Instant::now() < deadline {
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
 }
 
 /// One alarm for each recent call.

@@ -185,6 +185,7 @@ impl Running {
         let drained = until(|| router.calls_active() <= router.calls_ended());
         tracing::info!(calls = self.node.router.calls_active(), "draining");
         if tokio::time::timeout(patience, drained).await.is_err() {
+            crate::emergency::wait_for_calls(&self.node).await;
             let calls = self.node.router.calls_active();
             tracing::warn!(calls, "stopping with calls in progress");
         }
