@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use tandem_center::{
-    AgentCommand, AgentId, CallId, Center, CommandId, Index, LegNumber, QueueId, RecordingId,
-    Rejected, Reply, SessionId, WantedState,
+    AgentCommand, AgentId, CallId, Center, Command, CommandId, Index, LegNumber, QueueId,
+    RecordingId, Rejected, Reply, SessionId, WantedState,
 };
 use tandem_protocol::error::SubmitError;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
@@ -94,8 +94,16 @@ async fn try_run(
             order(api, who, &frame.command).await?.by(who.agent_id(), id)
         }
     };
+    require_not_listed(api, &command).await?;
     let Applied { index, reply } = api.backend.submit(command).await?;
     Ok((index, reply))
+}
+
+/// Refuses a command that would call a number which is on the do-not-call list for all calls.
+async fn require_not_listed(api: &Api, command: &Command) -> Result<(), ErrorBody> {
+    let Some(node) = api.backend.running() else { return Ok(()) };
+    let Some(number) = node.number_to_check(command) else { return Ok(()) };
+    if node.may_call(&number).await? { Ok(()) } else { Err(dial_do_not_call(&number.dialled)) }
 }
 
 /// A command that has just come, and that its client gave when it knew of `after`.
@@ -253,6 +261,9 @@ async fn authorize(api: &Api, who: &Principal, effect: &ClientCommand) -> Result
 
 tandem_protocol::errors! {
     agent_phone_off(agent): CannotDial, "{agent} has no phone: they must sign in and turn on their headset or desk phone", "{agent} 没有可用的话机：请先登录，并开启耳麦或桌面话机";
+    dial_do_not_call(number): CannotDial,
+        "{number} is on the do-not-call list for all calls. If this person wants to be called again, an administrator can remove the entry.",
+        "{number} 在禁呼名单中，禁止所有呼叫。如果对方希望再次接到来电，管理员可以删除该条目。";
     outside_team(target): WrongRole, "{target} does not belong to a team that you lead", "{target} 不属于您负责的班组";
 }
 

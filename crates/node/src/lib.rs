@@ -18,6 +18,7 @@ pub mod call_limits;
 pub mod certificate;
 pub mod clock;
 pub mod diagnostics;
+pub mod do_not_call;
 pub mod drain;
 mod emergency;
 pub mod events;

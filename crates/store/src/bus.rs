@@ -34,6 +34,13 @@ pub enum Event<'a> {
     MessageAdded { message: i64 },
     /// A conversation was closed.
     ConversationClosed { conversation: i64, was_answered: bool },
+    /// A conversation's customer has asked its flow not to be called. `purpose` is the value of the flow's variable.
+    CallsRefused {
+        conversation: i64,
+        numbers: &'a [String],
+        customer: Option<&'a str>,
+        purpose: &'a str,
+    },
     /// The bot of a conversation has taken a turn, or its flow has moved on. `queue` may be empty.
     Bot { conversation: i64, channel: &'a str, queue: &'a str, event: &'a BotEvent },
     /// An order was saved with an ending. `is_new`: it had none before.

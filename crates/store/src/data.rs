@@ -10,6 +10,7 @@ use tandem_center::{Center, Happened};
 
 use crate::audit::AuditLog;
 use crate::bus::{Subscriber, drop_triggers};
+use crate::contact::{Contact, Refusal};
 use crate::deadlines::Deadlines;
 use crate::erasure::{Batch, Erasable, ErasureReport};
 use crate::files::{self, Files};
@@ -30,6 +31,11 @@ pub trait Data: Debug + Sync {
 
     /// Further caller IDs under which calls know this person, such as those of calls from a web chat.
     fn caller_ids(&self, db: &Connection, subject: &DataSubject) -> rusqlite::Result<Vec<String>>;
+
+    /// What it has stored of the refusals of somebody who is about to be contacted. See [`crate::contact::may_contact`].
+    fn refusals(&self, _db: &Connection, _contact: Contact<'_>) -> rusqlite::Result<Vec<Refusal>> {
+        Ok(Vec::new())
+    }
 
     /// Its items for a page of a customer's timeline, as far as the requester may see them, in any order.
     fn timeline(

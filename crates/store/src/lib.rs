@@ -9,6 +9,7 @@ pub mod answers;
 pub mod audit;
 pub mod bus;
 pub mod clock;
+pub mod contact;
 mod data;
 pub mod deadlines;
 pub mod erasure;

@@ -1,12 +1,13 @@
-//! The do-not-call list, which all campaigns share. An entry forbids all calls to a number, or those of one purpose.
+//! The do-not-call list. An entry forbids all calls to a number, or the campaigns of one purpose.
 
 use rusqlite::{Connection, Row, params};
 use schemars::JsonSchema;
 use serde::Serialize;
+use tandem_store::contact::{Contact, Refusal, may_contact};
 use tandem_store::{Transaction, all};
 
 use crate::opt_outs::CallPurpose;
-use crate::{has_version_6, of_word, word};
+use crate::{Campaigns, has_version_6, of_word, word};
 
 /// The entries whose numbers are from `?1` to `?2`, in order. Those for all calls come first.
 pub(crate) const BETWEEN: &str = "
@@ -14,7 +15,7 @@ pub(crate) const BETWEEN: &str = "
     UNION ALL SELECT phone, at_ms, added_by, source, purpose FROM do_not_call_purpose WHERE phone BETWEEN ?1 AND ?2
     ORDER BY phone, purpose";
 
-/// A number that campaigns must not call.
+/// A number that must not be called.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct DoNotCallEntry {
     /// The number in E.164.
@@ -77,9 +78,21 @@ pub fn blocks(
     phone: &str,
     purpose: Option<CallPurpose>,
 ) -> rusqlite::Result<bool> {
-    let sql = "SELECT 1 FROM do_not_call WHERE phone = ?1
-        UNION ALL SELECT 1 FROM do_not_call_purpose WHERE phone = ?1 AND purpose = coalesce(?2, purpose)";
-    db.prepare_cached(sql)?.exists((phone, purpose.as_ref().map(word)))
+    let purpose = purpose.as_ref().map(word);
+    let contact = Contact::Campaign { number: phone, purpose: purpose.as_deref() };
+    Ok(!may_contact(&[&Campaigns], db, contact)?)
+}
+
+/// The entries of whoever is about to be called.
+pub(crate) fn refusals(db: &Connection, contact: Contact<'_>) -> rusqlite::Result<Vec<Refusal>> {
+    let (Contact::Call { number } | Contact::Campaign { number, .. }) = contact else {
+        return Ok(Vec::new());
+    };
+    let sql = "SELECT NULL FROM do_not_call WHERE phone = ?1
+        UNION ALL SELECT purpose FROM do_not_call_purpose WHERE phone = ?1";
+    all(db, sql, [number], |row| {
+        Ok(row.get::<_, Option<String>>(0)?.map_or(Refusal::AllCalls, Refusal::Purpose))
+    })
 }
 
 /// The entries of a number in E.164. One for all calls comes first.

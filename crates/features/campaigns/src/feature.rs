@@ -15,6 +15,7 @@ use tandem_node::node::Node;
 use tandem_node::publishing::Proposal;
 use tandem_node::workers::{Place, Worker};
 use tandem_settings::config::references::ObjectUse;
+use tandem_store::contact::{Contact, Refusal};
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
@@ -52,6 +53,10 @@ impl Data for Campaigns {
 
     fn caller_ids(&self, _: &Connection, _: &DataSubject) -> rusqlite::Result<Vec<String>> {
         Ok(Vec::new())
+    }
+
+    fn refusals(&self, db: &Connection, contact: Contact<'_>) -> rusqlite::Result<Vec<Refusal>> {
+        crate::do_not_call::refusals(db, contact)
     }
 
     fn timeline(

@@ -30,6 +30,7 @@ use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::Config;
 use tandem_settings::config::references::ObjectUse;
+use tandem_store::contact::{Contact, Refusal};
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, Destination, OutboundDelivery};
 use tandem_store::views::{
@@ -59,6 +60,10 @@ impl Data for Conversations {
 
     fn caller_ids(&self, db: &Connection, subject: &DataSubject) -> rusqlite::Result<Vec<String>> {
         timeline::caller_ids(db, subject)
+    }
+
+    fn refusals(&self, db: &Connection, contact: Contact<'_>) -> rusqlite::Result<Vec<Refusal>> {
+        crate::opt_outs::refusals(db, contact)
     }
 
     fn timeline(

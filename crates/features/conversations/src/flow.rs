@@ -438,6 +438,9 @@ impl<'a, 'b> FlowRun<'a, 'b> {
 
     pub(super) fn follow(&mut self, flow: &Flow, mut next: Next) -> Step {
         for _ in 0..STEPS_MAX {
+            if !self.record_opt_out()? {
+                break;
+            }
             let (position, action) = match next {
                 Next::Act(position, action) => (position, action.without_speech()),
                 Next::Enqueue { queue, priority, data, .. } => {

@@ -4,12 +4,10 @@
 
 use tandem_customers::shared::{by_account, name_of, owners};
 use tandem_settings::config::channels::ChannelKind;
-use tandem_store::words::squeezed;
 use tandem_store::{Failure, Transaction, all};
 
 use super::command::{ChannelEvent, ConversationResult, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
 use super::conversation::{ConversationBudget, ConversationState as State, Message, Writer};
-use super::opt_outs;
 use super::rules::Trigger;
 use super::secret_input::Question;
 use super::setup::ChannelSettings;
@@ -287,20 +285,6 @@ impl ConversationUpdate<'_> {
             who.name = name_of(self.tx.db, id)?;
         }
         Ok(())
-    }
-
-    /// Whether a message only says that notices are wanted no more, or again.
-    fn opts(&mut self, sender: &str, text: &str) -> Result<bool, Failure> {
-        let word = squeezed(&cut(text, 40));
-        if word == "start" {
-            return opt_outs::set(self.tx, (&self.it.channel, sender), false);
-        }
-        let stops = !word.is_empty() && self.terms.stop_words.iter().any(|of| squeezed(of) == word);
-        if stops {
-            opt_outs::set(self.tx, (&self.it.channel, sender), true)?;
-            self.event("opted-out".to_owned())?;
-        }
-        Ok(stops)
     }
 
     fn is_written_to(&mut self, flow: Option<&str>, text: &str, is_automatic: bool) -> Step {

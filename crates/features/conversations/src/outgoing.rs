@@ -9,6 +9,7 @@ use rusqlite::Connection;
 use tandem_channels::{sms, wechat};
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::channels::{ChannelKind, Template};
+use tandem_store::contact::Contact;
 use tandem_store::outbox::BEFORE_ALL;
 use tandem_store::{Failure, Transaction, all, json, of_json};
 
@@ -19,7 +20,6 @@ use super::conversation::{ConversationState as State, Message, MessageFile, Mess
 use super::delivery::{self, OutboxTask};
 use super::incoming::{channel, taken};
 use super::mail::MailOptions;
-use super::opt_outs;
 use super::query::Viewer;
 use super::setup::{self, ChannelSettings};
 use super::update::{self, ConversationUpdate, Step, cut};
@@ -169,7 +169,7 @@ impl ConversationUpdate<'_> {
         Ok(Some(if self.terms.id.is_empty() {
             errors::channel_removed(&it.channel)
         } else if is_unasked
-            && setup::state::<i64>(self.tx.db, &opt_outs::key(&it.channel, to))?.is_some()
+            && !self.tx.may_contact(Contact::Message { channel: &it.channel, address: to })?
         {
             errors::customer_opted_out()
         } else if it.kind == ChannelKind::Fax && self.terms.number(to).is_none() {

@@ -52,7 +52,7 @@ pub(super) struct ChannelSettings {
 impl ChannelSettings {
     fn of(channel: &Channel, config: &Config) -> Self {
         let (id, kind) = (channel.id.to_string(), channel.kind());
-        let usual = ["STOP", "TD", "退订"].iter().filter(|_| kind == ChannelKind::Sms);
+        let usual = crate::opt_outs::STOP_WORDS.iter().filter(|_| kind == ChannelKind::Sms);
         Self {
             name: channel.name.clone().unwrap_or_else(|| id.clone()),
             id,

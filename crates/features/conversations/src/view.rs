@@ -128,7 +128,8 @@ tandem_store::api_view! {
         /// The log-in name of the person who wrote or did it.
         pub agent: Option<String>,
         /// Plain text. Of an event: `given`, `taken`, `back`, `handed`, `moved`, `snoozed`, `woke`, `closed`, `reopened`,
-        /// `merged`, `joined`, `called`, `opted-out`, `redirected`, `unlinked`, `undelivered`, `rule`, `rule-reply-withheld`,
+        /// `merged`, `joined`, `called`, `opted-out`, `do-not-call`, `do-not-call-open`,
+        /// `redirected`, `unlinked`, `undelivered`, `rule`, `rule-reply-withheld`,
         /// `overdue`, `rated`, `spam`, `blocked`, `split` or `split-from`, and maybe a space and whom or what that concerns.
         pub text: String,
         /// Of a mail: all of it, as HTML that runs and fetches nothing.

@@ -55,7 +55,8 @@ pub struct Channel {
     pub acknowledgement: Option<String>,
     /// The calendar in whose open hours notices are sent. Without it, always.
     pub sending_hours: Option<Name>,
-    /// A customer who writes one of these alone gets no more notices, until they write START. For SMS: STOP, TD and 退订.
+    /// A customer who writes one of these alone gets no more notices, until they write START. For SMS: STOP, QUIT, END,
+    /// REVOKE, OPT OUT, CANCEL, UNSUBSCRIBE, R, TD, 退订 and 拒收.
     pub stop_words: Option<Vec<String>>,
     /// For how long a customer who writes again opens the conversation that an agent closed. An answer to a mail always does.
     #[serde(default = "half_an_hour")]

@@ -68,11 +68,12 @@ pub(crate) fn history_in(
     let abandoned = "SELECT max(ended_ms) FROM campaign_attempt WHERE phone = +?1 AND abandoned";
     let abandoned: Option<i64> =
         db.prepare_cached(abandoned)?.query_row([&lead.phone], |row| row.get(0))?;
-    limits.needs_consent |= settings.needs_consent();
+    let reading = consent::of(db, lead)?;
+    // An unclear value may be a refusal, so it holds the lead in every campaign.
+    limits.needs_consent |= settings.needs_consent() || reading == Reading::Unclear;
     if is_callback && !settings.rules.callbacks_keep_limits && has_version_6(db)? {
         (limits.attempts_max, limits.gap_seconds) = (0, 0);
     }
-    let reading = consent::of(db, lead)?;
     Ok(History {
         do_not_call: reading >= Reading::Objects
             || do_not_call::blocks(db, &lead.phone, settings.purpose)?,

@@ -3,6 +3,7 @@
 //! A lead is judged when it is loaded and again before each call, so lists that an earlier release loaded need no migration.
 //! Rules never read words: all of this but `decide` runs before the log.
 
+pub(crate) mod flags;
 pub mod words;
 
 use std::cmp::Reverse;
@@ -32,7 +33,8 @@ const OTHERS: &str = "*";
 /// Decisions of one campaign. Another one is refused.
 const DECISIONS_MAX: i64 = 1_000;
 
-/// A value of the consent column that is neither a known yes nor a known no.
+/// A value of the consent column that is neither a known yes nor a known no, or `column = value` for a column that looks like
+/// a request not to be called. Its leads are on hold until a planner says what it means.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ConsentValue {
     /// As one lead has it. Others may differ in case, dates and long numbers. `*` stands for all further values.
@@ -65,8 +67,22 @@ pub(crate) fn decision(
         .optional()
 }
 
-/// What holds for a stored lead. A value that a planner has called a refusal blocks it even if its campaign needs no consent.
+/// What holds for a stored lead. It is unclear while one of its [`flags`] has no answer. An answer never gives it consent.
 pub(crate) fn of(db: &Connection, lead: &CampaignLead) -> rusqlite::Result<Reading> {
+    let mut reading = without_flags(db, lead)?;
+    let written = words::of_lead(lead.consent.as_deref(), &lead.fields).0;
+    for question in flags::questions(&lead.fields, written) {
+        match decision(db, lead.campaign, &question)? {
+            Some(false) => return Ok(reading.max(Reading::Objects)),
+            None if reading < Reading::Objects => reading = Reading::Unclear,
+            Some(true) | None => {}
+        }
+    }
+    Ok(reading)
+}
+
+/// What its known columns say. A value that a planner has called a refusal blocks it even if its campaign needs no consent.
+pub(crate) fn without_flags(db: &Connection, lead: &CampaignLead) -> rusqlite::Result<Reading> {
     let (reading, value) = words::of_lead(lead.consent.as_deref(), &lead.fields);
     let decided =
         if reading == Reading::Unclear { decision(db, lead.campaign, value)? } else { None };
@@ -110,13 +126,23 @@ pub(crate) fn decide(
 pub(crate) struct Tally(BTreeMap<i64, ConsentValue>);
 
 impl Tally {
-    /// Returns whether the value counts as consent.
-    pub(crate) fn add(
+    /// Counts what is unclear about a lead, of which [`words::of_lead`] says this. Returns whether it has consent.
+    pub(crate) fn add_lead(
         &mut self,
         db: &Connection,
         campaign: i64,
-        value: &str,
+        (reading, value): (Reading, &str),
+        fields: &BTreeMap<String, String>,
     ) -> rusqlite::Result<bool> {
+        for question in flags::questions(fields, reading) {
+            self.add(db, campaign, &question)?;
+        }
+        Ok(reading == Reading::Yes
+            || reading == Reading::Unclear && self.add(db, campaign, value)?)
+    }
+
+    /// Returns whether the value counts as consent.
+    fn add(&mut self, db: &Connection, campaign: i64, value: &str) -> rusqlite::Result<bool> {
         let is_listed = self.0.len() < LISTED_MAX || self.0.contains_key(&key(value));
         let shown = if is_listed { value } else { OTHERS };
         let is_consent = decision(db, campaign, shown)?;
@@ -133,18 +159,16 @@ impl Tally {
     }
 }
 
-/// The unclear values of the leads that a campaign may still call. Reads all of those that have evidence.
+/// The unclear values of the leads that a campaign may still call. Reads all of them.
 pub fn unclear(db: &Connection, campaign: i64) -> rusqlite::Result<Vec<ConsentValue>> {
     let mut select = db.prepare_cached(
         "SELECT consent, fields FROM campaign_lead WHERE list IN (SELECT number FROM campaign_list WHERE campaign = ?1)
-           AND state IN ('held', 'waiting', 'callback', 'needs-agent') AND consent IS NOT NULL",
+           AND state IN ('held', 'waiting', 'callback', 'needs-agent')",
     )?;
     let (mut rows, mut tally) = (select.query([campaign])?, Tally::default());
     while let Some(row) = rows.next()? {
-        let (consent, fields): (String, _) = (row.get(0)?, of_json(row, 1)?);
-        if let (Reading::Unclear, value) = words::of_lead(Some(&consent), &fields) {
-            tally.add(db, campaign, value)?;
-        }
+        let (consent, fields): (Option<String>, _) = (row.get(0)?, of_json(row, 1)?);
+        tally.add_lead(db, campaign, words::of_lead(consent.as_deref(), &fields), &fields)?;
     }
     Ok(tally.finish())
 }

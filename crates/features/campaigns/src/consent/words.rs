@@ -3,6 +3,9 @@
 use std::collections::{BTreeMap, HashSet};
 use std::sync::LazyLock;
 
+use jiff::Timestamp;
+use jiff::civil::Date;
+use jiff::tz::Offset;
 use tandem_sheets::cells::{is_among, is_placeholder};
 use tandem_store::words::squeezed;
 
@@ -36,7 +39,7 @@ const FILLERS_ZH: [&str; 12] =
     ["已", "客户", "本人", "网页", "官网", "在线", "电话", "口头", "登记", "年", "月", "日"];
 
 /// The beginnings of words that refuse.
-const OBJECTIONS: &str = "unsub optout optedout withdr revok refus declin denied reject objected donot dnc widerr widersp abgelehnt abgemeldet";
+const OBJECTIONS: &str = "unsub optout optedout remov withdr revok refus declin denied reject objected donot dnc widerr widersp abgelehnt abgemeldet";
 const OBJECTIONS_ZH: [&str; 8] =
     ["撤回", "撤销", "退订", "拒绝", "不同意", "勿扰", "禁呼", "黑名单"];
 
@@ -44,10 +47,14 @@ const NEGATIONS: &str = "no not never false pending expired nein nicht kein kein
 const NEGATIONS_ZH: [&str; 5] = ["未同意", "未授权", "未取得", "未获", "没有同意"];
 
 /// Headings and statuses, without spaces. DNC, DNCL and DNCC are VICIdial's.
-const DO_NOT_CALL: &str = "dnc dncl dncc donotcall dontcall donotphone donotdial donotcontact donotallowphonecalls nocall nocalls \
+const DO_NOT_CALL: &str = "dnc dncl dncc dnd donotdisturb donotcall dontcall donotphone donotdial donotcontact donotallowphonecalls nocall nocalls \
     nichtanrufen 禁呼 禁止呼叫 禁止外呼 请勿来电 拒绝来电 勿扰 免打扰 请勿打扰";
 const OPTED_OUT: &str = "optout optedout phoneoptout calloptout optedoutofcalls unsubscribe unsubscribed consentwithdrawn consentrevoked \
     blacklist blacklisted werbesperre 黑名单";
+
+/// Headings under which a no is a refusal. A yes is no evidence of consent.
+const MAY_CALL: &str = "oktocall okaytocall oktophone oktocontact cancall maycall cancontact maycontact callable contactable \
+    allowcalls allowphonecalls callsallowed 可呼叫 可外呼 可联系 允许呼叫 允许外呼";
 
 /// Headings of further columns that matter.
 const STATUS: &str = "status dncstatus contactstatus callstatus customerstatus disposition lastdisposition tags class 状态 客户状态 线索状态 标签";
@@ -74,7 +81,10 @@ pub fn read(text: &str) -> Reading {
     let objects = objections.map(|at| !is_negated(at)).max();
     if objects == Some(true) || text == "stop" || is_do_not_call(&text) {
         Reading::Objects
-    } else if is_among(&text, TRUE) || text.starts_with("yes:") || is_evidence(&text, &spaced) {
+    } else if is_among(&text, TRUE)
+        || text.starts_with("yes:")
+        || is_evidence(&text, &spaced) && !has_future_date(&text)
+    {
         Reading::Yes
     } else if objects.is_none()
         && words.first().is_some_and(|first| {
@@ -98,6 +108,36 @@ fn bare(text: &str) -> String {
 
 fn is_false(text: &str) -> bool {
     is_placeholder(text) || is_among(text, FALSE)
+}
+
+/// What a cell says that has only a yes or a no.
+pub(super) fn yes_or_no(text: &str) -> Option<bool> {
+    let text = bare(text);
+    is_among(&text, TRUE).then_some(true).or(is_among(&text, FALSE).then_some(false))
+}
+
+/// Whether its first date has not begun anywhere on earth, in whichever order its day and month are read.
+fn has_future_date(text: &str) -> bool {
+    let numbers = text.split(|sign: char| !sign.is_ascii_digit());
+    let numbers = Vec::from_iter(numbers.filter_map(|number| number.parse::<i16>().ok()));
+    let date = |year, month: i16, day: i16| {
+        Date::new(year, month.try_into().ok()?, day.try_into().ok()?).ok()
+    };
+    let earliest = numbers.windows(3).find_map(|parts| match *parts {
+        [year @ 1900..=9999, month, day] => date(year, month, day),
+        [one, other, year @ 1900..=9999] => {
+            date(year, one, other).into_iter().chain(date(year, other, one)).min()
+        }
+        _ => None,
+    });
+    earliest.is_some_and(|date| date > Offset::constant(14).to_datetime(Timestamp::now()).date())
+}
+
+/// A consent value as it is stored. A future date is marked, or it would turn into consent when its day comes.
+pub(crate) fn stored(text: String) -> String {
+    const MARK: &str = "future date: ";
+    let is_future = has_future_date(&text) && read(&text) == Reading::Unclear;
+    if is_future && !text.starts_with(MARK) { format!("{MARK}{text}") } else { text }
 }
 
 fn is_objection(word: &str) -> bool {
@@ -136,13 +176,13 @@ fn heading(name: &str) -> String {
 /// Whether a column with this heading can forbid a call, whatever else its words suggest.
 pub(crate) fn is_flag(name: &str) -> bool {
     let name = heading(name);
-    [DO_NOT_CALL, OPTED_OUT, CONSENT].iter().any(|names| is_among(&name, names))
+    [DO_NOT_CALL, OPTED_OUT, MAY_CALL, CONSENT].iter().any(|names| is_among(&name, names))
 }
 
-fn read_field(name: &str, value: &str) -> Option<Reading> {
+pub(super) fn read_field(name: &str, value: &str) -> Option<Reading> {
     // Imports and exports ask this for every cell, and most columns are about something else.
     static RELEVANT: LazyLock<HashSet<&str>> = LazyLock::new(|| {
-        [STATUS, DO_NOT_CALL, OPTED_OUT, CONSENT]
+        [STATUS, DO_NOT_CALL, OPTED_OUT, MAY_CALL, CONSENT]
             .into_iter()
             .flat_map(str::split_whitespace)
             .collect()
@@ -157,6 +197,13 @@ fn read_field(name: &str, value: &str) -> Option<Reading> {
         has(DO_NOT_CALL)
             .then_some(Reading::DoNotCall)
             .or(has(OPTED_OUT).then_some(Reading::Objects))
+    } else if is_among(&name, MAY_CALL) {
+        match read(value) {
+            Reading::Yes => None,
+            _ if is_placeholder(value) => None,
+            Reading::Unclear => Some(Reading::Unclear),
+            Reading::No | Reading::Objects | Reading::DoNotCall => Some(Reading::Objects),
+        }
     } else if is_among(&name, DO_NOT_CALL) && is_among(&bare(value), TRUE) {
         Some(Reading::DoNotCall)
     } else if is_among(&name, DO_NOT_CALL) || is_among(&name, OPTED_OUT) {

@@ -50,7 +50,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
 struct ConsentDecision {
     /// The value, or `*` for every unclear value that has no decision of its own.
     value: String,
-    /// If false, its leads are blocked when they are due.
+    /// If false, its leads are blocked when they are due. For `column = value`, true only means that it does not forbid calls.
     is_consent: bool,
 }
 
@@ -74,7 +74,8 @@ async fn decide(
     let campaign = planned(&api, &who, *number).await?.number;
     let ConsentDecision { value, is_consent } = json(&who, payload, BODY).await?;
     checks::fits("value", &value, VALUE_BYTES_MAX)?;
-    ensure(words::read(&value) == Reading::Unclear, || errors::campaign_consent_known(&value))?;
+    let is_open = words::read(&value) == Reading::Unclear || consent::flags::is_question(&value);
+    ensure(is_open, || errors::campaign_consent_known(&value))?;
     let version = read(&*api.backend, Freshness::Local, Center::version).await?;
     ensure(version >= consent::VERSION, errors::campaign_consent_needs_upgrade)?;
     let command =

@@ -28,7 +28,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/campaigns/do-not-call", "A page of the do-not-call list", &list)
         .named("listDoNotCall")
         .needs(Permission::ManageCampaigns),
-    post("/api/v1/campaigns/do-not-call", "Stops campaigns from calling a number", &add)
+    post("/api/v1/campaigns/do-not-call", "Puts a number on the do-not-call list", &add)
         .named("addDoNotCall")
         .needs(Permission::WorkInCampaigns)
         .stores_answer(),

@@ -306,7 +306,8 @@ impl<'a> Planner<'a> {
         Ok(judged)
     }
 
-    fn judge(&mut self, lead: LeadBody, line: usize) -> rusqlite::Result<CheckedRow> {
+    fn judge(&mut self, mut lead: LeadBody, line: usize) -> rusqlite::Result<CheckedRow> {
+        lead.consent = lead.consent.map(words::stored);
         let (reading, value) = words::of_lead(lead.consent.as_deref(), &lead.fields);
         // Before any other check: a flaw in the row must not lose the request.
         if reading == Reading::DoNotCall || words::is_do_not_call(value) {
@@ -356,7 +357,8 @@ impl<'a> Planner<'a> {
         NewLead { phones, name, zones, consent, fields, reference }
     }
 
-    fn check_edit(&mut self, lead: LeadBody) -> Result<NewLead, ErrorBody> {
+    fn check_edit(&mut self, mut lead: LeadBody) -> Result<NewLead, ErrorBody> {
+        lead.consent = lead.consent.map(words::stored);
         check_sizes(&lead)?;
         let mut checked = Phones::default();
         for written in &lead.phones {
@@ -429,9 +431,8 @@ impl<'a> Planner<'a> {
         for phone in phones {
             self.seen.entry(phone.clone()).or_insert(line);
         }
-        let has_consent = reading == Reading::Yes
-            || reading == Reading::Unclear
-                && self.unclear.add(self.db, self.target.campaign, value)?;
+        let has_consent =
+            self.unclear.add_lead(self.db, self.target.campaign, (reading, value), fields)?;
         self.consenting.extend((reading < Reading::No).then_some(line));
         self.report.counts.without_consent += u32::from(!has_consent);
         if !has_consent && !self.regional.is_empty() {

@@ -106,7 +106,7 @@ impl Planner<'_> {
             }
             Ok(None) | Err(_) => return self.check_exported(number.filter(|_| !may_refuse())),
         };
-        let before = consent::of(self.db, &old)?;
+        let before = consent::without_flags(self.db, &old)?;
         let (reading, value) =
             words::of_lead(filled(row.consent.as_deref()).or(old.consent.as_deref()), &row.fields);
         let says_no = reading == Reading::No && !is_placeholder(value);
@@ -236,7 +236,11 @@ impl Planner<'_> {
         let shape = &self.updates.shape;
         let mut new = NewLead { phones, ..job::data_of(old) };
         // An empty cell clears a field, but does not take back a no.
-        new.fields.retain(|name, _| !shape.fields.contains(name) || words::is_flag(name));
+        new.fields.retain(|name, _| {
+            !shape.fields.contains(name)
+                || words::is_flag(name)
+                || consent::flags::is_suspect_heading(name)
+        });
         new.fields.extend(row.fields.clone());
         if new.fields.len() > FIELDS_MAX {
             return Err(errors::list_too_many_fields(FIELDS_MAX));
@@ -252,7 +256,7 @@ impl Planner<'_> {
             new.reference.clone_from(&row.reference);
         }
         if words::of_lead(row.consent.as_deref(), &row.fields).0 < Reading::No {
-            new.consent.clone_from(&row.consent);
+            new.consent = row.consent.clone().map(words::stored);
         }
         let named = row.time_zone.as_deref().or(shape.has_zone.then_some(""));
         let mut all = BTreeSet::from_iter(self.corrected_zones(old, &new, named)?);

@@ -165,8 +165,15 @@ fn in_call(
     Person::in_call(tx.db, call, phones)?.opt_out(tx, &format!("call {call}"), purpose)
 }
 
-/// Records the opt-out that a flow has taken in a call that has ended. A campaign's attempt reports its own.
+/// Records the opt-out that a flow has taken in a conversation, or in a call that has ended. A campaign's attempt reports its own.
 fn of_flow(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result<()> {
+    if let Event::CallsRefused { conversation, numbers, customer, purpose } = event {
+        let (person, purpose) = (
+            Person::find(tx.db, numbers, None, customer)?,
+            serde_json::from_value(purpose.into()).ok(),
+        );
+        return person.opt_out(tx, &format!("conversation {conversation}"), purpose).map(drop);
+    }
     let Event::CallEnded { call, .. } = event else { return Ok(()) };
     let sql = "SELECT lower(trim(variables ->> ?2)) AS asked, iif(direction = 'inbound', from_number, to_number),
           coalesce(variables ->> ?3, '')

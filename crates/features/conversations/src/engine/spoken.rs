@@ -8,13 +8,14 @@ use tandem_node::features::BotCall;
 use tandem_node::node::Node;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::channels::ChannelKind;
+use tandem_store::contact::{Contact, may_contact};
 
 use super::{TurnRequest, bot_turn};
+use crate::Conversations;
 use crate::command::{ConversationCommand, NewNotice};
 use crate::notices::{self, NoticeOutcome};
 use crate::outgoing::SHORT_TEXT_CHARACTERS_MAX;
 use crate::setup::{self, ChannelSettings};
-use crate::{Conversations, opt_outs};
 
 pub(crate) async fn turn(node: &Node, call: &BotCall) -> Result<BotTurn, String> {
     take(node, call).await.map_err(|error| format!("{error:#}"))
@@ -77,8 +78,9 @@ async fn recipient(
             .sending_hours
             .as_ref()
             .map_or(Ok(Some(now)), |name| setup::opens(db, name, now))?;
-        let has_opted_out = setup::state::<i64>(db, &opt_outs::key(&channel, &to))?.is_some();
-        Ok((opens == Some(now) && !has_opted_out).then_some((terms, to)))
+        let contact = Contact::Message { channel: &channel, address: &to };
+        let is_wanted = may_contact(&[&Conversations], db, contact)?;
+        Ok((opens == Some(now) && is_wanted).then_some((terms, to)))
     });
     Ok(found.await?)
 }

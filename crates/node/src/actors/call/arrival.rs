@@ -87,7 +87,7 @@ impl State {
         self.arriving = Some(self.node.begin_arrival());
         // Of an address there are fewer epochs than failovers of its node.
         let epoch = u32::try_from(self.arrived_in).unwrap_or(u32::MAX);
-        self.propose(Command::Arrived(Box::new(Arrived {
+        self.propose_dialling(Command::Arrived(Box::new(Arrived {
             variables: self.node.variables_at_arrival(invite, trunk.as_deref(), &caller),
             call: self.id,
             salt,

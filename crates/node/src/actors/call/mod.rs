@@ -15,6 +15,7 @@ mod arrival;
 mod audio;
 mod dial_out;
 mod dictation;
+mod do_not_call;
 mod emergency;
 mod events;
 mod failure;
@@ -78,6 +79,8 @@ pub enum Message {
     NotCommitted(Box<Command>, ProposalError, Option<Box<Self>>),
     /// The state machine refused a command: the state has moved on since it was proposed.
     Rejected(Box<Command>, Rejected),
+    /// The command's number must not be dialled. Its request is refused with this status.
+    MayNotDial(Box<Command>, u16),
     /// The prompts of an IVR action are ready to be played.
     Prompts { playing: u64, playlist: Playlist },
     /// A notice or a queue's music is ready to be played.
@@ -353,6 +356,7 @@ impl State {
                 self.not_committed(now, (command, then), error);
             }
             Message::Rejected(command, why) => self.rejected(now, &command, &why),
+            Message::MayNotDial(command, status) => self.refuse_dialling(now, &command, status),
             Message::AnswerKept(number) => self.answer_kept(number),
             Message::CommitAck(_) if self.has_ended() => (),
             Message::CommitAck(number) => self.commit_wires(now, &[number]),

@@ -59,7 +59,7 @@ impl State {
             };
         }
         match called_number(&refer.target) {
-            Some(to) => self.propose(Seen::Referred { leg: number, to }.of(call)),
+            Some(to) => self.propose_dialling(Seen::Referred { leg: number, to }.of(call)),
             None => self.refuse_refer(now, number, 400),
         }
     }
@@ -74,7 +74,9 @@ impl State {
         let is_text =
             replaces.as_ref().is_none_or(|value| value.bytes().all(|byte| byte.is_ascii_graphic()));
         match called_number(&refer.target).filter(|_| is_text) {
-            Some(to) => self.propose(Seen::ReferredByTrunk { leg, to, replaces }.of(self.id)),
+            Some(to) => {
+                self.propose_dialling(Seen::ReferredByTrunk { leg, to, replaces }.of(self.id))
+            }
             None => self.refuse_refer(now, leg, 400),
         }
     }

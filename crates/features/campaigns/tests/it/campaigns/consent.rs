@@ -56,11 +56,11 @@ fn only_known_words_are_a_yes() {
     for (reading, values) in [
         (
             Reading::Yes,
-            "yes| Y |TRUE|1|1.0|Opted-in|web form 2026-03-01|3/1/2026|2026-03-01T10:00:00Z|已同意|网页表单 2026-03-01|门店登记 2026-03-02|2026-03-01 门店|yes: at the fair",
+            "yes| Y |TRUE|1|1.0|Opted-in|web form 2026-03-01|3/1/2026|3/1/2026 12:30|yes: until 2099-12-31|2026-03-01T10:00:00Z|已同意|网页表单 2026-03-01|门店登记 2026-03-02|2026-03-01 门店|yes: at the fair",
         ),
         (
             Reading::Unclear,
-            "maybe|yes?|2|-1|opt-in: 0|form not signed|unconfirmed|yes, email only|not opted out|0000-00-00|待同意|取消授权|未退订|✗|*",
+            "maybe|yes?|2|-1|opt-in: 0|form not signed|unconfirmed|yes, email only|not opted out|0000-00-00|待同意|取消授权|未退订|✗|*|2099-12-31|web form 12/31/2099|31.12.2099|2099年12月31日",
         ),
         (
             Reading::No,
@@ -68,7 +68,7 @@ fn only_known_words_are_a_yes() {
         ),
         (
             Reading::Objects,
-            "Unsubscribed|withdrawn 2026-05-02|Opted-out|opt out|Do not call|Don't call|denied|STOP|yes: revoked|已撤回|不同意",
+            "Unsubscribed|withdrawn 2026-05-02|Opted-out|opt out|Do not call|Don't call|denied|STOP|remove me|yes: revoked|已撤回|不同意",
         ),
     ] {
         for value in values.split('|') {
@@ -85,6 +85,9 @@ fn a_column_that_forbids_calls_skips_its_row() {
         ("Do not phone", "", "x", 1),
         ("Is_DNC__c", "0", "1", 1),
         ("是否禁呼", "否", "是", 1),
+        ("DND", "", "yes", 1),
+        ("OK to call", "yes", "no", 0),
+        ("OK to call", "", "FALSE", 0),
         ("Status", "Declined", "Do not call", 1),
         ("Lead Status", "Open", "DNC", 1),
         ("Consent", "yes", "Do not call", 1),
@@ -146,10 +149,80 @@ fn loaded_refusals_are_blocked_and_unclear_values_wait_for_a_planner() {
 }
 
 #[test]
-fn a_campaign_that_needs_no_consent_still_respects_refusals() {
+fn a_campaign_that_needs_no_consent_still_respects_refusals_and_holds_unclear_values() {
     let mut office = Office::running(&agentless(), loaded());
     office.dials();
-    assert_eq!(states(&office), "calling blocked calling calling calling calling blocked");
+    assert_eq!(states(&office), "calling blocked calling held held held blocked");
+    office.now += MINUTE;
+    assert_eq!(office.status().0, "unclear-consent");
+}
+
+#[test]
+fn a_future_date_is_marked_so_that_it_never_turns_into_consent() {
+    let file =
+        "phone,consent\n2125550141,2099-12-31\n2125550142,remove me\n2125550143,2026-03-02\n";
+    let ListReport { first, consent_values, .. } = preview(&Office::of_version(6), file);
+    let stored = Vec::from_iter(first.iter().map(|lead| lead.consent.as_deref().unwrap()));
+    assert_eq!(stored, ["future date: 2099-12-31", "2026-03-02"]);
+    assert_eq!(
+        json!(consent_values),
+        json!([{ "value": "future date: 2099-12-31", "leads": 1, "is_consent": null }])
+    );
+    assert_eq!(words::read("future date: 2020-12-31"), Reading::Unclear);
+}
+
+#[test]
+fn the_preview_asks_about_columns_that_look_like_flags() {
+    let office = Office::of_version(6);
+    for (heading, value, question) in [
+        ("Suppress", "Y", Some("suppress = Y")),
+        ("Suppress", "N", None),
+        ("Opt-out date", "2026-05-02", Some("opt_out_date = 2026-05-02")),
+        ("Marketing", "FALSE", Some("marketing = FALSE")),
+        ("Call?", "0", Some("call = 0")),
+        ("是否接受营销", "否", Some("是否接受营销 = 否")),
+        ("OK to call", "ask first", Some("ok_to_call = ask first")),
+        ("Phone consent", "2099-12-31", Some("phone_consent = 2099-12-31")),
+        ("Notes", "Angry, do not call again", Some("notes = Angry, do not call again")),
+        ("Notes", "Prefers mornings", None),
+        ("Email opt out", "yes", None),
+        ("Call count", "1", None),
+        ("Homeowner", "yes", None),
+    ] {
+        let report =
+            preview(&office, &format!("Name,Phone,{heading}\nAnn,2125550123,\"{value}\"\n"));
+        let asked = report.consent_values.first().map(|of| &*of.value);
+        assert_eq!((report.counts.loaded, asked), (1, question), "{heading}");
+    }
+}
+
+#[test]
+fn a_flag_holds_its_leads_until_it_is_explained_and_gives_no_consent() {
+    for (needs_consent, expected) in
+        [(false, "calling blocked calling calling"), (true, "calling blocked blocked calling")]
+    {
+        let flags = [(Some("yes"), "Y"), (Some("yes"), "N"), (None, "Y"), (Some("yes"), "")];
+        let leads = (1..).zip(flags).map(|(at, (consent, flag))| NewLead {
+            consent: consent.map(str::to_owned),
+            fields: [("marketing".to_owned(), flag.to_owned())].into(),
+            ..lead(at)
+        });
+        let mut more = agentless();
+        more["rules"] = json!({ "needs_consent": needs_consent });
+        let mut office = Office::running(&more, leads.collect()).upgraded();
+        office.dials();
+        assert_eq!(states(&office), "held held held calling");
+        let values = consent::unclear(&office.db, 1).unwrap();
+        let values = Vec::from_iter(values.iter().map(|of| (&*of.value, of.leads)));
+        assert_eq!(values, [("marketing = Y", 2), ("marketing = N", 1)]);
+
+        office.tries("sue", &decision("marketing = Y", true)).unwrap();
+        office.tries("sue", &decision("marketing = N", false)).unwrap();
+        assert!(office.releases());
+        office.now += MINUTE;
+        office.dials();
+        assert_eq!(states(&office), expected);
+    }
 }
 
 #[test]

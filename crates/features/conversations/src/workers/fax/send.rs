@@ -6,6 +6,7 @@ use std::time::Duration;
 use anyhow::Context as _;
 use tandem_fax::pdf;
 use tandem_node::attachments;
+use tandem_node::do_not_call::OutsideNumber;
 use tandem_node::fax::{DialError, Event, FaxCall, Job, Outcome, Page};
 use tandem_node::node::Node;
 use tandem_protocol::error::ErrorCode;
@@ -59,17 +60,26 @@ pub(super) async fn dial(node: Arc<Node>) -> anyhow::Result<bool> {
     if node.execute::<Faxes>(&dial).await?.message.is_none() {
         return Ok(false);
     }
-    let ending = match settings(&node, &channel) {
-        Ok(settings) => match node.dial_fax(call, &channel, &settings.number, &recipient).await {
-            Ok(()) => return Ok(true),
-            Err(DialError::NoRoute) => FaxFailure::NotAllowed.because(""),
-            Err(DialError::Limited(why)) if why.reason.is_daily() => {
-                FaxFailure::CallLimit.because(why)
+    let number = node.replica.read_local(|machine| OutsideNumber::of(machine.center(), &recipient));
+    let may_call = match &number {
+        Some(number) => node.may_call(number).await,
+        None => Ok(true),
+    };
+    let ending = match (may_call, settings(&node, &channel)) {
+        (Ok(false), _) => FaxFailure::NotAllowed.because("the number is on the do-not-call list"),
+        (Err(why), _) => FaxFailure::CallFailed.because(why),
+        (Ok(true), Ok(settings)) => {
+            match node.dial_fax(call, &channel, &settings.number, &recipient).await {
+                Ok(()) => return Ok(true),
+                Err(DialError::NoRoute) => FaxFailure::NotAllowed.because(""),
+                Err(DialError::Limited(why)) if why.reason.is_daily() => {
+                    FaxFailure::CallLimit.because(why)
+                }
+                Err(DialError::Limited(why)) => FaxFailure::NotAllowed.because(why),
+                Err(DialError::Unavailable(why)) => FaxFailure::CallFailed.because(why),
             }
-            Err(DialError::Limited(why)) => FaxFailure::NotAllowed.because(why),
-            Err(DialError::Unavailable(why)) => FaxFailure::CallFailed.because(why),
-        },
-        Err(error) => FaxFailure::NotAllowed.because(error.message),
+        }
+        (Ok(true), Err(error)) => FaxFailure::NotAllowed.because(error.message),
     };
     report(&node, (message, &channel), Some(call.to_string()), ending).await.map(|()| true)
 }

@@ -1,0 +1,113 @@
+//! Checks the numbers that people and programs dial against the do-not-call list, before their command is proposed.
+//!
+//! The list is in the rows, which `center` cannot read. Emergency numbers and our own are never looked up, so they work without
+//! the rows. Nor are the destinations of the configuration, such as a forwarding, or a callback that a waiting caller asks for.
+
+use std::time::Duration;
+
+use rusqlite::Connection;
+use tandem_center::directory::Destination;
+use tandem_center::numbering::dial_string;
+use tandem_center::service::Instruction;
+use tandem_center::{AgentCommand, Center, Command, Seen};
+use tandem_protocol::error::Unavailable;
+use tandem_store::contact::{Contact, may_contact};
+
+use crate::node::Node;
+
+/// How long a check waits for the rows to catch up. After that it reads them as they are.
+const ROWS_WAIT: Duration = Duration::from_secs(1);
+
+/// No entry of the list is shorter.
+const DIGITS_MIN: usize = 7;
+
+/// An outside number that is about to be dialled.
+#[derive(Clone, Debug)]
+pub struct OutsideNumber {
+    /// As it was written.
+    pub dialled: String,
+    /// The numbers in E.164 that it may stand for.
+    readings: Vec<String>,
+}
+
+impl OutsideNumber {
+    /// The number that this command would call, unless it cannot be on the list.
+    #[must_use]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "nobody dials a number with the others")]
+    pub fn of_command(center: &Center, command: &Command) -> Option<Self> {
+        let dialled = match command {
+            Command::Desk {
+                order:
+                    AgentCommand::Dial { to, .. }
+                    | AgentCommand::Consult { to, .. }
+                    | AgentCommand::Deflect { to, .. }
+                    | AgentCommand::Transfer { to: Some(to), .. },
+                ..
+            }
+            | Command::Report {
+                seen: Seen::Referred { to, .. } | Seen::ReferredByTrunk { to, .. },
+                ..
+            } => to,
+            Command::Instruct(instruct) => match &instruct.instruction {
+                Instruction::Transfer { number } => number,
+                _ => return None,
+            },
+            Command::Arrived(arrived) => match center.directory().destination(&arrived.called)? {
+                Destination::Outside(_) => &arrived.called,
+                Destination::Inside(_) => return None,
+            },
+            _ => return None,
+        };
+        Self::of(center, dialled)
+    }
+
+    /// None for a number that cannot be on the list.
+    #[must_use]
+    pub fn of(center: &Center, dialled: &str) -> Option<Self> {
+        let (directory, number) = (center.directory(), dial_string(dialled)?);
+        if center.emergency_route(dialled).is_some() || directory.route_of(&number).is_some() {
+            return None;
+        }
+        let numbering = directory.numbering.as_deref().cloned().unwrap_or_default();
+        let plan = directory.dial_plan(numbering);
+        let sent = center.trunks_to(&number).into_iter().map(|(_, sent)| sent.to_string());
+        let mut readings: Vec<String> = sent
+            .chain([number.clone()])
+            // Some phones send the key that ends the number.
+            .flat_map(|written| plan.meanings(written.trim_end_matches('#')))
+            // Without `[numbering]`, digits stay as they were dialled.
+            .map(|normal| format!("+{}", normal.trim_start_matches(['+', '0'])))
+            .filter(|reading| reading.len() > DIGITS_MIN)
+            .collect();
+        readings.sort();
+        readings.dedup();
+        (!readings.is_empty()).then(|| Self { dialled: dialled.to_owned(), readings })
+    }
+}
+
+impl Node {
+    /// The number that this command would call, if [`Self::may_call`] has to be asked first.
+    #[must_use]
+    pub fn number_to_check(&self, command: &Command) -> Option<OutsideNumber> {
+        self.replica.read_local(|machine| OutsideNumber::of_command(machine.center(), command))
+    }
+
+    /// Whether the number's owner has not refused all calls. If the list cannot be read, the call must not be made.
+    pub async fn may_call(&self, number: &OutsideNumber) -> Result<bool, Unavailable> {
+        let (catalog, readings) = (self.features.catalog.clone(), number.readings.clone());
+        let question = move |db: &Connection| -> rusqlite::Result<bool> {
+            readings.iter().try_fold(true, |may, number| {
+                Ok(may && may_contact(catalog.features(), db, Contact::Call { number })?)
+            })
+        };
+        if self.records.is_quarantined() {
+            // A node goes on with calls while it fetches a good copy of its rows.
+            let records = self.records.clone();
+            let answer = tokio::task::spawn_blocking(move || question(&records.connect()?)).await;
+            return answer.ok().and_then(Result::ok).ok_or(Unavailable::Quarantined);
+        }
+        let applied = self.replica.read_local(|machine| machine.center().index());
+        let _behind = tokio::time::timeout(ROWS_WAIT, self.replica.recorded(applied)).await;
+        self.records.ask(question).await
+    }
+}
