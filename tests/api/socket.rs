@@ -185,7 +185,7 @@ async fn a_command_before_hello_is_told_that_hello_is_needed() {
 async fn a_frame_that_is_too_large_ends_the_connection() {
     let script = Script::new();
     let mut ana = script.desk("ana").await;
-    ana.sends_text("x".repeat(20_000)).await;
+    ana.sends_text("x".repeat(70_000)).await;
     ana.ends().await;
 }
 

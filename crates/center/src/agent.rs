@@ -15,9 +15,6 @@ use crate::reply::Reply;
 /// repetition of that old command would be done again.
 pub const RESULTS_MAX: usize = 64;
 
-/// Bytes of a reason code, disposition or note. Longer ones are refused.
-pub const WORDS_BYTES_MAX: usize = 1024;
-
 /// How long an agent who is ready without a session is left alone after an offer came back, in
 /// seconds: nobody is there to say "ready" again, and a phone that is broken should not be tried
 /// at full speed.

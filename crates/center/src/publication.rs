@@ -16,8 +16,8 @@ use crate::objects::{ObjectKey, Objects, PERSON};
 /// a number each. It stands in the log beside the directory that is made of it.
 pub const PUBLISHED_BYTES_MAX: usize = 8 << 20;
 
-/// Bytes of what somebody says about a publication.
-pub const NOTE_BYTES_MAX: usize = 512;
+/// Characters of what somebody says about a publication; bytes below version 7.
+pub const NOTE_CHARS_MAX: usize = 512;
 
 /// What people wrote, whole, with passwords: it shows only how long it is.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -15,8 +15,10 @@ use crate::publication::Revision;
 use crate::recordings::Access;
 use crate::timeline::Timeline;
 
-/// Bytes of all variables that a record keeps, names included. The longest values are cut to fit, with a warning.
-/// Below version 6, what does not fit is left out.
+/// Characters of all variables that a record keeps, names included. The longest values are cut to fit, with a warning.
+pub const RECORD_VARIABLES_CHARS_MAX: usize = 32 << 10;
+
+/// The same below version 7, in bytes. Below version 6, what does not fit is left out.
 pub const RECORD_VARIABLES_BYTES_MAX: usize = 8 << 10;
 
 /// Segments of one call. Full: the last one grows over what follows.
@@ -191,7 +193,7 @@ pub struct Cdr {
     pub cause: Cause,
     /// The status that the caller was refused with; of an outbound call, that the far end sent.
     pub status: Option<u16>,
-    /// What the IVR collected, bounded by [`RECORD_VARIABLES_BYTES_MAX`].
+    /// What the IVR collected, bounded by [`RECORD_VARIABLES_CHARS_MAX`].
     pub variables: Vec<(String, String)>,
     /// The recording, if one was begun.
     pub recording: Option<RecordingId>,

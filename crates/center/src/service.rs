@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::directory::Directory;
 pub use crate::directory::{Permission, SERVICES_MAX, ServiceConfig};
 use crate::flow::{
-    Action, DIGITS_MAX, PROMPTS_MAX, Prompt, VALUE_BYTES_MAX, VARIABLES_MAX, Variables, is_key,
+    Action, DIGITS_MAX, Limit, PROMPTS_MAX, Prompt, VARIABLES_MAX, Variables, is_key,
     is_variable_name,
 };
 pub use crate::flow::{Control, Ended};
@@ -103,12 +103,15 @@ pub enum InstructionError {
     /// Not small letters, digits and underscores.
     #[error("{name:?} is no name of a variable: small letters, digits and underscores")]
     Name { name: String },
-    /// A value that would be cut.
+    /// A value that would be cut, below version 7.
     #[error("variable {name} has {size} bytes, at most {max} are kept")]
     Value { name: String, size: usize, max: usize },
     /// More than a call has.
     #[error("the call would have {count} variables, at most {max} are kept")]
     Variables { count: usize, max: usize },
+    /// A value that would be cut. Since version 7.
+    #[error("variable {name} has {size} characters, at most {max} are kept")]
+    Text { name: String, size: usize, max: usize },
 }
 
 impl ServiceConfig {
@@ -122,6 +125,7 @@ impl ServiceConfig {
         instruction: &Instruction,
         variables: &Variables,
         directory: &Directory,
+        limit: Limit,
     ) -> Result<(), InstructionError> {
         match instruction {
             Instruction::Play { prompts, .. } => {
@@ -132,11 +136,11 @@ impl ServiceConfig {
                 self.needs(Permission::Collect, "collect digits")?;
                 question.check()
             }
-            Instruction::Set { variables: new } => check_variables(new, variables),
+            Instruction::Set { variables: new } => check_variables(new, variables, limit),
             Instruction::Enqueue { priority, data, .. } => {
                 self.needs(Permission::Enqueue, "put calls into queues")?;
                 within("priority", (*priority).into(), 0..=PRIORITY_MAX.into())?;
-                check_variables(data, &Variables::default())
+                check_variables(data, &Variables::default(), limit)
             }
             Instruction::Transfer { number } => {
                 let asked = directory.number(number);
@@ -203,14 +207,18 @@ fn check_prompts(prompts: &[Prompt], min: usize) -> Result<(), InstructionError>
 fn check_variables(
     new: &BTreeMap<String, String>,
     known: &Variables,
+    limit: Limit,
 ) -> Result<(), InstructionError> {
     for (name, value) in new {
         if !is_variable_name(name) {
             return Err(InstructionError::Name { name: name.chars().take(40).collect() });
         }
-        if value.len() > VALUE_BYTES_MAX {
-            let (name, size) = (name.clone(), value.len());
-            return Err(InstructionError::Value { name, size, max: VALUE_BYTES_MAX });
+        if !limit.fits(value) {
+            let (name, size) = (name.clone(), limit.length(value));
+            return Err(match limit {
+                Limit::Bytes(max) => InstructionError::Value { name, size, max },
+                Limit::Characters(max) => InstructionError::Text { name, size, max },
+            });
         }
     }
     let count = known.len() + new.keys().filter(|name| known.get(name).is_none()).count();

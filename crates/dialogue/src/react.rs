@@ -1,6 +1,6 @@
 //! What each command does to the dialogue.
 
-use tandem_center::flow::{SlotKind, Then, VALUE_BYTES_MAX};
+use tandem_center::flow::{SlotKind, Then};
 use tandem_understanding::values::Misfit;
 
 use crate::Feedback;
@@ -9,6 +9,9 @@ use crate::state::{Pending, Suggestion, Target};
 use crate::text::cut;
 use crate::turn::Turn;
 use crate::words::{self, Words};
+
+/// Characters of a question that is kept for searching and for reports. The conversation has all of it.
+const QUESTION_CHARS_MAX: usize = 1_000;
 
 impl Turn<'_> {
     pub(crate) fn react(&mut self, command: Command) {
@@ -78,7 +81,7 @@ impl Turn<'_> {
 
     /// Keeps the customer's words as their request.
     pub(crate) fn keep_question(&mut self) {
-        self.state.question = Some(cut(&self.text, VALUE_BYTES_MAX));
+        self.state.question = Some(cut(&self.text, QUESTION_CHARS_MAX));
     }
 
     /// Inputs in a row that may fail before a person is better. With tasks, the bot has more to offer after the first.
@@ -173,7 +176,7 @@ impl Turn<'_> {
         if self.state.stack.is_empty() && !self.text.is_empty() {
             self.state.misses +=
                 u32::from(matches!(self.state.pending, Pending::Which(_)) && !self.bot.has_tasks());
-            self.misunderstood = Some(cut(&self.text, VALUE_BYTES_MAX));
+            self.misunderstood = Some(cut(&self.text, QUESTION_CHARS_MAX));
             self.not_found(if is_question { words::UNKNOWN } else { words::NOT_UNDERSTOOD });
         } else if self.miss() {
             self.say(if self.is_question { words::NO_ANSWER } else { words::NOT_UNDERSTOOD });

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use tandem_center::flow::{
-    Slot, SlotKind, Task, TaskAttempt, TaskStatus, Then, VALUE_BYTES_MAX, Variables, Wording,
-    secret, shortened,
+    Slot, SlotKind, Task, TaskAttempt, TaskStatus, Then, VALUE_CHARS_MAX, Variables, Wording,
+    secret,
 };
+use tandem_center::version::NEWEST;
 use tandem_understanding::cues::mentions;
 
 use crate::slots::is_identifier;
@@ -102,7 +103,7 @@ impl Turn<'_> {
     pub(crate) fn set_slot(&mut self, name: String, value: &str) {
         let Some(frame) = self.state.stack.last_mut() else { return };
         let is_new = self.attempts.iter().any(|of| of.number == frame.number);
-        let before = frame.values.insert(name, cut(value, VALUE_BYTES_MAX));
+        let before = frame.values.insert(name, cut(value, VALUE_CHARS_MAX));
         self.state.misses = 0;
         if !is_new && before.is_some_and(|before| before != value) {
             self.say(words::CORRECTED);
@@ -223,14 +224,14 @@ impl Turn<'_> {
         for (name, value) in self.situation.variables.shown() {
             let is_spelled = self.situation.is_voice && name.ends_with("_number");
             let value = if is_spelled { spelled(value) } else { value.to_owned() };
-            variables.set(name, &shortened(&value, VALUE_BYTES_MAX));
+            variables.set_text(name, &value, NEWEST);
         }
         if let Some(frame) = self.state.stack.last().or(self.state.done.last()) {
             for slot in self.bot.task(&frame.task).into_iter().flat_map(|of| &of.slots) {
                 let now = self.situation.variables.get(&slot.name).filter(|_| frame.is_running);
                 let value = now.or(frame.values.get(&slot.name).map(String::as_str));
-                variables
-                    .set(&slot.name, &self.shown(slot, secret::shown(value.unwrap_or_default())));
+                let shown = self.shown(slot, secret::shown(value.unwrap_or_default()));
+                variables.set_text(&slot.name, &shown, NEWEST);
             }
         }
         wording.render(self.language, &variables)

@@ -27,12 +27,9 @@ pub(crate) fn capitalized(text: &str) -> String {
     characters.next().into_iter().flat_map(char::to_uppercase).chain(characters).collect()
 }
 
-/// At most so many bytes. An ellipsis shows a cut.
-pub(crate) fn cut(text: &str, bytes: usize) -> String {
-    if text.len() <= bytes {
-        return text.to_owned();
-    }
-    format!("{}…", &text[..text.floor_char_boundary(bytes - '…'.len_utf8())])
+/// At most so many characters. A mark shows a cut.
+pub(crate) fn cut(text: &str, characters: usize) -> String {
+    tandem_center::flow::Limit::Characters(characters).shortened(text)
 }
 
 /// With spaces, so that a voice reads an identifier digit by digit.

@@ -14,15 +14,15 @@ use crate::text::{cut, weight};
 use crate::words::{self, Words};
 use crate::{Bot, Explanation, Feedback, Outcome, Situation};
 
-/// Bytes of a message that are read.
-const INPUT_BYTES_MAX: usize = 4096;
+/// Characters of a message that are read.
+const INPUT_CHARS_MAX: usize = tandem_center::flow::VALUE_CHARS_MAX;
 
 /// Turns of a dialogue, after which it is given up. An echo or an auto-reply would otherwise go on for ever.
 const TURNS_MAX: u32 = 200;
 
-/// Earlier turns that a language model sees, and the bytes of each side.
+/// Earlier turns that a language model sees, and the characters of each side.
 const HISTORY_TURNS: usize = 4;
-const HISTORY_BYTES: usize = 300;
+const HISTORY_CHARS: usize = 300;
 
 /// Failures of recognition in a row, after which the call stays with keys.
 const DEAF_TURNS_MAX: u32 = 3;
@@ -163,7 +163,7 @@ impl<'a> Turn<'a> {
     }
 
     fn hear(&mut self, text: &str) {
-        self.text = self.bot.masked(&cut(text.trim(), INPUT_BYTES_MAX));
+        self.text = self.bot.masked(&cut(text.trim(), INPUT_CHARS_MAX));
         // Recognition guesses the punctuation, and a rising voice makes no answer a question.
         if self.situation.is_voice && self.asked_slot().is_some() {
             self.text.retain(|of| !"?？".contains(of));
@@ -245,9 +245,9 @@ impl<'a> Turn<'a> {
     }
 
     fn remember_turn(&mut self) {
-        let (history, reply) = (&mut self.state.history, cut(&self.lines.join(" "), HISTORY_BYTES));
+        let (history, reply) = (&mut self.state.history, cut(&self.lines.join(" "), HISTORY_CHARS));
         if !self.text.is_empty() {
-            history.push((cut(&self.text, HISTORY_BYTES), reply));
+            history.push((cut(&self.text, HISTORY_CHARS), reply));
             history.drain(..history.len().saturating_sub(HISTORY_TURNS));
         } else if let Some((_, last)) = history.last_mut() {
             *last = reply;

@@ -11,7 +11,7 @@ use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::objects::{Objects, PERSON};
-use tandem_center::publication::NOTE_BYTES_MAX;
+use tandem_center::publication::NOTE_CHARS_MAX;
 use tandem_center::{Center, Rejected, Reply};
 use tandem_node::publishing::{Author, Draft, Fault, Judged, Publisher};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
@@ -178,8 +178,8 @@ pub(super) async fn publish(
 ) -> Answer<PublishedAs> {
     let ToPublish { over, draft, note, command } =
         json(&who.0, payload, (DRAFT_BYTES_MAX, "a draft")).await?;
-    if note.len() > NOTE_BYTES_MAX {
-        return Err(errors::publish_note_too_long(NOTE_BYTES_MAX));
+    if note.chars().count() > NOTE_CHARS_MAX {
+        return Err(errors::publish_note_too_long(NOTE_CHARS_MAX));
     }
     let id = if command.is_some() { command } else { request_ids::header(&request)? };
     let id = id.unwrap_or_else(|| format!("{:032x}", rand::random::<u128>()));

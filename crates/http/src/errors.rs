@@ -29,7 +29,7 @@ tandem_protocol::errors! {
     pub(crate) upload_empty(): BadRequest, "the file is empty", "文件为空";
     pub(crate) attachment_not_found(): NotFound, "there is no such file here", "文件不存在";
     pub(crate) body_too_slow(): BadRequest, "the body of the request came too slowly", "上传速度过慢，请重试";
-    pub(crate) publish_note_too_long(limit): TooLarge, "a note has at most {limit} bytes", "备注最多 {limit} 字节";
+    pub(crate) publish_note_too_long(limit): TooLarge, "a note has at most {limit} characters", "备注最多 {limit} 个字符";
     pub(crate) configuration_version_not_found(number): NotFound, "nothing was published as {number}", "配置版本 {number} 不存在";
     pub(crate) document_too_complex(than): TooLarge, "the file needs more than {than} to be read: divide it into several", "文件过大或过于复杂，请拆分为多个文件";
     /// `problem` is in English.

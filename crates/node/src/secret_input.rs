@@ -7,7 +7,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use reqwest::Url;
-use tandem_center::flow::{Flow, FlowName, HttpRequest, IvrResult, LONG_VALUE_BYTES_MAX, secret};
+use tandem_center::flow::{
+    FETCHED_SECRET_BYTES_MAX, Flow, FlowName, HttpRequest, IvrResult, secret,
+};
 use tandem_outgoing::excerpt;
 
 use crate::advice::Advice;
@@ -67,9 +69,9 @@ impl Node {
         mut fields: BTreeMap<String, String>,
     ) -> IvrResult {
         for (name, value) in fields.iter_mut().filter(|(name, _)| request.secrets.contains(*name)) {
-            if value.len() > LONG_VALUE_BYTES_MAX {
+            if value.len() > FETCHED_SECRET_BYTES_MAX {
                 let reason =
-                    format!("the secret {name} has more than {LONG_VALUE_BYTES_MAX} bytes");
+                    format!("the secret {name} has more than {FETCHED_SECRET_BYTES_MAX} bytes");
                 tracing::warn!(owner, "{reason}");
                 return IvrResult::Failed { reason };
             }
@@ -79,15 +81,19 @@ impl Node {
     }
 }
 
-/// A warning for each step of these flows that seems to store a PIN or a token.
+/// A warning for each step of these flows that seems to ask for a PIN without saying so, or to store a token.
 #[must_use]
 pub fn advice(flows: &BTreeMap<FlowName, Arc<str>>) -> Vec<Advice> {
     let mut found = Vec::new();
     for flow in flows.iter().filter_map(|(name, text)| Flow::parse(name, text).ok()) {
-        found.extend(
-            flow.suspected_secrets()
-                .map(|step| Advice::new("secret_input", advice_secret_stored(step, &flow.name))),
-        );
+        for step in flow.suspected_secrets() {
+            let text = if flow.reads_answer(step) {
+                advice_secret_read(step, &flow.name)
+            } else {
+                advice_secret_assumed(step, &flow.name)
+            };
+            found.push(Advice::new("secret_input", text));
+        }
         for (name, step) in flow.http_steps() {
             let mut plain = step.save.iter().filter(|(name, _)| !step.secrets.contains(*name));
             if plain.any(|(_, pointer)| is_token(pointer)) {
@@ -107,7 +113,10 @@ tandem_center::diagnostics! {
     advice_token_stored(step, flow):
         "step {step} of flow {flow} saves a token, which is stored and shown to staff. Move it from save to save_secret, or use a credential",
         "流程“{flow}”的步骤“{step}”保存了令牌，而令牌会被存储并显示给员工。请改为保密保存，或改用凭据";
-    advice_secret_stored(step, flow):
-        "step {step} of flow {flow} seems to ask for a PIN or a password, which is stored and shown to staff. Set secret_input = true on it, or false if the answer is no secret",
-        "流程“{flow}”的步骤“{step}”似乎在询问密码，而输入内容会被保存并显示给员工。请在该步骤中明确是否为保密输入";
+    advice_secret_assumed(step, flow):
+        "step {step} of flow {flow} seems to ask for a PIN or a password, so its answer is hidden from staff. Set secret_input = true on it, or false if the answer is no secret",
+        "流程“{flow}”的步骤“{step}”似乎在询问密码，因此输入内容不会显示给员工。请在该步骤中明确是否为保密输入";
+    advice_secret_read(step, flow):
+        "step {step} of flow {flow} seems to ask for a PIN or a password, so its answer is hidden from staff. It is not encrypted, because another step reads it. Let a web service check it, or set secret_input = false if the answer is no secret",
+        "流程“{flow}”的步骤“{step}”似乎在询问密码，因此输入内容不会显示给员工。由于其他步骤需要读取，该内容未加密。请改由 Web 服务校验；若并非保密内容，请关闭保密输入";
 }

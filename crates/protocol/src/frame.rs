@@ -25,8 +25,8 @@ use crate::alarm::Alarm;
 /// The version of the protocol that this program speaks.
 pub const VERSION: u32 = 1;
 
-/// Bytes of a frame from a client. A larger one ends the connection.
-pub const FRAME_BYTES_MAX: usize = 16 << 10;
+/// Bytes of a frame from a client: room for the longest note, with every character escaped. A larger one ends the connection.
+pub const FRAME_BYTES_MAX: usize = 64 << 10;
 
 /// A frame from a client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

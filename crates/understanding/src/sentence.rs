@@ -8,7 +8,7 @@ use pinyin::ToPinyin as _;
 use tandem_speech_text::is_han;
 
 /// Characters of a message that are searched for cues and values.
-const CHARACTERS_MAX: usize = 2_000;
+const CHARACTERS_MAX: usize = 4_000;
 /// Symbols that count as words.
 const SYMBOLS: &str = "👍👌🙏👎👋¥$€£%";
 /// A full stop after one of these does not end a clause.

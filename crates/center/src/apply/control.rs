@@ -7,7 +7,7 @@ use super::offer::CONNECT_SECONDS;
 use super::{at_most, check_text};
 use crate::call::{KEYS_MAX, Keys, Stage};
 use crate::event::{Happened, OfferEnd};
-use crate::flow::{VALUE_BYTES_MAX, VARIABLES_MAX};
+use crate::flow::{Limit, VARIABLES_MAX};
 use crate::timeline::What;
 use crate::turn::Turn;
 use crate::{AgentId, CallId, Cause, Center, LegNumber, Phase, Rejected, Reply};
@@ -84,7 +84,7 @@ impl Center {
         id: CallId,
         note: &str,
     ) -> Result<Reply, Rejected> {
-        at_most("note", note.len(), VALUE_BYTES_MAX)?;
+        Limit::of_value(self.version()).check("note", note)?;
         let call = self.looked_up(id)?;
         if let Err(not_in_it) = self.talking_leg(by, id) {
             self.check_reaches(by, call).map_err(|_| not_in_it)?;
@@ -94,7 +94,8 @@ impl Center {
             return Err(Rejected::WrongPhase { call: id, is, needs });
         }
         let mut variables = call.variables.clone();
-        if !(variables.set(NOTE, note.trim()) && variables.set(NOTE_BY, by.as_str())) {
+        let is_set = variables.set_text(NOTE, note.trim(), self.version());
+        if !(is_set && variables.set(NOTE_BY, by.as_str())) {
             at_most("list of variables", VARIABLES_MAX + 1, VARIABLES_MAX)?;
         }
         self.edit_call(turn, id, |call| call.variables = variables);

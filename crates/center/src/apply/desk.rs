@@ -3,11 +3,10 @@
 
 use std::sync::Arc;
 
-use super::at_most;
 use super::offer::CONNECT_SECONDS;
-use crate::agent::WORDS_BYTES_MAX;
 use crate::call::{LegState, Offer, Stage};
 use crate::event::Happened;
+use crate::flow::{CHARACTERS_VERSION, Limit};
 use crate::record::Disposition;
 use crate::timeline::{Returned, What};
 use crate::turn::Turn;
@@ -184,13 +183,21 @@ impl Center {
     }
 
     pub(super) fn dispose(&mut self, turn: &mut Turn, words: Words) -> Result<Reply, Rejected> {
-        let Words { agent: id, call, disposition, note } = words;
+        let Words { agent: id, call, disposition, mut note } = words;
         let agent = self.agent_of(&id)?;
         let Some(last) = agent.last_call.as_ref().filter(|last| last.call == call) else {
             return Err(Rejected::NotYourCall { call, agent: id });
         };
-        at_most("disposition", disposition.len(), WORDS_BYTES_MAX)?;
-        at_most("note", note.as_ref().map_or(0, |note| note.len()), WORDS_BYTES_MAX)?;
+        let limit = Limit::of_value(self.version());
+        limit.check("disposition", &disposition)?;
+        let too_long = note.take_if(|note| !limit.fits(note));
+        if let Some(whole) = &too_long {
+            if self.version() < CHARACTERS_VERSION {
+                limit.check("note", whole)?;
+            }
+            // Refusing the note would lose the result too.
+            note = Some(limit.shortened(whole).into());
+        }
         let queue = last.queue.clone();
         let config = queue.as_ref().and_then(|queue| self.directory.queues.get(queue));
         let is_note = disposition.is_empty() && note.is_some() && self.version() >= 4;
@@ -202,6 +209,10 @@ impl Center {
             return Err(Rejected::NoSuchDisposition { disposition, queue: queue.clone() });
         }
         let at = turn.at;
+        if too_long.is_some() && self.calls.get(&call).is_some_and(|call| !call.has_ended()) {
+            let text = format!("the note of {id} was cut to {limit}").into();
+            self.note(turn, call, What::Warning { text });
+        }
         self.keep_agent_note(turn, call, &id, note.as_ref());
         let said = disposition.clone();
         turn.tell(&id, Happened::Disposed { agent: id.clone(), call, disposition: said });

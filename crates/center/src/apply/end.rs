@@ -4,7 +4,8 @@ use super::offer::WrapUp;
 use crate::dialer::{Beep, OPT_OUT};
 use crate::directory::PHONE_CODE_FLOW;
 use crate::event::{Happened, OfferEnd};
-use crate::record::{RECORD_VARIABLES_BYTES_MAX, SegmentKind};
+use crate::flow::{CHARACTERS_VERSION, Limit};
+use crate::record::{RECORD_VARIABLES_BYTES_MAX, RECORD_VARIABLES_CHARS_MAX, SegmentKind};
 use crate::supervision::Supervision;
 use crate::timeline::What;
 use crate::turn::Turn;
@@ -46,13 +47,13 @@ impl Center {
         let has_message = self.calls.get(&id).is_some_and(|call| call.messages > 0);
         let is_message = has_message && result != CallResult::Answered;
         let result = if is_message { CallResult::LeftMessage } else { result };
-        let has_secret_input = self.version() >= 6;
+        let version = self.version();
         let ended = self.edit_call(turn, id, |call| {
-            if has_secret_input {
+            if version >= 6 {
                 call.variables.forget_secrets();
                 call.variables.forget_bot();
                 call.agent_note = None;
-                if let Some(text) = call.variables.fit_into(RECORD_VARIABLES_BYTES_MAX) {
+                if let Some(text) = call.variables.fit_into(variables_limit(version)) {
                     call.timeline.note(at, What::Warning { text: text.into() });
                 }
             }
@@ -74,7 +75,7 @@ impl Center {
             call.clone()
         });
         self.counts.ended += 1;
-        let cdr = Box::new(ended.cdr(at));
+        let cdr = Box::new(in_version(version, ended.cdr(at)));
         let of_campaign = self.progress_of(id).map(|_| cdr.clone());
         turn.outcome.records.push(Record::Cdr(cdr));
         let (queue, agent) = (ended.queue.clone(), ended.agent.clone());
@@ -300,7 +301,11 @@ impl Call {
             ended_by: by,
             cause,
             status: status.filter(|_| self.answered.is_none()),
-            variables: self.variables_for_record(),
+            variables: self
+                .variables
+                .iter()
+                .map(|(name, value)| (name.into(), value.into()))
+                .collect(),
             recording: self.recording.clone(),
             redirects: self.redirects,
             node: self.owner,
@@ -312,15 +317,24 @@ impl Call {
             supervisors: self.supervisors.iter().cloned().collect(),
         }
     }
+}
 
-    fn variables_for_record(&self) -> Vec<(String, String)> {
-        let mut left = RECORD_VARIABLES_BYTES_MAX;
-        let mut kept = Vec::new();
-        for (name, value) in self.variables.iter() {
-            let Some(rest) = left.checked_sub(name.len() + value.len()) else { break };
-            left = rest;
-            kept.push((name.to_owned(), value.to_owned()));
-        }
-        kept
+fn variables_limit(version: u8) -> Limit {
+    if version >= CHARACTERS_VERSION {
+        Limit::Characters(RECORD_VARIABLES_CHARS_MAX)
+    } else {
+        Limit::Bytes(RECORD_VARIABLES_BYTES_MAX)
     }
+}
+
+/// Below version 6 no value was cut to fit, so the record ends before the first variable that does not.
+fn in_version(version: u8, mut cdr: Cdr) -> Cdr {
+    if version < 6 {
+        let mut bytes = 0;
+        cdr.variables.retain(|(name, value)| {
+            bytes += name.len() + value.len();
+            bytes <= RECORD_VARIABLES_BYTES_MAX
+        });
+    }
+    cdr
 }

@@ -71,10 +71,10 @@ impl Center {
         let (at, mut rated) = (turn.at, Vec::new());
         let directory = Arc::clone(&self.directory);
         let open = |calendar: &str| directory.is_open(calendar, at);
-        let mut warnings = (self.version() >= 6).then(Vec::new);
+        let mut warnings = flow::Warnings::in_version(self.version());
         let context = Context { open: &open, rated: &mut rated, warnings: warnings.as_mut() };
         let next = self.edit_call(turn, id, |call| go(call, context));
-        for text in warnings.into_iter().flatten() {
+        for text in warnings.into_iter().flat_map(|warnings| warnings.texts) {
             self.note(turn, id, What::Warning { text: text.into() });
         }
         self.keep_scores(turn, id, rated);

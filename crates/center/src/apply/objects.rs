@@ -5,8 +5,9 @@ use std::sync::Arc;
 use super::at_most;
 use crate::agent::reasons;
 use crate::event::{Happened, SessionEnd};
+use crate::flow::Limit;
 use crate::objects::{ChangeSet, OBJECTS_BYTES_MAX, Object, Objects, ObjectsChanged, PERSON};
-use crate::publication::{NOTE_BYTES_MAX, Revision, Written};
+use crate::publication::{NOTE_CHARS_MAX, Revision, Written};
 use crate::turn::Turn;
 use crate::{AgentId, Cause, Center, Record, Rejected, Reply};
 
@@ -34,7 +35,7 @@ impl Center {
         if patch.base != self.directory_hash {
             return Err(Rejected::PublishedMeanwhile { revision: over });
         }
-        at_most("note", note.len(), NOTE_BYTES_MAX)?;
+        Limit::in_version(self.version(), NOTE_CHARS_MAX).check("note", &note)?;
         at_most("configuration with its archive", self.bytes_with(&objects), OBJECTS_BYTES_MAX)?;
         let keeps_rest =
             patch.rest.is_none() && self.published.has_objects_in_force() && !uses_files;

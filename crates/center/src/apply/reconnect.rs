@@ -45,13 +45,13 @@ impl Call {
     }
 
     /// Adds what the agent had written down to the note that the next one sees.
-    fn hand_over_note(&mut self, by: &AgentId) {
+    fn hand_over_note(&mut self, by: &AgentId, version: u8) {
         self.variables.set(CUT_OFF_FROM, by.as_str());
         let Some(written) = self.agent_note.take() else { return };
         let earlier = self.variables.get(NOTE).filter(|note| !note.is_empty());
         let note =
             earlier.map_or_else(|| written.to_string(), |earlier| format!("{written}\n{earlier}"));
-        self.variables.set(NOTE, &note);
+        self.variables.set_text(NOTE, &note, version);
         self.variables.set(NOTE_BY, by.as_str());
     }
 }
@@ -133,11 +133,12 @@ impl Center {
         };
         let Some(agent) = leg.role.agent() else { return false };
         let (id, at, is_silent) = (before.id, turn.at, leg.unreachable.is_some());
+        let version = self.version();
         self.edit_call(turn, id, |call| {
             call.close_hold(at);
             call.let_go(lost, cause);
             call.timeline.note(at, What::Reconnects { agent: agent.clone() });
-            call.hand_over_note(agent);
+            call.hand_over_note(agent, version);
             call.tried_people.clear();
             (call.served, call.cut_off_from) = (alone, Some(agent.clone()));
             // Until it is routed, within this command.

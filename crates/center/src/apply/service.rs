@@ -37,7 +37,8 @@ impl Center {
         let (Some(place), Some(config)) = (place, config) else {
             return Err(Rejected::NotWithService { call: id, service });
         };
-        config.allows(&instruction, &call.variables, &self.directory)?;
+        let limit = crate::flow::Limit::of_value(self.version());
+        config.allows(&instruction, &call.variables, &self.directory, limit)?;
         self.check_leads_on(&instruction)?;
 
         let (at, index) = (turn.at, turn.index);
@@ -95,9 +96,10 @@ impl Center {
                 return self.speak(turn, id, (key, position), question.ask(ahead));
             }
             Instruction::Set { variables } => {
+                let version = self.version();
                 return self.edit_call(turn, id, |call| {
                     for (name, value) in &variables {
-                        call.variables.set(name, value);
+                        call.variables.set_text(name, value, version);
                     }
                 });
             }

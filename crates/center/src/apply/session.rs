@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use super::at_most;
-use crate::agent::{After, Link, Shift, WORDS_BYTES_MAX, reasons};
+use crate::agent::{After, Link, Shift, reasons};
 use crate::command::WantedState;
 use crate::directory::SESSION_GRACE_SECONDS_DEFAULT;
 use crate::event::{Happened, SessionEnd};
+use crate::flow::Limit;
 use crate::timeline::Returned;
 use crate::turn::Turn;
 use crate::{
@@ -161,7 +161,7 @@ impl Center {
     ) -> Result<Reply, Rejected> {
         let agent = Arc::clone(self.agent_of(id)?);
         if let WantedState::NotReady { reason } = &wanted {
-            at_most("reason", reason.len(), WORDS_BYTES_MAX)?;
+            Limit::of_value(self.version()).check("reason", reason)?;
             let reasons = &self.directory.reasons;
             if !reasons.is_empty() && !reasons.contains_key(reason) {
                 return Err(Rejected::NoSuchReason { reason: reason.clone() });

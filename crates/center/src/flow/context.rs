@@ -1,7 +1,7 @@
 //! What a flow asks the centre and tells it, besides where the call goes next.
 
 use super::render::{SPOKEN_CHARS_MAX, header_text_in_version_5, headers};
-use super::{Action, Flow, Rated, Step, Variables};
+use super::{Action, Flow, LONG_VALUE_CHARS_MAX, Limit, Rated, Step, Variables};
 
 /// See the file.
 #[expect(missing_debug_implementations, reason = "a question has no form to show")]
@@ -13,14 +13,52 @@ pub struct Context<'a> {
     /// What was cut or skipped is added here. Without it the rules of version 5 apply: values are cut at
     /// [`super::VALUE_BYTES_MAX`] without a mark, decimals in requests lose their trailing zeros, and values in
     /// headers lose all but ASCII.
-    pub warnings: Option<&'a mut Vec<String>>,
+    pub warnings: Option<&'a mut Warnings>,
+}
+
+/// What a flow has cut or skipped under the rules of one version. The default is the newest.
+#[derive(Debug)]
+pub struct Warnings {
+    version: u8,
+    /// For people, the oldest first.
+    pub texts: Vec<String>,
+}
+
+impl Warnings {
+    /// None below version 6, which does not warn.
+    #[must_use]
+    pub fn in_version(version: u8) -> Option<Self> {
+        (version >= 6).then(|| Self { version, texts: Vec::new() })
+    }
+}
+
+impl Default for Warnings {
+    fn default() -> Self {
+        Self { version: crate::version::NEWEST, texts: Vec::new() }
+    }
 }
 
 impl Context<'_> {
-    /// Sets a variable to at most `max` bytes, and warns if that is not the whole value.
-    pub(super) fn store(&mut self, variables: &mut Variables, name: &str, value: &str, max: usize) {
+    /// The version whose rules apply.
+    pub(super) fn version(&self) -> u8 {
+        self.warnings.as_ref().map_or(5, |warnings| warnings.version)
+    }
+
+    /// The limit of a value that the flow looks up or sets.
+    pub(super) fn long_value(&self) -> Limit {
+        Limit::in_version(self.version(), LONG_VALUE_CHARS_MAX)
+    }
+
+    /// Sets a variable, and warns if the limit does not admit the whole value.
+    pub(super) fn store(
+        &mut self,
+        variables: &mut Variables,
+        name: &str,
+        value: &str,
+        limit: Limit,
+    ) {
         match &mut self.warnings {
-            Some(warnings) => warnings.extend(variables.set_within(name, value, max).err()),
+            Some(warnings) => warnings.texts.extend(variables.set_within(name, value, limit).err()),
             None => drop(variables.set(name, value)),
         }
     }
@@ -46,7 +84,7 @@ impl Context<'_> {
 
     pub(super) fn warn(&mut self, warning: String) {
         if let Some(warnings) = &mut self.warnings {
-            warnings.push(warning);
+            warnings.texts.push(warning);
         }
     }
 }

@@ -8,12 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     Action, Again, BotInput, Collect, Context, DIGITS_MAX, Digits, FaxStep, FeatureStep, Flow,
-    HangUpCause, HttpStep, IvrResult, LONG_VALUE_BYTES_MAX, Listen, Menu, MessageStep, Next,
-    Operation, Position, Rate, Rated, Scale, Stage, Step, StepName, StreamStep, Template,
-    VALUE_BYTES_MAX, Variables, When,
+    HangUpCause, HttpStep, IvrResult, Limit, Listen, Menu, MessageStep, Next, Operation, Position,
+    Rate, Rated, Scale, Stage, Step, StepName, StreamStep, Template, Variables, When,
     fax::AFTER_PROMPT,
     hearing,
-    render::{dialable, passes, request, said},
+    render::{dialable, request, said},
     speech::{ANNOUNCED, DIALOGUE, Meaning},
 };
 
@@ -25,7 +24,7 @@ pub const STEPS_PER_TRANSITION_MAX: usize = 256;
 pub fn start(flow: &Flow, variables: &mut Variables, mut context: Context<'_>) -> Next {
     for (name, value) in &flow.variables {
         if !variables.came_in_header(name) {
-            context.store(variables, name, value, LONG_VALUE_BYTES_MAX);
+            context.store(variables, name, value, context.long_value());
         }
     }
     Walk::new(flow, (variables, context), false, String::new()).run(flow.start.clone())
@@ -35,7 +34,7 @@ pub fn start(flow: &Flow, variables: &mut Variables, mut context: Context<'_>) -
 pub fn start_after(flow: &Flow, variables: &mut Variables, mut context: Context<'_>) -> Next {
     for (name, value) in &flow.variables {
         if variables.get(name).is_none() {
-            context.store(variables, name, value, LONG_VALUE_BYTES_MAX);
+            context.store(variables, name, value, context.long_value());
         }
     }
     hearing::follow(flow, (None, IvrResult::Finished), variables, |_, variables| {
@@ -80,14 +79,14 @@ pub(crate) fn resume_in_version(
 }
 
 fn after_result(version: u8, walk: Walk<'_>, position: &Position, result: IvrResult) -> Next {
-    let flow = walk.flow;
+    let (flow, rules) = (walk.flow, walk.context.version());
     let meaning = match flow.speech.as_ref().zip(flow.step(&position.step)) {
         Some((speech, step)) if version < 6 => {
-            speech.meaning(step, position, result, walk.variables)
+            speech.meaning(step, position, result, walk.variables, rules)
         }
         Some((speech, step)) => match flow.bot_exits(&position.step) {
-            Some(exits) => flow.bot_meaning(exits, position, result, walk.variables),
-            None => speech.safe_meaning((flow, step), position, result, walk.variables),
+            Some(exits) => flow.bot_meaning(exits, position, result, walk.variables, rules),
+            None => speech.safe_meaning((flow, step), position, result, walk.variables, rules),
         },
         None => Meaning::Keys(result),
     };
@@ -118,8 +117,7 @@ fn after_keys(mut walk: Walk<'_>, position: &Position, result: IvrResult) -> Nex
         }
         Some(Step::Collect(collect)) => {
             if let IvrResult::Digits { digits } = &result
-                && walk.flow.secrets.contains(&position.step)
-                && super::secret::is_in(digits)
+                && walk.flow.is_secret_answer(&position.step, digits, walk.context.version())
             {
                 return walk.answered_with(position, Some(digits.clone()));
             }
@@ -134,7 +132,7 @@ fn after_keys(mut walk: Walk<'_>, position: &Position, result: IvrResult) -> Nex
             let IvrResult::Http { ok: true, fields } = result else {
                 return walk.run(on_error.clone());
             };
-            walk.save(save, fields, LONG_VALUE_BYTES_MAX).run(next.clone())
+            walk.save(save, fields, false).run(next.clone())
         }
         Some(Step::Feature(step)) => walk.after_feature(step, result),
         Some(Step::Record(step)) => match result {
@@ -293,12 +291,15 @@ impl<'a> Walk<'a> {
         answered: bool,
         ahead: String,
     ) -> Self {
+        flow.hide_read_secrets(variables, context.version());
         Self { flow, variables, context, answered, ahead, skipped: BTreeSet::new() }
     }
 
     fn holds(&self, when: &When) -> bool {
         match when {
-            When::Variable { name, test } => passes(name, test, self.variables),
+            When::Variable { name, test } => {
+                self.flow.passes(name, test, self.variables, self.context.version())
+            }
             When::Calendar { name, open } => (self.context.open)(name) == *open,
         }
     }
@@ -393,10 +394,15 @@ impl<'a> Walk<'a> {
     }
 
     /// A field that the answer lacks is empty: what an earlier answer left must not pass for this one's.
-    fn save(mut self, save: &Texts, fields: Texts, max: usize) -> Self {
+    fn save(mut self, save: &Texts, fields: Texts, is_typed: bool) -> Self {
+        let limit = if is_typed {
+            Limit::of_value(self.context.version())
+        } else {
+            self.context.long_value()
+        };
         for name in save.keys() {
             let value = fields.get(name).map_or("", String::as_str);
-            self.context.store(self.variables, name, value, max);
+            self.context.store(self.variables, name, value, limit);
         }
         self
     }
@@ -405,8 +411,7 @@ impl<'a> Walk<'a> {
         if let IvrResult::Http { ok: true, fields } = result {
             // What customers write goes into URLs, titles and messages, which have limits of their own.
             let is_typed = step.operation == Operation::Ask;
-            let max = if is_typed { VALUE_BYTES_MAX } else { LONG_VALUE_BYTES_MAX };
-            return self.save(&step.save, fields, max).run(step.next.clone());
+            return self.save(&step.save, fields, is_typed).run(step.next.clone());
         }
         let unavailable =
             step.on_unavailable.as_ref().filter(|_| matches!(result, IvrResult::Failed { .. }));
@@ -435,7 +440,7 @@ impl<'a> Walk<'a> {
                 self.choose(menu, position.attempt, value.or(Some(String::new())))
             }
             (Some(Step::Collect(collect)), Some(value)) => {
-                self.variables.set(&collect.variable, &value);
+                self.variables.set_text(&collect.variable, &value, self.context.version());
                 Went::To(collect.next.clone())
             }
             (Some(Step::Collect(collect)), None) => {
@@ -520,7 +525,7 @@ impl<'a> Walk<'a> {
         let values: Vec<_> =
             texts.iter().map(|(name, text)| (name, text.render(self.variables))).collect();
         for (name, value) in values {
-            self.context.store(self.variables, name, &value, LONG_VALUE_BYTES_MAX);
+            self.context.store(self.variables, name, &value, self.context.long_value());
         }
         next.clone()
     }
@@ -548,8 +553,8 @@ impl<'a> Walk<'a> {
                     self.flow.speech.is_some() && self.variables.get(ANNOUNCED).is_some();
                 let dialogue = self.variables.get(DIALOGUE).filter(|_| has_listened);
                 let dialogue = dialogue.map(|text| (DIALOGUE.to_owned(), text.to_owned()));
-                let own =
-                    data.iter().map(|(name, text)| (name.clone(), text.render(self.variables)));
+                let shown = self.flow.shown_to_agent(self.variables, self.context.version());
+                let own = data.iter().map(|(name, text)| (name.clone(), text.render(&shown)));
                 let data =
                     self.variables.hand_over().into_iter().chain(own).chain(dialogue).collect();
                 let goes_first = *priority == 0 && self.variables.is_urgent();

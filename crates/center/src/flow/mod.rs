@@ -18,6 +18,7 @@ mod fax;
 mod feature;
 pub mod hearing;
 mod interpret;
+mod limit;
 mod model;
 mod names;
 mod parse;
@@ -27,6 +28,7 @@ mod scale;
 pub mod secret;
 mod speech;
 mod stream;
+mod suspected;
 mod template;
 #[cfg(test)]
 mod tests;
@@ -41,11 +43,14 @@ pub use bot::{
     Expected, ReplyStep, SavedDialogue, SavedTurn, Slot, SlotChoice, SlotKind, Task, TaskAttempt,
     TaskStatus, Then, Wording,
 };
-pub use context::Context;
+pub use context::{Context, Warnings};
 pub use fax::FaxStep;
 pub use feature::{FEATURE_TIMEOUT_MS, FeatureRequest, FeatureStep, Operation, VERSION_4_URL};
 pub use interpret::{STEPS_PER_TRANSITION_MAX, action_at, go_to, resume, start, start_after};
 pub(crate) use interpret::{is_key, resume_in_version};
+pub use limit::{
+    CHARACTERS_VERSION, LONG_VALUE_CHARS_MAX, Limit, VALUE_BYTES_MAX, VALUE_CHARS_MAX,
+};
 pub use model::{
     Case, Collect, Comparison, Digits, Flow, HttpStep, Json, Listen, Menu, MessageStep, Rate, Say,
     Step, Test, When,
@@ -57,10 +62,10 @@ pub use render::matches_pattern;
 pub use scale::Scale;
 pub use speech::{DIALOGUE, Expect, Speech, Spoken, SpokenTurn, Stage, Utterance};
 pub use stream::{StreamRequest, StreamStep};
+pub use suspected::is_suggested_by as suggests_secret;
 pub use template::{Template, TemplateError};
 pub use variables::{
-    AGENT, CALLED_NUMBER, CALLER_NAME, CALLER_NUMBER, CALLER_VERSTAT, FROM_HEADERS,
-    LONG_VALUE_BYTES_MAX, OF_CONVERSATIONS, QUEUE, QUEUE_POSITION, QUEUE_WAIT_MINUTES, SKILLS,
-    VALUE_BYTES_MAX, VARIABLES_MAX, Variables, is_built_in, is_variable_name, shortened,
-    skills_asked,
+    AGENT, CALLED_NUMBER, CALLER_NAME, CALLER_NUMBER, CALLER_VERSTAT, FETCHED_SECRET_BYTES_MAX,
+    FROM_HEADERS, OF_CONVERSATIONS, QUEUE, QUEUE_POSITION, QUEUE_WAIT_MINUTES, SKILLS,
+    VARIABLES_MAX, Variables, is_built_in, is_variable_name, skills_asked,
 };

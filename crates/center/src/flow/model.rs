@@ -28,10 +28,11 @@ pub struct Flow {
     pub steps: BTreeMap<StepName, Step>,
     /// How it listens, if it does.
     pub speech: Option<Speech>,
-    /// The steps with `secret_input = true`.
+    /// The steps with `secret_input = true`, and those that seem to ask for a secret without saying so.
     pub secrets: BTreeSet<StepName>,
-    /// The steps with `secret_input = false`, which get no warning.
+    /// The steps with `secret_input = false`, whose answers are never masked.
     pub not_secret: BTreeSet<StepName>,
+    pub(super) suspected: super::suspected::Suspected,
     pub(super) bots: super::bot::Bots,
 }
 
@@ -274,7 +275,7 @@ impl Flow {
         self.bots.has_new_keys
             || self.feature_steps().any(|step| step.arguments.contains_key("phone"))
             || self.http_steps().any(|(_, step)| step.has_new_keys)
-            || !self.secrets.is_empty()
+            || self.secrets.len() > self.suspected.steps.len()
             || !self.not_secret.is_empty()
             || self
                 .steps

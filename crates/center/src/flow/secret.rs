@@ -7,34 +7,24 @@ use std::collections::BTreeSet;
 
 use super::render::{has_dot_segment, header_text, json_text, percent_encode};
 use super::{
-    DIGITS_MAX, Expect, Expected, Flow, HttpRequest, IvrResult, Operation, Position, Prompt, Step,
-    StepName, Utterance,
+    DIGITS_MAX, Expect, Expected, Flow, HttpRequest, IvrResult, Operation, Position, SlotKind,
+    Step, Utterance,
 };
 
 /// What people and programs see in place of secret input.
 pub const MASK: &str = "••••";
 
-/// Bytes of one input, so that its token fits into a variable. A longer one counts as invalid.
-pub const BYTES_MAX: usize = 256;
+/// Characters of one input. A longer one counts as invalid.
+pub const CHARS_MAX: usize = 256;
+
+/// A number with fewer digits is not taken for a secret that nobody has asked for.
+pub const DIGITS_MIN: usize = 3;
 
 /// What surrounds the ciphertext. No escaping changes these characters.
 const START: &str = "~secret~";
-const END: char = '~';
-
-/// Words in a variable's name or in a question that suggest a secret.
-const WORDS: [&str; 9] =
-    ["pin", "pincode", "password", "passcode", "passwd", "pwd", "cvv", "cvc", "otp"];
-const PHRASES: [&str; 9] = [
-    "query code",
-    "security code",
-    "verification code",
-    "access code",
-    "密码",
-    "查询码",
-    "验证码",
-    "安全码",
-    "口令",
-];
+pub(super) const END: char = '~';
+/// Precedes each note that a token has after its ciphertext.
+pub(super) const NOTE: char = '-';
 
 /// The token for a ciphertext of letters and digits.
 #[must_use]
@@ -60,7 +50,7 @@ pub fn revealed(text: &str, mut open: impl FnMut(&str) -> Option<String>) -> Opt
     while let Some((before, after)) = rest.split_once(START) {
         let (ciphertext, after) = after.split_once(END)?;
         whole.push_str(before);
-        whole.push_str(&open(ciphertext)?);
+        whole.push_str(&open(ciphertext.split(NOTE).next()?)?);
         rest = after;
     }
     Some(whole + rest)
@@ -155,6 +145,7 @@ impl Flow {
         else {
             return result;
         };
+        let seal = |input: &str| self.seal_answer(step, input, &seal);
         let min = usize::from(collect.digits.min).max(1);
         if let IvrResult::Digits { digits } = &result {
             let is_valid = (min..=usize::from(DIGITS_MAX)).contains(&digits.len());
@@ -165,16 +156,41 @@ impl Flow {
         let IvrResult::Heard(said) = result else { return result };
         let spoken = self.speech.as_ref().and_then(|speech| speech.steps.get(step));
         let (value, lengths) = if spoken.is_some_and(|spoken| spoken.expect == Expect::Sentence) {
-            (said.text.trim_matches(|c: char| !c.is_alphanumeric()), 1..=BYTES_MAX)
+            (said.text.trim_matches(|c: char| !c.is_alphanumeric()), 1..=CHARS_MAX)
         } else {
             (said.digits.as_deref().unwrap_or_default(), min..=usize::from(collect.digits.max))
         };
-        if said.phrase.is_none() && lengths.contains(&value.len()) {
+        if said.phrase.is_none() && lengths.contains(&value.chars().count()) {
             return IvrResult::Digits { digits: seal(value) };
         }
         // The step has no phrases of its own, so this one is a request such as "a person, please".
         let text = said.phrase.clone().unwrap_or_else(|| MASK.to_owned());
         IvrResult::Heard(Box::new(Utterance { text, phrase: said.phrase, digits: None }))
+    }
+
+    /// The least and most digits of each number that the flow asks for: of the secret ones, or of the others.
+    #[must_use]
+    pub fn number_lengths(&self, are_secret: bool) -> Vec<(u16, u16)> {
+        let kind = if are_secret { SlotKind::Secret } else { SlotKind::Number };
+        let slots = self.tasks().flat_map(|(_, task)| &task.slots).filter(|slot| slot.kind == kind);
+        let steps = self.steps.keys().filter(|name| self.secrets.contains(*name) == are_secret);
+        slots.map(|slot| slot.digits).chain(steps.filter_map(|name| self.collected(name))).collect()
+    }
+
+    fn collected(&self, step: &str) -> Option<(u16, u16)> {
+        let Step::Collect(collect) = self.step(step)? else { return None };
+        Some((collect.digits.min, collect.digits.max))
+    }
+
+    /// Whether so many digits cannot be the number that is asked for here, but can be one of the flow's secrets.
+    #[must_use]
+    pub fn is_misplaced_secret(&self, position: &Position, digits: usize) -> bool {
+        let fits = |(min, max): (u16, u16)| (usize::from(min)..=usize::from(max)).contains(&digits);
+        let of_bot = position.bot_expects().and_then(|expected| expected.digits);
+        digits >= DIGITS_MIN
+            && !self.asks_secret(position)
+            && of_bot.or_else(|| self.collected(&position.step)).is_some_and(|asked| !fits(asked))
+            && self.number_lengths(true).into_iter().any(fits)
     }
 
     /// Whether keys that are pressed ahead at this step may be for a secret one.
@@ -196,32 +212,4 @@ impl Flow {
         }
         self.has_secret_slot(step)
     }
-
-    /// The steps that seem to ask for a secret, and do not say whether they do.
-    pub fn suspected_secrets(&self) -> impl Iterator<Item = &StepName> {
-        let unmarked =
-            |name: &StepName| !self.secrets.contains(name) && !self.not_secret.contains(name);
-        self.steps
-            .iter()
-            .filter(move |(name, step)| unmarked(name) && seems_secret(name, step))
-            .map(|(name, _)| name)
-    }
-}
-
-fn seems_secret(name: &str, step: &Step) -> bool {
-    let Some(variable) = step.input_variable() else { return false };
-    let mut texts = vec![name.to_owned(), variable.to_owned()];
-    let unset = super::Variables::default();
-    if let Step::Collect(collect) = step {
-        let prompts = super::render::said(&collect.listen.prompts, &unset);
-        texts.extend(prompts.into_iter().filter_map(|prompt| match prompt {
-            Prompt::File(text) | Prompt::Text { text, .. } => Some(text),
-            Prompt::Voicemail(_) => None,
-        }));
-    } else if let Step::Feature(ask) = step {
-        texts.extend(ask.arguments.values().map(|text| text.render(&unset)));
-    }
-    let text = texts.join("\n").to_lowercase().replace('_', " ");
-    PHRASES.iter().any(|phrase| text.contains(phrase))
-        || text.split(|c: char| !c.is_ascii_alphabetic()).any(|word| WORDS.contains(&word))
 }

@@ -7,23 +7,18 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use super::limit::{CHARACTERS_VERSION, Limit, VALUE_BYTES_MAX};
+use super::secret;
 use crate::directory::{LEVEL_MAX, SKILLS_MAX, Skills};
 
 /// Variables of one call. Past it a new one is not kept.
 pub const VARIABLES_MAX: usize = 64;
 
-/// Bytes of a value that comes from a customer, a lead or a program, and of every value below version 6.
-pub const VALUE_BYTES_MAX: usize = 1024;
+/// Bytes of a secret that a request may fetch, such as a token.
+pub const FETCHED_SECRET_BYTES_MAX: usize = 8 * 1024;
 
-/// Bytes of a value that a flow looks up or sets. A longer one is cut, with a mark and a warning: a long response must not
-/// end the call.
-pub const LONG_VALUE_BYTES_MAX: usize = 8 * 1024;
-
-/// Bytes of a value with a secret in it. The ciphertext is twice as long as the secret.
-const SEALED_VALUE_BYTES_MAX: usize = 3 * LONG_VALUE_BYTES_MAX;
-
-/// What a value that was cut ends with.
-const CUT_MARK: &str = "[…]";
+/// A value with a secret in it. The ciphertext is twice as long as the secret.
+const SEALED_VALUE: Limit = Limit::Bytes(3 * FETCHED_SECRET_BYTES_MAX);
 
 /// Bytes of a variable's name.
 const NAME_BYTES_MAX: usize = 64;
@@ -37,6 +32,9 @@ const HAND_OVER: &str = "#hand_over ";
 /// The key that lists, with commas, the variables that came in a trunk's headers. Flows and people do not see it. Since
 /// version 6.
 pub const FROM_HEADERS: &str = "<headers";
+
+/// The key that lists, each with a comma, the variables that are secret without being encrypted. Since version 7.
+const HIDDEN: &str = "<hidden";
 
 /// The variable that holds the caller's number when a flow begins.
 pub const CALLER_NUMBER: &str = "caller_number";
@@ -105,8 +103,8 @@ impl Variables {
         self.0.get(name).map(String::as_str)
     }
 
-    /// Sets the value, cut to [`VALUE_BYTES_MAX`]. Answers whether the variable is kept: a bad
-    /// name, or one more than [`VARIABLES_MAX`], is not.
+    /// Sets a value that is never longer than [`VALUE_BYTES_MAX`]; people's text needs [`Self::set_text`]. Answers whether the
+    /// variable is kept: a bad name, or one more than [`VARIABLES_MAX`], is not.
     pub fn set(&mut self, name: &str, value: &str) -> bool {
         let is_new = !self.0.contains_key(name);
         let is_good = is_variable_name(name) || name == FROM_HEADERS;
@@ -117,42 +115,50 @@ impl Variables {
         true
     }
 
-    /// Sets the value. More than `max` bytes are cut off and marked. Since version 6.
+    /// Sets what a person or a program wrote, within the limit of this version. Answers whether the variable is kept.
+    pub fn set_text(&mut self, name: &str, value: &str, version: u8) -> bool {
+        if version < CHARACTERS_VERSION {
+            return self.set(name, value);
+        }
+        // The mark shows a cut.
+        self.set_within(name, value, Limit::of_value(version)).is_ok() || self.0.contains_key(name)
+    }
+
+    /// Sets the value. What exceeds the limit is cut off and marked. Since version 6.
     ///
     /// # Errors
     /// A warning for people: the value was cut, or there is no room for the variable.
-    pub fn set_within(&mut self, name: &str, value: &str, max: usize) -> Result<(), String> {
+    pub fn set_within(&mut self, name: &str, value: &str, limit: Limit) -> Result<(), String> {
         if !self.set(name, "") {
             return Err(format!("variable {name} was not set: there are already {VARIABLES_MAX}"));
         }
-        let max = if super::secret::is_in(value) { SEALED_VALUE_BYTES_MAX } else { max };
-        self.0.insert(name.to_owned(), shortened(value, max));
-        if value.len() > max {
-            return Err(format!("variable {name} was cut from {} to {max} bytes", value.len()));
+        let limit = if secret::is_in(value) { SEALED_VALUE } else { limit };
+        self.0.insert(name.to_owned(), limit.shortened(value));
+        if !limit.fits(value) {
+            return Err(format!("variable {name} was cut from {} to {limit}", limit.length(value)));
         }
         Ok(())
     }
 
-    /// Cuts the longest values until all names and values fit into `total` bytes. Returns a warning if it has cut any.
-    pub(crate) fn fit_into(&mut self, total: usize) -> Option<String> {
+    /// Cuts the longest values until all names and values fit into `total`. Returns a warning if it has cut any.
+    pub(crate) fn fit_into(&mut self, total: Limit) -> Option<String> {
         let size = |max: usize| -> usize {
-            self.iter().map(|(name, value)| name.len() + value.len().min(max)).sum()
+            self.iter().map(|(name, value)| name.len() + total.length(value).min(max)).sum()
         };
-        let mut limits = (0..8).map(|halvings| LONG_VALUE_BYTES_MAX >> halvings);
-        let max = limits.find(|max| size(*max) <= total)?;
-        let long = self.iter().filter(|(_, value)| value.len() > max);
+        let mut limits = (0..8).map(|halvings| total.halved(halvings));
+        let limit = limits.find(|limit| size(limit.max()) <= total.max())?;
+        let long = self.iter().filter(|(_, value)| !limit.fits(value));
         let names = Vec::from_iter(long.map(|(name, _)| name.to_owned()));
         for name in &names {
-            self.0.entry(name.clone()).and_modify(|value| *value = shortened(value, max));
+            self.0.entry(name.clone()).and_modify(|value| *value = limit.shortened(value));
         }
-        (!names.is_empty())
-            .then(|| format!("the record has only {max} bytes of {}", names.join(", ")))
+        (!names.is_empty()).then(|| format!("the record has only {limit} of {}", names.join(", ")))
     }
 
     /// All variables, by name.
     pub fn iter(&self) -> impl Iterator<Item = (&str, &str)> {
         let all = self.0.iter().map(|(name, value)| (name.as_str(), value.as_str()));
-        all.filter(|(name, _)| !name.starts_with(OF_BOT) && *name != FROM_HEADERS)
+        all.filter(|(name, _)| !name.starts_with(OF_BOT) && ![FROM_HEADERS, HIDDEN].contains(name))
     }
 
     /// Whether the call brought this variable in a SIP header.
@@ -190,26 +196,46 @@ impl Variables {
         state: String,
         hand_over: &BTreeMap<String, String>,
         is_urgent: bool,
+        limit: Limit,
     ) {
         self.forget_bot();
         self.0.extend(is_urgent.then(|| (BOT_URGENT.to_owned(), String::new())));
         self.0.insert(BOT_STATE.to_owned(), state);
         for (label, value) in hand_over.iter().take(VARIABLES_MAX) {
-            let value = shortened(super::secret::shown(value), VALUE_BYTES_MAX);
+            let value = limit.shortened(secret::shown(value));
             self.0.insert(format!("{HAND_OVER}{}", cut(label)), value);
         }
     }
 
+    /// Marks a variable as secret although it is not encrypted. Since version 7.
+    pub(super) fn hide(&mut self, name: &str) {
+        if !self.hidden().any(|hidden| hidden == name) {
+            self.0.entry(HIDDEN.to_owned()).or_default().extend([name, ","]);
+        }
+    }
+
+    fn hidden(&self) -> impl Iterator<Item = &str> {
+        self.get(HIDDEN).unwrap_or_default().split_terminator(',')
+    }
+
+    fn is_secret(&self, name: &str, value: &str) -> bool {
+        secret::is_in(value) || !value.is_empty() && self.hidden().any(|hidden| hidden == name)
+    }
+
     /// All variables as people and programs see them, without secret input.
     pub fn shown(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.iter().map(|(name, value)| (name, super::secret::shown(value)))
+        self.iter().map(|(name, value)| {
+            (name, if self.is_secret(name, value) { secret::MASK } else { value })
+        })
     }
 
     /// Replaces secret input and its copies by a mask, for good.
     pub fn forget_secrets(&mut self) {
-        for value in self.0.values_mut().filter(|value| super::secret::is_in(value)) {
-            super::secret::MASK.clone_into(value);
+        let secrets = self.0.iter().filter(|(name, value)| self.is_secret(name, value));
+        for name in Vec::from_iter(secrets.map(|(name, _)| name.clone())) {
+            self.0.insert(name, secret::MASK.to_owned());
         }
+        self.0.remove(HIDDEN);
     }
 
     /// How many variables are set.
@@ -228,16 +254,6 @@ impl Variables {
 /// As much of a text as a variable holds.
 pub(super) fn cut(text: &str) -> String {
     text[..text.floor_char_boundary(VALUE_BYTES_MAX)].to_owned()
-}
-
-/// The text in at most `max` bytes. If that is not all of it, it ends with a mark.
-#[must_use]
-pub fn shortened(text: &str, max: usize) -> String {
-    if text.len() <= max {
-        return text.to_owned();
-    }
-    let end = text.floor_char_boundary(max.saturating_sub(CUT_MARK.len()));
-    format!("{}{CUT_MARK}", &text[..end])
 }
 
 /// Whether a variable may be called so: small letters, digits and underscores, beginning with

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::apply::at_most;
-use crate::publication::{NOTE_BYTES_MAX, PUBLISHED_BYTES_MAX, Revision, Written};
+use crate::flow::Limit;
+use crate::publication::{NOTE_CHARS_MAX, PUBLISHED_BYTES_MAX, Revision, Written};
 use crate::turn::Turn;
 use crate::{AgentId, Center, CommandId, Directory, Index, Record, Rejected, Reply};
 
@@ -39,7 +40,7 @@ impl Center {
         self.check_publisher(&agent, over)?;
         let bytes_max = if self.version() >= 4 { PUBLISHED_BYTES_MAX } else { VERSION_3_BYTES_MAX };
         at_most("configuration", text.0.len(), bytes_max)?;
-        at_most("note", note.len(), NOTE_BYTES_MAX)?;
+        Limit::in_version(self.version(), NOTE_CHARS_MAX).check("note", &note)?;
         let (flows, written) = (directory.flows.clone(), text.clone());
         self.configure(turn, directory)?;
         self.published.revision = if text.0.is_empty() { 0 } else { turn.index };

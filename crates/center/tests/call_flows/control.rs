@@ -5,7 +5,7 @@ use tandem_center::{
     AgentCommand, CallId, CallResult, Cause, Command, Happened, Hears, LegWant, Rejected, Reply,
 };
 
-use crate::script::{NODE, Script, agent, invited, leg, not_ready, queue};
+use crate::script::{NODE, Script, agent, directory, invited, leg, not_ready, queue};
 
 impl Script {
     fn mutes(&mut self, name: &str, call: CallId, muted: bool) -> Result<Reply, Rejected> {
@@ -216,15 +216,16 @@ fn slots_are_given_from_the_lowest_and_freed() {
 
 #[test]
 fn a_note_waits_with_the_call_and_is_on_the_screen_of_the_next_colleague() {
-    let mut script = Script::new();
+    let mut script = Script::of_version(7, directory());
     let call = script.talks_with("ana");
     let mut notes = |name: &str, note: &str| {
         let command = script.next_command();
         script.tries(AgentCommand::LeaveNote { call, note: note.into() }.by(agent(name), command))
     };
     assert!(notes("bob", "not his call").is_err());
-    let too_long = Rejected::TooLarge { what: "note", size: 1_026, max: 1_024 };
-    assert_eq!(notes("ana", &"长".repeat(342)), Err(too_long));
+    let too_long = Rejected::TooLarge { what: "note", size: 4_001, max: 4_000 };
+    assert_eq!(notes("ana", &"长".repeat(4_001)), Err(too_long));
+    assert_eq!(notes("ana", &"长".repeat(4_000)), Ok(Reply::Done));
     assert_eq!(notes("ana", " Wants a refund "), Ok(Reply::Done));
     assert_eq!(script.transfers("ana", call, Some("sales")), Ok(Reply::Done));
     script.is_ready("bob");

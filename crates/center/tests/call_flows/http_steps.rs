@@ -61,6 +61,15 @@ fn what_is_cut_is_marked_and_named_in_the_timeline() {
 }
 
 #[test]
+fn from_version_7_on_values_and_the_record_count_characters() {
+    let (mut script, call) = after(7, &flow(SAVE, HEADER), &"长".repeat(9_000));
+    assert_eq!(warnings(&script, call), ["variable value was cut from 9000 to 8192 characters"]);
+    report(&mut script, call, IvrResult::Http { ok: true, fields: BTreeMap::new() });
+    let kept: BTreeMap<_, _> = script.cdr().variables.iter().cloned().collect();
+    assert_eq!([&kept["copy"], &kept["value"]], [&("长".repeat(8_189) + "[…]"); 2]);
+}
+
+#[test]
 fn a_fetched_secret_reaches_the_next_request_and_no_record() {
     let sealed = token(&"ab".repeat(8_220));
     let (mut script, call) = after(6, &flow(SAVE_SECRET, HEADER), &sealed);

@@ -237,7 +237,7 @@ fn a_program_survives_the_node_of_its_call() {
 
 #[test]
 fn what_cannot_be_done_is_refused_and_changes_nothing() {
-    let mut script = Script::with(with_service());
+    let mut script = Script::of_version(7, with_service());
     let call = script.dials("ask");
     let mut refused = |instruction| {
         let Err(Rejected::Instruction(error)) = says(&mut script, call, "i", instruction) else {
@@ -251,7 +251,7 @@ fn what_cannot_be_done_is_refused_and_changes_nothing() {
     assert!(matches!(refused(collect(0)), InstructionError::Bounds { value: 0, .. }));
     assert!(matches!(refused(collect(65)), InstructionError::Bounds { max: 64, .. }));
     assert!(matches!(refused(set("No", "1")), InstructionError::Name { .. }));
-    assert!(matches!(refused(set("a", &"x".repeat(2_000))), InstructionError::Value { .. }));
+    assert!(matches!(refused(set("a", &"x".repeat(4_001))), InstructionError::Text { .. }));
     let nothing = Instruction::Play { prompts: Vec::new(), barge_in: true };
     assert!(matches!(refused(nothing), InstructionError::Prompts { count: 0, .. }));
     let many = (0..70).map(|n| (format!("v{n}"), String::new())).collect();

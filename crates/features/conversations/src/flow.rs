@@ -49,6 +49,8 @@ pub(super) struct FlowRun<'a, 'b> {
     pub(super) has_intents: bool,
     /// Whether they are those of version 6: only a clear goodbye closes, and more ways lead to a person.
     pub(super) has_safeguards: bool,
+    /// The format version whose limits apply.
+    version: u8,
     /// What the last message wants, unless it is a question or the answer to one.
     pub(super) intent: Option<Intent>,
 }
@@ -56,9 +58,9 @@ pub(super) struct FlowRun<'a, 'b> {
 impl ConversationUpdate<'_> {
     fn flow(&self, name: &str) -> rusqlite::Result<Option<Flow>> {
         let text: Option<String> = setup::read(self.tx.db, "flow", name)?;
-        let is_upgraded = self.tx.version()? >= 6;
-        let flow = text.and_then(|text| Flow::parse(name, &text).ok());
-        Ok(flow.filter(|flow| is_upgraded || !flow.needs_version_6()))
+        let version = self.tx.version()?;
+        let flow = text.and_then(|text| Some(Flow::parse(name, &text).ok()?.in_version(version)));
+        Ok(flow.filter(|flow| version >= 6 || !flow.needs_version_6()))
     }
 
     /// Begins the flow of this name with what the customer wrote, or goes on with it.
@@ -118,9 +120,10 @@ impl ConversationUpdate<'_> {
         ] {
             variables.set(variable, value);
         }
-        if self.tx.version()? >= 6 {
+        let version = self.tx.version()?;
+        if version >= 6 {
             // Long messages are usual, and the conversation has all of it. So the mark is enough, without a warning.
-            variables.set(message, &flow::shortened(text, flow::VALUE_BYTES_MAX));
+            variables.set_text(message, &flow::Limit::of_value(version).shortened(text), version);
         }
         Ok(())
     }
@@ -176,7 +179,8 @@ impl ConversationUpdate<'_> {
 impl<'a, 'b> FlowRun<'a, 'b> {
     fn new(work: &'b mut ConversationUpdate<'a>, may_speak: bool) -> Result<Self, Failure> {
         let (said, has_intents) = (Message::default(), work.tx.version()? >= 5);
-        let has_safeguards = work.tx.version()? >= 6;
+        let version = work.tx.version()?;
+        let has_safeguards = version >= 6;
         Ok(Self {
             work,
             said,
@@ -185,6 +189,7 @@ impl<'a, 'b> FlowRun<'a, 'b> {
             skips_bot: false,
             has_intents,
             has_safeguards,
+            version,
             intent: None,
         })
     }
@@ -273,10 +278,10 @@ impl<'a, 'b> FlowRun<'a, 'b> {
     ) -> Next {
         let tx = self.work.tx;
         let open = |calendar: &str| is_open(tx, calendar);
-        let (mut rated, mut warnings) = (Vec::new(), self.has_safeguards.then(Vec::new));
+        let (mut rated, mut warnings) = (Vec::new(), flow::Warnings::in_version(self.version));
         let context = Context { open: &open, rated: &mut rated, warnings: warnings.as_mut() };
         let next = run(&mut self.work.lifecycle.variables, context);
-        self.work.warn(warnings.and_then(|mut all| all.pop()));
+        self.work.warn(warnings.and_then(|mut all| all.texts.pop()));
         self.work
             .it
             .data

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use rusqlite::Connection;
-use tandem_center::flow::secret::{BYTES_MAX, MASK};
+use tandem_center::flow::secret::{CHARS_MAX, MASK};
 use tandem_center::flow::{Expected, Flow, IvrResult, Step, StepName};
 use tandem_node::node::Node;
 use tandem_protocol::error::Unavailable;
@@ -89,7 +89,8 @@ impl Question {
                 None
             }
         } else {
-            (1..=BYTES_MAX).contains(&text.len()).then(|| seal(text))
+            let fits = (1..=CHARS_MAX).contains(&text.chars().count());
+            fits.then(|| self.flow.seal_answer(&self.step, text, seal))
         };
         mask(message);
         let wants_person = wants_keys && intent == Some(Intent::PersonAndMore);

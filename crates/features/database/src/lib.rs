@@ -40,4 +40,4 @@ impl Failure {
 const DATA_EXCEPTION: &str = "22";
 
 /// Characters of a column that are read. It is one more than a variable holds, so that the flow sees and reports a cut.
-const CELL_CHARS_MAX: usize = tandem_center::flow::LONG_VALUE_BYTES_MAX + 1;
+const CELL_CHARS_MAX: usize = tandem_center::flow::LONG_VALUE_CHARS_MAX + 1;

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use tandem_center::directory::{Asked, Destination, Misfit, Plan, QueueConfig, Staffing};
 use tandem_center::flow::{
     self, Action, CALLED_NUMBER, CALLER_NUMBER, Context, Flow, Next, Prompt, Step, StepName,
-    Variables,
+    Variables, Warnings,
 };
 use tandem_center::{AgentId, Center, Directory, QueueId, Route};
 use tandem_settings::config::Config;
@@ -243,8 +243,11 @@ impl Walk<'_> {
                 .entry(name.to_owned())
                 .or_insert_with(|| directory.is_open(name, at))
         };
-        let context =
-            Context { open: &open, rated: &mut Vec::new(), warnings: Some(&mut Vec::new()) };
+        let context = Context {
+            open: &open,
+            rated: &mut Vec::new(),
+            warnings: Some(&mut Warnings::default()),
+        };
         let next = flow::go_to(flow, (Arc::clone(from), true), &mut self.branch.variables, context);
         for calendar in calendars.take().keys() {
             self.hours(calendar);

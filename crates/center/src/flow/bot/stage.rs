@@ -10,8 +10,8 @@ use super::{
 };
 use crate::flow::speech::{ANNOUNCED, Meaning, remember, words};
 use crate::flow::{
-    Action, Again, Expect, FeatureStep, Flow, IvrResult, Position, Prompt, Speech, SpokenTurn,
-    Stage, Step, StepName, Utterance, Variables, secret,
+    Action, Again, Expect, FeatureStep, Flow, IvrResult, Limit, Position, Prompt, Speech,
+    SpokenTurn, Stage, Step, StepName, Utterance, Variables, secret,
 };
 
 /// Milliseconds in which a caller has to begin an answer.
@@ -123,6 +123,7 @@ impl Flow {
         position: &Position,
         result: IvrResult,
         variables: &mut Variables,
+        version: u8,
     ) -> Meaning {
         let failed = || {
             let target = exits.on_unavailable.as_ref();
@@ -134,14 +135,14 @@ impl Flow {
         }
         let input = match (result, stage) {
             (IvrResult::Turn(turn), _) => {
-                return self.take_turn(position, *turn, variables).unwrap_or_else(failed);
+                return self.take_turn(position, *turn, variables, version).unwrap_or_else(failed);
             }
             (_, Some(BotStage::Speaking { then, .. })) if expected.is_none() => {
                 return self
                     .leave_bot(&position.step, then, variables)
                     .map_or_else(failed, Meaning::Go);
             }
-            (IvrResult::Heard(said), _) => return self.hear(*said, variables),
+            (IvrResult::Heard(said), _) => return self.hear(*said, variables, version),
             (IvrResult::Digits { digits }, _) => {
                 if self.asks_secret(position) && !secret::is_command(&digits) {
                     BotInput::Secret { token: digits }
@@ -162,8 +163,8 @@ impl Flow {
         Meaning::Stay(0, Stage::thinking(input))
     }
 
-    fn hear(&self, said: Utterance, variables: &mut Variables) -> Meaning {
-        remember(&said.text, variables);
+    fn hear(&self, said: Utterance, variables: &mut Variables, version: u8) -> Meaning {
+        remember(&said.text, variables, version);
         let opts_out = ["en", "zh"].iter().any(|tag| said.is_one_of(words::of(tag).do_not_call));
         let do_not_call = self.speech.as_ref().and_then(|speech| speech.do_not_call.as_ref());
         if let Some(target) = do_not_call.filter(|_| opts_out) {
@@ -178,16 +179,17 @@ impl Flow {
         position: &Position,
         turn: BotTurn,
         variables: &mut Variables,
+        version: u8,
     ) -> Option<Meaning> {
         let step = &position.step;
         if !self.accepts_turn(step, &turn) {
             return None;
         }
         let BotTurn { state, language, lines, set, hand_over, mut then, is_urgent, .. } = turn;
-        variables.remember_bot(state, &hand_over, is_urgent);
+        variables.remember_bot(state, &hand_over, is_urgent, Limit::of_value(version));
         for (name, value) in &set {
             if name == BOT_LANGUAGE || self.slots_at(step).any(|slot| slot.name == *name) {
-                variables.set(name, value);
+                variables.set_text(name, value, version);
             }
         }
         if let Then::Listen(expected) = &mut then {

@@ -94,7 +94,9 @@ fn read(name: &str, text: &str, table: &DeTable<'_>, notes: &Notes<'_>) -> Optio
     let is_called = notes.around.called.as_ref().is_some_and(|called| called.contains(name));
     check::check(start, &steps, is_called, notes);
     secret::check(&steps, &bots, notes);
-    let [secrets, not_secret] = [true, false].map(|value| secret::marked(&steps, value));
+    let [mut secrets, not_secret] = [true, false].map(|value| secret::marked(&steps, value));
+    let suspected = secret::suspected(&steps, notes);
+    secrets.extend(suspected.steps.iter().cloned());
     let steps = steps
         .into_iter()
         .map(|step| Some((StepName::from(step.name), step.step?)))
@@ -109,6 +111,7 @@ fn read(name: &str, text: &str, table: &DeTable<'_>, notes: &Notes<'_>) -> Optio
         speech,
         secrets,
         not_secret,
+        suspected,
         bots,
     })
 }

@@ -6,7 +6,8 @@ use super::messages;
 use super::reader::{Fields, Notes};
 use super::steps::{Kind, ReadStep};
 use crate::flow::bot::Bots;
-use crate::flow::{SlotKind, Spoken, Step, StepName};
+use crate::flow::suspected::{Suspected, seems_secret};
+use crate::flow::{SlotKind, Spoken, Step, StepName, Test, When};
 
 /// The key of a step, if it is given. A secret is never read back.
 pub(super) fn read(fields: &Fields<'_>, kind: Kind, spoken: Option<&mut Spoken>) -> Option<bool> {
@@ -47,18 +48,7 @@ pub(super) fn check(steps: &[ReadStep<'_>], bots: &Bots, notes: &Notes<'_>) {
     if open.is_empty() {
         return;
     }
-    let mut copies: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    for step in steps {
-        let Some(Step::Set { variables, .. }) = &step.step else { continue };
-        for (copy, text) in variables {
-            text.variables().for_each(|source| copies.entry(source).or_default().push(copy));
-        }
-    }
-    let mut secrets = BTreeSet::new();
-    while let Some(name) = open.pop() {
-        secrets.insert(name);
-        open.extend(copies.remove(name).unwrap_or_default());
-    }
+    let secrets = with_copies(steps, open);
     for (name, at, user) in
         notes.used().into_iter().filter(|(name, ..)| secrets.contains(name.as_str()))
     {
@@ -71,4 +61,68 @@ pub(super) fn check(steps: &[ReadStep<'_>], bots: &Bots, notes: &Notes<'_>) {
             None => notes.error(at, messages::flow_secret_used(name)),
         }
     }
+}
+
+/// These variables, and those that `set` steps make of them.
+fn with_copies<'a>(steps: &'a [ReadStep<'_>], mut open: Vec<&'a str>) -> BTreeSet<&'a str> {
+    let mut copies: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for step in steps {
+        let Some(Step::Set { variables, .. }) = &step.step else { continue };
+        for (copy, text) in variables {
+            text.variables().for_each(|source| copies.entry(source).or_default().push(copy));
+        }
+    }
+    let mut secrets = BTreeSet::new();
+    while let Some(name) = open.pop() {
+        secrets.insert(name);
+        open.extend(copies.remove(name).unwrap_or_default());
+    }
+    secrets
+}
+
+/// Finds the steps that seem to ask for a secret without the key, and how the flow uses their answers.
+pub(super) fn suspected(steps: &[ReadStep<'_>], notes: &Notes<'_>) -> Suspected {
+    let mut found = Suspected::default();
+    for read in steps.iter().filter(|read| read.secret.is_none()) {
+        let step = read.step.as_ref().filter(|step| seems_secret(read.name, step));
+        let Some(variable) = step.and_then(Step::input_variable) else { continue };
+        found.steps.insert(read.name.into());
+        let names = with_copies(steps, vec![variable]);
+        let is_read = notes.used().iter().any(|(name, _, user)| {
+            let user = steps.iter().find(|step| step.name == user);
+            names.contains(name.as_str())
+                && user.is_none_or(|user| has_to_read(user, name, name == variable))
+        });
+        if is_read {
+            found.read.extend(names.into_iter().map(str::to_owned));
+        } else {
+            let own = steps.iter().flat_map(comparisons).filter(|(name, _)| *name == variable);
+            found.comparisons.extend(own.map(|(name, test)| (name.to_owned(), test.clone())));
+        }
+    }
+    found
+}
+
+/// Whether a step that uses this variable cannot do with a token.
+fn has_to_read(user: &ReadStep<'_>, name: &str, is_answer: bool) -> bool {
+    if matches!(user.step, Some(Step::Branch { .. })) && is_answer {
+        return comparisons(user).any(|(subject, test)| match test {
+            Test::Equals(other) | Test::Number(_, other) => {
+                other.variables().any(|of| subject == name || of == name)
+            }
+            Test::Matches(_) => false,
+        });
+    }
+    !matches!(
+        user.kind,
+        Some(Kind::Http | Kind::Database | Kind::Stream | Kind::Set | Kind::Enqueue)
+    )
+}
+
+fn comparisons<'a>(read: &'a ReadStep<'_>) -> impl Iterator<Item = (&'a str, &'a Test)> {
+    let cases = if let Some(Step::Branch { cases, .. }) = &read.step { &cases[..] } else { &[] };
+    cases.iter().filter_map(|case| match &case.when {
+        When::Variable { name, test } => Some((name.as_str(), test)),
+        When::Calendar { .. } => None,
+    })
 }

@@ -4,7 +4,7 @@ use super::words::{self, Words};
 use super::{ANNOUNCED, DIALOGUE, Expect, HEARD, Speech, Spoken, Stage, Utterance};
 use crate::flow::variables::cut;
 use crate::flow::{
-    Again, IvrResult, Operation, Position, Step, StepName, VALUE_BYTES_MAX, Variables,
+    Again, CHARACTERS_VERSION, IvrResult, Limit, Operation, Position, Step, StepName, Variables,
 };
 
 /// What the interpreter does next.
@@ -33,6 +33,7 @@ impl Speech {
         position: &Position,
         result: IvrResult,
         variables: &mut Variables,
+        version: u8,
     ) -> Meaning {
         let words = words::of(&self.language.render(variables));
         let spoken = self.steps.get(&position.step);
@@ -50,7 +51,7 @@ impl Speech {
             variables.set(ANNOUNCED, "yes");
         }
         if let IvrResult::Heard(utterance) = &result {
-            remember(&utterance.text, variables);
+            remember(&utterance.text, variables, version);
             // A step's own phrases come first.
             let is_own = spoken.is_some_and(|spoken| spoken.value_of(utterance).is_some());
             if let Some(target) = self.escape(step, utterance, words).filter(|_| !is_own) {
@@ -63,7 +64,7 @@ impl Speech {
                 confirmed(value, result, words)
             }
             (_, Some(spoken), _, IvrResult::Heard(utterance)) => {
-                spoken.judge(&utterance, step, position.attempt)
+                spoken.judge(&utterance, step, position.attempt, version)
             }
             (.., result) => Meaning::Keys(result),
         }
@@ -88,7 +89,7 @@ impl Spoken {
         self.phrases.iter().find(|(phrase, _)| Some(phrase) == utterance.phrase.as_ref())
     }
 
-    fn judge(&self, utterance: &Utterance, step: &Step, attempt: u8) -> Meaning {
+    fn judge(&self, utterance: &Utterance, step: &Step, attempt: u8, version: u8) -> Meaning {
         let (said, value, read_back) = if let Some((phrase, value)) = self.value_of(utterance) {
             (phrase.clone(), value.clone(), self.confirm.contains(value))
         } else if let Step::Menu(menu) = step
@@ -104,7 +105,10 @@ impl Spoken {
                             .contains(&digits.len())
                     })
                 }
-                (Expect::Sentence, _) => Some(cut(utterance.bare())),
+                (Expect::Sentence, _) if version < CHARACTERS_VERSION => {
+                    Some(cut(utterance.bare()))
+                }
+                (Expect::Sentence, _) => Some(Limit::of_value(version).shortened(utterance.bare())),
                 (Expect::Choice | Expect::Digits, _) => None,
             };
             let Some(value) = value.filter(|value| !value.is_empty()) else {
@@ -151,14 +155,11 @@ fn confirmed(value: &str, result: IvrResult, words: &Words) -> Meaning {
 }
 
 /// When the dialogue outgrows its variable, its beginning is replaced by an ellipsis.
-pub(in crate::flow) fn remember(text: &str, variables: &mut Variables) {
-    variables.set(HEARD, text);
-    let mut all = variables
+pub(in crate::flow) fn remember(text: &str, variables: &mut Variables, version: u8) {
+    variables.set_text(HEARD, text, version);
+    let all = variables
         .get(DIALOGUE)
         .map_or_else(|| text.to_owned(), |before| format!("{before} / {text}"));
-    if all.len() > VALUE_BYTES_MAX {
-        let from = all.ceil_char_boundary(all.len() - VALUE_BYTES_MAX + '…'.len_utf8());
-        all.replace_range(..from, "…");
-    }
-    variables.set(DIALOGUE, &all);
+    let all = Limit::of_value(version).end_of(&all);
+    variables.set_text(DIALOGUE, &all, version);
 }

@@ -59,8 +59,9 @@ impl Speech {
         position: &Position,
         result: IvrResult,
         variables: &mut Variables,
+        version: u8,
     ) -> Meaning {
-        let meaning = self.meaning(step, position, result, variables);
+        let meaning = self.meaning(step, position, result, variables, version);
         let (Step::Menu(Menu { listen, .. }) | Step::Collect(Collect { listen, .. })) = step else {
             return meaning;
         };

@@ -11,6 +11,7 @@ use tandem_center::flow::{
     Action, BOT_LANGUAGE, Flow, IvrResult, OF_CONVERSATIONS, Operation, Position, Prompt,
     VARIABLES_MAX, Variables,
 };
+use tandem_center::version::NEWEST;
 use tandem_conversations::conversation::MessageChoice;
 use tandem_conversations::{menu_choices, test_input, typed_keys};
 use tandem_dialogue::{Explanation, Outcome};
@@ -164,13 +165,13 @@ impl TestChat {
                 first.chars().any(char::is_alphabetic).then_some("en")
             };
             variables.set(channel, "test");
-            variables.set(message, first);
+            variables.set_text(message, first, NEWEST);
             variables.set(written_in, shown.or(language.as_deref()).unwrap_or("en"));
         } else if let Some(language) = &language {
             variables.set(BOT_LANGUAGE, language);
         }
         for (name, value) in &self.variables {
-            if name != FAILING_STEPS && !variables.set(name, value) {
+            if name != FAILING_STEPS && !variables.set_text(name, value, NEWEST) {
                 return Err(errors::test_variable_invalid(
                     tandem_store::views::preview(name),
                     VARIABLES_MAX,
@@ -283,7 +284,7 @@ async fn write(
 ) -> Result<(), ErrorBody> {
     let [_, message, ..] = OF_CONVERSATIONS;
     if !walk.flow.asks_secret(position) {
-        walk.variables.set(message, line);
+        walk.variables.set_text(message, line, NEWEST);
     }
     walk.unanswered.clear();
     if let Some(expected) = position.bot_expects() {

@@ -222,8 +222,11 @@ impl<'a> Walk<'a> {
 
     fn interpret(&mut self, run: impl FnOnce(&Flow, &mut Variables, Context<'_>) -> Next) {
         let is_open = self.conditions.is_open;
-        let context =
-            Context { open: &|_| is_open, rated: &mut Vec::new(), warnings: Some(&mut Vec::new()) };
+        let context = Context {
+            open: &|_| is_open,
+            rated: &mut Vec::new(),
+            warnings: Some(&mut flow::Warnings::default()),
+        };
         self.next = run(&self.flow, &mut self.variables, context);
     }
 

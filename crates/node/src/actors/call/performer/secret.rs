@@ -13,7 +13,10 @@ impl State {
     /// Looks up the step of the action that begins. False if its flow is gone, because the call has left it meanwhile.
     pub(super) fn find_secret_step(&mut self) -> bool {
         let Some(place) = self.call.as_ref().and_then(|call| call.in_flow()) else { return false };
-        let Some(flow) = self.current_flow() else { return false };
+        let Some(mut flow) = self.current_flow() else { return false };
+        if flow.suspected_secrets().next().is_some() {
+            flow = Arc::new(Flow::clone(&flow).in_version(self.node.version()));
+        }
         let has_secrets = flow.has_secrets();
         let step = has_secrets.then(|| SecretFlowStep { flow, position: place.position.clone() });
         let before = std::mem::replace(&mut self.performer.secret, step);
@@ -27,6 +30,13 @@ impl State {
     pub(super) fn conceal(&self, mut result: IvrResult) -> IvrResult {
         let Some(SecretFlowStep { flow, position }) = &self.performer.secret else { return result };
         let seal = |input: &str| self.node.seal_input(&self.id.to_string(), input);
+        let is_misplaced = |digits: &str| flow.is_misplaced_secret(position, digits.len());
+        if matches!(&result, IvrResult::Digits { digits } if is_misplaced(digits))
+            || matches!(&result, IvrResult::Heard(said) if said.digits.as_deref().is_some_and(is_misplaced) && said.phrase.is_none())
+        {
+            // Too short for the step, and a request to repeat for a bot. So both ask again.
+            return IvrResult::Digits { digits: "*".to_owned() };
+        }
         let expected = position.bot_expects().cloned().unwrap_or_default();
         if let IvrResult::Heard(said) = &mut result
             && flow.has_secret_slot(&position.step)
