@@ -11,12 +11,18 @@ use crate::timeline::What;
 use crate::turn::Turn;
 use crate::{AgentId, Call, CallId, Center, Millis, QueueId, Record, RecordingId, Rejected, Reply};
 
-/// Messages of one queue that wait for somebody to deal with them. Full: the oldest waits no more.
-/// It stays in the records, and its recording where it is.
+/// Entries without a recording that wait in a queue's mailbox. Beyond that the oldest is closed, and stays in the records.
+/// Below version 7, voicemail counts too.
 pub const MESSAGES_OF_QUEUE_MAX: usize = 1_000;
 
 /// The same for a person's mailbox.
 const MESSAGES_OF_PERSON_MAX: usize = 200;
+
+/// Unhandled voicemail of one mailbox. Further callers are told that it is full.
+const VOICEMAIL_MAX: usize = 50_000;
+
+/// From this version on, only a person ends a voicemail's wait.
+const KEEPS_VOICEMAIL: u8 = 7;
 
 impl Center {
     /// The messages of a queue that nobody has dealt with, by name.
@@ -62,11 +68,7 @@ impl Center {
         let name = call.message().filter(|_| is_said || call.has_spoken())?;
         let place = call.in_flow()?;
         let Action::Record { queue, .. } = &place.act.action else { return None };
-        let queue =
-            match call.missed_by.as_ref().filter(|_| &*place.flow.name == PERSONAL_VOICEMAIL) {
-                Some(person) => QueueId::mailbox_of(person)?,
-                None => QueueId::parse(queue).ok()?,
-            };
+        let queue = call.mailbox(&place.flow.name, queue)?;
         let heard_ms = u64::from(place.position.offset_ms) + at.since_ms(place.heard_at);
         let message = Message {
             id: name.clone(),
@@ -87,16 +89,31 @@ impl Center {
         Some(name)
     }
 
-    /// Puts a message into its mailbox. In a full one, missed calls give way before voicemail.
+    /// What a caller gets in place of a recording for this mailbox, if it is full. The step then takes its `on_failure`.
+    pub(crate) fn refusal_if_full(&self, mailbox: &QueueId) -> Option<Action> {
+        let is_full =
+            self.version() >= KEEPS_VOICEMAIL && self.message_count(mailbox) >= VOICEMAIL_MAX;
+        is_full.then(|| {
+            let prompts = self.directory.built_in_prompts(
+                "The mailbox is full, and cannot take your message.",
+                "语音信箱已满，无法留言。",
+            );
+            Action::Play { prompts, barge_in: false }
+        })
+    }
+
+    /// Puts a message into its mailbox. Among too many entries without a recording, the oldest gives way.
     pub(crate) fn add_message(&mut self, turn: &mut Turn, message: Message) {
         let (name, queue) = (message.id.clone(), message.queue.clone());
         turn.outcome.records.push(Record::Message(Box::new(message.clone())));
         turn.outcome.touched.messages.insert((queue.clone(), name.clone()));
+        let keeps_voicemail = self.version() >= KEEPS_VOICEMAIL;
         let waiting = self.messages.entry(queue.clone()).or_default();
         waiting.insert(name.clone(), message);
         let max = queue.person().map_or(MESSAGES_OF_QUEUE_MAX, |_| MESSAGES_OF_PERSON_MAX);
-        if waiting.len() > max
-            && let Some(oldest) = waiting.values().min_by_key(|of| (of.is_voicemail(), of.left))
+        let limited = waiting.values().filter(|of| !(keeps_voicemail && of.is_voicemail()));
+        if limited.clone().count() > max
+            && let Some(oldest) = limited.min_by_key(|of| (of.is_voicemail(), of.left))
         {
             let oldest = oldest.id.clone();
             self.end_message(turn, &queue, oldest, None);
@@ -151,6 +168,14 @@ impl Center {
 }
 
 impl Call {
+    /// The mailbox of a step of this flow that records for `queue`.
+    pub(crate) fn mailbox(&self, flow: &str, queue: &str) -> Option<QueueId> {
+        match self.missed_by.as_ref().filter(|_| flow == PERSONAL_VOICEMAIL) {
+            Some(person) => QueueId::mailbox_of(person),
+            None => QueueId::parse(queue).ok(),
+        }
+    }
+
     /// The name of the message that the caller is leaving, and of its recording.
     pub(crate) fn message(&self) -> Option<RecordingId> {
         let act = self.act().filter(|act| matches!(act.action, Action::Record { .. }))?;
@@ -166,4 +191,32 @@ impl Call {
 
 fn audience_of(mailbox: &QueueId) -> Audience {
     mailbox.person().map_or(Audience::Everybody, Audience::Agent)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::flow::Prompt;
+    use crate::{NodeId, Party};
+
+    #[test]
+    fn a_full_mailbox_tells_the_caller_instead_of_recording() {
+        let (mut center, queue) = (Center::new(), QueueId::parse("sales").unwrap());
+        center.version = KEEPS_VOICEMAIL;
+        let call = CallId::new(NodeId(1), Millis(1), 0);
+        let leave = |center: &mut Center, number: usize| {
+            let id = RecordingId(format!("{call}-{number}").into());
+            let from = Party { number: "100".into(), name: None };
+            let (queue, left) = (queue.clone(), Millis(1));
+            let mailbox = center.messages.entry(queue.clone()).or_default();
+            mailbox.insert(id.clone(), Message { id, call, queue, from, left, length_ms: 1 });
+        };
+        (1..VOICEMAIL_MAX).for_each(|number| leave(&mut center, number));
+        assert_eq!(center.refusal_if_full(&queue), None);
+        leave(&mut center, 0);
+        let Some(Action::Play { prompts, .. }) = center.refusal_if_full(&queue) else { panic!() };
+        assert!(matches!(&prompts[0], Prompt::Text { text, .. } if text.contains("is full")));
+        center.version = 6;
+        assert_eq!(center.refusal_if_full(&queue), None);
+    }
 }

@@ -33,7 +33,7 @@ pub(super) struct MessagesQuery {
     queue: Option<String>,
     /// Of this kind only; `voicemail` by default.
     kind: MessageKindFilter,
-    /// `true`: also those in your own mailbox.
+    /// `true`: also those in your own mailbox. Administrators also get those of people who are suspended or have left.
     personal: bool,
     /// Those in this person's mailbox instead of those of queues. Only administrators may name somebody else.
     person: Option<String>,
@@ -80,6 +80,8 @@ pub(super) async fn list(
         }
         queues = Some(vec![queue]);
     }
+    let inherits = query.personal && query.person.is_none() && who.0.role == Role::Administrator;
+    let leavers = if inherits { leavers(&api) } else { Vec::new() };
     let limit = rows(query.limit);
     let after = query.after.as_deref().map(read_cursor).transpose()?;
     let kind = match query.kind {
@@ -89,12 +91,20 @@ pub(super) async fn list(
         MessageKindFilter::All => None,
     };
     // One more tells whether there is a next page.
-    let ask =
-        MessageQuery { queues, person, kind, waiting: query.waiting, after, limit: limit + 1 };
+    let waiting = query.waiting;
+    let ask = MessageQuery { queues, person, leavers, kind, waiting, after, limit: limit + 1 };
     let reader = reader(&api).await?;
     let found = reader.ask(move |from| messages(from, &ask)).await?;
     let cursor = |message: &MessageView| format!("{}-{}", message.left, message.id);
     Ok(Json(Page::of(found.into_iter(), limit, cursor)))
+}
+
+/// The people who are suspended or have left. Nobody would hear their voicemail unless administrators were shown it.
+fn leavers(api: &Api) -> Vec<String> {
+    let Some(node) = api.backend.running() else { return Vec::new() };
+    let config = &node.in_force().config;
+    let suspended = config.agent.iter().filter(|person| person.suspended).map(|of| &**of);
+    suspended.chain(&config.archive.agent).map(|person| person.id.to_string()).collect()
 }
 
 /// Whether somebody may open a person's mailbox.

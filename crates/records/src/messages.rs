@@ -37,7 +37,7 @@ pub struct MessageView {
     /// When it was handled, in Unix milliseconds; missing while it is unhandled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub handled: Option<u64>,
-    /// Who handled it; missing for a handled message that was dropped as the oldest of too many.
+    /// Who handled it; missing for an entry that was closed as the oldest of too many.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub handled_by: Option<String>,
 }
@@ -52,6 +52,8 @@ pub struct MessageQuery {
     pub queues: Option<Vec<String>>,
     /// Also those in this person's mailbox.
     pub person: Option<String>,
+    /// Also those in the mailboxes of these people, who are suspended or have left.
+    pub leavers: Vec<String>,
     /// Only of this kind. None: of all.
     pub kind: Option<MessageKind>,
     /// Whether they wait.
@@ -67,9 +69,11 @@ pub struct MessageQuery {
 /// # Errors
 /// The file cannot be read.
 pub fn messages(from: &Connection, ask: &MessageQuery) -> rusqlite::Result<Vec<MessageView>> {
-    let mailboxes = "iif(queue GLOB '@*', queue = '@' || ?1, ?2 IS NULL OR queue IN (SELECT value FROM json_each(?2)))";
+    let mailboxes = "iif(queue GLOB '@*', queue = '@' || ?1 OR substr(queue, 2) IN (SELECT value FROM json_each(?3)),
+        ?2 IS NULL OR queue IN (SELECT value FROM json_each(?2)))";
     let queues = ask.queues.as_ref().map(|queues| serde_json::json!(queues).to_string());
-    let values = vec![ask.person.clone().into(), queues.into()];
+    let leavers = serde_json::json!(ask.leavers).to_string();
+    let values = vec![ask.person.clone().into(), queues.into(), leavers.into()];
     let mut all = Conditions { texts: vec![mailboxes.into()], values };
     all.texts.extend(ask.kind.map(|kind| match kind {
         MessageKind::Voicemail => IS_VOICEMAIL.to_owned(),

@@ -310,6 +310,26 @@ fn a_note_alone_leaves_what_the_call_came_to() {
 }
 
 #[test]
+fn the_mailboxes_of_leavers_are_listed_beside_ones_own() {
+    let left = |(call, mailbox): (u64, &str)| {
+        Record::Message(Box::new(Message {
+            id: RecordingId(format!("{call:016x}-1").into()),
+            call: CallId(call),
+            queue: QueueId::parse(mailbox).unwrap(),
+            from: Party { number: "0100".into(), name: None },
+            left: Millis(NOON + call),
+            length_ms: 7_000,
+        }))
+    };
+    let (_folder, path) = kept(&[(1, "@admin"), (2, "@ana"), (3, "@ben")].map(left));
+    let (person, leavers) = (Some("admin".to_owned()), vec!["ben".to_owned()]);
+    let ask = MessageQuery { person, leavers, limit: 10, ..MessageQuery::default() };
+    let found = messages(&Reader::new(&path).connect().unwrap(), &ask).unwrap();
+    let owners = Vec::from_iter(found.into_iter().filter_map(|message| message.person));
+    assert_eq!(owners, ["ben", "admin"]);
+}
+
+#[test]
 fn messages_are_listed_by_queue_until_they_are_dealt_with_and_after() {
     let left = |call: u64, queue: &str| Message {
         id: RecordingId(format!("{:016x}-1", call).into()),

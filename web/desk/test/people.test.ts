@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 
-import { merge, questionsOf, repeatedExtension } from "../src/admin/people";
+import { merge, questionsOf, repeatedExtension, screen } from "../src/admin/people";
 
 const entries = {
   agent: [{ id: "ana", name: "Ana", password_hash: "(unchanged)", custom_role: "qa", queues: ["sales"] }],
@@ -60,4 +60,39 @@ test("queues are offered by name, and an extension that is taken is named with i
 
 test("an unknown role is named with its line", () => {
   expect(merge(entries, [{ ...blank, role: "boss" }])).toEqual({ line: 2, name: "boss" });
+});
+
+test("importing the list again lets no leaver in, under any of their names", () => {
+  const now = {
+    agent: [
+      { id: "cy", suspended: true },
+      { id: "di", login: "di.wu", suspended: true },
+      { id: "ed-2", login: "ed" },
+    ],
+  };
+  const archived = [{ id: "bo" }, { id: "007" }, { id: "fay", email: "Fay@example.org" }, { id: "ed" }];
+  const rows = [
+    ...["Bo", "7", "fay@example.org", "cy", "di", "ed", "gus"].map((id) => ({ ...blank, id, password: "first" })),
+    { ...blank, id: "E100", name: "Fay", email: "fay@example.org" },
+  ];
+  const { rows: passed, ...notes } = screen(now, archived, rows);
+  expect(passed.map(({ id }) => id)).toEqual(["ed", "gus"]);
+  expect(notes).toEqual({
+    left: ["Bo", "7", "fay@example.org", "Fay (E100)"],
+    staySuspended: ["cy", "di"],
+    keepPassword: ["ed"],
+    becomeSuspended: [],
+  });
+});
+
+test("only a new person gets the file's password, and an inactive row suspends", () => {
+  const rows = [
+    { ...blank, password: "first", suspended: true },
+    { ...blank, id: "bo", password: "first" },
+  ];
+  expect(screen(entries, [], rows)).toMatchObject({ keepPassword: ["ana"], becomeSuspended: ["ana"] });
+  expect(merge(entries, rows)).toHaveProperty("edits", [
+    { key: "agent", entry: 0, value: { ...entries.agent[0], suspended: true } },
+    { key: "agent", entry: 1, value: { id: "bo", password: "first" } },
+  ]);
 });

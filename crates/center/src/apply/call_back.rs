@@ -22,6 +22,10 @@ use crate::{
     Millis, Phase, QueueId, Role, Route, Side,
 };
 
+/// From this version on, another call from its number leaves a callback alone: colleagues share a switchboard's number, and
+/// the second caller may hang up before anybody answers.
+const KEEPS_CALLBACKS: u8 = 7;
+
 impl Center {
     /// What is next for a caller in a flow; nothing if that was to be called back, and they are let
     /// go.
@@ -209,15 +213,14 @@ impl Center {
         self.tell_call_back(turn, id);
     }
 
-    /// Who calls again while they are to be called back comes to the place that they kept. The call
-    /// that kept it is over.
+    /// Below [`KEEPS_CALLBACKS`], a call from a number that waits for a callback takes its place, and ends it.
     pub(super) fn takes_up_place(
         &mut self,
         turn: &mut Turn,
         id: CallId,
         queue: &QueueId,
     ) -> Option<(Index, Millis)> {
-        let call = self.calls.get(&id)?;
+        let call = self.calls.get(&id).filter(|_| self.version() < KEEPS_CALLBACKS)?;
         let number = Arc::clone(&call.caller.number);
         if call.direction != Direction::Inbound || call.caller.is_hidden() {
             return None;

@@ -108,8 +108,12 @@ impl Center {
         self.begin_built_in_flow(turn, id, MENU, text);
     }
 
-    /// Puts the message into the menu's prompts.
+    /// Puts the message into the menu's prompts, and records nothing for a full mailbox.
     pub(super) fn with_voicemail(&self, id: CallId, flow: &FlowKey, mut action: Action) -> Action {
+        if let Action::Record { queue, .. } = &action {
+            let mailbox = self.calls.get(&id).and_then(|call| call.mailbox(&flow.name, queue));
+            return mailbox.and_then(|mailbox| self.refusal_if_full(&mailbox)).unwrap_or(action);
+        }
         let call = self.calls.get(&id).filter(|_| &*flow.name == MENU);
         let (Some(call), Action::Collect { prompts, .. }) = (call, &mut action) else {
             return action;

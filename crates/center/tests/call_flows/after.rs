@@ -326,9 +326,8 @@ fn an_agent_of_the_queue_deals_with_a_message_and_every_desk_is_told() {
     assert!(matches!(script.tries(late), Err(Rejected::NoSuchMessage { .. })));
 }
 
-#[test]
-fn the_oldest_message_makes_place_when_too_many_wait() {
-    let mut script = Script::with(with_both());
+/// Leaves one more message than version 6 keeps. Returns those that wait, and whether the first is among them.
+fn overfills(mut script: Script) -> (usize, bool) {
     let mut first = None;
     for _ in 0..=MESSAGES_OF_QUEUE_MAX {
         script.now = script.now.plus_ms(1_000);
@@ -339,6 +338,15 @@ fn the_oldest_message_makes_place_when_too_many_wait() {
         first.get_or_insert(call);
     }
     let waiting = messages(&script);
-    assert_eq!(waiting.len(), MESSAGES_OF_QUEUE_MAX);
-    assert!(waiting.iter().all(|message| Some(message.call) != first));
+    (waiting.len(), waiting.iter().any(|message| Some(message.call) == first))
+}
+
+#[test]
+fn an_unhandled_voicemail_never_makes_room_for_a_newer_one() {
+    assert_eq!(overfills(Script::of_version(7, with_both())), (MESSAGES_OF_QUEUE_MAX + 1, true));
+}
+
+#[test]
+fn version_6_closes_the_oldest_voicemail_when_too_many_wait() {
+    assert_eq!(overfills(Script::of_version(6, with_both())), (MESSAGES_OF_QUEUE_MAX, false));
 }

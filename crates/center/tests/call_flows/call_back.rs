@@ -191,8 +191,25 @@ fn who_cannot_be_called_goes_on_in_the_flow() {
 }
 
 #[test]
-fn who_calls_again_comes_to_the_old_place() {
-    let mut script = Script::with(with_call_backs());
+fn a_callback_keeps_its_place_when_a_colleague_calls_from_the_same_number() {
+    let mut script = Script::of_version(7, with_call_backs());
+    let promised = script.dials("sales");
+    lets_go(&mut script, promised);
+    let colleague = script.dials("sales");
+    let place = |script: &Script, call| script.center.position(script.call(call)).unwrap().0;
+    assert_eq!((place(&script, promised), place(&script, colleague)), (1, 2));
+    script.caller_hangs_up(colleague);
+    assert_eq!(script.call(promised).phase_name(), "to be called back");
+    let another = script.dials("sales");
+    lets_go(&mut script, another);
+    script.is_ready("ana");
+    assert_eq!(script.offered_to(promised).as_deref(), Some("ana"));
+    assert_eq!(script.call(another).phase_name(), "to be called back");
+}
+
+#[test]
+fn in_version_6_who_calls_again_comes_to_the_old_place() {
+    let mut script = Script::of_version(6, with_call_backs());
     let first = script.dials("sales");
     let ticket = script.ticket(first);
     lets_go(&mut script, first);

@@ -98,6 +98,23 @@ fn calling_back_clears_an_entry_when_the_customer_answers() {
 }
 
 #[test]
+fn from_version_7_a_persons_voicemail_takes_no_room_and_never_gives_way() {
+    let mut all = extensions();
+    forwarding_of(&mut all, "ana").voicemail = true;
+    let mut script = Script::of_version(7, extensions());
+    script.gives(Command::Configure(Box::new(all)));
+    for number in 1_000..=1_200 {
+        let call = script.dials_from(&number.to_string(), "ana");
+        script.leaves_voicemail(call);
+    }
+    let missed = script.dials_from("2000", "ana");
+    script.caller_hangs_up(missed);
+    let entries = script.mailbox("@ana");
+    assert_eq!(entries.len(), 202);
+    assert_eq!([&entries[0], &entries[201]], ["voicemail 1000", "missed-call 2000"]);
+}
+
+#[test]
 fn in_a_full_mailbox_missed_calls_give_way_before_voicemail() {
     let mut script = Script::changed(|all| forwarding_of(all, "ana").voicemail = true);
     let spoke = script.dials("ana");

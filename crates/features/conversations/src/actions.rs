@@ -150,6 +150,7 @@ impl ConversationUpdate<'_> {
     }
 
     fn hands(&mut self, agent: &str, note: Message, reserves: bool) -> Step {
+        self.require_active(agent)?;
         if reserves && self.it.kind == ChannelKind::Chat && self.it.visitor_left.is_none() {
             return refuse(ErrorCode::NotFound, format!("{agent} is not signed in"));
         }
@@ -177,6 +178,7 @@ impl ConversationUpdate<'_> {
 
     /// Tells a colleague. It stays in their list until they have read it.
     pub(super) fn mention(&mut self, person: String) -> Step {
+        self.require_active(&person)?;
         self.follows(&person)?;
         if self.tx.version()? >= 5 {
             self.it.colleagues.insert(person.clone());

@@ -72,6 +72,8 @@ pub enum ConversationCommand {
     Prefer(Box<Preferences>),
     /// What came of a caller's questions to the bot. Since version 6.
     BotFeedback(Vec<(String, Feedback)>),
+    /// These people were suspended or removed when the log was at `seen`. Since version 7.
+    SetLeavers { people: BTreeSet<String>, seen: i64 },
 }
 
 /// What a service says.

@@ -23,6 +23,7 @@ tandem_protocol::errors! {
     pub(crate) inbox_minutes_invalid(name, limit): BadRequest, "“{name}” needs a time from 1 to {limit} minutes", "“{name}”的时间须在 1 到 {limit} 分钟之间";
     pub(crate) inbox_rule_does_nothing(name): BadRequest, "the rule “{name}” has no action", "规则“{name}”没有任何操作";
     pub(crate) inbox_reference_unknown(name, missing): BadRequest, "“{name}” names {missing}, which does not exist", "“{name}”引用的 {missing} 不存在";
+    pub(crate) colleague_has_left(person): Conflict, "{person} is suspended or has left: choose somebody else", "{person} 已停用或已离职，请选择其他人";
     pub(crate) conversation_taken(holder): Conflict, "{holder} has this conversation", "{holder} 正在处理此会话";
     pub(crate) conversation_too_many_followers(limit): TooLarge, "at most {limit} people follow a conversation", "一个会话最多 {limit} 人关注";
     pub(crate) snooze_time_invalid(): BadRequest, "a conversation wakes in the future, and within a year", "提醒时间须在未来一年以内";

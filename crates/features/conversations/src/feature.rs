@@ -204,14 +204,14 @@ impl Service for Conversations {
 
     fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {
         let setup = Box::new(Setup::of(of.config, of.directory));
-        let differs = *setup != Setup::latest(db)?;
-        let key = format!("{:032x}", rand::random::<u128>());
-        Ok(differs.then(|| {
-            tandem_store::entry::<Self>(
-                None,
-                &ConversationCommand::SetUp { setup, seen: of.seen, key },
-            )
-        }))
+        let command = if *setup == Setup::latest(db)? {
+            crate::leavers::command(db, of)?
+        } else {
+            // The job leader looks again after each change, and then brings the leavers.
+            let key = format!("{:032x}", rand::random::<u128>());
+            Some(ConversationCommand::SetUp { setup, seen: of.seen, key })
+        };
+        Ok(command.map(|command| tandem_store::entry::<Self>(None, &command)))
     }
 
     fn fingerprint(&self, config: &Config) -> Vec<u8> {

@@ -29,6 +29,7 @@ mod http;
 mod identity;
 mod incoming;
 pub mod interaction;
+mod leavers;
 pub mod live;
 mod mail;
 mod migration;
@@ -87,7 +88,10 @@ impl Rules for Conversations {
     const NAME: &str = conversation::SUBJECT;
     const SCHEMA: &str = include_str!("schema.sql");
     const SUBSCRIBER: Option<tandem_store::bus::Subscriber> = Some(subscriber::handle);
-    const JOBS: &[JobKind] = &[JobKind::of::<migration::UnlinkCopiedCustomers>()];
+    const JOBS: &[JobKind] = &[
+        JobKind::of::<migration::UnlinkCopiedCustomers>(),
+        JobKind::of::<leavers::ReturnConversations>(),
+    ];
     const MIGRATIONS: &[tandem_store::Migration] = &[migration::START];
     type Command = Entry;
     type Output = ConversationResult;
@@ -107,6 +111,7 @@ impl Rules for Conversations {
             | Entry::OptOut { .. } => Care::Once,
             Entry::Delete { .. } => Care::OfAdministrator,
             Entry::SetUp { .. }
+            | Entry::SetLeavers { .. }
             | Entry::Hear { .. }
             | Entry::Sign { .. }
             | Entry::Presence { .. }
@@ -120,6 +125,7 @@ impl Rules for Conversations {
     fn describe(entry: &Entry) -> (String, String) {
         match entry {
             Entry::SetUp { .. } => ("set-up".to_owned(), String::new()),
+            Entry::SetLeavers { .. } => ("set-leavers".to_owned(), String::new()),
             Entry::Hear { channel, .. } => ("hear".to_owned(), channel.clone()),
             Entry::Sign { channel, .. } => ("sign".to_owned(), channel.clone()),
             Entry::Act { number, act, .. } => (word(&act.verb), number.to_string()),
@@ -143,6 +149,9 @@ impl Rules for Conversations {
         match entry {
             Entry::SetUp { setup, seen, key } => {
                 Ok(setup.write(tx, seen, &key).map(|()| Default::default())?)
+            }
+            Entry::SetLeavers { people, seen } => {
+                leavers::set(tx, &people, seen).map(|()| Default::default())
             }
             Entry::Hear { channel, news, cursor } => incoming::hear(tx, &channel, news, cursor),
             Entry::Sign { channel, address, typing, read } => {

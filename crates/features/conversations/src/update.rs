@@ -273,7 +273,7 @@ impl<'a> ConversationUpdate<'a> {
                 (self.it.queue, preferred) = (queue, None);
                 self.lifecycle.needs.clear();
             }
-            match agent {
+            match self.if_active(agent)? {
                 Some(agent) if self.medium() == Medium::Mail => return self.reserve(&agent),
                 // Somebody who waits in a chat cannot wait for one person.
                 agent => preferred = agent.or(preferred),

@@ -136,7 +136,11 @@ impl OrderUpdate<'_> {
             Verb::Assign => {
                 let unit =
                     self.setup.unit(act.unit.as_deref()).filter(|unit| unit.takes(&order.kind));
-                self.assign(order, unit.ok_or_else(errors::order_unit_wrong)?, &act.text)?;
+                let unit = unit.ok_or_else(errors::order_unit_wrong)?;
+                if self.setup.is_deserted(unit) {
+                    return Err(errors::order_unit_deserted().into());
+                }
+                self.assign(order, unit, &act.text)?;
             }
             Verb::Sign => (order.state, order.handler) = (OrderState::Working, by),
             Verb::Advance => {

@@ -34,7 +34,9 @@ pub(super) fn set_up(
     tx.publish(0, "set-up", &Audience { watching: watching.collect(), ..Audience::default() })?;
     let has_lost_units =
         before.units.iter().any(|unit| setup.unit(Some(unit.id.as_str())).is_none());
-    if has_lost_units || before.calendars != setup.calendars {
+    let has_lost_people = !setup.leavers.is_empty()
+        && (before.units != setup.units || !setup.leavers.is_subset(&before.leavers));
+    if has_lost_units || has_lost_people || before.calendars != setup.calendars {
         recount(tx)?;
     }
     Ok(OrderResult { version: tx.index, ..OrderResult::default() })
@@ -65,7 +67,7 @@ impl OrderUpdate<'_> {
             self.step(number, "orphaned", order.unit.as_deref().unwrap_or_default(), "")?;
             self.unassign(&mut order)?;
             self.commit(&mut order, "orphaned")?;
-        } else {
+        } else if !self.take_from_leavers(&mut order)? {
             self.save(&mut order)?;
         }
         if order.due.at != before {

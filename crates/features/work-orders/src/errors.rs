@@ -15,6 +15,7 @@ tandem_protocol::errors! {
     pub(crate) order_text_needed(verb): BadRequest, "{verb} needs a text", "请填写说明";
     pub(crate) order_changed(number): Conflict, "order {number} has just been changed by somebody else: read it again", "工单 {number} 刚被其他人修改，请刷新后重试";
     pub(crate) order_state_wrong(number, state, verb): WrongState, "order {number} is {state}: {verb} is not possible now", "工单 {number} 当前的状态不允许此操作";
+    pub(crate) order_unit_deserted(): Conflict, "all members of this unit are suspended: choose another unit", "该承办单位的人员均已停用，请选择其他单位";
     pub(crate) order_return_too_late(): WrongState, "the time to return it is over: ask a dispatcher to retract it", "已超过退单期限，请联系派单员撤回";
     pub(crate) order_extension_too_late(): WrongState, "more time is asked for before the time is over", "须在期限届满前申请延期";
     pub(crate) order_text_too_long(what, characters, max): TooLarge, "{what} has {characters} characters, at most {max} are kept", "内容有 {characters} 个字符，最多 {max} 个";

@@ -43,6 +43,11 @@ const EVENTS: &[(&str, &str)] = &[
     ("withdrawn", "The partner that sent the order has withdrawn it."),
     ("undelivered", "A message to a partner could not be delivered."),
     ("orphaned", "The order's unit was removed from the configuration."),
+    (
+        "released",
+        "The order's handler was suspended or removed, so its unit has to sign for it again.",
+    ),
+    ("deserted", "Nobody is left in the order's unit, so it has returned to the dispatcher."),
     ("recounted", "A new calendar has changed the due date."),
     ("erased", "The order's content was erased."),
     ("set-up", "Types, units or calendars have changed. `about` is 0."),

@@ -133,7 +133,8 @@ impl Service for Orders {
     }
 
     fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {
-        let setup = Box::new(Setup::of(of.config, of.directory).in_centre_zone(of.config));
+        let setup = Setup::of(of.config, of.directory).in_centre_zone(of.config);
+        let setup = Box::new(setup.with_staff(db, of)?);
         let differs = *setup != Setup::latest(db)?.1;
         Ok(differs.then(|| {
             tandem_store::entry::<Self>(None, &OrderCommand::SetUp { setup, seen: of.seen })

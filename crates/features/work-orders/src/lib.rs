@@ -45,6 +45,7 @@ pub mod saved_views;
 pub mod setup;
 pub mod shared;
 pub mod sheets;
+mod staff;
 mod step;
 mod subscriber;
 #[cfg(test)]

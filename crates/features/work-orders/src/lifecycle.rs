@@ -79,6 +79,9 @@ impl OrderUpdate<'_> {
 
     /// The unit's clock starts; the caller's goes on, also if it had stopped.
     pub(super) fn assign(&self, order: &mut WorkOrder, unit: &Unit, words: &str) -> Step {
+        if self.setup.is_deserted(unit) {
+            return self.leave_deserted(order, unit);
+        }
         let (terms, at) = (self.terms(order)?, self.tx.at);
         self.unanswer(order)?;
         if order.unit.as_deref() != Some(unit.id.as_str()) {
@@ -243,7 +246,8 @@ impl OrderUpdate<'_> {
         if let Some(unit) =
             self.setup.unit(order.unit.as_deref()).filter(|_| on == Occasion::Escalation)
         {
-            audience.asked.extend(unit.leaders.iter().map(ToString::to_string));
+            let leaders = unit.leaders.iter().map(ToString::to_string);
+            audience.asked.extend(leaders.filter(|id| !self.setup.leavers.contains(id)));
         }
         self.tx.publish(order.number, &tandem_protocol::words::word(&on), &audience)?;
         self.notify(order, on, &audience.asked)

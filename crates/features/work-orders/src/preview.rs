@@ -10,8 +10,8 @@ use tandem_settings::config::orders::{OrderType, Unit};
 tandem_center::diagnostics! {
     will_leave_orders(name, count): "Open work orders of {name}: {count}.", "{name} 还有 {count} 个工单未办结。";
     will_empty_unit(name, count):
-        "Nobody will be left in the unit {name}, which still gets orders. Its open orders: {count}.",
-        "承办单位 {name} 将没有人员，但仍会收到工单。其未办结工单：{count} 个。";
+        "Nobody will be left in the unit {name}. Its open orders: {count}.",
+        "承办单位 {name} 将没有人员。其未办结工单：{count} 个。";
     will_expire_orders(name, days, count):
         "New orders of the type {name} will be deleted {days} days after they are closed. Existing ones ({count}) keep their period.",
         "{name} 类型的新工单将在办结 {days} 天后删除。现有的 {count} 个工单仍按原期限保留。";

@@ -1,6 +1,6 @@
 //! What was configured of work orders, as the records keep it: all that an entry needs, and no secret.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
@@ -14,6 +14,7 @@ use tandem_store::{all, of_json};
 use super::due::Workdays;
 use super::order::WorkOrder;
 use super::sales;
+use super::staff::Addresses;
 
 /// The key of the centre's time zone among the calendars, none of which has an empty name.
 const CENTRE: &str = "";
@@ -27,6 +28,12 @@ pub struct Setup {
     pub units: Vec<Unit>,
     pub(super) partners: BTreeMap<String, Terms>,
     pub(super) calendars: BTreeMap<String, Workdays>,
+    /// The members of units, and the handlers of open orders, who are suspended or removed. Since version 7.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) leavers: BTreeSet<String>,
+    /// Where the members of units get notices; empty unless a channel sends them any. Since version 7.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) addresses: BTreeMap<String, Addresses>,
 }
 
 /// What is agreed with a partner.
@@ -57,6 +64,7 @@ impl Setup {
             units: config.unit.clone(),
             partners: config.partner.iter().map(|of| (of.id.to_string(), terms(of))).collect(),
             calendars: calendars.collect(),
+            ..Self::default()
         }
     }
 

@@ -25,12 +25,20 @@ use super::due::{Due, Workdays};
 use super::order::{self, Extension, MERGED, OrderState, WorkOrder};
 use super::rights::Person;
 use super::setup::Setup;
+use super::staff::KNOWS_STAFF;
 use crate::errors;
 
 /// The deadline at which a closed order is deleted.
 pub(super) const FORGET: &str = "forget";
 
 pub(super) type Step = Result<(), Failure>;
+
+/// Whom a notice is meant for.
+#[derive(Clone, Copy)]
+enum Recipient<'a> {
+    Requester,
+    Staff(&'a BTreeSet<String>),
+}
 
 /// One entry at work.
 pub(super) struct OrderUpdate<'a> {
@@ -225,7 +233,8 @@ impl<'a> OrderUpdate<'a> {
             false => unit.offices.contains(&office) && unit.takes(&order.kind),
         });
         let opener = order.opened_by.as_deref().filter(|_| office == Office::Agent);
-        units.flat_map(|unit| unit.members()).chain(opener).map(str::to_owned).collect()
+        let people = units.flat_map(|unit| unit.members()).chain(opener);
+        people.filter(|id| !self.setup.leavers.contains(*id)).map(str::to_owned).collect()
     }
 
     /// Who is told of an order when these offices have to do something. For one that nobody has, supervisors do.
@@ -254,7 +263,7 @@ impl<'a> OrderUpdate<'a> {
         if self.tx.version()? >= 5 && order.concealed {
             order.answer = order.answer.as_ref().map(|answer| order.masked(answer));
         }
-        self.notices(&order, on, &json!({ "people": people, "unit": order.unit }))
+        self.notices(&order, on, Recipient::Staff(people))
     }
 
     /// The same to the caller, if there is a way to. Of parts the parent speaks.
@@ -263,20 +272,22 @@ impl<'a> OrderUpdate<'a> {
         if order.parent.is_some() || who.phone.is_none() && who.email.is_none() {
             return Ok(());
         }
-        self.notices(
-            order,
-            on,
-            &json!({ "name": who.name, "phone": who.phone, "email": who.email }),
-        )
+        self.notices(order, on, Recipient::Requester)
     }
 
-    fn notices(&self, order: &WorkOrder, on: Occasion, to: &serde_json::Value) -> Step {
-        let terms = self.terms(order)?;
+    fn notices(&self, order: &WorkOrder, on: Occasion, recipient: Recipient<'_>) -> Step {
+        let (terms, who) = (self.terms(order)?, &order.reporter);
+        let to = match recipient {
+            Recipient::Requester => {
+                json!({ "name": who.name, "phone": who.phone, "email": who.email })
+            }
+            Recipient::Staff(people) => json!({ "people": people, "unit": order.unit }),
+        };
         for notice in
             terms.kind.notice.iter().filter(|notice| notice.on == on && !self.is_quiet.get())
         {
             let Some(name) = &notice.partner else {
-                self.by_channel(order, notice, &terms)?;
+                self.by_channel(order, (notice, recipient), &terms)?;
                 continue;
             };
             let Some(partner) = self.setup.partners.get(name.as_str()) else { continue };
@@ -291,7 +302,12 @@ impl<'a> OrderUpdate<'a> {
     }
 
     /// Nothing where the caller has no address of that kind; else the history says if it could not be written.
-    fn by_channel(&self, order: &WorkOrder, notice: &OrderNotice, terms: &Terms) -> Step {
+    fn by_channel(
+        &self,
+        order: &WorkOrder,
+        (notice, recipient): (&OrderNotice, Recipient<'_>),
+        terms: &Terms,
+    ) -> Step {
         let values = [
             ("number", order.number.to_string()),
             ("due", terms.workdays.date(order.due.at - 1).to_string()),
@@ -306,6 +322,11 @@ impl<'a> OrderUpdate<'a> {
         };
         let who = &order.reporter;
         let is_confidential = order.concealed || terms.kind.confidential;
+        if let Recipient::Staff(people) = recipient
+            && self.tx.version()? >= KNOWS_STAFF
+        {
+            return self.send_to_staff((order.number, notice.on), people, &new, is_confidential);
+        }
         let before = replies::newest_message(self.tx.db)?;
         let why = tandem_conversations::notify(
             self.tx,

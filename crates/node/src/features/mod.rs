@@ -4,16 +4,17 @@ mod bot;
 mod steps;
 
 use std::any::Any;
+use std::collections::BTreeSet;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex};
 
 use rusqlite::Connection;
-use tandem_center::Directory;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::entry::Entry;
 use tandem_center::flow::{BotTurn, Expected, Flow, StepName, Utterance};
 use tandem_center::objects::ObjectKey;
 use tandem_center::task::Roster;
+use tandem_center::{AgentId, Directory};
 pub use tandem_history::declaration;
 use tandem_protocol::alarm::{Alarm, Kind};
 use tandem_settings::config::Config;
@@ -186,6 +187,20 @@ pub struct Configured<'a> {
     pub directory: &'a Directory,
     /// The index of the log at which it was read, so that a late command cannot undo a newer one.
     pub seen: i64,
+}
+
+impl<'a> Configured<'a> {
+    /// A test for the ids of people who can be given no work, because they are suspended or no longer exist.
+    pub fn has_left(&self) -> impl Fn(&str) -> bool + use<'a> {
+        let suspended = self.config.agent.iter().filter(|person| person.suspended);
+        let suspended = BTreeSet::from_iter(suspended.map(|person| person.id.as_str()));
+        let people = &self.directory.agents;
+        // A program's name has a colon, and is never in the directory.
+        move |id: &str| {
+            suspended.contains(id)
+                || !id.contains(':') && AgentId::parse(id).is_ok_and(|id| !people.contains_key(&id))
+        }
+    }
 }
 
 /// The features of a node.

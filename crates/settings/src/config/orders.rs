@@ -294,7 +294,7 @@ pub struct OrderNotice {
     pub on: Occasion,
     /// The partner that gets it.
     pub partner: Option<Name>,
-    /// Or the channel by which it goes to the caller: to their mail address or their number.
+    /// Or the channel by which it goes to those whom `on` names: to the caller's address, or to each person's `email` or `mobile`.
     pub channel: Option<Name>,
     /// With a channel: a template, in place of `text`.
     pub template: Option<Name>,

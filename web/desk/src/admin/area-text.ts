@@ -104,6 +104,19 @@ export const area = {
     "The import has stopped. People saved: {count}. You can import the file again.",
     "导入已停止，已保存 {count} 人。可以重新导入此文件。",
   ],
+  adminImportLeft: [
+    "Not imported, because they have left: {count}. If somebody has returned, restore them under Archive.",
+    "{count} 人已离职，不会导入。如已返岗，请在归档中恢复。",
+  ],
+  adminImportStaySuspended: [
+    "Not changed, because they are suspended: {count}. Only their own form lets them back in.",
+    "{count} 人已停用，不会修改。如需启用，请在其表单中操作。",
+  ],
+  adminImportKeepPassword: [
+    "Existing people who keep their password: {count}. The file's passwords are only for new people.",
+    "{count} 名现有人员保留原密码。文件中的密码仅用于新人员。",
+  ],
+  adminImportBecomeSuspended: ["Will be suspended, as the file says: {count}.", "{count} 人将按文件内容停用。"],
   adminExtensionRepeated: [
     "Line {line}: {name} has the extension {extension} already. Correct the file, and choose it again.",
     "第 {line} 行：分机号 {extension} 已属于 {name}。请修改文件后重新选择。",

@@ -8,11 +8,44 @@ import { useText } from "../context";
 import { ImportButton } from "../imports/button";
 import { useCall } from "../routes";
 import { Catalog, useCatalog } from "./objects";
-import { changesOf, merge, questionsOf, repeatedExtension } from "./people";
+import { changesOf, merge, questionsOf, repeatedExtension, type Screened, screen } from "./people";
 import { useSave } from "./save";
 
 /** Changes in one request, and passwords, which take a node some time to hash. */
 const [CHANGES_MAX, PASSWORDS_MAX] = [1_000, 200];
+
+/** Names that one line of the preview lists. */
+const NAMES_MAX = 100;
+
+const NOTES = [
+  ["left", "adminImportLeft"],
+  ["staySuspended", "adminImportStaySuspended"],
+  ["keepPassword", "adminImportKeepPassword"],
+  ["becomeSuspended", "adminImportBecomeSuspended"],
+] as const;
+
+function screened(catalog: Catalog, people: Http.PersonRow[]): Screened {
+  const archived = (catalog.kinds["agent"] ?? []).filter((person) => person.archived);
+  return screen(
+    catalog.entries,
+    archived.map(({ id, value }) => ({ ...value, id })),
+    people,
+  );
+}
+
+/** Says whom the import leaves alone, and whom it suspends. */
+function Notes({ found }: { found: Screened }): ReactElement[] {
+  const { t } = useText();
+  return NOTES.filter(([list]) => found[list].length > 0).map(([list, text]) => (
+    <Alert
+      key={list}
+      type="info"
+      showIcon
+      title={t(text, { count: found[list].length })}
+      description={found[list].slice(0, NAMES_MAX).join(", ") + (found[list].length > NAMES_MAX ? ", …" : "")}
+    />
+  ));
+}
 
 /** `done` gets the ids of the people in the file. */
 export function PeopleImport({ done }: { done: (ids: string[]) => void }): ReactElement {
@@ -20,8 +53,9 @@ export function PeopleImport({ done }: { done: (ids: string[]) => void }): React
   const { message } = App.useApp();
   const [catalog, call, { save }] = [useCatalog(), useCall(), useSave()];
 
-  async function take({ people }: Http.PeopleFile, answers: Record<string, string>): Promise<void> {
+  async function take(file: Http.PeopleFile, answers: Record<string, string>): Promise<void> {
     const now = new Catalog((await call("GET /configuration/objects", {})).kinds);
+    const people = screened(now, file.people).rows;
     const merged = merge(now.entries, people, { agent: now.taken("agent"), team: now.taken("team") }, answers);
     if ("line" in merged) throw new Error(t("peopleUnknown", merged));
     const { edits, withoutPassword, ...counts } = merged;
@@ -45,9 +79,13 @@ export function PeopleImport({ done }: { done: (ids: string[]) => void }): React
       label={t("peopleImport")}
       route="/api/v1/configuration/people"
       limitMib={8}
-      ask={({ people }) => questionsOf(catalog.entries, people)}
+      ask={({ people }) => questionsOf(catalog.entries, screened(catalog, people).rows)}
+      summary={({ people }) => {
+        const found = screened(catalog, people);
+        return { count: found.rows.length, notes: <Notes found={found} /> };
+      }}
       question={({ people }) => {
-        const repeated = repeatedExtension(catalog.entries, people);
+        const repeated = repeatedExtension(catalog.entries, screened(catalog, people).rows);
         return repeated && <Alert type="error" showIcon title={t("adminExtensionRepeated", repeated)} />;
       }}
       run={(_path, _file, preview, answers) => take(preview, answers)}

@@ -39,6 +39,62 @@ function presetOf(role: string): string | undefined {
   return Object.keys(PRESETS).find((preset) => [preset, ...(PRESETS[preset] ?? [])].includes(role.toLowerCase()));
 }
 
+/** What an import does with the rows of known people. Each list has names. */
+export interface Screened {
+  /** The rows to import. */
+  rows: Http.PersonRow[];
+  left: string[];
+  staySuspended: string[];
+  keepPassword: string[];
+  becomeSuspended: string[];
+}
+
+/** The place among `people` of the person with a row's login. */
+function placesOf(people: Entry[], rows: Http.PersonRow[]): (login: string) => number | undefined {
+  const places = new Map(people.map((person, place) => [loginOf(person), place]));
+  const spellings = new Map([...places.keys()].map((id) => [spelling(id), id]));
+  for (const { id } of rows) if (/^0\d+$/.test(id)) spellings.delete(spelling(id));
+  return (login) => places.get(login) ?? places.get(spellings.get(login.toLowerCase()) ?? login);
+}
+
+/** Finds a person by login, or else by a former login or their address: a file may be older than a change of name. */
+function finderOf(people: Entry[], rows: Http.PersonRow[]): (row: Http.PersonRow) => Entry | undefined {
+  const placeOf = placesOf(people, rows);
+  const known = new Map(
+    people.flatMap((person) =>
+      [person["id"], person["email"], loginOf(person)].flatMap((key) =>
+        key ? [[String(key).toLowerCase(), person] as const] : [],
+      ),
+    ),
+  );
+  return ({ id, email }) =>
+    people[placeOf(id) ?? -1] ?? known.get(id.toLowerCase()) ?? known.get(email?.toLowerCase() ?? "");
+}
+
+/** A file lets nobody back in who has left or is suspended. `merge` sets only the passwords of new people. */
+export function screen(entries: Entries, archived: Entry[], rows: Http.PersonRow[]): Screened {
+  const people = listOf(entries, "agent");
+  const suspended = people.filter((person) => person["suspended"]);
+  const [placeOf, findSuspended, findArchived] = [
+    placesOf(people, rows),
+    finderOf(suspended, rows),
+    finderOf(archived, rows),
+  ];
+  const found: Screened = { rows: [], left: [], staySuspended: [], keepPassword: [], becomeSuspended: [] };
+  for (const row of rows) {
+    const person = people[placeOf(row.id) ?? -1];
+    const name = row.name ? `${row.name} (${row.id})` : row.id;
+    if (person ? person["suspended"] : findSuspended(row)) found.staySuspended.push(name);
+    else if (!person && findArchived(row)) found.left.push(name);
+    else {
+      if (row.suspended) found.becomeSuspended.push(name);
+      if (person && row.password) found.keepPassword.push(name);
+      found.rows.push(row);
+    }
+  }
+  return found;
+}
+
 /** Words that one question lists, as on the node. */
 const WORDS_MAX = 100;
 
@@ -99,7 +155,7 @@ export function changesOf(catalog: Catalog, edits: Edit[]): Http.ObjectChange[] 
   ];
 }
 
-/** Teams that do not exist are made. An unknown role or queue without an answer gives its line instead. */
+/** Takes the rows that `screen` has passed. Teams that do not exist are made. An unknown role or queue without an answer gives its line instead. */
 export function merge(
   entries: Entries,
   rows: Http.PersonRow[],
@@ -107,26 +163,23 @@ export function merge(
   answers: Record<string, string> = {},
 ): Merged | { line: number; name: string } {
   const [people, teams] = [listOf(entries, "agent"), [...listOf(entries, "team")]];
-  const places = new Map(people.map((person, place) => [loginOf(person), place]));
+  const placeOf = placesOf(people, rows);
   const taken = [...idsOf(entries, "agent"), ...(removed["agent"] ?? [])];
   const merged: Merged = { edits: [], added: 0, changed: 0, teams: 0, withoutPassword: 0 };
-  const spellings = new Map([...places.keys()].map((id) => [spelling(String(id)), String(id)]));
-  for (const { id } of rows) if (/^0\d+$/.test(id)) spellings.delete(spelling(id));
   for (const { line, id: login, name, password, team, queues, email, extension, suspended, ...row } of rows) {
     const role = answers[keyOf("role", row.role)] ?? row.role;
-    const place = places.get(login) ?? places.get(spellings.get(login.toLowerCase()) ?? login);
+    const place = placeOf(login);
     const base = people[place ?? -1] ?? withLogin({ id: idForLogin(login, taken) }, login);
     const id = String(base["id"]);
     taken.push(id);
     const person: Entry = {
       ...base,
       ...(name && { name }),
-      ...(password && { password }),
+      ...(password && place === undefined && { password }),
       ...(email && { email }),
       ...(extension && { extension }),
       ...(suspended && { suspended }),
     };
-    if (password) delete person["password_hash"];
     if (role) {
       const custom = find(listOf(entries, "custom_role"), role);
       const preset = presetOf(role);
@@ -165,7 +218,7 @@ export function merge(
       value: withSafeScope(base, person),
     });
     merged[place === undefined ? "added" : "changed"] += 1;
-    merged.withoutPassword += Number(place === undefined && !password);
+    merged.withoutPassword += Number(place === undefined && !password && !suspended);
   }
   return merged;
 }

@@ -21,6 +21,8 @@ interface Props<R> {
   ask?: (preview: R) => Http.ImportQuestion[];
   /** What the feature has to ask before the import. `again` repeats the preview. */
   question?: (preview: R, again: () => void) => ReactNode;
+  /** For a feature that leaves out rows by itself: how many it imports, and what it says of the others. */
+  summary?: (preview: R) => { count: number; notes: ReactNode };
   job?: Job | undefined;
 }
 
@@ -39,6 +41,7 @@ function Confirmation<R extends Previewed>({
   run,
   job,
   question,
+  summary,
   sheet,
   file,
 }: Props<R> & { sheet: Spreadsheet<R>; file: File }): ReactElement {
@@ -46,7 +49,8 @@ function Confirmation<R extends Previewed>({
   const { isBusy, error, does } = useWork();
   const { report, path } = sheet;
   const close = (): void => sheet.choose(undefined);
-  const count = (report?.file?.sheets ?? []).reduce((sum, { accepted }) => sum + accepted, 0);
+  const own = sheet.preview && summary?.(sheet.preview);
+  const count = own?.count ?? (report?.file?.sheets ?? []).reduce((sum, { accepted }) => sum + accepted, 0);
   const asked = sheet.preview && question?.(sheet.preview, sheet.again);
   const confirm = report && !asked && (
     <Button
@@ -66,6 +70,7 @@ function Confirmation<R extends Previewed>({
         {job && <JobProgress job={job} />}
         <Wrong error={error} />
         {asked}
+        {own?.notes}
         <FilePreview of={sheet} isLocked={isBusy} />
       </div>
     </Drawer>

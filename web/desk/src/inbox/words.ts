@@ -31,6 +31,7 @@ export const EVENTS: Record<string, Pair> = {
   moved: ["Transferred to", "已转接到"], snoozed: ["Snoozed", "已挂起"], woke: ["Snooze ended", "挂起结束"], closed: ["Closed", "已结束"],
   reopened: ["Reopened", "已重新打开"], merged: ["Merged", "已合并"], joined: ["Joined", "已加入"], called: ["The customer started a call from the chat", "客户从网页发起通话"],
   redirected: ["Replies now go to", "回复改为发往"], unlinked: ["Customer details copied from an earlier conversation were removed", "已移除从先前会话复制的客户信息"],
+  "passed-over": ["Skipped, because they are suspended or have left:", "已跳过停用或离职的人员："],
   "opted-out": ["The customer opted out", "客户已退订"],
   undelivered: ["Reopened because a reply was not delivered", "回复未送达，会话已重新打开"], rule: ["Rule applied:", "已执行规则："],
   "rule-reply-withheld": ["The rule's automatic reply was not sent", "规则的自动回复未发送"], rated: ["The customer's rating out of 5:", "客户评分（满分 5 分）："],

@@ -17,6 +17,7 @@ export const KINDS: Record<string, Key> = {
   "order-import": "jobOrderImport",
   "order-recount": "jobOrderRecount",
   "protect-reporters": "jobProtectReporters",
+  "return-conversations": "jobReturnConversations",
   "unlink-copied-customers": "jobUnlinkCustomers",
   "sales-import": "jobSalesImport",
   "question-import": "jobQuestionImport",

@@ -62,6 +62,7 @@ export const jobs = {
     "使用此人号码或地址、但属于其他客户或归属不明的工单",
   ],
   jobUnlinkCustomers: ["Removal of copied customer details", "移除复制的客户信息"],
+  jobReturnConversations: ["Return of conversations to their queues", "将会话退回队列"],
   jobOrderRecount: ["Update of open work orders", "更新未办结工单"],
   jobLeadChange: ["Change of leads", "批量修改名单记录"],
   jobListImport: ["Import of a campaign list", "导入外呼名单"],

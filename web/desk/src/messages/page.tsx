@@ -114,7 +114,11 @@ function Voicemail({ isAll, owner }: { isAll: boolean; owner: string | undefined
   const house = useShown(useDesk().directory.house);
   const whose = owner ? `&person=${encodeURIComponent(owner)}` : "";
   const list = useList<Message>((isAll ? ALL : WAITING) + whose, useMailboxSign());
-  const personal = owner ? nameIn(house, owner) : t("messageForYou");
+  const me = useDesk().person.agent;
+  const former = useFormerNames(list.items?.some(({ person }) => person && person !== me) ?? false)?.people;
+  // An administrator's list also has the mailboxes of people who are suspended or have left.
+  const mailbox = (person: string): string =>
+    person === me && !owner ? t("messageForYou") : (former?.[person] ?? nameIn(house, person));
 
   function row(message: Message): ReactElement {
     const { id, kind, call, number, name, left, queue, person, length_ms, handled, handled_by } = message;
@@ -127,7 +131,7 @@ function Voicemail({ isAll, owner }: { isAll: boolean; owner: string | undefined
           <CallerLink caller={{ number, ...(name && { name }) }} call={call} />
           <div className="soft">
             <ChannelIcon kind={kind === "voicemail" ? "voicemail" : "call"} />
-            <When at={left} /> · {person ? personal : (queues[queue]?.name ?? queue)} ·{" "}
+            <When at={left} /> · {person ? mailbox(person) : (queues[queue]?.name ?? queue)} ·{" "}
             {kind === "voicemail" ? <span className="number">{clock(length_ms)}</span> : t(KINDS[kind])}
           </div>
         </div>

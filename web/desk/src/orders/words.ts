@@ -32,6 +32,7 @@ export const STEPS: Record<string, Pair> = {
   split: ["Split", "已拆分"], reveal: ["Requester revealed to", "解除保密"], refuse: ["Rejected", "不予受理"], close: ["Closed", "已办结"],
   warning: ["Due soon", "即将到期"], overdue: ["Overdue", "已超期"], escalation: ["Escalated", "已上报督办"], joined: ["Merged with", "并入工单"],
   left: ["Unmerged from", "移出工单"], gathered: ["All child orders closed", "子工单已全部办结"], orphaned: ["Unit removed", "承办单位已撤销"],
+  released: ["Returned to the unit, because its handler has left:", "承办人已停用或离职，退回承办单位："], deserted: ["Nobody is left in the unit", "承办单位已无人员"],
   reopen: ["Reopened", "已重新打开"], erased: ["Personal data erased", "个人数据已清除"],
   recounted: ["Due date recalculated. Previously:", "已按新日历重算，原期限"], feedback: ["Partner feedback", "对方反馈"],
   withdrawn: ["Withdrawn by the partner", "对方已撤回"], undelivered: ["Delivery not confirmed", "未确认送达"],

@@ -234,9 +234,10 @@ impl ConversationUpdate<'_> {
         let room = LABELS_MAX.saturating_sub(self.it.labels.len());
         self.it.labels.extend(rule.labels.iter().take(room).cloned());
         if rule.routes() {
+            let agent = self.if_active(rule.agent.clone())?;
             let route = self.lifecycle.route.get_or_insert_default();
             route.queue = rule.queue.clone().or(route.queue.take());
-            route.agent = rule.agent.clone().or(route.agent.take());
+            route.agent = agent.or(route.agent.take());
             route.priority = rule.priority.map(|priority| priority.min(9)).or(route.priority);
         }
         rule.notify.iter().try_for_each(|person| self.notify(person.clone()))?;
@@ -258,8 +259,9 @@ impl ConversationUpdate<'_> {
         if closing == Closing::Spam { self.close_as_spam(false) } else { self.closes() }
     }
 
-    /// Mentions somebody, unless too many follow it already.
+    /// Mentions somebody, unless they have left or too many follow it already.
     pub(super) fn notify(&mut self, person: String) -> Step {
+        let Some(person) = self.if_active(Some(person))? else { return Ok(()) };
         if self.it.colleagues.len() < COLLEAGUES_MAX { self.mention(person) } else { Ok(()) }
     }
 }

@@ -7,6 +7,7 @@ mod fax;
 mod flows;
 mod help_desk;
 mod inbox;
+mod leavers;
 mod mail;
 mod presence;
 mod privacy;

@@ -11,6 +11,7 @@ mod outside;
 mod past;
 mod replies;
 mod retention;
+mod staff;
 mod stress;
 mod table;
 

@@ -19,9 +19,61 @@ const FALLBACKS: [(Meaning, &str); 2] = [
 ];
 
 const STATES: &[(&str, &str)] = &[
-    ("active", "active enabled employed 在职 启用 正常"),
-    ("suspended", "inactive suspended disabled terminated 离职 已离职 停用 禁用"),
+    ("active", "active enabled employed 在职 启用 已启用 正常"),
+    (
+        "suspended",
+        "inactive suspended disabled terminated deactivated archived deleted locked blocked left resigned retired \
+         离职 已离职 停用 已停用 禁用 已禁用 注销 已注销 锁定 辞职 退休",
+    ),
 ];
+
+/// Headings of columns in which yes means that the person works here, and of those in which it means the opposite.
+const ACTIVE_FLAGS: &str = "active isactive enabled isenabled accountenabled accountactive employed \
+    在职 是否在职 启用 是否启用 有效 是否有效";
+const SUSPENDED_FLAGS: &str = "inactive isinactive suspended issuspended disabled isdisabled accountdisabled \
+    deactivated terminated archived blocked blockcredential 离职 已离职 是否离职 停用 是否停用 禁用 是否禁用";
+
+const STATE_HEADINGS: &str = "status accountstatus userstatus employeestatus employmentstatus \
+    状态 在职状态 账号状态 员工状态 人员状态";
+
+const YES: &str = "yes y true t 1 1.0 on ✓ ✔ √ 是 对";
+const NO: &str = "no n false f 0 0.0 off ✗ ✘ × 否 不";
+
+/// A heading without a remark such as `[Required]`, for comparing.
+fn bare(heading: &str) -> String {
+    squeezed(heading.split(['[', '(', '（']).next().unwrap_or(heading))
+}
+
+/// Whether a yes under this heading suspends; none if it is not that of a flag.
+fn yes_suspends(heading: &str) -> Option<bool> {
+    let key = bare(heading);
+    let suspends = is_among(&key, SUSPENDED_FLAGS);
+    (suspends || is_among(&key, ACTIVE_FLAGS)).then_some(suspends)
+}
+
+fn is_about_state(heading: &str) -> bool {
+    yes_suspends(heading).is_some() || is_among(&bare(heading), STATE_HEADINGS)
+}
+
+/// Whether any column says that the person may not sign in. An unknown word is asked about, never taken for "active".
+fn is_suspended(table: &Table, row: &Row) -> Result<bool, ErrorBody> {
+    let Some(chosen) = table.column(Meaning::State) else { return Ok(false) };
+    let mut is_suspended = false;
+    // Only one column can have the meaning, but exports have several, such as `Suspended` and `Archived`.
+    for (at, (heading, cell)) in table.headings.iter().zip(&row.cells).enumerate() {
+        if at != chosen && !is_about_state(heading) {
+            continue;
+        }
+        let word = cell.to_lowercase();
+        is_suspended |= match yes_suspends(heading) {
+            Some(suspends) if is_among(&word, YES) => suspends,
+            Some(suspends) if is_among(&word, NO) => !suspends,
+            Some(_) | None if is_placeholder(cell) => false,
+            Some(_) | None => table.look_up("state", cell, STATES)? == "suspended",
+        };
+    }
+    Ok(is_suspended)
+}
 
 struct PeopleLayout;
 
@@ -48,10 +100,16 @@ impl Layout for PeopleLayout {
 
     fn refine(&self, table: &mut Table) {
         for at in 0..table.headings.len() {
-            let heading = &table.headings[at];
-            let fallback = FALLBACKS.iter().find(|(_, words)| is_among(&squeezed(heading), words));
+            let (heading, key) = (&table.headings[at], bare(&table.headings[at]));
+            let is_filled = table.samples(at).next().is_some();
+            let fallback = FALLBACKS.iter().find(|(_, words)| is_filled && is_among(&key, words));
             let email = Meaning::Email.is_called(heading).then_some(Meaning::Email);
-            if let Some(meaning) = fallback.map(|(meaning, _)| *meaning).or(email)
+            let state = is_about_state(heading).then_some(Meaning::State);
+            // Google Workspace adds a remark in square brackets to its headings.
+            let remarked = Self::MEANINGS.iter().copied();
+            let remarked = remarked.filter(|_| heading.contains('[')).find(|of| of.is_called(&key));
+            if let Some(meaning) =
+                fallback.map(|(meaning, _)| *meaning).or(email).or(state).or(remarked)
                 && !table.has(meaning)
             {
                 table.meanings[at] = meaning;
@@ -92,7 +150,7 @@ pub(crate) struct PersonRow {
     pub(crate) id: String,
     /// The name for people.
     pub(crate) name: String,
-    /// The first password.
+    /// The first password. It is only for a person who is new.
     pub(crate) password: String,
     /// The id or the name of the role.
     pub(crate) role: String,
@@ -114,13 +172,12 @@ pub(crate) struct PersonRow {
 pub(super) fn read(mut file: Import<'_>) -> Result<PeopleFile, ErrorBody> {
     let (mut seen, mut people) = (BTreeSet::new(), Vec::new());
     let read = file.read_all(&PeopleLayout, |table, row| {
-        let [password, role, team, queues, email, state, extension] = [
+        let [password, role, team, queues, email, extension] = [
             Meaning::Password,
             Meaning::Role,
             Meaning::Team,
             Meaning::Queues,
             Meaning::Email,
-            Meaning::State,
             Meaning::Extension,
         ]
         .map(|meaning| table.cell(row, meaning))
@@ -128,7 +185,9 @@ pub(super) fn read(mut file: Import<'_>) -> Result<PeopleFile, ErrorBody> {
         let login =
             if table.has(Meaning::Login) { table.cell(row, Meaning::Login) } else { &email };
         let (id, name) = (counted(login).into_owned(), name(table, row));
-        let suspended = !state.is_empty() && table.look_up("state", &state, STATES)? == "suspended";
+        let suspended = is_suspended(table, row)?;
+        // Exports hide passwords behind asterisks.
+        let password = if password.chars().all(|of| of == '*') { String::new() } else { password };
         if !Agent::is_valid_login(&id) {
             return Err(errors::people_line_id(format_args!("{id:.40}")).into());
         }
@@ -180,5 +239,44 @@ mod tests {
         assert_eq!(read(Import::of("Login,Ext.\nann,801.0\n")).unwrap().people[0].extension, "801");
         let unknown = read(Import::of(&hr.replace("Active", "Furlough"))).unwrap_err();
         assert!(unknown.message.contains("\"Furlough\" is unknown"), "{unknown:?}");
+    }
+
+    #[test]
+    fn every_kind_of_column_can_say_that_somebody_has_left() {
+        for (headings, active, gone) in [
+            ("Active", "true", "false"),
+            ("Active", "1", "0"),
+            ("Is active?", "✓", "✗"),
+            ("Enabled", "Yes", "No"),
+            ("accountEnabled", "TRUE", "FALSE"),
+            ("Disabled", "no", "yes"),
+            ("Suspended", "", "Y"),
+            ("是否在职", "是", "否"),
+            ("是否离职", "否", "是"),
+            ("状态", "在职", "已停用"),
+            ("Employment status", "Active", "Resigned"),
+            ("Status,Active", "Active,true", "Active,false"),
+            ("Suspended,Archived", "false,false", "false,true"),
+        ] {
+            let file = format!("Login,{headings}\nann,{active}\nbob,{gone}\n");
+            let people = read(Import::of(&file)).unwrap().people;
+            let suspended = Vec::from_iter(people.iter().map(|person| person.suspended));
+            assert_eq!(suspended, [false, true], "{file}");
+        }
+        let unknown = read(Import::of("Login,Active\nann,until May\n")).unwrap_err();
+        assert!(unknown.message.contains("\"until May\" is unknown"), "{unknown:?}");
+    }
+
+    #[test]
+    fn an_export_of_google_workspace_names_people_by_their_addresses() {
+        let file = "First Name [Required],Last Name [Required],Email Address [Required],Password [Required],\
+            Status [READ ONLY],Employee ID\nIda,Kern,ida@kites.example,****,Active,\nUwe,Falk,uwe@kites.example,****,Suspended,\n";
+        let people = read(Import::of(file)).unwrap().people;
+        let shown =
+            |of: &PersonRow| format!("{}|{}|{}|{}", of.id, of.name, of.password, of.suspended);
+        assert_eq!(
+            Vec::from_iter(people.iter().map(shown)),
+            ["ida@kites.example|Ida Kern||false", "uwe@kites.example|Uwe Falk||true"]
+        );
     }
 }
