@@ -14,6 +14,7 @@ mod lock;
 pub mod points;
 pub mod restore;
 pub(crate) mod scheduled;
+mod secrets;
 pub mod storage;
 pub mod take;
 mod thin;
@@ -56,6 +57,16 @@ pub struct Point {
     pub at: u64,
 }
 
+/// Why a node took a backup by itself, as far as that decides how long it is kept.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Occasion {
+    /// No schedule had been saved. The default schedule removes only such backups.
+    pub by_default: bool,
+    /// An upgrade waited for it. A later one of the same day does not replace it.
+    pub before_upgrade: bool,
+}
+
 /// One backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Backup {
@@ -86,8 +97,11 @@ pub struct Backup {
     /// name that older programs know, so that those keep their pieces when they remove old backups.
     #[serde(rename = "recordings")]
     pub lists: Vec<(String, Blob)>,
-    /// Certificates and configuration, named by where they go in a new data folder.
+    /// The configuration's files, named by where they go in a new data folder. Older programs added certificates.
     pub files: Vec<Filed>,
+    /// Why it was taken.
+    #[serde(default)]
+    pub occasion: Occasion,
 }
 
 /// A time for people.

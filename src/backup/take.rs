@@ -28,7 +28,7 @@ use tandem_store::integrity::{self, CheckError};
 
 use super::files::{self, Count};
 use super::folder::Folder;
-use super::{Backup, Blob, FORMAT, Filed, Point, said};
+use super::{Backup, Blob, FORMAT, Filed, Occasion, Point, said, secrets};
 
 /// Entries of the log that are kept together, by their index, so that most are the same in the next
 /// backup and in those of other nodes.
@@ -107,6 +107,10 @@ impl Source {
     /// # Errors
     /// The data cannot be read, or the folder cannot be written. There is no backup then.
     pub fn back_up(&self, to: &Folder) -> anyhow::Result<Taken> {
+        self.back_up_on(Occasion::default(), to)
+    }
+
+    pub(super) fn back_up_on(&self, occasion: Occasion, to: &Folder) -> anyhow::Result<Taken> {
         let made_ms = unix_ms();
         let backups = to.backups()?;
         let newest = backups.iter().map(|backup| backup.last).max().unwrap_or_default();
@@ -140,7 +144,7 @@ impl Source {
         let files::Listed { lists, held, missing, outage } =
             files::keep(&mut tally, self, &needed, &backups)?;
         let mut files = Vec::new();
-        tally.tree("certificates", &self.data.join("certificates"), &mut files)?;
+        // The data folder's `certificates` has private keys, and is left out.
         for (place, path) in &self.configuration {
             tally.tree(&format!("{CONFIGURATION}/{place}"), path, &mut files)?;
         }
@@ -158,6 +162,7 @@ impl Source {
             records_checked,
             lists,
             files,
+            occasion,
         };
         let Tally { bytes, new, damaged, .. } = tally;
         to.add(&backup)?;
@@ -336,7 +341,12 @@ impl Tally<'_> {
                 self.tree(&format!("{place}/{name}"), &entry.path(), files)?;
             }
         } else if path.is_file() {
-            let kept = self.keep(open(path)?)?;
+            let kept = if place == format!("{CONFIGURATION}/node.toml") {
+                let text = fs::read_to_string(path).with_context(|| path.display().to_string())?;
+                self.keep(secrets::without_cluster_secret(&text).as_bytes())?
+            } else {
+                self.keep(open(path)?)?
+            };
             files.push(Filed { name: place.to_owned(), written_ns: 0, kept });
         }
         Ok(())

@@ -33,6 +33,16 @@ impl Folder {
     /// # Errors
     /// The folder cannot be read or written. Or a damaged backup was found: the rest is done then.
     pub fn thin(&self, days: u64, now_ms: u64) -> anyhow::Result<(usize, u64)> {
+        self.thin_only(days, now_ms, |_| true)
+    }
+
+    /// The same, but backups stay that `may_go` does not name.
+    pub(super) fn thin_only(
+        &self,
+        days: u64,
+        now_ms: u64,
+        may_go: impl Fn(&Backup) -> bool,
+    ) -> anyhow::Result<(usize, u64)> {
         let backups = self.backups()?;
         let mut faults: BTreeMap<usize, Option<anyhow::Error>> = BTreeMap::new();
         let (mut stay, mut gone) = (Vec::new(), 0);
@@ -43,7 +53,8 @@ impl Folder {
             let can_replace = |later: &usize| {
                 let later = &backups[*later];
                 let is_same_day = later.made_ms / DAY_MS == backup.made_ms / DAY_MS;
-                later.node == backup.node && (is_same_day || !keeps_its_day)
+                let takes_its_day = is_same_day && !backup.occasion.before_upgrade;
+                later.node == backup.node && (takes_its_day || !keeps_its_day)
             };
             let is_good = |later: usize| {
                 faults
@@ -51,7 +62,10 @@ impl Folder {
                     .or_insert_with(|| self.read_back(&backups[later]).err())
                     .is_none()
             };
-            if age >= DAY_MS && (at + 1..backups.len()).rev().filter(can_replace).any(is_good) {
+            if age >= DAY_MS
+                && may_go(backup)
+                && (at + 1..backups.len()).rev().filter(can_replace).any(is_good)
+            {
                 self.remove(backup)?;
                 faults.remove(&at);
                 gone += 1;

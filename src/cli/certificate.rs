@@ -16,7 +16,8 @@ pub(super) struct Arguments {
     /// A further name or address under which a browser opens the desk.
     #[arg(long = "name", value_name = "NAME")]
     names: Vec<String>,
-    /// The folder with the authority. The same one again gives a new certificate of the same authority.
+    /// The folder with the authority. The same one again gives a new certificate of the same authority, which signs only for the
+    /// names that it was made for.
     #[arg(long, value_name = "DIR", default_value = "https")]
     folder: PathBuf,
 }
@@ -50,7 +51,7 @@ impl Arguments {
              Certificates, Authorities, Import\n\x20 Chromium, Linux certutil -d \
              sql:$HOME/.pki/nssdb -A -t C,, -n tandem -i {authority}\n\x20 tandem          \
              SSL_CERT_FILE={authority} tandem ctl --server https://…\n\nKeep authority.key secret: \
-             anybody who has it can pretend to be any website to these machines."
+             anybody who has it can pretend to be these nodes to those machines."
         ));
         Ok(())
     }

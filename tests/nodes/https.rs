@@ -61,6 +61,7 @@ fn browser(root: &Path, from: &str) -> reqwest::Client {
 #[tokio::test(flavor = "multi_thread")]
 async fn one_address_speaks_both_and_takes_passwords_over_https_alone() {
     let folder = fresh_directory("https");
+    certificate(&folder, &["127.0.83.1", "desk.lan"]);
     let made = certificate(&folder, &["127.0.83.1"]);
     let files = "[https]\ncertificate = \"certificate.pem\"\nkey = \"key.pem\"";
     let node = node(&folder, "127.0.83.1", files);

@@ -27,8 +27,8 @@ pub(crate) const ROUTES: &[Endpoint] =
         .needs(Permission::Administer)];
 
 tandem_protocol::errors! {
-    upgrade_not_finalised(): WrongVersion, "this works once all nodes are upgraded and the upgrade is finalised", "所有节点升级完成并确认升级后才能执行此操作";
-    upgrade_nodes_missing(nodes): WrongState, "the version has not risen; these nodes are down or not upgraded: {nodes}", "版本未提升，以下节点未运行或未升级：{nodes}";
+    pub(crate) upgrade_not_finalised(): WrongVersion, "this works once all nodes are upgraded and the upgrade is finalised", "所有节点升级完成并确认升级后才能执行此操作";
+    upgrade_nodes_missing(nodes): WrongState, "the version has not risen; these nodes are down or not upgraded: {nodes}. An upgraded node counts once its backup has succeeded", "版本未提升，以下节点未运行或未升级：{nodes}。已升级的节点须备份成功后才计入";
     upgrade_unconfirmed(): Unknown, "all nodes are upgraded, but the new version was not confirmed in time: repeat the request", "所有节点均已升级，但新版本未能及时确认，请重试";
 }
 

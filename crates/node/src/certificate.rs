@@ -4,6 +4,7 @@
 //! Owns neither files nor orders; `tandem_http::https` puts in here what it has. A connection that is open
 //! keeps the certificate that it began with.
 
+pub mod constraints;
 pub mod identity;
 pub mod setup;
 pub mod upload;
@@ -14,7 +15,9 @@ use std::sync::{Arc, Mutex, PoisonError, RwLock};
 
 use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
+use tandem_protocol::alarm::Kind;
 
+use crate::alarms::Condition;
 use crate::certificate::identity::Identity;
 
 /// Answers that wait for an authority: one for each name of an order, and an order at a time.
@@ -26,6 +29,7 @@ pub struct Shown {
     identity: RwLock<Option<Arc<Identity>>>,
     answers: Mutex<BTreeMap<String, String>>,
     required: AtomicBool,
+    needs: Mutex<Option<String>>,
 }
 
 impl Shown {
@@ -49,6 +53,17 @@ impl Shown {
     #[must_use]
     pub fn is_required(&self) -> bool {
         self.required.load(Ordering::Relaxed)
+    }
+
+    /// Sets what an administrator has to do about the setup, if anything.
+    pub fn set_needs(&self, needs: Option<String>) {
+        *self.needs.lock().unwrap_or_else(PoisonError::into_inner) = needs;
+    }
+
+    /// The alarm that says so.
+    pub(crate) fn alarm(&self) -> Option<Condition> {
+        let detail = self.needs.lock().unwrap_or_else(PoisonError::into_inner).clone()?;
+        Some(Condition { kind: Kind::HttpsSetupNeeded, about: None, detail, mark: None })
     }
 
     /// What is shown; none before there is one.

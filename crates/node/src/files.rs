@@ -19,7 +19,7 @@ use tandem_settings::config::sections::{Member, MemberRole};
 use tandem_store::Reader;
 
 pub(crate) use self::backup_age::BackupAge;
-pub use self::backup_age::note_backup;
+pub use self::backup_age::{backup_age, note_backup};
 use self::needs::NeededFiles;
 pub(crate) use self::object_store::{ObjectStore, watch as watch_object_store};
 pub use self::parts::PartRows;

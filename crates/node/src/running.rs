@@ -87,6 +87,7 @@ impl Running {
         let (data, id) = (data_directory(&config)?, NodeId(config.node.id.get().into()));
         let (outlet, events) = (Arc::new(OnceLock::new()), Arc::new(EventLog::default()));
         let Place { backend, sockets, home, own } = place(&config, id)?;
+        let version_hold = crate::version_hold::VersionHold::of(&config);
         let mut raft = replica_config(&config, &metrics, &directory_lease, &features)?;
         // Before anything is recorded: what lies there is what a former life left.
         let (file_store, recordings, object_store) = files::open(&config, &outlet, raft.keyring())?;
@@ -113,7 +114,7 @@ impl Running {
             web: Arc::new(IvrHttp::new().context("no HTTP client for flows")?),
             loading: Default::default(),
             loaded: Default::default(),
-            version_hold: crate::version_hold::VersionHold::of(&config),
+            version_hold,
             in_force: RwLock::new(Arc::new(InForce::of_files(&config, &directory, &metrics)?)),
             metrics,
             events,

@@ -1,17 +1,20 @@
-//! An operator's hold on the format version, which keeps the way back from an upgrade open.
+//! Holds on the format version, which keep the way back from an upgrade open: an operator's, and the wait for a backup.
 //!
-//! The hold is a file, because the old build must be able to start beside it, and can read no new key, flag or command. A node
-//! with that file says that it reads only the present version, so one such node holds the whole cluster.
+//! The operator's hold is a file, because the old build must be able to start beside it, and can read no new key, flag or command. A node
+//! with that file says that it reads only the present version, so one such node holds the whole cluster. A node says the same
+//! until it has a recent backup, and finalising does not lift that.
 
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use tandem_center::diagnostic::Diagnostic;
-use tandem_center::version::{NEWEST, Reads};
+use tandem_center::version::{NEWEST, OLDEST, Reads};
 use tandem_center::{Command, Millis};
 use tandem_settings::config::Config;
 
+use crate::apart::is_apart;
 use crate::node::Node;
 
 /// In the data directory.
@@ -23,17 +26,48 @@ pub const LIFTED_FOR: Duration = Duration::from_secs(5);
 /// Asks all nodes to lift their holds. Every build reads it, and it changes no state, because it names no nodes.
 pub const FINALISE: Command = Command::Agree { version: NEWEST, nodes: Vec::new() };
 
+/// How far this node's backup before an upgrade is.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum UpgradeBackup {
+    /// There is no recent one yet.
+    Missing,
+    /// The last attempt failed for this reason.
+    Failed(String),
+    /// There is a recent one, or the node takes none.
+    Done,
+}
+
 /// See the file.
 #[derive(Debug)]
 pub(crate) struct VersionHold {
     file: PathBuf,
     /// In the log's time, so that replaying an old request lifts nothing.
     lifted_until: AtomicU64,
+    /// A new cluster also begins at the oldest version, and has nothing to back up.
+    had_records: bool,
+    backup: Mutex<UpgradeBackup>,
 }
 
 impl VersionHold {
+    /// Must be called before the records are opened.
     pub(crate) fn of(config: &Config) -> Self {
-        Self { file: config.node.data.join(FILE), lifted_until: AtomicU64::new(0) }
+        let data = &config.node.data;
+        // A restored centre that is being tried out still has the backup that it came from.
+        let takes_none = config.is_witness() || is_apart(data);
+        Self {
+            file: data.join(FILE),
+            lifted_until: AtomicU64::new(0),
+            had_records: tandem_store::Reader::of_node(data).file().exists(),
+            backup: Mutex::new(if takes_none {
+                UpgradeBackup::Done
+            } else {
+                UpgradeBackup::Missing
+            }),
+        }
+    }
+
+    fn backup(&self) -> MutexGuard<'_, UpgradeBackup> {
+        self.backup.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// [`FINALISE`] was committed at this time.
@@ -53,21 +87,41 @@ impl VersionHold {
 }
 
 impl Node {
-    /// Whether this node keeps the cluster below the version of its build.
+    /// Whether an existing centre writes an older version than this build's. False until the node has caught up.
+    pub fn is_upgrading(&self) -> bool {
+        self.has_older_data() && self.caught_up.load(Ordering::Acquire)
+    }
+
+    fn has_older_data(&self) -> bool {
+        let version = self.version();
+        version < NEWEST && (version > OLDEST || self.version_hold.had_records)
+    }
+
+    /// The worker that takes backups reports here.
+    pub fn set_upgrade_backup(&self, backup: UpgradeBackup) {
+        *self.version_hold.backup() = backup;
+    }
+
+    /// Whether the version waits for this node's backup.
+    pub(crate) fn awaits_backup(&self) -> bool {
+        self.has_older_data() && *self.version_hold.backup() != UpgradeBackup::Done
+    }
+
+    /// Whether the operator's file keeps the cluster below the version of this build.
     pub fn holds_version(&self) -> bool {
         self.version() < NEWEST && self.version_hold.file.try_exists().unwrap_or(true)
     }
 
     /// Whether this node may write what only its own build reads.
     pub(crate) fn is_alone_and_final(&self) -> bool {
-        self.is_alone() && !self.holds_version()
+        self.is_alone() && !self.holds_version() && !self.awaits_backup()
     }
 
     /// The versions that this node offers to the cluster.
     pub(crate) fn offered_versions(&self) -> Reads {
         let is_lifted =
             || self.replica.log_time() < self.version_hold.lifted_until.load(Ordering::Relaxed);
-        if self.holds_version() && !is_lifted() {
+        if self.awaits_backup() || self.holds_version() && !is_lifted() {
             Reads { newest: self.version(), ..Reads::HERE }
         } else {
             Reads::HERE
@@ -76,11 +130,27 @@ impl Node {
 
     /// For administrators, who would otherwise wonder why new features are refused.
     pub fn version_hold_warning(&self) -> Option<Diagnostic> {
-        self.holds_version().then(|| advice_version_held(FILE, self.version(), NEWEST))
+        let (version, backup) = (self.version(), self.version_hold.backup().clone());
+        let held = self.holds_version().then(|| advice_version_held(FILE, version, NEWEST));
+        match backup {
+            UpgradeBackup::Failed(why) if self.is_upgrading() => {
+                Some(advice_upgrade_backup_failed(version, why))
+            }
+            UpgradeBackup::Missing if self.is_upgrading() => {
+                held.or_else(|| Some(advice_upgrade_backup(version)))
+            }
+            UpgradeBackup::Missing | UpgradeBackup::Failed(_) | UpgradeBackup::Done => held,
+        }
     }
 }
 
 tandem_center::diagnostics! {
+    advice_upgrade_backup(version):
+        "the cluster stays at version {version} until this node has finished its backup",
+        "本节点完成备份之前，集群保持在版本 {version}";
+    advice_upgrade_backup_failed(version, why):
+        "the cluster stays at version {version}, because this node's backup has failed: {why}. Remove the cause, or take a backup elsewhere with `tandem backup`",
+        "本节点备份失败，集群因此保持在版本 {version}：{why}。请排除原因，或用 `tandem backup` 备份到其他位置";
     advice_version_held(file, version, newest):
         "{file} keeps the cluster at version {version}, without the features of version {newest}: run `tandem ctl finalise-upgrade` when you no longer need to go back",
         "集群仍保持在版本 {version}，无法使用版本 {newest} 的功能。确认无需回退后，请运维人员运行 `tandem ctl finalise-upgrade`";

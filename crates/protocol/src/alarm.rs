@@ -43,7 +43,7 @@ pub enum Kind {
     FilesLost,
     /// This node lacks the key of some files, or cannot encrypt them.
     EncryptionFailing,
-    /// This node's last good backup is too old.
+    /// This node's last good backup is too old, or it has none.
     BackupOverdue,
     /// This node could not take or verify a backup.
     BackupFailed,
@@ -111,11 +111,13 @@ pub enum Kind {
     ArchiveFailing,
     /// The records approach the size that an erasure can no longer purge.
     RecordsLarge,
+    /// Computers may trust an unsafe root of this centre, or a private key of HTTPS cannot be opened.
+    HttpsSetupNeeded,
 }
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 51] = [
+    pub const ALL: [Self; 52] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodesFlapping,
@@ -167,6 +169,7 @@ impl Kind {
         Self::CompressionBehind,
         Self::ArchiveFailing,
         Self::RecordsLarge,
+        Self::HttpsSetupNeeded,
     ];
 
     /// See [`Facts`].
@@ -396,6 +399,9 @@ impl Kind {
                 "Provide or replace the certificate, or see in the log why the authority did not renew it. \
                  When it has expired, browsers, phones or the provider refuse it.",
             ),
+            Self::HttpsSetupNeeded => {
+                ("https-setup-needed", ticket, false, 0, "Follow the steps under Admin, HTTPS.")
+            }
             Self::FilesDiffer => (
                 "files-differ",
                 ticket,

@@ -14,7 +14,7 @@ use tandem_settings::config::Config;
 use tandem_settings::config::object_store::BucketUrl;
 
 use super::rows::{BackupRules, Command};
-use super::{DAY_MS, observed};
+use super::{DAY_MS, observed, places};
 
 const MEASURE_EVERY: Duration = Duration::from_secs(60);
 const COMMIT_EVERY: Duration = Duration::from_secs(3_600);
@@ -89,24 +89,25 @@ pub(super) fn is_on_data_disk(config: &Config, place: &str) -> bool {
         && device(&config.input(Path::new(place))) == device(&config.node.data)
 }
 
-fn measure(config: &Config) -> (Option<Sample>, Vec<String>) {
+fn measure(config: &Config, mut places: Vec<String>) -> (Option<Sample>, Vec<String>) {
     let sample = rustix::fs::statvfs(&config.node.data).ok().map(|disk| Sample {
         at: unix_ms(),
         used: disk.f_blocks.saturating_sub(disk.f_bfree) * disk.f_frsize,
         free: disk.f_bavail * disk.f_frsize,
         reserve: config.limits.disk_free_mb_min.get() << 20,
     });
-    let mut places = config.backup_places();
     places.retain(|place| is_on_data_disk(config, place));
     (sample, places)
 }
 
 pub(super) async fn watch(weak: Weak<Node>) {
     let mut committed = Instant::now();
-    while let Some(in_force) = weak.upgrade().map(|node| node.in_force()) {
+    while let Some((in_force, places)) =
+        weak.upgrade().map(|node| (node.in_force(), places::allowed(&node)))
+    {
         // The runtime waits for its own threads when the node stops, and a share may hang for ever.
         let (sender, measured) = tokio::sync::oneshot::channel();
-        std::thread::spawn(move || sender.send(measure(&in_force.config)));
+        std::thread::spawn(move || sender.send(measure(&in_force.config, places)));
         if let (Ok((sample, places)), Some(node)) = (measured.await, weak.upgrade()) {
             observed(&node).disk = sample;
             observed(&node).places_on_data_disk = places;

@@ -1,26 +1,45 @@
-//! When a node's next scheduled backup is due. One that it has missed is due at once.
+//! When a node's next scheduled backup is due. One that it has missed is due at once. Without a saved schedule, the
+//! default one applies.
+
+use std::time::Duration;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use tandem_settings::config::Config;
 
-use super::job::BackupTask;
+use super::job::{BackupProblem, BackupTask};
 use super::rows::Status;
 use super::{HOUR_MS, MINUTE_MS};
-
-const RETRY_AFTER_MS: u64 = 30 * MINUTE_MS;
 
 /// Between the nodes, because a commit waits for two disks.
 const STAGGER_MS: u64 = 10 * MINUTE_MS;
 
-/// In Unix milliseconds. `None` without a schedule.
-pub(super) fn next(config: &Config, node: u64, status: &Status, now: u64) -> Option<u64> {
-    let schedule = config.centre.backups.as_ref().filter(|schedule| schedule.every_hours > 0)?;
+/// An attempt that finds no room has first filled what there is, so it is repeated rarely.
+pub(super) fn retry_after_ms(problem: BackupProblem) -> u64 {
+    if problem == BackupProblem::NoRoom { 6 * HOUR_MS } else { 30 * MINUTE_MS }
+}
+
+/// In Unix milliseconds. `None` if the schedule is switched off.
+pub(super) fn next(
+    config: &Config,
+    node: u64,
+    status: &Status,
+    (now, uptime): (u64, Duration),
+) -> Option<u64> {
+    let schedule = config.centre.backups.clone().unwrap_or_default();
+    if schedule.every_hours == 0 {
+        return None;
+    }
     // A time in the future was written under a wrong clock.
     let attempted = status.attempted.as_ref().map(|(at, _)| *at).filter(|at| *at < now + HOUR_MS);
-    let Some(last) = attempted else { return Some(now) };
-    if status.failures.contains_key(&BackupTask::BackUp) {
-        return Some(last + RETRY_AFTER_MS);
+    let Some(last) = attempted else {
+        // A new node is still being set up, and a short trial leaves no backup behind.
+        let seconds = config.centre.backups.is_none().then_some(config.backups.first_after_seconds);
+        let wait = Duration::from_secs(seconds.unwrap_or(0).into()).saturating_sub(uptime);
+        return Some(now + wait.as_millis() as u64);
+    };
+    if let Some(failure) = status.failures.get(&BackupTask::BackUp) {
+        return Some(last + retry_after_ms(failure.problem));
     }
     let zone =
         config.time_zone().and_then(|name| TimeZone::get(name).ok()).unwrap_or(TimeZone::UTC);
@@ -39,6 +58,19 @@ mod tests {
     use crate::backup::said;
 
     #[test]
+    fn without_a_schedule_the_first_backup_is_due_after_an_hour_and_then_daily() {
+        let (config, now) = (Config::built_in(), 1_000 * HOUR_MS);
+        let due = |status: &Status, minutes: u64| {
+            next(&config, 1, status, (now, Duration::from_secs(minutes * 60))).map(|at| at - now)
+        };
+        let firsts = [0, 59, 61].map(|minutes| due(&Status::default(), minutes));
+        assert_eq!(firsts, [Some(HOUR_MS), Some(MINUTE_MS), Some(0)]);
+        // It is 16:00 in UTC.
+        let done = Status { attempted: Some((now, None)), ..Status::default() };
+        assert_eq!(due(&done, 0), Some(10 * HOUR_MS));
+    }
+
+    #[test]
     fn backups_follow_local_time_and_nodes_take_turns() {
         let ms = |time: &str| time.parse::<Timestamp>().unwrap().as_millisecond() as u64;
         for (keys, node, last, expected) in [
@@ -52,7 +84,7 @@ mod tests {
             let text = format!("[centre]\ntime_zone = 'Europe/Berlin'\nbackups = {{ {keys} }}");
             let config = Config::built_in().with_published(&text).unwrap();
             let status = Status { attempted: Some((ms(last), None)), ..Status::default() };
-            let due = next(&config, node, &status, ms("2027-04-01T00:00:00Z"));
+            let due = next(&config, node, &status, (ms("2027-04-01T00:00:00Z"), Duration::ZERO));
             assert_eq!(due.map(said).as_deref(), expected, "{keys} after {last}");
         }
     }

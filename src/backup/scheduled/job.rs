@@ -17,14 +17,15 @@ use crate::backup::check::Verifier;
 use crate::backup::folder::{Folder, Use};
 use crate::backup::storage::Storage;
 use crate::backup::take::{Source, Taken};
-use crate::backup::{Backup, files};
+use crate::backup::{Backup, Occasion, files};
 
 /// The newest backups of a place that are listed. The list goes through the log.
 const LISTED_MAX: usize = 300;
 const DETAIL_CHARACTERS_MAX: usize = 1_000;
 
-/// What a backup leaves free on the data's disk, above the limit at which the node refuses calls.
-const HEADROOM_BYTES: u64 = 1 << 30;
+/// What a backup leaves free on the data's disk, above the limit at which the node refuses calls: a tenth of the disk,
+/// within these bounds. Nobody has to ask for backups there, so they must not take the room that the centre grows into.
+const HEADROOM_BYTES: (u64, u64) = (1 << 30, 20 << 30);
 
 /// What a node does with its backups.
 #[derive(
@@ -85,12 +86,14 @@ impl From<anyhow::Error> for BackupFailure {
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Job {
     pub(super) task: BackupTask,
-    pub(super) config: PathBuf,
+    /// None for the built-in configuration.
+    pub(super) config: Option<PathBuf>,
     pub(super) data: PathBuf,
     pub(super) place: String,
     /// Whether an empty place becomes a backup folder.
     pub(super) may_create: bool,
-    pub(super) keep_days: Option<u16>,
+    pub(super) keep_days: u16,
+    pub(super) occasion: Occasion,
     /// The node and time of a verified backup, whose files a new one need not read again.
     pub(super) verified: Option<(u64, u64)>,
 }
@@ -114,7 +117,8 @@ impl Job {
     }
 
     fn run_into(&self, report: &mut Report) -> Result<(), BackupFailure> {
-        let mut config = Config::of_this_node(Some(&self.config)).map_err(anyhow::Error::from)?;
+        let mut config =
+            Config::of_this_node(self.config.as_deref()).map_err(anyhow::Error::from)?;
         config.apply_outgoing().map_err(anyhow::Error::msg)?;
         config.node.data.clone_from(&self.data);
         report.on_data_disk = is_on_data_disk(&config, &self.place);
@@ -122,7 +126,10 @@ impl Job {
         let mut folder = opened.map_err(|error| BackupProblem::Unreachable.because(error))?;
         folder.mb_per_second = config.backups.mb_per_second;
         if report.on_data_disk {
-            folder.free_bytes_min = (config.limits.disk_free_mb_min.get() << 20) + HEADROOM_BYTES;
+            let disk = rustix::fs::statvfs(&self.data);
+            let tenth = disk.map_or(0, |disk| disk.f_blocks * disk.f_frsize / 10);
+            let headroom = tenth.clamp(HEADROOM_BYTES.0, HEADROOM_BYTES.1);
+            folder.free_bytes_min = (config.limits.disk_free_mb_min.get() << 20) + headroom;
         }
         let mut checked = Vec::new();
         let done = match self.task {
@@ -153,7 +160,7 @@ impl Job {
         checked: &mut Vec<ListedBackup>,
     ) -> Result<(), BackupFailure> {
         let source = Source::of(config)?;
-        let taken = with_retries(|| source.back_up(folder));
+        let taken = with_retries(|| source.back_up_on(self.occasion, folder));
         if taken.as_ref().is_err_and(is_disk_full) {
             // Gives back what the attempt wrote, and makes room for the next one.
             folder.sweep(&folder.backups()?)?;
@@ -175,8 +182,10 @@ impl Job {
         Ok(self.thin(folder)?)
     }
 
+    /// Until somebody has chosen how long backups are kept, those that people took and keep themselves stay.
     fn thin(&self, folder: &Folder) -> anyhow::Result<()> {
-        self.keep_days.map_or(Ok(()), |days| folder.thin(days.into(), unix_ms()).map(drop))
+        let may_go = |backup: &Backup| !self.occasion.by_default || backup.occasion.by_default;
+        folder.thin_only(self.keep_days.into(), unix_ms(), may_go).map(drop)
     }
 }
 

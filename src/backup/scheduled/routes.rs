@@ -18,7 +18,7 @@ use tandem_settings::config::backups::Schedule;
 use super::disk::DiskForecast;
 use super::job::{BackupFailure, BackupProblem, BackupTask};
 use super::rows::{self, BackupRules, Command, ListedBackup};
-use super::{allowed_place, due, observed};
+use super::{due, observed, places, uptime};
 
 pub(super) const ROUTES: &[Endpoint] = &[
     get("/api/v1/backups", "The backups, their schedule and the nodes' disks", &list)
@@ -37,7 +37,7 @@ pub(super) const ROUTES: &[Endpoint] = &[
 struct BackupOverview {
     /// When a listed backup was last found intact, in Unix milliseconds. None while a node cannot open its place.
     last_verified: Option<u64>,
-    /// `backups` of the centre's settings.
+    /// `backups` of the centre's settings. Without it, the schedule's defaults apply.
     schedule: Option<Schedule>,
     /// The places that this node allows. The first is the default.
     places: Vec<BackupPlace>,
@@ -92,7 +92,7 @@ async fn list(api: web::Data<Api>) -> Answer<BackupOverview> {
             node,
             reachable: member.reachable,
             task: status.running.or(status.requested.first().copied()),
-            next: due::next(&in_force.config, node, &status, api.backend.now().0),
+            next: due::next(&in_force.config, node, &status, (api.backend.now().0, uptime(&here))),
             on_data_disk: status.on_data_disk,
             place_free_bytes: status.place_free_bytes,
             disk: status.disk.forecast(),
@@ -107,7 +107,7 @@ async fn list(api: web::Data<Api>) -> Answer<BackupOverview> {
     Ok(Json(BackupOverview {
         last_verified: items.iter().filter_map(ListedBackup::verified).max().filter(|_| !is_lost),
         schedule: in_force.config.centre.backups.clone(),
-        places: here.config.backup_places().into_iter().map(place).collect(),
+        places: places::allowed(&here).into_iter().map(place).collect(),
         nodes,
         items,
     }))
@@ -140,7 +140,7 @@ async fn request(
     if is_apart(&here.config.node.data) {
         return Err(backup_of_trial_restore());
     }
-    allowed_place(&here, &here.in_force().config).ok_or_else(backup_place_not_allowed)?;
+    places::chosen(&here, &here.in_force().config).ok_or_else(backup_place_not_allowed)?;
     let members = api.backend.cluster().members.into_iter().filter(|member| !member.witness);
     let command = Command::Request { nodes: members.map(|member| member.node.0).collect(), task };
     done::<BackupRules>(api, Some(who), edit.command, &command).await?;

@@ -1,7 +1,7 @@
 //! Starts this node's backups, one at a time, and commits their results.
 
 use std::process::Stdio;
-use std::sync::Weak;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use anyhow::{Context as _, anyhow, ensure};
@@ -13,7 +13,9 @@ use tokio::time::{sleep, timeout};
 
 use super::job::{BackupFailure, BackupProblem, BackupTask, Job, Report};
 use super::rows::{self, BackupRules, Command};
-use super::{allowed_place, disk, due, observed};
+use super::upgrade::Upgrade;
+use super::{disk, due, observed, places, uptime};
+use crate::backup::Occasion;
 
 const POLL_EVERY: Duration = Duration::from_secs(1);
 const RETRY_AFTER: Duration = Duration::from_secs(5);
@@ -22,37 +24,67 @@ const RETRY_AFTER: Duration = Duration::from_secs(5);
 const RUN_TIMEOUT: Duration = Duration::from_secs(24 * 3_600);
 
 pub(super) async fn run(node: Weak<Node>) {
+    let mut upgrade = Upgrade::default();
     while node.strong_count() > 0 {
         tick(POLL_EVERY).await;
-        if let Err(error) = step(&node).await {
+        if let Err(error) = step(&node, &mut upgrade).await {
             tracing::debug!(%error, "backups wait for the cluster");
             sleep(RETRY_AFTER).await;
         }
     }
 }
 
-async fn step(weak: &Weak<Node>) -> anyhow::Result<()> {
-    let Some(node) = weak.upgrade().filter(|node| node.version() >= 6) else { return Ok(()) };
-    let id = node.id.0;
-    let status = node.ask(move |db| rows::status(db, id)).await?;
-    let (in_force, now) = (node.in_force(), node.replica.log_time());
+async fn step(weak: &Weak<Node>, upgrade: &mut Upgrade) -> anyhow::Result<()> {
+    let Some(node) = weak.upgrade() else { return Ok(()) };
+    let (id, in_force, uptime) = (node.id.0, node.in_force(), uptime(&node));
     // The place and the schedule must come from the same revision.
-    let place = allowed_place(&node, &in_force.config);
-    let next = due::next(&in_force.config, id, &status, now);
+    let place = places::chosen(&node, &in_force.config);
+    let occasion = Occasion {
+        by_default: in_force.config.centre.backups.is_none(),
+        before_upgrade: upgrade.waits(&node, &in_force.config),
+    };
+    let for_upgrade = occasion.before_upgrade && upgrade.may_try();
+    // Older versions have no rows for backups.
+    if node.version() < 6 {
+        observed(&node).alarm = upgrade.alarm();
+        if for_upgrade {
+            let job = place.map(|place| job(&node, (BackupTask::BackUp, occasion), place));
+            perform(node, job, (BackupTask::BackUp, occasion), upgrade).await;
+        }
+        return Ok(());
+    }
+    let status = node.ask(move |db| rows::status(db, id)).await?;
+    let now = node.replica.log_time();
+    let next = due::next(&in_force.config, id, &status, (now, uptime));
     // Without a place and a schedule, no later run could end the alarm.
     let failure = status.failures.values().next().filter(|_| place.is_some() || next.is_some());
-    observed(&node).alarm = failure.map(|failure| failure.detail.clone());
+    observed(&node).alarm = upgrade.alarm().or(failure.map(|failure| failure.detail.clone()));
 
     let has_moved = status.attempted.as_ref().is_some_and(|(_, before)| *before != place);
-    let scheduled = next.filter(|next| has_moved || *next <= now).map(|_| BackupTask::BackUp);
+    let is_due = for_upgrade || next.is_some_and(|next| has_moved || next <= now);
+    let scheduled = is_due.then_some(BackupTask::BackUp);
     let Some(task) = status.running.or(status.requested.first().copied()).or(scheduled) else {
         return Ok(());
     };
-    let job = prepare(&node, task, place.clone(), status.requested.contains(&task)).await?;
+    let is_requested = status.requested.contains(&task);
+    let job = prepare(&node, (task, occasion), place.clone(), is_requested).await?;
     if !node.execute::<BackupRules>(&Command::Start { node: id, task, runs: status.runs }).await? {
         return Ok(());
     }
     disk::commit(&node).await;
+    let report = perform(node, job, (task, occasion), upgrade).await;
+    let node = weak.upgrade().context("the node has stopped")?;
+    let finish = Command::Finish { node: id, report: Report { place, ..report } };
+    node.execute_patiently::<BackupRules>(&finish).await.map(drop)
+}
+
+/// `job` is `None` without an allowed place.
+async fn perform(
+    node: Arc<Node>,
+    job: Option<Job>,
+    (task, occasion): (BackupTask, Occasion),
+    upgrade: &mut Upgrade,
+) -> Report {
     // A long run must not keep a stopping node alive.
     drop(node);
     let done = match job {
@@ -62,38 +94,51 @@ async fn step(weak: &Weak<Node>) -> anyhow::Result<()> {
     };
     let report =
         done.unwrap_or_else(|failure| Report { failure: Some(failure), ..Report::default() });
-    match &report.failure {
-        Some(failure) => tracing::warn!(?task, why = %failure.detail, "a backup run has failed"),
-        None => tracing::info!(?task, "a backup run has succeeded"),
+    let Some(failure) = &report.failure else {
+        tracing::info!(?task, occasion.before_upgrade, "a backup run has succeeded");
+        return report;
+    };
+    tracing::warn!(?task, why = %failure.detail, "a backup run has failed");
+    if occasion.before_upgrade && task == BackupTask::BackUp {
+        upgrade.failed(failure);
     }
-    let node = weak.upgrade().context("the node has stopped")?;
-    let finish = Command::Finish { node: id, report: Report { place, ..report } };
-    node.execute_patiently::<BackupRules>(&finish).await.map(drop)
+    report
+}
+
+/// A run at a place of which nothing is known.
+fn job(node: &Node, (task, occasion): (BackupTask, Occasion), place: String) -> Job {
+    Job {
+        task,
+        config: match &node.config.origin {
+            Origin::File(file) => Some(file.clone()),
+            Origin::BuiltIn => None,
+        },
+        data: node.config.node.data.clone(),
+        place,
+        may_create: true,
+        keep_days: node.in_force().config.centre.backups.clone().unwrap_or_default().keep_days,
+        occasion,
+        verified: None,
+    }
 }
 
 /// `None` without an allowed place.
 async fn prepare(
     node: &Node,
-    task: BackupTask,
+    run: (BackupTask, Occasion),
     place: Option<String>,
     is_requested: bool,
 ) -> anyhow::Result<Option<Job>> {
-    let (Some(place), Origin::File(file)) = (place, &node.config.origin) else { return Ok(None) };
+    let Some(place) = place else { return Ok(None) };
     let asked = place.clone();
     let mut own = node.ask(move |db| rows::backups(db, Some(&asked))).await?;
     own.retain(|backup| backup.node == node.id.0);
     let verified = own.first().filter(|backup| backup.verified().is_some());
-    let keep_days =
-        node.in_force().config.centre.backups.as_ref().map(|schedule| schedule.keep_days);
     Ok(Some(Job {
-        task,
-        config: file.clone(),
-        data: node.config.node.data.clone(),
-        place,
         // A place that has lost its backups is probably a disk that is not mounted.
         may_create: is_requested || own.is_empty(),
-        keep_days,
         verified: verified.map(|backup| (backup.node, backup.made)),
+        ..job(node, run, place)
     }))
 }
 

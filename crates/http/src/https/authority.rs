@@ -1,7 +1,7 @@
 //! The centre's own certificate authority, for networks without public names.
 //!
-//! `tandem certificate` keeps it in a folder, and an administrator's setup in a row. Whoever has its key can pretend
-//! to be any site to those who trust it.
+//! `tandem certificate` keeps it in a folder, and an administrator's setup in a row. It can sign only for the names
+//! that it was made for, so other names need a new authority.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -14,9 +14,10 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan as _};
 use rcgen::{
-    BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa,
-    Issuer, KeyPair, KeyUsagePurpose,
+    BasicConstraints, CertificateParams, CustomExtension, DistinguishedName, DnType,
+    ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, KeyUsagePurpose,
 };
+use tandem_node::certificate::constraints::{self, Permitted};
 use tandem_node::certificate::setup::KeyedCertificate;
 use tandem_settings::address::machine;
 use tandem_settings::address::names::Advertised;
@@ -51,9 +52,36 @@ pub enum AuthorityError {
     /// A name is none, or the authority of before is damaged.
     #[error("no certificate can be made: {0}")]
     Make(#[from] rcgen::Error),
+    /// The folder's authority has no name constraints.
+    #[error(
+        "the authority in {} can sign for any site. Make a new one in another folder, install it on \
+         the computers and phones, and then remove the old one from them",
+        .0.display()
+    )]
+    Unconstrained(PathBuf),
+    /// The folder's authority was made for other names.
+    #[error(
+        "the authority in {} cannot sign for {name}. Make a new one for all names in another folder",
+        folder.display()
+    )]
+    NotPermitted {
+        /// The folder.
+        folder: PathBuf,
+        /// The first name that it does not cover.
+        name: String,
+    },
     /// The clock stands somewhere else.
     #[error("the clock of this machine gives no date: {0}")]
     Clock(#[from] jiff::Error),
+}
+
+/// What a verifier does that does not know name constraints. All others enforce them either way.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Constraints {
+    /// It refuses the root.
+    Critical,
+    /// It accepts the root. Phones with Mbed TLS need that, and the folder's certificate also serves SIP.
+    NonCritical,
 }
 
 /// What was made.
@@ -83,12 +111,19 @@ pub fn make(folder: &Path, names: &BTreeSet<String>) -> Result<Made, AuthorityEr
     let save = |name: &str, text: &str| write(&of(name), text).map_err(failed(&of(name)));
     let is_known = of(AUTHORITY).exists();
     if !is_known {
-        let root = new_root()?;
+        let root = new_root(names, Constraints::NonCritical)?;
         save(AUTHORITY_KEY, &root.key)?;
         save(AUTHORITY, &root.certificate)?;
     }
     let read = |name: &str| fs::read_to_string(of(name)).map_err(failed(&of(name)));
     let root = KeyedCertificate { certificate: read(AUTHORITY)?, key: read(AUTHORITY_KEY)? };
+    let permitted = Permitted::by(&root.certificate);
+    if permitted == Permitted::Anything {
+        return Err(AuthorityError::Unconstrained(folder.to_owned()));
+    }
+    if let Some(name) = names.iter().find(|name| !permitted.includes(name)) {
+        return Err(AuthorityError::NotPermitted { folder: folder.to_owned(), name: name.clone() });
+    }
     let issued = issue(&root, names.iter().cloned().collect())?;
     save(KEY, &issued.key)?;
     save(CERTIFICATE, &issued.certificate)?;
@@ -114,17 +149,27 @@ pub(super) fn issue(
     Ok(KeyedCertificate { certificate: certificate.pem(), key: key.serialize_pem() })
 }
 
-/// A new authority.
-pub(super) fn new_root() -> Result<KeyedCertificate, AuthorityError> {
+/// A new authority for these names and addresses only.
+pub(super) fn new_root(
+    names: &BTreeSet<String>,
+    kind: Constraints,
+) -> Result<KeyedCertificate, AuthorityError> {
     let today = TimeZone::UTC.to_datetime(Timestamp::now()).date();
     let mut wanted = CertificateParams::new(Vec::<String>::new())?;
     (wanted.not_before, wanted.not_after) =
         (day(yesterday(today)?), day(today.checked_add(AUTHORITY_YEARS.years())?));
-    // People see it in the lists of their browsers, maybe beside that of another call centre.
-    wanted.distinguished_name = named(&format!("Tandem's own authority of {today}"));
+    // People see it in the lists of their browsers, maybe beside its predecessor of the same day.
+    let number: u16 = rand::random();
+    wanted.distinguished_name = named(&format!("Tandem centre {today} {number:04X}"));
     // It makes certificates, and no other authorities.
     wanted.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     wanted.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+    // Name constraints say nothing about signing programs.
+    wanted.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
+    let mut limits =
+        CustomExtension::from_oid_content(constraints::OID, constraints::encode(names));
+    limits.set_criticality(kind == Constraints::Critical);
+    wanted.custom_extensions.push(limits);
     let key = KeyPair::generate()?;
     Ok(KeyedCertificate { certificate: wanted.self_signed(&key)?.pem(), key: key.serialize_pem() })
 }
@@ -206,6 +251,65 @@ mod tests {
     use tandem_node::certificate::identity::Identity;
 
     use super::*;
+
+    /// Whether rustls and OpenSSL accept a certificate that the root's key has signed for this name.
+    fn accepted(root: &KeyedCertificate, name: &str) -> [bool; 2] {
+        use rustls::pki_types::pem::PemObject as _;
+        use rustls::pki_types::{CertificateDer, UnixTime};
+        let leaf = issue(root, vec![name.to_owned()]).unwrap().certificate;
+        let der = |pem: &str| CertificateDer::from_pem_slice(pem.as_bytes()).unwrap();
+        let mut roots = rustls::RootCertStore::empty();
+        roots.add(der(&root.certificate)).unwrap();
+        let by_rustls = rustls::client::verify_server_cert_signed_by_trust_anchor(
+            &rustls::server::ParsedCertificate::try_from(&der(&leaf)).unwrap(),
+            &roots,
+            &[],
+            UnixTime::now(),
+            rustls::crypto::ring::default_provider().signature_verification_algorithms.all,
+        )
+        .is_ok();
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("root"), &root.certificate).unwrap();
+        fs::write(folder.path().join("leaf"), leaf).unwrap();
+        let mut openssl = std::process::Command::new("openssl");
+        openssl.args(["verify", "-purpose", "sslserver", "-CAfile", "root", "leaf"]);
+        [by_rustls, openssl.current_dir(folder.path()).output().unwrap().status.success()]
+    }
+
+    #[test]
+    fn verifiers_accept_only_the_names_that_the_authority_was_made_for() {
+        let others =
+            ["bank.example", "pay.app", "x.desk.lan", "mydesk.lan", "10.0.0.1", "2001:db8::6"];
+        let own: [&[&str]; 3] =
+            [&["10.0.0.5", "2001:db8::5", "app", "desk.lan"], &["10.0.0.5"], &["desk.lan"]];
+        for kind in [Constraints::Critical, Constraints::NonCritical] {
+            for own in own {
+                let names = BTreeSet::from_iter(own.iter().map(|name| (*name).to_owned()));
+                let root = new_root(&names, kind).unwrap();
+                assert_eq!(
+                    Permitted::by(&root.certificate),
+                    Permitted::Only(Vec::from_iter(names))
+                );
+                for name in own {
+                    assert_eq!(accepted(&root, name), [true; 2], "{name} of {own:?}");
+                }
+                for name in others {
+                    assert_eq!(accepted(&root, name), [false; 2], "{name} beside {own:?}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_folders_authority_is_not_used_for_other_names_or_without_constraints() {
+        let folder = tempfile::tempdir().unwrap();
+        let made = |name: &str| make(folder.path(), &[name.to_owned()].into());
+        let first = made("desk.lan").unwrap();
+        assert!(made("other.lan").unwrap_err().to_string().contains("cannot sign for other.lan"));
+        let unconstrained = rcgen::generate_simple_self_signed([]).unwrap().cert.pem();
+        fs::write(first.authority, unconstrained).unwrap();
+        assert!(made("desk.lan").unwrap_err().to_string().contains("can sign for any site"));
+    }
 
     #[test]
     fn the_second_certificate_is_of_the_same_authority_and_for_its_names() {

@@ -2,14 +2,14 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_node::certificate::setup::{Order, SetupChange};
+use tandem_node::certificate::setup::{KeyedCertificate, Order};
 use tandem_node::certificate::upload;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::https::is_host;
 use tandem_settings::config::types::HttpUrl;
 
-use super::authority::{host_of, new_root};
+use super::authority::host_of;
 
 const NAMES_MAX: usize = 20;
 /// RFC 5321 §4.5.3.1.3.
@@ -24,7 +24,6 @@ tandem_protocol::errors! {
     https_directory_invalid(): BadRequest, "the ACME directory must be an address that begins with https://", "ACME 目录必须是以 https:// 开头的地址";
     https_email_invalid(): BadRequest, "the email address is not valid", "电子邮箱地址无效";
     https_acme_root_invalid(): BadRequest, "the ACME server's root must be one PEM certificate", "ACME 服务器的根证书必须是一张 PEM 证书";
-    https_root_not_created(problem): Unavailable, "the authority cannot be created: {problem}", "无法创建证书颁发机构：{problem}";
 }
 
 /// Where the certificate comes from.
@@ -33,7 +32,8 @@ tandem_protocol::errors! {
 pub(super) enum HttpsChoice {
     /// The centre's own authority.
     Authority {
-        /// Up to 20 host names or addresses; by default the host of this request. Each node adds its own addresses.
+        /// Up to 20 host names or addresses; by default the host of this request. The nodes' present addresses are added.
+        /// A name that the present authority cannot sign for gets a new authority, whose root everybody has to install.
         #[serde(default)]
         names: Vec<String>,
     },
@@ -69,16 +69,22 @@ impl From<Order> for AcmeOrder {
     }
 }
 
+/// A choice that has passed its checks.
+pub(super) enum Checked {
+    Authority(Vec<String>),
+    Upload(KeyedCertificate),
+    Order(Order),
+}
+
 impl HttpsChoice {
     /// `host` is where the request was sent.
-    pub(super) fn checked(self, host: String) -> Result<SetupChange, ErrorBody> {
+    pub(super) fn checked(self, host: String) -> Result<Checked, ErrorBody> {
         match self {
             Self::Authority { names } => {
-                let names = hosts(&if names.is_empty() { vec![host] } else { names })?;
-                Ok(SetupChange::UseAuthority(names, new_root().map_err(https_root_not_created)?))
+                hosts(&if names.is_empty() { vec![host] } else { names }).map(Checked::Authority)
             }
-            Self::Upload { pem } => upload::read(&pem, unix_ms()).map(SetupChange::Upload),
-            Self::Acme { order } => order.checked().map(SetupChange::Order),
+            Self::Upload { pem } => upload::read(&pem, unix_ms()).map(Checked::Upload),
+            Self::Acme { order } => order.checked().map(Checked::Order),
         }
     }
 }

@@ -6,7 +6,7 @@
 //!
 //! [`door`] takes connections, [`guard`] decides what plain HTTP may do, and [`front`] puts both before the API.
 //! With `[https]` in the file, [`renewal`] and [`shared`] provide the certificate. Otherwise [`managed`] follows what an
-//! administrator has chosen through `routes`. Both use [`acme`] and [`authority`].
+//! administrator has chosen through `routes`. Both use [`acme`] and [`authority`]. `sealing` and `upkeep` protect the stored keys.
 
 pub mod acme;
 mod acme_transport;
@@ -21,6 +21,8 @@ pub(crate) mod pinned;
 mod port_80;
 pub mod renewal;
 mod routes;
+mod sealing;
 pub mod shared;
+mod upkeep;
 
 pub(crate) use routes::ROUTES;

@@ -4,6 +4,7 @@
 
 use std::sync::{Arc, Weak};
 
+use tandem_node::apart::is_apart;
 use tandem_node::certificate::Shown;
 use tandem_node::certificate::setup::{FailedOrder, KeyedCertificate, Order, Setup, SetupChange};
 use tandem_node::node::Node;
@@ -25,7 +26,9 @@ pub(super) async fn run(managed: Arc<Managed>, node: Weak<Node>) {
         sleep(POLL_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         let (setup, _) = managed.current().await;
-        let order = due(&setup, &node.https, tried_ms, unix_ms());
+        // A restored centre that is being tried out does not have the names yet.
+        let is_lost = managed.has_lost_key(&setup) && !is_apart(&node.config.node.data);
+        let order = due(&setup, (&node.https, is_lost), tried_ms, unix_ms());
         let Some(order) = order.filter(|_| node.is_job_leader()) else { continue };
         let withdrawn = async {
             while managed.current().await.0.order() == Some(order) {
@@ -37,7 +40,7 @@ pub(super) async fn run(managed: Arc<Managed>, node: Weak<Node>) {
             () = withdrawn => continue,
         };
         tried_ms = unix_ms();
-        let change = match outcome {
+        let change = match outcome.and_then(|issued| managed.stored(&node, issued)) {
             Ok(certificate) => SetupChange::Issued(order.clone(), certificate),
             Err(error) => {
                 tracing::error!(%error, "no certificate by ACME");
@@ -56,10 +59,18 @@ pub(super) async fn run(managed: Arc<Managed>, node: Weak<Node>) {
     }
 }
 
-fn due<'a>(setup: &'a Setup, shown: &Shown, tried_ms: u64, now_ms: u64) -> Option<&'a Order> {
+/// `is_lost` says that the key of the present certificate cannot be opened.
+fn due<'a>(
+    setup: &'a Setup,
+    (shown, is_lost): (&Shown, bool),
+    tried_ms: u64,
+    now_ms: u64,
+) -> Option<&'a Order> {
     let last_ms = setup.failed.as_ref().map_or(0, |failed| failed.at_ms).max(tried_ms);
     let may_renew = now_ms.abs_diff(last_ms) >= RENEW_AGAIN_MS;
-    setup.order().filter(|_| setup.pending.is_some() || may_renew && is_due(shown, &[], now_ms))
+    setup
+        .order()
+        .filter(|_| setup.pending.is_some() || may_renew && (is_lost || is_due(shown, &[], now_ms)))
 }
 
 async fn place(
@@ -90,19 +101,21 @@ mod tests {
     use tandem_node::certificate::setup::Source;
 
     use super::*;
-    use crate::https::authority::{issue, new_root};
+    use crate::https::authority::{Constraints, issue, new_root};
 
     #[test]
     fn a_certificate_is_renewed_in_its_last_third_and_at_most_hourly() {
         let names = vec!["calls.example.com".to_owned()];
-        let certificate = issue(&new_root().unwrap(), names.clone()).unwrap();
+        let root = new_root(&names.iter().cloned().collect(), Constraints::Critical).unwrap();
+        let certificate = issue(&root, names.clone()).unwrap();
         let shown = Shown::default();
         shown.show(certificate.identity().unwrap());
         let order = Order { names, directory: String::new(), email: None, root: None };
         let setup = Setup { source: Some(Source::Acme(order, certificate)), ..Setup::default() };
         let [early, late] = [540, 550].map(|days| unix_ms() + days * 86_400_000);
         let cases = [(0, early), (0, late), (late - 3_599_999, late), (late - 3_600_000, late)];
-        let renews = cases.map(|(tried, now)| due(&setup, &shown, tried, now).is_some());
+        let renews = cases.map(|(tried, now)| due(&setup, (&shown, false), tried, now).is_some());
         assert_eq!(renews, [false, true, false, true]);
+        assert!(due(&setup, (&shown, true), 0, early).is_some(), "a lost key is replaced");
     }
 }

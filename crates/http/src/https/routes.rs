@@ -6,24 +6,28 @@ use actix_web::http::header::CONTENT_DISPOSITION;
 use actix_web::{HttpRequest, HttpResponse, web};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject as _;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
-use tandem_node::certificate::setup::{Setup, SetupChange, Source};
+use tandem_node::certificate::constraints::Permitted;
+use tandem_node::certificate::setup::{SEALED_FROM, Setup, SetupChange, Source};
+use tandem_node::node::Node;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::clock::unix_ms;
 use tandem_store::Rules as _;
 
-use super::choice::{AcmeOrder, HttpsChoice};
+use super::choice::{AcmeOrder, Checked, HttpsChoice};
 use super::door::Security;
-use super::managed::Managed;
+use super::managed::{Managed, trusted_root};
 use crate::answer::{Answer, Download};
 use crate::authorize::Who;
 use crate::body::LongJson;
 use crate::endpoint::{Endpoint, Permission, delete, get, put};
 use crate::json::Json;
 use crate::shared::Api;
-use crate::upgrade::require_version_6;
+use crate::upgrade::{require_version_6, upgrade_not_finalised};
 use crate::{audit, body, submit};
 
 pub(super) const ROOT: &str = "/api/v1/https/root";
@@ -47,6 +51,14 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         .named("requireHttps")
         .tagged("configuration")
         .needs(Permission::Administer),
+    delete(
+        "/api/v1/https/former-root",
+        "Confirms that no computer trusts the former root",
+        &forget,
+    )
+    .named("forgetFormerHttpsRoot")
+    .tagged("configuration")
+    .needs(Permission::Administer),
     get(ROOT, "The root certificate of the centre's own authority", &root)
         .named("downloadHttpsRoot")
         .tagged("configuration")
@@ -58,6 +70,7 @@ tandem_protocol::errors! {
     https_set_in_file(): Conflict, "the node's file sets this under [https], which only the server's operator can change", "此项由节点配置文件中的 [https] 决定，只能由服务器运维人员修改";
     https_not_confirmed(): WrongState, "connect over HTTPS first, so that you cannot lock yourself out", "请先通过 HTTPS 连接，以免自己无法访问";
     https_choice_invalid(): BadRequest, "expected JSON with the method authority and names, upload and pem, or acme and order", "请求应为 JSON：method 为 authority（含 names）、upload（含 pem）或 acme（含 order）";
+    https_key_not_stored(problem): Unavailable, "the private key cannot be created or sealed: {problem}", "无法创建或加密私钥：{problem}";
     https_no_root(): NotFound, "the centre has no authority of its own", "本中心没有自有的证书颁发机构";
 }
 
@@ -89,6 +102,12 @@ struct HttpsStatus {
     authority_names: Vec<String>,
     /// The SHA-256 of that authority's root certificate, in hexadecimal.
     root_fingerprint: Option<String>,
+    /// All names and addresses that it can sign for. Any other needs a new authority.
+    root_names: Vec<String>,
+    /// A root that could sign for any site, until an administrator confirms that no computer trusts it.
+    former_root: Option<FormerHttpsRoot>,
+    /// Whether this node cannot open the private key, as after a restore. Choosing a certificate again ends that.
+    key_lost: bool,
     /// The certificate that all nodes serve, or the root that issues theirs, as DER in Base64. None with `file`.
     trust_anchor: Option<String>,
     /// The latest ACME order.
@@ -101,6 +120,15 @@ struct HttpsStatus {
     problem: Option<String>,
 }
 
+/// A root that people have to remove from their computers.
+#[derive(Serialize, JsonSchema)]
+struct FormerHttpsRoot {
+    /// Its SHA-256, in hexadecimal.
+    fingerprint: String,
+    /// Whether the nodes still serve its certificates. Choosing a certificate ends that.
+    served: bool,
+}
+
 /// Whether clients must use HTTPS.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -111,6 +139,14 @@ struct HttpsRequirement {
 
 fn managed(request: &HttpRequest) -> Option<&Arc<Managed>> {
     request.app_data()
+}
+
+fn der(pem: &str) -> Option<CertificateDer<'static>> {
+    CertificateDer::from_pem_slice(pem.as_bytes()).ok()
+}
+
+fn fingerprint(pem: &str) -> Option<String> {
+    der(pem).map(|der| hex::encode(Sha256::digest(&der[..])))
 }
 
 async fn status(api: web::Data<Api>, request: HttpRequest) -> Json<HttpsStatus> {
@@ -129,12 +165,23 @@ async fn status(api: web::Data<Api>, request: HttpRequest) -> Json<HttpsStatus> 
         Some(Source::Acme(..)) => (HttpsMethod::Acme, Vec::new()),
     };
     let expires_at = identity.as_ref().map(|identity| identity.expires_ms);
-    let root = setup.root.as_ref().and_then(|root| root.identity().ok());
-    let anchor = setup.source.as_ref().and_then(|source| match source {
-        Source::Authority(_) => root.as_ref(),
-        Source::Upload(_) | Source::Acme(..) => identity.as_deref(),
+    let root = setup.root.as_ref().map(|root| root.certificate.as_str());
+    let root_names = match root.map(Permitted::by) {
+        Some(Permitted::Only(names)) => names,
+        Some(Permitted::Anything) | None => Vec::new(),
+    };
+    let former_root = setup.former_root.as_ref().map(|former| FormerHttpsRoot {
+        fingerprint: fingerprint(&former.certificate).unwrap_or_default(),
+        served: former.is_served,
     });
-    let trust_anchor = anchor.map(|anchor| STANDARD.encode(&anchor.der));
+    let key_lost = managed(&request).is_some_and(|managed| managed.has_lost_key(&setup));
+    let anchor = setup.source.as_ref().and_then(|source| match source {
+        Source::Authority(_) if !key_lost => trusted_root(&setup).and_then(der),
+        Source::Authority(_) | Source::Upload(_) | Source::Acme(..) => {
+            identity.as_ref().map(|identity| identity.der.clone())
+        }
+    });
+    let trust_anchor = anchor.map(|anchor| STANDARD.encode(&anchor[..]));
     let order = setup.failed.as_ref().map(|failed| &failed.order).or(setup.order()).cloned();
     Json(HttpsStatus {
         active: expires_at > Some(unix_ms()),
@@ -143,7 +190,10 @@ async fn status(api: web::Data<Api>, request: HttpRequest) -> Json<HttpsStatus> 
         names: identity.map(|identity| identity.names.clone()).unwrap_or_default(),
         expires_at,
         authority_names,
-        root_fingerprint: root.map(|root| hex::encode(Sha256::digest(&root.der[..]))),
+        root_fingerprint: root.and_then(fingerprint),
+        root_names,
+        former_root,
+        key_lost,
         trust_anchor,
         order: order.map(AcmeOrder::from),
         ordering: setup.pending.is_some(),
@@ -163,10 +213,41 @@ async fn choose(
     // The parser's own message could quote a key, and refusals are audited.
     let choice = parse(&bytes).map_err(|_| https_choice_invalid())?;
     let host = request.connection_info().host().to_owned();
-    commit(api, request, choice.checked(host)?).await
+    let checked = choice.checked(host)?;
+    let (managed, node, setup) = prepare(&api, &request).await?;
+    let change = match checked {
+        // Older builds would add names to their certificates that a constrained root cannot sign for.
+        Checked::Authority(_) if node.version() < SEALED_FROM => {
+            return Err(upgrade_not_finalised());
+        }
+        Checked::Authority(names) => managed.use_authority(&node, setup, names),
+        Checked::Upload(given) => managed.stored(&node, given).map(SetupChange::Upload),
+        Checked::Order(order) => Ok(SetupChange::Order(order)),
+    };
+    commit(api, request, change.map_err(https_key_not_stored)?).await
+}
+
+/// Retires an unconstrained root first, so that no change can drop it without a reminder.
+async fn prepare(
+    api: &Api,
+    request: &HttpRequest,
+) -> Result<(Arc<Managed>, Arc<Node>, Setup), ErrorBody> {
+    let (managed, node) =
+        managed(request).zip(api.backend.running()).ok_or_else(https_set_in_file)?;
+    let setup = managed.secure_keys(&node).await.map_err(https_key_not_stored)?;
+    Ok((Arc::clone(managed), node, setup))
+}
+
+async fn forget(api: web::Data<Api>, request: HttpRequest) -> Answer<HttpsStatus> {
+    let (_, _, setup) = prepare(&api, &request).await?;
+    if setup.former_root.is_none() {
+        return Ok(status(api, request).await);
+    }
+    commit(api, request, SetupChange::ForgetFormerRoot).await
 }
 
 async fn turn_off(api: web::Data<Api>, request: HttpRequest) -> Answer<HttpsStatus> {
+    prepare(&api, &request).await?;
     commit(api, request, SetupChange::TurnOff).await
 }
 

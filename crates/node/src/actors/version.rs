@@ -44,6 +44,10 @@ impl Versions {
         if self.proposed.is_some_and(|at| at.elapsed() < PROPOSE_AGAIN) {
             return;
         }
+        // The rest of the log may show that the version has risen long ago.
+        if node.awaits_backup() && !node.is_upgrading() {
+            return;
+        }
         let (me, reads) = (node.id, node.offered_versions());
         let said = node.replica.read_local(|machine| {
             machine.center().node(me).is_some_and(|node| node.reads == reads)

@@ -66,6 +66,7 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
     let mut found = of_nodes(node, &mut before.flapping);
     found.extend(of_rows(node).chain(crate::call_limits::alarms(node)));
     found.extend(crate::emergency::alarms(node));
+    found.extend(node.https.alarm());
     found.extend(of_features(node).chain(of_clocks(node)).chain(node.alarms.of_queues()));
     let own = |kind, detail: String| Condition { kind, about: None, detail, mark: None };
     found.extend(of_disk_space(node).into_iter().map(|(kind, detail)| own(kind, detail)));

@@ -10,6 +10,8 @@ use std::{fs, io};
 use tandem_settings::config::Config;
 use tokio::sync::watch;
 
+use crate::apart::is_apart;
+
 const MARK: &str = "last-backup";
 
 /// The limit if none is configured: a daily backup may be two hours late.
@@ -27,9 +29,17 @@ pub fn note_backup(data: &Path) -> io::Result<()> {
     fs::rename(new, data.join(MARK))
 }
 
+/// How long ago the last good backup of this data folder was made.
+#[must_use]
+pub fn backup_age(data: &Path) -> Option<Duration> {
+    let made = data.join(MARK).metadata().and_then(|mark| mark.modified()).ok()?;
+    Some(made.elapsed().unwrap_or_default())
+}
+
 /// The last look at the mark. Looks run on another thread, so that a disk that hangs holds up no alarm.
 #[derive(Debug, Default)]
 pub(crate) struct BackupAge {
+    first_look: Option<Instant>,
     looked: Option<Instant>,
     overdue: watch::Sender<Option<String>>,
 }
@@ -40,21 +50,26 @@ impl BackupAge {
         let is_looking = self.overdue.sender_count() > 1;
         if !is_looking && self.looked.is_none_or(|at| at.elapsed() >= LOOK_EVERY) {
             self.looked = Some(Instant::now());
-            let (mark, limit) = (config.node.data.join(MARK), config.alarms.backup_hours_max);
+            let (data, limit) = (config.node.data.clone(), config.alarms.backup_hours_max);
+            let running = self.first_look.get_or_insert_with(Instant::now).elapsed();
+            let is_late = !config.is_witness()
+                && running.as_secs() >= 2 * u64::from(config.backups.first_after_seconds);
             let overdue = self.overdue.clone();
             tokio::task::spawn_blocking(move || {
-                let made = mark.metadata().and_then(|mark| mark.modified()).ok();
-                overdue.send_replace(judge(made.map(|at| at.elapsed().unwrap_or_default()), limit));
+                overdue.send_replace(judge(backup_age(&data), limit, is_late && !is_apart(&data)));
             });
         }
         self.overdue.borrow().clone()
     }
 }
 
-fn judge(age: Option<Duration>, hours_max: Option<u16>) -> Option<String> {
+/// `is_late` says that the first backup should have been taken by now.
+fn judge(age: Option<Duration>, hours_max: Option<u16>, is_late: bool) -> Option<String> {
     match (age.map(|age| age.as_secs() / 3_600), hours_max) {
-        (_, Some(0)) | (None, None) => None,
-        (None, Some(_)) => Some("this node has no good backup yet".to_owned()),
+        (_, Some(0)) => None,
+        (None, limit) => {
+            (is_late || limit.is_some()).then(|| "this node has no good backup yet".to_owned())
+        }
         (Some(hours), limit) => (hours >= u64::from(limit.unwrap_or(HOURS_MAX)))
             .then(|| format!("the last good backup of this node is {hours} hours old")),
     }
@@ -65,11 +80,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn without_a_limit_backups_are_watched_from_the_first_one_on() {
+    fn a_missing_or_old_backup_is_an_alarm_unless_that_is_switched_off() {
         let ages = [None, Some(2), Some(25), Some(26)];
         let ages = ages.map(|hours| hours.map(|hours: u64| Duration::from_secs(hours * 3_600)));
-        let due = |limit| ages.map(|age| judge(age, limit).is_some());
-        assert_eq!(due(None), [false, false, false, true]);
+        let due = |limit| ages.map(|age| judge(age, limit, true).is_some());
+        assert_eq!(due(None), [true, false, false, true]);
+        assert_eq!(judge(None, None, false), None, "a new node has time for its first one");
         assert_eq!(due(Some(3)), [true, false, true, true]);
         assert_eq!(due(Some(0)), [false; 4]);
     }

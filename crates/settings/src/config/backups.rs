@@ -18,20 +18,24 @@ const PLACE_BYTES_MAX: usize = 1_024;
 #[serde(deny_unknown_fields, default)]
 pub struct Backups {
     /// Folders, or `s3://bucket/prefix` at the `[object_store]`. The first is the default. Prefer one that all nodes
-    /// share, and that is not on the disk of their data.
+    /// share, and that is not on the disk of their data. Without any, backups go beside the object store's files, or else
+    /// into a folder named like the data folder with `-backups` at its end.
     pub folders: Vec<String>,
     /// The most megabytes that a backup writes or verifies in a second, or 0 for no limit. Keep it below half of what
     /// the disk allows, because a throttled disk delays calls.
     pub mb_per_second: u32,
+    /// How long a node runs before its first backup, unless a schedule has been saved. After twice as long without any
+    /// backup, it raises `backup-overdue`.
+    pub first_after_seconds: u32,
 }
 
 impl Default for Backups {
     fn default() -> Self {
-        Self { folders: Vec::new(), mb_per_second: 40 }
+        Self { folders: Vec::new(), mb_per_second: 40, first_after_seconds: 3_600 }
     }
 }
 
-/// When the nodes take backups, and how long they keep them.
+/// When the nodes take backups, and how long they keep them. Without this section, its defaults apply.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "BackupSchedule")]
@@ -54,7 +58,7 @@ impl Default for Schedule {
 }
 
 impl Config {
-    /// The places that this node may write backups to.
+    /// The places that this node's file names for backups.
     #[must_use]
     pub fn backup_places(&self) -> Vec<String> {
         let beside_files = self.object_store.files.iter().map(|files| format!("{files}/backups"));

@@ -1,0 +1,81 @@
+//! The backup before an upgrade becomes final. The node holds the format version until it has a recent one.
+//!
+//! Any good backup counts, so `tandem backup` to another place is the way on when the node's own place does not work.
+
+use std::time::{Duration, Instant};
+
+use tandem_node::files::backup_age;
+use tandem_node::node::Node;
+use tandem_node::version_hold::UpgradeBackup;
+use tandem_settings::config::Config;
+
+use super::job::BackupFailure;
+use super::{due, uptime};
+
+/// How long before this build's start a backup may have been taken.
+const BEFORE_START_MAX: Duration = Duration::from_secs(3_600);
+
+/// While an operator holds the version, the backup is renewed at this age. A daily schedule does that earlier.
+const AGE_MAX: Duration = Duration::from_secs(26 * 3_600);
+
+/// The last attempt, if it failed: why, and when to try again. A restart tries again at once.
+#[derive(Debug, Default)]
+pub(super) struct Upgrade(Option<(String, Instant)>);
+
+impl Upgrade {
+    /// Tells the node how far its backup is. Returns whether the upgrade waits for one.
+    pub(super) fn waits(&mut self, node: &Node, in_force: &Config) -> bool {
+        if !node.is_upgrading() {
+            self.0 = None;
+            return false;
+        }
+        let is_done =
+            is_declined(in_force) || is_recent(backup_age(&node.config.node.data), uptime(node));
+        self.0.take_if(|_| is_done);
+        node.set_upgrade_backup(match &self.0 {
+            Some((why, _)) => UpgradeBackup::Failed(why.clone()),
+            None if is_done => UpgradeBackup::Done,
+            None => UpgradeBackup::Missing,
+        });
+        !is_done
+    }
+
+    pub(super) fn may_try(&self) -> bool {
+        self.0.as_ref().is_none_or(|(_, again)| *again <= Instant::now())
+    }
+
+    pub(super) fn failed(&mut self, failure: &BackupFailure) {
+        let again = Instant::now() + Duration::from_millis(due::retry_after_ms(failure.problem));
+        self.0 = Some((failure.detail.clone(), again));
+    }
+
+    pub(super) fn alarm(&self) -> Option<String> {
+        self.0
+            .as_ref()
+            .map(|(why, _)| format!("the upgrade waits for a backup, which failed: {why}"))
+    }
+}
+
+/// Both the schedule and the alarm are switched off, so the operator protects the data in another way.
+fn is_declined(config: &Config) -> bool {
+    config.alarms.backup_hours_max == Some(0)
+        && config.centre.backups.as_ref().is_some_and(|schedule| schedule.every_hours == 0)
+}
+
+fn is_recent(age: Option<Duration>, uptime: Duration) -> bool {
+    age.is_some_and(|age| age <= (uptime + BEFORE_START_MAX).min(AGE_MAX))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_backup_counts_from_an_hour_before_the_start_and_for_about_a_day() {
+        let minutes = |minutes: u64| Duration::from_secs(minutes * 60);
+        let cases = [(59, 0), (61, 0), (25 * 60, 100 * 60), (27 * 60, 100 * 60)];
+        let counts = cases.map(|(age, uptime)| is_recent(Some(minutes(age)), minutes(uptime)));
+        assert_eq!(counts, [true, false, true, false]);
+        assert!(!is_recent(None, minutes(0)));
+    }
+}
