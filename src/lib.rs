@@ -3,6 +3,7 @@
 pub mod backup;
 pub mod cli;
 pub mod features;
+mod file_passwords;
 mod founding;
 pub mod log_lines;
 mod reset_requests;

@@ -27,7 +27,7 @@ use tokio::signal::unix::{SignalKind, signal};
 
 use crate::features::FEATURES;
 use crate::shared::Holder;
-use crate::{founding, shared};
+use crate::{file_passwords, founding, shared};
 
 /// How long whoever started the node waits at most until it has its calls. Without a majority it has none.
 const READY_WITHIN: Duration = Duration::from_secs(30);
@@ -52,9 +52,10 @@ pub async fn run(mut config: Config) -> anyhow::Result<()> {
     let data = config.node.data.clone();
     let Some((config, holder)) = hold(config, &metrics).await? else { return Ok(()) };
     let lease = holder.as_ref().map_or_else(DirectoryLease::alone, Holder::lease);
-    let https = renewal::at_start(&config)?;
+    let (https, passwords) = (renewal::at_start(&config)?, file_passwords::check(&config)?);
     let running =
         Running::start(config, metrics, lease, (voice, https), FEATURES.for_node()).await?;
+    passwords.save();
     let config = &running.node.config;
     let listen = config.http.listen;
     let browser_phones = if config.is_witness() {

@@ -19,7 +19,7 @@ pub(crate) fn compare(report: &mut Report) {
         let tls = if uses_tls { ";transport=tls" } else { "" };
         let authority = if uses_tls { "tls_authority = 'authority.pem'" } else { "" };
         let config = format!(
-            "[sip]\nudp = ['{ip}:5060']\ntcp = []\ntls_port = 5061\n[http]\nlisten = '{ip}:8080'\n\
+            "[sip]\nudp = ['{ip}:5060']\ntcp = []\ntls_port = 5061\nrequire_authentication = false\n[http]\nlisten = '{ip}:8080'\n\
              [https]\nplain = true\ncertificate = 'certificate.pem'\nkey = 'key.pem'\n\
              [[trunk]]\nname = 'other'\naddress = 'sip:{other}{tls}'\nsources = ['{other}']\n{authority}\n\
              [[number]]\nnumber = 'on'\ntarget = 'sip:{number}@{other}{tls}'\n[[number]]\nnumber = 'echo'\necho = true\n"

@@ -114,6 +114,10 @@ fn member(id: u8) -> String {
         .map(|folder| Path::new(folder).canonicalize().unwrap());
     let common = common
         .replace("id = 1\n", &format!("id = {id}\n"))
+        .replace(
+            "[sip]\n",
+            &format!("[sip]\nudp = [\"127.0.0.1{id}:5060\"]\ntcp = [\"127.0.0.1{id}:5060\"]\n"),
+        )
         .replace("directory = \"flows/bench\"", &format!("directory = {flows:?}"));
     let members = (1..=3).map(|id| {
         let (ip, head) = (format!("127.0.0.1{id}"), "[[cluster.member]]");
@@ -121,7 +125,7 @@ fn member(id: u8) -> String {
     });
     let (ip, members) = (format!("127.0.0.1{id}"), members.collect::<String>());
     format!(
-        "{common}\n[prompts]\ndirectory = {prompts:?}\n\n[sip]\nudp = [\"{ip}:5060\"]\ntcp = [\"{ip}:5060\"]\n\n\
+        "{common}\n[prompts]\ndirectory = {prompts:?}\n\n\
          [http]\nlisten = \"{ip}:8080\"\n\n\
          [cluster]\nlisten = \"{ip}:7000\"\nsecret = \"for this benchmark only\"\n\n{members}"
     )

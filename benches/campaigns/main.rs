@@ -76,6 +76,7 @@ impl Bench {
             "[[queue]]\nid = \"sales\"\n\n[[agent_range]]\nprefix = \"agent-sales\"\nfirst = 1\ncount = {AGENTS}\ndigits = 2\n\
              queues = [\"sales\"]\ndevice = \"sip:{{id}}@{SIP}\"\nalways_ready = true\n\n\
              [[channel]]\nid = \"chat\"\nqueue = \"queue\"\nchat = {{}}\n\n\
+             [[call_limit]]\nper = 'trunk'\ncalls_per_day = 0\nminutes_per_day = 0\ninternational = 'allowed'\n\
              [[trunk]]\nname = \"customers\"\naddress = \"sip:{SIP}\"\nshows = \"+12125550100\"\n"
         ));
         let mut server = Server::new("127.0.0.11:8080").unwrap();

@@ -91,8 +91,10 @@ impl Node {
         let (config, data) = (folder.path().join("node.toml"), folder.path().join("data"));
         let sessions = sessions.map(|count| format!("sessions_max = {count}\n"));
         let text = format!(
-            "[node]\nid = 1\ndata = {data:?}\n[sip]\nudp = ['{SIP}']\ntcp = []\n\
+            "[node]\nid = 1\ndata = {data:?}\n[sip]\nudp = ['{SIP}']\ntcp = []\nrequire_authentication = false\n\
              [http]\nlisten = '{HTTP}'\n{}[cluster]\nsecret = '{SECRET}'\n\
+             [[call_limit]]\nper = 'trunk'\ncalls_per_day = 0\nminutes_per_day = 0\ninternational = 'allowed'\n\
+             [[call_limit]]\nper = 'agent'\ncalls_per_day = 0\nminutes_per_day = 0\n\
              [[trunk]]\nname = 'provider'\naddress = 'sip:{TRUNK}'\nsources = ['{TRUNK}']\nprefix = '0'\n\
              [[agent]]\nid = 'admin'\nrole = 'administrator'\n\
              [[agent]]\nid = 'owner'\nrole = 'administrator'\npassword = '{SECRET}'\n{sections}{}",

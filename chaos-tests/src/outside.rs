@@ -243,6 +243,7 @@ impl World {
             wire: wire_of(end),
             answer_ready: self.dice.of(Of::Service(end)).percent(70),
             variables: Default::default(),
+            is_stranger: false,
         };
         let Some(running) = &mut self.node(node).running else { return };
         running.arrivals.insert(end, call);

@@ -10,6 +10,7 @@ mod backup;
 mod campaign;
 mod campaigns;
 mod certificate;
+mod check;
 mod clock;
 mod configuration;
 mod ctl;
@@ -67,13 +68,16 @@ enum Command {
     Init(init::Arguments),
     /// Print what another machine needs to become a further node.
     Invite(init::Invite),
-    /// Check a configuration, its flows and this machine, without starting a node.
+    /// Check a configuration, its flows and this machine, and say what an upgrade changes. The node may be running.
     Check {
         /// The file; without one, that of the installed service, else the built-in one.
         file: Option<PathBuf>,
         /// The same, as other commands take it.
         #[arg(long, value_name = "FILE", conflicts_with = "file")]
         config: Option<PathBuf>,
+        /// The node's data folder, instead of the configuration's. A published configuration is read from there.
+        #[arg(long, value_name = "DIR")]
+        data: Option<PathBuf>,
     },
     /// Ask the node on this machine whether it is alive or ready. Exits with 1 if it is not.
     Probe(probe::Arguments),
@@ -134,8 +138,8 @@ impl Cli {
             Command::Run(arguments) => arguments.run(),
             Command::Init(arguments) => arguments.run(),
             Command::Invite(arguments) => arguments.run(),
-            Command::Check { file, config } => {
-                ctl::check(file.or(config).or_else(init::installed).as_ref())
+            Command::Check { file, config, data } => {
+                check::run(file.or(config).or_else(init::installed).as_ref(), data.as_deref())
             }
             Command::Probe(arguments) => arguments.run(),
             Command::Ctl(arguments) => arguments.run(),
@@ -173,8 +177,7 @@ impl Cli {
 fn hash(password: anyhow::Result<Secret>) -> anyhow::Result<()> {
     let password = password?;
     if let Some(problem) = password_rule::problem(password.reveal(), "this person", "password") {
-        // Scripts that were written for an earlier release must still get their hash.
-        screen::complain(&anyhow::anyhow!("warning: {}", problem.message));
+        anyhow::bail!("{}", problem.message);
     }
     screen::say(&hash_password(&password));
     Ok(())

@@ -230,6 +230,7 @@ impl Script {
             wire: Wire::default(),
             answer_ready: true,
             variables: Default::default(),
+            is_stranger: false,
         })));
         call
     }

@@ -111,7 +111,7 @@ fn config(address: &str) -> Config {
     let text = shipped
         .replace("data = \"data\"", &format!("data = {data:?}"))
         .replace("\"flows/bench\"", &flows)
-        + "\n[sip]\nudp = [\"127.0.0.8:5060\"]\ntcp = [\"127.0.0.8:5060\"]\n\
-           [media]\naddress = \"127.0.0.8\"\n";
+        .replace("[sip]\n", "[sip]\nudp = [\"127.0.0.8:5060\"]\ntcp = [\"127.0.0.8:5060\"]\n")
+        + "\n[media]\naddress = \"127.0.0.8\"\n";
     Config::parse(&text.replace("127.0.0.8", address), &root.join("config/bench.toml")).unwrap()
 }

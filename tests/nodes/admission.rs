@@ -22,6 +22,7 @@ fn start(own: &str) -> Inside {
          [[agent]]\nid = 'ana'\npassword = 'ana'\nphone_password = 'secret'\n\
          [[agent]]\nid = 'door'\npassword = 'door'\ndevice = 'sip:door@{DEVICE}'\n\
          [[agent]]\nid = 'admin'\npassword = 'admin'\nrole = 'administrator'\n\
+         [[call_limit]]\nper = 'trunk'\nminutes_per_day = 60\n\
          [[trunk]]\nname = 'a'\naddress = 'sip:{CARRIER}:5090'\nprefix = '9'\nsources = ['{CARRIER}']\n\
          [[trunk]]\nname = 'b'\naddress = 'sip:{UNLISTED}:5090'\nprefix = '8'\n"
     );
@@ -85,7 +86,7 @@ fn administrators_see_refused_addresses_and_warnings_about_what_was_published() 
     let admin = person("admin");
     let warns = |words: &str| admin.gets("configuration/warnings").to_string().contains(words);
     calls(Line::new(STRANGER, node.sip()), "alice", "0301234567").is_told(401);
-    assert!(warns(&format!("{STRANGER} to 0301234567")) && warns("the bill of trunk a"));
+    assert!(warns(&format!("{STRANGER} to 0301234567")) && warns("country_code"));
     assert!(!warns("hide their number"));
 
     let present = admin.gets("configuration");

@@ -253,7 +253,9 @@ fn a_phones_302_is_followed_for_direct_calls_within_limits_and_loops_end() {
         "strip_prefix = true\n[[call_limit]]\nper = 'agent'\nclosed_numbers = ['+1303*']\n",
     ];
     let node = Inside::newest(ip, &entries.concat());
-    node.until("the limits are in force", |center| !center.call_limits().is_empty());
+    node.until("the limits are in force", |center| {
+        center.call_limits().values().any(|limit| !limit.closed.is_empty())
+    });
     let [mut ana, bob, carrier] = [5070, 5071, 5090].map(|port| node.phone_at(port));
     let mut forwards = |called: &str, to: &str| {
         node.until_no_call();

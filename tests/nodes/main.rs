@@ -96,6 +96,7 @@ mod returning;
 mod ringback;
 mod routing;
 mod rules;
+mod safe_defaults;
 mod scope;
 mod screening;
 mod search;

@@ -132,7 +132,7 @@ fn config_on(ip: &str) -> Config {
     fs::create_dir(&flows).unwrap();
     let text = format!(
         "[node]\nid = 1\ndata = {:?}\n[sip]\nudp = [\"{ip}:5060\"]\ntcp = [\"{ip}:5060\"]\n\
-         [media]\naddress = \"{ip}\"\n[limits]\ncalls_max = 1\n[flows]\ndirectory = {flows:?}\n\
+         require_authentication = false\n[media]\naddress = \"{ip}\"\n[limits]\ncalls_max = 1\n[flows]\ndirectory = {flows:?}\n\
          [[number]]\nnumber = \"echo\"\necho = true\n",
         folder.join("data"),
     );

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use super::{Node, Sipp, fresh_directory, get, request, wait_until};
+use super::{CALLS_ABROAD, Node, Sipp, fresh_directory, get, request, wait_until};
 
 const HALF_A_MINUTE: Duration = Duration::from_secs(30);
 
@@ -294,7 +294,7 @@ fn config(node: usize, prefix: &str, grace_seconds: u64) -> String {
         .replace("\"../flows\"", &format!("{:?}", config.join("flows")))
         .replace("\"../prompts\"", &format!("{:?}", config.join("prompts")))
         .replacen("phone_password = \"ana\"", &format!("device = \"sip:ana@{PHONE}\""), 1)
-        .replace("international = \"closed\"", "international = \"allowed\"")
+        .replacen("\n[[agent]]", &format!("{CALLS_ABROAD}\n[[agent]]"), 1)
         .replace("wrap_up_seconds = ", "wrap_up_seconds = 0 # ");
     let grace = format!("[http]\nsession_grace_seconds = {grace_seconds}\n");
     let text = text.replacen("[http]\n", &grace, 1);

@@ -17,7 +17,7 @@ use tandem_protocol::token::TokenKey;
 use tandem_settings::config::Config;
 
 use super::line::Line;
-use super::{fresh_directory, wait_until};
+use super::{CALLS_ABROAD, fresh_directory, wait_until};
 
 /// See the file.
 pub struct Inside {
@@ -55,13 +55,23 @@ impl Inside {
         for (name, text) in flows {
             fs::write(place.join(format!("{name}.toml")), text).unwrap();
         }
+        // Most callers of these tests are no trunks.
+        let open = if sip.contains("require_authentication") {
+            ""
+        } else {
+            "require_authentication = false"
+        };
+        let is_closed = entries.contains("[[trunk]]") && !entries.contains("per = 'trunk'");
+        let abroad = if is_closed { CALLS_ABROAD } else { "" };
         let text = format!(
             "[node]\nid = 1\ndata = {:?}\n[sip]\nudp = [\"{ip}:5060\"]\ntcp = [\"{ip}:5060\"]\n\
-             {sip}\n[media]\naddress = \"{ip}\"\n[prompts]\ndirectory = {prompts:?}\n\
-             [flows]\ndirectory = {place:?}\nreload_seconds = 1\n{entries}",
+             {sip}\n{open}\n[media]\naddress = \"{ip}\"\n[prompts]\ndirectory = {prompts:?}\n\
+             [flows]\ndirectory = {place:?}\nreload_seconds = 1\n{entries}{abroad}",
             folder.join("data"),
         );
-        let config = Config::parse(&text, Path::new("inside.toml")).unwrap();
+        let mut config = Config::parse(&text, Path::new("inside.toml")).unwrap();
+        // Their people have their names as passwords.
+        config.http.strong_passwords = entries.contains("strong_passwords = true");
         // A test that holds up applying also holds up whoever wants to look: some must be left.
         let mut runtime = tokio::runtime::Builder::new_multi_thread();
         let runtime = runtime.worker_threads(8).enable_all().build().unwrap();

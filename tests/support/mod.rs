@@ -34,6 +34,22 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
+/// Most tests call from addresses that are no trunks, and use names as passwords. These keys allow that, unless a
+/// test's file sets them.
+const OPENED: [(&str, &str); 2] = [
+    ("require_authentication", "TANDEM__SIP__REQUIRE_AUTHENTICATION"),
+    ("strong_passwords", "TANDEM__HTTP__STRONG_PASSWORDS"),
+];
+
+/// For centres that set no country, and dial numbers with a plus.
+pub const CALLS_ABROAD: &str = "\n[[call_limit]]\nper = 'trunk'\ninternational = 'allowed'\n";
+
+/// The words before a node that is to have the program's own defaults.
+pub fn with_defaults() -> Vec<String> {
+    let unset = OPENED.iter().flat_map(|(_, variable)| ["-u", variable]);
+    ["env"].into_iter().chain(unset).map(str::to_owned).collect()
+}
+
 /// A running node.
 pub struct Node {
     child: Child,
@@ -63,7 +79,12 @@ impl Node {
         let output = fs::OpenOptions::new().create(true).append(true).open(&log).unwrap();
         let node = program();
         let words: Vec<_> = with.iter().map(AsRef::as_ref).chain([node.as_os_str()]).collect();
+        let text = fs::read_to_string(config).unwrap_or_default();
+        // A witness takes no calls, and refuses a key of `[sip]`.
+        let is_witness = text.contains("witness") && !text.contains("[sip]");
+        let opened = OPENED.iter().filter(|(key, _)| !is_witness && !text.contains(key));
         let child = Command::new(words[0])
+            .envs(opened.map(|(_, variable)| (variable, "false")))
             .args(&words[1..])
             .args(["run", "--config"])
             .arg(config)

@@ -59,6 +59,7 @@ impl Bench {
             wire: Wire::from(vec![7; 1_200]),
             answer_ready: true,
             variables: Default::default(),
+            is_stranger: false,
         })));
         call
     }

@@ -144,6 +144,7 @@ impl Bench {
             wire: Wire::from(vec![7; 1_200]),
             answer_ready: true,
             variables: Default::default(),
+            is_stranger: false,
         };
         (call, self.apply(Command::Arrived(Box::new(arrived))))
     }

@@ -106,6 +106,7 @@ fn contact(center: &Center, number: u64, comes: bool) -> Command {
             wire,
             answer_ready: true,
             variables: Default::default(),
+            is_stranger: false,
         }))
     } else {
         Seen::LegEnded { leg: LegNumber::FIRST, cause: Cause::HungUp }.of(call)

@@ -72,6 +72,7 @@ mod served;
 mod service;
 mod session;
 mod sites;
+mod strangers;
 mod supervise;
 mod talk;
 mod tasks;

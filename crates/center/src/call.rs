@@ -179,6 +179,9 @@ pub struct Call {
     /// The voicemail that is being played to its caller: when it was left, and its name.
     #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
     pub voicemail: Option<(Millis, RecordingId)>,
+    /// It came from an unknown address, so only staff can send it to a person or outside.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not", with = "tandem_codec::added")]
+    pub is_stranger: bool,
 }
 
 /// What a call is doing.

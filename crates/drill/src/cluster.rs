@@ -134,6 +134,12 @@ impl Cluster {
         };
         command.args(["run", "--config"]).arg(config);
         command.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output);
+        // The simulated callers are no trunks, and the simulated phones have a short password.
+        // A witness has no `[sip]`, and refuses its keys.
+        if fs::read_to_string(config).is_ok_and(|text| text.contains("[sip]")) {
+            command.env("TANDEM__SIP__REQUIRE_AUTHENTICATION", "false");
+        }
+        command.env("TANDEM__HTTP__STRONG_PASSWORDS", "false");
         command.envs(self.environments.get(node).cloned().unwrap_or_default());
         if self.groups {
             command.gid(self.group(node));

@@ -89,7 +89,7 @@ pub fn hash_new_password(
 }
 
 fn check(api: &Api, new: &Secret, name: &str) -> Result<(), ErrorBody> {
-    let is_strict = api.backend.running().is_some_and(|node| node.config.http.strong_passwords);
+    let is_strict = api.backend.running().is_none_or(|node| node.config.http.strong_passwords);
     match weakness(new.reveal(), name) {
         Some(Weakness::Short) => Err(errors::password_too_short(PASSWORD_CHARS_MIN)),
         Some(Weakness::Long) => Err(errors::password_too_long(PASSWORD_BYTES_MAX)),

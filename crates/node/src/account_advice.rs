@@ -12,26 +12,14 @@ pub(crate) fn api_keys(config: &Config) -> Option<Advice> {
 
 /// A centre that listens only on loopback is a trial, and gets none.
 pub(crate) fn passwords(config: &Config) -> Vec<Advice> {
-    let mut addresses = config.sip.udp.iter().chain(&config.sip.tcp).chain([&config.http.listen]);
-    if config.agent.is_empty() || addresses.all(|address| address.ip().is_loopback()) {
+    if config.agent.is_empty() || password_rule::is_trial(config) {
         return Vec::new();
     }
     let unchecked = (!config.http.strong_passwords)
         .then(|| Advice::new("[http] strong_passwords", advice_passwords_unchecked()));
-    let people = config.agent.iter().flat_map(|of| {
-        [
-            (&of.password, of.id.as_str(), "password"),
-            (&of.phone_password, of.id.as_str(), "phone_password"),
-        ]
-    });
-    let phones = config.phone.iter().map(|of| (&of.password, of.name.as_str(), "password"));
-    let services = config.service.iter().map(|of| (&of.secret, of.id.as_str(), "secret"));
-    let mut weak = people.chain(phones).chain(services).filter_map(|(password, name, key)| {
-        password_rule::problem(password.as_ref()?.reveal(), name, key)
-            .map(|problem| (name, problem))
-    });
-    let weak = weak.next().map(|(name, problem)| {
-        Advice::new("password", advice_weak_passwords(name, problem, weak.count() + 1))
+    let mut weak = password_rule::weak_in(config);
+    let weak = weak.next().map(|first| {
+        Advice::new("password", advice_weak_passwords(first.owner, first.problem, weak.count() + 1))
     });
     unchecked.into_iter().chain(weak).collect()
 }
@@ -41,8 +29,8 @@ tandem_center::diagnostics! {
         "people who are disabled at provider {provider} keep their API keys until you remove them here. Set api_key_days = 30, so that keys stop 30 days after their owner's last sign-in",
         "在身份提供方被停用的人员仍可使用其 API 密钥。请在每个身份提供方的设置中限定密钥有效天数，例如最后一次登录后 30 天";
     advice_passwords_unchecked():
-        "administrators can set passwords as weak as \"1\". Set strong_passwords = true on every node; existing passwords keep working",
-        "管理员目前可以设置“1”这样的弱密码。请运维人员在每个节点上开启 `[http] strong_passwords`，现有密码不受影响";
+        "administrators can set passwords as weak as \"1\". Remove strong_passwords = false on every node; existing passwords keep working",
+        "管理员目前可以设置“1”这样的弱密码。请运维人员在每个节点上删除 `[http] strong_passwords = false`，现有密码不受影响";
     advice_weak_passwords(person, problem, count):
         "{problem} (weak passwords in all: {count})",
         "{person} 的密码太容易被猜到，请更换（共 {count} 个弱密码）";
@@ -65,11 +53,11 @@ mod tests {
     }
 
     #[test]
-    fn settings_of_an_earlier_release_get_warnings_until_they_are_changed() {
+    fn open_settings_get_warnings_until_they_are_changed() {
         assert_eq!(
-            keys("", "1", ""),
+            keys("strong_passwords = false", "1", ""),
             ["[http] strong_passwords", "password", "[[identity_provider]] api_key_days"]
         );
-        assert_eq!(keys("strong_passwords = true", "a long one", "api_key_days = 30"), [""; 0]);
+        assert_eq!(keys("", "a long one", "api_key_days = 30"), [""; 0]);
     }
 }

@@ -153,7 +153,7 @@ pub struct Node {
     pub(crate) diagnostics: crate::diagnostics::Diagnostics,
     pub(crate) subscriptions: crate::subscriptions::Subscriptions,
     pub(crate) strangers: Arc<Strangers>,
-    pub(crate) refused_callers: crate::admission::RefusedCallers,
+    pub(crate) unknown_callers: crate::admission::UnknownCallers,
     pub(crate) scanners: crate::scanners::Scanners,
     pub(crate) call_counter: AtomicU64,
     /// The version that the cluster has agreed on, as far as this node knows: what it writes.

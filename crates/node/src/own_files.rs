@@ -29,9 +29,11 @@ impl OwnFiles {
         let of_features = features.services.iter().flat_map(|service| service.fingerprint(config));
         let sites = Some(config.site_assignments()).filter(|sites| *sites != Default::default());
         let of_sites = sites.iter().flat_map(|sites| hash::of_value(sites).to_le_bytes());
-        // Nothing without limits, so that the mark is the one that older builds have.
-        let limits =
-            config.call_limits().into_iter().flat_map(|of| hash::of_value(&of).to_be_bytes());
+        // Without the defaults, so that the mark is the one that older builds have.
+        let limits = config
+            .written_call_limits()
+            .into_iter()
+            .flat_map(|of| hash::of_value(&of).to_be_bytes());
         let web = config.web_origin.iter().map(hash::of_value);
         let web = web.chain(config.call_page.iter().map(hash::of_value));
         let of_features = of_features.chain(web.flat_map(u64::to_be_bytes));

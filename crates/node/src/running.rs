@@ -143,7 +143,7 @@ impl Running {
             diagnostics: Default::default(),
             subscriptions: Default::default(),
             strangers: Arc::default(),
-            refused_callers: Default::default(),
+            unknown_callers: Default::default(),
             scanners: Default::default(),
             call_counter: Default::default(),
             writes: AtomicU8::new(OLDEST),

@@ -18,7 +18,7 @@ const PAGE_MAX: i64 = 1_000;
 /// Skipped recordings that a job's result names. The others are only counted.
 const EXAMPLES_MAX: usize = 20;
 
-/// An installation is new if it reaches this version without a call, and straight from version 3, where all begin.
+/// Nothing reads `recording_default`. It stays because this migration is released.
 const TABLES: &str = "
 CREATE TABLE recording_compressed (
     log_index       INTEGER PRIMARY KEY NOT NULL,
@@ -162,15 +162,12 @@ pub(crate) fn is_replaced(db: &Connection, file: &str) -> rusqlite::Result<bool>
     Ok(cluster_version(db)? >= SINCE && db.prepare_cached(text)?.exists([file])?)
 }
 
-/// Whether nodes compress new recordings unless their file says otherwise. `None` below version 6.
+/// Whether every node can read Opus files.
 ///
 /// # Errors
 /// The rows cannot be read.
-pub fn is_default(db: &Connection) -> rusqlite::Result<Option<bool>> {
-    if cluster_version(db)? < SINCE {
-        return Ok(None);
-    }
-    db.prepare_cached("SELECT is_opus FROM recording_default")?.query_row([], |row| row.get(0))
+pub fn is_possible(db: &Connection) -> rusqlite::Result<bool> {
+    Ok(cluster_version(db)? >= SINCE)
 }
 
 /// The samples of each channel in a listed Opus file.
@@ -273,13 +270,12 @@ mod tests {
     }
 
     #[test]
-    fn only_an_installation_that_begins_at_version_6_compresses_by_default() {
+    fn every_installation_can_compress_from_version_6_on() {
         let agreed = |version| Record::Agreed { version };
-        assert_eq!(is_default(&rows(&[agreed(6)])), Ok(Some(true)));
-        assert_eq!(is_default(&rows(&[agreed(5)])), Ok(None));
-        assert_eq!(is_default(&rows(&[agreed(5), agreed(6)])), Ok(Some(false)));
+        assert_eq!(is_possible(&rows(&[agreed(5)])), Ok(false));
+        assert_eq!(is_possible(&rows(&[agreed(5), agreed(6)])), Ok(true));
         let call = Record::Cdr(Box::new(crate::tests::cdr(1)));
-        assert_eq!(is_default(&rows(&[call, agreed(6)])), Ok(Some(false)));
+        assert_eq!(is_possible(&rows(&[call, agreed(6)])), Ok(true));
     }
 
     #[test]

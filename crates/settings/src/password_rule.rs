@@ -2,6 +2,8 @@
 
 use tandem_center::diagnostic::Diagnostic;
 
+use crate::config::Config;
+use crate::config::types::Secret;
 use crate::passwords::PASSWORD_BYTES_MAX;
 
 /// Characters of a new password.
@@ -58,6 +60,40 @@ pub fn weakness(password: &str, name: &str) -> Option<Weakness> {
 pub fn problem(password: &str, name: &str, key: &str) -> Option<Diagnostic> {
     weakness(password, name)
         .map(|_| password_weak(name, key, PASSWORD_CHARS_MIN, PASSWORD_BYTES_MAX))
+}
+
+/// A password in a configuration that breaks the rule.
+#[derive(Debug)]
+pub struct WeakPassword<'a> {
+    /// The person, phone or service.
+    pub owner: &'a str,
+    /// The password.
+    pub password: &'a Secret,
+    /// What to tell an administrator.
+    pub problem: Diagnostic,
+}
+
+/// The weak passwords of people, phones and services. Hashes cannot be checked.
+pub fn weak_in(config: &Config) -> impl Iterator<Item = WeakPassword<'_>> {
+    let people = config.agent.iter().flat_map(|of| {
+        [
+            (&of.password, of.id.as_str(), "password"),
+            (&of.phone_password, of.id.as_str(), "phone_password"),
+        ]
+    });
+    let phones = config.phone.iter().map(|of| (&of.password, of.name.as_str(), "password"));
+    let services = config.service.iter().map(|of| (&of.secret, of.id.as_str(), "secret"));
+    people.chain(phones).chain(services).filter_map(|(password, owner, key)| {
+        let password = password.as_ref()?;
+        Some(WeakPassword { owner, password, problem: problem(password.reveal(), owner, key)? })
+    })
+}
+
+/// Whether the node listens only on loopback, so that other machines cannot guess its passwords.
+#[must_use]
+pub fn is_trial(config: &Config) -> bool {
+    let mut addresses = config.sip.udp.iter().chain(&config.sip.tcp).chain([&config.http.listen]);
+    addresses.all(|address| address.ip().is_loopback())
 }
 
 fn is_obvious(password: &str, name: &str) -> bool {

@@ -138,7 +138,7 @@ impl Line {
             peer,
             sdp: said.clone(),
             credentials: Some(credentials),
-            headers: Vec::new(),
+            headers: vec![(tandem_node::node::Node::VISITOR_HEADER.to_owned(), "yes".to_owned())],
             max_forwards: 70,
         };
         let (leg, offer, from) = (Leg::outgoing(now, &outgoing), Vec::new(), number.to_owned());

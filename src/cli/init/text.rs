@@ -83,20 +83,15 @@ data = {data:?}
 [backups]
 folders = [{backups:?}]
 
-# Finished recordings are compressed to a ninth. "lossless" keeps them as they were recorded: docs/operate/recordings.md.
-[recording]
-store_as = "opus"
-
 [sip]
 udp = ["{sip}"]
 tcp = ["{sip}"]
-{advertised}# Only trunks and phones with a password may call: docs/operate/fraud.md.
+{advertised}# Unknown addresses do not even reach queues and flows: docs/operate/fraud.md.
 require_authentication = true
 
 # This address also serves HTTPS, once that is turned on in the browser: docs/administer/https.md.
 [http]
 listen = "{http}"
-strong_passwords = true
 
 # Where the other nodes reach this one. Open this port only to them. 0.0.0.0 stands for the machine's current addresses.
 [cluster]
@@ -361,7 +356,7 @@ pub(super) mod tests {
                 && of_trunks.minutes.is_some()
         );
         assert_eq!(config.directory(Default::default()).refuses("anonymous"), None);
-        assert!(config.sip.require_authentication);
+        assert_eq!(config.sip.require_authentication, Some(true));
         assert!(config.trunk.is_empty() && config.agent.len() == 2);
         assert!(config.agent.iter().all(|agent| agent.password.is_none()));
         assert!(config.http.strong_passwords);

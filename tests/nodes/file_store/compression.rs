@@ -22,7 +22,7 @@ fn paths(cluster: &Cluster, id: &str) -> Vec<PathBuf> {
 
 #[test]
 fn new_recordings_are_compressed_and_old_ones_on_request_unless_they_are_held() {
-    // Node 2 follows the default of a new installation.
+    // Node 2 follows the default.
     let cluster = start_with("127.0.77.3", |node| match node {
         1 => "\n[recording]\ncompress_after_seconds = 0\nstore_as = \"lossless\"\n",
         _ => "\n[recording]\ncompress_after_seconds = 0\n",

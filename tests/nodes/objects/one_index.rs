@@ -39,7 +39,10 @@ fn one_command_carries_emergency_routes_limits_sites_capacities_and_the_features
          [[agent]]\nid = 'zoe'\nteam = 'day'",
     );
     assert!(center.emergency_route("4711").is_some());
-    assert_eq!(center.call_limits().len(), 1);
+    assert_eq!(
+        center.call_limits()[&tandem_center::fraud::Scope::Agent.account("")].calls,
+        Some(7)
+    );
     assert_eq!(&*center.sites().assignments.trunks["main"], "north");
     assert_eq!(center.roster().people[&AgentId::parse("ana").unwrap()].shares[0].most, 5);
     let mut rows = Vec::from_iter(outcome.records.iter().filter_map(|record| {

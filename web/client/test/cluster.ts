@@ -17,6 +17,16 @@ export function logOf(name: string, otherwise: "ignore" | "inherit" = "ignore"):
   return folder ? openSync(join(folder, `${name}.log`), "a") : otherwise;
 }
 
+/** The environment of a node whose callers are no trunks and whose passwords are names, unless its file says otherwise. */
+export function opened(config: string): NodeJS.ProcessEnv {
+  const text = readFileSync(config, "utf8");
+  return {
+    ...process.env,
+    ...(text.includes("require_authentication") ? {} : { TANDEM__SIP__REQUIRE_AUTHENTICATION: "false" }),
+    ...(text.includes("strong_passwords") ? {} : { TANDEM__HTTP__STRONG_PASSWORDS: "false" }),
+  };
+}
+
 export class Cluster {
   readonly folder = mkdtempSync(join(tmpdir(), "tandem-client-"));
   private readonly nodes: ChildProcess[] = [];
@@ -47,7 +57,7 @@ export class Cluster {
       }
       const data = join(this.folder, `node${node}`);
       const words = ["run", "--config", config, "--data", data];
-      this.nodes.push(spawn(program, words, { stdio: ["ignore", "ignore", logOf(`node${node}`)] }));
+      this.nodes.push(spawn(program, words, { env: opened(config), stdio: ["ignore", "ignore", logOf(`node${node}`)] }));
     }
     await until("all nodes are ready", async () => {
       const answers = await Promise.allSettled(this.servers.map((at) => fetch(`http://${at}/readyz`)));

@@ -40,7 +40,7 @@ async function script(): Promise<string> {
 
 test.beforeAll(async () => {
   const config = join(folder, "node.toml");
-  writeFileSync(config, `${readFileSync(join(ROOT, "config/node.toml"), "utf8")}
+  writeFileSync(config, `${readFileSync(join(ROOT, "config/node.toml"), "utf8").replace("[sip]\n", "[sip]\nrequire_authentication = false\n")}
 [[number]]
 number = "shop"
 target = "sip:ana@tandem"

@@ -10,7 +10,7 @@ import { createInterface } from "node:readline";
 import type { AxeResults } from "axe-core";
 import { type Browser, type BrowserContext, chromium, type Frame, type Page } from "playwright-core";
 
-import { logOf, until } from "../../client/dist/test/cluster.js";
+import { logOf, opened, until } from "../../client/dist/test/cluster.js";
 import { loadAxe } from "./pages/checks";
 
 const folder = mkdtempSync(join(tmpdir(), "tandem-desk-"));
@@ -140,8 +140,10 @@ export async function singleNode(server: string, centre: string, flows: Record<s
   const [config, log, sip] = [join(home, "node.toml"), join(process.env["TANDEM_TEST_LOGS"] ?? home, `${server.replace(":", "-")}.log`), server.replace(/\d+$/, "5060")];
   mkdirSync(join(home, "flows"));
   for (const [name, text] of Object.entries(flows)) writeFileSync(join(home, "flows", `${name}.toml`), text);
-  writeFileSync(config, `[node]\nid = 1\ndata = "data"\n[flows]\ndirectory = "${home}/flows"\n[sip]\nudp = ["${sip}"]\ntcp = ["${sip}"]\n[http]\nlisten = "${server}"\n${centre}`);
-  const node = spawn(process.env["TANDEM"] ?? "tandem", ["run", "--config", config, "--data", join(home, "data")], { stdio: ["ignore", "ignore", openSync(log, "a")] });
+  // Most of these centres set no country, so every number with a plus would be closed.
+  const abroad = centre.includes("[[trunk]]") && !centre.includes("[[call_limit]]") ? '\n[[call_limit]]\nper = "trunk"\ninternational = "allowed"\n' : "";
+  writeFileSync(config, `[node]\nid = 1\ndata = "data"\n[flows]\ndirectory = "${home}/flows"\n[sip]\nudp = ["${sip}"]\ntcp = ["${sip}"]\n[http]\nlisten = "${server}"\n${centre}${abroad}`);
+  const node = spawn(process.env["TANDEM"] ?? "tandem", ["run", "--config", config, "--data", join(home, "data")], { env: opened(config), stdio: ["ignore", "ignore", openSync(log, "a")] });
   await until("the node is ready", async () => {
     if (node.exitCode !== null) throw new Error(`the node has ended: ${readFileSync(log, "utf8")}`);
     return fetch(`http://${server}/readyz`).then(({ ok }) => ok, () => false);

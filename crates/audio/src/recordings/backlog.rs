@@ -70,10 +70,9 @@ impl Recordings {
     /// Takes in what was recorded since the last look, and returns the next batch. Blocks on the disk.
     pub(super) fn next_batch(&self) -> rusqlite::Result<Vec<String>> {
         let (index, recorded) = (&self.folder.index, std::mem::take(&mut *lock(&self.fresh)));
-        let store_as = self.folder.catalog.default_storage().map(|default| match default {
-            Some(default) => self.converter.config.store_as.unwrap_or(default),
-            None => StoreAs::Lossless,
-        });
+        let chosen = self.converter.config.store_as;
+        let store_as = self.folder.catalog.can_compress();
+        let store_as = store_as.map(|can| if can { chosen } else { StoreAs::Lossless });
         if store_as == Some(StoreAs::Lossless) {
             *lock(&self.backlog) = Backlog::default();
             return index.clear_backlog().map(|()| Vec::new());

@@ -5,7 +5,6 @@ use std::io;
 
 use tandem_center::Index;
 use tandem_files::Pending;
-use tandem_settings::config::sections::StoreAs;
 
 use super::{Part, PartId};
 
@@ -41,9 +40,8 @@ pub trait Catalog: Debug + Send + Sync {
     /// Adds parts to the list through the log, or completes their rows.
     fn list(&self, parts: Vec<Part>) -> Pending<'_, io::Result<()>>;
 
-    /// How this installation stores recordings unless a node's file says otherwise. `Some(None)` while
-    /// some node may be unable to read Opus files.
-    fn default_storage(&self) -> Option<Option<StoreAs>>;
+    /// Whether every node can read Opus files.
+    fn can_compress(&self) -> Option<bool>;
 
     /// What the centre knows of a recording. Does not block.
     fn standing(&self, recording: &str) -> Standing;

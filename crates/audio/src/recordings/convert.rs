@@ -166,8 +166,8 @@ pub struct Converting {
     /// How long a conversion may take, before the time that its audio takes on a slow and busy
     /// machine.
     pub within: Duration,
-    /// How new recordings are stored; without it, as the catalog says.
-    pub store_as: Option<StoreAs>,
+    /// How new recordings are stored.
+    pub store_as: StoreAs,
     /// How long a finished recording waits for its compression.
     pub compress_after: Duration,
 }
@@ -178,7 +178,7 @@ impl Default for Converting {
             sox: "sox".into(),
             bytes_max: 1 << 30,
             within: CONVERTED_WITHIN,
-            store_as: None,
+            store_as: StoreAs::Opus,
             compress_after: Duration::from_secs(600),
         }
     }

@@ -57,7 +57,7 @@ fn r() -> RecordingId {
 struct Rows {
     parts: Mutex<Vec<Part>>,
     replaced: Mutex<Vec<PartId>>,
-    default_storage: Mutex<Option<StoreAs>>,
+    can_compress: AtomicBool,
     standing: Mutex<BTreeMap<&'static str, Standing>>,
     /// All recordings are.
     is_deleted: AtomicBool,
@@ -100,8 +100,8 @@ impl Catalog for Rows {
         Box::pin(async { Ok(()) })
     }
 
-    fn default_storage(&self) -> Option<Option<StoreAs>> {
-        Some(*lock(&self.default_storage))
+    fn can_compress(&self) -> Option<bool> {
+        Some(self.can_compress.load(Ordering::Relaxed))
     }
 
     fn standing(&self, recording: &str) -> Standing {

@@ -95,6 +95,7 @@ impl Call {
             cut_off_from: None,
             agent_note: None,
             voicemail: None,
+            is_stranger: arrived.is_stranger,
         }
     }
 }
@@ -235,6 +236,9 @@ impl Center {
         if turn.routes > ROUTES_MAX {
             self.end_call(turn, id, End(Side::System, Cause::Failed, CallResult::Failed));
             return;
+        }
+        if self.is_stranger(id) && !self.is_open_to_strangers(route) {
+            return self.refuse_stranger(turn, id);
         }
         match route {
             Route::Flow(flow) => self.begin_flow(turn, id, flow),

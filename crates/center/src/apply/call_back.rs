@@ -52,7 +52,7 @@ impl Center {
     }
 
     /// Lets a waiting caller go who is to be called back. False if that cannot be: they wait in no
-    /// queue, hide their number, no trunk leads there, or a call limit forbids it.
+    /// queue, hide their number, call from an unknown address, no trunk leads there, or a call limit forbids it.
     fn lets_go(&mut self, turn: &mut Turn, id: CallId, number: Option<String>) -> bool {
         let Some(call) = self.calls.get(&id) else { return false };
         let number = number.map(Into::into).or_else(|| call.number_of_served());
@@ -60,7 +60,7 @@ impl Center {
             return false;
         };
         let is_agent = call.legs.get(&call.served).is_some_and(|leg| leg.role.agent().is_some());
-        if is_agent || !self.leads_to_customer(&number) {
+        if is_agent || self.is_stranger(id) || !self.leads_to_customer(&number) {
             return false;
         }
         let limited = self.limit_on_number(turn.at, &self.payers_of_call_back(call), &number);

@@ -233,6 +233,7 @@ impl Center {
             wire: Wire::default(),
             answer_ready: false,
             variables: Default::default(),
+            is_stranger: false,
         }
     }
 }

@@ -66,6 +66,7 @@ impl Center {
             wire,
             answer_ready,
             variables: Default::default(),
+            is_stranger: false,
         };
         let mut new = Call::new(&begun, turn.at, Direction::Outbound);
         new.agent = Some(id.clone());

@@ -53,6 +53,11 @@ impl Center {
     pub(super) fn send_to(&mut self, turn: &mut Turn, id: CallId, destination: Destination) {
         match destination {
             Destination::Inside(route) => self.route(turn, id, &route),
+            Destination::Outside(outside)
+                if self.is_stranger(id) && !self.reaches_emergency_service(&outside) =>
+            {
+                self.refuse_stranger(turn, id);
+            }
             Destination::Outside(outside) if self.truncates_emergency_number(&outside) => {
                 let to = format!("nowhere ({})", self.no_way_to(&outside.number)).into();
                 self.note(turn, id, What::SentOn { to });

@@ -53,6 +53,7 @@ impl Center {
             wire: Wire::default(),
             answer_ready: false,
             variables: Default::default(),
+            is_stranger: false,
         };
         let mut new = Call::new(&begun, turn.at, Direction::Outbound);
         (new.served, new.next_leg, new.flow) = (CUSTOMER, CUSTOMER.0, Some(flow_name(&channel)));

@@ -495,6 +495,7 @@ mod tests {
             wire: Wire::default(),
             answer_ready: true,
             variables: Default::default(),
+            is_stranger: false,
         };
         center.apply(2, Millis(2), Command::Arrived(Box::new(arrived))).unwrap();
         // As if it had been offered that often already.

@@ -46,6 +46,9 @@ pub struct Arrived {
         deserialize_with = "crate::legacy::appended::read"
     )]
     pub variables: BTreeMap<String, String>,
+    /// It comes from an unknown address, without a password. Since version 7.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not", with = "tandem_codec::added")]
+    pub is_stranger: bool,
 }
 
 /// What happens to a call that is there.

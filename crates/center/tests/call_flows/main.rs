@@ -47,6 +47,7 @@ mod script;
 mod secret_input;
 mod service;
 mod sites;
+mod strangers;
 mod supervise;
 mod talk;
 mod tasks;

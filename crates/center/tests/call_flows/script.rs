@@ -205,6 +205,7 @@ impl Script {
             wire: Wire::from(&b"invite"[..]),
             answer_ready: true,
             variables: Default::default(),
+            is_stranger: false,
         }
     }
 

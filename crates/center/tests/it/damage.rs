@@ -21,6 +21,7 @@ fn arrived() -> Command {
         wire: Wire::from(vec![1; 20]),
         answer_ready: true,
         variables: Default::default(),
+        is_stranger: false,
     }))
 }
 

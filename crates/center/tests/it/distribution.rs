@@ -313,6 +313,7 @@ impl World {
             wire: Wire::default(),
             answer_ready: true,
             variables: Default::default(),
+            is_stranger: false,
         })));
     }
 

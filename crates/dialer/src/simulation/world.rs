@@ -212,6 +212,7 @@ impl World {
             wire: Wire::from(&b"invite"[..]),
             answer_ready: true,
             variables: Default::default(),
+            is_stranger: false,
         })));
     }
 

@@ -138,6 +138,8 @@ fn configuration(callers: usize, sellers: usize, phones: SocketAddr) -> String {
     [
         "[recording]\ncompress_after_seconds = 10\n\n".to_owned(),
         QUEUES.map(queue).concat(),
+        // The campaign dials all day, and the drill sets no country.
+        "[[call_limit]]\nper = 'trunk'\ncalls_per_day = 0\nminutes_per_day = 0\ninternational = 'allowed'\n\n".to_owned(),
         queue(campaign::QUEUE),
         queue(browsers::QUEUE),
         agents("service", with_reserve(callers), &QUEUES),

@@ -82,7 +82,7 @@ pub(super) fn write(
     let shared = played.centre_of_demo().replace(solutions::SERVICE, &service);
     let shared = format!("{shared}\n{}", settings::write(folder, solution, crm)?);
     // The simulated customers live in several countries.
-    let shared = shared.replace("international = \"closed\"", "international = \"allowed\"");
+    let shared = shared + "\n[[call_limit]]\nper = \"trunk\"\ninternational = \"allowed\"\n";
     let shared = mailbox::serve(shared.replace(trunk::SHIPPED_ADDRESS, &trunk.to_string()))?;
     let colleagues = colleagues(solution, phones);
     // One core cannot transcribe all simulated calls, and the visitor's must not wait for them.
@@ -104,11 +104,12 @@ pub(super) fn data(folder: &Path, node: usize) -> PathBuf {
     folder.join(format!("data{}", node + 1))
 }
 
+/// The simulated callers are no trunks. Only this machine can reach the demo.
 pub(super) fn own(folder: &Path, places: &[Place], node: usize) -> String {
     let Place { sip, http, cluster } = places[node];
     let mut text = format!(
         "[node]\nid = {}\ndata = {:?}\ndrain_seconds = 0\n\n[sip]\nudp = [\"{sip}\"]\n\
-         tcp = [\"{sip}\"]\n\n[http]\nlisten = \"{http}\"\n\n",
+         tcp = [\"{sip}\"]\nrequire_authentication = false\n\n[http]\nlisten = \"{http}\"\n\n",
         node + 1,
         data(folder, node),
     );

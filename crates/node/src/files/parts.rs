@@ -11,7 +11,6 @@ use tandem_files::Pending;
 use tandem_records::compression::{self, Compression, Replacement};
 use tandem_records::file_list::{self, FileList, FileListCommand, PartRow};
 use tandem_records::recordings;
-use tandem_settings::config::sections::StoreAs;
 use tandem_store::Reader;
 
 use super::Outlet;
@@ -121,9 +120,8 @@ impl Catalog for PartRows {
         })
     }
 
-    fn default_storage(&self) -> Option<Option<StoreAs>> {
-        let is_opus = self.ask(compression::is_default)?;
-        Some(is_opus.map(|is_opus| if is_opus { StoreAs::Opus } else { StoreAs::Lossless }))
+    fn can_compress(&self) -> Option<bool> {
+        self.ask(compression::is_possible)
     }
 
     fn standing(&self, recording: &str) -> Standing {

@@ -190,7 +190,7 @@ mod tests {
         .unwrap();
         assert_eq!((config.node.id.get(), &*config.node.data), (2, Path::new("2027")));
         assert_eq!(config.sip.udp, ["[::1]:5060", "127.0.0.2:5060"].map(|at| at.parse().unwrap()));
-        assert!(config.sip.tcp.is_empty() && config.sip.require_authentication);
+        assert!(config.sip.tcp.is_empty() && config.sip.require_authentication == Some(true));
         assert!(config.sip.advertised.is_some() && config.node.url.is_none());
         assert_eq!(config.cluster.failover, Failover::Fast);
         assert_eq!(config.cluster_secret().unwrap().reveal(), "1234567890123456");

@@ -1,8 +1,9 @@
-//! `[[call_limit]]` and `[scanners]`: protection against toll fraud and scanners, and advice where it is missing.
+//! `[[call_limit]]` and `[scanners]`: protection against toll fraud and scanners, and the limits that apply by default.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::diagnostic::Diagnostic;
+use tandem_center::directory::NumberPattern;
 use tandem_center::fraud::{
     Account, LIMITS_BYTES_MAX, Limit, Limits, Scope, encoded_bytes, knows_premium_numbers,
 };
@@ -13,8 +14,15 @@ use super::http::Network;
 use super::types::{BanMinutes, DailyAmount, Pattern};
 use super::{Config, messages};
 
+/// The calls and minutes a day of each account for which nothing else is configured.
+const DAILY_DEFAULTS: [(Scope, u32, u32); 3] =
+    [(Scope::Agent, 500, 900), (Scope::Flow, 1_000, 5_000), (Scope::Trunk, 10_000, 20_000)];
+
+/// Emergency numbers that the call core does not know. A centre that has listed none must still reach them.
+const FURTHER_EMERGENCY: &str = "104 106 107 114 116 123 125 140 191 194 197 198 199 997 998 1122 10111 10177 12110 12119 12395";
+
 /// Limits on outgoing calls for each agent, flow or trunk, on all nodes together. A day ends at midnight UTC. Emergency
-/// numbers are never limited.
+/// numbers are never limited. The keys that an entry leaves out keep their defaults.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CallLimit {
@@ -25,13 +33,14 @@ pub struct CallLimit {
     /// One agent, flow or trunk; without it, each of them. Such an entry takes the keys that it leaves out from the
     /// general one, and adds to its lists.
     pub only: Option<String>,
-    /// Calls a day, answered or not. 0: no limit.
+    /// Calls a day, answered or not. 0: no limit. By default 500 for an agent, 1,000 for a flow and 10,000 for a trunk.
     pub calls_per_day: Option<DailyAmount>,
-    /// Answered minutes a day. Calls in progress count, and end when the minutes are used up. 0: no limit.
+    /// Answered minutes a day. Calls in progress count, and end when the minutes are used up. 0: no limit. By default
+    /// 900 for an agent, 5,000 for a flow and 20,000 for a trunk.
     pub minutes_per_day: Option<DailyAmount>,
-    /// Numbers outside the country of `[numbering]`. Without it they are open.
+    /// Numbers outside the country of `[numbering]`. By default they are closed on every trunk.
     pub international: Option<NumberAccess>,
-    /// Premium-rate and satellite numbers. Without it they are open.
+    /// Premium-rate and satellite numbers. By default they are closed on every trunk.
     pub premium: Option<NumberAccess>,
     /// Further numbers that are closed, such as `["+49180*"]`.
     #[serde(default)]
@@ -114,13 +123,39 @@ impl CallLimit {
     }
 }
 
+fn default_limits() -> Limits {
+    let limit = |(scope, calls, minutes): (Scope, u32, u32)| {
+        let is_trunk = scope == Scope::Trunk;
+        let emergency = FURTHER_EMERGENCY.split(' ').filter(|_| is_trunk);
+        let limit = Limit {
+            calls: Some(calls),
+            minutes: Some(minutes),
+            closes_international: is_trunk,
+            closes_premium: is_trunk,
+            exempt: emergency.map(|number| NumberPattern::Exact(number.into())).collect(),
+            ..Limit::default()
+        };
+        (scope.account(""), limit)
+    };
+    DAILY_DEFAULTS.map(limit).into()
+}
+
 impl Config {
-    /// The limits for the replicated state.
+    /// The limits for the replicated state: the entries, laid over the defaults.
     #[must_use]
     pub fn call_limits(&self) -> Limits {
+        self.call_limits_over(default_limits())
+    }
+
+    /// What the entries alone say.
+    #[must_use]
+    pub fn written_call_limits(&self) -> Limits {
+        self.call_limits_over(Limits::new())
+    }
+
+    fn call_limits_over(&self, mut limits: Limits) -> Limits {
         let mut entries: Vec<_> = self.call_limit.iter().collect();
         entries.sort_by_key(|entry| &entry.only);
-        let mut limits = Limits::new();
         for entry in entries {
             let general = limits.get(&Scope::from(entry.per).account("")).cloned();
             limits.insert(entry.account(), entry.laid_over(general.unwrap_or_default()));
@@ -128,27 +163,13 @@ impl Config {
         limits
     }
 
-    /// Where toll fraud would meet no limit, and what to write.
+    /// What the limits need to know about the country.
     #[must_use]
     pub fn fraud_advice(&self) -> Vec<Diagnostic> {
-        let (limits, mut advice) = (self.call_limits(), Vec::new());
-        for name in self.trunk.iter().map(|trunk| trunk.name.as_str()) {
-            let is_its = |entry: &&CallLimit| {
-                entry.per == LimitScope::Trunk
-                    && entry.only.as_ref().is_none_or(|only| only == name)
-            };
-            let sets = |key: fn(&CallLimit) -> bool| self.call_limit.iter().filter(is_its).any(key);
-            let keys = [
-                (sets(|entry| entry.minutes_per_day.is_some()), "minutes_per_day = 20000"),
-                (sets(|entry| entry.international.is_some()), "international = \"closed\""),
-                (sets(|entry| entry.premium.is_some()), "premium = \"closed\""),
-            ];
-            let missing: Vec<_> =
-                keys.iter().filter(|(is_set, _)| !is_set).map(|key| key.1).collect();
-            if !missing.is_empty() {
-                advice.push(advice_no_call_limit(name, missing.join(", ")));
-            }
+        if self.trunk.is_empty() {
+            return Vec::new();
         }
+        let (limits, mut advice) = (self.call_limits(), Vec::new());
         let country = self.numbering().rule().country;
         if country.is_empty() && limits.values().any(|limit| limit.closes_international) {
             advice.push(advice_no_country());
@@ -190,9 +211,6 @@ impl Whole<'_> {
 }
 
 tandem_center::diagnostics! {
-    advice_no_call_limit(trunk, keys):
-        "[[call_limit]]: a stolen password can run up the bill of trunk {trunk}. In an entry with per = \"trunk\", set for example {keys} (docs/operate/fraud.md)",
-        "一旦密码被盗，中继 {trunk} 可能产生高额话费。请为该中继设置呼出限额：每日分钟数，以及是否允许国际和高资费号码";
     advice_no_country():
         "[numbering] country_code: until it is set, every number that begins with + is closed as international. Set the country in the centre settings",
         "尚未设置国家或地区，所有以 + 开头的号码都会被当作国际号码拦截。请在中心设置中选择";

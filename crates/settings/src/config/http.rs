@@ -36,8 +36,8 @@ pub struct Http {
     pub login_failures_max: LoginFailures,
     /// How long a name stays locked.
     pub lock_seconds: LockSeconds,
-    /// Refuse short and obvious passwords that are set at the desk or through the API, for people, phones and
-    /// services. Existing passwords keep working. `tandem init` turns this on. Set it on every node.
+    /// Whether short and obvious new passwords are refused, for people, phones and services. Existing passwords keep
+    /// working. Set it alike on all nodes.
     pub strong_passwords: bool,
     /// WebSocket clients of this node at a time; one more is refused with 503. A desk has one for each tab, and one
     /// for its browser phone, so the default lets one node serve 5,000 agents and 250 team leads.
@@ -61,7 +61,7 @@ impl Default for Http {
             token_seconds: TokenSeconds::of::<900>(),
             login_failures_max: LoginFailures::of::<10>(),
             lock_seconds: LockSeconds::of::<60>(),
-            strong_passwords: false,
+            strong_passwords: true,
             sessions_max: SessionsMax::of::<16_000>(),
             visitors_max: SessionsMax::of::<5_000>(),
             session_grace_seconds: GraceSeconds::of::<15>(),

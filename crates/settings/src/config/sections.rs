@@ -255,9 +255,8 @@ impl Default for Prompts {
 pub struct Recording {
     /// The folder of recordings; without it, `recordings` in `node.data`.
     pub directory: Option<PathBuf>,
-    /// How this node stores new recordings once they are finished. Without it, an installation that
-    /// began with format version 6 or later uses `opus`, and an older one `lossless`.
-    pub store_as: Option<StoreAs>,
+    /// How this node stores new recordings once they are finished.
+    pub store_as: StoreAs,
     /// How long a finished recording stays lossless before it is compressed. Transcription and
     /// quality checks read the original in that time.
     pub compress_after_seconds: u16,
@@ -276,7 +275,7 @@ impl Default for Recording {
     fn default() -> Self {
         Self {
             directory: None,
-            store_as: None,
+            store_as: StoreAs::Opus,
             compress_after_seconds: 600,
             disk_mb_max: None,
             sox: "sox".into(),

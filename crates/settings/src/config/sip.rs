@@ -29,9 +29,10 @@ pub struct Sip {
     pub tls_port: Option<NonZeroU16>,
     /// Whether phones and other callers that are not trunks must use TLS. A trunk follows its `address`.
     pub require_tls: bool,
-    /// Whether only trunks and authenticated phones may call. Otherwise anybody who reaches the node can call its
-    /// numbers, also those that lead outside at your expense. `tandem init` turns it on. Set it on all nodes.
-    pub require_authentication: bool,
+    /// Who may call besides trunks and phones. Without it, an unknown address reaches only queues and flows. With
+    /// `true` it reaches nothing. With `false` it reaches all numbers, also extensions and those that lead outside at
+    /// your expense. Set it alike on all nodes.
+    pub require_authentication: Option<bool>,
     /// Whether phones that use TLS encrypt their audio: `required`, `optional` or `off`.
     pub srtp: Srtp,
     /// The address of the node for peers outside, if it is not the one listened on: the public
@@ -80,7 +81,7 @@ impl Default for Sip {
             tcp: vec![SocketAddr::new(LOOPBACK, 5060)],
             tls_port: None,
             require_tls: false,
-            require_authentication: false,
+            require_authentication: None,
             srtp: Srtp::Required,
             advertised: None,
             inside: None,

@@ -46,17 +46,34 @@ fn an_empty_file_has_the_same_addresses_as_the_built_in_one() {
 }
 
 #[test]
-fn a_trunk_without_limits_gets_advice_and_an_exception_keeps_the_general_limits() {
+fn limits_apply_by_default_and_an_entry_changes_only_the_keys_that_it_has() {
     let parse = |text: &str| Config::parse(text, Path::new("test.toml")).unwrap();
+    let limits_of = |config: &Config| {
+        Vec::from_iter(config.call_limits().into_iter().map(|(account, of)| {
+            let closed = (of.closes_international, of.closes_premium);
+            (account.to_string(), of.calls, of.minutes, closed)
+        }))
+    };
     let trunk =
         "[numbering]\ncountry_code = '49'\n[[trunk]]\nname = 'a'\naddress = 'sip:127.0.0.1'\n";
-    assert!(parse(trunk).call_limits().is_empty());
-    assert!(parse(trunk).fraud_advice()[0].message.contains("the bill of trunk a"));
-    let limits = "[[call_limit]]\nper = 'trunk'\nonly = 'a'\nminutes_per_day = 0\n\
-                  [[call_limit]]\nper = 'trunk'\nminutes_per_day = 9\ninternational = 'closed'\npremium = 'closed'\n";
+    assert_eq!(
+        limits_of(&parse(trunk)),
+        [
+            ("agent ".to_owned(), Some(500), Some(900), (false, false)),
+            ("flow ".to_owned(), Some(1_000), Some(5_000), (false, false)),
+            ("trunk ".to_owned(), Some(10_000), Some(20_000), (true, true)),
+        ]
+    );
+    let limits = "[[call_limit]]\nper = 'trunk'\nonly = 'a'\nminutes_per_day = 0\ninternational = 'allowed'\n\
+                  [[call_limit]]\nper = 'trunk'\ncalls_per_day = 9\n";
     let config = parse(&format!("{trunk}{limits}"));
-    let all = config.call_limits().into_values().map(|of| (of.minutes, of.closes_international));
-    assert_eq!(all.collect::<Vec<_>>(), [(Some(9), true), (None, true)]);
+    assert_eq!(
+        limits_of(&config)[2..],
+        [
+            ("trunk ".to_owned(), Some(9), Some(20_000), (true, true)),
+            ("trunk a".to_owned(), Some(9), None, (false, true)),
+        ]
+    );
     assert_eq!(config.fraud_advice(), []);
     assert!(problems(limits)[0].ends_with("there is no trunk a"));
 }

@@ -19,9 +19,6 @@ const CHINESE: Record<string, string> = {
   Lunch: "用餐",
   Meeting: "会议",
   Training: "培训",
-  "Each trunk": "每条中继",
-  "Each agent": "每名坐席",
-  "Each flow": "每个流程",
 };
 
 /** If somebody has added to the samples, they may be in real use, and stay. */
@@ -40,7 +37,6 @@ export function firstRun(catalog: Catalog, centre: Entry, keepsSamples: boolean)
   for (const [kind, id] of [
     ["agent", "admin"],
     ["reasons", WHOLE],
-    ["call_limit", WHOLE],
   ] as const) {
     const value = centre["language"] === "zh" && catalog.value(kind, id);
     const translated = (_key: string, text: unknown): unknown => (typeof text === "string" && CHINESE[text]) || text;

@@ -5,7 +5,7 @@ use tandem_files::{FileKeys, key_of};
 use super::*;
 
 /// A node that compresses at once. Its workers run only while a test waits for something.
-fn node(data: &Path, rows: &Arc<Rows>, store_as: Option<StoreAs>) -> Arc<Recordings> {
+fn node(data: &Path, rows: &Arc<Rows>, store_as: StoreAs) -> Arc<Recordings> {
     let (files, key) = (Files::alone(data), data.join("key"));
     files.use_keys(FileKeys::read(key.exists().then_some(&*key), &[]).unwrap());
     let converting = Converting { store_as, compress_after: Duration::ZERO, ..Default::default() };
@@ -51,7 +51,7 @@ async fn an_encrypted_recording_of_two_nodes_keeps_its_length_gaps_sides_ranges_
     fs::write(data.join("key"), FileKeys::generate().unwrap()).unwrap();
     part(&data.join("r"), "r.0.wav", (1, BEGAN), 8_000, &buzz(8_000, 17, 0));
     part(&data.join("r"), "r.1.wav", (2, BEGAN + 18_000), 16_000, &buzz(16_000, 2, 1));
-    let one = node(data, &rows, None);
+    let one = node(data, &rows, StoreAs::Opus);
     runs_until(&one, || true).await;
     let before = one.get(&r()).await.unwrap();
     assert!(matches!(compresses(&one).await, Ok(Outcome::Compressed(600_000..))));
@@ -84,7 +84,7 @@ async fn an_encrypted_recording_of_two_nodes_keeps_its_length_gaps_sides_ranges_
     for suffix in ["", "-wal", "-shm"] {
         drop(fs::remove_file(data.join(format!("recordings.sqlite{suffix}"))));
     }
-    let again = node(data, &rows, None);
+    let again = node(data, &rows, StoreAs::Opus);
     runs_until(&again, || true).await;
     assert!(whole(&again.get(&r()).await.unwrap()).await == file, "with a new index");
 }
@@ -93,16 +93,16 @@ async fn an_encrypted_recording_of_two_nodes_keeps_its_length_gaps_sides_ranges_
 async fn a_new_recording_is_compressed_after_its_call_and_a_restart_but_no_old_or_held_one() {
     let (folder, rows) = (tempfile::tempdir().unwrap(), Arc::<Rows>::default());
     let data = folder.path();
-    *lock(&rows.default_storage) = Some(StoreAs::Opus);
+    rows.can_compress.store(true, Ordering::Relaxed);
     lock(&rows.standing).extend([("r", Standing::InCall), ("held", Standing::Held)]);
     part(&data.join("r"), "old.0.wav", (1, BEGAN), 8_000, &buzz(8_000, 1, 0));
-    let one = node(data, &rows, None);
+    let one = node(data, &rows, StoreAs::Opus);
     ["r.0.wav", "held.0.wav"].into_iter().for_each(|name| records(&one, data, name));
     runs_until(&one, || one.folder.index.due(u64::MAX >> 1, 9).unwrap() == ["r"]).await;
     assert_eq!(files(data), "held.0.wav old.0.wav r.0.wav");
 
     lock(&rows.standing).remove("r");
-    let one = node(data, &rows, None);
+    let one = node(data, &rows, StoreAs::Opus);
     runs_until(&one, || files(data) == "held.0.wav old.0.wav r.0.opus").await;
     let download = one.get(&r()).await.unwrap().in_format(Format::Opus).await.unwrap();
     let path = one.path(&download.parts()[0].id);
@@ -114,15 +114,14 @@ async fn a_new_recording_is_compressed_after_its_call_and_a_restart_but_no_old_o
 
 #[tokio::test]
 async fn nothing_is_compressed_by_the_lossless_choice_or_while_older_nodes_are_there() {
-    let (opus, lossless) = (Some(StoreAs::Opus), Some(StoreAs::Lossless));
-    for (default, chosen, count) in
-        [(opus, lossless, 0), (lossless, None, 0), (None, opus, 0), (lossless, opus, 1)]
+    for (can_compress, chosen, count) in
+        [(true, StoreAs::Lossless, 0), (false, StoreAs::Opus, 0), (true, StoreAs::Opus, 1)]
     {
         let (folder, rows) = (tempfile::tempdir().unwrap(), Arc::<Rows>::default());
-        *lock(&rows.default_storage) = default;
+        rows.can_compress.store(can_compress, Ordering::Relaxed);
         let one = node(folder.path(), &rows, chosen);
         records(&one, folder.path(), "r.0.wav");
-        assert_eq!(one.next_batch().unwrap().len(), count, "{default:?} {chosen:?}");
+        assert_eq!(one.next_batch().unwrap().len(), count, "{can_compress} {chosen:?}");
     }
 }
 
@@ -131,9 +130,9 @@ async fn an_interrupted_compression_shows_and_loses_nothing_and_a_deletion_finds
     for is_deleted in [false, true] {
         let (folder, rows) = (tempfile::tempdir().unwrap(), Arc::<Rows>::default());
         let data = folder.path();
-        *lock(&rows.default_storage) = Some(StoreAs::Opus);
+        rows.can_compress.store(true, Ordering::Relaxed);
         rows.has_no_leader.store(true, Ordering::Relaxed);
-        let one = node(data, &rows, None);
+        let one = node(data, &rows, StoreAs::Opus);
         records(&one, data, "r.0.wav");
         runs_until(&one, || one.backlog().0.failure.is_some()).await;
         assert_eq!((one.backlog().0.recordings, &*files(data)), (1, "r.0.wav r.0.opus"));
@@ -143,7 +142,7 @@ async fn an_interrupted_compression_shows_and_loses_nothing_and_a_deletion_finds
         rows.has_no_leader.store(false, Ordering::Relaxed);
         rows.is_deleted.store(is_deleted, Ordering::Relaxed);
         let left = if is_deleted { "" } else { "r.0.opus" };
-        runs_until(&node(data, &rows, None), || files(data) == left).await;
+        runs_until(&node(data, &rows, StoreAs::Opus), || files(data) == left).await;
     }
 }
 
@@ -154,16 +153,16 @@ async fn an_original_that_comes_back_is_removed_unless_it_is_all_that_is_left() 
     let brings_original =
         || part(&data.join("r"), "r.0.wav", (1, BEGAN), 8_000, &buzz(8_000, 1, 0));
     brings_original();
-    let one = node(data, &rows, None);
+    let one = node(data, &rows, StoreAs::Opus);
     runs_until(&one, || true).await;
     compresses(&one).await.unwrap();
     // The first start follows a crash after the commit.
     for _ in 0..2 {
-        runs_until(&node(data, &rows, None), || files(data) == "r.0.opus").await;
+        runs_until(&node(data, &rows, StoreAs::Opus), || files(data) == "r.0.opus").await;
         brings_original();
     }
     fs::remove_file(one.path(&rows.parts("r").unwrap()[0].id)).unwrap();
-    let one = node(data, &rows, None);
+    let one = node(data, &rows, StoreAs::Opus);
     runs_until(&one, || true).await;
     assert!(one.settle(&PartId::first(&r(), 0)).await.is_err());
     let served = wav::read(&whole(&one.get(&r()).await.unwrap()).await).unwrap();

@@ -405,6 +405,7 @@ impl World {
             wire: Wire::from(vec![0; 30]),
             answer_ready: !self.dice.one_in(4),
             variables: Default::default(),
+            is_stranger: false,
         }))
     }
 

@@ -17,11 +17,13 @@ use tandem_sip::transaction::GIVE_UP_MS;
 use tandem_sip::wire::{Method, Peer, Request, Response};
 
 use super::super::sip_transport::{reply_to, tag_of};
+use super::dial_out::Dialler;
 use super::invite::Onward;
 use super::leg::LiveLeg;
 use super::reconcile::port_key;
 use super::wire::LegNames;
 use super::{Message, PROPOSE_AGAIN, State};
+use crate::admission::MARKS_STRANGERS;
 use crate::trunks::Brought;
 
 /// How long a caller waits for a leader before 503 sends them to another node.
@@ -48,8 +50,8 @@ impl State {
             return self.turn_away(invite);
         }
         caller.name = caller.name.map(|name| beginning(&name).into());
-        let phone = match self.dialler(invite, &peer, &called) {
-            Ok(phone) => phone,
+        let Dialler { phone, is_stranger } = match self.dialler(invite, &peer, &called) {
+            Ok(dialler) => dialler,
             Err(challenge) => {
                 // First, or a quick answer to the challenge would come to this actor as it stops.
                 self.turn_away(invite);
@@ -99,6 +101,7 @@ impl State {
             called: called.into(),
             wire,
             answer_ready: true,
+            is_stranger: is_stranger && self.node.version() >= MARKS_STRANGERS,
         })));
     }
 

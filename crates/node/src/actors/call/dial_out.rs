@@ -2,7 +2,7 @@
 //!
 //! Calls outside cost money, and both From and the address of a datagram can be forged. So a phone that
 //! dials such a number is challenged (RFC 3261 §22.2), and the centre hears of it only when it has said
-//! the password that it registers with. Other calls need one only under `[sip] require_authentication`.
+//! the password that it registers with. `admission` says which other calls need one.
 
 use tandem_center::AgentId;
 use tandem_center::directory::Destination;
@@ -10,9 +10,18 @@ use tandem_settings::config::permissions::Permission;
 use tandem_sip::wire::{Peer, Request, Response};
 
 use super::State;
+use crate::admission::Admission;
+
+/// Who sends an INVITE.
+pub(super) struct Dialler {
+    /// The agent whose phone it is.
+    pub(super) phone: Option<AgentId>,
+    /// Its address is unknown, and it has shown no password.
+    pub(super) is_stranger: bool,
+}
 
 impl State {
-    /// The agent whose phone sends this INVITE, if it is one.
+    /// Who sends this INVITE.
     ///
     /// # Errors
     /// It has to say its password first: the answer that asks for it.
@@ -21,14 +30,16 @@ impl State {
         invite: &Request,
         peer: &Peer,
         called: &str,
-    ) -> Result<Option<AgentId>, Box<Response>> {
+    ) -> Result<Dialler, Box<Response>> {
         let agent = self.phone_of(invite, peer);
-        let is_challenged = self.node.must_authenticate(invite, peer, agent.is_some())
+        let admission = self.node.admission((invite, peer), called, agent.is_some());
+        let is_challenged = admission == Admission::Challenge
             || agent.is_some() && (self.leads_outside(called) || self.is_phone_code(called));
         if !is_challenged {
-            return Ok(agent);
+            return Ok(Dialler { phone: agent, is_stranger: admission == Admission::Stranger });
         }
-        Ok(self.agent_at(&self.node.authenticate(invite, peer, called)?))
+        let phone = self.agent_at(&self.node.authenticate(invite, peer, called)?);
+        Ok(Dialler { phone, is_stranger: false })
     }
 
     /// Codes are only for people who may take calls. The error is the status of the refusal.

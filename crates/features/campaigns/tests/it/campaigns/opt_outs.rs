@@ -76,6 +76,7 @@ fn call_line(office: &mut Office, from: &str) -> String {
         wire: Wire::default(),
         answer_ready: true,
         variables: [].into(),
+        is_stranger: false,
     })));
     call.to_string()
 }

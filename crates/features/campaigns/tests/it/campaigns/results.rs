@@ -68,6 +68,7 @@ fn rings_back(office: &mut Office) -> CallId {
         wire: Wire::from(&b"offer"[..]),
         answer_ready: true,
         variables: [].into(),
+        is_stranger: false,
     })));
     accepts(office, "ana", call);
     call

@@ -1,0 +1,51 @@
+//! Where a call from an unknown address may go: to queues and flows, but to no person, SIP address or trunk.
+//!
+//! Its caller may be a customer whose provider is not listed, or somebody who wants free calls. So the rule holds on
+//! the whole way, also behind a menu or an overflow, until a member of staff has taken the call.
+
+use crate::directory::Outside;
+use crate::timeline::What;
+use crate::turn::Turn;
+use crate::{CallId, Center, Route};
+
+impl Center {
+    /// Whether an unknown address may call this number.
+    #[must_use]
+    pub fn admits_stranger(&self, called: &str) -> bool {
+        let route = self.directory.route_of(&self.directory.tidied(&called.into()));
+        route.is_some_and(|route| self.is_open_to_strangers(route))
+    }
+
+    /// Whether the call is from an unknown address, and no agent has talked with it or sent it on.
+    pub(super) fn is_stranger(&self, id: CallId) -> bool {
+        let call = self.calls.get(&id);
+        call.is_some_and(|call| call.is_stranger && call.recall.is_none() && !call.has_talked())
+    }
+
+    /// What a plan chooses is checked when it is chosen.
+    pub(super) fn is_open_to_strangers(&self, route: &Route) -> bool {
+        match route {
+            Route::Flow(_) | Route::Queue(_) | Route::Echo | Route::Reject(_) | Route::Plan(_) => {
+                true
+            }
+            Route::Agent(_) | Route::Target(_) => false,
+            Route::Outside(number) => {
+                self.directory.outside(number).is_some_and(|to| self.reaches_emergency_service(&to))
+            }
+        }
+    }
+
+    /// Whether every trunk that leads there is sent an emergency number.
+    pub(super) fn reaches_emergency_service(&self, to: &Outside) -> bool {
+        let mut ways = self.directory.ways(&to.prefix).peekable();
+        ways.peek().is_some()
+            && ways.all(|(rule, _)| self.is_emergency_number(&rule.rewrite(&to.number)))
+    }
+
+    pub(super) fn refuse_stranger(&mut self, turn: &mut Turn, id: CallId) {
+        let text = "a call from an unknown address reaches only queues and flows: \
+                    add your provider's addresses to its trunk";
+        self.note(turn, id, What::Warning { text: text.into() });
+        self.refuse(turn, id, 403);
+    }
+}

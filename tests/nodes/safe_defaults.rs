@@ -1,0 +1,175 @@
+//! A centre is safe without setting anything: from the manual's smallest file, and after an upgrade.
+
+use std::fs;
+use std::net::SocketAddr;
+use std::path::Path;
+use std::process::Command;
+
+use serde_json::{Value, json};
+use tandem_center::version::NEWEST;
+
+use crate::support::line::Line;
+use crate::support::person::{A_MINUTE, Person};
+use crate::support::{Node, fresh_directory, program, request, wait_until, with_defaults};
+
+const CARRIER: &str = "127.0.139.2";
+const STRANGER: &str = "127.0.139.3";
+const PASSWORD: &str = "kettle-orbit-maple-93";
+
+/// What a centre adds in ordinary use. None of it is about safety.
+const ORDINARY: &str = "
+[[trunk]]
+name = 'carrier'
+address = 'sip:127.0.139.2:5090'
+sources = ['127.0.139.2']
+prefix = '7'
+strip_prefix = true
+[[queue]]
+id = 'waiting'
+[[number]]
+number = 'waiting'
+queue = 'waiting'
+[[number]]
+number = 'menu'
+flow = 'onward'
+[[number]]
+number = 'extension'
+agent = 'ana'
+[[number]]
+number = 'night'
+outside = '70305551234'
+[[number]]
+number = 'premium'
+outside = '709001234567'
+[[number]]
+number = 'satellite'
+outside = '700881612345678'
+[[number]]
+number = 'abroad'
+outside = '700442079460123'
+[[number]]
+number = 'help'
+outside = '7112'
+";
+
+const ONWARD: &str = "start = 'on'\n[steps.on]\ndo = 'transfer'\nnumber = 'night'\n";
+
+/// Whether the command succeeds, and what it prints.
+fn tandem(words: &[&str], file: &Path, data: &Path) -> (bool, String) {
+    let mut command = Command::new(program());
+    let output = command.args(words).arg("--config").arg(file).arg("--data").arg(data).output();
+    let output = output.unwrap();
+    (output.status.success(), String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
+}
+
+fn start(file: &Path, http: &str, data: &Path, password: &str) -> (Node, Person) {
+    let mut node = Node::start_under(&with_defaults(), file, http, data);
+    node.wait_ready();
+    let (login, mut token) = (json!({ "user": "admin", "password": password }).to_string(), None);
+    wait_until("the administrator signs in", A_MINUTE, || {
+        let answer = request(node.http, "POST", "/api/v1/login", None, &login).unwrap().1;
+        token = serde_json::from_str::<Value>(&answer).unwrap()["token"].as_str().map(Into::into);
+        token.is_some()
+    });
+    let admin = Person { at: node.http, token: token.unwrap() };
+    admin.sees("status", "/agreed", NEWEST);
+    (node, admin)
+}
+
+fn publish(admin: &Person, more: &str) -> (u16, Value) {
+    let mut present = admin.gets("configuration");
+    present["flows"]["onward"] = ONWARD.into();
+    let text = format!("{}\n{more}", present["text"].as_str().unwrap());
+    let draft = json!({ "text": text, "flows": present["flows"] });
+    let body = json!({ "over": present["revision"], "draft": draft, "note": "ordinary use" });
+    admin.tries("PUT", "configuration", &body.to_string())
+}
+
+fn is_safe(admin: &Person) {
+    let (status, answer) = publish(admin, ORDINARY);
+    assert_eq!(status, 200, "{answer}");
+    let sip = SocketAddr::new(admin.at.ip(), 5060);
+    let mut provider = Line::at(format!("{CARRIER}:5090").parse().unwrap(), sip);
+    let calls = |ip, number| {
+        let mut line = Line::new(ip, sip);
+        let offer = line.sdp("sendrecv");
+        line.calls("alice", number, &offer);
+        line
+    };
+    calls(STRANGER, "waiting").is_told(200);
+    for (number, status) in
+        [("extension", 401), ("night", 401), ("70305551234", 401), ("menu", 403)]
+    {
+        calls(STRANGER, number).is_told(status);
+    }
+    let warnings = admin.gets("configuration/warnings").to_string();
+    assert!(warnings.contains(&format!("{STRANGER} to menu")), "{warnings}");
+    for number in ["premium", "satellite", "abroad"] {
+        calls(CARRIER, number).is_told(403);
+    }
+    // The first INVITE at the provider shows that none of the calls above has left.
+    for (ip, number, sent) in [(STRANGER, "help", "112"), (CARRIER, "menu", "0305551234")] {
+        let _caller = calls(ip, number);
+        let invite = provider.is_called_within(A_MINUTE);
+        assert!(invite.0.starts_with(&format!("INVITE sip:{sent}@")), "{}", invite.0);
+    }
+    let limits = admin.gets("call-limits");
+    let mut items = limits["items"].as_array().unwrap().iter();
+    let carrier = items.find(|item| item["name"] == "carrier").unwrap();
+    assert_eq!([&carrier["calls_max"], &carrier["minutes_max"]], [10_000, 20_000]);
+
+    for key in ["password", "phone_password"] {
+        let body = json!({ key: "1" }).to_string();
+        assert_eq!(admin.tries("PUT", "configuration/people/ana", &body).0, 422, "{key}");
+    }
+    let (status, answer) = publish(admin, "[[phone]]\nname = 'hall'\npassword = '1'\n");
+    assert!(status == 422 && answer.to_string().contains("at least 8"), "{answer}");
+}
+
+#[test]
+fn the_smallest_example_of_the_manual_is_safe() {
+    let page = include_str!("../../docs/operate/networks.md");
+    let examples = page.split("```toml\n").skip(1).filter_map(|rest| rest.split("```").next());
+    let example = examples.filter(|text| text.contains("[sip]")).min_by_key(|text| text.len());
+    let folder = fresh_directory("smallest");
+    let (file, data) = (folder.join("node.toml"), folder.join("data"));
+    let admin = format!("[[agent]]\nid = 'admin'\nrole = 'administrator'\npassword = '{PASSWORD}'");
+    fs::write(&file, format!("{}\n{admin}", example.unwrap())).unwrap();
+
+    fs::write(folder.join("ana.secret"), "1").unwrap();
+    let (has_run, said) = tandem(&["run"], &file, &data);
+    assert!(!has_run && said.contains("choose another phone_password for ana"), "{said}");
+
+    fs::write(folder.join("ana.secret"), "a long walk home").unwrap();
+    let (_node, admin) = start(&file, "127.0.0.1:8080", &data, PASSWORD);
+    is_safe(&admin);
+    let (is_valid, said) = tandem(&["check"], &file, &data);
+    assert!(is_valid && !said.contains("An upgrade"), "{said}");
+}
+
+/// Version 4 has no call limits, and the data of version 6 has a published configuration.
+#[test]
+fn released_data_is_safe_after_the_upgrade_and_check_says_so_before() {
+    for version in [4, 6] {
+        let folder = fresh_directory("upgraded");
+        let archive =
+            format!("{}/tests/released/{version}/node.tar.xz", env!("CARGO_MANIFEST_DIR"));
+        let unpacked = Command::new("tar").args(["xJf", &archive, "-C"]).arg(&folder).status();
+        assert!(unpacked.unwrap().success());
+        let (file, data) = (folder.join("node.toml"), folder.join("data"));
+        if version == 6 {
+            // Only the published limits count.
+            let text = fs::read_to_string(&file).unwrap();
+            fs::write(&file, text.replace("calls_per_day = 500\n", "")).unwrap();
+        }
+        let (is_valid, said) = tandem(&["check"], &file, &data);
+        assert!(is_valid && said.contains("require_authentication = false"), "{said}");
+        assert!(said.contains("Change the weak ones of: ana"), "{said}");
+        assert_eq!(said.contains("at most 500 calls a day"), version == 4, "{said}");
+
+        // The old password still works.
+        let (_node, admin) = start(&file, "127.0.5.1:8080", &data, "admin");
+        admin.sees("call-limits", "/unlimited_trunks", json!([]));
+        is_safe(&admin);
+    }
+}
