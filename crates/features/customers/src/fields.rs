@@ -36,18 +36,21 @@ pub(crate) fn check(
     Ok(())
 }
 
-/// Sets the field that a heading names. A cell without a value empties it.
+/// Sets the field that a heading names. A cell without a value keeps what is stored.
 pub(crate) fn import(
     defined: &[CustomerField],
     customer: &mut Customer,
     table: &Table,
     (heading, cell): (&str, &str),
 ) -> Result<(), ErrorBody> {
+    if cell.trim().is_empty() {
+        return Ok(());
+    }
     let field = defined.iter().find(|field| field.is_called(heading));
     let key = field.map_or(heading, CustomerField::key);
     let is_changed = customer.fields.get(key).is_none_or(|old| old != cell);
     let value = match field.filter(|_| is_changed).map(|field| read(field, cell, Some(table))) {
-        Some(Err(_)) if is_placeholder(cell) => String::new(),
+        Some(Err(_)) if is_placeholder(cell) => return Ok(()),
         Some(value) => value?,
         None => cell.to_owned(),
     };

@@ -36,7 +36,7 @@ fn readers_see_nothing_and_then_everything() {
     let after = node.sees();
     assert_eq!(seen, [vec![before; 3], vec![after.clone(); 4]].concat());
     let counts: Vec<usize> = after.iter().map(Vec::len).collect();
-    assert_eq!(counts, [COUNT, COUNT, 3, 1, 0, 1, 0, COUNT, 3, 1]);
+    assert_eq!(counts, [COUNT, COUNT, 3, 1, 1, 1, 0, COUNT, 3, 1]);
     assert_eq!(after[0].iter().map(|of| of.version).collect::<BTreeSet<_>>().len(), 1);
     assert_eq!(node.job(id).result.unwrap()["added"], COUNT - 1);
     assert_eq!((node.leftovers(), node.imported()), (0, vec![("done".to_owned(), 249, 1)]));
@@ -158,6 +158,9 @@ fn a_merged_duplicate_is_found_by_its_account_number_and_no_import_brings_it_bac
         "name,phone\nAlly,+4930999999\nAlice,+4930123456\n",
         "name,phone\nAlice,+4930123456\nAlly,+4930999999\n",
         "id,name\n0000000000000001,Alice\n0000000000000002,A. Smith\n",
+        // The number that the merge added stays.
+        "account,name,phone\nK2,A. Smith,\nK0,Alice,+4930123456\n",
+        "id,name,phone\n0000000000000001,Alice,+4930123456\n0000000000000003,Ally,+4930999999\n",
     ] {
         let plan =
             plan(&node.db, &mut Import::of(file), &Numbering::default(), &[], || CustomerId(9));

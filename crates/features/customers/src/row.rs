@@ -97,7 +97,7 @@ impl RowValues {
         self.contacts.values().flatten()
     }
 
-    /// The customer with what the row says. One who was found by a contact keeps their other contacts.
+    /// The customer with what the row says. Nothing is removed: an empty cell keeps the stored value, and contacts are only added.
     ///
     /// # Errors
     /// What is wrong, with its place.
@@ -111,7 +111,7 @@ impl RowValues {
         set_fields(&mut customer, table, row, defined)?;
         let mut addresses: Vec<(&str, Vec<String>)> = Vec::new();
         for (at, meaning, cell) in table.cells(row) {
-            let (cell, name) = (cell.to_owned(), &table.headings[at]);
+            let (cell, name) = (cell.trim().to_owned(), &table.headings[at]);
             #[expect(clippy::wildcard_enum_match_arm, reason = "`of` has read the rest")]
             match meaning {
                 Meaning::AddressPart => {
@@ -121,37 +121,29 @@ impl RowValues {
                         addresses.push((of, Vec::new()));
                         addresses.len() - 1
                     });
-                    addresses[known].1.extend((!cell.is_empty()).then_some(cell));
+                    addresses[known].1.push(cell);
                 }
-                Meaning::Account => {
-                    customer.account = self.account.as_ref().map(|(_, text)| text.clone());
-                }
-                Meaning::Address => customer.address = some(cell),
-                Meaning::Class => customer.class = some(cell),
-                Meaning::Note => customer.note = some(cell),
+                Meaning::Address => customer.address = some(cell).or(customer.address),
+                Meaning::Class => customer.class = some(cell).or(customer.class),
+                Meaning::Note => customer.note = some(cell).or(customer.note),
                 _ => {}
             }
         }
-        let mut addresses = addresses.into_iter().filter(|(_, lines)| !lines.is_empty());
-        if let Some((_, lines)) = addresses.next() {
-            customer.address = Some(lines.join("\n"));
-        }
-        for (of, lines) in addresses {
-            customer.fields.insert(format!("{of} address"), lines.join(", "));
-        }
-        if let Some(name) = name_of(table, row) {
-            customer.name = name;
+        set_addresses(&mut customer, addresses);
+        customer.account = self.account.map(|(_, text)| text).or(customer.account);
+        if !self.name.is_empty() && !leaves_out_name(table, row, &customer.name) {
+            customer.name = self.name;
         }
         if !self.extensions.is_empty() {
             customer.fields.insert(EXTENSION.to_owned(), self.extensions.join("; "));
         }
         for (channel, new) in self.contacts {
-            let of_channel = |contact: &&Contact| contact.channel == channel;
-            if by_number {
-                customer.contacts.extend(new);
-            } else if !customer.contacts.iter().filter(of_channel).eq(&new) {
-                customer.contacts.retain(|contact| contact.channel != channel);
-                customer.contacts.extend(new);
+            // The first contact is the preferred one. A row that is known only by a contact does not change that.
+            let first = customer.contacts.iter().position(|contact| contact.channel == channel);
+            let stored = customer.contacts.iter().filter(|contact| contact.channel == channel);
+            if !stored.take(new.len()).eq(&new) {
+                let place = first.filter(|_| !by_number).unwrap_or(customer.contacts.len());
+                customer.contacts.splice(place..place, new);
             }
         }
         let name = table
@@ -161,6 +153,46 @@ impl RowValues {
             .unwrap_or(0);
         validation::customer(customer).map_err(|error| Fault::at(name, error))
     }
+}
+
+/// The first address that has any part is the customer's, and the others become fields.
+fn set_addresses(customer: &mut Customer, addresses: Vec<(&str, Vec<String>)>) {
+    let filled = addresses.into_iter().filter(|(_, parts)| parts.iter().any(|of| !of.is_empty()));
+    for (place, (of, parts)) in filled.enumerate() {
+        let (key, lines) = (format!("{of} address"), parts.iter().filter(|part| !part.is_empty()));
+        let lines: Vec<&str> = lines.map(String::as_str).collect();
+        // The empty parts would be lost, and the others say nothing new.
+        let is_part_of = |stored: Option<&String>| {
+            lines.len() < parts.len()
+                && stored.is_some_and(|stored| lines.iter().all(|line| stored.contains(*line)))
+        };
+        if is_part_of(customer.fields.get(&key))
+            || place == 0 && is_part_of(customer.address.as_ref())
+        {
+            continue;
+        }
+        if place == 0 && !customer.fields.contains_key(&key) {
+            customer.address = Some(lines.join("\n"));
+        } else {
+            customer.fields.insert(key, lines.join(", "));
+        }
+    }
+}
+
+/// Whether the row's name differs from the stored one only because name cells are empty.
+fn leaves_out_name(table: &Table, row: &Row, stored: &str) -> bool {
+    let names = table.cells(row).filter(|of| of.1 == Meaning::Name || NAME_PARTS.contains(&of.1));
+    let (empty, filled): (Vec<_>, Vec<_>) = names.partition(|of| of.2.is_empty());
+    let has_part = |part: &str| {
+        if part.is_ascii() {
+            format!(" {stored} ").contains(&format!(" {part} "))
+        } else {
+            stored.contains(part)
+        }
+    };
+    !stored.is_empty()
+        && !empty.is_empty()
+        && filled.iter().all(|of| of.1 != Meaning::Name && has_part(of.2))
 }
 
 fn set_fields(
@@ -177,7 +209,9 @@ fn set_fields(
             let others: BTreeMap<String, String> = serde_json::from_str(cell)
                 .map_err(|error| fault(ErrorBody::new(ErrorCode::BadRequest, error.to_string())))?;
             let before = customer.clone();
-            customer.fields.extend(others);
+            customer
+                .fields
+                .extend(others.into_iter().filter(|(_, value)| !value.trim().is_empty()));
             fields::check(defined, customer, &before).map_err(fault)?;
         } else if meaning == Meaning::Company
             || meaning == Meaning::Field && !is_untouched(table, cell)

@@ -226,23 +226,58 @@ fn what_a_file_does_not_say_stays_as_it_is() {
     node.puts(alice.clone(), 0).unwrap();
     let plan =
         node.plans("账号;姓名;电话;Phone 2\n1;Alice;030 7654321;\"030 1; 030 2\"\n").unwrap();
-    let contacts = vec![mail, phone("+49307654321"), phone("0301"), phone("0302")];
+    let contacts =
+        vec![phone("+49307654321"), phone("0301"), phone("0302"), phone("+49301234567"), mail];
     assert_eq!(plan.customers, [(Customer { contacts, ..alice }, 1)]);
 }
 
 #[test]
-fn a_row_that_ends_early_says_nothing_of_the_rest_and_an_empty_cell_empties() {
+fn neither_an_empty_cell_nor_a_missing_one_clears_a_value() {
     let mut node = Node::new();
+    let mail = Contact { channel: Channel::Email, address: "a@b".to_owned() };
     let alice = Customer {
         account: Some("1".to_owned()),
-        contacts: vec![phone("+49301234567")],
+        contacts: vec![phone("+49301234567"), mail],
+        address: Some("1 Road\nBerlin".to_owned()),
+        class: Some("gold".to_owned()),
+        fields: [("Company".to_owned(), "Kites".to_owned()), ("Boat".to_owned(), "red".to_owned())]
+            .into(),
         note: Some("kind".to_owned()),
-        ..customer(1, "Alice")
+        ..customer(1, "Alice Smith")
     };
-    node.puts(alice.clone(), 0).unwrap();
-    assert_eq!(node.compares(b"account,name,phone,note\n1,Alice\n"), (vec![], 1));
-    let blank = node.plans("account,name,phone,note\n1,Alice,,kind\n").unwrap();
-    assert_eq!(blank.customers, [(Customer { contacts: vec![], ..alice }, 1)]);
+    node.puts(alice, 0).unwrap();
+    for file in [
+        "account,name,phone,note\n1,Alice Smith\n",
+        "account,name,phone,email,address,class,note,Boat,Company\n1,,,,, ,,,\n",
+        "account,name,phone,email\n,Alice Smith,030 1234567,\n",
+        "id,account,name,phone,email,note,other fields\n0000000000000001,,,,,,\"{\"\"Boat\"\":\"\"\"\"}\"\n",
+        "account,name,Company\n1,,Kites\n",
+        "account,First Name,Last Name\n1,,Smith\n",
+        "account,name,street,city\n1,Alice Smith,,Berlin\n",
+    ] {
+        assert_eq!(node.compares(file.as_bytes()), (vec![], 1), "{file}");
+    }
+    let moved =
+        "account,First Name,Middle Name,Last Name,street,city\n1,Alice,,Jones,2 Lane,Bonn\n";
+    let (changed, _) = node.plans(moved).unwrap().customers.remove(0);
+    assert_eq!((&*changed.name, changed.address.as_deref()), ("Alice Jones", Some("2 Lane\nBonn")));
+}
+
+#[test]
+fn a_second_import_prefers_its_new_number_and_keeps_the_old_one() {
+    let mut node = Node::new();
+    let head = "name,account,phone,email,note\nIda Kern,71,";
+    let first = format!("{head}+493055500071,ida@kites.example,prefers mornings\n");
+    let again = format!("{head}+493055500072,,\n");
+    assert_eq!(node.imports(node.plans(&first).unwrap()), ADDED);
+    let plan = node.plans(&again).unwrap();
+    let shown = plan.first[0].customer.clone();
+    assert_eq!(node.imports(plan), CHANGED);
+    let ida = node.finds(Lookup::All).remove(0).customer;
+    let contacts = Vec::from_iter(ida.contacts.iter().map(|contact| &*contact.address));
+    assert_eq!(contacts, ["+493055500072", "+493055500071", "ida@kites.example"]);
+    assert_eq!((ida.note.as_deref(), &ida), (Some("prefers mornings"), &shown));
+    assert_eq!(node.compares(again.as_bytes()), (vec![], 1));
 }
 
 /// Whose fields are called like what a customer has anyway, and who says what others write for nothing.
