@@ -65,7 +65,13 @@ fn a_complaint_with_a_correction_and_a_killed_node_is_one_order() {
     );
     sue.sees("orders/1001", "/order/fields/place", "火车西站");
     assert_eq!(sue.gets("orders")["items"].as_array().unwrap().len(), 1);
-    sue.sees(&format!("conversations/{chat}"), "/conversation/who/customer", customer);
+    // The number that the bot asked for only suggests the customer.
+    let history = format!("history?conversation={chat}");
+    sue.sees(&history, "/who/customer", customer);
+    assert_eq!(sue.gets(&history)["is_suggested"], true);
+    assert_eq!(sue.gets(&format!("customers/{customer}/timeline"))["items"], json!([]));
+    let confirm = json!({ "verb": "identify", "who": { "customer": customer } });
+    sue.posts(&format!("conversations/{chat}"), &confirm);
     let timeline = sue.gets(&format!("customers/{customer}/timeline"));
     assert!(
         timeline["items"].as_array().unwrap().iter().any(|item| item["kind"] == "order"),

@@ -51,6 +51,7 @@ impl ConversationUpdate<'_> {
         if !self.it.is_for(me, reach, &self.terms.queue) {
             return Err(missing(self.it.number).into());
         }
+        self.allow_if_erased(act.verb)?;
         if !matches!(
             act.verb,
             Verb::Read | Verb::Type | Verb::Whisper | Verb::Join | Verb::Identify | Verb::Label

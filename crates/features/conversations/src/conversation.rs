@@ -27,6 +27,8 @@ pub struct Conversation {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recipient: Option<String>,
     pub who: Writer,
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub unconfirmed: BTreeSet<ContactDetail>,
     pub subject: String,
     pub language: String,
     pub state: ConversationState,
@@ -103,6 +105,18 @@ pub struct Writer {
     pub email: Option<String>,
     /// Their id among the customers.
     pub customer: Option<String>,
+}
+
+/// A way to reach somebody.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
+#[serde(rename_all = "kebab-case")]
+pub enum ContactDetail {
+    /// Their telephone number.
+    Phone,
+    /// Their mail address.
+    Email,
 }
 
 /// Who has to act on a conversation.
@@ -281,6 +295,9 @@ pub struct ChatView {
 pub struct CustomerHistory {
     /// Who they are.
     pub who: Writer,
+    /// The conversation is not linked to `who.customer`. Its details only suggest them, until an agent sends `identify`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_suggested: bool,
     /// Their last 100 calls, conversations and work orders, the latest first.
     pub contacts: Vec<CustomerContact>,
     /// The last 100 items of their timeline. Without the right to see customers, only conversations have their text.

@@ -45,7 +45,8 @@ const ERASE: &str = "theirs AS (UPDATE tandem.conversation SET body = (SELECT js
        FROM person WHERE body #>> '{who,customer}' IN
            (SELECT customer FROM person UNION ALL SELECT id FROM tandem.customer_alias JOIN person USING (customer))
          OR body #>> '{who,customer}' IS NULL
-         AND (pseudonyms ? (body #>> '{who,phone}') OR body #>> '{who,email}' = ANY(addresses)
+         AND (pseudonyms ? (body #>> '{who,phone}') AND NOT (coalesce(body -> 'unconfirmed', '[]') ? 'phone')
+              OR body #>> '{who,email}' = ANY(addresses) AND NOT (coalesce(body -> 'unconfirmed', '[]') ? 'email')
               OR body ->> 'kind' = 'wechat' AND body ->> 'address' = ANY(addresses)) RETURNING number)
      UPDATE tandem.said SET body = (SELECT jsonb_object_agg(key, value) FROM jsonb_each(body)
          WHERE key IN ('conversation', 'at', 'by', 'agent')) WHERE conversation IN (SELECT number FROM theirs)";

@@ -11,13 +11,21 @@ use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason};
 use tandem_store::interaction::Source;
 use tandem_store::{DataSubject, Failure, Transaction, all, json};
 
-use crate::command::ConversationResult;
+use crate::command::{ConversationResult, ConversationVerb};
 use crate::conversation::{Conversation, ConversationState, Message, MessageSource, SUBJECT};
 use crate::help_desk::HelpDesk;
 use crate::identity::REDIRECTED;
 use crate::query::messages;
-use crate::timeline::{candidates, opt_outs, theirs};
+use crate::timeline::{Relation, candidates, opt_outs, relation};
 use crate::update::{self, ConversationUpdate, Lifecycle};
+
+tandem_protocol::errors! {
+    /// It can only be read and closed.
+    pub(crate) conversation_erased(number): Conflict, "conversation {number} was erased: begin a new one to write to the customer", "会话 {number} 已被删除：如需联系客户，请发起新会话";
+}
+
+/// The format version from which an erased conversation refuses messages and changes.
+const ERASED_IS_FINAL: u8 = 7;
 
 /// Conversations that one command erases or moves.
 const CONVERSATIONS_MAX: usize = 20;
@@ -44,6 +52,11 @@ const OTHER_CUSTOMER: Reason = (
     "These conversations have one of the person's addresses, but are about somebody else.",
 );
 
+const UNCONFIRMED: Reason = (
+    "unconfirmed",
+    "A visitor typed one of the person's numbers or addresses into these conversations, and no agent confirmed it. Delete those that are the person's.",
+);
+
 const SAME_VISITOR: Reason = (
     "same-visitor",
     "These conversations came from the same browser or messenger id, but name no customer. Delete those that are the person's.",
@@ -58,6 +71,9 @@ const OPT_OUT: Reason = (
 struct Rows {
     conversations: Vec<i64>,
     of_others: Vec<i64>,
+    /// Those of `of_others` that have an unconfirmed address of the person. Since version 7.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    unconfirmed: Vec<i64>,
     /// Somebody else's conversation in which this address of the person occurs.
     recipient: Option<(i64, String)>,
     /// Channels.
@@ -71,12 +87,17 @@ pub(crate) fn find(
 ) -> rusqlite::Result<Erasable> {
     let (mut rows, mut messages, mut next) = (Rows::default(), 0, None);
     for (_, number) in candidates(db, subject)?.into_iter().filter(|(_, number)| *number > after) {
-        if theirs(db, subject, number)?.is_some() {
-            let text = format!("SELECT count(*) FROM said WHERE {NOT_ERASED}");
-            messages += db.query_row(&text, [number], |row| row.get::<_, i64>(0))? as usize;
-            rows.conversations.push(number);
-        } else {
-            rows.of_others.push(number);
+        match relation(db, subject, number)? {
+            Relation::Theirs(_) => {
+                let text = format!("SELECT count(*) FROM said WHERE {NOT_ERASED}");
+                messages += db.query_row(&text, [number], |row| row.get::<_, i64>(0))? as usize;
+                rows.conversations.push(number);
+            }
+            Relation::Suggested => {
+                rows.of_others.push(number);
+                rows.unconfirmed.push(number);
+            }
+            Relation::Unrelated => rows.of_others.push(number),
         }
         // A long conversation takes several commands, and is found again until it is erased.
         if messages >= ROWS_MAX
@@ -121,7 +142,10 @@ pub(crate) fn erase(
             erase_recipient(&tx, (number, &address), report)?;
         }
     }
-    rows.of_others.iter().for_each(|number| report.keep(OTHER_CUSTOMER, Some(number.to_string())));
+    for number in &rows.of_others {
+        let reason = if rows.unconfirmed.contains(number) { UNCONFIRMED } else { OTHER_CUSTOMER };
+        report.keep(reason, Some(number.to_string()));
+    }
     rows.opt_outs.into_iter().for_each(|channel| report.keep(OPT_OUT, Some(channel)));
     Ok(())
 }
@@ -289,6 +313,21 @@ fn erase_conversation(mut update: ConversationUpdate<'_>) -> Result<(), Failure>
     update.lifecycle = Lifecycle { is_unserved, turns, ..Lifecycle::default() };
     let id = update.save("changed")?.number.to_string();
     Ok(tx.emit(Event::InteractionErased { source: Source::Conversation, id: &id })?)
+}
+
+impl ConversationUpdate<'_> {
+    pub(crate) fn is_erased(&self) -> rusqlite::Result<bool> {
+        Ok(self.it.address == ERASED && self.tx.version()? >= ERASED_IS_FINAL)
+    }
+
+    /// Nothing reaches its customer, and no later erasure would find what is added. Earlier versions let agents reopen it,
+    /// so it can still be closed.
+    pub(crate) fn allow_if_erased(&self, verb: ConversationVerb) -> Result<(), Failure> {
+        if self.is_erased()? && !matches!(verb, ConversationVerb::Read | ConversationVerb::Close) {
+            return Err(conversation_erased(self.it.number).into());
+        }
+        Ok(())
+    }
 }
 
 pub(crate) fn merge(tx: &Transaction<'_>, duplicate: &str, kept: &str) -> Result<bool, Failure> {

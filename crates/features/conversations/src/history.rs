@@ -14,8 +14,9 @@ use tandem_store::{DataSubject, all, json, of_json};
 use super::conversation::{
     CALLER, Conversation, CustomerContact, CustomerHistory, SUBJECT, Writer,
 };
-use super::identity::{contacts, is_about_sender, name_of, owners};
+use super::identity::{confirmed, contacts, is_about_sender, name_of, owners};
 use super::query::Viewer;
+use super::timeline::theirs;
 use super::update::{self, Lifecycle};
 
 const CONTACTS_MAX: usize = 100;
@@ -33,6 +34,8 @@ struct Found {
     it: Conversation,
     /// What it says about its customer.
     details: Writer,
+    /// Whether a visitor typed one of those details, and nobody has confirmed it.
+    is_typed: bool,
     /// Its customer, unless they were deleted.
     customer: Option<String>,
 }
@@ -101,7 +104,19 @@ impl Viewer<'_> {
         items.sort_by_cached_key(|item| std::cmp::Reverse(item.position()));
         let contacts = items.iter().cloned().filter_map(contact).take(CONTACTS_MAX).collect();
         let items = query.merge(items).into_iter().take(CONTACTS_MAX).collect();
-        Ok(CustomerHistory { who, contacts, items, older_missing: false })
+        Ok(CustomerHistory { who, contacts, items, ..CustomerHistory::default() })
+    }
+
+    /// Whether the history beside a conversation is that of a customer to whom it is not linked.
+    pub(crate) fn is_suggested(
+        &self,
+        number: i64,
+        history: &CustomerHistory,
+        timelines: &Timelines,
+    ) -> rusqlite::Result<bool> {
+        let id = history.who.customer.as_deref().unwrap_or_default();
+        let Some(customer) = timelines.customer(self.from, id)? else { return Ok(false) };
+        Ok(theirs(self.from, &customer, number)?.is_none())
     }
 
     /// The conversations that the known addresses lead to. Adds to `who`, and gives the addresses that they lead to in turn.
@@ -127,7 +142,11 @@ impl Viewer<'_> {
             more.extend(contacts(self.from, id)?.into_iter().map(|of| of.1).chain([id.clone()]));
             found.retain(|of| of.customer.as_ref().is_none_or(|other| other == id));
         }
-        for Found { it, details, .. } in &found {
+        for Found { it, details, is_typed, .. } in &found {
+            // A stranger who types a customer's number adds nothing to that customer.
+            if *is_typed && who.customer.is_some() && it.who.customer.is_none() {
+                continue;
+            }
             // Another customer's, or a deleted one's.
             if it.who.customer.is_some() && it.who.customer != who.customer {
                 continue;
@@ -165,6 +184,7 @@ impl Viewer<'_> {
                 let name = it.who.customer.as_ref().map(|id| name_of(self.from, id)).transpose()?;
                 found.push(Found {
                     customer: name.flatten().and(it.who.customer.clone()),
+                    is_typed: confirmed(self.from, &it, &lifecycle)? != it.who,
                     details,
                     it,
                 });

@@ -3,13 +3,16 @@
 //! The sender is not always the customer: one address may forward the messages of many people. So nothing that is known
 //! about one conversation passes to another because of the sender's address alone.
 
+mod links;
+
 use rusqlite::Connection;
 pub use tandem_customers::shared::owners;
 pub(crate) use tandem_customers::shared::{contacts, name_of};
 use tandem_settings::config::channels::ChannelKind;
 
+pub(crate) use self::links::{CONFIRMED_LINKS, confirmed};
 use super::command::Received;
-use super::conversation::{Conversation, Message, MessageSource, Writer};
+use super::conversation::{ContactDetail, Conversation, Message, MessageSource, Writer};
 use super::update::{self, ConversationUpdate, Lifecycle, Step, cut};
 use super::{errors, fax, is_mail_address};
 
@@ -64,13 +67,13 @@ impl ConversationUpdate<'_> {
         let before = std::mem::take(&mut self.it.who);
         self.tx.reindex(self.it.number)?;
         if self.tx.version()? < 5 {
-            return self.knows(details);
+            return self.knows_for_sure(details);
         }
         // A name alone says who the sender is, so the sender's address stays.
         self.lifecycle.is_identified =
             details.customer.is_some() || details.phone.is_some() || details.email.is_some();
         self.lifecycle.is_unclaimed &= !self.lifecycle.is_identified;
-        self.knows(details)?;
+        self.knows_for_sure(details)?;
         self.lifecycle.is_identified = true;
         self.lifecycle.borrowed.clear();
         let who = &self.it.who;
@@ -154,8 +157,9 @@ impl ConversationUpdate<'_> {
         if self.tx.version()? < 5 {
             return self.knows(other.it.who.clone());
         }
+        self.classify_details()?;
         let (before, theirs) = (self.it.who.clone(), &other.it.who);
-        if let Some(id) = &theirs.customer
+        if let Some(id) = &confirmed(self.tx.db, &other.it, &other.lifecycle)?.customer
             && (before.customer.as_ref().is_some_and(|own| own != id)
                 || name_of(self.tx.db, id)?.is_none())
         {
@@ -163,12 +167,23 @@ impl ConversationUpdate<'_> {
         }
         let is_theirs =
             !other.is_mail() && is_about_sender(self.tx.db, &other.it, &other.lifecycle)?;
-        self.knows(if is_theirs { theirs.clone() } else { other.it.who_without_sender() })?;
+        self.copy_details(
+            other,
+            if is_theirs { theirs.clone() } else { other.it.who_without_sender() },
+        )?;
         let borrowed = without(self.it.who.clone(), &before);
         if borrowed != Writer::default() {
             self.lifecycle.borrowed.insert(other.it.number, borrowed);
         }
         Ok(())
+    }
+
+    /// Adds details of another conversation. Those that are unconfirmed there stay so.
+    pub(crate) fn copy_details(&mut self, other: &ConversationUpdate<'_>, details: Writer) -> Step {
+        let sure = confirmed(self.tx.db, &other.it, &other.lifecycle)?;
+        let typed = without(details.clone(), &sure);
+        self.knows_for_sure(without(details, &typed))?;
+        self.knows(typed)
     }
 
     /// A merge is undone, so both conversations forget what they learned from each other.
@@ -186,6 +201,10 @@ impl ConversationUpdate<'_> {
     fn give_back(&mut self, lender: i64) -> Step {
         let Some(borrowed) = self.lifecycle.borrowed.remove(&lender) else { return Ok(()) };
         self.it.who = without(std::mem::take(&mut self.it.who), &borrowed);
+        self.it.unconfirmed.retain(|detail| match detail {
+            ContactDetail::Phone => borrowed.phone.is_none(),
+            ContactDetail::Email => borrowed.email.is_none(),
+        });
         Ok(self.tx.reindex(self.it.number)?)
     }
 }

@@ -2,12 +2,12 @@
 //!
 //! Nothing that a service brings is refused for what it is, or it would come again for ever: what is too long is cut.
 
-use tandem_customers::shared::{by_account, name_of, owners};
+use tandem_customers::shared::by_account;
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::{Failure, Transaction, all};
 
 use super::command::{ChannelEvent, ConversationResult, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
-use super::conversation::{ConversationBudget, ConversationState as State, Message, Writer};
+use super::conversation::{ConversationBudget, ConversationState as State, Message};
 use super::rules::Trigger;
 use super::secret_input::Question;
 use super::setup::ChannelSettings;
@@ -16,7 +16,7 @@ use super::{threads, triage};
 use crate::errors;
 
 /// Characters of a name or a subject.
-const LINE_CHARACTERS_MAX: usize = 300;
+pub(super) const LINE_CHARACTERS_MAX: usize = 300;
 
 /// After so long an unanswered conversation waits again, if nobody has taken it with its call.
 const CALL_MS: i64 = 300_000;
@@ -247,44 +247,6 @@ impl ConversationUpdate<'_> {
             self.lifecycle.variables.set(tandem_center::flow::OF_CONVERSATIONS[3], account);
         }
         if self.lifecycle.is_identified { Ok(()) } else { self.knows(message.who.clone()) }
-    }
-
-    /// Adds to what is known of the customer, and finds them among the customers if one alone has such an address.
-    pub(super) fn knows(&mut self, details: Writer) -> Step {
-        let Self { it, terms, lifecycle, .. } = self;
-        let (who, own) = (&mut it.who, |kinds: &[ChannelKind]| {
-            (kinds.contains(&it.kind) && !lifecycle.is_identified).then(|| it.address.clone())
-        });
-        let line = |text: Option<String>| {
-            text.map(|text| cut(text.trim(), LINE_CHARACTERS_MAX)).filter(|text| !text.is_empty())
-        };
-        who.name = who.name.take().or(line(details.name));
-        who.phone = who
-            .phone
-            .take()
-            .or(details.phone.and_then(|typed| terms.number(&typed)))
-            .or(own(&[ChannelKind::Sms]));
-        who.email = who
-            .email
-            .take()
-            .or(line(details.email))
-            .or(own(&[ChannelKind::Mail, ChannelKind::Form]))
-            .map(|of| of.to_lowercase());
-        who.customer = who.customer.take().or(line(details.customer));
-        for address in
-            [who.phone.clone(), who.email.clone(), own(&[ChannelKind::Wechat, ChannelKind::Fax])]
-                .into_iter()
-                .flatten()
-                .filter(|_| !lifecycle.is_unclaimed)
-        {
-            if let (None, [id]) = (&who.customer, &owners(self.tx.db, &[&address])?[..]) {
-                who.customer = Some(id.clone());
-            }
-        }
-        if let (None, Some(id)) = (&who.name, &who.customer) {
-            who.name = name_of(self.tx.db, id)?;
-        }
-        Ok(())
     }
 
     fn is_written_to(&mut self, flow: Option<&str>, text: &str, is_automatic: bool) -> Step {

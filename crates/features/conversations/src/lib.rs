@@ -90,9 +90,10 @@ impl Rules for Conversations {
     const SUBSCRIBER: Option<tandem_store::bus::Subscriber> = Some(subscriber::handle);
     const JOBS: &[JobKind] = &[
         JobKind::of::<migration::UnlinkCopiedCustomers>(),
+        JobKind::of::<migration::typed::UnlinkTypedDetails>(),
         JobKind::of::<leavers::ReturnConversations>(),
     ];
-    const MIGRATIONS: &[tandem_store::Migration] = &[migration::START];
+    const MIGRATIONS: &[tandem_store::Migration] = &[migration::START, migration::typed::START];
     type Command = Entry;
     type Output = ConversationResult;
 

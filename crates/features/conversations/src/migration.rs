@@ -3,6 +3,8 @@
 //! The access log says which conversations an agent identified; those keep their customer. So do merged conversations, and
 //! those that are older than the access log. The conversation that the details came from keeps them, so nothing is lost.
 
+pub(crate) mod typed;
+
 use serde::{Deserialize, Serialize};
 use tandem_store::jobs::{Job, Next, Step};
 use tandem_store::{Failure, Migration, Transaction, all, job_migration};

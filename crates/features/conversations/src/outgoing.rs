@@ -166,7 +166,9 @@ impl ConversationUpdate<'_> {
             bytes += tandem_store::files::complete(self.tx.db, &file.hash)?
                 .map_or(0, |(_, file)| file.bytes);
         }
-        Ok(Some(if self.terms.id.is_empty() {
+        Ok(Some(if self.is_erased()? {
+            crate::erasure::conversation_erased(it.number)
+        } else if self.terms.id.is_empty() {
             errors::channel_removed(&it.channel)
         } else if is_unasked
             && !self.tx.may_contact(Contact::Message { channel: &it.channel, address: to })?
@@ -279,14 +281,15 @@ fn with<'a>(
         .map_or_else(|| ConversationUpdate::new(tx, terms, &address), Ok)
 }
 
-/// The address from which somebody with this address or phone number last wrote on a channel.
+/// The address from which somebody with this address or confirmed phone number last wrote on a channel.
 fn known_address(
     db: &Connection,
     terms: &ChannelSettings,
     to: &str,
 ) -> rusqlite::Result<Option<String>> {
     let text = "SELECT address FROM conversation WHERE number IN (SELECT number FROM conversation WHERE channel = ?1 AND address = ?2
-                UNION ALL SELECT number FROM conversation WHERE phone = ?3 AND +channel = ?1) ORDER BY number DESC LIMIT 1";
+                UNION ALL SELECT number FROM conversation WHERE phone = ?3 AND +channel = ?1
+                AND 'phone' NOT IN (SELECT value FROM json_each(body, '$.unconfirmed'))) ORDER BY number DESC LIMIT 1";
     Ok(all(db, text, (&terms.id, to, terms.number(to)), |row| row.get(0))?.pop())
 }
 
@@ -330,7 +333,7 @@ pub(super) fn begin(
     if update.it.subject.is_empty() {
         update.it.subject = cut(new.subject.trim(), 300);
     }
-    update.knows(new.who)?;
+    update.knows_for_sure(new.who)?;
     update.set_recipient(None)?;
     let message = Message { text: new.text, files: new.files, ..Message::default() };
     let options = MailOptions { cc: new.cc, bcc: new.bcc, markdown: new.markdown };

@@ -3,8 +3,13 @@
 use rusqlite::Connection;
 use tandem_center::erasure::ERASED;
 use tandem_protocol::scope::Scope;
+use tandem_settings::config::channels::ChannelKind;
 use tandem_store::bus::Payload;
-use tandem_store::{all, json};
+use tandem_store::{all, cluster_version, json};
+
+use crate::conversation::Writer;
+use crate::identity::{CONFIRMED_LINKS, confirmed};
+use crate::update;
 
 /// A conversation as webhooks describe it.
 pub const CONVERSATION: Payload = Payload(
@@ -80,4 +85,28 @@ pub fn labels_of(db: &Connection, number: i64) -> rusqlite::Result<Vec<String>> 
 pub fn opening_text(db: &Connection, number: i64) -> rusqlite::Result<String> {
     let text = "SELECT body ->> 'text' FROM said WHERE conversation = ?1 AND who = 'customer' ORDER BY number LIMIT 3";
     Ok(all(db, text, [number], |row| row.get::<_, String>(0))?.join(" "))
+}
+
+/// Whether a conversation's number or mail address is confirmed, as opposed to typed by its visitor. None if it does not have it.
+pub fn is_confirmed(db: &Connection, number: i64, contact: &str) -> rusqlite::Result<Option<bool>> {
+    let Some((it, lifecycle)) = update::read(db, number)? else { return Ok(None) };
+    let has = |who: &Writer| who.phone.iter().chain(&who.email).any(|own| own == contact);
+    let sure = confirmed(db, &it, &lifecycle)?;
+    Ok(has(&it.who).then(|| has(&sure)))
+}
+
+/// Where a notice about a conversation's matter goes on a chat, WeChat or bridge channel, if the conversation is of that
+/// channel. A typed phone number does not find its visitor there.
+pub fn visitor(
+    db: &Connection,
+    conversation: Option<i64>,
+    channel: &str,
+) -> rusqlite::Result<Option<String>> {
+    if cluster_version(db)? < CONFIRMED_LINKS {
+        return Ok(None);
+    }
+    let found = conversation.map(|number| update::read(db, number)).transpose()?.flatten();
+    let own = found.map(|(it, _)| it).filter(|it| it.channel == channel && it.address != ERASED);
+    let kinds = [ChannelKind::Chat, ChannelKind::Wechat, ChannelKind::Hook];
+    Ok(own.filter(|it| kinds.contains(&it.kind)).map(|it| it.address))
 }

@@ -4,6 +4,7 @@ use tandem_customers::shared::owner_among;
 use tandem_store::Transaction;
 use tandem_store::bus::Event;
 
+use crate::identity::confirmed;
 use crate::timeline::conversations_of;
 use crate::update::ConversationUpdate;
 
@@ -16,11 +17,12 @@ pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result
     };
     for number in conversations_of(tx.db, &owners[0])? {
         let mut update = ConversationUpdate::load(tx, number)?;
-        let who = &mut update.it.who;
+        update.classify_details()?;
+        let who = confirmed(tx.db, &update.it, &update.lifecycle)?;
         if who.customer.is_none() {
-            who.customer =
-                owner_among(tx.db, owners, who.name.as_deref(), [&who.phone, &who.email])?;
-            update.lifecycle.is_unclaimed = who.customer.is_none();
+            let owner = owner_among(tx.db, owners, who.name.as_deref(), [&who.phone, &who.email])?;
+            update.lifecycle.is_unclaimed = owner.is_none();
+            update.it.who.customer = owner;
             update.save("changed")?;
         }
     }

@@ -1,12 +1,13 @@
 //! A customer's conversations: those that name the customer, and those with one of their addresses that name nobody else.
+//! An address that a visitor only typed does not count.
 
 use rusqlite::Connection;
 use tandem_protocol::words::word;
 use tandem_store::views::{TimelineItem, TimelineQuery, preview};
-use tandem_store::{DataSubject, PersonalData, all, json};
+use tandem_store::{DataSubject, PersonalData, all, cluster_version, json};
 
 use crate::conversation::{CALLER, Conversation, SUBJECT, Writer};
-use crate::identity::is_about_sender;
+use crate::identity::{CONFIRMED_LINKS, confirmed, is_about_sender};
 use crate::query::{Viewer, messages, with_first_text};
 use crate::update;
 
@@ -14,43 +15,85 @@ use crate::update;
 pub(crate) const CHANNELS: &str = "WITH RECURSIVE channels (id) AS (SELECT min(channel) FROM conversation UNION ALL
     SELECT (SELECT min(channel) FROM conversation WHERE channel > id) FROM channels WHERE id IS NOT NULL)";
 
+/// The query of [`candidates`]. It runs inside the command that changes a customer, so it must read no other conversations.
+pub(crate) fn candidates_query() -> String {
+    // The addresses of web chats and bridges are ids of their own, which may look like a number. Without `INDEXED BY`,
+    // SQLite may build a temporary index of the whole table each time.
+    format!(
+        "{CHANNELS}, known (value) AS (SELECT value FROM json_each(?2) UNION SELECT value FROM json_each(?3))
+               SELECT began_ms, number FROM conversation WHERE customer = ?1
+         UNION SELECT began_ms, number FROM conversation WHERE phone IN known
+         UNION SELECT began_ms, number FROM conversation WHERE email IN known
+         UNION SELECT began_ms, number FROM conversation INDEXED BY conversation_by_address
+               WHERE channel IN channels AND address IN known AND body ->> 'kind' NOT IN ('chat', 'hook') ORDER BY 2"
+    )
+}
+
 /// The beginnings and numbers of the conversations that have the person's id or one of their addresses, by number.
 pub(crate) fn candidates(
     db: &Connection,
     subject: &DataSubject,
 ) -> rusqlite::Result<Vec<(i64, i64)>> {
-    // The addresses of web chats and bridges are ids of their own, which may look like a number.
-    let text = format!(
-        "{CHANNELS}, known (value) AS (SELECT value FROM json_each(?2) UNION SELECT value FROM json_each(?3))
-               SELECT began_ms, number FROM conversation WHERE customer = ?1
-         UNION SELECT began_ms, number FROM conversation WHERE phone IN known
-         UNION SELECT began_ms, number FROM conversation WHERE email IN known
-         UNION SELECT began_ms, number FROM channels CROSS JOIN known CROSS JOIN conversation
-               ON channel = id AND address = value WHERE body ->> 'kind' NOT IN ('chat', 'hook') ORDER BY 2"
-    );
     let values = (&subject.customer, json(&subject.numbers), json(&subject.addresses));
-    all(db, &text, values, |row| row.try_into())
+    all(db, &candidates_query(), values, |row| row.try_into())
 }
 
-/// A candidate, unless it is about somebody else: the person may have forwarded another customer's mail.
+/// What a candidate is to the person.
+pub(crate) enum Relation {
+    Theirs(Box<Conversation>),
+    /// A visitor typed one of their addresses, and nobody has confirmed it.
+    Suggested,
+    /// It is about somebody else: the person may have forwarded another customer's mail.
+    Unrelated,
+}
+
+pub(crate) fn relation(
+    db: &Connection,
+    subject: &DataSubject,
+    number: i64,
+) -> rusqlite::Result<Relation> {
+    let Some((mut it, lifecycle)) = update::read(db, number)? else {
+        return Ok(Relation::Unrelated);
+    };
+    let mut sure = confirmed(db, &it, &lifecycle)?;
+    // An erasure removes the customer's record first, and with it the proof that a signed-in visitor's account is theirs.
+    if it.account().is_some_and(|account| subject.account.as_deref() == Some(account)) {
+        sure.customer.clone_from(&it.who.customer);
+    }
+    let stored = std::mem::replace(&mut it.who, sure);
+    let is_known =
+        |address: &String| subject.numbers.contains(address) || subject.addresses.contains(address);
+    let has_known = |who: &Writer| who.phone.iter().chain(&who.email).any(is_known);
+    let is_theirs = match &it.who.customer {
+        Some(id) => *id == subject.customer,
+        None if lifecycle.is_unclaimed && !subject.customer.is_empty() => false,
+        None => {
+            let is_sender = it.has_confirmed_sender() && is_known(&it.address)
+                || has_known(&it.who)
+                || cluster_version(db)? < CONFIRMED_LINKS;
+            has_known(&it.who_without_sender())
+                || is_sender && is_about_sender(db, &it, &lifecycle)?
+        }
+    };
+    Ok(if is_theirs {
+        Relation::Theirs(Box::new(Conversation { who: stored, ..it }))
+    } else if it.who.customer.is_none() && stored != it.who && !has_known(&it.who) {
+        Relation::Suggested
+    } else {
+        Relation::Unrelated
+    })
+}
+
+/// A candidate, if it is the person's.
 pub(crate) fn theirs(
     db: &Connection,
     subject: &DataSubject,
     number: i64,
 ) -> rusqlite::Result<Option<Conversation>> {
-    let Some((it, lifecycle)) = update::read(db, number)? else { return Ok(None) };
-    let is_theirs = match &it.who.customer {
-        Some(id) => *id == subject.customer,
-        None if lifecycle.is_unclaimed && !subject.customer.is_empty() => false,
-        None => {
-            let Writer { phone, email, .. } = it.who_without_sender();
-            let is_known = |address: String| {
-                subject.numbers.contains(&address) || subject.addresses.contains(&address)
-            };
-            phone.into_iter().chain(email).any(is_known) || is_about_sender(db, &it, &lifecycle)?
-        }
-    };
-    Ok(is_theirs.then_some(it))
+    Ok(match relation(db, subject, number)? {
+        Relation::Theirs(it) => Some(*it),
+        Relation::Suggested | Relation::Unrelated => None,
+    })
 }
 
 /// The numbers of the person's conversations.

@@ -1,12 +1,14 @@
 //! Sorting conversations: labels, results, spam and splitting.
 
 use rusqlite::Connection;
+use tandem_settings::config::channels::ChannelKind;
 use tandem_store::{Failure, all, json};
 
 use super::command::{ConversationAct, ConversationResult};
 use super::conversation::{Conversation, ConversationState as State, Message, Writer};
 use super::errors;
 use super::help_desk::{HelpDesk, NAME_CHARACTERS_MAX};
+use super::identity::CONFIRMED_LINKS;
 use super::query::messages;
 use super::update::{ConversationUpdate, PREVIEW_CHARACTERS, Step, cut};
 
@@ -130,7 +132,15 @@ impl ConversationUpdate<'_> {
         new.it.subject = subject.unwrap_or_else(|| self.it.subject.clone());
         (new.it.queue, new.it.alias) = (self.it.queue.clone(), self.it.alias.clone());
         new.it.language.clone_from(&self.it.language);
-        new.knows(if self.is_customer(&sender) { self.it.who.clone() } else { Writer::default() })?;
+        // Only the form itself has no id. Its address is still one that somebody typed.
+        if self.it.kind == ChannelKind::Form
+            && message.id.is_none()
+            && tx.version()? >= CONFIRMED_LINKS
+        {
+            new.it.kind = ChannelKind::Form;
+        }
+        let who = if self.is_customer(&sender) { self.it.who.clone() } else { Writer::default() };
+        new.copy_details(&self, who)?;
         new.adopt(Message { from: None, ..message })?;
         new.event(format!("split-from {old}"))?;
         new.is_due();

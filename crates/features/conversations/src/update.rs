@@ -91,6 +91,9 @@ pub(super) struct Lifecycle {
     /// until a person links it. Since version 6.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_unclaimed: bool,
+    /// Whether `unconfirmed` names all its typed details, and no link rests on them. Since version 7.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_classified: bool,
     /// The details of its customer that came by a merge, by the other conversation. Each detail is there once at most.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) borrowed: BTreeMap<i64, Writer>,

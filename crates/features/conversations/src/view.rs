@@ -8,8 +8,8 @@ use tandem_channels::Envelope;
 use tandem_settings::config::channels::ChannelKind;
 
 use crate::conversation::{
-    Conversation, ConversationBudget, ConversationState, Message, MessageChoice, MessageFile,
-    MessageSource, ServiceStatus, Writer,
+    ContactDetail, Conversation, ConversationBudget, ConversationState, Message, MessageChoice,
+    MessageFile, MessageSource, ServiceStatus, Writer,
 };
 
 tandem_store::api_view! {
@@ -32,6 +32,9 @@ tandem_store::api_view! {
         pub recipient: Option<String>,
         /// Who the customer is, as far as that is known.
         pub who: Writer,
+        /// The details in `who` that a visitor typed and no agent has confirmed. They link no customer.
+        #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+        pub unconfirmed: BTreeSet<ContactDetail>,
         /// Of a mail or a form.
         pub subject: String,
         /// `zh` or `en`, by what the customer writes.

@@ -253,12 +253,11 @@ fn neither_an_empty_cell_nor_a_missing_one_clears_a_value() {
         "id,account,name,phone,email,note,other fields\n0000000000000001,,,,,,\"{\"\"Boat\"\":\"\"\"\"}\"\n",
         "account,name,Company\n1,,Kites\n",
         "account,First Name,Last Name\n1,,Smith\n",
-        "account,name,street,city\n1,Alice Smith,,Berlin\n",
+        "account,name,Home Street,Home City\n1,Alice Smith,,Berlin\n",
     ] {
         assert_eq!(node.compares(file.as_bytes()), (vec![], 1), "{file}");
     }
-    let moved =
-        "account,First Name,Middle Name,Last Name,street,city\n1,Alice,,Jones,2 Lane,Bonn\n";
+    let moved = "account,First Name,Middle Name,Last Name,Home Street,Home City\n1,Alice,,Jones,2 Lane,Bonn\n";
     let (changed, _) = node.plans(moved).unwrap().customers.remove(0);
     assert_eq!((&*changed.name, changed.address.as_deref()), ("Alice Jones", Some("2 Lane\nBonn")));
 }

@@ -244,9 +244,8 @@ impl<'a> Viewer<'a> {
         if self.role < Role::Agent || order.is_unclaimed || reporter.customer.is_some() {
             return Ok(reporter.customer.clone().filter(|_| self.role >= Role::Agent));
         }
-        let email = reporter.email.as_ref().map(|email| email.to_lowercase());
-        let addresses: Vec<&String> = reporter.phone.iter().chain(&email).collect();
-        let mut owners = tandem_conversations::owners(self.from, &addresses)?;
+        let addresses = crate::timeline::confirmed_contacts(self.from, order)?;
+        let mut owners = tandem_conversations::owners(self.from, &Vec::from_iter(&addresses))?;
         Ok(owners.pop().filter(|_| owners.is_empty()))
     }
 

@@ -321,6 +321,8 @@ impl<'a> OrderUpdate<'a> {
             ..NewNotice::default()
         };
         let who = &order.reporter;
+        let visitor =
+            tandem_conversations::shared::visitor(self.tx.db, who.conversation, &new.channel)?;
         let is_confidential = order.concealed || terms.kind.confidential;
         if let Recipient::Staff(people) = recipient
             && self.tx.version()? >= KNOWS_STAFF
@@ -330,7 +332,7 @@ impl<'a> OrderUpdate<'a> {
         let before = replies::newest_message(self.tx.db)?;
         let why = tandem_conversations::notify(
             self.tx,
-            (who.phone.as_deref(), who.email.as_deref()),
+            (visitor.as_deref().or(who.phone.as_deref()), who.email.as_deref()),
             new,
             is_confidential,
         )?;

@@ -98,7 +98,7 @@ pub(super) fn send(
         Some(number) => open(tx, number, reach)?,
         None => {
             let mut update = ConversationUpdate::new(tx, channel, &to)?;
-            update.knows(new.who)?;
+            update.knows_for_sure(new.who)?;
             update
         }
     };

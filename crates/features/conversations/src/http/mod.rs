@@ -358,7 +358,13 @@ async fn history(
         let whose = conversation.map_or(Ok(Some(given)), |number| viewer.writer(number))?;
         let Some(whose) = whose else { return Ok(None) };
         let found = archive.read(|| viewer.history(whose, &timelines, dialled.as_deref()))?;
-        Ok(Some(CustomerHistory { older_missing: found.is_incomplete, ..found.value }))
+        let is_suggested = conversation
+            .map_or(Ok(false), |number| viewer.is_suggested(number, &found.value, &timelines))?;
+        Ok(Some(CustomerHistory {
+            is_suggested,
+            older_missing: found.is_incomplete,
+            ..found.value
+        }))
     });
     let mut history = found.await?.ok_or_else(|| missing(conversation.unwrap_or_default()))?;
     if !who.may(Permission::EditCustomers) {

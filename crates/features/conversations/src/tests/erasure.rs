@@ -1,13 +1,16 @@
 //! A person's conversations in an erasure, an export and a merge of customers.
 
+use rusqlite::StatementStatus;
 use serde_json::json;
 use tandem_store::bus::Event;
 use tandem_store::outbox::DeliveryStatus::Accepted;
 use tandem_store::testing::{erase, transaction};
-use tandem_store::{Data as _, DataSubject, PersonalData, all};
+use tandem_store::{Data as _, DataSubject, PersonalData, all, json};
 
 use super::catalog;
 use super::shop::Shop;
+use crate::erasure::conversation_erased;
+use crate::fax::Faxes;
 use crate::figures::figures;
 use crate::{Conversations, timeline};
 
@@ -145,4 +148,75 @@ fn a_merge_moves_conversations_a_few_at_a_time() {
     let tx = transaction(&shop.from, &catalog, shop.now);
     let is_done = [(); 2].map(|()| Conversations.merge(&tx, "duplicate", "kept").unwrap());
     assert_eq!((is_done, shop.it(25).who.customer), ([false, true], Some("kept".into())));
+}
+
+#[test]
+fn an_erased_conversation_takes_no_reply_and_no_other_change() {
+    for version in [6, 7] {
+        for sender in [("mail", MAIL), ("form", MAIL), ("sms", PHONE), ("chat", "a"), ("hook", "a")]
+        {
+            let mut shop = Shop::at_version(version);
+            let number = shop.writes(sender, "Forget me");
+            shop.tries("admin", json!({ "delete": { "number": number } })).unwrap();
+            if version == 6 {
+                shop.says("sue", number, "Hello").unwrap();
+                shop.acts("sue", number, json!({ "verb": "take" })).unwrap();
+                shop.agrees_on(7);
+            }
+            let (before, other) =
+                (json!(shop.detail(number)), shop.writes(("sms", "13900139000"), "?"));
+            for verb in [
+                "say", "forward", "whisper", "take", "hand", "move", "merge", "identify",
+                "redirect", "resend",
+            ] {
+                let act = json!({ "verb": verb, "text": "Hello", "seen": i64::MAX, "to": MAIL, "agent": "ana",
+                    "queue": "billing", "into": other, "who": { "phone": PHONE }, "message": 1 });
+                assert_eq!(
+                    shop.acts("sue", number, act),
+                    Err(conversation_erased(number)),
+                    "{verb}"
+                );
+            }
+            if sender.1 == "a" {
+                let begin =
+                    json!({ "begin": { "channel": sender.0, "to": "[erased]", "text": "Hello" } });
+                let error = shop.tries("sue", begin).unwrap_err();
+                assert!(error.message.contains("was erased"), "{error:?}");
+            }
+            assert_eq!(json!(shop.detail(number)), before);
+            shop.acts("sue", number, json!({ "verb": "close" })).unwrap();
+            assert!(shop.is(number).starts_with("closed"));
+        }
+    }
+}
+
+#[test]
+fn an_erased_fax_conversation_takes_no_fax() {
+    let mut shop = Shop::at_version(7);
+    let number = shop.writes(("fax", PHONE), "Forget me");
+    shop.tries("admin", json!({ "delete": { "number": number } })).unwrap();
+    let fax = json!({ "channel": "fax", "to": PHONE, "conversation": number, "text": "Hello" });
+    let send = serde_json::from_value(json!({ "send": { "fax": fax, "reach": null } })).unwrap();
+    assert_eq!(shop.enters::<Faxes>("sue", &send).unwrap_err(), conversation_erased(number));
+}
+
+#[test]
+fn finding_a_customers_conversations_reads_nobody_elses() {
+    let mut shop = Shop::at_version(7);
+    let own = [("sms", PHONE), ("wechat", "oWang")].map(|sender| shop.writes(sender, "Mine"));
+    let steps = || {
+        let (wang, mut query) = (wang(), shop.from.prepare(&timeline::candidates_query()).unwrap());
+        let values = (&wang.customer, json(&wang.numbers), json(&wang.addresses));
+        let found = query.query_map(values, |row| row.get::<_, i64>(1)).unwrap();
+        assert_eq!(found.map(Result::unwrap).collect::<Vec<_>>(), own);
+        query.get_status(StatementStatus::VmStep)
+    };
+    let alone = steps();
+    let others = "BEGIN; WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20000)
+        INSERT INTO conversation (log_index, channel, address, phone, state, began_ms, body, course)
+        SELECT 1, channel, '+86139' || i, '+86139' || i, 'closed', i, body, course FROM n, conversation WHERE number = 1";
+    shop.from.execute_batch(others).unwrap();
+    let among_others = steps();
+    shop.from.execute_batch("ROLLBACK").unwrap();
+    assert!(among_others < 2 * alone, "{among_others} steps among others, {alone} alone");
 }

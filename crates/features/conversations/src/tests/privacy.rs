@@ -1,5 +1,7 @@
 //! One person's data stays away from another. Each changed rule is shown at version 4 and at version 5.
 
+mod typed_details;
+
 use serde_json::{Value, json};
 use tandem_store::DataSubject;
 use tandem_store::outbox::DeliveryStatus::{Accepted, Refused};

@@ -172,3 +172,18 @@ fn a_person_without_a_unit_gets_empty_lists() {
         }
     }
 }
+
+#[test]
+fn finding_a_customers_orders_uses_only_indexes() {
+    let line = Hotline::new();
+    let explain = format!("EXPLAIN QUERY PLAN {}", timeline::WITH_CONTACT);
+    let values = ("[]", "[]", "a1", "[]");
+    let plan: Vec<String> =
+        tandem_store::all(&line.from, &explain, values, |row| row.get(3)).unwrap();
+    let reads = Vec::from_iter(plan.iter().filter(|step| step.contains("work_order")));
+    assert_eq!(reads.len(), 6, "{plan:?}");
+    assert!(
+        reads.iter().all(|step| step.starts_with("SEARCH") && !step.contains("AUTOMATIC")),
+        "{plan:?}"
+    );
+}
