@@ -18,6 +18,11 @@ alerting:
 
 scrape_configs:
   - job_name: tandem
+    # Only a target on loopback needs no key. For others, save an API key with the scope watch-system beside this file.
+    # authorization:
+    #   credentials_file: metrics.key
+    # With HTTPS, also set `scheme: https`, and `ca_file` under `tls_config` for the centre's own authority.
+    #
     # Every node of the cluster: its [http] listen address. Of several clusters each has an entry of its own, with
     # `labels: { cluster: NAME }` beside its targets.
     static_configs:

@@ -7,11 +7,16 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use actix_web::dev::ServerHandle;
-use actix_web::{App, HttpResponse, HttpServer, web};
+use actix_web::{App, HttpRequest, HttpResponse, HttpServer, web};
+use tandem_http::metrics_access::is_from_loopback;
 use tandem_protocol::metrics::Metrics;
 
 /// Requests in progress are short; whoever asks again is answered by the API.
 const STOP_SECONDS: u64 = 1;
+
+/// A waiting process has no keys to check. Other machines get only these metrics, which alert rules need. Like `/readyz`,
+/// they say how the wait goes, and nothing about the centre.
+const PUBLIC_METRICS: [&str; 2] = ["tandem_shared_", "tandem_raft_has_leader"];
 
 /// Why the process waits.
 #[derive(Clone, Debug, Default)]
@@ -63,7 +68,12 @@ async fn readyz(shared: Shared) -> HttpResponse {
     HttpResponse::ServiceUnavailable().body(format!("{}: {}\n", shared.2, shared.0.get()))
 }
 
-async fn figures(shared: Shared) -> HttpResponse {
+async fn figures(shared: Shared, request: HttpRequest) -> HttpResponse {
+    let (all, is_local) = (shared.1.render(), is_from_loopback(&request));
+    let is_public =
+        |line: &[u8]| PUBLIC_METRICS.iter().any(|name| line.starts_with(name.as_bytes()));
+    let lines =
+        all.split_inclusive(|byte| *byte == b'\n').filter(|line| is_local || is_public(line));
     let kind = "text/plain; version=0.0.4; charset=utf-8";
-    HttpResponse::Ok().content_type(kind).body(shared.1.render())
+    HttpResponse::Ok().content_type(kind).body(Vec::from_iter(lines).concat())
 }

@@ -95,7 +95,9 @@ impl Node {
 
     fn metrics(&self) -> String {
         let mut stream = std::net::TcpStream::connect(&self.http).unwrap();
-        stream.write_all(b"GET /metrics HTTP/1.0\r\nHost: bench\r\n\r\n").unwrap();
+        stream
+            .write_all(b"GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
+            .unwrap();
         let mut text = String::new();
         stream.read_to_string(&mut text).unwrap();
         text

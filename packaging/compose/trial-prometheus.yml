@@ -13,5 +13,8 @@ alerting:
 
 scrape_configs:
   - job_name: tandem
+    # To a node, a request through a published port does not come from loopback.
+    authorization:
+      credentials_file: metrics.key
     static_configs:
       - targets: ["127.0.0.1:8081", "127.0.0.1:8082", "127.0.0.1:8083"]

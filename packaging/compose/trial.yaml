@@ -56,6 +56,8 @@ services:
     extends: { file: parts.yaml, service: prometheus }
     volumes:
       - ./trial-prometheus.yml:/etc/prometheus/prometheus.yml:ro
+    secrets:
+      - { source: metrics-key, target: /etc/prometheus/metrics.key }
   alertmanager:
     extends: { file: parts.yaml, service: alertmanager }
   grafana:
@@ -73,6 +75,9 @@ secrets:
     file: secrets/cluster-secret
   admin-password:
     file: secrets/admin-password
+  # Only for `--profile monitoring`: an API key with the scope watch-system.
+  metrics-key:
+    file: secrets/metrics-key
 
 volumes:
   data1:

@@ -317,7 +317,7 @@ async fn wrong_passwords_lock_the_name_for_a_minute() {
 }
 
 #[tokio::test]
-async fn health_readiness_and_metrics_need_no_log_in() {
+async fn health_and_readiness_need_no_log_in_and_metrics_none_over_loopback() {
     let script = Script::new();
     let get = async |path: &str| {
         let response = reqwest::get(format!("{}{path}", script.base())).await.unwrap();
@@ -340,6 +340,10 @@ async fn health_readiness_and_metrics_need_no_log_in() {
     ] {
         assert!(text.contains(line), "{line} is not in\n{text}");
     }
+    let forwarded = reqwest::Client::new().get(format!("{}/metrics", script.base()));
+    let refusal = forwarded.header("X-Forwarded-For", "203.0.113.9").send().await.unwrap();
+    assert_eq!(refusal.status(), StatusCode::UNAUTHORIZED);
+    assert!(refusal.text().await.unwrap().contains("metrics-need-key"));
 }
 
 #[tokio::test]

@@ -48,7 +48,10 @@ OPTIONS = {
     "service": {"type": "LoadBalancer", "annotations": {"a": "b"}},
     "sipService": {"annotations": {"a": "b"}},
     "ingress": {"enabled": True, "className": "nginx", "host": "calls.example.com", "tlsSecret": "tls", "annotations": {"a": "b"}},
-    "monitoring": {"podMonitor": True, "rules": True, "dashboard": True, "labels": {"release": "prometheus"}},
+    "monitoring": {
+        "podMonitor": True, "keySecret": "metrics", "tlsConfig": {"serverName": "calls.example.com"},
+        "rules": True, "dashboard": True, "labels": {"release": "prometheus"},
+    },
     "requireSeparateMachines": False,
     "nodeSelector": {"a": "b"},
     "tolerations": [{"key": "calls", "operator": "Exists"}],
@@ -255,6 +258,8 @@ class Chart(Case):
         write_secrets(Path(mount(pod, "secrets")), {name: secrets.token_hex() for name in ("cluster-secret", "admin-password", "tokens")})
         self.assertIn("the configuration and its flows are valid", run("tandem", "check", self.config(), env=container(pod).env))
 
+        [endpoint] = self.get("podmonitor/tandem")["spec"]["podMetricsEndpoints"]
+        self.assertEqual((endpoint["authorization"]["credentials"], endpoint["scheme"]), ({"name": "metrics", "key": "api-key"}, "https"))
         rules = self.get("prometheusrule/tandem")["spec"]
         (self.folder / "rules.json").write_text(json.dumps(rules))
         run("promtool", "check", "rules", self.folder / "rules.json")
@@ -269,6 +274,7 @@ class Chart(Case):
             "ports.http=443": "/ports/http",
             "image.repository=": "set image.repository",
             "settings.node.id=1": "settings.node.id is set by the chart",
+            "monitoring.podMonitor=true": "monitoring.keySecret",
             "ingress.enabled=true": "settings.http.trusted_proxies",
         }.items():
             self.assertIn(reason, refused(*self.helm(f"--set={value}")))

@@ -68,6 +68,9 @@ class Compose(Case):
         self.assertEqual(len({source(node, "/var/lib/tandem") for node in nodes.values()}), 3)
         for name in ("prometheus.yml", "alerts.yml"):
             shutil.copy(source(services["prometheus"], f"/etc/prometheus/{name}"), self.folder / name)
+        [key] = services["prometheus"]["secrets"]
+        self.assertEqual(key["target"], "/etc/prometheus/metrics.key")
+        (self.folder / "metrics.key").write_text("tdm_key\n")
         run("promtool", "check", "config", self.folder / "prometheus.yml")
         for node in nodes.values():
             [port] = node["ports"]

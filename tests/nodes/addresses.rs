@@ -6,6 +6,7 @@ use std::fs;
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use crate::support::cluster::metrics::metrics;
 use crate::support::network::{Host, Network, Router};
 use crate::support::softphone::Softphone;
 use crate::support::{Node, fresh_directory, get, wait_until};
@@ -90,9 +91,12 @@ fn people_at_home_hear_each_other_by_a_cloud_server() {
         .map(|(outside, inside)| net.router(outside, inside, 30));
     let [ana, caller] = homes.each_mut().map(|home| home.host("192.168.1.10"));
     let ana = Softphone::of_agent_on(&ana, "ana", sip(ROUTER), "udp", INSIDE);
+    let http = SocketAddr::new(machine.address.parse().unwrap(), node.http.port());
+    assert_eq!(get(node.http, "/metrics", None).unwrap().0, 401, "from another machine");
     wait_until("the phone is registered", Duration::from_secs(20), || {
-        get(node.http, "/metrics", None)
-            .is_ok_and(|(_, text)| text.contains("tandem_sip_registrations 1"))
+        machine
+            .inside(|| metrics(http))
+            .is_ok_and(|text| text.contains("tandem_sip_registrations 1"))
     });
     let mut caller = Softphone::of_caller_on(&caller, "4711", sip(ROUTER), "udp", OUTSIDE);
     caller.types(&format!("/dial sip:ana@{ROUTER}\n"));

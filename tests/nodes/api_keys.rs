@@ -10,7 +10,7 @@ use tokio_tungstenite::tungstenite::{Message, connect};
 use crate::support::cluster::Cluster;
 use crate::support::line::Line;
 use crate::support::person::{A_MINUTE, Person};
-use crate::support::wait_until;
+use crate::support::{get, wait_until};
 
 const PHONE: &str = "127.0.138.19:5070";
 
@@ -181,4 +181,32 @@ fn keys_work_on_every_node_within_their_scopes_until_they_end() {
     assert_eq!(outcome(&program(at, &crm, None), "GET", "queues", ""), "401 api-key-unknown");
     program(at, &short, None).sees("queues", "/reason/code", "api-key-expired");
     logged(&admin, "key=short", ("/error/reason/code", "api-key-expired"));
+}
+
+#[test]
+fn metrics_are_for_loopback_and_for_a_key_that_may_watch_the_system() {
+    let cluster = Cluster::start("127.0.138.21", 15);
+    let admin = Person::at(cluster.http(1), "admin");
+    let key = |scope| {
+        admin.posts("api-keys", &json!({ "name": scope, "scopes": [scope], "read_only": true }))
+    };
+    let (watcher, reader) = (key("watch-system"), key("read-reports"));
+    // What a reverse proxy on the node's machine sends.
+    let by_proxy = |node, token: &str| {
+        let token = format!("{token}\r\nX-Forwarded-For: 203.0.113.9");
+        let (status, text) = get(cluster.http(node), "/metrics", Some(&token)).unwrap();
+        (status, text.contains("queue=\"sales\""))
+    };
+    let secret = |key: &Value| key["secret"].as_str().unwrap().to_owned();
+    assert_eq!(cluster.metric(1, "tandem_queue_waiting{queue=\"sales\"}"), Some(0.0));
+    assert_eq!(
+        (1..=3).map(|node| by_proxy(node, &secret(&watcher))).collect::<Vec<_>>(),
+        [(200, true); 3]
+    );
+    assert_eq!(by_proxy(1, "none"), (401, false));
+    assert_eq!(by_proxy(1, &secret(&reader)), (403, false));
+    assert_eq!(by_proxy(1, &Person::at(cluster.http(1), "ana").token), (403, false));
+    let revoked = admin.tries("DELETE", &format!("api-keys/{}", watcher["key"]["number"]), "");
+    assert_eq!(revoked.0, 204);
+    assert_eq!(by_proxy(1, &secret(&watcher)), (401, false));
 }

@@ -32,7 +32,33 @@ fn source() -> Value {
     })
 }
 
-fn starts_survey(sue: &Person) {
+/// `shop` has the default, `open` is opened to planners, and `closed` is for flows only.
+fn databases(address: &str) -> String {
+    let entries = [("shop", ""), ("open", "flows_only = false"), ("closed", "flows_only = true")];
+    entries
+        .map(|(id, more)| format!("\n[[database]]\nid = '{id}'\naddress = '{address}'\n{more}\n"))
+        .concat()
+}
+
+/// Every route that takes a database's id refuses one that the person may not use.
+fn is_refused(who: &Person, database: &str) {
+    let mut source = source();
+    source["from"]["database"] = database.into();
+    for (method, path, body) in [
+        ("GET", format!("follow-up/databases/{database}/tables"), String::new()),
+        ("POST", "campaigns/1/sources/preview".to_owned(), source.to_string()),
+        ("POST", "campaigns/1/sources".to_owned(), source.to_string()),
+    ] {
+        let (status, answer) = who.tries(method, &path, &body);
+        assert_eq!(
+            (status, &answer["reason"]["code"]),
+            (404, &json!("source-database-unknown")),
+            "{path}"
+        );
+    }
+}
+
+fn starts_survey(sue: &Person, admin: &Person) {
     let days = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
     let hours: BTreeMap<_, _> = days.into_iter().map(|day| (day, "00:00-24:00")).collect();
     let settings = json!({
@@ -40,14 +66,20 @@ fn starts_survey(sue: &Person) {
         "questions": [{ "name": "score", "text": "How was it?", "choices": { "4": "4" } }],
     });
     sue.posts("campaigns", &settings);
-    assert_eq!(sue.gets("follow-up/choices")["databases"], json!(["shop"]));
+    assert_eq!(sue.gets("follow-up/choices")["databases"], json!(["open"]));
+    assert_eq!(admin.gets("follow-up/choices")["databases"], json!(["open", "shop"]));
+    for (who, database) in [(sue, "shop"), (sue, "closed"), (admin, "closed")] {
+        is_refused(who, database);
+    }
     assert_eq!(
-        sue.gets("follow-up/databases/shop/tables")["tables"][0]["columns"][1]["name"],
+        sue.gets("follow-up/databases/open/tables")["tables"][0]["columns"][1]["name"],
         "phone"
     );
-    let counts = &sue.posts("campaigns/1/sources/preview", &source())["counts"];
+    let mut opened = source();
+    opened["from"]["database"] = "open".into();
+    let counts = &sue.posts("campaigns/1/sources/preview", &opened)["counts"];
     assert_eq!((&counts["loaded"], &counts["invalid"]), (&json!(1), &json!(1)));
-    sue.posts("campaigns/1/sources", &source());
+    admin.posts("campaigns/1/sources", &source());
     for state in ["approved", "running"] {
         sue.posts("campaigns/1/state", &json!({ "state": state }));
     }
@@ -66,12 +98,12 @@ fn a_survey_fills_its_table_and_goes_on_when_the_job_leader_is_killed() {
     let mut cluster = Cluster::start_with("127.0.9.3", 15, |_, text| {
         let text = text.replace("prefix = \"9\"\nstrip_prefix = true", "shows = \"+493055500000\"");
         let text = text.replace("127.0.0.1:5090", "127.0.0.1:5092");
-        format!("{text}\n[[database]]\nid = \"shop\"\naddress = \"{}\"\n", database.address())
+        text + &databases(&database.address())
     });
     let leader = cluster.leader();
     let mut trunk = Line::at("127.0.0.1:5092".parse().unwrap(), cluster.sip(leader));
     let sue = Person::at(cluster.http(leader), "sue");
-    starts_survey(&sue);
+    starts_survey(&sue, &Person::at(cluster.http(leader), "admin"));
 
     let invite = trunk.is_invited();
     trunk.goes_on_at(&invite);

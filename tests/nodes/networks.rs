@@ -5,11 +5,12 @@ use std::net::SocketAddr;
 use std::process::{Child, Command};
 use std::time::Duration;
 
+use crate::support::cluster::metrics::metrics;
 use crate::support::cluster::{Cluster, others};
 use crate::support::linphone::Linphone;
 use crate::support::network::{Host, Network};
 use crate::support::softphone::Softphone;
-use crate::support::{Node, fresh_directory, get, wait_until};
+use crate::support::{Node, fresh_directory, wait_until};
 
 const NODE: &str = "198.51.100.10";
 const CALLER: f64 = 700.0;
@@ -108,11 +109,12 @@ fn linphone_at_home_is_called_and_stays_in_the_call_until_it_is_hung_up() {
     let mut net = Network::lay();
     let machine = net.host(NODE);
     let node = node_on(&machine);
+    let http = node.http;
     let mut router = net.router("198.51.100.20", "192.168.1.1", 20);
     let home = router.host("192.168.1.10");
     let ben = Linphone::of_agent_on(&home, "ben", NODE, "tcp", 1_500.0);
     wait_until("it is registered", SOON, || {
-        let metrics = get(node.http, "/metrics", None).unwrap().1;
+        let metrics = machine.inside(|| metrics(http)).unwrap();
         metrics.lines().any(|line| line == "tandem_sip_registrations 1")
     });
     let outside = net.host("198.51.100.31");
@@ -136,10 +138,11 @@ fn linphone_on_tcp_hangs_up_and_the_caller_is_released_19_1_1() {
     let mut net = Network::lay();
     let machine = net.host(NODE);
     let node = node_on(&machine);
+    let http = node.http;
     let office = net.host("198.51.100.30");
     let mut ben = Linphone::tcp_only_on(&office, "ben", NODE, 1_500.0);
     wait_until("it is registered", SOON, || {
-        let metrics = get(node.http, "/metrics", None).unwrap().1;
+        let metrics = machine.inside(|| metrics(http)).unwrap();
         metrics.lines().any(|line| line == "tandem_sip_registrations 1")
     });
     let outside = net.host("198.51.100.31");

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use tandem_store::Reader;
 
+use crate::personal_data::postgres;
 use crate::support;
 use crate::support::cluster::{Cluster, others};
 use crate::support::person::Person;
@@ -85,4 +86,26 @@ fn a_published_rule_replaces_those_of_the_files_without_a_restart() {
     );
     assert_eq!(answer.0, 200, "{answer:?}");
     wait_until("the old call goes", A_MINUTE, || (1..=3).all(|node| calls(&cluster, node) == 0));
+}
+
+#[test]
+fn the_retention_period_of_the_records_reaches_the_copy_in_postgresql() {
+    let runtime = tokio::runtime::Runtime::new().unwrap();
+    let database = runtime.block_on(postgres::Server::start(&[]));
+    let client = runtime.block_on(database.ask());
+    let copied = || {
+        let row = runtime.block_on(client.query_one("SELECT count(*) FROM tandem.cdr", &[]));
+        row.ok().map(|row| row.get::<_, i64>(0))
+    };
+    let mut cluster = Cluster::start_with("127.0.6.19", 15, |_, text| {
+        format!(
+            "{text}\n[records]\nkeep_days = 2\n[history]\naddress = \"{}\"\n",
+            database.address()
+        )
+    });
+    cluster.talks_at(1).finishes(A_MINUTE);
+    wait_until("the call is copied", A_MINUTE, || copied() == Some(1));
+    cluster.nodes.iter_mut().for_each(support::Node::kill);
+    (1..=3).for_each(|node| starts_later(&mut cluster, node));
+    wait_until("the call leaves the copy", 2 * A_MINUTE, || copied() == Some(0));
 }

@@ -1,6 +1,7 @@
 //! Three nodes of the shipped cluster configuration, a desk and callers.
 
 mod joined;
+pub mod metrics;
 
 use std::fs;
 use std::net::SocketAddr;
@@ -108,7 +109,7 @@ impl Cluster {
 
     /// One value of a node's metrics.
     pub fn metric(&self, node: usize, name: &str) -> Option<f64> {
-        let (_, text) = get(self.http(node), "/metrics", None).ok()?;
+        let text = metrics::metrics(self.http(node)).ok()?;
         text.lines().find_map(|line| line.strip_prefix(name))?.trim().parse().ok()
     }
 
@@ -248,7 +249,7 @@ impl Cluster {
     /// This node knows of so many calls.
     pub fn wait_for_calls(&self, node: usize, count: usize) {
         wait_until("the calls are known", HALF_A_MINUTE, || {
-            let (_, text) = get(self.http(node), "/metrics", None).unwrap_or_default();
+            let text = metrics::metrics(self.http(node)).unwrap_or_default();
             let calls = text.lines().filter_map(|line| line.strip_prefix("tandem_calls_active{"));
             let count_of = |line: &str| line.split(' ').nth(1)?.parse::<usize>().ok();
             calls.filter_map(count_of).sum::<usize>() == count

@@ -204,7 +204,7 @@ async fn ask(cluster: &Cluster) -> anyhow::Result<Said> {
     for node in 0..NODES {
         let deadline = Instant::now() + FIGURES_WITHIN;
         let text = loop {
-            if let Some(text) = cluster.ask(node, "/metrics").await {
+            if let Some(text) = cluster.metrics(node).await {
                 break text;
             }
             if Instant::now() > deadline {

@@ -9,6 +9,7 @@ use std::net::SocketAddr;
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
+use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
@@ -17,7 +18,7 @@ use tokio::time::sleep;
 
 use super::addresses::{Addresses, NODES};
 use super::cast::Cast;
-use super::config::{self, HTTP_PORT, SIP_PORT, data};
+use super::config::{self, ADMINISTRATOR, HTTP_PORT, PASSWORD, SIP_PORT, data};
 use super::machines::Machines;
 
 /// How long a node may take until it is ready.
@@ -25,6 +26,9 @@ const READY_WITHIN: Duration = Duration::from_secs(60);
 
 /// How long a node may take to answer a question.
 const ANSWER_WITHIN: Duration = Duration::from_millis(800);
+
+/// The same for a login, which hashes a password.
+const LOGIN_WITHIN: Duration = Duration::from_secs(10);
 
 /// The pause between two looks.
 const LOOK: Duration = Duration::from_millis(50);
@@ -53,6 +57,8 @@ pub(crate) struct Cluster {
     nodes: Vec<Node>,
     pub(crate) addresses: Addresses,
     client: reqwest::Client,
+    /// For the metrics of nodes that are not on loopback. Empty until one asks for it.
+    token: Mutex<String>,
     /// The first so many nodes have calls; the others are witnesses.
     pub(crate) with_calls: usize,
     /// Whether each node runs in a group of its own; only root can do that.
@@ -105,8 +111,16 @@ impl Cluster {
         let client = tandem_outgoing::client(ANSWER_WITHIN).direct().build()?;
         let with_calls = NODES;
         let nodes = Vec::new();
-        let mut cluster =
-            Self { nodes, addresses, client, with_calls, groups, environments, machines };
+        let mut cluster = Self {
+            nodes,
+            addresses,
+            client,
+            token: Mutex::default(),
+            with_calls,
+            groups,
+            environments,
+            machines,
+        };
         for config in configs {
             let log = config.with_extension("log");
             let child = cluster.spawn(program, (config, &log), cluster.nodes.len())?;
@@ -197,8 +211,30 @@ impl Cluster {
     }
 
     pub(crate) async fn metric(&self, node: usize, name: &str) -> Option<f64> {
-        let text = self.ask(node, "/metrics").await?;
+        let text = self.metrics(node).await?;
         text.lines().find_map(|line| line.strip_prefix(name)?.trim().parse().ok())
+    }
+
+    /// All metrics of a node, if it answers.
+    pub(crate) async fn metrics(&self, node: usize) -> Option<String> {
+        let scrape = |token: &str| {
+            self.client.get(format!("{}/metrics", self.base(node))).bearer_auth(token).send()
+        };
+        let token = self.token.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let mut response = scrape(&token).await.ok()?;
+        if response.status() == reqwest::StatusCode::UNAUTHORIZED {
+            let token = self.log_in(node).await?;
+            self.token.lock().unwrap_or_else(PoisonError::into_inner).clone_from(&token);
+            response = scrape(&token).await.ok()?;
+        }
+        response.error_for_status().ok()?.text().await.ok()
+    }
+
+    async fn log_in(&self, node: usize) -> Option<String> {
+        let body = serde_json::json!({ "user": ADMINISTRATOR, "password": PASSWORD });
+        let request = self.client.post(format!("{}/api/v1/login", self.base(node))).json(&body);
+        let response = request.timeout(LOGIN_WITHIN).send().await.ok()?;
+        Some(response.json::<serde_json::Value>().await.ok()?["token"].as_str()?.to_owned())
     }
 
     /// Status and text of an answer, whatever it is.

@@ -3,11 +3,12 @@
 //! Owns the TLS parameters that the client library does not know. No error repeats the address, which may hold a password.
 
 use std::error::Error as _;
+use std::net::IpAddr;
 use std::path::PathBuf;
 use std::str::FromStr;
 
 use tokio_postgres::Config;
-use tokio_postgres::config::{SslMode, TargetSessionAttrs};
+use tokio_postgres::config::{Host, SslMode, TargetSessionAttrs};
 
 const FORM: &str = "write postgres://user@host/database";
 
@@ -31,6 +32,17 @@ pub struct Address {
     pub verify: Verify,
     /// `sslrootcert`: the only authorities to trust.
     pub roots: Option<PathBuf>,
+}
+
+/// What to do about a server whose certificate is refused, or that has none.
+pub const TLS_ADVICE: &str = "set `authority` to the certificate that signed the server's, or add ?sslmode=prefer to the \
+                              address to connect without checking who answers";
+
+/// Whether a host's name or address leads to this machine without crossing a network.
+#[must_use]
+pub fn is_loopback(host: &str) -> bool {
+    let ip = host.trim_matches(['[', ']']).parse::<IpAddr>();
+    host.eq_ignore_ascii_case("localhost") || ip.is_ok_and(|ip| ip.to_canonical().is_loopback())
 }
 
 impl Address {
@@ -68,11 +80,8 @@ impl FromStr for Address {
         if config.get_hosts().len() > 1 {
             config.target_session_attrs(TargetSessionAttrs::ReadWrite);
         }
-        let (mode, verify) = match mode.unwrap_or(if roots.is_some() {
-            "verify-full"
-        } else {
-            "prefer"
-        }) {
+        let default = if roots.is_none() && is_local(&config) { "prefer" } else { "verify-full" };
+        let (mode, verify) = match mode.unwrap_or(default) {
             "disable" => (SslMode::Disable, Verify::Nothing),
             "allow" | "prefer" => (SslMode::Prefer, Verify::Nothing),
             "verify-ca" => (SslMode::Require, Verify::Authority),
@@ -87,6 +96,15 @@ impl FromStr for Address {
         config.ssl_mode(mode);
         Ok(Self { config, verify, roots: roots.filter(|file| file != "system").map(PathBuf::from) })
     }
+}
+
+/// `hostaddr` replaces the lookup of a name, so it must be local too.
+fn is_local(config: &Config) -> bool {
+    let is_here = |host: &Host| match host {
+        Host::Tcp(name) => is_loopback(name),
+        Host::Unix(_) => true,
+    };
+    config.get_hosts().iter().all(is_here) && config.get_hostaddrs().iter().all(IpAddr::is_loopback)
 }
 
 fn parsed(address: &str) -> Result<Config, String> {
@@ -111,6 +129,31 @@ fn decoded(value: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_certificate_and_the_name_are_checked_unless_the_server_is_local_or_the_address_says_so()
+    {
+        let (checked, unchecked) =
+            ((SslMode::Require, Verify::Name), (SslMode::Prefer, Verify::Nothing));
+        for (rest, expected) in [
+            ("db.example/calls", checked),
+            ("192.0.2.7:5433/calls", checked),
+            ("localhost.example/calls", checked),
+            ("localhost,db.example/calls", checked),
+            ("localhost/calls?hostaddr=192.0.2.7", checked),
+            ("localhost/calls?host=db.example", checked),
+            ("localhost/calls?sslrootcert=ca.pem", checked),
+            ("localhost/calls", unchecked),
+            ("127.0.0.1,[::1]:5433/calls", unchecked),
+            ("%2Frun%2Fpostgresql/calls", unchecked),
+            ("/calls?host=/run/postgresql", unchecked),
+            ("db.example/calls?sslmode=prefer", unchecked),
+            ("db.example/calls?sslmode=disable", (SslMode::Disable, Verify::Nothing)),
+        ] {
+            let address: Address = format!("postgres://bi@{rest}").parse().unwrap();
+            assert_eq!((address.config.get_ssl_mode(), address.verify), expected, "{rest}");
+        }
+    }
 
     #[test]
     fn addresses_of_hosted_databases_are_read_as_libpq_reads_them() {

@@ -15,6 +15,7 @@ use tokio_postgres::Client;
 use crate::database::{self, Error, Standing, Target};
 use crate::declaration::{Declaration, Removals, Table};
 use crate::erasure::{self, Erasure, Position};
+use crate::expiry::{Expiry, Retention};
 use crate::rows::{self, Mark, Records};
 use crate::tables::RECORDS;
 
@@ -66,6 +67,7 @@ pub struct Copier {
     declared: Arc<[Declaration]>,
     target: Target,
     progress: Arc<Mutex<Progress>>,
+    retention: Arc<Mutex<Option<Retention>>>,
 }
 
 impl Drop for Copier {
@@ -87,6 +89,7 @@ impl Copier {
             is_ours: false,
             trouble: None,
         }));
+        let retention = Arc::default();
         let work = Work {
             node: i64::try_from(node).unwrap_or(i64::MAX),
             records: Records::new(records),
@@ -95,8 +98,15 @@ impl Copier {
             declared: Arc::clone(&declared),
             version: 0,
             removals_seen: -1,
+            retention: Arc::clone(&retention),
+            expiry: Expiry::default(),
         };
-        Self { task: tokio::spawn(work.run()), declared, target, progress }
+        Self { task: tokio::spawn(work.run()), declared, target, progress, retention }
+    }
+
+    /// Sets how long the copy keeps calls and other records. Until then, and without a period, it keeps them all.
+    pub fn set_retention(&self, retention: Option<Retention>) {
+        *self.retention.lock().unwrap_or_else(PoisonError::into_inner) = retention;
     }
 
     /// Takes one step of erasing a person in the database, whichever node copies. Returns the next position, if any.
@@ -130,6 +140,8 @@ struct Work {
     version: u8,
     /// Up to where removals were looked for.
     removals_seen: i64,
+    retention: Arc<Mutex<Option<Retention>>>,
+    expiry: Expiry,
 }
 
 impl Work {
@@ -188,7 +200,7 @@ impl Work {
                 (repair_seen, had_turn) = (repaired, false);
             }
             if standing.is_ours && !had_turn {
-                self.removals_seen = -1;
+                (self.removals_seen, self.expiry) = (-1, Expiry::default());
                 let indexes = self.parts().iter().map(|part| part.indexes).collect();
                 self.records.index(indexes).await?;
                 self.compare(&client).await?;
@@ -263,7 +275,10 @@ impl Work {
         if copied >= 0 {
             self.repeat_erasures(client, copied, applied).await?;
         }
-        step(database::whole(client, self.node, applied)).await
+        step(database::whole(client, self.node, applied)).await?;
+        let parts = self.parts();
+        let retention = *self.retention.lock().unwrap_or_else(PoisonError::into_inner);
+        step(self.expiry.step((client, &self.records), &parts, retention, applied)).await
     }
 
     /// An erasure ends only after the copy has got its beginning. So a copy that lacks one was restored from an older backup.

@@ -14,7 +14,7 @@ use tokio_postgres::types::Type;
 use tokio_postgres::{Client, Transaction};
 use tokio_postgres_rustls::MakeRustlsConnect;
 
-use crate::address::{Address, Verify};
+use crate::address::{Address, TLS_ADVICE, Verify};
 use crate::declaration::{Declaration, LAYOUT, Removals, Table};
 use crate::rows::{Batch, Mark};
 use crate::tls;
@@ -124,10 +124,20 @@ pub async fn connect(target: &Target) -> Result<Client, Error> {
     config.application_name(name).connect_timeout(timeout);
     config.keepalives_idle(CONNECT_TIME_MAX).keepalives_interval(CONNECT_TIME_MAX);
     config.keepalives_retries(3).tcp_user_timeout(CONNECT_TIME_MAX * 3);
-    let (client, connection) = config.connect(MakeRustlsConnect::new(tls)).await?;
+    let (client, connection) =
+        config.connect(MakeRustlsConnect::new(tls)).await.map_err(advised)?;
     // It ends with the client. What goes wrong, the client says, too.
     tokio::spawn(async move { drop(connection.await) });
     Ok(client)
+}
+
+/// The client library tells a failed TLS handshake from other errors only by its text.
+fn advised(error: tokio_postgres::Error) -> Error {
+    if !error.to_string().contains("TLS handshake") {
+        return error.into();
+    }
+    let cause = error.source().map(ToString::to_string).unwrap_or_default();
+    Error::Database(format!("is not trusted: {cause}; {TLS_ADVICE}"))
 }
 
 pub(crate) async fn begin(client: &mut Client) -> Result<Transaction<'_>, Error> {
@@ -162,6 +172,9 @@ pub(crate) async fn prepare(client: &mut Client, declared: &[Declaration]) -> Re
         transaction.batch_execute("CREATE SCHEMA IF NOT EXISTS tandem").await?;
     }
     transaction.batch_execute(OWN).await?;
+    if !has_tables {
+        transaction.batch_execute(crate::expiry::NOTHING_IS_EXEMPT).await?;
+    }
     for part in declared {
         for table in part.tables {
             make(&transaction, table).await?;
@@ -286,7 +299,7 @@ pub(crate) async fn copy_again(client: &Client, repaired: u64) -> Result<(), Err
                   INSERT INTO tandem.mark VALUES ('repaired', -1, $1, now()) ON CONFLICT (name)
                   DO UPDATE SET place = $1 WHERE mark.place::bigint < $1::bigint RETURNING 1)
                 UPDATE tandem.mark SET log_index = -1, place = ''
-                WHERE name NOT IN ('repaired', 'declared') AND EXISTS (SELECT 1 FROM new)";
+                WHERE name NOT IN ('repaired', 'declared', 'expires from') AND EXISTS (SELECT 1 FROM new)";
     client.execute_typed(text, &[(&repaired.to_string(), Type::TEXT)]).await?;
     Ok(())
 }

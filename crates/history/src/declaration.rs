@@ -17,8 +17,11 @@ pub struct Declaration {
     pub indexes: &'static str,
     /// Statements that create or replace its views in the database.
     pub views: &'static str,
-    /// Rows that must leave the copy too. Those that merely expire on the nodes stay.
+    /// Rows that somebody has removed on the nodes, which must leave the copy too.
     pub removals: Option<Removals>,
+    /// If its rows have a retention period of their own: asks a node for a number that changes whenever some expire. They
+    /// then leave the copy too. Without it, they follow the retention period of the records.
+    pub expired_count: Option<&'static str>,
     /// Erases a person. It continues `WITH person (customer, pseudonyms, addresses) AS (…),`, and may be repeated.
     pub erase: Option<&'static str>,
     /// Asks a node for the customers whose erasure began after the log index `?1`, and has ended.
@@ -35,6 +38,7 @@ impl Declaration {
         indexes: "",
         views: "",
         removals: None,
+        expired_count: None,
         erase: None,
         erased_since: None,
         texts: &[],
@@ -119,7 +123,7 @@ pub struct Table {
     pub place: &'static str,
     /// The columns by which a row is replaced.
     pub key: &'static str,
-    /// The columns of the index for questions about a time.
+    /// The columns of the index for questions about a time. If the last is a time, it is the age for retention.
     pub by_time: &'static str,
     /// Whether rows are replaced or removed on the nodes, so that the last copied one may be gone.
     pub changes: bool,

@@ -1,6 +1,6 @@
 //! Erases a person in the database.
 //!
-//! The copy keeps rows that the records have expired, and never reads most rows twice. So it is not enough to copy what an
+//! The copy may keep rows that the records have expired, and never reads most rows twice. So it is not enough to copy what an
 //! erasure changed: the database is searched for the person. Every step may be repeated.
 
 use std::time::Duration;

@@ -2,6 +2,8 @@
 
 #![expect(clippy::unwrap_used, reason = "a test fails by a panic, its helpers too")]
 
+#[path = "copy/expiry.rs"]
+mod expiry;
 mod support;
 
 use std::path::Path;
@@ -258,7 +260,7 @@ async fn a_server_is_believed_as_the_address_says_and_a_refusal_names_its_cause(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_has_expired_here_stays_there_and_the_copy_goes_on() {
+async fn without_a_retention_period_what_has_expired_here_stays_there_and_the_copy_goes_on() {
     let folder = tempfile::tempdir().unwrap();
     let mut past = Past::new(folder.path(), 1);
     let (file, server) = (past.files[0].clone(), Server::start(&[]).await);
@@ -429,5 +431,43 @@ async fn behind_pgbouncer_no_timeout_is_left_for_the_next_program() {
     for setting in ["statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout"] {
         let row = report.query_typed_one(&format!("SHOW {setting}"), &[]).await.unwrap();
         assert_eq!(row.get::<_, &str>(0), "0", "{setting}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn by_default_a_server_on_another_machine_needs_a_trusted_certificate_for_its_name() {
+    let mut server = Server::start(&[]).await;
+    let local = server.address();
+    // `hostaddr` leads the name of another machine to this server.
+    let remote = |name| local.replace("localhost", name) + "?hostaddr=127.0.0.1";
+    let outcome = async |address: String, authority: Option<&Path>| {
+        let target = Target { authority: authority.map(Path::to_owned), ..target(address) };
+        let connected = tandem_history::database::connect(&target).await;
+        connected.map_or_else(|error| error.to_string(), |_| "connected".to_owned())
+    };
+    let refusal = outcome(remote("db.example"), None).await;
+    assert!(refusal.contains("does not support TLS; set `authority`"), "{refusal}");
+    assert_eq!(outcome(local.clone(), None).await, "connected");
+
+    let made = rcgen::generate_simple_self_signed(vec!["db.example".to_owned()]).unwrap();
+    let certificate = server.put("server.pem", &made.cert.pem());
+    let key = server.put("server.key", &made.signing_key.serialize_pem());
+    server.crash();
+    server.set("ssl=on".to_owned());
+    server.set(format!("ssl_cert_file={}", certificate.display()));
+    server.set(format!("ssl_key_file={}", key.display()));
+    server.go_on().await;
+    let folder = certificate.parent().unwrap().display();
+    let by_socket = local.replace("localhost", &folder.to_string().replace('/', "%2F"));
+    for (address, authority, expected) in [
+        (remote("db.example"), None, "invalid peer certificate"),
+        (remote("other.example"), Some(&*certificate), "not valid for name"),
+        (remote("db.example"), Some(&*certificate), "connected"),
+        (remote("other.example") + "&sslmode=prefer", None, "connected"),
+        (local.clone(), None, "connected"),
+        (by_socket, None, "connected"),
+    ] {
+        let found = outcome(address.clone(), authority).await;
+        assert!(found.contains(expected), "{address}: {found}");
     }
 }

@@ -58,6 +58,9 @@ async fn admit(endpoint: &Endpoint, request: &HttpRequest) -> Result<(), ErrorBo
     if endpoint.authorization == Authorization::Nobody {
         return Err(route_admits_nobody());
     }
+    if endpoint.authorization == Authorization::Monitoring {
+        return crate::metrics_access::admit(request).await;
+    }
     let Some((area, least)) = endpoint.authorization.level() else { return Ok(()) };
     let api = request.app_data::<web::Data<Api>>().ok_or_else(route_admits_nobody)?;
     let who = Who(of_request(request).await?.0.in_area(area));

@@ -70,6 +70,8 @@ pub enum Authorization {
     Public,
     /// A person or an API key with this permission.
     Permission(Permission),
+    /// A program on this machine, or a person or an API key that may watch the whole system.
+    Monitoring,
     /// Any person. What they get depends on their permissions in this area.
     Person(Area),
     /// Any person or service, at the phone.
@@ -90,6 +92,7 @@ impl Authorization {
                 let (area, least) = permission.level();
                 Some((area, preset(least)))
             }
+            Self::Monitoring => Self::Permission(Permission::WatchSystem).level(),
             Self::Person(area) => Some((area, Role::Handler)),
             Self::PersonOrService => Some((Area::Phone, Role::Service)),
             Self::Nobody | Self::Public | Self::TokenOrCookie | Self::Visitor | Self::Partner => {

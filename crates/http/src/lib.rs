@@ -53,6 +53,7 @@ mod manual;
 mod members;
 pub mod memory;
 pub mod messages;
+pub mod metrics_access;
 mod nodes;
 pub mod of_node;
 pub mod openapi;

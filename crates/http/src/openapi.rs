@@ -114,6 +114,7 @@ fn operation(endpoint: &Endpoint, generator: &mut SchemaGenerator) -> Value {
             Authorization::Nobody => Value::Null,
             Authorization::Public => json!([]),
             Authorization::Permission(_) | Authorization::Person(_) | Authorization::PersonOrService => json!([{ "token": [] }]),
+            Authorization::Monitoring => json!([{ "token": [] }, {}]),
             Authorization::TokenOrCookie => json!([{ "token": [] }, { "cookie": [] }]),
             Authorization::Visitor => json!([{ "visitor": [] }]),
             Authorization::Partner => json!([{ "partner": [] }]),
@@ -123,7 +124,10 @@ fn operation(endpoint: &Endpoint, generator: &mut SchemaGenerator) -> Value {
             "default": { "description": "What went wrong", "headers": conventions::error_headers(), "content": error },
         },
     });
-    if let Some((_, role)) = endpoint.authorization.level() {
+    // Clients take `x-role` to mean that a token is required.
+    if let Some((_, role)) = endpoint.authorization.level()
+        && endpoint.authorization != Authorization::Monitoring
+    {
         operation["x-role"] = word(&role).into();
     }
     let mut parameters: Vec<Value> = path_parameters(endpoint).collect();

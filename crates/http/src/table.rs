@@ -76,9 +76,9 @@ const TABLE: &[Endpoint] = &[
     .named("getReadiness")
     .tagged("monitoring")
     .public(),
-    get("/metrics", "Figures in the text format of Prometheus", &routes::metrics)
+    get("/metrics", "Figures in the text format of Prometheus; only loopback needs no key", &routes::metrics)
         .tagged("monitoring")
-        .public(),
+        .authorized_by(Authorization::Monitoring),
     get(
         "/cti",
         "The agents' WebSocket; its frames are described in cti-schema.json",

@@ -7,7 +7,6 @@ use std::env;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
-use rusqlite::Connection;
 use rustix::process::{Resource, getrlimit};
 use tandem_audio::media_engine::DESCRIPTORS_LEFT;
 use tandem_audio::sounds;
@@ -35,17 +34,10 @@ pub(crate) fn diagnostics(config: &Config) -> Vec<Diagnostic> {
         (!is_there(sox)).then(|| advice_no_sox(sox.display())),
         few_files(getrlimit(Resource::Nofile).maximum, config.limits.calls_max.get().into()),
         sounds::missing_ringback(config),
-        (!can_clear_pages()).then(advice_no_purge),
     ]
     .into_iter()
     .flatten()
     .collect()
-}
-
-/// `cargo install --git` ignores the project's flags for SQLite.
-fn can_clear_pages() -> bool {
-    let probe = |db: Connection| db.prepare("SELECT 1 FROM sqlite_dbpage").is_ok();
-    Connection::open_in_memory().is_ok_and(probe)
 }
 
 /// The soft limit is raised to the hard one when the program begins.
@@ -78,9 +70,6 @@ tandem_center::diagnostics! {
     advice_no_sox(program):
         "{program} is not installed: recordings are not available as MP3, GSM or ADPCM; install sox and libsox-fmt-mp3",
         "缺少音频转换程序，录音无法导出为 MP3、GSM 或 ADPCM。请运维人员安装 `sox` 和 `libsox-fmt-mp3`";
-    advice_no_purge():
-        "this program cannot clear erased data from the disk: install the package, or build it with the LIBSQLITE3_FLAGS of .cargo/config.toml",
-        "此程序无法从磁盘上彻底清除已删除的数据。请运维人员安装软件包，或使用 `.cargo/config.toml` 中的 `LIBSQLITE3_FLAGS` 重新构建";
     advice_few_files(allowed, calls, calls_max, needed):
         "{allowed} open files are allowed, which is enough for about {calls} calls at a time and not for [limits] calls_max = {calls_max}: allow {needed} (LimitNOFILE= in a systemd unit, ulimit -Hn)",
         "系统只允许打开 {allowed} 个文件，约可支持 {calls} 路并发通话，达不到设定的 {calls_max} 路。请运维人员将上限提高到 {needed}";
@@ -89,11 +78,6 @@ tandem_center::diagnostics! {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn the_projects_build_can_clear_pages() {
-        assert!(can_clear_pages());
-    }
 
     #[test]
     fn what_is_missing_is_named_with_what_it_costs() {

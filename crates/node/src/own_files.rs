@@ -104,7 +104,9 @@ fn shared_part(directory: &Directory) -> Directory {
 fn mark_of_retention(config: &Config) -> u64 {
     let rule = config.records();
     let deletes = rule.keep_days.is_some() || rule.disk_mb_max.is_some();
-    hash::of_value(&(rule, deletes && config.history.address.is_some()))
+    let mark = hash::of_value(&(rule, deletes && config.history.address.is_some()));
+    // A node without the copy's own period would delete there what the others keep.
+    config.history.keep_days.map_or(mark, |days| hash::of_value(&(mark, days)))
 }
 
 /// Passwords that do not follow into the directory.

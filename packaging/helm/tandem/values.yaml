@@ -79,6 +79,10 @@ monitoring:
   # These two need the Prometheus Operator. The rules cover every release, so turn them on in only one for each Prometheus.
   podMonitor: false
   rules: false
+  # For the PodMonitor: the name of a secret whose entry `api-key` is an API key with the scope watch-system.
+  keySecret: ""
+  # The PodMonitor's `tlsConfig`, such as `serverName` and `ca`. Set it if the nodes themselves require HTTPS.
+  tlsConfig: {}
   # A ConfigMap for Grafana's dashboard sidecar.
   dashboard: false
   # The labels by which your Prometheus selects monitors and rules.

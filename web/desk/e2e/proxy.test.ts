@@ -165,7 +165,7 @@ test("people sign in, and cookies, links and the audit log have the right addres
   await expect.poll(audited).toBe(HOST);
   // A decoded slash would match no route.
   expect((await ask("jobs/24%2F7")).status()).toBe(400);
-  expect((await admin.request.get(`${BASE}/metrics`)).status()).toBe(404);
+  expect((await admin.request.get(`${BASE}/metrics`)).status()).toBe(401);
 });
 
 test("at the root, the nodes' own addresses stay private too", async () => {

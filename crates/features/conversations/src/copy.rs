@@ -52,5 +52,9 @@ const ERASE: &str = "theirs AS (UPDATE tandem.conversation SET body = (SELECT js
          WHERE key IN ('conversation', 'at', 'by', 'agent')) WHERE conversation IN (SELECT number FROM theirs)";
 
 /// Its part of the copy.
-pub const COPY: Declaration =
-    Declaration { tables: &[CONVERSATION, SAID], erase: Some(ERASE), ..Declaration::EMPTY };
+pub const COPY: Declaration = Declaration {
+    tables: &[CONVERSATION, SAID],
+    erase: Some(ERASE),
+    expired_count: Some("SELECT value FROM channel_state WHERE name = 'forgotten'"),
+    ..Declaration::EMPTY
+};

@@ -6,6 +6,7 @@ use mysql_async::{
     Column, Conn, DriverError, Error, Opts, OptsBuilder, ServerError, SslOpts, Value,
 };
 use tandem_history::Target;
+use tandem_history::address::TLS_ADVICE;
 use tandem_http::DatabaseQuery;
 use tandem_settings::config::mysql::{MysqlAddress, MysqlTls};
 
@@ -58,11 +59,20 @@ pub(crate) async fn connect(target: &Target) -> Result<Connection, Failure> {
             {
                 Conn::new(options).await?
             }
+            Err(error) if is_untrusted(&error) => {
+                return Err(Failure::Connection(format!("{}; {TLS_ADVICE}", cause(&error))));
+            }
             conn => conn?,
         };
     let version: Option<mysql_async::Row> =
         conn.query_first("SELECT 1 FROM DUAL WHERE VERSION() LIKE '%MariaDB%'").await?;
     Ok(Connection { conn, is_mariadb: version.is_some() })
+}
+
+/// Whether the server has no certificate, or one that is refused.
+fn is_untrusted(error: &Error) -> bool {
+    matches!(error, Error::Driver(DriverError::NoClientSslFlagFromServer))
+        || error.to_string().contains("certificate")
 }
 
 impl Connection {

@@ -6,10 +6,13 @@ use rusqlite::Connection;
 use tandem_center::Direction;
 use tandem_center::numbering::Numbering;
 use tandem_history::Target;
+use tandem_http::endpoint::Permission;
+use tandem_http::principal::Principal;
 use tandem_node::features::Later;
 use tandem_node::node::Node;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::clock::unix_ms;
+use tandem_settings::config::databases::Database;
 use tandem_store::Reader;
 
 use crate::command::{FollowUp, FollowUpCommand};
@@ -74,9 +77,19 @@ pub struct Context {
 }
 
 impl Context {
+    /// For the sources that exist.
     pub(crate) fn of(node: &Node) -> Self {
+        Self::with_databases(node, |_| true)
+    }
+
+    /// For a request. It has only the databases whose accounts this person may use.
+    pub(crate) fn of_person(node: &Node, who: &Principal) -> Self {
+        Self::with_databases(node, |of| of.is_open_to_planners() || who.may(Permission::Administer))
+    }
+
+    fn with_databases(node: &Node, is_allowed: impl Fn(&Database) -> bool) -> Self {
         let config = &node.in_force().config;
-        let databases = config.database.iter().filter(|of| !of.is_mysql() && !of.flows_only);
+        let databases = config.database.iter().filter(|of| of.serves_campaigns() && is_allowed(of));
         Self {
             now: unix_ms() as i64,
             numbering: config.numbering().rule(),

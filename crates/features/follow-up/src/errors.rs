@@ -13,7 +13,7 @@ tandem_protocol::errors! {
     pub(crate) source_order_type_confidential(name): BadRequest,
         "orders of the type {name} are confidential, and a list would show who reported them", "{name} 类型的工单是保密的，名单会暴露反映人";
     pub(crate) source_question_unknown(name): BadRequest, "the campaign has no question or form field {name}", "外呼活动中没有问题或表单字段 {name}";
-    pub(crate) source_database_unknown(name): NotFound, "this node's configuration has no database {name}", "此节点的配置中没有数据库 {name}";
+    pub(crate) source_database_unknown(name): NotFound, "this node's configuration has no database {name} that may be used here; see flows_only in [[database]]", "此节点的配置中没有可在此使用的数据库 {name}，请管理员检查其 `flows_only` 设置";
     pub(crate) source_database_fails(problem): Conflict, "{problem}", "数据库出错：{problem}";
     pub(crate) source_database_slow(seconds): Conflict, "the database has not answered within {seconds} seconds", "数据库在 {seconds} 秒内没有响应";
     pub(crate) source_table_unknown(name): BadRequest, "the database has no table or view {name} that its user may read", "数据库中没有可读取的表或视图 {name}";

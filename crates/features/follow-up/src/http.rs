@@ -126,7 +126,7 @@ struct ListSources {
 /// What sources and notices can name.
 #[derive(Serialize, JsonSchema)]
 struct FollowUpChoices {
-    /// The ids of the databases in this node's configuration.
+    /// The ids of the databases that you may use.
     databases: Vec<String>,
     /// The types of work orders that are not confidential.
     order_types: Vec<OrderTypeChoice>,
@@ -153,14 +153,14 @@ struct DatabaseTables {
     tables: Vec<DatabaseTable>,
 }
 
-fn context(api: &Api) -> Context {
+fn context(api: &Api, who: &Principal) -> Context {
     let without_node = || Context {
         now: api.backend.now().0 as i64,
         numbering: api.numbering(),
         databases: BTreeMap::new(),
         callers: BTreeSet::new(),
     };
-    api.backend.running().map_or_else(without_node, |node| Context::of(&node))
+    api.backend.running().map_or_else(without_node, |node| Context::of_person(&node, who))
 }
 
 /// The queues that somebody supervises, and whether there may be others.
@@ -193,7 +193,7 @@ async fn checked(
     }
     let source = ListSource { from, every_seconds, consent, allow_unknown_numbers };
     source.check(&campaign.settings)?;
-    filling::try_out(&reader(api, true).await?, &context(api), &source).await?;
+    filling::try_out(&reader(api, true).await?, &context(api, who), &source).await?;
     Ok(source)
 }
 
@@ -250,7 +250,8 @@ async fn preview(
     let source = checked(&api, &who, &campaign, json(&who, payload, BODY).await?).await?;
     execute(&api, &who, None, FollowUpCommand::Preview { campaign: campaign.number }).await?;
     let preview =
-        filling::preview(&reader(&api, false).await?, &context(&api), &campaign, &source).await?;
+        filling::preview(&reader(&api, false).await?, &context(&api, &who), &campaign, &source)
+            .await?;
     Ok(Json(preview))
 }
 
@@ -315,7 +316,7 @@ async fn choices(api: web::Data<Api>, Who(who): Who) -> Answer<FollowUpChoices> 
     inbox.channels.retain(|channel| notice::can_send(channel.kind));
     let types = types.into_iter().filter(|kind| !kind.confidential);
     Ok(Json(FollowUpChoices {
-        databases: context(&api).databases.into_keys().collect(),
+        databases: context(&api, &who).databases.into_keys().collect(),
         order_types: types
             .map(|of| OrderTypeChoice { id: of.id.into(), name: of.name, name_zh: of.name_zh })
             .collect(),
@@ -325,7 +326,11 @@ async fn choices(api: web::Data<Api>, Who(who): Who) -> Answer<FollowUpChoices> 
     }))
 }
 
-async fn tables(api: web::Data<Api>, database: web::Path<String>) -> Answer<DatabaseTables> {
-    let mut client = postgres::connect(&context(&api), &database).await?;
+async fn tables(
+    api: web::Data<Api>,
+    Who(who): Who,
+    database: web::Path<String>,
+) -> Answer<DatabaseTables> {
+    let mut client = postgres::connect(&context(&api, &who), &database).await?;
     Ok(Json(DatabaseTables { tables: postgres::tables(&mut client, None).await? }))
 }

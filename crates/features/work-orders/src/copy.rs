@@ -55,5 +55,9 @@ const ERASE: &str = "theirs AS (UPDATE tandem.work_order SET body = (SELECT json
      UPDATE tandem.order_step SET text = '' WHERE work_order IN (SELECT number FROM theirs)";
 
 /// Its part of the copy.
-pub const COPY: Declaration =
-    Declaration { tables: &[WORK_ORDER, ORDER_STEP], erase: Some(ERASE), ..Declaration::EMPTY };
+pub const COPY: Declaration = Declaration {
+    tables: &[WORK_ORDER, ORDER_STEP],
+    erase: Some(ERASE),
+    expired_count: Some("SELECT forgotten FROM order_count"),
+    ..Declaration::EMPTY
+};

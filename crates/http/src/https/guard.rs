@@ -28,7 +28,7 @@ use super::shared::ANSWERS;
 use crate::invitation;
 
 /// What needs no secret and is asked by machines.
-const FOR_MACHINES: [&str; 4] = ["/metrics", "/healthz", "/readyz", ROOT];
+const FOR_MACHINES: [&str; 3] = ["/healthz", "/readyz", ROOT];
 
 /// The port of HTTPS, which stands in no address.
 const USUAL_PORT: u16 = 443;

@@ -1,13 +1,14 @@
 //! When records expire: by `[centre.records]` or `[records]`, once all nodes have the same rule.
 //!
 //! Proposes one short period after the other, from the oldest on, and keeps nothing: whoever is in
-//! charge next finds what is left. Proposes nothing that the copy in PostgreSQL may lack.
+//! charge next finds what is left. Proposes nothing that the copy in PostgreSQL may lack, and tells that copy its own period.
 
 use std::sync::Weak;
 use std::time::{Duration, Instant};
 
 use tandem_center::record::Period;
 use tandem_center::{Command, Millis, Reply};
+use tandem_history::expiry::Retention;
 use tandem_records::retention::{bytes_used, first_part};
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::sections::Records;
@@ -35,6 +36,9 @@ pub(super) async fn watch(node: Weak<Node>) {
                 "the nodes' files differ in [records] or [history]: no records are deleted"
             );
         }
+        if let Some(copier) = &node.history {
+            copier.set_retention(retention_of_copy(&node));
+        }
         let now = node.own_marks().records;
         if std::mem::replace(&mut rule, now) != now {
             (from, next_tour) = (None, Instant::now());
@@ -49,6 +53,15 @@ pub(super) async fn watch(node: Weak<Node>) {
             Err(error) => tracing::warn!(%error, "old records are not deleted now"),
         }
     }
+}
+
+/// Records that the nodes delete for want of room stay in the copy until they are too old.
+fn retention_of_copy(node: &Node) -> Option<Retention> {
+    let own = node.config.history.keep_days;
+    let days = own.or(node.current_in_force()?.config.records().keep_days)?;
+    let before_ms = unix_ms().cast_signed() - i64::from(days.get()) * 86_400_000;
+    let is_sure = node.agree_on_records() == Some(true) && node.clock_jump().is_none();
+    is_sure.then_some(Retention { before_ms, is_for_the_copy: own.is_some() })
 }
 
 fn is_job_leader(node: &Node) -> bool {

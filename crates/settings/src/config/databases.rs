@@ -21,6 +21,7 @@ pub struct Database {
     /// The name by which flows and planners choose it.
     pub id: Name,
     /// `postgres://user@host/database`, a libpq URL as in `[history]`, or `mysql://user@host/database`. Required.
+    /// A server on another machine needs a trusted certificate for its name, unless `sslmode` says otherwise.
     #[serde(skip_serializing)]
     pub address: Option<Secret>,
     /// The user's password, if it is not in the address. Prefer `password_file`.
@@ -30,9 +31,9 @@ pub struct Database {
     pub password_file: Option<PathBuf>,
     /// A PEM file with the authority that signed the server's certificate, if the system does not know it.
     pub authority: Option<PathBuf>,
-    /// Hides it from campaigns. Otherwise their planners can read and write whatever its user may.
-    #[serde(default)]
-    pub flows_only: bool,
+    /// Who may use it for campaigns. Without it, only administrators can add it as a source. With `false`, every
+    /// supervisor can read and write whatever its user may. With `true`, no campaign uses it.
+    pub flows_only: Option<bool>,
 }
 
 impl Database {
@@ -40,6 +41,18 @@ impl Database {
     #[must_use]
     pub fn is_mysql(&self) -> bool {
         self.address.as_ref().is_some_and(|address| address.reveal().starts_with("mysql://"))
+    }
+
+    /// Whether campaigns' sources may read it and write to it.
+    #[must_use]
+    pub fn serves_campaigns(&self) -> bool {
+        !self.is_mysql() && self.flows_only != Some(true)
+    }
+
+    /// Whether planners who are no administrators may look into it, and add it as a source.
+    #[must_use]
+    pub fn is_open_to_planners(&self) -> bool {
+        self.flows_only == Some(false)
     }
 
     /// What a connection needs.

@@ -8,15 +8,16 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_history::address::{Address, Verify};
 
-use super::types::Secret;
+use super::types::{KeepDays, Secret};
 
-/// A copy of the records in PostgreSQL, for as long as one likes and for one's own reports:
+/// A copy of the records in PostgreSQL, for your own reports or a longer history:
 /// docs/reference/records.md. The same on every node, which may all copy.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct History {
     /// The database, as a libpq URL: `postgres://user@host/database`, also with several hosts and with
-    /// parameters such as `?sslmode=verify-full`. Without it there is no copy.
+    /// parameters. A server on another machine needs a trusted certificate for its name, unless `?sslmode=prefer`
+    /// or `?sslmode=disable` says otherwise. Without it there is no copy.
     #[serde(skip_serializing)]
     pub address: Option<Secret>,
     /// The password of the user, where it is not in the address. Prefer `password_file`.
@@ -27,6 +28,9 @@ pub struct History {
     /// A PEM file with the authority that vouches for the server, where it is one that machines do not
     /// know. With it, the server must show a certificate.
     pub authority: Option<PathBuf>,
+    /// How long the copy keeps calls and other records that the nodes have deleted. Without it, `[records] keep_days`
+    /// applies to the copy too. Work orders and conversations always leave it with their own retention period.
+    pub keep_days: Option<KeepDays>,
     /// Calls older than so many days, 30 at least, leave the nodes. The database then has the only copy of
     /// their records, and needs backups of its own: docs/operate/archive.md. Without it, none leaves.
     pub archive_after_days: Option<u32>,
@@ -47,6 +51,7 @@ impl History {
                 ("password", self.password.is_some() && self.password_file.is_none()),
                 ("password_file", self.password_file.is_some()),
                 ("authority", self.authority.is_some()),
+                ("keep_days", self.keep_days.is_some()),
                 ("archive_after_days", self.archive_after_days.is_some()),
                 ("archive_lost_calls", self.archive_lost_calls.is_some()),
             ];

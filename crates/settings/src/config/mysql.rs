@@ -3,6 +3,7 @@
 use std::str::FromStr;
 
 use reqwest::Url;
+use tandem_history::address::is_loopback;
 
 use super::types::Secret;
 
@@ -24,7 +25,7 @@ pub enum MysqlTls {
 pub struct MysqlAddress {
     /// The URL without its parameters.
     pub url: Secret,
-    /// What `sslmode` says.
+    /// What `sslmode` says. Without it, only a server on this machine goes unchecked.
     pub tls: MysqlTls,
     pub(super) has_password: bool,
 }
@@ -44,8 +45,9 @@ impl FromStr for MysqlAddress {
         }
         let tls = match url.query() {
             Some("sslmode=disable") => MysqlTls::Disable,
-            None | Some("sslmode=prefer") => MysqlTls::Prefer,
-            Some("sslmode=require" | "sslmode=verify-full") => MysqlTls::Verify,
+            Some("sslmode=prefer") => MysqlTls::Prefer,
+            None if url.host_str().is_some_and(is_loopback) => MysqlTls::Prefer,
+            None | Some("sslmode=require" | "sslmode=verify-full") => MysqlTls::Verify,
             Some(_) => {
                 return Err(
                     "the only parameter is sslmode: disable, prefer, require or verify-full".into(),
@@ -54,5 +56,26 @@ impl FromStr for MysqlAddress {
         };
         url.set_query(None);
         Ok(Self { has_password: url.password().is_some(), url: Secret::new(url), tls })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_certificate_is_checked_unless_the_server_is_local_or_the_address_says_so() {
+        for (rest, expected) in [
+            ("db.example/shop", MysqlTls::Verify),
+            ("192.0.2.7:3307/shop", MysqlTls::Verify),
+            ("localhost/shop", MysqlTls::Prefer),
+            ("127.0.0.1/shop", MysqlTls::Prefer),
+            ("[::1]/shop", MysqlTls::Prefer),
+            ("db.example/shop?sslmode=prefer", MysqlTls::Prefer),
+            ("db.example/shop?sslmode=disable", MysqlTls::Disable),
+        ] {
+            let address: MysqlAddress = format!("mysql://ivr@{rest}").parse().unwrap();
+            assert_eq!(address.tls, expected, "{rest}");
+        }
     }
 }

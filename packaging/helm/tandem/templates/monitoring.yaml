@@ -15,6 +15,14 @@ spec:
   podMetricsEndpoints:
     - port: http
       interval: 5s
+      authorization:
+        credentials:
+          name: {{ required "a PodMonitor needs monitoring.keySecret: a secret with an API key that may read the metrics" .Values.monitoring.keySecret | quote }}
+          key: api-key
+      {{- with .Values.monitoring.tlsConfig }}
+      scheme: https
+      tlsConfig: {{- toYaml . | nindent 8 }}
+      {{- end }}
       # The labels that the rules and the dashboard expect. A pod's name stays when its address changes.
       relabelings:
         - { action: replace, targetLabel: job, replacement: tandem }

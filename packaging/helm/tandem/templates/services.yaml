@@ -51,16 +51,6 @@ spec:
 {{- fail "an Ingress needs settings.http.trusted_proxies: without it, all clients seem to have the controller's address" }}
 {{- end }}
 ---
-# Metrics need no sign-in, and an Ingress cannot refuse a path. So it sends them to this Service, which has no pods.
-apiVersion: v1
-kind: Service
-metadata:
-  name: {{ $name }}-closed
-  labels: {{- include "tandem.labels" $ | nindent 4 }}
-spec:
-  ports:
-    - { name: http, protocol: TCP, port: 80 }
----
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
@@ -82,13 +72,6 @@ spec:
     - host: {{ required "an Ingress needs ingress.host" .host | quote }}
       http:
         paths:
-          - path: /metrics
-            pathType: Prefix
-            backend:
-              service:
-                name: {{ $name }}-closed
-                port:
-                  name: http
           - path: /
             pathType: Prefix
             backend:

@@ -41,8 +41,8 @@ export const followUp = {
   sourceRatingHelp: ["Its answer must be 1 to 5.", "回答须为 1 到 5。"],
 
   sourceNoDatabases: [
-    "No database is set up. An administrator adds a [[database]] entry to each node's configuration file.",
-    "尚未设置数据库。请管理员在每个节点的配置文件中添加 [[database]]。",
+    "There is no database that you may use. Ask an administrator to add this source, or to set up a [[database]] with flows_only = false.",
+    "没有您可以使用的数据库。请让管理员添加此数据来源，或设置带有 flows_only = false 的 [[database]]。",
   ],
   sourceDatabaseName: ["Database", "数据库"],
   sourceTable: ["Table or view", "表或视图"],
