@@ -182,6 +182,24 @@ fn a_persons_voicemail_is_theirs_alone_and_is_mailed_when_its_transcript_is_done
 }
 
 #[test]
+fn administrators_get_the_voicemail_of_somebody_who_is_suspended() {
+    let node = start("127.0.161.77", "");
+    let _api = node.serves_http();
+    let at = node.node().config.http.listen;
+    let [ana, sue, admin] = ["ana", "sue", "admin"].map(|name| Person::at(at, name));
+    let (mut caller, id) = speaks_to(&node, "201");
+    caller.hangs_up();
+    ana.sees(EVERYTHING, "/items/0/person", "ana");
+    assert_eq!(kinds(&admin, EVERYTHING), [""; 0]);
+
+    let suspension = r#"{"value": {"suspended": true}}"#;
+    assert_eq!(admin.tries("PUT", "configuration/objects/agent/ana", suspension).0, 200);
+    admin.sees(EVERYTHING, "/items/0/person", "ana");
+    assert_eq!(kinds(&sue, EVERYTHING), [""; 0]);
+    assert_eq!(handles(&admin, &id), 200);
+}
+
+#[test]
 fn a_missed_call_reaches_only_its_person_if_they_ask_and_is_erased_with_its_caller() {
     let node = start("127.0.161.2", "");
     let _api = node.serves_http();

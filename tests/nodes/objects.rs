@@ -3,6 +3,7 @@
 mod accounts;
 mod bots;
 mod credentials;
+mod leavers;
 mod one_index;
 mod preview;
 mod scopes;

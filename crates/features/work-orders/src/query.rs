@@ -38,7 +38,8 @@ pub struct OrderStep {
     pub by: Option<String>,
     /// A verb, or another event: `warning`, `overdue`, `escalation`, `joined` and `left` (another order was merged or
     /// unmerged), `gathered` (all child orders are closed), `recounted` (a calendar changed), `orphaned` (its unit was
-    /// removed), `feedback`, `withdrawn`, `undelivered` or `erased`. Sales orders have further events.
+    /// removed), `released` (its handler has left), `deserted` (nobody is left in its unit), `feedback`,
+    /// `withdrawn`, `undelivered` or `erased`. Sales orders have further events.
     pub what: String,
     /// The unit, the stage, the other order, the score, or which clock.
     pub detail: String,

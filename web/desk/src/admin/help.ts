@@ -442,7 +442,7 @@ const HELP: Record<string, [string, (string | undefined)?]> = {
   "queue.during_calls": ["坐席通话期间，在点数允许时仍可分配的内容。", "Work that agents can also receive during a call, if they have enough capacity points."],
   "order_type.review_queue": ["由此队列把工单分配给坐席审核；坐席须是审核员。", "Routes orders to agents for review. These agents must be reviewers."],
   "order_type.call_back_queue": ["需要回访时，由此队列把工单分配给坐席。", "Routes orders to agents when the requester needs a follow-up call."],
-  "notice.channel": ["通过哪个渠道发给诉求人。", "The channel that sends it to the requester's email address or phone number."],
+  "notice.channel": ["通过哪个渠道发送。派单和催办通知发到单位成员的邮箱或手机，其余发给诉求人。", "The channel that sends it. Assignments and reminders go to the email addresses or mobile numbers of the unit's members, and the rest to the requester."],
   "notice.template": ["通过渠道发送时，可用模板代替内容。", "With a channel, a template can be sent instead of the text."],
   "do:ask.text": ["向客户提出的问题。会话一开始就有 {channel}、{message} 和 {written_in}。", "The question for the customer. {channel}, {message} and {written_in} are available from the start."],
   "do:ask.variable": ["保存客户的回答。", "Stores the customer's answer."],
