@@ -30,7 +30,7 @@ export function CallerPage({ number }: { number: string }): ReactElement {
   );
   const known = isByNumber ? owner : linked;
   const visitor = useHistory(chat && !linked.isFetching ? { conversation: chat } : undefined);
-  const id = known.answer?.customer?.id ?? visitor.answer?.who.customer;
+  const id = known.answer?.customer?.id ?? (visitor.answer?.is_suggested ? undefined : visitor.answer?.who.customer);
   const error = known.error ?? visitor.error;
   if (id) return <Navigate replace to={`/customers/${id}`} />;
   if (!known.answer && !visitor.answer) return error ? <Wrong error={error} /> : <Spin />;

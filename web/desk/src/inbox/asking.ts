@@ -33,7 +33,7 @@ export const show = (what?: number | string) => void (location.hash = inboxLink(
 export const customerLink = ({ who }: Http.Conversation) => (who.customer ? linkTo.customer(who.customer) : who.phone ? linkToCaller(who.phone) : undefined);
 
 /** What nodes store in place of deleted text. */
-const ERASED = "[erased]";
+export const ERASED = "[erased]";
 
 /** The names of all queues, as the last setup had them: an agent's floor has only their own. */
 const queueNames = new Shown<Record<string, string>>({});

@@ -22,7 +22,8 @@ import { Form, Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Hint, Mark, Sheet } from "../parts";
 import type { Page } from "../records";
-import { useAct, useKeys, useNames } from "./asking";
+import { ERASED, useAct, useKeys, useNames } from "./asking";
+import { SuggestedCustomer } from "./suggested-customer";
 
 /** Of the customer's last messages, an order begins with so many. */
 const QUOTED = 10;
@@ -83,8 +84,9 @@ export function Beside({ detail, done, showsOrder, hide, quote, children }: Prop
     if (order && lacksReporter && who.customer) setOrder({ ...order, reporter: { ...order.reporter, name: who.name, phone: who.phone, email: who.email, customer: who.customer } });
   }, [who.customer, order === undefined]);
 
+  const labelOf = (detail: "phone" | "email", label: string) => (it.unconfirmed?.includes(detail) ? t("inboxUnconfirmed", { label }) : label);
   const facts = [
-    [t("number"), who.phone && <Callable number={who.phone} name={who.name ?? undefined} />], [t("email"), who.email], [t("account"), customer?.account],
+    [labelOf("phone", t("number")), who.phone && <Callable number={who.phone} name={who.name ?? undefined} />], [labelOf("email", t("email")), who.email], [t("account"), customer?.account],
     ...factsOf({ ...customer?.fields, ...withoutHandOver(it.data) }).filter(([key]) => !OF_EVERY_FLOW.includes(key))
       .map(([key, value]) => [key === "flow_warning" ? say(FLOW_WARNING) : key, value] as const),
   ] as const;
@@ -95,9 +97,10 @@ export function Beside({ detail, done, showsOrder, hide, quote, children }: Prop
       {children}
       <Sheet
         title={names.customer(it)} data-testid="customer"
-        extra={<>{customer?.class && <Mark tone="held">{customer.class}</Mark>}{!identifies && <Button size="small" onClick={() => setIdentifies(true)}>{t("inboxIdentify")}</Button>}</>}
+        extra={<>{customer?.class && <Mark tone="held">{customer.class}</Mark>}{!identifies && it.address !== ERASED && <Button size="small" onClick={() => setIdentifies(true)}>{t("inboxIdentify")}</Button>}</>}
       >
         {identifies && <Identify it={it} close={() => (setIdentifies(false), done())} />}
+        {!identifies && <SuggestedCustomer key={JSON.stringify(who)} conversation={it} confirmed={done} />}
         <HandOver data={it.data} />
         <dl className="desk-facts">{facts.map(([label, value], place) => value && <div key={place} style={{ display: "contents" }}><dt>{label}</dt><dd>{value}</dd></div>)}</dl>
         {customer?.note && <p className="note-of">{customer.note}</p>}

@@ -12,7 +12,7 @@ import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Sheet } from "../parts";
 import { roleIn } from "../rights";
-import { CONVERSATIONS, customerLink, inboxLink, isNews, LOOK_EVERY_MS, show, useAct, useNames } from "./asking";
+import { CONVERSATIONS, ERASED, customerLink, inboxLink, isNews, LOOK_EVERY_MS, show, useAct, useNames } from "./asking";
 import { Beside } from "./beside";
 import { Composer, type Composing } from "./composer";
 import type { Begun } from "./first";
@@ -59,7 +59,7 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
   const isHeld = !isOwn && !it.is_reserved && (it.state === "given" || it.state === "open");
   const mayAct = !isHeld || roleIn(person, "conversations") !== "agent";
   const sms = setup.channels.find(({ kind }) => kind === "sms");
-  const bySms = sms && it.kind !== "sms" ? (text: string) => begin({ channel: sms.id, to: it.who.phone ?? "", text, who: it.who }) : undefined;
+  const bySms = sms && it.kind !== "sms" ? (text: string) => begin({ channel: sms.id, to: it.who.phone ?? "", text, who: it.unconfirmed?.length ? {} : it.who }) : undefined;
   const link = customerLink(it);
   const kind = say(KINDS[it.kind]);
   const places = [setup.channels.find(({ id }) => id === it.channel)?.name, it.queue && names.queue(it.queue)];
@@ -87,11 +87,12 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
         <Wrong error={error} />
         {it.merged_into && <a className="notice" href={inboxLink(it.merged_into)}>{t("inboxGoesOn", { number: it.merged_into })}</a>}
         <Messages detail={detail} mayAct={mayAct} bySms={bySms} done={again} />
-        {!it.merged_into && <Composer ref={composing} it={it} messages={detail.messages} seen={seen} setup={setup} mayAct={mayAct} bySms={bySms} done={again} />}
+        {it.address === ERASED && <p className="notice">{t("inboxErasedIsFinal")}</p>}
+        {!it.merged_into && it.address !== ERASED && <Composer ref={composing} it={it} messages={detail.messages} seen={seen} setup={setup} mayAct={mayAct} bySms={bySms} done={again} />}
       </section>
       <aside className="inbox-side stack" data-shown={showsCustomer} aria-label={t("customer")}>
         <Beside detail={detail} done={again} showsOrder={() => setShowsCustomer(true)} hide={() => setShowsCustomer(false)} quote={(text, article) => composing.current?.quote(text, article)}>
-          {!it.merged_into && <Sheet><Labels conversation={it} setup={setup} done={again} reveal={() => setShowsCustomer(true)} /></Sheet>}
+          {!it.merged_into && it.address !== ERASED && <Sheet><Labels conversation={it} setup={setup} done={again} reveal={() => setShowsCustomer(true)} /></Sheet>}
         </Beside>
       </aside>
     </>

@@ -17,7 +17,7 @@ import { refresh } from "../query";
 import { isAtLeast, roleIn } from "../rights";
 import { keyOf, type Key } from "../text";
 import { isMail } from "./addresses";
-import { CONVERSATIONS, isUnseen, show, useAct, useKeys, useNames } from "./asking";
+import { CONVERSATIONS, ERASED, isUnseen, show, useAct, useKeys, useNames } from "./asking";
 import { Forward } from "./forward";
 import { KINDS } from "./words";
 
@@ -44,6 +44,7 @@ export function Verbs({ detail, seen, mayAct, done }: { detail: Http.Conversatio
   const isClosed = it.state === "closed";
   const isOwn = it.agent === person.agent && !["waiting", "flow", "closed"].includes(it.state);
   const isGoing = mayAct && !isClosed;
+  const mayChange = mayAct && it.address !== ERASED;
 
   const send = (sent: Act) => does(async () => {
     try {
@@ -72,9 +73,9 @@ export function Verbs({ detail, seen, mayAct, done }: { detail: Http.Conversatio
   });
   const menu = [
     ...(isGoing ? (Object.keys(FORMS) as WithForm[]).slice(isOwn ? 1 : 0).map((verb) => ({ key: verb, label: t(FORMS[verb]), onClick: () => choose(verb) })) : []),
-    ...(mayAct && isMail(it) && !it.merged_into ? [{ key: "forward", label: t("mailForwardAll"), onClick: () => setForwards(true) }] : []),
-    ...(mayAct && !it.merged_into && !it.is_spam ? [{ key: "spam", label: t("inboxSpam"), onClick: () => send({ verb: "spam" }) }] : []),
-    ...(mayAct && !it.merged_into && !it.is_blocked ? [{ key: "block", label: t("inboxBlock"), onClick: () => send({ verb: "spam", blocks: true }) }] : []),
+    ...(mayChange && isMail(it) && !it.merged_into ? [{ key: "forward", label: t("mailForwardAll"), onClick: () => setForwards(true) }] : []),
+    ...(mayChange && !it.merged_into && !it.is_spam ? [{ key: "spam", label: t("inboxSpam"), onClick: () => send({ verb: "spam" }) }] : []),
+    ...(mayChange && !it.merged_into && !it.is_blocked ? [{ key: "block", label: t("inboxBlock"), onClick: () => send({ verb: "spam", blocks: true }) }] : []),
     ...(it.first_answered && hasQuality && isAtLeast(person, "supervisor", "quality") ? [{ key: "quality", label: t("qaOpen"), onClick: () => location.assign(linkTo.inspected("conversation", String(it.number))) }] : []),
     ...(roleIn(person, "conversations") === "administrator" ? [{ key: "delete", label: t("inboxDelete"), danger: true, onClick: askToDelete }] : []),
   ];
@@ -85,7 +86,7 @@ export function Verbs({ detail, seen, mayAct, done }: { detail: Http.Conversatio
     <>
       <div className="row">
         {mayAct && it.is_spam && <Button disabled={isBusy} onClick={() => send({ verb: "not-spam" })}>{t("inboxNotSpam")}</Button>}
-        {!isOwn && mayAct && !it.is_spam && <Button disabled={isBusy} onClick={() => send({ verb: "take" })}>{t(isClosed ? "inboxReopen" : "inboxTake")}</Button>}
+        {!isOwn && mayChange && !it.is_spam && <Button disabled={isBusy} onClick={() => send({ verb: "take" })}>{t(isClosed ? "inboxReopen" : "inboxTake")}</Button>}
         {!isOwn && !isClosed && !it.colleagues.includes(person.agent) && <Button disabled={isBusy} onClick={() => send({ verb: "join" })}>{t("inboxJoin")}</Button>}
         {isGoing && isOwn && <Button onClick={() => choose("hand")}>{t("inboxHand")}</Button>}
         {menu.length > 0 && <Dropdown autoFocus trigger={["click"]} menu={{ items: menu }}><Button aria-label={t("next")}>•••</Button></Dropdown>}

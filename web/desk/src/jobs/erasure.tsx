@@ -32,6 +32,7 @@ const KEPT: Record<string, { text: Key; link?: (id: string) => string; item?: Ke
   "other-requester": { text: "keptOtherRequester", link: linkTo.order },
   "same-name": { text: "keptSameName", link: linkTo.order },
   "same-visitor": { text: "keptSameVisitor", link: linkTo.conversation },
+  unconfirmed: { text: "keptUnconfirmed", link: linkTo.conversation },
   "shared-contact": { text: "keptSharedContact", link: linkTo.customer, item: "customer" },
   statistics: { text: "keptStatistics" },
   "free-text": { text: "keptFreeText" },

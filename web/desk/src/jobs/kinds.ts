@@ -19,6 +19,7 @@ export const KINDS: Record<string, Key> = {
   "protect-reporters": "jobProtectReporters",
   "return-conversations": "jobReturnConversations",
   "unlink-copied-customers": "jobUnlinkCustomers",
+  "unlink-typed-details": "jobUnlinkTypedDetails",
   "sales-import": "jobSalesImport",
   "question-import": "jobQuestionImport",
 };

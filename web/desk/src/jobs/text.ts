@@ -25,6 +25,10 @@ export const jobs = {
   ],
   keptPartner: ["Ask these partners to erase their copies:", "请通知以下对接单位删除其副本："],
   keptSameName: ["Check these orders, whose reporter has the same name:", "以下工单的诉求人同名，请核对："],
+  keptUnconfirmed: [
+    "A visitor typed the person's number or address here, and nobody confirmed it. Delete those that are theirs:",
+    "访客在以下会话中填写了此人的号码或地址，但未经确认。请删除确属此人的会话：",
+  ],
   keptSameVisitor: ["Check these anonymous conversations of the same visitor:", "以下匿名会话来自同一访客，请核对："],
   keptSharedContact: [
     "Records under a shared number or address were kept. These customers have it too:",
@@ -61,6 +65,7 @@ export const jobs = {
     "Work orders with one of the person's numbers or addresses that belong to another customer or to none",
     "使用此人号码或地址、但属于其他客户或归属不明的工单",
   ],
+  jobUnlinkTypedDetails: ["Removal of unconfirmed customer links", "移除未经确认的客户关联"],
   jobUnlinkCustomers: ["Removal of copied customer details", "移除复制的客户信息"],
   jobReturnConversations: ["Return of conversations to their queues", "将会话退回队列"],
   jobOrderRecount: ["Update of open work orders", "更新未办结工单"],
