@@ -1,6 +1,7 @@
 //! Backups of real data folders: of a cluster with calls under way, into a single node elsewhere; of a
 //! released version, into this one; and what is refused.
 
+mod by_default;
 mod damage;
 mod scheduled;
 

@@ -2,6 +2,7 @@
 //!
 //! The authorities are the test's own, and Pebble, which Let's Encrypt makes for tests of clients.
 
+mod keys;
 mod setup;
 
 use std::collections::BTreeSet;

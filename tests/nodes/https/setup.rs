@@ -27,15 +27,18 @@ fn choose(admin: &Person, choice: &Value) -> Value {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_own_authority_covers_later_nodes_and_outlives_the_first() {
+async fn the_own_authority_covers_later_nodes_that_were_named_and_outlives_the_first() {
     let mut cluster = Cluster::by_init("127.0.84.", 1, |text| {
         text.replace("[http]", "[http]\ntrusted_proxies = []")
     });
     let admin = Person::at(cluster.http(1), "admin");
     assert_eq!(admin.gets("https")["active"], false);
-    let own = json!({ "method": "authority", "names": ["https://Desk.lan:8080/", "客服.lan"] });
+    let own = json!({ "method": "authority", "names": ["https://Desk.lan:8080/", "客服.lan", "127.0.84.3"] });
     assert_eq!(Person::at(cluster.http(1), "sue").tries("PUT", "https", &own.to_string()).0, 403);
-    assert_eq!(choose(&admin, &own)["authority_names"], json!(["desk.lan", "xn--ubtq9x.lan"]));
+    assert_eq!(
+        choose(&admin, &own)["authority_names"],
+        json!(["desk.lan", "xn--ubtq9x.lan", "127.0.84.3"])
+    );
     let root = fresh_directory("root").join("root.crt");
     fs::write(&root, admin.gets("https/root").as_str().unwrap()).unwrap();
     let browser = browser(&root, "127.0.84.9");
@@ -60,6 +63,8 @@ async fn the_own_authority_covers_later_nodes_and_outlives_the_first() {
         cluster.join_by_init(node, node - 1, &[]).unwrap();
         Person::at(cluster.http(node), "admin").sees("https", "/required", true);
     }
+    let second = shown("127.0.84.2:8080");
+    assert!(second.contains("DNS:desk.lan") && !second.contains("127.0.84.2"), "{second}");
     let before = shown("127.0.84.1:8080");
     cluster.nodes[0].kill();
     let third = Person::at(cluster.http(3), "admin");

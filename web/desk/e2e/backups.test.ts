@@ -51,8 +51,9 @@ test("one press gives a verified backup, and a lost folder is reported", async (
   await page.getByRole("button", { name: "Back up now" }).click();
   await page.getByTestId("backups").getByText("Verified").waitFor();
   await page.getByLabel("Days to keep").fill("7");
-  await page.getByRole("button", { name: "Turn on the schedule" }).click();
   await page.getByText("Next:").waitFor();
+  await page.getByRole("button", { name: "Save the schedule" }).click();
+  await expect(page.getByRole("button", { name: "Save the schedule" })).toBeDisabled();
 
   rmSync(folder, { recursive: true });
   const chinese = await signsIn(await chromium.newContext(), SERVER, "admin", "zh");

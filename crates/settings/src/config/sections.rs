@@ -202,7 +202,7 @@ pub struct Alarms {
     /// How long the web service may take to answer before the message is sent again.
     pub timeout_seconds: AnswerSeconds,
     /// The alarm `backup-overdue` is raised when this node's last good backup is so many hours old, or there is
-    /// none. Without this key the limit is 26 hours, from the first backup on. 0: no alarm.
+    /// none. Without this key the limit is 26 hours, and a new node has twice `[backups] first_after_seconds`. 0: no alarm.
     pub backup_hours_max: Option<u16>,
 }
 

@@ -178,7 +178,7 @@ groups:
           runbook_url: "docs/operate/runbook.md#{{ $labels.name }}"
 
       - alert: TandemAlarmSoon
-        expr: max by (cluster, instance, name) (max_over_time(tandem_alarm{name=~"node-stopped|nodes-flapping|node-lagging|taken-over|clock-off|copies-waiting|compression-behind|object-store-failing|backup-overdue|backup-failed|api-key-expiring|certificate-expires|files-differ|history-stopped|archive-failing|records-large|holidays-unknown|orders-misdated|record-unprocessed|job-failing|endpoint-failing|erasure-pending|call-limit-warning|partner-unreached|channel-failing|campaign-stalled|campaign-abandons|list-source-failing|database-failing|credential-failing|speech-engine-failed"}[2m])) > 0
+        expr: max by (cluster, instance, name) (max_over_time(tandem_alarm{name=~"node-stopped|nodes-flapping|node-lagging|taken-over|clock-off|copies-waiting|compression-behind|object-store-failing|backup-overdue|backup-failed|api-key-expiring|certificate-expires|https-setup-needed|files-differ|history-stopped|archive-failing|records-large|holidays-unknown|orders-misdated|record-unprocessed|job-failing|endpoint-failing|erasure-pending|call-limit-warning|partner-unreached|channel-failing|campaign-stalled|campaign-abandons|list-source-failing|database-failing|credential-failing|speech-engine-failed"}[2m])) > 0
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }}: alarm {{ $labels.name }}"

@@ -180,7 +180,7 @@ export const area = {
   goLiveRetention: ["Decide how long recordings are kept", "设置录音保留期限"],
   goLiveRetentionHint: ["Without a rule, they are kept for ever.", "没有规则时，录音将一直保留。"],
   goLiveBackup: ["Verify a backup", "完成并校验一次备份"],
-  goLiveBackupHint: ["Take one now, and schedule the next ones.", "立即备份一次，并设置定时备份。"],
+  goLiveBackupHint: ["Take one now, and check the schedule.", "立即备份一次，并检查备份计划。"],
   welcomeTitle: ["Set up your centre", "设置您的呼叫中心"],
   welcomeHttps: ["Secure the connection", "启用加密连接"],
   welcomeStep: ["Step {step} of 2", "第 {step} 步，共 2 步"],

@@ -198,6 +198,13 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
       "证书将在 14 天内到期或已经过期。过期后浏览器将无法打开本系统。",
     ],
   ],
+  "https-setup-needed": [
+    ["HTTPS needs an administrator", "HTTPS 需要管理员处理"],
+    [
+      "An unsafe root certificate has to be removed from the computers, or a private key is missing. The HTTPS page has the steps.",
+      "需要从各电脑上删除不安全的根证书，或私钥已丢失。具体步骤见 HTTPS 页面。",
+    ],
+  ],
   "files-differ": [
     ["The configuration files differ", "配置文件不一致"],
     [

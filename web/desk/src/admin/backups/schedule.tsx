@@ -6,7 +6,7 @@ import type { Http } from "tandem-client";
 
 import { useText } from "../../context";
 import { colour } from "../../frame/theme";
-import { Mark, Sheet, Vacant, When } from "../../parts";
+import { Mark, Sheet, When } from "../../parts";
 import type { Key } from "../../text";
 import { useCatalog } from "../objects";
 import { useSaveCentre } from "../save";
@@ -25,15 +25,6 @@ export function Schedule({ overview, saved }: { overview: Http.BackupOverview; s
   const saveCentre = useSaveCentre();
   const timeZone = String(useCatalog().centre["time_zone"] ?? "UTC");
   const [draft, setDraft] = useUnsaved<Partial<Http.BackupSchedule>>("backups");
-  if (places.length === 0 && !schedule)
-    return (
-      <Sheet>
-        <Vacant title={t("backupNoPlace")} hint={t("backupNoPlaceHint")}>
-          <pre style={{ textAlign: "left" }}>{'[backups]\nfolders = ["/mnt/backup"]'}</pre>
-        </Vacant>
-      </Sheet>
-    );
-
   const { to, ...times } = { ...DEFAULT, ...schedule, ...draft };
   const place = to ?? places[0]?.name ?? "";
   const change = (keys: Partial<Http.BackupSchedule>): void => setDraft({ ...draft, ...keys });
@@ -124,7 +115,7 @@ export function Schedule({ overview, saved }: { overview: Http.BackupOverview; s
         </Form.Item>
         <div className="row">
           <Button htmlType="submit" disabled={!!schedule && !draft}>
-            {t(schedule || times.every_hours === 0 ? "backupSave" : "backupTurnOn")}
+            {t("backupSave")}
           </Button>
           {draft && (
             <Button type="text" onClick={() => setDraft(undefined)}>

@@ -3,11 +3,6 @@
 export const backups = {
   backupNow: ["Back up now", "立即备份"],
   backupVerify: ["Verify all", "全部校验"],
-  backupNoPlace: ["No place for backups is allowed yet", "尚无允许的备份位置"],
-  backupNoPlaceHint: [
-    "Ask the operator to add a folder to each node's file and restart the node:",
-    "请运维人员在每个节点的配置文件中添加文件夹，然后重启节点：",
-  ],
   backupSameDisk: [
     "Backups go to the same disk as the data. If it fails, you lose both. Ask the operator to allow another disk, a network share or object storage.",
     "备份与数据在同一块磁盘上，磁盘损坏时两者都会丢失。请运维人员提供其他磁盘、网络共享或对象存储。",
@@ -52,7 +47,6 @@ export const backups = {
     "All backups of the last 24 hours are kept, and then one a day.",
     "最近 24 小时的备份全部保留，更早的每天保留一份。",
   ],
-  backupTurnOn: ["Turn on the schedule", "开启定时备份"],
   backupSave: ["Save the schedule", "保存计划"],
   backupDeletes: [
     "The next run deletes backups older than {days} days ({count} now).",

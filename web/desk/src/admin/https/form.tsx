@@ -1,6 +1,6 @@
 // Chooses where the certificate comes from. It keeps no draft in the browser, because an upload has a private key.
 
-import { Button, Form, Input, Radio, Upload, type UploadFile } from "antd";
+import { App, Button, Form, Input, Radio, Upload, type UploadFile } from "antd";
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
@@ -37,6 +37,7 @@ function initialValues({ order, authority_names }: Http.HttpsStatus): Values {
 
 export function CertificateForm({ status, onSaved }: { status: Http.HttpsStatus; onSaved: () => void }): ReactElement {
   const { t } = useText();
+  const { modal } = App.useApp();
   const call = useCall();
   const { does, error, isBusy } = useWork();
   const current = status.method === "upload" ? "upload" : "authority";
@@ -50,6 +51,11 @@ export function CertificateForm({ status, onSaved }: { status: Http.HttpsStatus;
     return { method, pem: new TextDecoder().decode(await joined.arrayBuffer()) };
   }
   async function save(values: Values): Promise<void> {
+    const added = split(values.names ?? "").filter((name) => !status.root_names.includes(name.toLowerCase()));
+    if (method === "authority" && status.root_names.length > 0 && added.length > 0) {
+      const content = t("tlsNewRootAsk", { names: added.join(", ") });
+      if (!(await modal.confirm({ title: t("tlsNewRoot"), content, okText: t("tlsApply") }))) return;
+    }
     const saved = await call("PUT /https", { json: await choice(values) });
     // The browser may not trust the new certificate, and only a page load lets it say so.
     if (location.protocol === "https:" && !saved.ordering) return location.reload();

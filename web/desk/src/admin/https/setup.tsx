@@ -11,6 +11,7 @@ import { Mark } from "../../parts";
 import { urlOf, useRoute } from "../../routes";
 import { covers, secureUrl } from "./address";
 import { CertificateForm } from "./form";
+import { FormerRoot } from "./former-root";
 
 const POLL_MS = 2_000;
 const TRUST_STEPS = [
@@ -32,6 +33,8 @@ export function HttpsSetup({ next }: { next: string }): ReactElement | null {
   return (
     <div className="stack">
       {failure}
+      {status.key_lost && <Alert type="error" title={t("tlsKeyLost")} description={t("tlsKeyLostHint")} />}
+      <FormerRoot status={status} />
       {isOff ? <div>{t("tlsWhy")}</div> : <Certificate status={status} />}
       {status.ordering && <Alert type="info" title={t("tlsOrdering")} />}
       {status.order_failure && <Alert type="error" title={t("tlsOrderFailed")} description={status.order_failure} />}

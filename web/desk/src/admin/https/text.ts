@@ -27,9 +27,31 @@ export const https = {
   ],
   tlsNames: ["Names and addresses", "域名和地址"],
   tlsNamesHint: [
-    "Separate several with commas. The nodes' addresses are added automatically.",
-    "多个请用逗号分隔。各节点的地址会自动加入。",
+    "Separate several with commas. The present nodes' addresses are added automatically. Include those of planned nodes: a later name needs a new root certificate.",
+    "多个请用逗号分隔。现有节点的地址会自动加入。请一并填写计划增加的节点：以后再增加名称需要新的根证书。",
   ],
+  tlsNewRoot: ["Create a new root certificate?", "要生成新的根证书吗？"],
+  tlsNewRootAsk: [
+    "The present root cannot sign for {names}. Browsers will warn until you have installed the new one on each computer.",
+    "现有根证书不能为 {names} 签发证书。在每台电脑上安装新的根证书之前，浏览器会显示警告。",
+  ],
+  tlsKeyLost: ["This node cannot open the private key", "此节点无法解密私钥"],
+  tlsKeyLostHint: [
+    "That happens after a restore, and browsers may warn. Click Change certificate to set it up again, or ask the operator to give the node the cluster's former secret.",
+    "从备份恢复后会出现这种情况，浏览器可能显示警告。请点击“更换证书”重新设置，或请运维人员为节点提供集群原来的密钥。",
+  ],
+  tlsFormer: ["The former root certificate is unsafe", "原根证书不安全"],
+  tlsFormerInstall: [
+    "It can sign for any website, and older backups have its key. Install the new root below on each computer, and then switch to it. Afterwards you remove the former one.",
+    "它能为任何网站签发证书，且较早的备份中含有其私钥。请先在每台电脑上安装下方的新根证书，再切换到新根证书，最后删除原根证书。",
+  ],
+  tlsFormerRemove: [
+    "It can sign for any website, and older backups have its key. Remove it from each computer and browser. Its name begins with “Tandem's own authority”.",
+    "它能为任何网站签发证书，且较早的备份中含有其私钥。请从每台电脑和浏览器中删除它，其名称以“Tandem's own authority”开头。",
+  ],
+  tlsFormerFingerprint: ["SHA-256 fingerprint of the former root", "原根证书的 SHA-256 指纹"],
+  tlsFormerSwitch: ["Switch to the new root", "切换到新根证书"],
+  tlsFormerRemoved: ["It is removed everywhere", "已全部删除"],
   tlsDomains: ["Domain names", "域名"],
   tlsEmail: ["Contact email (optional)", "联系邮箱（可选）"],
   tlsOtherAcme: ["Use another ACME server", "使用其他 ACME 服务器"],
