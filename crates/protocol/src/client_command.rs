@@ -101,7 +101,7 @@ pub enum ClientCommand {
 pub struct LeftNote {
     /// The call's id.
     pub call: String,
-    /// At most 1,024 bytes. It replaces an earlier note; an empty one removes it.
+    /// At most 4,000 characters. It replaces an earlier note; an empty one removes it.
     pub note: String,
 }
 

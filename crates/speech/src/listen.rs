@@ -44,7 +44,14 @@ impl Drop for Recognition {
 
 enum Outgoing {
     Event(Event),
-    Utterance { from_ms: u64, to_ms: u64, level: u16, recognition: Recognition, deadline: Instant },
+    Utterance {
+        from_ms: u64,
+        to_ms: u64,
+        level: u16,
+        is_transcript: bool,
+        recognition: Recognition,
+        deadline: Instant,
+    },
 }
 
 pub(crate) async fn listen(
@@ -169,6 +176,7 @@ impl Turns {
                 from_ms: utterance.from_ms,
                 to_ms: utterance.to_ms,
                 level: utterance.level(),
+                is_transcript: self.question.expect == Expect::Transcript,
                 deadline: Instant::now()
                     + Duration::from_millis(utterance.ms().saturating_sub(SHORT_TURN_MS) / 4)
                     + if is_turn { self.deadline } else { self.deadline.max(TRANSCRIPT_DEADLINE) },
@@ -184,17 +192,19 @@ impl Turns {
 }
 
 async fn write(session: &mut Session, mut events: mpsc::Receiver<Outgoing>) {
-    let (mut masker, mut heard_ms) = (Masker::default(), 0);
+    let (mut masker, mut heard_ms) = (None, 0);
     while let Some(outgoing) = events.recv().await {
         let event = match outgoing {
             Outgoing::Event(event) => event,
-            Outgoing::Utterance { from_ms, to_ms, level, recognition, deadline } => {
+            Outgoing::Utterance { from_ms, to_ms, level, is_transcript, recognition, deadline } => {
                 match finish(recognition, deadline).await {
                     Ok(None) => Event::Nothing,
                     Ok(Some(Answer { text, language, phrase, digits })) => {
                         if from_ms > std::mem::replace(&mut heard_ms, to_ms) + NUMBER_PAUSE_MS_MAX {
-                            masker = Masker::default();
+                            masker = None;
                         }
+                        let new = if is_transcript { Masker::default } else { Masker::of_answers };
+                        let masker = masker.get_or_insert_with(new);
                         let (text, language) = (masker.mask(&text), language.tag().to_owned());
                         Event::Heard(Heard {
                             from_ms,

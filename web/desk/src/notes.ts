@@ -23,6 +23,13 @@ export interface Note extends Said {
   isLate?: boolean;
 }
 
+/** Characters of a note. The cluster cuts a longer one, and marks the cut. */
+export const NOTE_CHARACTERS_MAX = 4_000;
+
+export function isTooLong(text: string): boolean {
+  return [...text].length > NOTE_CHARACTERS_MAX;
+}
+
 const PAUSE_MS = 3_000;
 const NOTHING: Said = { result: "", text: "" };
 
@@ -82,17 +89,27 @@ export class Notes {
       const said = { result, text: note.text };
       if (result === note.kept.result && said.text === note.kept.text) continue;
       try {
-        await this.give({ do: "dispose", call: id, disposition: result, ...(said.text || note.kept.text ? { note: said.text } : {}) });
-        const now = this.all.get()[id];
-        if (now) this.put(id, { ...now, kept: said });
+        await this.giveOne(id, said, note.kept);
       } catch (error) {
         wrong = error;
         const isLate = error instanceof NotDone && ["not-your-call", "not-found"].includes(error.error.code);
         if (isLate) this.put(id, { ...this.all.get()[id]!, isLate });
         else this.later();
+        // A note that is refused must not cost the result.
+        if (!isLate && error instanceof NotDone && result !== note.kept.result && said.text !== note.kept.text) {
+          await this.giveOne(id, { result, text: note.kept.text }, note.kept).catch((also: unknown) => (wrong = also));
+        }
       }
     }
     return wrong;
+  }
+
+  private async giveOne(id: string, said: Said, kept: Said): Promise<void> {
+    // One character too many is enough for the mark, and a very long frame would end the connection.
+    const note = [...said.text].slice(0, NOTE_CHARACTERS_MAX + 1).join("");
+    await this.give({ do: "dispose", call: id, disposition: said.result, ...(note || kept.text ? { note } : {}) });
+    const now = this.all.get()[id];
+    if (now) this.put(id, { ...now, kept: said });
   }
 
   private later(): void {

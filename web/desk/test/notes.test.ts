@@ -49,3 +49,13 @@ test("what is typed outlives the page, and stays where the cluster takes it no m
   notes.forget("1");
   expect(notes.about(call("1")).text).toBe("");
 });
+
+test("a note that the cluster refuses stays open, and the result is saved without it", async () => {
+  const given: Do[] = [];
+  const give = (command: Do) => ("note" in command ? Promise.reject(new NotDone({ code: "too-large", message: "too long" })) : Promise.resolve(given.push(command)));
+  const notes = new Notes("ana", give, () => false);
+  notes.write(call("1"), { result: "sold", text: "长".repeat(420) });
+  expect(await notes.save()).toBeInstanceOf(NotDone);
+  expect(given).toEqual([{ do: "dispose", call: "1", disposition: "sold" }]);
+  expect(notes.about(call("1"))).toMatchObject({ text: "长".repeat(420), kept: { result: "sold", text: "" } });
+});

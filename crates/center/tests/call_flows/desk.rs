@@ -5,7 +5,7 @@ use tandem_center::{
     Rejected, Reply, Side, WantedState,
 };
 
-use crate::script::{Script, agent, leg, not_ready, queue};
+use crate::script::{Script, agent, directory, leg, not_ready, queue};
 
 #[test]
 fn an_agent_holds_and_retrieves() {
@@ -190,6 +190,23 @@ fn what_an_agent_says_of_a_call_becomes_a_record() {
         (&*row.disposition, &row.queue, row.at),
         ("sold", &Some(queue("sales")), script.now)
     );
+}
+
+#[test]
+fn a_long_note_is_saved_and_never_costs_the_result() {
+    let saved = |version: u8, characters: usize| {
+        let mut script = Script::of_version(version, directory());
+        let call = script.talks_with("ana");
+        let (note, command) = (Some("长".repeat(characters).into()), script.next_command());
+        let dispose = AgentCommand::Dispose { call, disposition: "sold".into(), note };
+        script.tries(dispose.by(agent("ana"), command))?;
+        let [Record::Disposition(row)] = &script.last.records[..] else { panic!() };
+        assert_eq!(&*row.disposition, "sold");
+        Ok(row.note.as_deref().unwrap().to_owned())
+    };
+    assert_eq!(saved(7, 4_000), Ok("长".repeat(4_000)));
+    assert_eq!(saved(7, 4_001), Ok("长".repeat(3_997) + "[…]"));
+    assert_eq!(saved(6, 420), Err(Rejected::TooLarge { what: "note", size: 1_260, max: 1_024 }));
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! What a flow may do with secret input, and what the log gets of it.
 
-use tandem_center::flow::secret::{MASK, token};
+use tandem_center::flow::secret::{MASK, revealed, token};
 use tandem_center::flow::{
-    Action, Context, Flow, IvrResult, Next, Utterance, Variables, resume, start,
+    Action, Context, Flow, IvrResult, Next, Utterance, Variables, Warnings, resume, start,
 };
 
 const FLOW: &str = r#"
@@ -95,4 +95,56 @@ fn a_question_for_a_pin_is_suspected_until_it_is_marked() {
     for text in [FLOW, &FLOW.replace("true", "false"), &unmarked.replace("pin", "shipping")] {
         assert_eq!(suspected(text), [""; 0]);
     }
+}
+
+const UNMARKED: &str = r#"
+start = "ask"
+variables = { known = "7391" }
+[steps]
+ask = { do = "collect", prompts = ["Enter your PIN"], variable = "code", digits_max = 4, next = "check", on_failure = "wrong" }
+check = { do = "branch", cases = [{ variable = "code", equals = "7391", next = "right" }], otherwise = "wrong" }
+right = { do = "enqueue", queue = "right", data = { code = "{code}" } }
+wrong = { do = "enqueue", queue = "wrong", data = { code = "{code}" } }
+"#;
+
+/// What the log gets of these keys, the queue that they lead to, and what the agent sees of them.
+fn entered(text: &str, version: u8, keys: &str) -> [String; 3] {
+    let (flow, mut variables) = (Flow::parse("test", text).unwrap(), Variables::default());
+    let (mut rated, mut warnings) = (Vec::new(), Warnings::in_version(version));
+    let context = Context { open: &|_| true, rated: &mut rated, warnings: warnings.as_mut() };
+    let Next::Act(position, _) = start(&flow, &mut variables, context) else { panic!() };
+    let keys = IvrResult::Digits { digits: keys.into() };
+    let logged = flow.clone().in_version(version).conceal("ask", keys, |_| token("ab"));
+    let IvrResult::Digits { digits } = logged.clone() else { panic!("{logged:?}") };
+    let context = Context { open: &|_| true, rated: &mut rated, warnings: warnings.as_mut() };
+    let next = resume(&flow, &position, logged, &mut variables, context);
+    let Next::Enqueue { queue, data, .. } = next else { panic!("{next:?}") };
+    assert_eq!(variables.shown().next(), Some(("code", &*data["code"])));
+    variables.forget_secrets();
+    assert_eq!(variables.get("code"), Some(&*data["code"]));
+    [digits, queue.to_string(), data["code"].clone()]
+}
+
+#[test]
+fn an_unmarked_pin_is_encrypted_and_still_compared() {
+    assert_eq!(entered(UNMARKED, 7, "7391"), [&*token("ab-0"), "right", MASK]);
+    assert_eq!(entered(UNMARKED, 7, "7392"), [&*token("ab"), "wrong", MASK]);
+    let opened = revealed(&token("ab-0"), |ciphertext| Some(ciphertext.to_uppercase()));
+    assert_eq!(opened.unwrap(), "AB");
+}
+
+#[test]
+fn an_unmarked_pin_that_the_flow_has_to_read_is_still_hidden() {
+    let text = UNMARKED.replace("equals = \"7391\"", "equals = \"{known}\"");
+    assert_eq!(entered(&text, 7, "7391"), ["7391", "right", MASK]);
+    assert_eq!(entered(&text, 7, "7392"), ["7392", "wrong", MASK]);
+}
+
+#[test]
+fn an_unmarked_pin_is_open_in_version_6_and_when_its_step_says_so() {
+    let open = UNMARKED.replace("digits_max", "secret_input = false, digits_max");
+    for (text, version) in [(UNMARKED, 6), (&*open, 7)] {
+        assert_eq!(entered(text, version, "7391"), ["7391", "right", "7391"]);
+    }
+    assert!(!Flow::parse("test", UNMARKED).unwrap().needs_version_6());
 }

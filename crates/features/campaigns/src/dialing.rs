@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use jiff::tz::TimeZone;
 use tandem_center::dialer::{Batch, DialerCommand, Egress, TICKETS_MAX, Taker, Terms, Ticket};
-use tandem_center::flow::is_variable_name;
+use tandem_center::flow::{Limit, is_variable_name};
 use tandem_center::{CallId, Center, Directory, Index, Millis, NodeId, QueueId};
 use tandem_dialer::{Pace, Pacer, Plan, Wait};
 use tandem_settings::config::Config;
@@ -29,9 +29,9 @@ const AGENTLESS_BATCH_MAX: usize = 32;
 /// A call shows this much of a name. The centre would refuse a whole batch for a longer text.
 const NAME_CHARACTERS_MAX: usize = 60;
 
-/// A configured flow gets this many of a lead's fields, of at most so many bytes each.
+/// A configured flow gets this many of a lead's fields, of at most so many characters each. A mark shows a cut.
 const FIELDS_MAX: usize = 32;
-const FIELD_BYTES_MAX: usize = 256;
+const FIELD_LIMIT: Limit = Limit::Characters(256);
 
 /// The numbers that each trunk may show, its usual one first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -262,11 +262,11 @@ pub fn batch(
 }
 
 fn flow_fields(lead: &CampaignLead) -> BTreeMap<String, String> {
-    let fields = lead.fields.iter().filter(|(name, value)| {
-        is_variable_name(name)
-            && *name != flows::OPT_OUT
-            && !surveys::is_internal(name)
-            && value.len() <= FIELD_BYTES_MAX
+    let fields = lead.fields.iter().filter(|(name, _)| {
+        is_variable_name(name) && *name != flows::OPT_OUT && !surveys::is_internal(name)
     });
-    fields.take(FIELDS_MAX).map(|(name, value)| (name.clone(), value.clone())).collect()
+    fields
+        .take(FIELDS_MAX)
+        .map(|(name, value)| (name.clone(), FIELD_LIMIT.shortened(value)))
+        .collect()
 }

@@ -1,12 +1,16 @@
-//! Takes the answer to a flow's secret question out of a message, before the message reaches the log.
+//! Takes secrets out of a message before it reaches the log: the answer to a flow's secret question, payment cards and
+//! password links.
 //!
 //! The rules mask an answer again that has overtaken its question, so no row has it even then, and the flow counts it as invalid.
+
+pub(crate) mod cards;
+pub(crate) mod links;
 
 use std::time::Duration;
 
 use rusqlite::Connection;
 use tandem_center::flow::secret::{CHARS_MAX, MASK};
-use tandem_center::flow::{Expected, Flow, IvrResult, Step, StepName};
+use tandem_center::flow::{Expected, Flow, IvrResult, Position, Step, StepName, suggests_secret};
 use tandem_node::node::Node;
 use tandem_protocol::error::Unavailable;
 use tandem_settings::config::channels::ChannelKind;
@@ -110,9 +114,15 @@ pub(crate) fn mask(message: &mut Received) {
 
 fn flow_with_secrets(db: &Connection, name: &str) -> rusqlite::Result<Option<Flow>> {
     let text: Option<String> = setup::read(db, "flow", name)?;
-    let Some(text) = text.filter(|text| text.contains("secret")) else { return Ok(None) };
-    let is_upgraded = tandem_store::cluster_version(db)? >= 6;
-    Ok(Flow::parse(name, &text).ok().filter(|flow| is_upgraded && flow.has_secrets()))
+    let Some(text) = text.filter(|text| may_have_secrets(text)) else { return Ok(None) };
+    let version = tandem_store::cluster_version(db)?;
+    let flow = Flow::parse(name, &text).ok().map(|flow| flow.in_version(version));
+    Ok(flow.filter(|flow| version >= 6 && (flow.has_secrets() || !flow.not_secret.is_empty())))
+}
+
+/// Saves parsing the flows that cannot have any.
+fn may_have_secrets(flow: &str) -> bool {
+    flow.contains("secret") || suggests_secret(flow)
 }
 
 /// Whom a conversation's secret input is encrypted for.
@@ -124,22 +134,38 @@ pub(crate) fn owner(conversation: i64) -> String {
 pub(crate) fn is_in_use(node: &Node) -> bool {
     let directory =
         node.replica.read_local(|machine| std::sync::Arc::clone(machine.center().directory()));
-    directory.flows.values().any(|text| text.contains("secret") || text.contains("bot"))
+    directory.flows.values().any(|text| text.contains("bot") || may_have_secrets(text))
 }
 
-/// Prepares a message for the log. The sender's earlier messages must have been committed.
-pub(crate) async fn conceal(
-    node: &Node,
+/// Prepares a customer's message for the log, on every channel. The sender's earlier messages must have been committed. Without
+/// a node, it is not read as the answer to a flow.
+pub(crate) async fn screen(
+    node: Option<&Node>,
     channel: &str,
     message: &mut Received,
 ) -> Result<(), Unavailable> {
+    let sender = match node.filter(|node| is_in_use(node)) {
+        Some(node) => conceal_answer(node, channel, message).await?,
+        None => Sender::default(),
+    };
+    sender.mask_unasked(message);
+    Ok(())
+}
+
+async fn conceal_answer(
+    node: &Node,
+    channel: &str,
+    message: &mut Received,
+) -> Result<Sender, Unavailable> {
     // The customer may have read the question at a node that is ahead of this one.
     node.replica.read_linear(|_| ()).await?;
     let until = Instant::now() + REPLY_WAIT;
     let sender = loop {
         let (channel, from, id) = (channel.to_owned(), message.from.clone(), message.id.clone());
         let sender = node.ask(move |db| Sender::read(db, &channel, from, &id)).await?;
-        let may_answer = sender.flow.is_some() && !sender.is_repeated && has_number(&message.text);
+        let may_answer = sender.flow.as_ref().is_some_and(Flow::has_secrets)
+            && !sender.is_repeated
+            && has_number(&message.text);
         if !(sender.awaits_reply && may_answer) || Instant::now() >= until {
             break sender;
         }
@@ -149,23 +175,20 @@ pub(crate) async fn conceal(
     if sender.is_repeated {
         // The flow has moved on since the first copy. The rules ignore this one, but the log would keep it.
         mask(message);
-    } else if let Some((number, question)) = sender.question.filter(|_| !message.is_aside) {
-        question.screen(message, |input| node.seal_input(&owner(number), input));
+    } else if let Some((number, question)) = sender.question.as_ref().filter(|_| !message.is_aside)
+    {
+        question.screen(message, |input| node.seal_input(&owner(*number), input));
     }
-    if let Some(digits) = sender.last_secret {
-        secrets::mask_retyped(sender.flow.as_ref(), digits, message);
-    }
-    if let Some(flow) = sender.flow {
-        secrets::mask_volunteered(&flow, message);
-    }
-    Ok(())
+    Ok(sender)
 }
 
 /// Where the sender of a message stands.
 #[derive(Default)]
-struct Sender {
+pub(crate) struct Sender {
     /// The channel's flow, if it has secrets.
     flow: Option<Flow>,
+    /// Where the conversation waits in that flow.
+    position: Option<Position>,
     /// With the number of the conversation.
     question: Option<(i64, Question)>,
     /// None once an agent has answered.
@@ -175,7 +198,37 @@ struct Sender {
 }
 
 impl Sender {
-    fn read(db: &Connection, channel: &str, from: String, id: &str) -> rusqlite::Result<Self> {
+    /// Masks the secrets that no step has asked for.
+    pub(crate) fn mask_unasked(&self, message: &mut Received) {
+        let place = self.flow.as_ref().zip(self.position.as_ref());
+        let is_open =
+            place.is_some_and(|(flow, position)| flow.not_secret.contains(&position.step));
+        for text in [&mut message.text, &mut message.subject, &mut message.quoted] {
+            let had_link = links::remove(text);
+            let masked = if is_open { text.clone() } else { cards::masked(text) };
+            if had_link || masked != *text {
+                (*text, message.html) = (masked, None);
+            }
+        }
+        if is_open {
+            return;
+        }
+        message.html.take_if(|html| cards::masked(html) != *html);
+        if let Some(digits) = self.last_secret {
+            secrets::mask_retyped(self.flow.as_ref(), digits, message);
+        }
+        if let Some(flow) = self.flow.as_ref().filter(|flow| flow.has_secrets()) {
+            secrets::mask_volunteered(flow, message);
+            secrets::mask_misplaced(flow, self.position.as_ref(), message);
+        }
+    }
+
+    pub(crate) fn read(
+        db: &Connection,
+        channel: &str,
+        from: String,
+        id: &str,
+    ) -> rusqlite::Result<Self> {
         let Some(terms) = ChannelSettings::read(db, channel)? else { return Ok(Self::default()) };
         let flow =
             terms.flow.as_ref().map(|name| flow_with_secrets(db, name)).transpose()?.flatten();
@@ -187,8 +240,10 @@ impl Sender {
             return Ok(Self { flow, ..Self::default() });
         };
         let mut known = db.prepare_cached("SELECT 1 FROM said WHERE known_as = ?1")?;
+        let place = lifecycle.place.as_ref().filter(|(name, _)| Some(name) == terms.flow.as_ref());
         Ok(Self {
             flow,
+            position: place.map(|(_, position)| position.clone()),
             question: Question::of(db, &terms, &lifecycle)?.map(|question| (it.number, question)),
             last_secret: lifecycle.last_secret.filter(|_| it.first_answered.is_none()),
             awaits_reply: lifecycle.dialogue.is_some_and(|dialogue| dialogue.is_busy),

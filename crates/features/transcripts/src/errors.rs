@@ -8,5 +8,5 @@ tandem_protocol::errors! {
     pub(crate) summary_model_failed(reason): WrongState, "the language model failed: {reason}", "语言模型调用失败：{reason}";
     pub(crate) summary_not_in_transcript(words): WrongState, "the model's summary was discarded, because nobody said “{words}”", "模型生成的摘要已被丢弃，因为通话中没有人说过“{words}”";
     pub(crate) summary_without_quotation(): WrongState, "the model's summary was discarded, because it refers to no line of the transcript", "模型生成的摘要已被丢弃，因为它与转写文本中的任何一句都对应不上";
-    pub(crate) summary_too_long(max): WrongState, "the model's summary was discarded, because a note has room for {max} bytes", "模型生成的摘要已被丢弃，因为备注最多容纳 {max} 字节";
+    pub(crate) summary_too_long(max): WrongState, "the model's summary was discarded, because it has more than {max} characters", "模型生成的摘要已被丢弃，因为它超过 {max} 个字符";
 }

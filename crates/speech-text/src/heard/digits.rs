@@ -45,6 +45,12 @@ const CARD_DIGITS_MIN: usize = 13;
 const SHOWN_DIGITS: usize = 4;
 /// A number that continues from earlier lines is masked from this length on. A Chinese mobile number has 11 digits.
 const CONTINUED_DIGITS_MIN: usize = 12;
+/// What payment cards begin with.
+const CARD_PREFIXES: &str = "22 23 24 25 26 27 3 4 5 6 81 955";
+const CARD_NAMES: &str = "card|visa|amex|卡";
+/// Names of numbers that are no payment card.
+const OTHER_NUMBERS: &str = "order|phone|mobile|call|extension|ticket|reference|invoice|zip|postcode|amount|price|cost|total|$|\
+                             etc card|订单|单号|工单|电话|手机|分机|工号|身份证|邮编|金额|价格|etc卡|etc 卡";
 
 /// How a digit is pronounced.
 pub(super) fn name(digit: char, language: Language) -> Option<&'static str> {
@@ -146,21 +152,32 @@ pub fn read(text: &str) -> Option<String> {
         .then(|| run.iter().map(|group| group.digits.as_str()).collect())
 }
 
-/// Masks card numbers in the lines of one speaker.
+/// Masks card numbers in the lines of one speaker. The default is for a live transcript.
 #[derive(Debug, Default)]
 pub struct Masker {
-    /// The length of the number that the line before ended in.
-    carried: usize,
+    /// The digits of the number that the line before ended in.
+    carried: String,
+    /// Whether those were masked.
+    was_masked: bool,
+    /// Whether a number that may go on in the next line stays readable.
+    shows_beginnings: bool,
 }
 
 impl Masker {
-    /// Replaces all but the last four digits of a long number by `*`. Earlier lines cannot be taken back, so a number that began in
-    /// one of them is masked to its end.
+    /// For answers to a flow, which needs the short numbers that it has asked for.
+    #[must_use]
+    pub fn of_answers() -> Self {
+        Self { shows_beginnings: true, ..Self::default() }
+    }
+
+    /// Replaces all but the last four digits of a long number by `*`. Earlier lines cannot be taken back, so a number that may be
+    /// the beginning of a card is masked at once, and one that began in an earlier line is masked to its end.
     pub fn mask(&mut self, text: &str) -> String {
         let words = words(text, Language::English);
         let are_carriers =
             |words: &[Word]| words.iter().all(|word| word.is_carrier() || word.is_in(JOINERS));
-        let carried = std::mem::take(&mut self.carried);
+        let (carried, was_masked) =
+            (std::mem::take(&mut self.carried), std::mem::take(&mut self.was_masked));
         let (mut masked, mut copied) = (String::new(), 0);
         let mut runs = runs(&words);
         // A single letter between digits is a misheard digit.
@@ -174,12 +191,23 @@ impl Masker {
         });
         for (index, run) in runs.iter().enumerate() {
             let continues = index == 0 && are_carriers(&words[..run[0].words.start]);
-            let (own, before) = (count(run), if continues { carried } else { 0 });
+            let is_last = are_carriers(&words[run[run.len() - 1].words.end..]);
+            let mut digits = if continues { carried.clone() } else { String::new() };
+            let (own, before) = (count(run), digits.len());
+            digits.extend(run.iter().map(|group| group.digits.as_str()));
+            let lead = text[..words[run[0].words.start].span.start].to_lowercase();
+            let is_beginning = !self.shows_beginnings
+                && (continues && was_masked || may_begin_card(&digits, &lead, is_last));
             let mut hidden = match own {
                 CARD_DIGITS_MIN.. => own - SHOWN_DIGITS,
-                _ if before > 0 && before + own >= CONTINUED_DIGITS_MIN => own,
+                _ if is_beginning || before > 0 && before + own >= CONTINUED_DIGITS_MIN => own,
                 _ => 0,
             };
+            if is_last {
+                // Only the beginning and a length up to that of a card matter.
+                digits.truncate(CARD_DIGITS_MIN);
+                (self.carried, self.was_masked) = (digits, hidden > 0);
+            }
             for group in run {
                 if hidden > 0 {
                     masked += &text[copied..words[group.words.start].span.start];
@@ -192,14 +220,33 @@ impl Masker {
                     (copied, hidden) = (words[group.words.end - 1].span.end, hidden - stars);
                 }
             }
-            let is_last = are_carriers(&words[run[run.len() - 1].words.end..]);
-            self.carried = if is_last { before + own } else { 0 };
         }
         masked + &text[copied..]
     }
 }
 
+/// Whether these digits may be the first of a card. `lead` is what the line says before them, and `is_last` that nothing follows.
+fn may_begin_card(digits: &str, lead: &str, is_last: bool) -> bool {
+    let named_at = |names: &str| {
+        names.split('|').filter_map(|name| Some(lead.rfind(name)? + name.len())).max()
+    };
+    let (card, other) = (named_at(CARD_NAMES), named_at(OTHER_NUMBERS));
+    if !CARD_PREFIXES.split(' ').any(|prefix| digits.starts_with(prefix))
+        || other.is_some() && other >= card
+    {
+        return false;
+    }
+    match digits.len() {
+        _ if card.is_some() && is_last => true,
+        ..4 => false,
+        _ if card.is_some() => true,
+        // Phone numbers. Cards are read in groups of four.
+        7 | 10 | 11 => false,
+        length => is_last || length >= 8,
+    }
+}
+
 /// Masks the lines of a finished transcript, where a number can be followed from line to line. No line has a line break.
 pub fn mask_lines(lines: &[&str]) -> Vec<String> {
-    Masker::default().mask(&lines.join("\n")).split('\n').map(str::to_owned).collect()
+    Masker::of_answers().mask(&lines.join("\n")).split('\n').map(str::to_owned).collect()
 }

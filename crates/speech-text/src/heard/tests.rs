@@ -175,8 +175,29 @@ fn card_numbers_are_masked_and_phone_numbers_are_not() {
 fn a_card_number_is_followed_from_line_to_line() {
     let lines = ["It is 4111", "2222", "3333", "4444."];
     let mut live = Masker::default();
-    assert_eq!(lines.map(|line| live.mask(line)), ["It is 4111", "2222", "****", "****."]);
+    assert_eq!(lines.map(|line| live.mask(line)), ["It is ****", "****", "****", "****."]);
+    let mut answers = Masker::of_answers();
+    assert_eq!(lines.map(|line| answers.mask(line)), ["It is 4111", "2222", "****", "****."]);
     assert_eq!(mask_lines(&lines), ["It is ****", "****", "****", "4444."]);
+}
+
+#[test]
+fn a_live_line_shows_other_numbers_but_not_the_beginning_of_a_card() {
+    let mask = |text| Masker::default().mask(text);
+    assert_eq!(mask("4111 2222, hold on"), "**** ****, hold on");
+    assert_eq!(mask("My card number is 41"), "My card number is **");
+    assert_eq!(mask("卡号是六二二二"), "卡号是****");
+    for text in [
+        "My order is 4729",
+        "订单号是4729",
+        "415 555 0100",
+        "It is 350",
+        "In 2027",
+        "一三八零",
+        "ETC卡号4701",
+    ] {
+        assert_eq!(mask(text), text);
+    }
 }
 
 #[test]

@@ -4,9 +4,7 @@ import { Input } from "antd";
 
 import { useCommand, useText } from "../context";
 import { useKept } from "../kept";
-
-/** A note has 1,024 bytes, and a Chinese character three. */
-const LETTERS_MAX = 340;
+import { isTooLong } from "../notes";
 
 /** It is sent when the box is left, and so before the transfer that is clicked next. */
 export function Handover({ call }: { call: string }) {
@@ -17,5 +15,5 @@ export function Handover({ call }: { call: string }) {
   const send = () => {
     if (note !== sent) void does({ do: "leave-note", call, note }).then((isDone) => isDone && setSent(note));
   };
-  return <Input aria-label={t("handover")} placeholder={t("handover")} maxLength={LETTERS_MAX} value={note} onChange={(event) => setNote(event.target.value)} onBlur={send} onPressEnter={send} />;
+  return <Input aria-label={t("handover")} placeholder={t("handover")} status={isTooLong(note) ? "error" : ""} value={note} onChange={(event) => setNote(event.target.value)} onBlur={send} onPressEnter={send} />;
 }

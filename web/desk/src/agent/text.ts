@@ -75,6 +75,7 @@ export const agent = {
   noCallsToday: ["No calls today.", "今天还没有通话。"],
   noPhoneNoCalls: ["You cannot receive calls: no phone or headset is connected.", "未连接话机或耳机，无法接听来电。"],
   noteKept: ["Saved", "已保存"],
+  noteTooLong: ["Too long: only the first 4,000 characters are saved.", "内容过长：只保存前 4,000 个字符。"],
   noteWritten: ["Not saved yet", "尚未保存"],
   takesNoCalls: ["To receive calls, set your status to Ready in the bar above.", "如需接听来电，请在顶部电话条中将状态设为“空闲”。"],
   throwAway: ["Discard", "放弃"],

@@ -7,7 +7,7 @@ import { useDesk, useFloor, useText } from "../context";
 import { useShown } from "../desk";
 import type { Call } from "../floor";
 import { Guarded, preloaded } from "../frame/guarded";
-import { isOpen } from "../notes";
+import { isOpen, isTooLong } from "../notes";
 import { Sheet } from "../parts";
 import { copy } from "../plain-http";
 import { isAtLeast } from "../rights";
@@ -49,11 +49,11 @@ export function CallNotes({ call, takesFocus }: { call: Call; takesFocus?: boole
         <Input aria-label={t("disposition")} placeholder={t("dispositionAsk")} style={{ marginBottom: 16 }} maxLength={200} value={note.result} onChange={(event) => choose(event.target.value)} />
       )}
       <Input.TextArea
-        ref={field} aria-label={t("note")} aria-keyshortcuts="Alt+J" placeholder={t("noteWithKey")} autoSize={{ minRows: 3, maxRows: 12 }} maxLength={1_000} value={note.text}
+        ref={field} aria-label={t("note")} aria-keyshortcuts="Alt+J" placeholder={t("noteWithKey")} autoSize={{ minRows: 3, maxRows: 12 }} status={isTooLong(note.text) ? "error" : ""} value={note.text}
         onChange={(event) => desk.notes.write(call, { text: event.target.value })} onBlur={() => void desk.notes.save()}
       />
       <div className="row desk-saved">
-        <span className="soft small" role="status">{(note.text || note.result) && t(isOpen(note) ? "noteWritten" : "noteKept")}</span>
+        <span className="soft small" role="status">{(note.text || note.result) && t(isTooLong(note.text) ? "noteTooLong" : isOpen(note) ? "noteWritten" : "noteKept")}</span>
         {mayOptOut && <Guarded key={call.id}><OptOut call={call.id} /></Guarded>}
       </div>
       <Guarded key={call.id}><Summary call={call.id} note={note.text} setNote={(text) => (desk.notes.write(call, { text }), void desk.notes.save())} /></Guarded>

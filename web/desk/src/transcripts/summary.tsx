@@ -9,13 +9,12 @@ import type { Http } from "tandem-client";
 import { useDesk, useFloor, useText } from "../context";
 import { wrong } from "../desk";
 import { useKept } from "../kept";
+import { isTooLong } from "../notes";
 import { useGet } from "../query";
 import { isAbout, pathOf, useTranscript } from "./api";
 import { appended, confirmedSummary } from "./confirmed";
 import { Sources } from "./sources";
 
-/** The server's limit for a note. */
-const NOTE_BYTES_MAX = 1_024;
 /** The node waits 30 seconds for the model. */
 const PROSE_WITHIN_MS = 40_000;
 
@@ -58,7 +57,7 @@ function Proposal(props: Props & { transcript: Http.Transcript; close: () => voi
 
   function confirm(text: string): void {
     const whole = appended(note, text);
-    if (new TextEncoder().encode(whole).length > NOTE_BYTES_MAX) {
+    if (isTooLong(whole)) {
       setError(t("summaryNoRoom"));
       return;
     }

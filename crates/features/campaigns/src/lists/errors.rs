@@ -38,7 +38,7 @@ tandem_protocol::errors! {
     pub(super) lead_without_number(): BadRequest, "there is no telephone number", "没有电话号码";
     pub(super) lead_number_forbidden(phone): BadRequest, "{phone} is on the do-not-call list", "{phone} 在禁呼名单中";
     pub(super) lead_too_many_numbers(limit): BadRequest, "a lead has at most {limit} numbers", "每条名单最多 {limit} 个号码";
-    pub(super) lead_text_too_long(name, limit): BadRequest, "`{name}` is longer than {limit} bytes", "`{name}` 超过 {limit} 字节";
+    pub(super) lead_text_too_long(name, limit): BadRequest, "`{name}` is longer than {limit} characters", "`{name}` 超过 {limit} 个字符";
     pub(super) lead_zone_unknown(text): BadRequest,
         "{text:?} is not a time zone such as America/Chicago", "“{text}”不是时区名称（如 Asia/Shanghai）";
 }

@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::flow::VALUE_BYTES_MAX;
 use tandem_center::numbering::Numbering;
 use tandem_protocol::error::ErrorBody;
 use tandem_sheets::cells::is_placeholder;
@@ -32,6 +31,9 @@ pub(super) const FIELDS_MAX: usize = 40;
 
 /// Bytes of a job's input, which this node holds in memory. A larger list is refused.
 const INPUT_BYTES_MAX: usize = 384 << 20;
+
+/// Characters of each text of a lead. A row with a longer one is reported.
+const TEXT_CHARACTERS_MAX: usize = 1_024;
 
 /// Leads that a report shows.
 pub(super) const FIRST: usize = 10;
@@ -565,7 +567,7 @@ pub(super) fn check_sizes(lead: &LeadBody) -> Result<(), ErrorBody> {
         ("reference", lead.reference.as_ref()),
     ];
     let fields = lead.fields.iter().map(|(name, text)| (name.as_str(), Some(text)));
-    let is_long = |text: &String| text.len() > VALUE_BYTES_MAX;
+    let is_long = |text: &String| text.chars().count() > TEXT_CHARACTERS_MAX;
     let long = own.into_iter().chain(fields).find(|(_, text)| text.is_some_and(is_long));
-    long.map_or(Ok(()), |(name, _)| Err(errors::lead_text_too_long(name, VALUE_BYTES_MAX)))
+    long.map_or(Ok(()), |(name, _)| Err(errors::lead_text_too_long(name, TEXT_CHARACTERS_MAX)))
 }

@@ -1,7 +1,7 @@
 //! Finds the values of secret slots in a message, before the log.
 
 use tandem_center::flow::{
-    BotInput, DIGITS_MAX, Expected, Flow, SlotKind, Utterance, Variables, secret,
+    BotInput, DIGITS_MAX, Expected, Flow, Position, SlotKind, Utterance, Variables, secret,
 };
 use tandem_dialogue::steering_words;
 use tandem_store::words::narrow;
@@ -9,6 +9,7 @@ use tandem_understanding::cues::mentions;
 use tandem_understanding::values::{Context, Date, Field, Kind, extract, mask_secrets};
 
 use crate::command::{Received, SecretAnswer};
+use crate::secret_input::cards::{Group, numbers};
 use crate::secret_input::{has_number, mask};
 
 /// Fewer digits in words are ordinary language: "one moment", 等一下.
@@ -24,6 +25,50 @@ pub(crate) fn mask_volunteered(flow: &Flow, message: &mut Received) {
         let masked = masked(flow, text);
         if masked != *text {
             (*text, message.html) = (masked, None);
+        }
+    }
+}
+
+/// Masks a code that is typed beside a card's number, as in "4701 1234", or instead of a number that has another length.
+pub(crate) fn mask_misplaced(flow: &Flow, position: Option<&Position>, message: &mut Received) {
+    let text = &message.text;
+    let fits = |lengths: &[(u16, u16)], digits: usize| {
+        let is_within =
+            |(min, max): &(u16, u16)| (usize::from(*min)..=usize::from(*max)).contains(&digits);
+        digits >= secret::DIGITS_MIN && lengths.iter().any(is_within)
+    };
+    let (of_codes, of_others) = (flow.number_lengths(true), flow.number_lengths(false));
+    let length = |groups: &[Group]| groups.iter().map(|group| group.digits.len()).sum::<usize>();
+    let mut codes = Vec::new();
+    for number in numbers(text) {
+        let is_pair = |code: &Group, rest: &[Group]| {
+            // More groups are one number, unless that would be too long.
+            (rest.len() == 1 || !fits(&of_others, length(&number)))
+                && fits(&of_codes, code.digits.len())
+                && fits(&of_others, length(rest))
+        };
+        let is_instead = |at: &Position| flow.is_misplaced_secret(at, length(&number));
+        let code = match &number[..] {
+            [code] if position.is_some_and(is_instead) => code,
+            [rest @ .., code] if is_pair(code, rest) => code,
+            [code, rest @ ..] if is_pair(code, rest) => code,
+            _ => continue,
+        };
+        // The decimals of an amount.
+        if !text[..code.span.start].ends_with('.') {
+            codes.push((code.span.clone(), code.digits.clone()));
+        }
+    }
+    if codes.is_empty() {
+        return;
+    }
+    let others = fields(flow, false);
+    let mut kept = extract(text, &others, context(None)).found;
+    kept.retain(|of| matches!(others[of.field].kind, Kind::Date | Kind::Phone | Kind::Amount));
+    for (span, digits) in codes.into_iter().rev() {
+        if !kept.iter().any(|of| of.value.as_ref().is_ok_and(|value| value.contains(&digits))) {
+            message.text.replace_range(span, secret::MASK);
+            message.html = None;
         }
     }
 }
@@ -172,7 +217,7 @@ fn fields(flow: &Flow, are_secret: bool) -> Vec<Field> {
     fields
 }
 
-fn field(kind: Kind, names: Vec<String>) -> Field {
+pub(crate) fn field(kind: Kind, names: Vec<String>) -> Field {
     Field {
         kind,
         names,
@@ -212,6 +257,28 @@ mod tests {
             assert_eq!(screened(&expected, text).text, logged);
         }
         assert_eq!(screened(&Expected::default(), "No, 4702.").text, "No, 4702.");
+    }
+
+    #[test]
+    fn a_code_beside_a_card_number_is_masked() {
+        let flow = include_str!("../../../../../config/solutions/etc/flows/main.toml");
+        let flow = Flow::parse("main", flow).unwrap();
+        for (text, logged) in [
+            ("4701 1234", "4701 ••••"),
+            ("balance of card 4701, 1234", "balance of card 4701, ••••"),
+            ("卡号4701，1234", "卡号4701，••••"),
+            ("1234 44012345678901234567", "•••• 44012345678901234567"),
+            ("4401 2345 6789 0123 4567 1234", "4401 2345 6789 0123 4567 ••••"),
+            ("4401 2345 6789 0123 4567", "4401 2345 6789 0123 4567"),
+            ("4701, no, 4702", "4701, no, 4702"),
+            ("card 4701, 1200 yuan", "card 4701, 1200 yuan"),
+            ("card 4701 2027-01-03", "card 4701 2027-01-03"),
+            ("138 0013 8000", "138 0013 8000"),
+        ] {
+            let mut message = Received { text: text.to_owned(), ..Received::default() };
+            mask_misplaced(&flow, None, &mut message);
+            assert_eq!(message.text, logged);
+        }
     }
 
     #[test]

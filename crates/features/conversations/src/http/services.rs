@@ -74,7 +74,7 @@ impl FormSubmission {
         check(&text, &files)?;
         let [name, phone] =
             [name, phone].map(|typed| Some(typed).filter(|typed| !typed.is_empty()));
-        let message = Received {
+        let mut message = Received {
             id: format!("{} {digest}", api.backend.now().0 / 86_400_000),
             from: email.to_lowercase(),
             who: Writer { name, phone, ..Writer::default() },
@@ -83,6 +83,8 @@ impl FormSubmission {
             files,
             ..Received::default()
         };
+        // A form answers no flow's question.
+        crate::secret_input::screen(None, channel, &mut message).await?;
         let entry = ConversationCommand::Hear {
             channel: channel.to_owned(),
             news: vec![ChannelEvent::Message(Box::new(message))],

@@ -288,11 +288,8 @@ async fn write(
         require_attachable(&api, (&channel, &address), &files).await?;
         let mut message =
             Received { id, from: address.clone(), account, text, files, ..Received::default() };
-        if let Some(node) =
-            api.backend.running().filter(|node| crate::secret_input::is_in_use(node))
-        {
-            crate::secret_input::conceal(&node, &channel, &mut message).await?;
-        }
+        let node = api.backend.running();
+        crate::secret_input::screen(node.as_deref(), &channel, &mut message).await?;
         let entry = ConversationCommand::Hear {
             channel: channel.clone(),
             news: vec![ChannelEvent::Message(Box::new(message))],

@@ -11,6 +11,7 @@ use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
 use anyhow::Context as _;
+use tandem_center::flow::Limit;
 use tandem_channels::{
     Adapter, Answer, Attachment, Envelope, Heard, Inbox, Incoming, Later, Push, Secrets,
 };
@@ -25,6 +26,7 @@ use self::serving::{CHECK_TIMEOUT, Link, serve_one};
 use crate::channel_status::Health;
 use crate::command::{ChannelEvent, ConversationCommand, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
 use crate::conversation::{MessageFile, Writer};
+use crate::secret_input;
 use crate::{Conversations, setup};
 
 /// Bytes of a mail's HTML that are shown. More is attached as a file: an entry has a megabyte.
@@ -178,7 +180,7 @@ impl Inbox for Log {
                 cursor,
             };
             let (mut news, mut bytes) = (Vec::new(), 0);
-            let has_secrets = crate::secret_input::is_in_use(&node);
+            let has_secrets = secret_input::is_in_use(&node);
             for one in heard {
                 // Whether a message is secret depends on those before it.
                 let is_next_answer =
@@ -190,13 +192,11 @@ impl Inbox for Log {
                 let one = match one {
                     Heard::Message(message) => {
                         let mut message = received(&node, *message).await?;
-                        if has_secrets {
-                            crate::secret_input::conceal(&node, &self.channel, &mut message)
-                                .await?;
-                        }
+                        secret_input::screen(Some(&node), &self.channel, &mut message).await?;
                         ChannelEvent::Message(Box::new(message))
                     }
-                    Heard::Receipt { id, delivery, detail } => {
+                    Heard::Receipt { id, delivery, mut detail } => {
+                        secret_input::links::remove(&mut detail);
                         ChannelEvent::Receipt { id: line(&id), delivery, detail: line(&detail) }
                     }
                 };
@@ -222,9 +222,12 @@ impl Inbox for Log {
     }
 }
 
+/// Characters of a subject, a name or an id.
+const LINE_CHARACTERS_MAX: usize = 300;
+
 /// What is longer names nobody and nothing.
 fn line(text: &str) -> String {
-    text.chars().take(300).collect()
+    text.chars().take(LINE_CHARACTERS_MAX).collect()
 }
 
 /// The recipients of a mail, without its sender, our mailboxes and the group that passed it on.
@@ -244,7 +247,7 @@ fn others(node: &Node, envelope: &Envelope, sender: &str) -> Vec<String> {
 
 /// Stores the files of a message, with whatever of it is too long for an entry among them.
 async fn received(node: &Node, mut message: Incoming) -> anyhow::Result<Received> {
-    super::secret_mail::remove_secrets(&mut message);
+    secret_input::links::remove_from_message(&mut message);
     let text: String = message.text.chars().take(TEXT_CHARACTERS_MAX).collect();
     let long_text = (text.len() < message.text.len()).then_some(("message.txt", message.text));
     let quoted: String = message.quoted.chars().take(TEXT_CHARACTERS_MAX).collect();
@@ -252,11 +255,9 @@ async fn received(node: &Node, mut message: Incoming) -> anyhow::Result<Received
         (quoted.len() < message.quoted.len()).then_some(("quoted.txt", message.quoted));
     let long_html =
         message.html.take_if(|html| html.len() > HTML_BYTES_MAX).map(|html| ("message.html", html));
-    let long = long_text
-        .into_iter()
-        .chain(long_quoted)
-        .chain(long_html)
-        .map(|(name, of)| Attachment { name: name.to_owned(), content: of.into() });
+    let long = long_text.into_iter().chain(long_quoted).chain(long_html).map(|(name, of)| {
+        Attachment { name: name.to_owned(), content: secret_input::cards::masked(&of).into() }
+    });
     let mut files = Vec::new();
     for Attachment { name, content } in long
         .chain(message.files)
@@ -274,7 +275,7 @@ async fn received(node: &Node, mut message: Incoming) -> anyhow::Result<Received
         id: message.id.map_or_else(|| format!("{:032x}", rand::random::<u128>()), |id| line(&id)),
         from: line(&message.from),
         who: Writer { name: Some(line(&message.name)), ..Writer::default() },
-        subject: line(&message.subject),
+        subject: Limit::Characters(LINE_CHARACTERS_MAX).shortened(&message.subject),
         text,
         html: message.html,
         files,

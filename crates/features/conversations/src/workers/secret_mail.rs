@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_channels::{Incoming, Outgoing, Sent};
-use tandem_http::feature::{LINK_SECRET_PREFIX, SecretMail};
+use tandem_channels::{Outgoing, Sent};
+use tandem_http::feature::SecretMail;
 use tandem_node::node::Node;
 
 use super::channels::adapter;
@@ -38,35 +38,4 @@ pub(crate) fn send(
             | Sent::Unknown(why) => Err(format!("{channel}: {why}")),
         }
     })
-}
-
-/// A reply quotes the link, and lands in the shared inbox.
-pub(super) fn remove_secrets(message: &mut Incoming) {
-    for text in [&mut message.text, &mut message.quoted].into_iter().chain(&mut message.html) {
-        if let Some((start, rest)) = text.split_once(LINK_SECRET_PREFIX) {
-            let rest = rest
-                .split(LINK_SECRET_PREFIX)
-                .map(|part| part.trim_start_matches(|of: char| of.is_ascii_hexdigit()));
-            *text = Vec::from_iter([start].into_iter().chain(rest)).join("…");
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_reply_loses_the_secret_of_its_link() {
-        let mut reply = Incoming {
-            quoted: "> /ana.tdmlink09af\n> Bye".into(),
-            html: Some("<a href='/ana.tdmlink09af'>ana.tdmlink09af</a>".into()),
-            ..Incoming::default()
-        };
-        remove_secrets(&mut reply);
-        assert_eq!(
-            [reply.quoted, reply.html.unwrap()],
-            ["> /ana.…\n> Bye", "<a href='/ana.…'>ana.…</a>"]
-        );
-    }
 }

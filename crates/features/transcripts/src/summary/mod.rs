@@ -14,7 +14,10 @@ use tandem_center::{Cdr, Direction};
 pub(crate) use self::quoted::quoted;
 use crate::transcript::{Line, clock};
 
-/// A note has 1,024 bytes.
+/// Characters of a model's summary. A longer one is refused.
+pub(crate) const CHARS_MAX: usize = 1_000;
+
+/// Quotations are chosen to fit into this. Bytes give about the same reading time in both languages.
 pub(crate) const BYTES_MAX: usize = 1_000;
 
 /// A longer quotation ends in an ellipsis.

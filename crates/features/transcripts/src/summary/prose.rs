@@ -9,7 +9,7 @@ use tandem_protocol::error::ErrorBody;
 use tandem_store::words::{is_dense, squeezed};
 
 use super::words::{figures, has_any, terms, written_figures};
-use super::{BYTES_MAX, Point, PointKind, Summary, SummaryLanguage};
+use super::{CHARS_MAX, Point, PointKind, Summary, SummaryLanguage};
 use crate::errors;
 use crate::transcript::{Line, Speaker};
 
@@ -67,8 +67,8 @@ pub(crate) fn checked(
         }
         let text = with_true_quotations(&text, lines)?;
         summary.points.push(Point { kind, lines: sources(&text, cited, lines)?, text });
-        if summary.text().len() > BYTES_MAX {
-            return Err(errors::summary_too_long(BYTES_MAX));
+        if summary.text().chars().count() > CHARS_MAX {
+            return Err(errors::summary_too_long(CHARS_MAX));
         }
     }
     if summary.points.iter().all(|point| point.lines.is_empty()) {

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::*;
 use crate::summary::SummaryLanguage::{self, En, Zh};
-use crate::summary::{BYTES_MAX, Summary, facts, prose, quoted};
+use crate::summary::{BYTES_MAX, CHARS_MAX, Summary, facts, prose, quoted};
 use crate::transcript::Speaker::{Agent, Customer};
 
 fn empty(facts: &str, language: SummaryLanguage) -> Summary {
@@ -115,7 +115,7 @@ fn prose_needs_lines_but_no_exact_quotation() {
         ("Agreed: “a full refund” [5]", "summary-not-in-transcript"),
         ("Request: Order 48231 is faulty. [4]", "summary-not-in-transcript"),
         ("The customer has a problem. [0]", "summary-without-quotation"),
-        (&format!("It leaks{}", "!".repeat(BYTES_MAX)), "summary-too-long"),
+        (&format!("It leaks{}", "!".repeat(CHARS_MAX)), "summary-too-long"),
     ] {
         assert_eq!(checked(answer, &kettle()), expected);
     }
