@@ -102,7 +102,7 @@ impl<'a> Turn<'a> {
                 values.chain(slot.optional.then(|| of(words::SKIP, Command::Skip))).collect()
             }
             Pending::Helped(_) => vec![of(words::SOLVED, Command::Yes)],
-            Pending::Offer(_) | Pending::Sms(_) | Pending::ReadOn(..) => {
+            Pending::Offer(_) | Pending::Sms(_) | Pending::ReadOn(..) | Pending::Danger(_) => {
                 vec![of(words::YES, Command::Yes), of(words::NO, Command::No)]
             }
         };
@@ -215,6 +215,7 @@ impl<'a> Turn<'a> {
             Pending::Helped(_) => self.say(words::HELPED),
             Pending::Sms(_) => self.say(words::OFFER_SMS),
             Pending::ReadOn(..) => self.say(words::READ_ON),
+            Pending::Danger(_) => self.say(words::ANY_DANGER),
         }
     }
 
@@ -274,6 +275,7 @@ impl<'a> Turn<'a> {
             | Pending::Offer(_)
             | Pending::Helped(_)
             | Pending::Sms(_)
+            | Pending::Danger(_)
             | Pending::ReadOn(..) => words::AGREEING,
         };
         let mut phrases = Vec::new();

@@ -7,12 +7,13 @@ use tandem_center::flow::{
     BOT_LANGUAGE, BotInput, BotStep, Flow, ReplyStep, SlotKind, Step, Task, Variables, Wording,
 };
 use tandem_understanding::classifier::Classifier;
+use tandem_understanding::danger::Detector;
 use tandem_understanding::values::mask_secrets;
 
 use crate::turn::{Turn, language_of_tag};
 use crate::{Outcome, Situation, TaskMatch, slots, words};
 
-/// Making one trains its classifier, so keep it for as long as the flow stays the same.
+/// Making one trains its classifiers, so keep it for as long as the flow stays the same.
 #[derive(Debug)]
 pub struct Bot {
     flow: Arc<Flow>,
@@ -20,6 +21,7 @@ pub struct Bot {
     /// In the order of the step's tasks. A title counts as an example.
     examples: Vec<Vec<String>>,
     classifier: Classifier,
+    pub(crate) danger: Detector,
 }
 
 impl Bot {
@@ -32,7 +34,10 @@ impl Bot {
         };
         let examples: Vec<Vec<String>> =
             step.tasks.iter().map(|id| flow.task(id).map(of_task)).collect::<Option<_>>()?;
-        Some(Self { classifier: Classifier::train(&examples), flow, step, examples })
+        let ordinary = step.tasks.iter().filter_map(|id| flow.task(id)).filter(|of| !of.urgent);
+        let danger =
+            Detector::with_ordinary(ordinary.flat_map(|of| &of.examples).map(String::as_str));
+        Some(Self { classifier: Classifier::train(&examples), danger, flow, step, examples })
     }
 
     /// The reaction to an input. The same input in the same situation gets the same one.

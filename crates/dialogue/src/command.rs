@@ -39,6 +39,8 @@ pub(crate) enum Command {
     Restart,
     Person,
     Emergency,
+    /// The message may report an emergency.
+    AskAboutDanger,
     Silence,
     Nothing,
 }
@@ -66,6 +68,7 @@ impl Command {
             Self::Restart => "restart",
             Self::Person => "person",
             Self::Emergency => "emergency",
+            Self::AskAboutDanger => "danger",
             Self::Silence => "silence",
             Self::Nothing => "nothing",
         }

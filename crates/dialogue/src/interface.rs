@@ -100,7 +100,7 @@ pub enum Feedback {
 #[schemars(rename = "BotExplanation")]
 pub struct Explanation {
     /// What the input was taken for: `start`, `set`, `misfit`, `change`, `skip`, `answer`, `suggest`, `choose`, `yes`, `no`, `repeat`,
-    /// `cancel`, `wait`, `greeting`, `thanks`, `goodbye`, `restart`, `person`, `emergency`, `silence` or `nothing`.
+    /// `cancel`, `wait`, `greeting`, `thanks`, `goodbye`, `restart`, `person`, `emergency`, `danger` (perhaps an emergency), `silence` or `nothing`.
     pub commands: Vec<String>,
     /// The nearest tasks, the best first.
     pub tasks: Vec<TaskMatch>,

@@ -74,6 +74,7 @@ impl Turn<'_> {
                 self.state.is_urgent = true;
                 self.leave(Then::Person);
             }
+            Command::AskAboutDanger => self.ask_about_danger(),
             Command::Silence => self.silence(),
             Command::Nothing => self.nothing(),
         }
@@ -209,6 +210,7 @@ impl Turn<'_> {
             | Pending::Rephrase
             | Pending::Which(_)
             | Pending::Start(_)
+            | Pending::Danger(_)
             | Pending::Slot(_) => self.ask_the_same(),
         }
     }
@@ -233,7 +235,7 @@ impl Turn<'_> {
             }
             Pending::AnythingElse => self.done(),
             Pending::Sms(article) => self.asks = Some(Pending::ReadOn(article, 2)),
-            Pending::Request(_) => self.ask_the_same(),
+            Pending::Request(_) | Pending::Danger(_) => self.ask_the_same(),
             Pending::Which(_)
             | Pending::Start(_)
             | Pending::Change

@@ -85,6 +85,18 @@ pub(crate) enum Pending {
     Sms(i64),
     /// Whether to read this part of an article.
     ReadOn(i64, usize),
+    /// Whether anybody is in danger. A release that cannot read this hands the customer to a person.
+    Danger(Box<Interruption>),
+}
+
+/// A message that waits for the answer whether anybody is in danger.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Interruption {
+    pub(crate) text: String,
+    /// The question that the message answered.
+    pub(crate) pending: Pending,
+    /// Whether the bot has asked twice.
+    pub(crate) is_repeated: bool,
 }
 
 /// A task or an article that the customer can choose.

@@ -6,7 +6,8 @@ use tandem_center::flow::{
     BOT_LANGUAGE, BOT_STATE_BYTES_MAX, BotInput, BotTurn, Slot, SlotKind, Task, TaskAttempt, Then,
     Wording, secret,
 };
-use tandem_understanding::cues::{language_of, ordinal};
+use tandem_understanding::cues::{Cues, language_of, ordinal};
+use tandem_understanding::danger::Danger;
 
 use crate::command::Command;
 use crate::state::{Frame, Pending, State};
@@ -36,6 +37,11 @@ pub(crate) struct Turn<'a> {
     /// The customer's words.
     pub(crate) text: String,
     pub(crate) is_question: bool,
+    pub(crate) danger: Danger,
+    /// The urgent tasks whose hazard the customer denies.
+    pub(crate) denied_tasks: Vec<String>,
+    /// Whether the words are those of an earlier input, which the question about danger had put aside.
+    pub(crate) is_resumed: bool,
     /// Whether the customer may have meant a person, and is therefore told how to get one.
     pub(crate) offers_person: bool,
     pub(crate) keys_only: bool,
@@ -78,6 +84,9 @@ impl<'a> Turn<'a> {
             state,
             text: String::new(),
             is_question: false,
+            danger: Danger::Absent,
+            denied_tasks: Vec::new(),
+            is_resumed: false,
             offers_person: false,
             is_retry: false,
             lines: Vec::new(),
@@ -113,7 +122,9 @@ impl<'a> Turn<'a> {
         {
             commands = vec![Command::Greeting];
         }
-        let is_unsure = !self.text.is_empty() && commands.iter().any(Command::is_unsure);
+        // A language model would be given this input, which is only the "no".
+        let is_unsure =
+            !self.text.is_empty() && !self.is_resumed && commands.iter().any(Command::is_unsure);
         self.why.commands = commands.iter().map(|of| of.name().to_owned()).collect();
         if *input != BotInput::Silence {
             self.state.silences = 0;
@@ -140,6 +151,12 @@ impl<'a> Turn<'a> {
                 self.hear(text.strip_suffix(&suffix).unwrap_or(text));
                 self.understand(phrase.as_deref(), digits.as_deref())
             }
+            BotInput::Keys { digits } if self.has_asked_about_danger() => {
+                self.answer_about_danger(&Cues::default(), digits)
+            }
+            BotInput::Silence if self.has_asked_about_danger() => {
+                self.answer_about_danger(&Cues::default(), "")
+            }
             BotInput::Keys { digits } => self.understand_keys(digits),
             BotInput::Secret { token } => vec![self.take_secret(token)],
             BotInput::Silence => vec![Command::Silence],
@@ -162,15 +179,16 @@ impl<'a> Turn<'a> {
         }
     }
 
-    fn hear(&mut self, text: &str) {
+    pub(crate) fn hear(&mut self, text: &str) {
         self.text = self.bot.masked(&cut(text.trim(), INPUT_CHARS_MAX));
         // Recognition guesses the punctuation, and a rising voice makes no answer a question.
         if self.situation.is_voice && self.asked_slot().is_some() {
             self.text.retain(|of| !"?？".contains(of));
         }
         // An address or a short "cancel" in the other language does not change that of a task.
-        let is_detail =
-            self.asked_slot().is_some() || !self.state.stack.is_empty() && weight(&self.text) < 8;
+        let is_detail = self.asked_slot().is_some()
+            || self.has_asked_about_danger()
+            || !self.state.stack.is_empty() && weight(&self.text) < 8;
         if !self.situation.is_voice && !is_detail {
             self.language = language_of(&self.text).unwrap_or(self.language);
         }
@@ -196,7 +214,7 @@ impl<'a> Turn<'a> {
             )
         });
         // A customer who begins with a request is not asked for one.
-        if commands.is_empty() || !self.bot.has_tasks() {
+        if commands.is_empty() || !self.bot.has_tasks() && self.danger == Danger::Absent {
             self.line(self.render(&self.bot.step.greeting));
         }
         if commands.is_empty() {
@@ -217,6 +235,9 @@ impl<'a> Turn<'a> {
             self.state.stack.clear();
         }
         let history = self.state.history.clone();
+        let is_served = self.state.stack.is_empty()
+            && !self.state.has_open_request
+            && !self.has_asked_about_danger();
         self.remember_turn();
         self.language.clone_into(&mut self.state.language);
         self.set.insert(BOT_LANGUAGE.to_owned(), self.language.to_owned());
@@ -237,7 +258,7 @@ impl<'a> Turn<'a> {
             feedback: self.feedback,
             question: self.state.question,
             has_helped: self.state.helped > 0,
-            is_served: self.state.stack.is_empty() && !self.state.has_open_request,
+            is_served,
             sms: self.sms,
             is_unsure,
             history,

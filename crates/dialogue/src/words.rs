@@ -57,6 +57,8 @@ pub(crate) const EMERGENCY: Words = [
     "If anybody is in danger, call the emergency services now.",
     "如有人身危险，请立即拨打紧急电话。",
 ];
+pub(crate) const ANY_DANGER: Words =
+    ["Is anybody in danger right now?", "请问现在是否有人处于危险中？"];
 pub(crate) const MASKED: Words = [
     "I have hidden that number, because it might be your code.",
     "这个数字可能是您的密码，已为您隐藏。",
@@ -130,6 +132,7 @@ pub(crate) const SENTENCES: &[Words] = &[
     TOO_LATE,
     HANDING_OVER,
     EMERGENCY,
+    ANY_DANGER,
     NEEDED,
     USE_KEYS,
     OR_KEYS,

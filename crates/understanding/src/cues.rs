@@ -30,8 +30,6 @@ pub struct Cues {
     pub hints_at_person: bool,
     /// The same, with a clearer word than "someone".
     pub names_staff: bool,
-    /// Reports danger to life.
-    pub emergency: bool,
     /// Agrees, without doubt or hesitation. It is a confirmation only if `rest` is empty.
     pub yes: bool,
     /// Only acknowledges, or puts a decision off: "I see", 好吧我再想想. Such a yes confirms nothing.
@@ -114,7 +112,6 @@ impl Cues {
             person,
             hints_at_person: requests.is_empty() && person::is_hinted_at(&said),
             names_staff: requests.is_empty() && person::names_staff(&said),
-            emergency: person::is_emergency(&said),
             yes: (has(YES) || nods) && !hesitates,
             hedges: said.has(0..said.len(), HEDGES),
             no: has(NO) && !stays,

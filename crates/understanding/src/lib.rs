@@ -1,10 +1,11 @@
-//! Reads a customer's sentence, in English or Chinese, without a model and without I/O.
+//! Reads a customer's sentence, in English or Chinese, without a language model and without I/O.
 //!
-//! [`classifier`] finds the task, [`values`] its details, and [`cues`] the words that steer a conversation. All of it runs before
-//! the log, so it may change in any release.
+//! [`classifier`] finds the task, [`values`] its details, [`cues`] the words that steer a conversation, and [`danger`] an emergency.
+//! All of it runs before the log, so it may change in any release.
 
 pub mod classifier;
 pub mod cues;
+pub mod danger;
 mod numerals;
 mod sentence;
 pub mod synonyms;

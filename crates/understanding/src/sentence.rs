@@ -282,7 +282,7 @@ fn narrow(c: char) -> char {
 }
 
 /// Pinyin without its tone. Many speakers do not tell "-in" from "-ing".
-fn sound(word: &str) -> Option<&'static str> {
+pub(crate) fn sound(word: &str) -> Option<&'static str> {
     let pinyin = word.chars().next()?.to_pinyin()?.with_tone_num_end();
     let sound = pinyin.trim_end_matches(|c: char| c.is_ascii_digit());
     Some(

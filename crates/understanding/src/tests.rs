@@ -31,6 +31,7 @@ fn check(text: &str, fields: &[Field], context: Context) {
     assert!(text.contains(&cues.rest) && !(cues.yes && (cues.no || cues.cancel)), "{text}");
     let _ = (
         ordinal(text),
+        crate::danger::without_denials(text),
         language_of(text),
         mentions(text, "卡号", true),
         mask_secrets(text, fields),

@@ -49,7 +49,7 @@ impl Library for Articles {
 #[derive(Clone)]
 pub(super) struct Customer {
     flow: Arc<Flow>,
-    bot: Arc<Bot>,
+    pub(super) bot: Arc<Bot>,
     is_voice: bool,
     pub(super) variables: Variables,
     pub(super) next: Next,

@@ -1,6 +1,7 @@
 //! Whole dialogues. Today is Tuesday, 5 January 2027.
 
 mod customer;
+mod danger;
 
 use tandem_center::flow::{BOT_STATE_BYTES_MAX, Next, TaskStatus};
 

@@ -114,7 +114,7 @@ impl Turn<'_> {
 
     /// Whether the sentence asks for this task even without its values.
     fn has_request_besides(&self, extracted: &Extracted, task: Option<&str>) -> bool {
-        let rest = self.bot.rank(&extracted.rest, self.situation.is_voice);
+        let rest = self.rank(&extracted.rest);
         task.is_some_and(|task| {
             self.has_keyword(task)
                 || weight(&extracted.rest) > SHORT + 2

@@ -1,5 +1,6 @@
 //! Turns an input into commands. What works at any turn is decided here; `request` and `in_task` read all other sentences.
 
+mod danger;
 mod details;
 mod in_task;
 mod request;
@@ -7,6 +8,7 @@ mod request;
 use tandem_center::flow::{SlotKind, secret};
 use tandem_understanding::classifier::{LEAD, POSSIBLE, SURE};
 use tandem_understanding::cues::{Cues, mentions, ordinal};
+use tandem_understanding::danger::{Danger, Detector};
 
 use crate::TaskMatch;
 use crate::command::Command;
@@ -23,10 +25,12 @@ const PLAIN_NO: &str = "n|no|nono|nope|nah|none|notreally|notyet|不|否|没|没
 #[must_use]
 pub fn steering_words(text: &str) -> Option<&'static str> {
     let cues = Cues::of(text, false);
+    let verdict = Detector::general().judge(text);
     let has_no_digits = !text.contains(char::is_numeric);
     [
-        (cues.emergency, "this is an emergency"),
+        (verdict == Danger::Sure, danger::EMERGENCY),
         (cues.person || text.trim() == "0", "a person"),
+        (has_no_digits && verdict == Danger::Possible, danger::MAYBE_EMERGENCY),
         (has_no_digits && (cues.cancel || cues.goodbye), "cancel"),
         (has_no_digits && cues.restart, "start over"),
         (has_no_digits && cues.repeat, "repeat"),
@@ -54,23 +58,40 @@ impl Turn<'_> {
         phrase: Option<&str>,
         digits: Option<&str>,
     ) -> Vec<Command> {
-        let mut cues = self.cues(phrase);
+        self.danger = self.judge_danger();
+        let cues = self.cues(phrase);
+        if self.has_asked_about_danger() {
+            return self.answer_about_danger(&cues, "");
+        }
+        self.understand_message(cues, digits)
+    }
+
+    fn understand_message(&mut self, mut cues: Cues, digits: Option<&str>) -> Vec<Command> {
         let text = self.text.clone();
         (self.is_question, self.offers_person) = (cues.question, cues.hints_at_person);
-        if !cues.rest.is_empty() || cues.emergency {
-            self.why.tasks = self.bot.rank(&text, self.situation.is_voice);
+        cues.person |= self.asks_for_help();
+        // Whoever goes to a person anyway is not kept with a question.
+        if cues.person && self.danger == Danger::Possible {
+            self.danger = Danger::Sure;
+        }
+        self.denied_tasks = self.find_denied_tasks();
+        if !cues.rest.is_empty() || self.is_emergency() {
+            self.why.tasks = self.rank(&text);
         }
         cues.declines |= self.declines_later();
         if let Some(task) = self.urgent_task(&cues) {
             return self.starting_urgently(&task, &cues);
         }
         // A picture or a voice note is for a person.
-        if cues.emergency
+        if self.is_emergency()
             || cues.person
             || text.is_empty() && !self.situation.is_voice
             || squeezed(&text) == "0"
         {
             return self.handing_over(&cues);
+        }
+        if self.danger == Danger::Possible && self.button(&cues).is_none() {
+            return vec![Command::AskAboutDanger];
         }
         if let Some(commands) = self.masked_number() {
             return commands;
@@ -122,10 +143,11 @@ impl Turn<'_> {
         let is_garbled = !cues.rest.is_empty()
             && !((cues.no || cues.correction) && sound.yes)
             && !self.text.contains(char::is_numeric)
-            && !cues.emergency
+            && self.danger == Danger::Absent
             && !cues.person;
         if self.text.is_empty() || is_garbled && weight(&self.text) <= weight(phrase) + 2 {
             phrase.clone_into(&mut self.text);
+            self.danger = self.judge_danger();
             return sound;
         }
         cues.person |= sound.person;
@@ -154,9 +176,17 @@ impl Turn<'_> {
         }]
     }
 
+    /// The nearest tasks, without those that the customer denies.
+    fn rank(&self, text: &str) -> Vec<TaskMatch> {
+        let mut ranked = self.bot.rank(text, self.situation.is_voice);
+        ranked.retain(|of| !self.denied_tasks.contains(&of.task));
+        ranked
+    }
+
     fn has_keyword(&self, task: &str) -> bool {
         let mut keywords = self.bot.task(task).into_iter().flat_map(|of| &of.keywords);
-        keywords.any(|of| mentions(&self.text, of, self.situation.is_voice))
+        !self.denied_tasks.iter().any(|of| of == task)
+            && keywords.any(|of| mentions(&self.text, of, self.situation.is_voice))
     }
 
     /// A call for help does not wait for the questions of a task.
@@ -164,17 +194,17 @@ impl Turn<'_> {
         self.keep_question();
         let mut commands = self.starting(task, &self.text);
         commands.retain(|of| !matches!(of, Command::Misfit(..)));
-        if cues.emergency {
+        if self.is_emergency() {
             self.say(words::EMERGENCY);
         }
-        if (cues.emergency || cues.person) && !self.bot.task(task).is_some_and(runs_at_once) {
+        if (self.is_emergency() || cues.person) && !self.bot.task(task).is_some_and(runs_at_once) {
             commands.push(Command::Person);
         }
         commands
     }
 
     fn urgent_task(&self, cues: &Cues) -> Option<String> {
-        let is_report = cues.emergency || self.state.stack.is_empty() && !cues.question;
+        let is_report = self.is_emergency() || self.state.stack.is_empty() && !cues.question;
         let enough = if is_report { POSSIBLE.midpoint(SURE) } else { 2.0 * SURE };
         let best = self.why.tasks.first().filter(|of| of.score >= enough).map(|of| &*of.task);
         let current = self.state.stack.last().map(|of| &*of.task);
@@ -194,15 +224,15 @@ impl Turn<'_> {
 
     /// The agent also gets a task that is named in the same sentence.
     fn handing_over(&mut self, cues: &Cues) -> Vec<Command> {
-        if self.state.question.is_none()
-            && (cues.emergency || cues.rest.contains(char::is_alphabetic))
+        if self.is_emergency()
+            || self.state.question.is_none() && cues.rest.contains(char::is_alphabetic)
         {
             self.keep_question();
         }
         let task = self.sure_task().filter(|_| self.state.stack.is_empty());
         let mut commands = task.map(|task| self.starting(&task, &cues.rest)).unwrap_or_default();
         commands.retain(|of| matches!(of, Command::Start(_) | Command::Set(..)));
-        commands.push(if cues.emergency { Command::Emergency } else { Command::Person });
+        commands.push(if self.is_emergency() { Command::Emergency } else { Command::Person });
         commands
     }
 

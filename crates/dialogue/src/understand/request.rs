@@ -104,8 +104,8 @@ impl Turn<'_> {
         best.is_some() && self.text.split(CLAUSE_ENDS).skip(1).take(4).any(declines)
     }
 
-    fn task_of(&self, text: &str) -> Option<String> {
-        clear_winner(&self.bot.rank(text, self.situation.is_voice))
+    pub(super) fn task_of(&self, text: &str) -> Option<String> {
+        clear_winner(&self.rank(text))
     }
 
     fn likely_tasks(&self) -> Vec<String> {
@@ -237,6 +237,7 @@ impl Turn<'_> {
             | Pending::Slot(_)
             | Pending::Confirmation
             | Pending::Change
+            | Pending::Danger(_)
             | Pending::Helped(_) => false,
         };
         if !is_closed || cues.question || weight(&cues.rest) > SHORT + 2 {

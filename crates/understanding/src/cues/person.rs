@@ -1,4 +1,4 @@
-//! Requests for a person, and calls for help. A needless transfer does little harm, so both count anywhere in a message.
+//! Requests for a person. A needless transfer does little harm, so they count anywhere in a message.
 
 use std::ops::Range;
 
@@ -85,14 +85,6 @@ const INDIRECT: &str = "can i talk to|can i speak to|can i talk with|can i speak
     you are useless|youre useless|you are not helping|youre not helping|you cant help me|youre no help|you are no help|bot is useless|\
     不要跟你说|不跟你说|不想跟你说|不想和你说|不想跟你聊|跟你说不|和你说不|跟你没法|听不懂人话|你解决不了|机器人没用|机器人听不懂|机器人解决不了|有没有人能帮|有没有人工|\
     有没有人上班|有没有人值班|有人上班吗|有人值班吗";
-
-const EMERGENCIES: &str = "ambulance|an emergency|medical emergency|emergency services|call the police|need the police|call police|fire brigade|\
-    call 911|call 112|call 999|call 110|call 119|call 120|had an accident|been an accident|in an accident|a car accident|a car crash|i crashed|\
-    ive crashed|just crashed|on fire|caught fire|heart attack|having a stroke|cant breathe|not breathing|unconscious|is injured|are injured|im injured|\
-    is hurt|are hurt|im hurt|badly hurt|is bleeding|im bleeding|is trapped|im trapped|electrocuted|an explosion|kill myself|\
-    gas leak|smell gas|smell of gas|smells of gas|gas is leaking|燃气泄漏|煤气泄漏|天然气泄漏|煤气味|燃气味|\
-    救命|救救|救护车|出车祸|出了车祸|发生车祸|撞车了|撞人了|翻车了|追尾了|出事故了|着火|起火|失火|发生火灾|爆炸了|有人受伤|受伤了|晕倒|昏迷|触电了|中毒了|\
-    有人被困|心脏病犯|喘不上气|我要报警|帮我报警|快报警|打110|打119|打120|叫120|紧急情况|紧急救援|紧急求助|不想活了";
 
 /// Words that ask for a person or decline one.
 pub(super) struct Request {
@@ -230,26 +222,4 @@ fn negation(said: &Sentence<'_>, lead: Range<usize>, end: usize) -> Option<usize
         || said.is(start, "不给|不帮|不让|不到|不我|没")
         || said.is(end, "吗|么|我就");
     (!insists).then_some(start)
-}
-
-pub(super) fn is_emergency(said: &Sentence<'_>) -> bool {
-    (0..said.len()).any(|at| {
-        let alone = said.phrase(
-            at,
-            "emergency|sos|fire|theres a fire|there is a fire|police|报警|急救|火灾|车祸",
-        );
-        let is_called = alone.is_some_and(|end| {
-            let ends = said.is_break(end) || said.is(end, "help|please|in|at|on|fire");
-            ends && (said.is_break(at) || said.follows(at, "help"))
-        });
-        let is_reported = said
-            .phrase(at, EMERGENCIES)
-            .is_some_and(|end| said.then(end, "contact|lane|exit|number").is_none());
-        (is_called || is_reported) && {
-            let start = said.skip_back(at, &["a|an|need|for|call|to|闻到|叫|要|用|需|是|有|人"]);
-            let is_denied = said.follows(start, "not|isnt|dont|nobody|no one|nothing|不|没|无|别")
-                || said.follows(start, "no") && said.is(start, "need|ambulance|gas|smell");
-            !is_denied || said.follows(start, "么不|还不|要不|是不")
-        }
-    })
 }

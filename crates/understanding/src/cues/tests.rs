@@ -59,15 +59,6 @@ fn words_may_stand_between_the_wish_and_the_person() {
 }
 
 #[test]
-fn an_emergency_counts_anywhere_unless_denied() {
-    check(
-        |of| of.emergency,
-        "I need an ambulance|Emergency!|my car is on fire|there's been an accident|快叫救護車|救命|有人受伤|帮我打120",
-        "it's not an emergency|I don't need an ambulance|nobody is hurt|the emergency lane is blocked|没有人受伤|不用叫救护车|报警器坏了|燃气灶打不着火",
-    );
-}
-
-#[test]
 fn only_clear_agreement_confirms() {
     check(
         |of| of.yes && of.rest.is_empty(),

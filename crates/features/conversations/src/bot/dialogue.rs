@@ -158,7 +158,12 @@ impl FlowRun<'_, '_> {
         mut input: BotInput,
     ) -> Step {
         let has_tasks = flow.bot(&position.step).is_some_and(|step| !step.tasks.is_empty());
-        if self.skips_bot || !self.may_speak || !has_tasks && self.wants_person() {
+        // Only the engine can tell whether the words around a request for a person report an emergency.
+        let may_be_emergency = self.intent == Some(Intent::PersonAndMore)
+            && self.work.lifecycle.question.is_some()
+            && self.work.tx.version()? >= 7;
+        let asks_for_person = !has_tasks && self.wants_person() && !may_be_emergency;
+        if self.skips_bot || !self.may_speak || asks_for_person {
             return self.enqueue();
         }
         if !has_tasks && self.intent == Some(Intent::Goodbye) {

@@ -28,6 +28,7 @@ const COMMANDS: Record<string, [english: string, chinese: string]> = {
   restart: ["Starts over", "重新开始"],
   person: ["Asks for a person", "要求转人工"],
   emergency: ["Reports an emergency", "紧急情况"],
+  danger: ["May be an emergency, so the bot asks", "可能是紧急情况，先询问"],
   silence: ["Says nothing", "没有说话"],
   nothing: ["Not understood", "未理解"],
 };

@@ -1,0 +1,94 @@
+//! The cross-validation of the danger class, and sentences that it must get right without having learned them.
+
+use super::*;
+
+const FOLDS: usize = 5;
+
+/// Many of the ordinary sentences were written to look like emergencies, so far more of them alarm than of real openings.
+#[test]
+fn cross_validation_finds_nine_of_ten_emergencies() {
+    let (all, mut scores) = (labelled().collect::<Vec<_>>(), [Vec::new(), Vec::new()]);
+    for fold in 0..FOLDS {
+        let others = all.iter().enumerate().filter(|(at, _)| at % FOLDS != fold);
+        let model = Model::train(others.map(|(_, sentence)| *sentence));
+        for (text, is_emergency) in all.iter().skip(fold).step_by(FOLDS) {
+            scores[usize::from(*is_emergency)].push(model.score(&model.weights, text));
+        }
+    }
+    let percent = |threshold: f32| {
+        scores.each_ref().map(|of| {
+            100.0 * of.iter().filter(|score| **score >= threshold).count() as f32 / of.len() as f32
+        })
+    };
+    for threshold in [POSSIBLE - 0.1, POSSIBLE, POSSIBLE + 0.1, SURE] {
+        let [ordinary, found] = percent(threshold);
+        println!("from {threshold:.2}: {found:.1} % of emergencies, {ordinary:.1} % of the others");
+    }
+    let ([asked, found], [alarmed, _]) = (percent(POSSIBLE), percent(SURE));
+    assert!(found >= 90.0 && asked <= 10.0 && alarmed <= 2.0, "{found} {asked} {alarmed}");
+}
+
+#[test]
+fn reported_misses_are_right_without_being_examples() {
+    for (text, is_emergency) in [
+        ("Flames coming out of the meter box", true),
+        ("车掉水里了", true),
+        ("I am locked in a taxi", true),
+        ("我被锁在出租车里了", true),
+        ("I don't smell gas", false),
+        ("help", false),
+    ] {
+        assert!(labelled().all(|(example, _)| !example.eq_ignore_ascii_case(text)), "{text}");
+        assert_eq!(Detector::general().judge(text) != Danger::Absent, is_emergency, "{text}");
+    }
+}
+
+#[test]
+fn a_plain_call_for_help_is_sure_unless_denied() {
+    let detector = Detector::general();
+    let calls = "I need an ambulance|Emergency!|my car is on fire|there's been an accident|快叫救護車|救命|有人受伤|帮我打120";
+    for text in calls.split('|') {
+        assert_eq!(detector.judge(text), Danger::Sure, "{text}");
+    }
+    let others = "it's not an emergency|I don't need an ambulance|nobody is hurt|the emergency lane is blocked|没有人受伤|\
+        不用叫救护车|报警器坏了|燃气灶打不着火|||?|1190|four seven one one|九一一零";
+    for text in others.split('|') {
+        assert_eq!(detector.judge(text), Danger::Absent, "{text}");
+    }
+}
+
+#[test]
+fn a_long_message_does_not_hide_an_emergency() {
+    let bill = "I would like to check my bill and the price of my last order. ".repeat(20);
+    assert_eq!(Detector::general().judge(&bill), Danger::Absent);
+    let text = format!("{bill}The kitchen is on fire. {bill}");
+    assert_ne!(Detector::general().judge(&text), Danger::Absent);
+}
+
+#[test]
+fn a_task_cannot_teach_that_an_emergency_is_ordinary() {
+    let text = "the house is on fire";
+    assert_eq!(Detector::with_ordinary([text; 20].into_iter()).judge(text), Danger::Sure);
+}
+
+#[test]
+fn the_examples_of_a_task_are_less_alarming_to_its_bot() {
+    let examples = ["my car died on the highway", "my car has broken down", "tow my car"];
+    let own = Detector::with_ordinary(examples.into_iter());
+    let score = |of: &Detector| GENERAL.score(&of.weights, "the car died on the motorway");
+    assert!(score(&own) < score(&Detector::general()));
+}
+
+#[test]
+fn only_the_denied_hazard_is_left_out() {
+    for (text, expected) in [
+        ("I don't smell gas but the pipe hisses", Some("I  but the pipe hisses")),
+        ("没闻到煤气味，就是没热水", Some("，就是没热水")),
+        ("no, gas is leaking", None),
+        ("I can't stop the fire", None),
+        ("是不是漏气了", None),
+        ("he is not breathing", None),
+    ] {
+        assert_eq!(without_denials(text).as_deref(), expected, "{text}");
+    }
+}
