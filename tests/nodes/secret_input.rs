@@ -17,6 +17,8 @@ use crate::support::{fresh_directory, get_bytes, wait_until};
 const CARD: &str = "5082461937";
 const PIN: &str = "7391640285";
 
+const PAYMENT_CARD: &str = "4111111111111111";
+
 const FLOW: &str = r#"
 start = "pick_up"
 [steps]
@@ -39,8 +41,9 @@ fn a_pin_reaches_its_web_service_across_a_failover_and_nothing_else() {
     let (leader, both) = (cluster.leader(), format!("{CARD}-{PIN}"));
     let ([carrier, _], admin) = (others(leader), Person::at(cluster.http(leader), "admin"));
 
+    // The chat's flow does not say that its PIN is secret.
     let mut visitor = Visitor::new("bank", (1..=3).map(|node| cluster.http(node)).collect());
-    let chat = visitor.writes("My balance");
+    let chat = visitor.writes(&format!("My balance, I paid with {PAYMENT_CARD}"));
     visitor.is_told("Card?");
     visitor.writes(CARD);
     respond(request_for(&bank, CARD), 200);
@@ -84,7 +87,9 @@ fn a_pin_reaches_its_web_service_across_a_failover_and_nothing_else() {
             node.kill();
         }
         assert!(files_with(&node.data, CARD).len() > 1, "the log and the records have the card");
-        assert_eq!(files_with(&node.data, PIN), Vec::<PathBuf>::new());
+        for secret in [PIN, PAYMENT_CARD] {
+            assert_eq!(files_with(&node.data, secret), Vec::<PathBuf>::new());
+        }
         assert!(!node.log_text().contains(PIN));
     }
 }
@@ -101,7 +106,7 @@ pub(crate) fn cluster(address: &str, flow: &str) -> Cluster {
         text.replace("[flows]\n", &format!("[flows]\ndirectory = {flows:?}\n# "))
             + "\n[takeover]\nmode = \"reinvite\"\n\
                [[number]]\nnumber = \"bank\"\nflow = \"bank\"\n\
-               [[channel]]\nid = \"bank\"\nqueue = \"sales\"\nflow = \"bank\"\nchat = {}\n"
+               [[channel]]\nid = \"bank\"\nqueue = \"sales\"\nflow = \"old\"\nchat = {}\n"
     });
     wait_until("each node may act", A_MINUTE, || {
         (1..=3).all(|node| cluster.metric(node, "tandem_lease_held") == Some(1.0))
