@@ -1,6 +1,7 @@
 //! Campaigns on three nodes, with SIPp and baresip as customers and agents.
 
 mod callbacks;
+mod entrances;
 mod mailbox;
 mod survey;
 

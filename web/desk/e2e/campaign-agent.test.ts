@@ -493,7 +493,7 @@ test("a chosen lead keeps its input during another call, and its callback brings
   await ana.getByText("No active call").waitFor();
 });
 
-test("a lead is found by its number, and an agent is asked before dialling it once it is on the do-not-call list", async () => {
+test("a lead is found by its number, and an agent cannot dial it once it is on the do-not-call list", async () => {
   await ana.getByTestId("recent-results").getByRole("button").first().click();
   await lead().getByRole("button", { name: "Opt out" }).click();
   await ana.getByRole("dialog").getByRole("button", { name: "Opt out" }).click();
@@ -502,14 +502,14 @@ test("a lead is found by its number, and an agent is asked before dialling it on
   await ana.getByLabel("Name or number").fill(PHONE);
   await ana.locator(".desk-option").first().waitFor();
   await ana.keyboard.press("Enter");
-  await ana.getByRole("dialog").getByRole("button", { name: "Cancel" }).click();
-  await ana.getByText(`${PHONE} is on the do-not-call list`).last().waitFor({ state: "hidden" });
+  const refusal = ana.getByText("is on the do-not-call list for all calls").last();
+  await refusal.waitFor();
+  await refusal.waitFor({ state: "hidden" });
   await ana
     .getByRole("button", { name: `Call ${PHONE}` })
     .first()
     .click();
-  await ana.getByRole("dialog").getByText(`${PHONE} is on the do-not-call list`).last().waitFor();
-  await ana.getByRole("dialog").getByRole("button", { name: "Cancel" }).click();
+  await refusal.waitFor();
   expect((await request<{ items: unknown[] }>("sue", "GET", "calls")).items).toEqual([]);
 
   await sue.keyboard.press("Control+k");

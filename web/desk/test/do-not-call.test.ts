@@ -6,7 +6,8 @@ import { mayDial } from "../src/campaigns/agent/do-not-call";
 const refusal = (code: string) => () => Promise.reject(new Refused({ code, message: "" } as Refused["body"]));
 
 test.each([
-  ["is listed", () => Promise.resolve({}), false, []],
+  ["is listed for marketing", () => Promise.resolve({ purpose: "marketing" }), false, []],
+  ["is listed for all calls, which the node refuses", () => Promise.resolve({}), true, []],
   ["is not listed", refusal("not-found"), true, []],
   ["has no country code", refusal("bad-request"), true, []],
   ["cannot be looked up", refusal("unavailable"), true, [["leadUnchecked"]]],

@@ -420,7 +420,7 @@ const HELP: Record<string, [string, (string | undefined)?]> = {
   "channel.signature": ["加在每条消息之后；用【】括起的加在开头。", "Added to the end of each email or message. A signature in 【】 is added to the beginning."],
   "channel.acknowledgement": ["新会话需要排队时发给客户的话。", "Sent to the customer when a new conversation has to wait."],
   "channel.sending_hours": ["通知只在此日历的营业时间内发送。不填：随时发送。", "Notifications are sent only during these business hours. Leave empty to send them at any time."],
-  "channel.stop_words": ["客户单独回复其中一个词即退订通知，回复 START 恢复。短信默认为 STOP、TD 和退订。", "A customer who sends only one of these words gets no more notifications until they send START. The SMS defaults are STOP, TD and 退订."],
+  "channel.stop_words": ["客户单独回复其中一个词即退订通知，回复 START 恢复。短信默认为 STOP、QUIT、END、REVOKE、OPT OUT、CANCEL、UNSUBSCRIBE、R、TD、退订和拒收。", "A customer who sends only one of these words gets no more notifications until they send START. The SMS defaults are STOP, QUIT, END, REVOKE, OPT OUT, CANCEL, UNSUBSCRIBE, R, TD, 退订 and 拒收."],
   "channel.reopen_minutes": ["结束后多久之内，客户再发消息会重新打开原会话。", "A new message within this time reopens the closed conversation. An email reply always reopens it."],
   "channel.close_hours": ["等待客户回复多少小时后自动结束。", "A conversation closes after waiting this many hours for the customer."],
   "channel.keep_days": ["已结束的会话保留多久。不填：永久保留。", "Closed conversations are deleted after this time. Leave empty to keep them indefinitely."],

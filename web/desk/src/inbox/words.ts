@@ -33,6 +33,8 @@ export const EVENTS: Record<string, Pair> = {
   redirected: ["Replies now go to", "回复改为发往"], unlinked: ["Customer details copied from an earlier conversation were removed", "已移除从先前会话复制的客户信息"],
   "passed-over": ["Skipped, because they are suspended or have left:", "已跳过停用或离职的人员："],
   "opted-out": ["The customer opted out", "客户已退订"],
+  "do-not-call": ["The customer's numbers were put on the do-not-call list", "客户的号码已加入禁呼名单"],
+  "do-not-call-open": ["The customer wants no calls, but their number is unknown. It has yet to be put on the do-not-call list", "客户不希望接到来电，但号码未知，尚需加入禁呼名单"],
   undelivered: ["Reopened because a reply was not delivered", "回复未送达，会话已重新打开"], rule: ["Rule applied:", "已执行规则："],
   "rule-reply-withheld": ["The rule's automatic reply was not sent", "规则的自动回复未发送"], rated: ["The customer's rating out of 5:", "客户评分（满分 5 分）："],
   "overdue answer": ["The first reply is overdue", "首次回复已超时"], "overdue resolution": ["The resolution is overdue", "解决已超时"],

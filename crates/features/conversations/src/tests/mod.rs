@@ -9,6 +9,7 @@ mod help_desk;
 mod inbox;
 mod leavers;
 mod mail;
+mod opt_outs;
 mod presence;
 mod privacy;
 mod retention;

@@ -1,6 +1,8 @@
-// Asks an agent before they dial a number on the do-not-call list by hand. It may be a service call, so they decide.
+// Asks an agent before they dial a number that is listed for one purpose, because only they know why they call.
+// The node refuses a number that is listed for all calls.
 
 import type { App } from "antd";
+import type { Http } from "tandem-client";
 
 import { type Api, Refused } from "../../api";
 import type { Text } from "../../context";
@@ -18,8 +20,8 @@ const NOT_LISTED = ["not-found", "bad-request"];
 
 export async function mayDial(api: Api, { message, modal }: Dialogs, t: Text["t"], number: string): Promise<boolean> {
   if (!OUTSIDE_NUMBER.test(number)) return true;
-  const lookup = api.ask(`/api/v1/campaigns/do-not-call/${encodeURIComponent(number)}`).then(
-    () => true,
+  const lookup = api.ask<Http.DoNotCallEntry>(`/api/v1/campaigns/do-not-call/${encodeURIComponent(number)}`).then(
+    (entry) => Boolean(entry.purpose),
     (error: unknown) => (error instanceof Refused && NOT_LISTED.includes(error.body.code) ? false : undefined),
   );
   const isListed = await Promise.race([lookup, new Promise<undefined>((resolve) => setTimeout(resolve, LOOKUP_MS))]);

@@ -63,7 +63,7 @@ export const campaignAgent = {
   leadOptOutAsk: ["Add all of this person's numbers to the do-not-call list?", "将此客户的所有号码加入免打扰名单？"],
   leadOptOutMarketing: ["Only for marketing calls", "仅限营销电话"],
   leadOptedOut: ["Opt-out recorded", "已登记免打扰"],
-  leadListed: ["{number} is on the do-not-call list", "{number} 在免打扰名单中"],
+  leadListed: ["{number} has refused some kinds of calls", "{number} 已拒绝某类来电"],
   leadListedHelp: [
     "Call only if this person has asked for it, or about their own order.",
     "仅在客户要求或涉及其本人订单时才可呼叫。",

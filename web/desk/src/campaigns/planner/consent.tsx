@@ -1,4 +1,4 @@
-// Asks what the unclear values of a consent column mean: in a preview, and for the lists that a campaign has.
+// Asks what unclear consent values and columns that look like flags mean: in a preview, and for a campaign's lists.
 
 import { Alert, Radio } from "antd";
 import type { ReactElement } from "react";
@@ -16,6 +16,9 @@ interface Props {
   values: Http.ConsentValue[] | undefined;
   onDecided?: () => unknown;
 }
+
+/** The node asks about another column as `column = value`. */
+const isFlag = (value: string): boolean => value.includes(" = ");
 
 export function ConsentValues({ campaign, values = [], onDecided }: Props): ReactElement | null {
   const { api } = useDesk();
@@ -48,7 +51,7 @@ export function ConsentValues({ campaign, values = [], onDecided }: Props): Reac
                   value={is_consent}
                   onChange={(event) => decide({ value, is_consent: event.target.value })}
                 >
-                  <Radio value={true}>{t("planConsentYes")}</Radio>
+                  <Radio value={true}>{t(isFlag(value) ? "planFlagAllows" : "planConsentYes")}</Radio>
                   <Radio value={false}>{t("planConsentNo")}</Radio>
                 </Radio.Group>
               </td>

@@ -22,8 +22,8 @@ export const listFiles = {
     "有 {count} 位客户没有同意记录，按其所在地区的规则不会被呼叫",
   ],
   listFileOthersCalled: [
-    "Leads without consent in other regions will be called: {count}",
-    "其他地区有 {count} 位客户没有同意记录，仍会被呼叫",
+    "Leads without consent in other regions will be called, unless their value is unclear: {count}",
+    "其他地区有 {count} 位客户没有同意记录，除含义不明者外仍会被呼叫",
   ],
   listFileNeedReset: [
     "Leads with a new number but no attempts left: {count}. To call them, choose “Update them, and call used-up leads again”, or reset them under Leads.",
