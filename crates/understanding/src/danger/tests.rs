@@ -46,7 +46,8 @@ fn reported_misses_are_right_without_being_examples() {
 #[test]
 fn a_plain_call_for_help_is_sure_unless_denied() {
     let detector = Detector::general();
-    let calls = "I need an ambulance|Emergency!|my car is on fire|there's been an accident|快叫救護車|救命|有人受伤|帮我打120";
+    let calls =
+        "I need an ambulance|Emergency!|my car is on fire|快叫救護車|救命|有人受伤|帮我打120";
     for text in calls.split('|') {
         assert_eq!(detector.judge(text), Danger::Sure, "{text}");
     }

@@ -86,6 +86,28 @@ fn an_emergency_in_the_first_message_reaches_its_task() {
 }
 
 #[test]
+fn a_bot_without_tasks_puts_an_emergency_first_from_version_7() {
+    let flow = r#"
+start = "bot"
+[steps]
+bot = { do = "bot", next = "bye", on_failure = "person" }
+person = { do = "enqueue", queue = "support" }
+bye = { do = "hang_up" }
+"#;
+    for (version, text, priority) in [
+        (6, "my car is on fire", 0),
+        (7, "my car is on fire", 9),
+        (7, "my father has stopped breathing", 9),
+        (7, "转人工查余额", 0),
+    ] {
+        let mut shop = Shop::at_version(version);
+        shop.publishes(flow);
+        let chat = says_all(&mut shop, LI, &[text]);
+        assert_eq!((&*shop.is(chat), shop.it(chat).priority), ("waiting", priority), "{text}");
+    }
+}
+
+#[test]
 fn a_turn_that_was_lost_with_its_node_is_taken_again_after_five_seconds() {
     let mut shop = with_tasks();
     let chat = shop.writes(LI, "block my card 4701");
