@@ -1,7 +1,8 @@
 //! Checks the numbers that people and programs dial against the do-not-call list, before their command is proposed.
 //!
 //! The list is in the rows, which `center` cannot read. Emergency numbers and our own are never looked up, so they work without
-//! the rows. Nor are the destinations of the configuration, such as a forwarding, or a callback that a waiting caller asks for.
+//! the rows. Nor are the destinations of the configuration, such as a forwarding, or a callback to the number from which
+//! a waiting caller has asked for it.
 
 use std::time::Duration;
 
@@ -9,7 +10,7 @@ use rusqlite::Connection;
 use tandem_center::directory::Destination;
 use tandem_center::numbering::dial_string;
 use tandem_center::service::Instruction;
-use tandem_center::{AgentCommand, Center, Command, Seen};
+use tandem_center::{AgentCommand, Call, Center, Command, Seen};
 use tandem_protocol::error::Unavailable;
 use tandem_store::contact::{Contact, may_contact};
 
@@ -59,6 +60,14 @@ impl OutsideNumber {
             _ => return None,
         };
         Self::of(center, dialled)
+    }
+
+    /// The number of a queue's callback, unless it is the caller's own. Their request is newer than any entry for that one.
+    #[must_use]
+    pub fn of_callback(center: &Center, call: &Call) -> Option<Self> {
+        let number = Self::of(center, &call.call_back()?.number)?;
+        let own = Self::of(center, &call.caller.number).map(|own| own.readings).unwrap_or_default();
+        (!number.readings.iter().any(|reading| own.contains(reading))).then_some(number)
     }
 
     /// None for a number that cannot be on the list.

@@ -8,8 +8,10 @@ use tandem_client::protocol::Do;
 use tandem_client::{Client, Options};
 
 use crate::support::cluster::Cluster;
+use crate::support::inside::Inside;
 use crate::support::line::Line;
 use crate::support::person::{A_MINUTE, Person};
+use crate::support::side::picks_up;
 use crate::support::visitor::Visitor;
 use crate::support::{fresh_directory, wait_until};
 
@@ -158,4 +160,51 @@ fn a_phone_is_refused(cluster: &Cluster) {
     assert_eq!(phone.is_refused().status(), 403);
     phone.refers("sip:903055510003@tandem", "");
     assert_eq!(phone.is_answered().status(), 202);
+}
+
+#[test]
+fn a_waiting_caller_is_called_back_at_a_listed_number_only_if_they_called_from_it() {
+    let (ip, listed) = ("127.0.219.30", LISTED[0]);
+    let entries = format!(
+        "[[number]]\nnumber = 'sales'\nqueue = 'sales'\n\
+         [[queue]]\nid = 'sales'\nwrap_up_seconds = 0\nwaiting_flow = 'hold'\n\
+         [[agent]]\nid = 'ana'\nalways_ready = true\nqueues = ['sales']\ndevice = 'sip:ana@{ip}:5070'\n\
+         [[agent]]\nid = 'admin'\npassword = 'admin'\nrole = 'administrator'\n\
+         [[trunk]]\nname = 'main'\naddress = 'sip:{ip}:5091'\nshows = '555'\n\
+         [numbering]\ncountry_code = '49'\nnational_prefix = '0'\n[http]\nlisten = '{ip}:8080'\n"
+    );
+    let flow = format!(
+        "start = 'keys'\n\
+         steps.keys = {{ do = 'menu', prompts = 'Press 1.', choices = {{ 1 = 'back' }}, on_failure = 'music' }}\n\
+         steps.music = {{ do = 'music', seconds = 1, next = 'keys' }}\n\
+         steps.back = {{ do = 'call_back', number = '{listed}', on_failure = 'music' }}"
+    );
+    let node = Inside::start(ip, &entries, &[("hold", &flow)]);
+    node.wait_for_newest_version();
+    let _api = node.serves_http();
+    let admin = Person::at(format!("{ip}:8080").parse().unwrap(), "admin");
+    admin.posts("campaigns/do-not-call", &json!({ "phone": listed }));
+    let (mut ana, mut trunk) = (node.phone_at(5070), node.phone_at(5091));
+    let calls = |from: &str| {
+        let mut line = node.phone();
+        let offer = line.sdp("sendrecv");
+        line.calls(from, "sales", &offer);
+        line.is_told(200);
+        line.acks("");
+        line
+    };
+    let mut first = calls("200");
+    picks_up(&mut ana);
+    for from in ["+493055510009", listed] {
+        let mut caller = calls(from);
+        caller.presses('1');
+        caller.is_hung_up();
+    }
+    first.hangs_up();
+    ana.is_hung_up();
+    picks_up(&mut ana);
+    ana.is_hung_up();
+    assert!(trunk.unasked().is_empty(), "the first caller has named somebody else's number");
+    picks_up(&mut ana);
+    assert_eq!(trunk.is_invited().target(), format!("sip:{listed}@{ip}:5091"));
 }

@@ -313,17 +313,22 @@ impl State {
         let other = self.legs.iter().find(|(other, _)| **other != number).map(|(_, leg)| leg);
         let key = port_key(self.id, number);
         let codec = other.and_then(LiveLeg::codec);
+        let to_check = self.callback_to_check(call, number);
         let make = invite::Invite { names: names.clone(), key, invitation, other };
         match invite::invite(now, self.here(), make) {
             Ok(mut live) => {
                 live.phone = self.phone_name(call, number);
                 self.ring_others(now, &mut live, (number, invitation, &names), codec);
                 self.node.router.bind(live.sip_call_id.as_bytes(), self.id);
-                live.unsaid = !self.node.is_alone();
+                live.unsaid = !self.node.is_alone() || to_check.is_some();
                 if live.unsaid {
                     let wire = live.committed(now).encode(self.node.version());
                     let command = Seen::WireChanged { leg: number, wire }.of(self.id);
-                    self.propose_then(command, Message::InviteKept(number));
+                    let then = Message::InviteKept(number);
+                    match to_check {
+                        Some(outside) => self.propose_if_allowed(outside, command, Some(then)),
+                        None => self.propose_then(command, then),
+                    }
                 }
                 let leaves = !live.unsaid;
                 self.legs.insert(number, live);

@@ -75,7 +75,7 @@ impl State {
             replaces.as_ref().is_none_or(|value| value.bytes().all(|byte| byte.is_ascii_graphic()));
         match called_number(&refer.target).filter(|_| is_text) {
             Some(to) => {
-                self.propose_dialling(Seen::ReferredByTrunk { leg, to, replaces }.of(self.id))
+                self.propose_dialling(Seen::ReferredByTrunk { leg, to, replaces }.of(self.id));
             }
             None => self.refuse_refer(now, leg, 400),
         }
