@@ -77,3 +77,25 @@ async fn figures(shared: Shared, request: HttpRequest) -> HttpResponse {
     let kind = "text/plain; version=0.0.4; charset=utf-8";
     HttpResponse::Ok().content_type(kind).body(Vec::from_iter(lines).concat())
 }
+
+#[cfg(test)]
+mod tests {
+    use actix_web::body::to_bytes;
+    use actix_web::test::TestRequest;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn other_machines_see_only_how_the_wait_goes() {
+        let shared = web::Data::new((Says::default(), Arc::new(Metrics::new()), "standby"));
+        shared.1.shared_generation.set(3);
+        for (peer, sees_all) in [("127.0.0.1:50000", true), ("192.0.2.7:50000", false)] {
+            let request = TestRequest::default().peer_addr(peer.parse().unwrap());
+            let request = request.insert_header(("Host", "localhost")).to_http_request();
+            let body = to_bytes(figures(shared.clone(), request).await.into_body()).await.unwrap();
+            let text = String::from_utf8_lossy(&body);
+            assert!(text.contains("tandem_shared_generation 3\n"), "{text}");
+            assert_eq!(text.contains("tandem_start_time_seconds"), sees_all, "{text}");
+        }
+    }
+}

@@ -1,5 +1,7 @@
 //! What the defaults change for a centre that comes from Tandem 1.0, and how it keeps each old behaviour.
 
+mod databases;
+
 use tandem_center::fraud::{Account, Limit, Limits, Scope};
 use tandem_center::{Center, Route};
 use tandem_settings::config::Config;
@@ -22,6 +24,7 @@ pub(super) fn of(config: &Config, center: Option<&Center>) -> Vec<String> {
     }
     let changes = strangers(config).into_iter().chain(limits(config));
     let changes = changes.chain(passwords(config)).chain(recordings(config));
+    let changes = changes.chain(databases::changes(config));
     let mut lines = Vec::from_iter(changes.flat_map(|(change, old)| {
         [format!("- {change}"), format!("  To keep the old behaviour: {old}")]
     }));
