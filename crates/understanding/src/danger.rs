@@ -21,7 +21,7 @@ const ORDINARY: [&str; 2] =
     [include_str!("danger/ordinary.en.txt"), include_str!("danger/ordinary.zh.txt")];
 
 /// Training aims at 1 for an emergency, and at -1 for any other sentence.
-const SURE: f32 = 0.5;
+const SURE: f32 = 0.55;
 const POSSIBLE: f32 = -0.05;
 
 const EPOCHS: usize = 12;

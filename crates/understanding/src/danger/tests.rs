@@ -59,6 +59,15 @@ fn a_plain_call_for_help_is_sure_unless_denied() {
 }
 
 #[test]
+fn the_shortest_reports_are_at_least_asked_about() {
+    let reports = "had an accident|there's been an accident|a car crash|call 110|call 999|fire|police|sos|on fire|heart attack|\
+        can't breathe|is injured|I'm trapped|electrocuted|kill myself|gas leak|smell gas|报警|急救|火灾|车祸|起火|晕倒|昏迷|煤气味|不想活了";
+    for text in reports.split('|') {
+        assert_ne!(Detector::general().judge(text), Danger::Absent, "{text}");
+    }
+}
+
+#[test]
 fn a_long_message_does_not_hide_an_emergency() {
     let bill = "I would like to check my bill and the price of my last order. ".repeat(20);
     assert_eq!(Detector::general().judge(&bill), Danger::Absent);
