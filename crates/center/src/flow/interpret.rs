@@ -82,11 +82,11 @@ fn after_result(version: u8, walk: Walk<'_>, position: &Position, result: IvrRes
     let (flow, rules) = (walk.flow, walk.context.version());
     let meaning = match flow.speech.as_ref().zip(flow.step(&position.step)) {
         Some((speech, step)) if version < 6 => {
-            speech.meaning(step, position, result, walk.variables, rules)
+            speech.meaning(step, position, result, (walk.variables, rules))
         }
         Some((speech, step)) => match flow.bot_exits(&position.step) {
-            Some(exits) => flow.bot_meaning(exits, position, result, walk.variables, rules),
-            None => speech.safe_meaning((flow, step), position, result, walk.variables, rules),
+            Some(exits) => flow.bot_meaning(exits, position, result, (walk.variables, rules)),
+            None => speech.safe_meaning((flow, step), position, result, (walk.variables, rules)),
         },
         None => Meaning::Keys(result),
     };

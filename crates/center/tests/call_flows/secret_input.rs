@@ -109,7 +109,8 @@ wrong = { do = "enqueue", queue = "wrong", data = { code = "{code}" } }
 
 /// What the log gets of these keys, the queue that they lead to, and what the agent sees of them.
 fn entered(text: &str, version: u8, keys: &str) -> [String; 3] {
-    let (flow, mut variables) = (Flow::parse("test", text).unwrap(), Variables::default());
+    let (flow, mut variables) =
+        (Flow::parse("test", text).expect("it is valid"), Variables::default());
     let (mut rated, mut warnings) = (Vec::new(), Warnings::in_version(version));
     let context = Context { open: &|_| true, rated: &mut rated, warnings: warnings.as_mut() };
     let Next::Act(position, _) = start(&flow, &mut variables, context) else { panic!() };

@@ -122,8 +122,7 @@ impl Flow {
         exits: &FeatureStep,
         position: &Position,
         result: IvrResult,
-        variables: &mut Variables,
-        version: u8,
+        (variables, version): (&mut Variables, u8),
     ) -> Meaning {
         let failed = || {
             let target = exits.on_unavailable.as_ref();

@@ -32,8 +32,7 @@ impl Speech {
         step: &Step,
         position: &Position,
         result: IvrResult,
-        variables: &mut Variables,
-        version: u8,
+        (variables, version): (&mut Variables, u8),
     ) -> Meaning {
         let words = words::of(&self.language.render(variables));
         let spoken = self.steps.get(&position.step);

@@ -58,10 +58,9 @@ impl Speech {
         (flow, step): (&Flow, &Step),
         position: &Position,
         result: IvrResult,
-        variables: &mut Variables,
-        version: u8,
+        (variables, version): (&mut Variables, u8),
     ) -> Meaning {
-        let meaning = self.meaning(step, position, result, variables, version);
+        let meaning = self.meaning(step, position, result, (variables, version));
         let (Step::Menu(Menu { listen, .. }) | Step::Collect(Collect { listen, .. })) = step else {
             return meaning;
         };
