@@ -5,11 +5,6 @@ use tandem_settings::password_rule;
 
 use crate::advice::Advice;
 
-pub(crate) fn api_keys(config: &Config) -> Option<Advice> {
-    let provider = config.identity_provider.iter().find(|of| of.api_key_days.is_none())?;
-    Some(Advice::new("[[identity_provider]] api_key_days", advice_api_keys_stay(&provider.id)))
-}
-
 /// A centre that listens only on loopback is a trial, and gets none.
 pub(crate) fn passwords(config: &Config) -> Vec<Advice> {
     if config.agent.is_empty() || password_rule::is_trial(config) {
@@ -25,9 +20,6 @@ pub(crate) fn passwords(config: &Config) -> Vec<Advice> {
 }
 
 tandem_center::diagnostics! {
-    advice_api_keys_stay(provider):
-        "people who are disabled at provider {provider} keep their API keys until you remove them here. Set api_key_days = 30, so that keys stop 30 days after their owner's last sign-in",
-        "在身份提供方被停用的人员仍可使用其 API 密钥。请在每个身份提供方的设置中限定密钥有效天数，例如最后一次登录后 30 天";
     advice_passwords_unchecked():
         "administrators can set passwords as weak as \"1\". Remove strong_passwords = false on every node; existing passwords keep working",
         "管理员目前可以设置“1”这样的弱密码。请运维人员在每个节点上删除 `[http] strong_passwords = false`，现有密码不受影响";
@@ -42,22 +34,17 @@ mod tests {
 
     use super::*;
 
-    fn keys(http: &str, password: &str, provider: &str) -> Vec<&'static str> {
+    fn keys(http: &str, password: &str) -> Vec<&'static str> {
         let text = format!(
-            "[http]\nlisten = '0.0.0.0:8080'\n{http}\n[[agent]]\nid = 'ana'\nphone_password = '{password}'
-            [[identity_provider]]\nid = 'x'\nissuer = 'https://id.example'\nclient_id = 'tandem'
-            group = [{{ name = 'staff', role = 'agent' }}]\n{provider}"
+            "[http]\nlisten = '0.0.0.0:8080'\n{http}\n[[agent]]\nid = 'ana'\nphone_password = '{password}'"
         );
         let config = Config::parse(&text, Path::new("node.toml")).unwrap();
-        passwords(&config).into_iter().chain(api_keys(&config)).map(|advice| advice.key).collect()
+        passwords(&config).into_iter().map(|advice| advice.key).collect()
     }
 
     #[test]
     fn open_settings_get_warnings_until_they_are_changed() {
-        assert_eq!(
-            keys("strong_passwords = false", "1", ""),
-            ["[http] strong_passwords", "password", "[[identity_provider]] api_key_days"]
-        );
-        assert_eq!(keys("", "a long one", "api_key_days = 30"), [""; 0]);
+        assert_eq!(keys("strong_passwords = false", "1"), ["[http] strong_passwords", "password"]);
+        assert_eq!(keys("", "a long one"), [""; 0]);
     }
 }

@@ -131,7 +131,6 @@ fn advice_in(config: &Config, own: &[Own], is_contained: bool) -> Vec<Advice> {
     found.extend(browsers(config, &station));
     found.extend(north_american_prefixes(config));
     found.extend(crate::links::weak_secret(config));
-    found.extend(crate::account_advice::api_keys(config));
     found.extend(crate::account_advice::passwords(config));
     found.extend(config.trunk.iter().filter_map(caller_id));
     found.extend(config.trunk.iter().filter_map(outside_line));

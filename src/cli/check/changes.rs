@@ -23,7 +23,8 @@ pub(super) fn of(config: &Config, center: Option<&Center>) -> Vec<String> {
         return Vec::new();
     }
     let changes = strangers(config).into_iter().chain(limits(config));
-    let changes = changes.chain(passwords(config)).chain(recordings(config));
+    let changes =
+        changes.chain(passwords(config)).chain(api_keys(config)).chain(recordings(config));
     let changes = changes.chain(databases::changes(config));
     let mut lines = Vec::from_iter(changes.flat_map(|(change, old)| {
         [format!("- {change}"), format!("  To keep the old behaviour: {old}")]
@@ -129,6 +130,17 @@ fn passwords(config: &Config) -> Option<Change> {
     (!is_set(config, "http", "strong_passwords")).then_some((change, old))
 }
 
+fn api_keys(config: &Config) -> Option<Change> {
+    let mut unset =
+        config.identity_provider.iter().filter(|of| of.api_key_days.is_none()).peekable();
+    let days = unset.peek()?.key_days();
+    let change = format!(
+        "API keys work for {days} days after their owner's last single sign-on at: {}.",
+        named(unset.map(|of| of.id.to_string()))?
+    );
+    Some((change, "set api_key_days = 36500 in each [[identity_provider]].".to_owned()))
+}
+
 fn recordings(config: &Config) -> Option<Change> {
     let change = "New recordings are compressed to Opus, which loses detail for good. Existing \
                   recordings stay as they are. A centre that began with 1.0 compresses already.";
@@ -151,13 +163,16 @@ mod tests {
 
     #[test]
     fn each_change_is_named_until_its_old_behaviour_is_chosen() {
-        let said = changes(CENTRE);
+        let provider = "[[identity_provider]]\nid = 'x'\nissuer = 'https://id.example'\n\
+            client_id = 'tandem'\ngroup = [{ name = 'staff', role = 'agent' }]\n";
+        let said = changes(&format!("{CENTRE}{provider}"));
         for words in [
             "can call these numbers: 201.",
             "of these trunks: a.",
             "each agent: at most 500 calls a day, at most 900 minutes a day.",
             "each trunk: at most 10000 calls a day, at most 20000 minutes a day, no international numbers, no premium numbers.",
             "weak ones of: ana.",
+            "for 30 days after their owner's last single sign-on at: x.",
             "compressed to Opus",
         ] {
             assert!(said.contains(words), "{words} is not in {said}");
@@ -167,7 +182,7 @@ mod tests {
         };
         let old = format!(
             "[sip]\nrequire_authentication = false\n[http]\nstrong_passwords = false\n\
-             [recording]\nstore_as = 'lossless'\n{CENTRE}{}\
+             [recording]\nstore_as = 'lossless'\n{CENTRE}{provider}api_key_days = 36500\n{}\
              international = 'allowed'\npremium = 'allowed'\n",
             ["agent", "flow", "trunk"].map(unlimited).concat()
         );

@@ -19,7 +19,6 @@ import { browser, cleanUp, serious } from "./world";
 const [ONE, TWO, THREE] = SERVERS as [string, string, string];
 const HOST = "127.0.0.14";
 const RULES = `
-api_key_days = 30
 link_domains = ["example.com"]
 group = [{ name = "qa", custom_role = "qa" }, { name = "staff", role = "agent", team = "day", queues = ["support"] }]
 [[team]]

@@ -1,6 +1,6 @@
 //! What ends when the identity provider no longer gives a person access.
 //!
-//! Tandem learns of that only at a sign-in, and somebody who has left may never try one. So their API keys can also depend
+//! Tandem learns of that only at a sign-in, and somebody who has left may never try one. So their API keys also depend
 //! on a recent sign-in.
 
 use tandem_center::AgentId;
@@ -49,7 +49,7 @@ pub(crate) fn check_api_key(api: &Api, owner: &str, person: &str) -> Result<(), 
         let issuer = entry.and_then(|entry| entry.identity.as_ref()?.split('#').next());
         let providers =
             config.identity_provider.iter().filter(|of| Some(of.issuer.as_str()) == issuer);
-        if let Some(days) = providers.filter_map(|of| Some(of.api_key_days?.get())).min()
+        if let Some(days) = providers.map(|of| of.key_days()).min()
             && login == owner
             && !account.has_signed_on_within(days, api.backend.now())
         {

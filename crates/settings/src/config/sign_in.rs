@@ -52,8 +52,8 @@ pub struct IdentityProvider {
     /// How long a session lasts. Somebody whom the provider has disabled can work for this long at most.
     #[serde(default = "WaitMinutes::of::<720>")]
     pub session_minutes: WaitMinutes,
-    /// A person's API keys work for this many days after their last sign-in. Without it, the keys of somebody who has left
-    /// work until you remove the person.
+    /// A person's API keys work for this many days after their last sign-in, so that those of somebody who has left
+    /// stop. Without it, 30.
     pub api_key_days: Option<KeepDays>,
     /// Your company's mail domains. At the first sign-in with a verified address in one of them, the existing person with
     /// that `email` is linked, and their password stops working. Administrators are never linked this way.
@@ -92,6 +92,14 @@ pub struct ProviderGroup {
     /// The queues that they serve. If no group names a queue, administrators assign queues.
     #[serde(default)]
     pub queues: Vec<Name>,
+}
+
+impl IdentityProvider {
+    /// For how many days after a sign-in the person's API keys work.
+    #[must_use]
+    pub fn key_days(&self) -> u32 {
+        self.api_key_days.map_or(30, KeepDays::get)
+    }
 }
 
 impl ProviderGroup {

@@ -44,7 +44,6 @@ export function fresh(catalog: Catalog, kind: string, language: Language): Entry
     menu: { language: centre["language"] ?? language, options: [{ key: "1" }, { key: "2" }] },
     announcement: { language: centre["language"] ?? language },
     channel: queues.length === 1 ? { queue: queues[0] } : {},
-    identity_provider: { api_key_days: 30 },
     credential: { kind: "bearer" },
     screen: { action: "deny" },
     phone: { name: free("desk"), password: readable() },

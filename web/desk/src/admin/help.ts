@@ -219,7 +219,7 @@ const HELP: Record<string, [string, (string | undefined)?]> = {
   "identity_provider.link_by_upn": ["用于 AD FS 和 Entra ID。仅当用户不能自行修改 UPN 时才可开启。", "For AD FS and Entra ID. Turn it on only if people cannot choose their own UPN."],
   "identity_provider.groups_claim": ["包含用户组的声明。嵌套的声明用点分隔。", "The claim that holds the groups. Separate nested claims with dots."],
   "identity_provider.scopes": ["登录时另外申请的授权范围。", "Requested in addition to openid."],
-  "identity_provider.api_key_days": ["人员的 API 密钥在其最近一次登录后的这些天内可用。不填则离职人员的密钥在删除该人员前一直可用。"],
+  "identity_provider.api_key_days": ["人员的 API 密钥在其最近一次登录后的这些天内可用。不填则为 30 天。"],
   "identity_provider.session_minutes": ["到期后须重新登录。被提供方停用的人员最多还能使用这么久。"],
   "identity_provider.ca_pem": ["PEM 格式，代替系统信任的证书。"],
   "group.name": ["须与提供方发送的值完全一致。"],
