@@ -162,3 +162,25 @@ fn no_example_of_an_ordinary_task_alarms_its_bot() {
         assert!(alarming.is_empty(), "{solution}: {alarming:?}");
     }
 }
+
+/// The general class is measured in `tandem-understanding`. Each bot has also learned from its own tasks.
+#[test]
+fn the_bot_of_each_solution_finds_nine_of_ten_unseen_emergencies() {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../understanding/tests/danger/unseen.tsv");
+    let file = std::fs::read_to_string(path).unwrap();
+    let percents = ["car", "etc", "hotline", "utility"].map(|solution| {
+        let greeted = chat(solution);
+        let alarms = |line: &&str| {
+            let mut customer = greeted.clone();
+            customer.says(line.rsplit('\t').next().unwrap());
+            customer.outcome().turn.is_urgent || customer.outcome().why.commands == ["danger"]
+        };
+        let [found, alarmed] = ["danger\t", "ordinary\t"].map(|label| {
+            let lines = file.lines().filter(|line| line.starts_with(label));
+            100.0 * lines.clone().filter(alarms).count() as f32 / lines.count() as f32
+        });
+        println!("{solution}: {found:.1} % of emergencies, {alarmed:.1} % of ordinary openings");
+        (found, alarmed)
+    });
+    assert!(percents.iter().all(|of| of.0 >= 90.0 && of.1 <= 3.0), "{percents:?}");
+}
