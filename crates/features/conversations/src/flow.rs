@@ -120,8 +120,7 @@ impl ConversationUpdate<'_> {
         ] {
             variables.set(variable, value);
         }
-        let version = self.tx.version()?;
-        if version >= 6 {
+        if let version @ 6.. = self.tx.version()? {
             // Long messages are usual, and the conversation has all of it. So the mark is enough, without a warning.
             variables.set_text(message, &flow::Limit::of_value(version).shortened(text), version);
         }
@@ -178,17 +177,15 @@ impl ConversationUpdate<'_> {
 
 impl<'a, 'b> FlowRun<'a, 'b> {
     fn new(work: &'b mut ConversationUpdate<'a>, may_speak: bool) -> Result<Self, Failure> {
-        let (said, has_intents) = (Message::default(), work.tx.version()? >= 5);
-        let version = work.tx.version()?;
-        let has_safeguards = version >= 6;
+        let (said, version) = (Message::default(), work.tx.version()?);
         Ok(Self {
             work,
             said,
             may_speak,
             is_puzzled: false,
             skips_bot: false,
-            has_intents,
-            has_safeguards,
+            has_intents: version >= 5,
+            has_safeguards: version >= 6,
             version,
             intent: None,
         })
