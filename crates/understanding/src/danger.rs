@@ -24,7 +24,7 @@ const ORDINARY: [&str; 2] =
 const SURE: f32 = 0.55;
 const POSSIBLE: f32 = -0.05;
 
-const EPOCHS: usize = 12;
+const EPOCHS: usize = 32;
 const REGULARISATION: f32 = 0.8;
 
 /// A long message is read in overlapping parts of this many terms, so that its other matters cannot outweigh an emergency.

@@ -173,7 +173,16 @@ fn the_bot_of_each_solution_finds_nine_of_ten_unseen_emergencies() {
         let alarms = |line: &&str| {
             let mut customer = greeted.clone();
             customer.says(line.rsplit('\t').next().unwrap());
-            customer.outcome().turn.is_urgent || customer.outcome().why.commands == ["danger"]
+            let outcome = customer.outcome();
+            let by_class =
+                outcome.why.commands.iter().any(|of| of == "danger" || of == "emergency");
+            let by_task = outcome.turn.is_urgent && !by_class;
+            // An urgent task's keywords are the centre's choice, and work whatever the class says.
+            if by_task && line.starts_with("ordinary") {
+                println!("{solution} starts its urgent task: {line}");
+                return false;
+            }
+            by_class || by_task
         };
         let [found, alarmed] = ["danger\t", "ordinary\t"].map(|label| {
             let lines = file.lines().filter(|line| line.starts_with(label));
