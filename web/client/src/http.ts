@@ -1510,7 +1510,7 @@ export type BackupOverview = {
    */
   places: Array<BackupPlace>;
   /**
-   * `backups` of the centre's settings.
+   * `backups` of the centre's settings. Without it, the schedule's defaults apply.
    */
   schedule?: BackupSchedule | null;
 };
@@ -1535,7 +1535,7 @@ export type BackupPlace = {
 export type BackupProblem = "not-allowed" | "unreachable" | "no-room" | "incomplete" | "damaged" | "other";
 
 /**
- * When the nodes take backups, and how long they keep them.
+ * When the nodes take backups, and how long they keep them. Without this section, its defaults apply.
  */
 export type BackupSchedule = {
   /**
@@ -1646,7 +1646,7 @@ export type BotExplanation = {
   by_model: boolean;
   /**
    * What the input was taken for: `start`, `set`, `misfit`, `change`, `skip`, `answer`, `suggest`, `choose`, `yes`, `no`, `repeat`,
-   * `cancel`, `wait`, `greeting`, `thanks`, `goodbye`, `restart`, `person`, `emergency`, `silence` or `nothing`.
+   * `cancel`, `wait`, `greeting`, `thanks`, `goodbye`, `restart`, `person`, `emergency`, `danger` (perhaps an emergency), `silence` or `nothing`.
    */
   commands: Array<string>;
   /**
@@ -5299,7 +5299,7 @@ export type ConfiguredQuery = {
  */
 export type ConsentDecision = {
   /**
-   * If false, its leads are blocked when they are due.
+   * If false, its leads are blocked when they are due. For `column = value`, true only means that it does not forbid calls.
    */
   is_consent: boolean;
   /**
@@ -5309,7 +5309,8 @@ export type ConsentDecision = {
 };
 
 /**
- * A value of the consent column that is neither a known yes nor a known no.
+ * A value of the consent column that is neither a known yes nor a known no, or `column = value` for a column that looks like
+ * a request not to be called. Its leads are on hold until a planner says what it means.
  */
 export type ConsentValue = {
   /**
@@ -5348,6 +5349,11 @@ export type ConsultationView = {
    */
   with?: number | null;
 };
+
+/**
+ * A way to reach somebody.
+ */
+export type ContactDetail = "phone" | "email";
 
 /**
  * What is inspected.
@@ -5508,6 +5514,10 @@ export type Conversation = {
    * Until when somebody counts as typing, by log-in name; the customer's is empty.
    */
   typing: Record<string, number>;
+  /**
+   * The details in `who` that a visitor typed and no agent has confirmed. They link no customer.
+   */
+  unconfirmed?: Array<ContactDetail>;
   /**
    * The customer's messages that its agent has not seen.
    */
@@ -6258,6 +6268,10 @@ export type CustomerHistory = {
    * Their last 100 calls, conversations and work orders, the latest first.
    */
   contacts: Array<CustomerContact>;
+  /**
+   * The conversation is not linked to `who.customer`. Its details only suggest them, until an agent sends `identify`.
+   */
+  is_suggested?: boolean;
   /**
    * The last 100 items of their timeline. Without the right to see customers, only conversations have their text.
    */
@@ -7100,7 +7114,7 @@ export type Do = {
   call: string;
   do: "leave-note";
   /**
-   * At most 1,024 bytes. It replaces an earlier note; an empty one removes it.
+   * At most 4,000 characters. It replaces an earlier note; an empty one removes it.
    */
   note: string;
 };
@@ -7140,7 +7154,7 @@ export type DoNotCallCounts = {
 };
 
 /**
- * A number that campaigns must not call.
+ * A number that must not be called.
  */
 export type DoNotCallEntry = {
   /**
@@ -8214,7 +8228,7 @@ export type FollowUpChoices = {
    */
   channels: Array<InboxChannel>;
   /**
-   * The ids of the databases in this node's configuration.
+   * The ids of the databases that you may use.
    */
   databases: Array<string>;
   /**
@@ -8273,6 +8287,20 @@ export type ForecastSlot = {
  * The format of a recording.
  */
 export type Format = "wav" | "alaw" | "opus" | "mp3" | "gsm" | "adpcm";
+
+/**
+ * A root that people have to remove from their computers.
+ */
+export type FormerHttpsRoot = {
+  /**
+   * Its SHA-256, in hexadecimal.
+   */
+  fingerprint: string;
+  /**
+   * Whether the nodes still serve its certificates. Choosing a certificate ends that.
+   */
+  served: boolean;
+};
 
 /**
  * The names behind ids that only records have.
@@ -8432,7 +8460,8 @@ export type HotSpot = {
 export type HttpsChoice = {
   method: "authority";
   /**
-   * Up to 20 host names or addresses; by default the host of this request. Each node adds its own addresses.
+   * Up to 20 host names or addresses; by default the host of this request. The nodes' present addresses are added.
+   * A name that the present authority cannot sign for gets a new authority, whose root everybody has to install.
    */
   names?: Array<string>;
 } | {
@@ -8481,6 +8510,14 @@ export type HttpsStatus = {
    */
   expires_at?: number | null;
   /**
+   * A root that could sign for any site, until an administrator confirms that no computer trusts it.
+   */
+  former_root?: FormerHttpsRoot | null;
+  /**
+   * Whether this node cannot open the private key, as after a restore. Choosing a certificate again ends that.
+   */
+  key_lost: boolean;
+  /**
    * Where that comes from.
    */
   method: HttpsMethod;
@@ -8512,6 +8549,10 @@ export type HttpsStatus = {
    * The SHA-256 of that authority's root certificate, in hexadecimal.
    */
   root_fingerprint?: string | null;
+  /**
+   * All names and addresses that it can sign for. Any other needs a new authority.
+   */
+  root_names: Array<string>;
   /**
    * The certificate that all nodes serve, or the root that issues theirs, as DER in Base64. None with `file`.
    */
@@ -11154,7 +11195,7 @@ export type MessageView = {
    */
   handled?: number | null;
   /**
-   * Who handled it; missing for a handled message that was dropped as the oldest of too many.
+   * Who handled it; missing for an entry that was closed as the oldest of too many.
    */
   handled_by?: string | null;
   /**
@@ -11222,7 +11263,7 @@ export type MessagesQuery = {
    */
   person?: string | null;
   /**
-   * `true`: also those in your own mailbox.
+   * `true`: also those in your own mailbox. Administrators also get those of people who are suspended or have left.
    */
   personal?: boolean;
   /**
@@ -12458,7 +12499,7 @@ export type OrderGroup = {
  */
 export type OrderNotice = {
   /**
-   * Or the channel by which it goes to the caller: to their mail address or their number.
+   * Or the channel by which it goes to those whom `on` names: to the caller's address, or to each person's `email` or `mobile`.
    */
   channel?: string | null;
   /**
@@ -12638,7 +12679,8 @@ export type OrderStep = {
   /**
    * A verb, or another event: `warning`, `overdue`, `escalation`, `joined` and `left` (another order was merged or
    * unmerged), `gathered` (all child orders are closed), `recounted` (a calendar changed), `orphaned` (its unit was
-   * removed), `feedback`, `withdrawn`, `undelivered` or `erased`. Sales orders have further events.
+   * removed), `released` (its handler has left), `deserted` (nobody is left in its unit), `feedback`,
+   * `withdrawn`, `undelivered` or `erased`. Sales orders have further events.
    */
   what: string;
 };
@@ -14307,7 +14349,7 @@ export type PersonRow = {
    */
   name: string;
   /**
-   * The first password.
+   * The first password. It is only for a person who is new.
    */
   password: string;
   /**
@@ -16499,7 +16541,8 @@ export type Said = {
   quotes?: Array<number>;
   /**
    * Plain text. Of an event: `given`, `taken`, `back`, `handed`, `moved`, `snoozed`, `woke`, `closed`, `reopened`,
-   * `merged`, `joined`, `called`, `opted-out`, `redirected`, `unlinked`, `undelivered`, `rule`, `rule-reply-withheld`,
+   * `merged`, `joined`, `called`, `opted-out`, `do-not-call`, `do-not-call-open`,
+   * `redirected`, `unlinked`, `undelivered`, `rule`, `rule-reply-withheld`,
    * `overdue`, `rated`, `spam`, `blocked`, `split` or `split-from`, and maybe a space and whom or what that concerns.
    */
   text: string;
@@ -20794,6 +20837,7 @@ export interface Routes {
   "DELETE /https": { takes: { }; gives: HttpsStatus };
   "GET /https": { takes: { }; gives: HttpsStatus };
   "PUT /https": { takes: { json: HttpsChoice }; gives: HttpsStatus };
+  "DELETE /https/former-root": { takes: { }; gives: HttpsStatus };
   "PUT /https/required": { takes: { json: HttpsRequirement }; gives: HttpsStatus };
   "GET /https/root": { takes: { }; gives: undefined };
   "GET /inbox/preferences": { takes: { }; gives: InboxPreferences };

@@ -845,7 +845,7 @@ export type Do = {
   call: string;
   do: "leave-note";
   /**
-   * At most 1,024 bytes. It replaces an earlier note; an empty one removes it.
+   * At most 4,000 characters. It replaces an earlier note; an empty one removes it.
    */
   note: string;
 };

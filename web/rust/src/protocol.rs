@@ -657,7 +657,7 @@ pub enum Do {
     LeaveNote {
         /// The call's id.
         call: String,
-        /// At most 1,024 bytes. It replaces an earlier note; an empty one removes it.
+        /// At most 4,000 characters. It replaces an earlier note; an empty one removes it.
         note: String,
     },
 }

@@ -1054,7 +1054,7 @@ pub struct OrderGroup {
 /// A message that goes by a channel, or that a partner passes on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderNotice {
-    /// Or the channel by which it goes to the caller: to their mail address or their number.
+    /// Or the channel by which it goes to those whom `on` names: to the caller's address, or to each person's `email` or `mobile`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub channel: Option<String>,
     /// When it is sent.
@@ -1194,7 +1194,8 @@ pub struct OrderStep {
     pub text: String,
     /// A verb, or another event: `warning`, `overdue`, `escalation`, `joined` and `left` (another order was merged or
     /// unmerged), `gathered` (all child orders are closed), `recounted` (a calendar changed), `orphaned` (its unit was
-    /// removed), `feedback`, `withdrawn`, `undelivered` or `erased`. Sales orders have further events.
+    /// removed), `released` (its handler has left), `deserted` (nobody is left in its unit), `feedback`,
+    /// `withdrawn`, `undelivered` or `erased`. Sales orders have further events.
     pub what: String,
 }
 
