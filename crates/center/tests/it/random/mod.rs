@@ -48,6 +48,8 @@ struct World {
     calls: u16,
     /// What was done that is rare.
     reached: Vec<&'static str>,
+    /// The version that the nodes agree on. Half of the seeds stay with the last release's rules.
+    upgrade: u8,
 }
 
 impl World {
@@ -65,6 +67,7 @@ impl World {
             books: Books::default(),
             calls: 0,
             reached: Vec::new(),
+            upgrade: NEWEST - (seed % 2) as u8,
         }
     }
 
@@ -515,7 +518,7 @@ impl World {
                     let reads = Reads::HERE;
                     match self.dice.one_in(2) {
                         true => Command::Reads { node, reads, witness: self.dice.one_in(5) },
-                        false => Command::Agree { version: NEWEST, nodes: vec![node] },
+                        false => Command::Agree { version: self.upgrade, nodes: vec![node] },
                     }
                 } else if self.dice.one_in(3) {
                     match self.dice.one_in(2) {
