@@ -2,6 +2,8 @@
 
 mod databases;
 
+use std::collections::BTreeSet;
+
 use tandem_center::fraud::{Account, Limit, Limits, Scope};
 use tandem_center::{Center, Route};
 use tandem_settings::config::Config;
@@ -22,7 +24,7 @@ pub(super) fn of(config: &Config, center: Option<&Center>) -> Vec<String> {
     if config.is_witness() || center.is_some_and(|center| center.version() >= SINCE) {
         return Vec::new();
     }
-    let changes = strangers(config).into_iter().chain(limits(config));
+    let changes = strangers(config).into_iter().chain(limits(config)).chain(destinations(config));
     let changes =
         changes.chain(passwords(config)).chain(api_keys(config)).chain(recordings(config));
     let changes = changes.chain(databases::changes(config));
@@ -117,6 +119,38 @@ fn limits(config: &Config) -> Vec<Change> {
     config.call_limits().into_iter().filter_map(change).collect()
 }
 
+/// The outside numbers of the configuration that the default limits close.
+fn destinations(config: &Config) -> Option<Change> {
+    let directory = config.directory_before_hashing(Default::default());
+    let forwarded = directory.numbers.values().filter_map(|route| {
+        if let Route::Outside(number) = route { Some(&**number) } else { None }
+    });
+    let mobiles = config.agent.iter().filter_map(|of| Some(of.mobile.as_ref()?.as_str()));
+    let of_people = config
+        .agent
+        .iter()
+        .flat_map(|of| [&of.forward_busy, &of.forward_no_answer, &of.forward_signed_out]);
+    let of_queues = config.queue.iter().flat_map(|of| {
+        [
+            &of.overflow,
+            &of.overflow_full,
+            &of.overflow_wait,
+            &of.overflow_empty,
+            &of.overflow_closed,
+        ]
+    });
+    let others = of_people.chain(of_queues).filter_map(|to| to.as_ref()?.number());
+    let numbers = Vec::from_iter(BTreeSet::from_iter(forwarded.chain(mobiles).chain(others)));
+    let closed = |limits| Center::closed_under(directory.clone(), limits, &numbers);
+    let (before, now) = (closed(config.written_call_limits()), closed(config.call_limits()));
+    let change = format!(
+        "Calls can no longer be forwarded to: {}. Also check the outside numbers in flows and in numbers' rules.",
+        named(now.into_iter().filter(|number| !before.contains(number)))?
+    );
+    let old = "set [numbering] country_code, and add them to open_numbers in the [[call_limit]] with per = \"trunk\".";
+    Some((change, old.to_owned()))
+}
+
 fn passwords(config: &Config) -> Option<Change> {
     let mut change = "New passwords must have 8 characters and must not be obvious. Existing \
                       passwords keep working."
@@ -187,5 +221,17 @@ mod tests {
             ["agent", "flow", "trunk"].map(unlimited).concat()
         );
         assert_eq!(changes(&old), "");
+    }
+
+    #[test]
+    fn configured_destinations_are_named_if_they_become_closed() {
+        let said = changes(
+            "[numbering]\ncountry_code = '86'\nnational_prefix = '0'\nnational_digits = 11
+             [[trunk]]\nname = 'a'\naddress = 'sip:127.0.0.1'\nprefix = '9'\nstrip_prefix = true\nadd_prefix = '0000'
+             [[agent]]\nid = 'ana'\nmobile = '913800138000'\nforward_busy = '900442079460000'
+             [[number]]\nnumber = '301'\noutside = '9008816555000'
+             [[number]]\nnumber = '302'\noutside = '901065529988'",
+        );
+        assert!(said.contains("forwarded to: 900442079460000, 9008816555000. Also"), "{said}");
     }
 }

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use crate::dialer::{Progress, Taker};
-use crate::directory::{Destination, OutboundRule, Outside};
-use crate::fraud::{Account, Limit, Limited, Reason, Scope, is_emergency, number_sent};
+use crate::directory::{Destination, Directory, OutboundRule, Outside};
+use crate::fraud::{Account, Limit, Limited, Limits, Reason, Scope, is_emergency, number_sent};
 use crate::numbering::Number;
 use crate::target_set::Target;
 use crate::timeline::What;
@@ -55,6 +55,19 @@ impl Bill {
 }
 
 impl Center {
+    /// Those of the numbers, as an agent dials them, that these limits would close on every trunk.
+    #[must_use]
+    pub fn closed_under(directory: Directory, limits: Limits, numbers: &[&str]) -> Vec<String> {
+        let mut center = Self::new();
+        center.begin(crate::version::NEWEST);
+        (center.directory, center.fraud.limits) = (Arc::new(directory), limits);
+        let is_closed = |number: &&&str| {
+            let limited = center.limit_on_number(center.at(), &Bill::default(), number);
+            limited.is_some_and(|limited| !limited.reason.is_daily())
+        };
+        numbers.iter().filter(is_closed).map(|number| (*number).to_owned()).collect()
+    }
+
     /// The account's own limit, or else that of its scope.
     #[must_use]
     pub fn limit_of(&self, account: &Account) -> Option<&Limit> {
@@ -111,8 +124,8 @@ impl Center {
         rule: &OutboundRule,
         dialled: &str,
     ) -> Result<Bill, Limited> {
-        let number =
-            number_sent(rule, dialled, &self.directory.numbering.clone().unwrap_or_default());
+        let numbering = self.directory.numbering.clone().unwrap_or_default();
+        let number = number_sent(rule, dialled, &numbering, self.version());
         self.within_limits(at, payers.clone().by_trunk(&rule.trunk), &number)
     }
 

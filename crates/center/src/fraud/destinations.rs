@@ -50,12 +50,23 @@ pub(crate) fn is_emergency(number: &str) -> bool {
 }
 
 /// The number that a provider connects when this is dialled: what its trunk is sent, without a routing code.
-pub(crate) fn number_sent(rule: &OutboundRule, dialled: &str, numbering: &Numbering) -> Arc<str> {
+pub(crate) fn number_sent(
+    rule: &OutboundRule,
+    dialled: &str,
+    numbering: &Numbering,
+    version: u8,
+) -> Arc<str> {
     let Numbering { country, national, international, .. } = numbering;
     let begins = |text: &str, with: &str| !with.is_empty() && text.starts_with(with);
     let is_international = |text: &str| begins(text, "+") || begins(text, international);
     let sent = rule.rewrite(dialled);
-    if is_international(&rule.add) || begins(&rule.add, national) || begins(&rule.add, country) {
+    // No country code begins with 0, so a prefix such as Alibaba Cloud's 0000 is a routing code.
+    let is_routing_code = version >= 7
+        && begins(&rule.add, international)
+        && rule.add[international.len()..].starts_with('0');
+    let adds_to_number =
+        is_international(&rule.add) || begins(&rule.add, national) || begins(&rule.add, country);
+    if adds_to_number && !is_routing_code {
         sent
     } else if is_international(&rule.prefix) {
         dialled.into()
