@@ -19,13 +19,15 @@ const LABEL_CHARS: usize = 24;
 
 /// Names of other numbers. One in ten of those has a right check digit by chance.
 const OTHER_NAMES: &str = "order|tracking|invoice|serial|imei|reference|etc card|订单|单号|工单|发票|序列号|身份证|etc卡|etc 卡";
-/// If one of these follows such a name, the number is a card after all: "for this order I used card …".
+/// Only these may stand between such a name and its number. "I paid for my order with …" names no order.
+const LABEL_WORDS: &str = "number|code|was|no|nr|id|is|编号|号码|号|是|为";
+/// Letters that end with one of these are no prefix of an identifier: "VISA-4111…".
 const CARD_NAMES: &str = "card|visa|pay|paid|charge|refund|卡|付|退";
 /// Words between a card's number and its codes.
 const CODE_WORDS: &str = "exp expiry expires expiration date valid thru until cvv cvc cid security code pin and is the \
                           有效期 安全码 密码 后三位 有效期是 安全码是 密码是";
 /// A text with one of these is searched for a secret that it names.
-const SECRET_NAMES: &str = "cvv|cvc|security code|pin|password|安全码|密码";
+const SECRET_NAMES: &str = "cvv|cvc|code|pin|password|安全码|密码|验证码|查询码|口令";
 
 /// Digits without anything between them.
 pub(crate) struct Group {
@@ -157,7 +159,9 @@ fn is_other_number(before: &str) -> bool {
     let label = before[start..].to_lowercase();
     let after_name = OTHER_NAMES.split('|').filter_map(|name| Some(label.rsplit_once(name)?.1));
     let is_named = after_name.min_by_key(|rest| rest.len()).is_some_and(|rest| {
-        !rest.contains(char::is_numeric) && !CARD_NAMES.split('|').any(|name| rest.contains(name))
+        let rest =
+            LABEL_WORDS.split('|').fold(rest.to_owned(), |rest, word| rest.replace(word, ""));
+        !rest.contains(char::is_alphanumeric)
     });
     let word = before.rsplit(|letter: char| !letter.is_ascii_graphic()).next().unwrap_or_default();
     let letters = word.trim_end_matches('-');
@@ -195,6 +199,10 @@ mod tests {
                 "for this order I used card 4111111111111111",
                 "for this order I used card ••••••••••••1111",
             ),
+            (
+                "I paid for my order with 5555555555554444",
+                "I paid for my order with ••••••••••••4444",
+            ),
             ("4111111111111111 was charged 1200", "••••••••••••1111 was charged 1200"),
         ] {
             assert_eq!(masked(text), stored);
@@ -209,6 +217,8 @@ mod tests {
             ("4111111111111111 exp 12/28, CVC: 737", "••••••••••••1111 exp ••••/••••, CVC: ••••"),
             ("cvv 737, card 4111111111111111", "cvv ••••, card ••••••••••••1111"),
             ("安全码是737", "安全码是••••"),
+            ("验证码是 482913", "验证码是 ••••"),
+            ("the verification code is 482913", "the verification code is ••••"),
             ("my PIN is 7391", "my PIN is ••••"),
         ] {
             assert_eq!(masked(text), stored);
@@ -221,6 +231,8 @@ mod tests {
             "4111 1111 1111 1112",
             "order number 4111111111111111",
             "订单号：4111111111111111",
+            "my order no. is 4111111111111111",
+            "the error code is 4012, my post code 10115",
             "SO-4111111111111111",
             "https://shop.example/track/4111111111111111",
             "ETC卡号 4111111111111111",
