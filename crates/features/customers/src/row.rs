@@ -125,7 +125,11 @@ impl RowValues {
                 }
                 Meaning::Address => customer.address = some(cell).or(customer.address),
                 Meaning::Class => customer.class = some(cell).or(customer.class),
-                Meaning::Note => customer.note = some(cell).or(customer.note),
+                // A merge or an agent may have added to the note that an earlier import brought.
+                Meaning::Note => {
+                    let is_new = |note: &String| !has_lines(customer.note.as_deref(), note);
+                    customer.note = some(cell).filter(is_new).or(customer.note);
+                }
                 _ => {}
             }
         }
@@ -153,6 +157,10 @@ impl RowValues {
             .unwrap_or(0);
         validation::customer(customer).map_err(|error| Fault::at(name, error))
     }
+}
+
+fn has_lines(note: Option<&str>, lines: &str) -> bool {
+    note.is_some_and(|note| format!("\n{note}\n").contains(&format!("\n{lines}\n")))
 }
 
 /// The first address that has any part is the customer's, and the others become fields.

@@ -242,7 +242,7 @@ fn neither_an_empty_cell_nor_a_missing_one_clears_a_value() {
         class: Some("gold".to_owned()),
         fields: [("Company".to_owned(), "Kites".to_owned()), ("Boat".to_owned(), "red".to_owned())]
             .into(),
-        note: Some("kind".to_owned()),
+        note: Some("kind\ncalls late".to_owned()),
         ..customer(1, "Alice Smith")
     };
     node.puts(alice, 0).unwrap();
@@ -252,6 +252,7 @@ fn neither_an_empty_cell_nor_a_missing_one_clears_a_value() {
         "account,name,phone,email\n,Alice Smith,030 1234567,\n",
         "id,account,name,phone,email,note,other fields\n0000000000000001,,,,,,\"{\"\"Boat\"\":\"\"\"\"}\"\n",
         "account,name,Company\n1,,Kites\n",
+        "account,name,note\n1,,kind\n",
         "account,First Name,Last Name\n1,,Smith\n",
         "account,name,Home Street,Home City\n1,Alice Smith,,Berlin\n",
     ] {
