@@ -96,3 +96,11 @@ test("only a new person gets the file's password, and an inactive row suspends",
     { key: "agent", entry: 1, value: { id: "bo", password: "first" } },
   ]);
 });
+
+test("a list without logins finds people by their address", () => {
+  const now = { ...entries, agent: [{ id: "uwe", email: "uwe@kites.example" }] };
+  const rows = [{ ...blank, id: "Uwe@kites.example", suspended: true }];
+  expect(merge(now, rows)).toHaveProperty("edits", [
+    { key: "agent", entry: 0, value: { ...now.agent[0], suspended: true } },
+  ]);
+});

@@ -54,7 +54,11 @@ function placesOf(people: Entry[], rows: Http.PersonRow[]): (login: string) => n
   const places = new Map(people.map((person, place) => [loginOf(person), place]));
   const spellings = new Map([...places.keys()].map((id) => [spelling(id), id]));
   for (const { id } of rows) if (/^0\d+$/.test(id)) spellings.delete(spelling(id));
-  return (login) => places.get(login) ?? places.get(spellings.get(login.toLowerCase()) ?? login);
+  // A list without logins names people by their address.
+  const addresses = new Map(people.map((person, place) => [String(person["email"] ?? "").toLowerCase(), place]));
+  addresses.delete("");
+  return (login) =>
+    places.get(login) ?? places.get(spellings.get(login.toLowerCase()) ?? login) ?? addresses.get(login.toLowerCase());
 }
 
 /** Finds a person by login, or else by a former login or their address: a file may be older than a change of name. */
