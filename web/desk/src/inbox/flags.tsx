@@ -8,6 +8,9 @@ import type { Colour } from "../frame/theme";
 import { useWords } from "../orders/words";
 import { Mark } from "../parts";
 
+/** The highest priority, which the bot gives to an emergency. */
+const URGENT = 9;
+
 interface Props {
   of: Http.Conversation;
   /** In a list: only what is urgent. */
@@ -22,6 +25,7 @@ export function Flags({ of, isBrief = false }: Props): ReactElement {
   const { answer_by, resolve_by, is_answer_late, is_answer_owed, is_resolution_late } = of.service ?? {};
   const needsAnswer = isOpen && (!of.first_answered || is_answer_owed);
 
+  if (isOpen && of.priority === URGENT) flags.push(["talks", t("inboxUrgent")]);
   if (of.is_undelivered) flags.push(["talks", t("inboxUndelivered")]);
   if (of.mentioned?.includes(person.agent)) flags.push(["held", t("inboxMentioned")]);
   if (of.is_spam) flags.push(["away", t(of.is_blocked ? "inboxIsBlocked" : "inboxIsSpam")]);

@@ -146,6 +146,7 @@ export const inbox = {
   inboxIsSpam: ["Spam", "垃圾消息"],
   inboxIsBlocked: ["Sender blocked", "发件人已屏蔽"],
   inboxUndelivered: ["Reply not delivered", "回复未送达"],
+  inboxUrgent: ["Urgent", "紧急"],
   inboxMentioned: ["For your attention", "有人提醒您"],
   inboxAnswerBy: ["Reply by {time}", "{time} 前回复"],
   inboxResolveBy: ["Resolve by {time}", "{time} 前解决"],
