@@ -1,6 +1,6 @@
 //! The backup before an upgrade becomes final. The node holds the format version until it has a recent one.
 //!
-//! Any good backup counts, so `tandem backup` to another place is the way on when the node's own place does not work.
+//! Any good backup since the node's start counts, so `tandem backup` to another place is the way on when the node's own place does not work.
 
 use std::time::{Duration, Instant};
 
@@ -11,9 +11,6 @@ use tandem_settings::config::Config;
 
 use super::job::BackupFailure;
 use super::{due, uptime};
-
-/// How long before this build's start a backup may have been taken.
-const BEFORE_START_MAX: Duration = Duration::from_secs(3_600);
 
 /// While an operator holds the version, the backup is renewed at this age. A daily schedule does that earlier.
 const AGE_MAX: Duration = Duration::from_secs(26 * 3_600);
@@ -62,8 +59,9 @@ fn is_declined(config: &Config) -> bool {
         && config.centre.backups.as_ref().is_some_and(|schedule| schedule.every_hours == 0)
 }
 
+/// An earlier backup may have been a trial, or be on a disk that is gone.
 fn is_recent(age: Option<Duration>, uptime: Duration) -> bool {
-    age.is_some_and(|age| age <= (uptime + BEFORE_START_MAX).min(AGE_MAX))
+    age.is_some_and(|age| age <= uptime.min(AGE_MAX))
 }
 
 #[cfg(test)]
@@ -71,9 +69,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_backup_counts_from_an_hour_before_the_start_and_for_about_a_day() {
+    fn a_backup_counts_from_the_start_and_for_about_a_day() {
         let minutes = |minutes: u64| Duration::from_secs(minutes * 60);
-        let cases = [(59, 0), (61, 0), (25 * 60, 100 * 60), (27 * 60, 100 * 60)];
+        let cases = [(1, 2), (3, 2), (25 * 60, 100 * 60), (27 * 60, 100 * 60)];
         let counts = cases.map(|(age, uptime)| is_recent(Some(minutes(age)), minutes(uptime)));
         assert_eq!(counts, [true, false, true, false]);
         assert!(!is_recent(None, minutes(0)));
