@@ -112,7 +112,7 @@ enum Command {
 
     /// Read a password and print its hash, for `password_hash` in the configuration.
     HashPassword {
-        /// Read the password from this file's first line instead of asking.
+        /// Read the password from this file's first line, instead of asking or TANDEM_NEW_PASSWORD.
         #[arg(long, value_name = "FILE")]
         password_file: Option<PathBuf>,
     },
@@ -158,7 +158,8 @@ impl Cli {
             Command::Speech(arguments) => arguments.run(),
 
             Command::HashPassword { password_file } => {
-                hash(screen::read_password("Password", password_file.as_deref()))
+                // TANDEM_PASSWORD may hold the administrator's own, for `tandem ctl`.
+                hash(screen::secret("Password", "TANDEM_NEW_PASSWORD", password_file.as_deref()))
             }
             Command::ConvertDocument => tandem_http::conversion::serve(),
             Command::FaxModem => tandem_modem::serve(),

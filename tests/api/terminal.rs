@@ -206,7 +206,9 @@ async fn a_configuration_is_checked_without_a_node() {
 #[tokio::test]
 async fn a_password_is_hashed_for_the_configuration() {
     let mut command = tandem();
-    command.arg("hash-password").env("TANDEM_PASSWORD", "correct horse");
+    // The administrator's own password, which would be refused as weak.
+    command.arg("hash-password").env("TANDEM_PASSWORD", "root");
+    command.env("TANDEM_NEW_PASSWORD", "correct horse");
     let output = command.output().await.unwrap();
     let hash = String::from_utf8(output.stdout).unwrap();
     assert!(hash.starts_with("$argon2id$"), "{hash}");
