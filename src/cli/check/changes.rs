@@ -16,6 +16,13 @@ const SINCE: u8 = 7;
 /// Names in one line. The others are counted.
 const NAMED_MAX: usize = 10;
 
+/// What changes whatever the configuration says.
+const FOR_EVERY_CENTRE: [&str; 3] = [
+    "- Other machines need an API key to read /metrics.",
+    "- Each node takes a backup before the upgrade becomes final, and then daily unless you have set another schedule.",
+    "- If HTTPS uses the centre's own authority, its root must be replaced on every computer.",
+];
+
 /// A change, and what restores the old behaviour.
 type Change = (String, String);
 
@@ -31,8 +38,9 @@ pub(super) fn of(config: &Config, center: Option<&Center>) -> Vec<String> {
     let mut lines = Vec::from_iter(changes.flat_map(|(change, old)| {
         [format!("- {change}"), format!("  To keep the old behaviour: {old}")]
     }));
-    if !lines.is_empty() {
+    if center.is_some() || !lines.is_empty() {
         lines.insert(0, "An upgrade from Tandem 1.0 changes this for your centre:".to_owned());
+        lines.extend(FOR_EVERY_CENTRE.map(str::to_owned));
     }
     lines
 }
@@ -153,7 +161,7 @@ fn destinations(config: &Config) -> Option<Change> {
 
 fn passwords(config: &Config) -> Option<Change> {
     let mut change = "New passwords must have 8 characters and must not be obvious. Existing \
-                      passwords keep working."
+                      passwords keep working, and those stored as hashes cannot be checked."
         .to_owned();
     let mut owners = Vec::from_iter(password_rule::weak_in(config).map(|weak| weak.owner));
     owners.dedup();
@@ -208,6 +216,7 @@ mod tests {
             "weak ones of: ana.",
             "for 30 days after their owner's last single sign-on at: x.",
             "compressed to Opus",
+            "an API key to read /metrics",
         ] {
             assert!(said.contains(words), "{words} is not in {said}");
         }

@@ -25,6 +25,13 @@ pub(super) fn run(file: Option<&PathBuf>, data: Option<&Path>) -> anyhow::Result
     config.node.data = stored::current_folder(data.unwrap_or(&config.node.data));
     let center = match stored::center(&config.node.data) {
         Ok(None) if is_named => bail!("{} has no data of a node", config.node.data.display()),
+        Ok(None) => {
+            let data = config.node.data.display();
+            screen::say(&format!(
+                "only the file is checked: {data} has no data. Name another folder with --data"
+            ));
+            None
+        }
         Err(error) if !is_named => {
             screen::say(&format!("only the file is checked: {error:#}"));
             None
