@@ -226,3 +226,10 @@ test("the preview asks what a consent value means, and the loaded list keeps the
   await row.getByRole("radio", { name: "Consent", checked: true }).waitFor();
   expect(await serious(page)).toEqual([]);
 });
+
+test("the overview says that leads are on hold, and links to the questions", async () => {
+  await page.goto(`${page.url().split("#")[0]}#/campaigns/3`);
+  await page.getByText("Open questions: 1").waitFor();
+  await page.getByRole("link", { name: "Answer the questions" }).click();
+  await page.getByTestId("consent-values").getByRole("row", { name: /maybe/ }).waitFor();
+});

@@ -138,6 +138,11 @@ export const planner = {
     "Their leads stay on hold until you answer. “column = value” is another column that may forbid calls. Your answer applies at once to all lists of this campaign. A refusal blocks its leads for good when they are due.",
     "回答之前，相关客户暂缓拨打。“列名 = 值”表示另一个可能禁止呼叫的列。您的选择立即适用于本活动的所有名单。选择“拒绝”后，相关客户轮到拨打时将被永久禁止呼叫。",
   ],
+  planConsentOpen: [
+    "Some of these leads are on hold until you say whether they may be called. Open questions: {count}",
+    "部分客户暂缓拨打，需要您确认是否可以呼叫。待回答的问题：{count}",
+  ],
+  planConsentAnswer: ["Answer the questions", "回答问题"],
   planConsentMeaning: ["Meaning", "含义"],
   planConsentYes: ["Consent", "同意"],
   planFlagAllows: ["May be called", "可以呼叫"],

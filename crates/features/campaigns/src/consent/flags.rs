@@ -34,15 +34,24 @@ pub(crate) fn questions(
     fields: &BTreeMap<String, String>,
     reading: Reading,
 ) -> impl Iterator<Item = String> {
+    suspects(fields, reading).map(|(name, value)| question(name, value))
+}
+
+/// The fields that those questions are about.
+pub(super) fn suspects(
+    fields: &BTreeMap<String, String>,
+    reading: Reading,
+) -> impl Iterator<Item = (&String, &String)> {
     let is_suspect = move |name: &str, value: &str| match words::read_field(name, value) {
         // A missing consent would hide an unclear value in another column.
         Some(own) => own == Reading::Unclear && reading == Reading::No,
         None => looks_like_refusal(name, value) && !words::is_flag(name),
     };
-    fields
-        .iter()
-        .filter(move |(name, value)| is_suspect(name, value))
-        .map(|(name, value)| format!("{name}{SEPARATOR}{:.60}", value.trim()))
+    fields.iter().filter(move |(name, value)| is_suspect(name, value))
+}
+
+pub(super) fn question(name: &str, value: &str) -> String {
+    format!("{name}{SEPARATOR}{:.60}", value.trim())
 }
 
 /// Whether a text has the form of such a question.

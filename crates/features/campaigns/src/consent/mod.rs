@@ -81,6 +81,23 @@ pub(crate) fn of(db: &Connection, lead: &CampaignLead) -> rusqlite::Result<Readi
     Ok(reading)
 }
 
+/// The flags among a row's fields that its lead lacks, except those that a planner has said allow calls.
+pub(crate) fn new_flags(
+    db: &Connection,
+    lead: &CampaignLead,
+    fields: &BTreeMap<String, String>,
+) -> rusqlite::Result<BTreeMap<String, String>> {
+    let mut added = BTreeMap::new();
+    for (name, value) in flags::suspects(fields, Reading::No) {
+        if lead.fields.get(name) != Some(value)
+            && decision(db, lead.campaign, &flags::question(name, value))? != Some(true)
+        {
+            added.insert(name.clone(), value.clone());
+        }
+    }
+    Ok(added)
+}
+
 /// What its known columns say. A value that a planner has called a refusal blocks it even if its campaign needs no consent.
 pub(crate) fn without_flags(db: &Connection, lead: &CampaignLead) -> rusqlite::Result<Reading> {
     let (reading, value) = words::of_lead(lead.consent.as_deref(), &lead.fields);

@@ -46,6 +46,10 @@ const OBJECTIONS_ZH: [&str; 8] =
 const NEGATIONS: &str = "no not never false pending expired nein nicht kein keine";
 const NEGATIONS_ZH: [&str; 5] = ["未同意", "未授权", "未取得", "未获", "没有同意"];
 
+/// Words that make a date the end of a consent, and not the day on which it was given.
+const EXPIRY: &str = "until till through expires expiry bis";
+const EXPIRY_ZH: [&str; 3] = ["至", "到期", "截止"];
+
 /// Headings and statuses, without spaces. DNC, DNCL and DNCC are VICIdial's.
 const DO_NOT_CALL: &str = "dnc dncl dncc dnd donotdisturb donotcall dontcall donotphone donotdial donotcontact donotallowphonecalls nocall nocalls \
     nichtanrufen 禁呼 禁止呼叫 禁止外呼 请勿来电 拒绝来电 勿扰 免打扰 请勿打扰";
@@ -82,7 +86,7 @@ pub fn read(text: &str) -> Reading {
     if objects == Some(true) || text == "stop" || is_do_not_call(&text) {
         Reading::Objects
     } else if is_among(&text, TRUE)
-        || text.starts_with("yes:")
+        || text.starts_with("yes:") && (!has_future_date(&text) || names_expiry(&words))
         || is_evidence(&text, &spaced) && !has_future_date(&text)
     {
         Reading::Yes
@@ -100,6 +104,17 @@ pub fn read(text: &str) -> Reading {
 /// Whether a refusal asks for no calls at all, and not only withdraws a consent.
 pub(crate) fn is_do_not_call(text: &str) -> bool {
     is_among(&squeezed(text), DO_NOT_CALL)
+}
+
+/// Whether a value that counts as a refusal is surely one. `not checked` in a `DNC` column only may be.
+pub(crate) fn is_definite(text: &str) -> bool {
+    yes_or_no(text).is_some() || matches!(read(text), Reading::Yes | Reading::Objects)
+}
+
+fn names_expiry(words: &[&str]) -> bool {
+    words
+        .iter()
+        .any(|word| is_among(word, EXPIRY) || EXPIRY_ZH.iter().any(|part| word.contains(part)))
 }
 
 fn bare(text: &str) -> String {

@@ -317,7 +317,7 @@ impl<'a> Planner<'a> {
         }
         let says_no = reading == Reading::No && !is_placeholder(value);
         if reading == Reading::Objects || says_no && self.had_consent(&lead)? {
-            self.note_refusal(&lead, line)?;
+            self.note_refusal(&lead, value, line)?;
             return Ok(Err((DoNotCall, errors::lead_has_refused(format!("{value:.64}")))));
         }
         if let Some(status) = self.final_status(&lead) {
@@ -454,11 +454,14 @@ impl<'a> Planner<'a> {
         Ok(self.consenting.contains(line))
     }
 
-    /// Keeps the campaign from calling the numbers of a row with an opt-out.
-    fn note_refusal(&mut self, lead: &LeadBody, line: usize) -> rusqlite::Result<()> {
+    /// Lists the numbers of a row with an opt-out, or a later file would load them. If `value` only may be a refusal,
+    /// numbers that are new to the campaign are not listed.
+    fn note_refusal(&mut self, lead: &LeadBody, value: &str, line: usize) -> rusqlite::Result<()> {
+        let is_definite = words::is_definite(value);
         for phone in lead.phones.iter().filter_map(|phone| self.numbers.e164(phone).ok()) {
             // Skipping this row would not stop the lead of an earlier row or list, and a closed one can be reset.
-            if self.seen.get(&phone).is_some_and(|first| *first != line)
+            if is_definite
+                || self.seen.get(&phone).is_some_and(|first| *first != line)
                 || job::is_in_campaign(self.db, self.target.campaign, &phone, Repeats::Never)?
             {
                 self.forbidden.extend([phone.clone()]);

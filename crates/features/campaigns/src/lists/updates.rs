@@ -88,7 +88,8 @@ impl Planner<'_> {
             reading >= Reading::No && !is_placeholder(value)
         };
         if !(updates || self.updates.can_close && may_refuse()) {
-            return self.check_exported(number);
+            let skip = self.check_exported(number)?;
+            return if skip.is_some() { Ok(skip) } else { self.add_flags(row, number, line) };
         }
         let phone = row.phones.iter().find_map(|phone| self.numbers.e164(phone).ok());
         let reference = filled(row.reference.as_deref());
@@ -119,7 +120,7 @@ impl Planner<'_> {
             return Ok(Some(Err((DoNotCall, errors::lead_has_refused(format!("{value:.64}"))))));
         }
         if !updates {
-            return Ok(None);
+            return self.add_flags(row, number, line);
         }
         Ok(Some(if before >= Reading::Objects || managing::is_withdrawn(self.db, &old)? {
             Err((DoNotCall, errors::lead_not_to_be_called()))
@@ -129,6 +130,33 @@ impl Planner<'_> {
         } else {
             self.update(&old, row, line)?
         }))
+    }
+
+    /// Gives an existing lead the flags of a row that would be skipped, so that they hold it. None: there are no new ones.
+    fn add_flags(
+        &mut self,
+        row: &LeadBody,
+        number: Option<i64>,
+        line: usize,
+    ) -> rusqlite::Result<Option<Correction>> {
+        let has_flags = consent::flags::questions(&row.fields, Reading::No).next().is_some();
+        if !has_flags || !self.updates.can_close {
+            return Ok(None);
+        }
+        let phone = row.phones.iter().find_map(|phone| self.numbers.e164(phone).ok());
+        let reference = filled(row.reference.as_deref());
+        let keys = Keys { number, reference, phone: phone.as_deref(), name: &row.name };
+        let Ok(Some(old)) = self.updates.matcher.find(keys)? else { return Ok(None) };
+        let has_number = phone.is_some_and(|phone| old.phones.contains(&phone));
+        let fields = consent::new_flags(self.db, &old, &row.fields)?;
+        if !has_number || fields.is_empty() || consent::of(self.db, &old)? >= Reading::Objects {
+            return Ok(None);
+        }
+        // Without the file's shape, its other columns clear nothing.
+        let shape = std::mem::take(&mut self.updates.shape);
+        let correction = self.update(&old, &LeadBody { fields, ..LeadBody::default() }, line);
+        self.updates.shape = shape;
+        correction.map(Some)
     }
 
     /// An export must not bring back somebody who was erased, has withdrawn or is on the do-not-call list, in any campaign.

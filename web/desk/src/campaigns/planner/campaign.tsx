@@ -11,6 +11,7 @@ import { Wrong } from "../../orders/parts";
 import { Head, Sheet, Vacant, When } from "../../parts";
 import type { Key } from "../../text";
 import { type Campaign, useCampaign } from "../api";
+import { OpenConsentQuestions } from "./consent";
 import { Setup } from "./create";
 import { Editor } from "./editor";
 import { Lists } from "./lists";
@@ -113,6 +114,7 @@ function Overview({ campaign }: { campaign: Campaign }): ReactElement {
           <div className="stack">
             <LeadProgress leads={leads} />
             <LeadFigures leads={leads} />
+            {state !== "finished" && <OpenConsentQuestions campaign={number} />}
           </div>
         ) : (
           <Vacant title={t("planNoLists")} hint={t("planFileHelp")}>

@@ -4,11 +4,12 @@ import { Alert, Radio } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
+import { linkTo } from "../../address";
 import { useDesk, useText } from "../../context";
 import { useWork } from "../../orders/asking";
 import { Wrong } from "../../orders/parts";
 import { Sheet } from "../../parts";
-import { useGet } from "../../query";
+import { type Fetched, useGet } from "../../query";
 import { CAMPAIGNS, send } from "../api";
 
 interface Props {
@@ -65,8 +66,27 @@ export function ConsentValues({ campaign, values = [], onDecided }: Props): Reac
 }
 
 /** The node reads every open lead for this, so it is not polled. */
+function useConsentValues(campaign: number): Fetched<{ items: Http.ConsentValue[] }> {
+  return useGet(`${CAMPAIGNS}/${campaign}/consent-values`);
+}
+
+/** Counts questions and not leads, because one lead may raise several. */
+export function OpenConsentQuestions({ campaign }: { campaign: number }): ReactElement | null {
+  const { t } = useText();
+  const { answer, error } = useConsentValues(campaign);
+  if (error) return <Alert type="error" showIcon title={error} />;
+  const count = answer?.items.filter(({ is_consent }) => typeof is_consent !== "boolean").length ?? 0;
+  if (count === 0) return null;
+  return (
+    <div>
+      <div className="plan-attention">{t("planConsentOpen", { count })}</div>
+      <a href={`${linkTo.campaign(campaign)}/lists`}>{t("planConsentAnswer")}</a>
+    </div>
+  );
+}
+
 export function LoadedConsentValues({ campaign }: { campaign: number }): ReactElement {
-  const { answer, error } = useGet<{ items: Http.ConsentValue[] }>(`${CAMPAIGNS}/${campaign}/consent-values`);
+  const { answer, error } = useConsentValues(campaign);
   if (error) return <Alert type="error" showIcon title={error} />;
   return <ConsentValues campaign={campaign} values={answer?.items} />;
 }

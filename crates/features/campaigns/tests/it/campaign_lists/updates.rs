@@ -145,6 +145,40 @@ fn a_refusal_blocks_the_existing_lead_and_an_older_file_does_not_lift_it() {
 }
 
 #[test]
+fn a_refusal_counts_whichever_file_is_loaded_first() {
+    let (refusal, plain) = ("phone,consent\n2125550104,remove me\n", "phone\n2125550104\n");
+    for files in [[refusal, plain], [plain, refusal]] {
+        let mut office = office();
+        office.existing = ExistingLeads::Skip;
+        for file in files {
+            office.load(file);
+        }
+        assert_eq!(office.texts("SELECT phone FROM do_not_call"), ["+12125550104"]);
+        let waiting =
+            office.texts("SELECT name FROM campaign_lead WHERE state = 'waiting' ORDER BY number");
+        assert_eq!(waiting, ["Ann Lee", "Bo Park", "Cy Diaz"]);
+    }
+}
+
+#[test]
+fn an_import_that_skips_existing_leads_gives_them_its_flags_and_nothing_else() {
+    let mut office = office();
+    office.existing = ExistingLeads::Skip;
+    let mut ann = leads::get(&office.db, 1).unwrap().unwrap();
+    let file =
+        "name,phone,amount,note,suppress\nAnn Li,2125550101,99,,Y\nBo Park,2125550102,99,,N\n";
+    let report = office.load(file);
+    assert_eq!((report.counts.updated, report.counts.already_in_campaign), (1, 1));
+    assert_eq!(
+        json!(report.consent_values),
+        json!([{ "value": "suppress = Y", "leads": 1, "is_consent": null }])
+    );
+    ann.fields.insert("suppress".into(), "Y".into());
+    assert_eq!(leads::get(&office.db, 1).unwrap(), Some(ann));
+    assert_eq!(office.load(file).counts.already_in_campaign, 2);
+}
+
+#[test]
 fn missing_consent_can_be_supplied_and_a_final_status_closes_the_lead() {
     let mut office = office();
     office.run("UPDATE campaign_lead SET state = 'blocked' WHERE number = 3");

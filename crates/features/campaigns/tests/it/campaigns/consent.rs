@@ -56,11 +56,11 @@ fn only_known_words_are_a_yes() {
     for (reading, values) in [
         (
             Reading::Yes,
-            "yes| Y |TRUE|1|1.0|Opted-in|web form 2026-03-01|3/1/2026|3/1/2026 12:30|yes: until 2099-12-31|2026-03-01T10:00:00Z|已同意|网页表单 2026-03-01|门店登记 2026-03-02|2026-03-01 门店|yes: at the fair",
+            "yes| Y |TRUE|1|1.0|Opted-in|web form 2026-03-01|3/1/2026|3/1/2026 12:30|yes: until 2099-12-31|yes: 有效期至 2099-12-31|yes: 2026-03-01|2026-03-01T10:00:00Z|已同意|网页表单 2026-03-01|门店登记 2026-03-02|2026-03-01 门店|yes: at the fair",
         ),
         (
             Reading::Unclear,
-            "maybe|yes?|2|-1|opt-in: 0|form not signed|unconfirmed|yes, email only|not opted out|0000-00-00|待同意|取消授权|未退订|✗|*|2099-12-31|web form 12/31/2099|31.12.2099|2099年12月31日",
+            "maybe|yes?|2|-1|opt-in: 0|form not signed|unconfirmed|yes, email only|not opted out|0000-00-00|待同意|取消授权|未退订|✗|*|2099-12-31|web form 12/31/2099|31.12.2099|2099年12月31日|yes: 2099-01-01|yes: at the fair 1/1/2099",
         ),
         (
             Reading::No,
@@ -86,15 +86,16 @@ fn a_column_that_forbids_calls_skips_its_row() {
         ("Is_DNC__c", "0", "1", 1),
         ("是否禁呼", "否", "是", 1),
         ("DND", "", "yes", 1),
-        ("OK to call", "yes", "no", 0),
-        ("OK to call", "", "FALSE", 0),
+        ("OK to call", "yes", "no", 1),
+        ("OK to call", "", "FALSE", 1),
         ("Status", "Declined", "Do not call", 1),
         ("Lead Status", "Open", "DNC", 1),
         ("Consent", "yes", "Do not call", 1),
-        ("Do not allow Phone Calls", "Allow", "Do Not Allow", 0),
-        ("Opt-out", "no", "2026-05-02", 0),
-        ("Consent", "yes", "Unsubscribed", 0),
-        ("Phone consent", "yes", "withdrawn", 0),
+        ("Do not allow Phone Calls", "Allow", "Do Not Allow", 1),
+        ("Opt-out", "no", "2026-05-02", 1),
+        ("Consent", "yes", "Unsubscribed", 1),
+        ("Phone consent", "yes", "withdrawn", 1),
+        ("DND", "", "not checked", 0),
     ] {
         let file = format!(
             "Name,Phone,DNC checked,{heading}\nAnn,2125550123,yes,{allows}\nBo,2125550124,,{forbids}\nBo,2125550124,,\n"
@@ -169,6 +170,10 @@ fn a_future_date_is_marked_so_that_it_never_turns_into_consent() {
         json!([{ "value": "future date: 2099-12-31", "leads": 1, "is_consent": null }])
     );
     assert_eq!(words::read("future date: 2020-12-31"), Reading::Unclear);
+
+    let report = preview(&Office::of_version(6), "phone,consent\n2125550141,yes: 2099-01-01\n");
+    assert_eq!(report.first[0].consent.as_deref(), Some("future date: yes: 2099-01-01"));
+    assert_eq!(words::read("future date: yes: 2020-01-01"), Reading::Unclear);
 }
 
 #[test]
@@ -243,7 +248,7 @@ fn an_opt_out_stops_the_lead_of_an_earlier_row_or_list() {
     };
     assert_eq!(listed("2125550177,yes\n2125550177,Unsubscribed"), 1);
     assert_eq!(listed(&format!("{},Unsubscribed", lead(1).phones[0])), 1);
-    assert_eq!(listed("2125550177,yes\n2125550178,Unsubscribed"), 0);
+    assert_eq!(listed("2125550177,yes\n2125550178,Unsubscribed"), 1);
 }
 
 #[test]
