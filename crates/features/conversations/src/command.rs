@@ -134,6 +134,9 @@ pub struct Received {
     /// It was written before the bot's last reply, and a node has held it back. Since version 6.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_early: bool,
+    /// A node has found that it describes an emergency, and that the bot may not read it. Since version 7.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_emergency: bool,
 }
 
 /// The answer to a secret question.

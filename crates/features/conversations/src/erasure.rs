@@ -311,7 +311,9 @@ fn erase_conversation(mut update: ConversationUpdate<'_>) -> Result<(), Failure>
     };
     let Lifecycle { is_unserved, turns, .. } = std::mem::take(&mut update.lifecycle);
     update.lifecycle = Lifecycle { is_unserved, turns, ..Lifecycle::default() };
-    let id = update.save("changed")?.number.to_string();
+    // Desks then drop their drafts.
+    let what = if tx.version()? >= ERASED_IS_FINAL { "erased" } else { "changed" };
+    let id = update.save(what)?.number.to_string();
     Ok(tx.emit(Event::InteractionErased { source: Source::Conversation, id: &id })?)
 }
 

@@ -11,6 +11,7 @@ const EVENTS: &[(&str, &str)] = &[
     ("given", "The conversation was assigned to an agent."),
     ("undelivered", "A message could not be delivered."),
     ("overdue", "A deadline of its service level has passed."),
+    ("erased", "Its content was erased."),
     ("changed", "Anything else has changed, such as the state or a delivery status."),
 ];
 

@@ -93,6 +93,7 @@ fn take(
     // Anybody can type another's address into a form.
     let is_automatic = message.is_automatic || terms.answers_by.is_some();
     let (from, is_aside) = (message.from.clone(), message.is_aside);
+    let is_emergency = message.is_emergency && !is_automatic;
     let preview = update.it.last_text.clone();
     let text = update.stores(message, terms, &known_as)?;
     if is_aside || update.it.is_blocked || update.opts(&from, &text)? {
@@ -122,6 +123,9 @@ fn take(
         is_automatic || !update.is_customer(&from),
     )?;
     update.finish_rules()?;
+    if is_emergency && update.is_customer(&from) {
+        update.hears_emergency()?;
+    }
     update.save("message")
 }
 

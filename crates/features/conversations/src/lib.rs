@@ -15,6 +15,7 @@ pub mod conversation;
 pub mod copy;
 mod courtesy;
 pub mod delivery;
+mod emergency;
 mod engine;
 mod erasure;
 mod errors;
@@ -77,7 +78,7 @@ pub use self::http::services::FormSubmission;
 pub use self::identity::owners;
 pub use self::notices::notify;
 pub use self::outgoing::{check, is_mail_address};
-pub use self::timeline::conversations_of;
+pub use self::timeline::{conversations_of, unconfirmed_conversations_of};
 use self::update::ConversationUpdate;
 
 /// The subject.

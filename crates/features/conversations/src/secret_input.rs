@@ -15,10 +15,12 @@ use tandem_node::node::Node;
 use tandem_protocol::error::Unavailable;
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::words::{narrow, squeezed};
+use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep};
 
 use crate::bot::intent::Intent;
 use crate::command::{Received, SecretAnswer};
+use crate::emergency;
 use crate::engine::secrets;
 use crate::flow::typed_keys;
 use crate::setup::{self, ChannelSettings};
@@ -149,6 +151,11 @@ pub(crate) async fn screen(
         None => Sender::default(),
     };
     sender.mask_unasked(message);
+    if sender.may_miss_bot {
+        let text = message.text.clone();
+        let verdict = spawn_blocking(move || emergency::is_described(&text)).await;
+        message.is_emergency = verdict.unwrap_or_default();
+    }
     Ok(())
 }
 
@@ -195,6 +202,8 @@ pub(crate) struct Sender {
     last_secret: Option<(u16, u16)>,
     awaits_reply: bool,
     is_repeated: bool,
+    /// The channel's bot has handed over and no agent has taken over, or it may hand over before it reads the message.
+    pub(crate) may_miss_bot: bool,
 }
 
 impl Sender {
@@ -241,12 +250,15 @@ impl Sender {
         };
         let mut known = db.prepare_cached("SELECT 1 FROM said WHERE known_as = ?1")?;
         let place = lifecycle.place.as_ref().filter(|(name, _)| Some(name) == terms.flow.as_ref());
+        let awaits_reply = lifecycle.dialogue.as_ref().is_some_and(|dialogue| dialogue.is_busy);
         Ok(Self {
             flow,
             position: place.map(|(_, position)| position.clone()),
             question: Question::of(db, &terms, &lifecycle)?.map(|question| (it.number, question)),
             last_secret: lifecycle.last_secret.filter(|_| it.first_answered.is_none()),
-            awaits_reply: lifecycle.dialogue.is_some_and(|dialogue| dialogue.is_busy),
+            awaits_reply,
+            may_miss_bot: (awaits_reply || emergency::is_unattended(&it))
+                && emergency::has_bot(db, &terms)?,
             is_repeated: known.exists([format!("{channel} {from} {id}")])?,
         })
     }

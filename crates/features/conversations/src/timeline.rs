@@ -106,6 +106,23 @@ pub fn conversations_of(db: &Connection, subject: &DataSubject) -> rusqlite::Res
     theirs.map(|it| Ok(it?.number)).collect()
 }
 
+/// The numbers of the conversations in which a visitor typed one of the person's addresses, and nobody has confirmed it.
+///
+/// # Errors
+/// The rows cannot be read.
+pub fn unconfirmed_conversations_of(
+    db: &Connection,
+    subject: &DataSubject,
+) -> rusqlite::Result<Vec<i64>> {
+    let mut found = Vec::new();
+    for (_, number) in candidates(db, subject)? {
+        if matches!(relation(db, subject, number)?, Relation::Suggested) {
+            found.push(number);
+        }
+    }
+    Ok(found)
+}
+
 pub(crate) fn caller_ids(db: &Connection, subject: &DataSubject) -> rusqlite::Result<Vec<String>> {
     let text = "SELECT 1 FROM cdr WHERE from_number = ?1 UNION ALL SELECT 1 FROM archived_call WHERE from_number = ?1";
     let (mut ids, mut called) = (Vec::new(), db.prepare_cached(text)?);

@@ -16,7 +16,7 @@ use crate::confidential::Mask;
 use crate::errors;
 use crate::lifecycle::sender;
 use crate::order::{self, Ending, SUBJECT, WorkOrder};
-use crate::timeline::reported_by;
+use crate::timeline::{CONFIRMED_LINKS, of_unconfirmed_conversations, reported_by};
 use crate::update::{OrderUpdate, Step};
 
 /// Orders that one command erases, each with its history.
@@ -33,6 +33,11 @@ const OPEN_ORDER: Reason = (
 const OTHER_REQUESTER: Reason = (
     "other-requester",
     "These orders have one of the person's numbers or addresses, but belong to another customer or to none. They were kept.",
+);
+
+const UNCONFIRMED: Reason = (
+    "unconfirmed-order",
+    "These orders were made from conversations with an unconfirmed number or address of the person. Delete those that are the person's.",
 );
 
 const SAME_NAME: Reason = (
@@ -55,6 +60,9 @@ struct Rows {
     /// Orders of other customers with one of their contacts. Since version 6.
     #[serde(default)]
     of_others: Vec<i64>,
+    /// Other orders that were made from their unconfirmed conversations. Since version 7.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    unconfirmed: Vec<i64>,
     /// The owners and names of saved views that search for the person.
     #[serde(default)]
     views: Vec<(String, String)>,
@@ -105,10 +113,13 @@ pub(crate) fn find(
     let of_others =
         if after == 0 { crate::timeline::with_contact(db, subject, false)? } else { Vec::new() };
     let of_others = of_others.into_iter().map(|(_, number)| number).take(ROWS_MAX).collect();
+    let mut unconfirmed =
+        if after == 0 { of_unconfirmed_conversations(db, subject)? } else { Vec::new() };
+    unconfirmed.truncate(ROWS_MAX);
     let has_more =
         db.prepare_cached("SELECT 1 FROM work_order WHERE number > ?1")?.exists([through])?;
     Ok(Erasable {
-        batch: Batch::of(&Rows { orders, corrected, same_name, of_others, views }),
+        batch: Batch::of(&Rows { orders, corrected, same_name, of_others, unconfirmed, views }),
         commands: Vec::new(),
         next: has_more.then_some(through),
     })
@@ -121,9 +132,12 @@ pub(crate) fn erase(
 ) -> Result<(), Failure> {
     let tx = tx.of_feature(SUBJECT);
     let update = OrderUpdate::of(&tx)?;
-    let Rows { orders, corrected, same_name, of_others, views } = batch.read()?;
+    let Rows { orders, corrected, same_name, of_others, unconfirmed, views } = batch.read()?;
     if tx.version()? >= 6 {
         of_others.iter().for_each(|number| report.keep(OTHER_REQUESTER, Some(number.to_string())));
+    }
+    if tx.version()? >= CONFIRMED_LINKS {
+        unconfirmed.iter().for_each(|number| report.keep(UNCONFIRMED, Some(number.to_string())));
     }
     same_name.iter().for_each(|number| report.keep(SAME_NAME, Some(number.to_string())));
     for (number, place) in corrected {

@@ -18,7 +18,7 @@ use crate::rights::Person;
 use crate::setup::Setup;
 
 /// The format version from which a typed contact links no order.
-const CONFIRMED_LINKS: u8 = 7;
+pub(crate) const CONFIRMED_LINKS: u8 = 7;
 
 /// When the person's orders were opened, and their numbers, by number.
 pub fn reported_by(db: &Connection, subject: &DataSubject) -> rusqlite::Result<Vec<(i64, i64)>> {
@@ -67,6 +67,24 @@ pub(crate) fn with_contact(
         found.extend((is_own == own).then_some((opened, number)));
     }
     Ok(found)
+}
+
+/// The orders that were made from the person's unconfirmed conversations, and that [`with_contact`] does not find.
+pub(crate) fn of_unconfirmed_conversations(
+    db: &Connection,
+    subject: &DataSubject,
+) -> rusqlite::Result<Vec<i64>> {
+    let conversations = tandem_conversations::unconfirmed_conversations_of(db, subject)?;
+    let text = "SELECT number FROM work_order INDEXED BY order_by_conversation
+                WHERE body ->> '$.reporter.conversation' IN (SELECT value FROM json_each(?1))
+          UNION SELECT number FROM json_each(?1) CROSS JOIN work_order
+                WHERE reference BETWEEN 'flow conversation-' || value || '-' AND 'flow conversation-' || value || '.' ORDER BY 1";
+    let mut orders: Vec<i64> = all(db, text, [json(&conversations)], |row| row.get(0))?;
+    for own in [true, false] {
+        let found = with_contact(db, subject, own)?;
+        orders.retain(|order| found.iter().all(|(_, number)| number != order));
+    }
+    Ok(orders)
 }
 
 /// The reporter's number and address, without those that the visitor of the order's conversation typed.

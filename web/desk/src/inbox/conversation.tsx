@@ -15,6 +15,7 @@ import { roleIn } from "../rights";
 import { CONVERSATIONS, ERASED, customerLink, inboxLink, isNews, LOOK_EVERY_MS, show, useAct, useNames } from "./asking";
 import { Beside } from "./beside";
 import { Composer, type Composing } from "./composer";
+import { dropDrafts } from "./erased-drafts";
 import type { Begun } from "./first";
 import { Flags } from "./flags";
 import { Labels } from "./labels";
@@ -52,6 +53,11 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
     // A failure shows in the next answer, which tries again.
     if (isInSight && ((isOwn && (it.state === "given" || it.unread > 0)) || it.mentioned?.includes(person.agent))) act(number, { verb: "read", seen }).catch(() => undefined);
   }, [it?.version, isInSight]);
+
+  // The news of the erasure may have been missed.
+  useEffect(() => {
+    if (it?.address === ERASED) dropDrafts(person.agent, it.number);
+  }, [it?.address, it?.number]);
 
   const back = <Button className="inbox-back" type="text" aria-label={t("inboxBack")} onClick={() => show()}>←</Button>;
   if (!detail || !it) return <div className="inbox-middle"><Sheet title={number} extra={back}>{error ? <Wrong error={error} /> : <Spin />}</Sheet></div>;

@@ -12,6 +12,7 @@ import { chimes } from "../sound";
 import type { Key } from "../text";
 import { CONVERSATIONS, isMoreThanTyping, isNews, useNames } from "./asking";
 import { needing } from "./count";
+import { dropDrafts } from "./erased-drafts";
 import { heldConversations } from "./held";
 
 const TITLES: Record<string, Key> = { given: "inboxGiven", whisper: "inboxCalled", message: "inboxWritten", overdue: "inboxOverdue" };
@@ -45,6 +46,10 @@ export default function Told() {
     if (!desk.isHolder || !document.hidden || window.Notification?.permission !== "granted") return;
     new Notification(title, { tag: "conversation" }).onclick = () => (window.focus(), (location.hash = `#/inbox/${change.about}`));
   }));
+
+  useEffect(() => changes.listen(() => {
+    for (const change of changes.get()) if (isNews(change) && change.what === "erased") dropDrafts(person.agent, change.about);
+  }), [changes, person.agent]);
 
   // One that is not opened goes back to its queue: so its notice stands until then.
   useEffect(() => {

@@ -33,6 +33,7 @@ const KEPT: Record<string, { text: Key; link?: (id: string) => string; item?: Ke
   "same-name": { text: "keptSameName", link: linkTo.order },
   "same-visitor": { text: "keptSameVisitor", link: linkTo.conversation },
   unconfirmed: { text: "keptUnconfirmed", link: linkTo.conversation },
+  "unconfirmed-order": { text: "keptUnconfirmedOrder", link: linkTo.order },
   "shared-contact": { text: "keptSharedContact", link: linkTo.customer, item: "customer" },
   statistics: { text: "keptStatistics" },
   "free-text": { text: "keptFreeText" },

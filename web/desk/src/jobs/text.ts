@@ -29,6 +29,10 @@ export const jobs = {
     "A visitor typed the person's number or address here, and nobody confirmed it. Delete those that are theirs:",
     "访客在以下会话中填写了此人的号码或地址，但未经确认。请删除确属此人的会话：",
   ],
+  keptUnconfirmedOrder: [
+    "These orders were made from the unconfirmed conversations. Delete those that are the person's:",
+    "以下工单由未经确认的会话创建。请删除确属此人的工单：",
+  ],
   keptSameVisitor: ["Check these anonymous conversations of the same visitor:", "以下匿名会话来自同一访客，请核对："],
   keptSharedContact: [
     "Records under a shared number or address were kept. These customers have it too:",

@@ -53,6 +53,9 @@ pub(crate) struct PendingTurn {
 pub(crate) struct QueuedMessage {
     number: i64,
     secret: Option<SecretAnswer>,
+    /// Counts if the bot hands over before it reads the message. Since version 7.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_emergency: bool,
 }
 
 pub(crate) fn record_feedback(tx: &Transaction<'_>, feedback: &[(String, Feedback)]) -> Step {
@@ -89,11 +92,20 @@ impl ConversationUpdate<'_> {
         let busy = self.lifecycle.dialogue.as_mut().filter(|dialogue| dialogue.is_busy);
         let Some((dialogue, number)) = busy.zip(self.message) else { return Ok(false) };
         if may_speak && dialogue.queued.len() < QUEUED_MAX {
-            dialogue.queued.push_back(QueuedMessage { number, secret: self.secret.take() });
+            let secret = self.secret.take();
+            dialogue.queued.push_back(QueuedMessage { number, secret, is_emergency: false });
         } else {
             self.enqueue()?;
         }
         Ok(true)
+    }
+
+    /// Notes that the current message describes an emergency, if it waits for the bot.
+    pub(crate) fn mark_queued_emergency(&mut self) {
+        let last = self.lifecycle.dialogue.as_mut().and_then(|of| of.queued.back_mut());
+        if let Some(last) = last.filter(|last| Some(last.number) == self.message) {
+            last.is_emergency = true;
+        }
     }
 
     /// A worker has answered. Returns the turn that it was asked for, if any, and the messages that have arrived meanwhile.
@@ -108,13 +120,16 @@ impl ConversationUpdate<'_> {
         while matches!(self.it.state, State::Flow | State::Closed) {
             if let Some(dialogue) = self.lifecycle.dialogue.as_mut().filter(|of| of.is_busy) {
                 dialogue.queued = queued;
-                break;
+                return Ok(());
             }
             let Some(message) = queued.pop_front() else { break };
             if let Some(text) = self.read_queued(message)? {
                 self.is_early = true;
                 self.walk(Some(flow), &text, true)?;
             }
+        }
+        if queued.iter().any(|unread| unread.is_emergency) {
+            self.hears_emergency()?;
         }
         Ok(())
     }
@@ -129,7 +144,7 @@ impl ConversationUpdate<'_> {
 
     /// The text of a message, which is masked if it has overtaken a secret question. None for a secret that is no longer wanted.
     fn read_queued(&mut self, queued: QueuedMessage) -> Result<Option<String>, Failure> {
-        let (tx, QueuedMessage { number, secret }) = (self.tx, queued);
+        let (tx, QueuedMessage { number, secret, .. }) = (self.tx, queued);
         let sql = "SELECT body FROM said WHERE number = ?1";
         let stored: Option<Message> = all(tx.db, sql, [number], |row| of_json(row, 0))?.pop();
         let Some(mut stored) = stored else { return Ok(None) };

@@ -163,11 +163,15 @@ fn is_other_number(before: &str) -> bool {
             LABEL_WORDS.split('|').fold(rest.to_owned(), |rest, word| rest.replace(word, ""));
         !rest.contains(char::is_alphanumeric)
     });
+    // "The card for the order …" may name either.
+    let names_card = ["card", "卡"].into_iter().any(|name| {
+        label.match_indices(name).any(|(at, _)| !label[..at].trim_end().ends_with("etc"))
+    });
     let word = before.rsplit(|letter: char| !letter.is_ascii_graphic()).next().unwrap_or_default();
     let letters = word.trim_end_matches('-');
     let is_prefixed = letters.ends_with(|letter: char| letter.is_ascii_uppercase())
         && !CARD_NAMES.split('|').any(|name| letters.to_lowercase().ends_with(name));
-    is_named || is_prefixed || word.ends_with('+') || word.contains("://")
+    is_named && !names_card || is_prefixed || word.ends_with('+') || word.contains("://")
 }
 
 /// Whether this group is the expiry date or a code of the card that ends here.
@@ -203,6 +207,7 @@ mod tests {
                 "I paid for my order with 5555555555554444",
                 "I paid for my order with ••••••••••••4444",
             ),
+            ("card for the order 5555 5555 5555 4444", "card for the order •••• •••• •••• 4444"),
             ("4111111111111111 was charged 1200", "••••••••••••1111 was charged 1200"),
         ] {
             assert_eq!(masked(text), stored);
@@ -220,6 +225,11 @@ mod tests {
             ("验证码是 482913", "验证码是 ••••"),
             ("the verification code is 482913", "the verification code is ••••"),
             ("my PIN is 7391", "my PIN is ••••"),
+            ("my PIN is 7391, again 7399", "my PIN is ••••, again ••••"),
+            (
+                "my PIN was 7391 and I changed it to 5678",
+                "my PIN was •••• and I changed it to ••••",
+            ),
         ] {
             assert_eq!(masked(text), stored);
         }

@@ -2,6 +2,7 @@
 
 mod channels;
 mod dialogue;
+mod emergency;
 mod erasure;
 mod fax;
 mod flows;

@@ -233,6 +233,25 @@ fn an_order_with_a_typed_number_is_the_customers_only_after_the_confirmation() {
 }
 
 #[test]
+fn the_erasure_report_lists_each_order_of_an_unconfirmed_conversation_once() {
+    let mut shop = shop_of_li(7);
+    let (typed, other) = (in_flow(&mut shop), shop.writes(("chat", "a"), "Hello"));
+    let reporters = [
+        json!({ "conversation": typed }),
+        json!({ "conversation": typed, "phone": PHONE }),
+        json!({ "conversation": other }),
+    ];
+    let [without_number, with_number, _] = reporters.map(|reporter| {
+        let order = json!({ "type": "repair", "text": "Broken", "reporter": reporter });
+        let open = serde_json::from_value(json!({ "open": { "source": "flow", "order": order } }));
+        shop.enters::<Orders>("", &open.unwrap()).unwrap().number.to_string()
+    });
+    let (report, _) = erase(&transaction(&shop.from, &catalog(), shop.now), &li()).unwrap();
+    assert_eq!(report.kept["unconfirmed-order"].items, [without_number]);
+    assert_eq!(report.kept["other-requester"].items, [with_number]);
+}
+
+#[test]
 fn a_notice_to_a_number_does_not_reach_a_visitor_who_typed_it() {
     let mut shop = shop_of_li(7);
     let stranger = types(&mut shop, ("hook", "stranger"), json!({ "phone": PHONE }));
