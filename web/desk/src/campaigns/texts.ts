@@ -5,6 +5,7 @@ import { texts } from "../text";
 import { campaignCallbacks } from "./callbacks/text";
 import { campaignLeads } from "./leads/text";
 import { campaignSettings } from "./planner/settings-text";
+import { plannerPages } from "./planner/text";
 import { listFiles } from "./planner/upload-text";
 import { campaignCalls } from "./results/calls-text";
 import { surveyFigures } from "./results/survey-text";
@@ -15,6 +16,7 @@ export const CAMPAIGN_TEXTS = {
   ...campaignCallbacks,
   ...campaignLeads,
   ...campaignSettings,
+  ...plannerPages,
   ...listFiles,
   ...campaignCalls,
   ...surveyFigures,
