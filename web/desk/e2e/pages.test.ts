@@ -7,7 +7,7 @@ import type { Browser, Locator } from "@playwright/test";
 
 import { type Language, say } from "../src/text";
 import { expect, test } from "./harness";
-import { type Demo, READERS, startDemo } from "./pages/demo";
+import { type Demo, PASSWORD, READERS, startDemo } from "./pages/demo";
 import { Reader, type View } from "./pages/reader";
 import { CALL_VIEWS, FRAME_VIEWS, VIEWS } from "./pages/views";
 import { browser, Caller, cleanUp, goesReady, stops, takesHeadset } from "./world";
@@ -34,7 +34,7 @@ test.beforeAll(async () => {
   readers = await Promise.all([Reader.open(chromium, demo, "en"), Reader.open(chromium, demo, "zh")]);
   await inBothLanguages(async (reader) => {
     await reader.check("sign-in");
-    await reader.signIn(READERS[reader.language]);
+    await reader.signIn(READERS[reader.language], PASSWORD);
   });
 });
 test.afterAll(async () => {

@@ -7,6 +7,7 @@ import { expect } from "../harness";
 import { Caller, demonstration } from "../world";
 
 export const READERS = { en: "english", zh: "chinese" };
+export const PASSWORD = "kettle-orbit-maple-93";
 
 /** An administrator with a queue of their own. The desk rings, since a browser phone gives up after a minute. */
 function reader(id: string): string {
@@ -14,7 +15,7 @@ function reader(id: string): string {
 [[agent]]
 id = "${id}"
 name = "Alexandra Montgomery"
-password = "${id}"
+password = "${PASSWORD}"
 role = "administrator"
 answers_on = "desk"
 queues = ["${id}"]

@@ -71,9 +71,9 @@ export class Reader {
     return reader;
   }
 
-  async signIn(user: string): Promise<void> {
+  async signIn(user: string, password: string): Promise<void> {
     await this.page.locator("#user").fill(user);
-    await this.page.locator("#password").fill(user);
+    await this.page.locator("#password").fill(password);
     await this.page.locator("button[type=submit]").click();
     await this.page.getByTestId("connection").waitFor();
   }
