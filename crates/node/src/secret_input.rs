@@ -118,5 +118,5 @@ tandem_center::diagnostics! {
         "流程“{flow}”的步骤“{step}”似乎在询问密码，因此输入内容不会显示给员工。请在该步骤中明确是否为保密输入";
     advice_secret_read(step, flow):
         "step {step} of flow {flow} seems to ask for a PIN or a password, so its answer is hidden from staff. It is not encrypted, because another step reads it. Let a web service check it, or set secret_input = false if the answer is no secret",
-        "流程“{flow}”的步骤“{step}”似乎在询问密码，因此输入内容不会显示给员工。由于其他步骤需要读取，该内容未加密。请改由 Web 服务校验；若并非保密内容，请关闭保密输入";
+        "流程“{flow}”的步骤“{step}”似乎在询问密码，因此输入内容不会显示给员工。由于其他步骤需要读取，该内容未加密。请改由外部接口校验；若并非保密内容，请关闭保密输入";
 }

@@ -21,7 +21,7 @@ vi.mock("../src/context", () => ({
 }));
 
 const source = readFileSync(join(import.meta.dirname, "../../../crates/protocol/src/alarm.rs"), "utf8");
-const names = [...source.matchAll(/Self::\w+ =>\s*\(\s*"([a-z-]+)"/g)].map(([, name]) => name!);
+const names = [...source.matchAll(/Self::\w+ =>[\s{]*\(\s*"([a-z-]+)"/g)].map(([, name]) => name!);
 
 test("the desk has words for exactly the alarms of the nodes", () => {
   expect(names).toHaveLength(Number(/ALL: \[Self; (\d+)\]/.exec(source)![1]));
