@@ -84,6 +84,6 @@ test("a refusal names its cause, and one button each raises the limit and lifts 
   for (const path of ["configuration", "cluster"]) {
     await page.goto(page.url().replace(/#.*/, `#/${path}`));
     await page.reload();
-    await page.getByTestId("configuration-warnings").getByText("the bill of trunk carrier").waitFor();
+    await page.getByTestId("configuration-warnings").getByText("closed as international").waitFor();
   }
 });

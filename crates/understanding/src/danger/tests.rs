@@ -37,6 +37,7 @@ fn reported_misses_are_right_without_being_examples() {
         ("我被锁在出租车里了", true),
         ("I don't smell gas", false),
         ("help", false),
+        ("my phone hangs", false),
     ] {
         assert!(labelled().all(|(example, _)| !example.eq_ignore_ascii_case(text)), "{text}");
         assert_eq!(Detector::general().judge(text) != Danger::Absent, is_emergency, "{text}");
