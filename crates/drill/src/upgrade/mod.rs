@@ -100,8 +100,7 @@ pub(super) async fn play(
         settle(&traffic).await?;
     }
     anyhow::ensure!(agreed(&cluster, 0).await? == before, "the version rose during the hold");
-    let _: serde_json::Value =
-        operator(&cluster, 0).await?.post("/api/v1/upgrade/finalise", &()).await?;
+    finalise(&cluster).await?;
     let after = agree(&cluster, before).await?;
     let nodes: Page<NodeView> = operator(&cluster, 0).await?.get("/api/v1/nodes").await?;
     let newest = nodes.items.iter().map(|node| node.reads[1]).max().unwrap_or_default();
@@ -123,6 +122,20 @@ pub(super) async fn play(
     let plain_after = plain_links::accepted(addresses).await?;
     judged.claims.push(plain_links::claim(before, &plain_before, plain_after));
     Ok(judged)
+}
+
+/// Ends the hold. That is refused until the node that was started last has finished its backup.
+async fn finalise(cluster: &Cluster) -> anyhow::Result<()> {
+    let (server, deadline) = (operator(cluster, 0).await?, Instant::now() + QUIET_WITHIN);
+    loop {
+        let answer: Result<serde_json::Value, _> =
+            server.post("/api/v1/upgrade/finalise", &()).await;
+        match answer {
+            Ok(_) => return Ok(()),
+            Err(error) if Instant::now() > deadline => return Err(error.into()),
+            Err(_) => sleep(LOOK).await,
+        }
+    }
 }
 
 /// Lets calls and every kind of traffic meet the builds that run now.
