@@ -75,7 +75,8 @@ export class Cluster {
   restart(server: string): void {
     const node = SERVERS.findIndex((at) => server.endsWith(at));
     const { spawnfile, spawnargs } = this.nodes[node]!;
-    this.nodes[node] = spawn(spawnfile, spawnargs.slice(1), { stdio: ["ignore", "ignore", logOf(`node${node + 1}`)] });
+    const env = opened(spawnargs[spawnargs.indexOf("--config") + 1]!);
+    this.nodes[node] = spawn(spawnfile, spawnargs.slice(1), { env, stdio: ["ignore", "ignore", logOf(`node${node + 1}`)] });
   }
 
   end(): void {
