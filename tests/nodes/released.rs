@@ -184,7 +184,9 @@ fn node_goes_on(version: u8, killed_at: i64, live: [&str; 2]) {
     is_whole(&data, &before);
     // And what it has written since is read again. After a day, stored deadlines would fire.
     node.kill();
-    let later = at_time(killed_at + 12 * 3_600);
+    // Compression would replace the row of a recording that was waiting for it.
+    let mut later = ["env", "TANDEM__RECORDING__STORE_AS=lossless"].map(str::to_owned).to_vec();
+    later.extend(at_time(killed_at + 12 * 3_600));
     let mut node = Node::start_under(&later, &folder.join("node.toml"), "127.0.5.1:8080", &data);
     node.wait_ready();
     is_whole(&data, &before);
