@@ -36,8 +36,8 @@ bye = { do = "hang_up" }
 fn a_pin_reaches_its_web_service_across_a_failover_and_nothing_else() {
     let bank = TcpListener::bind("127.0.0.1:0").unwrap();
     bank.set_nonblocking(true).unwrap();
-    let mut cluster =
-        cluster("127.0.54.1", &FLOW.replace("BANK", &bank.local_addr().unwrap().to_string()));
+    let flow = FLOW.replace("BANK", &bank.local_addr().unwrap().to_string());
+    let mut cluster = cluster("127.0.54.1", &flow, "old");
     let (leader, both) = (cluster.leader(), format!("{CARD}-{PIN}"));
     let ([carrier, _], admin) = (others(leader), Person::at(cluster.http(leader), "admin"));
 
@@ -94,7 +94,8 @@ fn a_pin_reaches_its_web_service_across_a_failover_and_nothing_else() {
     }
 }
 
-pub(crate) fn cluster(address: &str, flow: &str) -> Cluster {
+/// Calls run `flow` under the name `bank`. Chats run `chat_flow`: `bank`, or `old`, which marks no step as secret.
+pub(crate) fn cluster(address: &str, flow: &str, chat_flow: &str) -> Cluster {
     let unmarked = flow.replace("secret_input = true,", "");
     let flows = fresh_directory("flows");
     for (name, text) in
@@ -104,9 +105,11 @@ pub(crate) fn cluster(address: &str, flow: &str) -> Cluster {
     }
     let cluster = Cluster::start_with(address, 15, |_, text| {
         text.replace("[flows]\n", &format!("[flows]\ndirectory = {flows:?}\n# "))
-            + "\n[takeover]\nmode = \"reinvite\"\n\
-               [[number]]\nnumber = \"bank\"\nflow = \"bank\"\n\
-               [[channel]]\nid = \"bank\"\nqueue = \"sales\"\nflow = \"old\"\nchat = {}\n"
+            + &format!(
+                "\n[takeover]\nmode = \"reinvite\"\n\
+                 [[number]]\nnumber = \"bank\"\nflow = \"bank\"\n\
+                 [[channel]]\nid = \"bank\"\nqueue = \"sales\"\nflow = \"{chat_flow}\"\nchat = {{}}\n"
+            )
     });
     wait_until("each node may act", A_MINUTE, || {
         (1..=3).all(|node| cluster.metric(node, "tandem_lease_held") == Some(1.0))

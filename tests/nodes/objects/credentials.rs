@@ -32,7 +32,7 @@ bye = { do = "hang_up" }
 fn a_stored_credential_works_across_a_failover_and_shows_nowhere() {
     let crm = Crm(TcpListener::bind("127.0.0.1:0").unwrap());
     crm.0.set_nonblocking(true).unwrap();
-    let mut cluster = cluster("127.0.54.2", "start = 'bye'\nsteps.bye.do = 'hang_up'");
+    let mut cluster = cluster("127.0.54.2", "start = 'bye'\nsteps.bye.do = 'hang_up'", "bank");
     let leader = cluster.leader();
     let ([carrier, _], admin) = (others(leader), Person::at(cluster.http(leader), "admin"));
     publish(&admin, &format!("http://{}", crm.0.local_addr().unwrap()));
