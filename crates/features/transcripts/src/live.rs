@@ -1,10 +1,13 @@
 //! Puts the lines that this node recognises into the log, so that every node can show them and none is lost with this one.
 
-use std::sync::Weak;
+use std::collections::BTreeMap;
+use std::sync::{PoisonError, Weak};
 use std::time::Duration;
 
+use tandem_center::CallId;
 use tandem_node::node::Node;
 use tandem_node::speech;
+use tandem_speech_text::heard::codes::CodeMasker;
 use tokio::sync::{Mutex, mpsc};
 use tokio::time::timeout;
 
@@ -24,6 +27,9 @@ const COMMIT_TIMEOUT: Duration = Duration::from_secs(60);
 /// Bytes of a line's text, or of a reason. No utterance is that long, so only a faulty engine's answer is cut.
 const TEXT_BYTES_MAX: usize = 2_000;
 
+/// How long after its beginning a line may arrive.
+const LATE_MS_MAX: u64 = 60_000;
+
 const ALARM_SOURCE: &str = "live transcripts";
 
 /// The lines between the call actors and the worker.
@@ -31,12 +37,31 @@ const ALARM_SOURCE: &str = "live transcripts";
 pub(crate) struct Queue {
     sender: mpsc::Sender<LiveLine>,
     receiver: Mutex<mpsc::Receiver<LiveLine>>,
+    /// The calls in which a code may be said next.
+    codes: std::sync::Mutex<BTreeMap<CallId, CodeMasker>>,
 }
 
 impl Default for Queue {
     fn default() -> Self {
         let (sender, receiver) = mpsc::channel(WAITING_MAX);
-        Self { sender, receiver: Mutex::new(receiver) }
+        Self { sender, receiver: Mutex::new(receiver), codes: std::sync::Mutex::default() }
+    }
+}
+
+impl Queue {
+    /// Masks codes. The speech process cannot, because it hears each speaker alone.
+    pub(crate) fn without_codes(
+        &self,
+        call: CallId,
+        text: &str,
+        from_ms: u64,
+        to_ms: u64,
+    ) -> String {
+        let mut calls = self.codes.lock().unwrap_or_else(PoisonError::into_inner);
+        let text = calls.entry(call).or_default().mask(text, from_ms, to_ms);
+        // Another call's line that began in time may still be under way.
+        calls.retain(|_, codes| codes.is_waiting(from_ms.saturating_sub(LATE_MS_MAX)));
+        text
     }
 }
 
@@ -59,6 +84,8 @@ pub(crate) fn take(node: &Node, heard: &speech::Line) {
         call.as_ref().is_none_or(|call| customer_channel(call.direction) == heard.channel);
     let legs = call.iter().flat_map(|call| call.legs.values());
     let watchers = legs.filter_map(|leg| leg.role.agent()).map(ToString::to_string).collect();
+    let queue = node.features.state::<Queue>();
+    let masked = |text: &str| queue.without_codes(heard.call, text, heard.from_ms, heard.to_ms);
     let line = Line {
         from: heard.from_ms.cast_signed(),
         to: heard.to_ms.cast_signed(),
@@ -68,11 +95,11 @@ pub(crate) fn take(node: &Node, heard: &speech::Line) {
             None => Speaker::Other,
         },
         agent: heard.agent.as_ref().map(ToString::to_string),
-        text: heard.text.as_deref().map(bounded).unwrap_or_default(),
+        text: heard.text.as_deref().map(|text| bounded(&masked(text))).unwrap_or_default(),
         gap: heard.text.as_ref().err().map(|reason| bounded(reason)),
     };
     let live = LiveLine { recording: heard.recording.to_string(), watchers, line };
-    if node.features.state::<Queue>().sender.try_send(live).is_err() {
+    if queue.sender.try_send(live).is_err() {
         let why = format!("{WAITING_MAX} lines wait for the log, and newer ones are dropped");
         node.speech.report(ALARM_SOURCE, Some(why));
     }

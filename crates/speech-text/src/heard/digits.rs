@@ -43,6 +43,8 @@ const MAGNITUDES: &str = "hundred thousand million 百 千 万 亿";
 /// The check digit is ignored: a number with one misheard digit fails the check, and still gives the card away.
 const CARD_DIGITS_MIN: usize = 13;
 const SHOWN_DIGITS: usize = 4;
+/// From this length on, the last digits may be those of an expiry date or a security code, so none are shown.
+const WITH_CODE_DIGITS_MIN: usize = 17;
 /// A number that continues from earlier lines is masked from this length on. A Chinese mobile number has 11 digits.
 const CONTINUED_DIGITS_MIN: usize = 12;
 /// What payment cards begin with.
@@ -62,9 +64,9 @@ pub(super) fn name(digit: char, language: Language) -> Option<&'static str> {
 }
 
 /// Some words that together stand for digits, such as "double five".
-struct Group {
-    words: Range<usize>,
-    digits: String,
+pub(super) struct Group {
+    pub(super) words: Range<usize>,
+    pub(super) digits: String,
 }
 
 pub(super) fn digit(word: &Word) -> Option<usize> {
@@ -107,7 +109,7 @@ fn leading(words: &[Word]) -> Option<(String, usize)> {
 }
 
 /// The runs of digits. Punctuation does not end one, and neither does a word that sounds like a digit and is next to one.
-fn runs(words: &[Word]) -> Vec<Vec<Group>> {
+pub(super) fn runs(words: &[Word]) -> Vec<Vec<Group>> {
     let (mut runs, mut at, mut is_open) = (Vec::<Vec<Group>>::new(), 0, false);
     while let Some(word) = words.get(at) {
         let misheard = || {
@@ -133,7 +135,7 @@ fn runs(words: &[Word]) -> Vec<Vec<Group>> {
     runs
 }
 
-fn count(run: &[Group]) -> usize {
+pub(super) fn count(run: &[Group]) -> usize {
     run.iter().map(|group| group.digits.len()).sum()
 }
 
@@ -199,7 +201,8 @@ impl Masker {
             let is_beginning = !self.shows_beginnings
                 && (continues && was_masked || may_begin_card(&digits, &lead, is_last));
             let mut hidden = match own {
-                CARD_DIGITS_MIN.. => own - SHOWN_DIGITS,
+                WITH_CODE_DIGITS_MIN.. => own,
+                CARD_DIGITS_MIN..WITH_CODE_DIGITS_MIN => own - SHOWN_DIGITS,
                 _ if is_beginning || before > 0 && before + own >= CONTINUED_DIGITS_MIN => own,
                 _ => 0,
             };

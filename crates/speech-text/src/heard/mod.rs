@@ -1,6 +1,7 @@
 //! Recognised text: its words and how they sound. The speech process and the designer's test call share it.
 
 pub mod agreement;
+pub mod codes;
 pub mod digits;
 mod leaving;
 pub mod phrases;

@@ -1,6 +1,9 @@
 //! Cuts a recording into windows that one request can carry, and joins what is recognised in them.
 //!
 //! Windows overlap. So no utterance is cut, and a card number that spans a boundary is seen whole and masked.
+//! Codes are masked after the join, because one channel has the question and the other the answer.
+
+use tandem_speech_text::heard::codes::CodeMasker;
 
 /// The part of a window whose utterances are kept.
 const STEP_MS: i64 = 300_000;
@@ -76,5 +79,9 @@ pub(crate) async fn transcribe<F: Future<Output = anyhow::Result<Vec<Utterance>>
         heard.utterances.append(&mut step);
     }
     heard.utterances.sort_by_key(|utterance| utterance.from_ms);
+    let mut codes = CodeMasker::default();
+    for Utterance { from_ms, to_ms, text, .. } in &mut heard.utterances {
+        *text = codes.mask(text, from_ms.cast_unsigned(), to_ms.cast_unsigned());
+    }
     Ok(heard)
 }

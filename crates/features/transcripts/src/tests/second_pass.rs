@@ -148,3 +148,19 @@ async fn a_recording_that_is_too_long_or_says_too_much_is_cut_with_a_reason() {
     let wordy = windows::transcribe(3_600_000, async |window| speech(window, 2_000)).await.unwrap();
     assert_eq!(wordy.cut, Some((900_000, "the second pass ends after 400 kB of text".into())));
 }
+
+#[tokio::test]
+async fn a_code_that_the_other_side_asks_for_is_masked_live_and_in_the_second_pass() {
+    let said = ["And the security code?", "It is 737."];
+    let heard = windows::transcribe(10_000, |Window { channel, .. }| async move {
+        let (from_ms, text) = (i64::from(channel) * 3_000, said[usize::from(channel)].to_owned());
+        Ok(vec![Utterance { channel, from_ms, to_ms: from_ms + 2_000, text }])
+    });
+    assert_eq!(heard.await.unwrap().utterances[1].text, "It is ***.");
+
+    let live = crate::live::Queue::default();
+    let [call, other] = [1, 2].map(|number| cdr(number, "support", "ana").call);
+    live.without_codes(call, said[0], 0, 2_000);
+    assert_eq!(live.without_codes(other, said[1], 3_000, 5_000), said[1]);
+    assert_eq!(live.without_codes(call, said[1], 3_000, 5_000), "It is ***.");
+}
