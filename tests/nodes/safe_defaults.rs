@@ -7,6 +7,8 @@ use std::process::Command;
 
 use serde_json::{Value, json};
 use tandem_center::version::NEWEST;
+use tandem_settings::config::types::Secret;
+use tandem_settings::passwords;
 
 use crate::support::line::Line;
 use crate::support::person::{A_MINUTE, Person};
@@ -172,4 +174,26 @@ fn released_data_is_safe_after_the_upgrade_and_check_says_so_before() {
         admin.sees("call-limits", "/unlimited_trunks", json!([]));
         is_safe(&admin);
     }
+}
+
+#[test]
+fn a_weak_password_behind_a_hash_is_named_from_its_first_use_until_it_is_changed() {
+    let folder = fresh_directory("hashed");
+    let (file, hash) = (folder.join("node.toml"), passwords::hash(&Secret::new("ana")));
+    let text = format!(
+        "[sip]\nudp = ['127.0.0.1:5060']\ntcp = []\n[http]\nlisten = '0.0.0.0:8080'\n\
+         [[agent]]\nid = 'admin'\nrole = 'administrator'\npassword = '{PASSWORD}'\n\
+         [[agent]]\nid = 'ana'\npassword_hash = '{hash}'\n"
+    );
+    fs::write(&file, text).unwrap();
+    let (_node, admin) = start(&file, "127.0.0.1:8080", &folder.join("data"), PASSWORD);
+    let is_named = || admin.gets("configuration/warnings").to_string().contains("password for ana");
+    let wrong = json!({ "user": "ana", "password": "1" }).to_string();
+    assert_eq!(request(admin.at, "POST", "/api/v1/login", None, &wrong).unwrap().0, 401);
+    assert!(!is_named());
+    let ana = Person::at(admin.at, "ana");
+    assert!(is_named());
+    let change = json!({ "old": "ana", "new": "a long walk home" }).to_string();
+    assert_eq!(ana.tries("PUT", "password", &change).0, 200);
+    assert!(!is_named());
 }

@@ -9,6 +9,7 @@ use tandem_protocol::error::{ErrorBody, ErrorCode, SubmitError};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_settings::config::types::Secret;
+use tandem_settings::password_rule;
 
 use crate::backend::{Freshness, read};
 pub use crate::browser_session::session_cookie;
@@ -52,7 +53,11 @@ impl Identified {
             AgentId::parse(&format!("unknown:{:x}", tandem_center::hash::of_bytes(user.as_bytes())))
         };
         let agent = id_of_login(api, user).await?.map_or_else(unknown, Ok)?;
+        let weakness = password_rule::problem(password.reveal(), user, "password");
         let standing = known_by(api, request, &agent, password).await?;
+        if let Some((problem, node)) = weakness.zip(api.backend.running()) {
+            node.note_weak_password(agent.clone(), standing.password.clone(), problem);
+        }
         // Released clients stop at a wrong password, and retry after any other error.
         let is_active = require_active(api, agent.as_str()).await;
         is_active.map_err(|error| ErrorBody { code: ErrorCode::WrongPassword, ..error })?;

@@ -1,9 +1,48 @@
 //! Advice on settings that leave people's accounts open to others.
 
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use tandem_center::AgentId;
+use tandem_center::diagnostic::Diagnostic;
 use tandem_settings::config::Config;
 use tandem_settings::password_rule;
 
 use crate::advice::Advice;
+use crate::node::Node;
+
+/// Who has signed in at this node with a weak password, with its hash and its fault. A hash alone cannot be checked.
+#[derive(Debug, Default)]
+pub(crate) struct WeakSignIns(Mutex<BTreeMap<AgentId, (Arc<str>, Diagnostic)>>);
+
+impl Node {
+    /// Names this person in the configuration's warnings for as long as they keep the weak password that has this hash.
+    pub fn note_weak_password(&self, agent: AgentId, hash: Arc<str>, problem: Diagnostic) {
+        let mut seen = self.weak_sign_ins.0.lock().unwrap_or_else(PoisonError::into_inner);
+        seen.insert(agent, (hash, problem));
+    }
+}
+
+/// One warning for each of those people, unless the configuration itself shows that their password is weak.
+pub(crate) fn of_sign_ins(node: &Node, config: &Config) -> Vec<Advice> {
+    if password_rule::is_trial(config) {
+        return Vec::new();
+    }
+    let mut seen = node.weak_sign_ins.0.lock().unwrap_or_else(PoisonError::into_inner).clone();
+    for person in &config.agent {
+        let (id, password) = (person.id.as_str(), person.password.as_ref());
+        if password.is_some_and(|of| password_rule::weakness(of.reveal(), id).is_some()) {
+            seen.retain(|agent, _| agent.as_str() != id);
+        }
+    }
+    node.replica.read_local(|machine| {
+        let is_kept = |agent: &AgentId, hash: &Arc<str>| {
+            machine.center().password_of(agent).is_some_and(|now| now.0 == *hash)
+        };
+        let kept = seen.iter().filter(|(agent, (hash, _))| is_kept(agent, hash));
+        kept.map(|(_, (_, problem))| Advice::new("password", problem.clone())).collect()
+    })
+}
 
 /// A centre that listens only on loopback is a trial, and gets none.
 pub(crate) fn passwords(config: &Config) -> Vec<Advice> {

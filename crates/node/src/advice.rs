@@ -83,6 +83,7 @@ pub fn in_force(node: &crate::node::Node) -> Vec<Diagnostic> {
     let config = &node.in_force().config;
     let own = tandem_settings::address::machine::addresses().unwrap_or_default();
     let found = node.unknown_callers.advice().chain(advice(config, &own));
+    let found = found.chain(crate::account_advice::of_sign_ins(node, config));
     let flows = node.replica.read_local(|machine| machine.center().directory().flows.clone());
     let found = found.chain(crate::secret_input::advice(&flows));
     let found =

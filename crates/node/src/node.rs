@@ -154,6 +154,7 @@ pub struct Node {
     pub(crate) subscriptions: crate::subscriptions::Subscriptions,
     pub(crate) strangers: Arc<Strangers>,
     pub(crate) unknown_callers: crate::admission::UnknownCallers,
+    pub(crate) weak_sign_ins: crate::account_advice::WeakSignIns,
     pub(crate) scanners: crate::scanners::Scanners,
     pub(crate) call_counter: AtomicU64,
     /// The version that the cluster has agreed on, as far as this node knows: what it writes.

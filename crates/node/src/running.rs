@@ -144,6 +144,7 @@ impl Running {
             subscriptions: Default::default(),
             strangers: Arc::default(),
             unknown_callers: Default::default(),
+            weak_sign_ins: Default::default(),
             scanners: Default::default(),
             call_counter: Default::default(),
             writes: AtomicU8::new(OLDEST),
