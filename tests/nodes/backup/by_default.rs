@@ -60,6 +60,8 @@ fn a_hand_written_file_gets_backups_and_the_default_removes_only_its_own() {
     let (folder, mut node, admin) = new_centre("[backups]\nfirst_after_seconds = 0");
     admin.sees("backups", "/items/0/damaged", false);
     let (data, to) = (folder.join("data"), folder.join("data-backups"));
+    let open = Command::new("find").arg(&to).args(["-perm", "/077"]).output().unwrap();
+    assert!(open.status.success() && open.stdout.is_empty(), "others may read backups: {open:?}");
     back_up(&data, &to, &[]);
     let by_default = || {
         let backups = Folder::open(&to, Use::Read, || ()).unwrap().backups().unwrap();
