@@ -128,9 +128,14 @@ fn the_toll_service_answers_by_itself(sue: &Person, sip: SocketAddr) {
     let mut li = Visitor::new("chat", vec![sue.at]);
     li.writes(articles[0]["zh"]["phrasings"][0].as_str().unwrap());
     li.is_told(articles[0]["zh"]["title"].as_str().unwrap());
-    for (line, answer) in
-        [("余额", "卡号"), ("4701", "查询码"), ("9999", "不匹配"), ("1234", "86.40")]
-    {
+    li.writes("余额");
+    li.is_told("卡号");
+    // The code, where the card's number is asked for.
+    li.writes("1234");
+    li.is_told("卡号");
+    let messages = li.asks("GET", "", "")["messages"].to_string();
+    assert!(messages.contains("••••") && !messages.contains("\"1234\""), "{messages}");
+    for (line, answer) in [("4701236851", "查询码"), ("9999", "不匹配"), ("1234", "86.40")] {
         li.writes(line);
         li.is_told(answer);
     }

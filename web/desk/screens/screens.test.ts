@@ -142,7 +142,7 @@ test("a customer asks the toll service's bot, and then a person", async () => {
   const customer = await (await silent.newContext({ viewport: { width: 400, height: 760 }, locale: "zh-CN" })).newPage();
   await customer.goto(`${origin}/chat/chat`);
   await customer.getByRole("textbox").pressSequentially("昨天过收费站被多扣了钱\n");
-  for (const [question, answer] of [["卡号是多少", "4701"], ["金额是多少", "35 元"]] as const) {
+  for (const [question, answer] of [["卡号是多少", "4701236851"], ["金额是多少", "35 元"]] as const) {
     await customer.getByText(question).first().waitFor();
     await customer.getByRole("textbox").pressSequentially(`${answer}\n`);
   }

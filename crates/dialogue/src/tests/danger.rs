@@ -145,7 +145,8 @@ fn danger_is_heard_at_the_question_for_a_secret() {
     for code in ["nine one one two", "幺幺零九", "1190", "it is 9110"] {
         assert_eq!(steering_words(code), None, "{code}");
     }
-    chat("etc").talks(&format!("balance of card 4701 => code\n{DOUBT} => {ASKED}\nno => code"));
+    chat("etc")
+        .talks(&format!("balance of card 4701236851 => code\n{DOUBT} => {ASKED}\nno => code"));
 }
 
 #[test]

@@ -108,7 +108,8 @@ fn secret_test(
     }
 }
 
-/// Masks a secret that a caller volunteers, repeats or corrects. At the question for one, finds what they want instead.
+/// Masks a secret that a caller volunteers, repeats, corrects or says instead of a number of another length.
+/// At the question for one, finds what they want instead.
 pub(crate) fn screen_spoken(flow: &Flow, expected: &Expected, said: &mut Utterance) {
     let steering = steering_words(&said.text);
     if expected.is_secret {
@@ -119,14 +120,22 @@ pub(crate) fn screen_spoken(flow: &Flow, expected: &Expected, said: &mut Utteran
     let mut message = Received { text: masked(flow, &said.text), ..Received::default() };
     if let Some(digits) = expected.last_secret {
         mask_retyped(Some(flow), digits, &mut message);
-        // Recognition also writes numbers in words, or with commas between their digits.
-        let (is_secret, text) = (secret_test(Some(flow), digits, &message.text), &message.text);
-        let spoken = Context { is_spoken: true, ..context(Some(0)) };
-        let found = extract(text, &[field(Kind::Number, Vec::new())], spoken).found;
-        if found.into_iter().filter_map(|of| of.value.ok()).any(|number| is_secret(&number)) {
-            message.text =
-                format!("{} {}", steering.unwrap_or_default(), secret::MASK).trim().to_owned();
-        }
+    }
+    let is_repeated = expected.last_secret.map(|of| secret_test(Some(flow), of, &message.text));
+    let is_secret = |number: String| {
+        let fits =
+            |(min, max): (u16, u16)| (usize::from(min)..=usize::from(max)).contains(&number.len());
+        let is_misplaced = number.len() >= secret::DIGITS_MIN
+            && expected.digits.is_some_and(|asked| !fits(asked))
+            && flow.number_lengths(true).into_iter().any(fits);
+        is_misplaced || is_repeated.as_ref().is_some_and(|is_repeated| is_repeated(&number))
+    };
+    // Recognition also writes numbers in words, or with commas between their digits.
+    let spoken = Context { is_spoken: true, ..context(Some(0)) };
+    let found = extract(&message.text, &[field(Kind::Number, Vec::new())], spoken).found;
+    if found.into_iter().filter_map(|of| of.value.ok()).any(is_secret) {
+        message.text =
+            format!("{} {}", steering.unwrap_or_default(), secret::MASK).trim().to_owned();
     }
     if message.text != said.text {
         // "Yes, 1235" must not pass for a plain yes.
@@ -251,7 +260,7 @@ mod tests {
             ("No, sorry, 1235.", "No, sorry, ••••."),
             ("no, one two three five", "••••"),
             ("是一二三五", "••••"),
-            ("No, the card is 4702.", "No, the card is 4702."),
+            ("No, the card is 4702598163.", "No, the card is 4702598163."),
             ("one moment", "one moment"),
         ] {
             assert_eq!(screened(&expected, text).text, logged);
@@ -260,19 +269,28 @@ mod tests {
     }
 
     #[test]
+    fn a_code_that_a_caller_says_instead_of_the_card_number_is_masked() {
+        let expected = Expected { digits: Some((10, 20)), ..Expected::default() };
+        for (text, logged) in [("1234", "••••"), ("一二三四", "••••"), ("4701236851", "4701236851")]
+        {
+            assert_eq!(screened(&expected, text).text, logged);
+        }
+    }
+
+    #[test]
     fn a_code_beside_a_card_number_is_masked() {
         let flow = include_str!("../../../../../config/solutions/etc/flows/main.toml");
         let flow = Flow::parse("main", flow).unwrap();
         for (text, logged) in [
-            ("4701 1234", "4701 ••••"),
-            ("balance of card 4701, 1234", "balance of card 4701, ••••"),
-            ("卡号4701，1234", "卡号4701，••••"),
+            ("4701236851 1234", "4701236851 ••••"),
+            ("balance of card 4701236851, 1234", "balance of card 4701236851, ••••"),
+            ("卡号4701236851，1234", "卡号4701236851，••••"),
             ("1234 44012345678901234567", "•••• 44012345678901234567"),
             ("4401 2345 6789 0123 4567 1234", "4401 2345 6789 0123 4567 ••••"),
             ("4401 2345 6789 0123 4567", "4401 2345 6789 0123 4567"),
-            ("4701, no, 4702", "4701, no, 4702"),
-            ("card 4701, 1200 yuan", "card 4701, 1200 yuan"),
-            ("card 4701 2027-01-03", "card 4701 2027-01-03"),
+            ("4701236851, no, 4702598163", "4701236851, no, 4702598163"),
+            ("card 4701236851, 1200 yuan", "card 4701236851, 1200 yuan"),
+            ("card 4701236851 2027-01-03", "card 4701236851 2027-01-03"),
             ("138 0013 8000", "138 0013 8000"),
         ] {
             let mut message = Received { text: text.to_owned(), ..Received::default() };
