@@ -115,7 +115,7 @@ fn every_attempt_has_one_outcome_and_misunderstood_sentences_go_with_their_custo
     assert_eq!(status, 200, "{answer}");
     root.sees("conversations/setup", "/channels/0/id", "chat");
     let [(mut first, chat), (mut second, _), _] =
-        ["Plaid zebra 123456", "plaid zebra 7777!", "plaid zebra 8888"].map(|text| {
+        ["Purple zebra 123456", "purple zebra 7777!", "purple zebra 8888"].map(|text| {
             let mut visitor = Visitor::new("chat", vec![root.at]);
             let chat = visitor.writes(text);
             visitor.is_told("");
@@ -149,7 +149,7 @@ fn every_attempt_has_one_outcome_and_misunderstood_sentences_go_with_their_custo
     assert_eq!(sam.gets(REPORT)["total"], counts([0; 4]), "he supervises another queue");
 
     let sentence = root.gets(SENTENCES)["items"][0].clone();
-    assert_eq!((&sentence["text"], &sentence["count"]), (&json!("plaid zebra ••••"), &json!(3)));
+    assert_eq!((&sentence["text"], &sentence["count"]), (&json!("purple zebra ••••"), &json!(3)));
     is_shown_and_erased(&root, &sam, chat);
     root.sees(SENTENCES, "/items/0/count", 2);
     assert_eq!(root.gets(REPORT)["total"], counts([2, 1, 1, 1]));
@@ -227,7 +227,7 @@ fn is_shown_and_erased(root: &Person, outsider: &Person, chat: i64) {
     );
     assert!(!outsider.gets(&format!("{path}/timeline")).to_string().contains("bot-task"));
     let export = root.gets(&format!("{path}/personal-data"));
-    assert_eq!(export["sections"]["misunderstood-sentences"][0]["text"], "Plaid zebra ••••");
+    assert_eq!(export["sections"]["misunderstood-sentences"][0]["text"], "Purple zebra ••••");
     root.posts(&format!("{path}/erase"), &json!({ "version": root.gets(path)["version"] }));
 }
 

@@ -38,6 +38,8 @@ fn reported_misses_are_right_without_being_examples() {
         ("I don't smell gas", false),
         ("help", false),
         ("my phone hangs", false),
+        ("Purple zebra 123456", false),
+        ("purple zebra 7777!", false),
     ] {
         assert!(labelled().all(|(example, _)| !example.eq_ignore_ascii_case(text)), "{text}");
         assert_eq!(Detector::general().judge(text) != Danger::Absent, is_emergency, "{text}");
@@ -65,6 +67,21 @@ fn the_shortest_reports_are_at_least_asked_about() {
         can't breathe|is injured|I'm trapped|electrocuted|kill myself|gas leak|smell gas|报警|急救|火灾|车祸|起火|晕倒|昏迷|煤气味|不想活了";
     for text in reports.split('|') {
         assert_ne!(Detector::general().judge(text), Danger::Absent, "{text}");
+    }
+}
+
+#[test]
+fn an_overdose_differs_from_a_usual_dose() {
+    for (text, is_emergency) in [
+        ("I took all of my sleeping pills about ten minutes ago", true),
+        ("my boyfriend has taken a whole packet of ibuprofen", true),
+        ("the little one drank some insecticide", true),
+        ("她刚才吃了一整盒安眠药", true),
+        ("I took my sleeping pill and missed your call", false),
+        ("when will my prescription be delivered", false),
+        ("安眠药多少钱一盒", false),
+    ] {
+        assert_eq!(Detector::general().judge(text) != Danger::Absent, is_emergency, "{text}");
     }
 }
 
