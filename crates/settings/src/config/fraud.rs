@@ -1,5 +1,7 @@
 //! `[[call_limit]]` and `[scanners]`: protection against toll fraud and scanners, and the limits that apply by default.
 
+use std::collections::BTreeSet;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::diagnostic::Diagnostic;
@@ -19,7 +21,25 @@ const DAILY_DEFAULTS: [(Scope, u32, u32); 3] =
     [(Scope::Agent, 500, 900), (Scope::Flow, 1_000, 5_000), (Scope::Trunk, 10_000, 20_000)];
 
 /// Emergency numbers that the call core does not know. A centre that has listed none must still reach them.
-const FURTHER_EMERGENCY: &str = "104 106 107 114 116 123 125 140 191 194 197 198 199 997 998 1122 10111 10177 12110 12119 12395";
+///
+/// Each entry is a country code and its numbers, because one country's emergency number can be premium-rate in another.
+/// The source is `resources/ShortNumberMetadata.xml` of libphonenumber 9.0.35: its `emergency` numbers, except Gabon's
+/// range 13xx, and some of its `expandedEmergency` numbers.
+const FURTHER_EMERGENCY: &str = "\
+    1:211,311,333,511,919,990 20:123,180 212:19,177 213:14 216:197,198 218:191 220:16,116 221:116 225:170,180 \
+    228:171,172,177 229:114,116 230:114 231:355 232:019 233:191 234:199 236:114,1220 237:13 238:130,131,132 241:1730 242:116 \
+    243:114,123,177,188 248:114,116 250:114 251:91,92,93,939,991,997 252:555,888 254:114,116 255:114,116,199 257:114,116 \
+    258:197,198 260:991,993 263:114,993,994 264:10111 265:199,997,998 267:997,998 27:10111,10177 291:114,116 298:114 \
+    30:166,199 32:106,107 33:114,191,197 34:085,088 350:199 355:125,127,128,129 357:199 359:150,160,166 36:104,105,107 \
+    370:01,02,03,011,022,033 371:01,02,03 373:901,902,903 376:116 381:92,93,94 382:123,124 383:194 385:93,94,194 387:123,124 \
+    389:194 39:114 41:140 420:150,151,152,153,154,155,156,157,158,159 421:150,155,158 43:123,140 45:114 46:90000 48:997,998 \
+    501:90,990 502:123 503:913 504:199 505:128 509:114 51:105,116 52:060,065,066,068,080 53:104,105,106,107 54:106,107 \
+    55:116,123,128,191,194,197,198,199 56:131,132 57:106,114,116,123,132,156 58:171 592:912,913 595:128 598:128 61:106 \
+    65:993 66:191,199,1669 672:955,977 673:991,993 676:922,933 679:917 682:996,998 685:994,996 686:194,195,992,993,994 \
+    687:16 7:01,02,03 82:123 84:114 850:819 852:992 855:666 856:191,195 86:12110,12119,12395 880:199 90:155 91:1298,2611 \
+    92:16,1122 94:116 95:199 960:104,191 961:140,175 962:114,191,197 964:104 966:997,998 967:191,194,195,199 968:1444,9999 \
+    971:997,998 973:199,998 974:997,998 976:105 977:106 98:116,123,125,194 993:01,02,03 995:011,022,033 \
+    998:01,02,03,001,002,003,050";
 
 /// Limits on outgoing calls for each agent, flow or trunk, on all nodes together. A day ends at midnight UTC. Emergency
 /// numbers are never limited. The keys that an entry leaves out keep their defaults.
@@ -123,10 +143,17 @@ impl CallLimit {
     }
 }
 
-fn default_limits() -> Limits {
+/// Those of every country, until the centre's is set.
+fn further_emergency_numbers(country: &str) -> BTreeSet<&'static str> {
+    let entries = FURTHER_EMERGENCY.split(' ').filter_map(|entry| entry.split_once(':'));
+    let own = entries.filter(|(code, _)| country.is_empty() || *code == country);
+    own.flat_map(|(_, numbers)| numbers.split(',')).collect()
+}
+
+fn default_limits(country: &str) -> Limits {
     let limit = |(scope, calls, minutes): (Scope, u32, u32)| {
         let is_trunk = scope == Scope::Trunk;
-        let emergency = FURTHER_EMERGENCY.split(' ').filter(|_| is_trunk);
+        let emergency = further_emergency_numbers(country).into_iter().filter(|_| is_trunk);
         let limit = Limit {
             calls: Some(calls),
             minutes: Some(minutes),
@@ -144,7 +171,7 @@ impl Config {
     /// The limits for the replicated state: the entries, laid over the defaults.
     #[must_use]
     pub fn call_limits(&self) -> Limits {
-        self.call_limits_over(default_limits())
+        self.call_limits_over(default_limits(&self.numbering().rule().country))
     }
 
     /// What the entries alone say.

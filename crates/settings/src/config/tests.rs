@@ -46,6 +46,21 @@ fn an_empty_file_has_the_same_addresses_as_the_built_in_one() {
 }
 
 #[test]
+fn an_emergency_number_is_exempt_in_its_own_country_and_until_one_is_set() {
+    use tandem_center::directory::NumberPattern;
+    use tandem_center::fraud::Scope;
+
+    let exempt = |text: &str| {
+        let limits = Config::parse(text, Path::new("test.toml")).unwrap().call_limits();
+        let exempt = &limits[&Scope::Trunk.account("")].exempt;
+        ["105", "12110"].map(|number| exempt.contains(&NumberPattern::Exact(number.into())))
+    };
+    assert_eq!(exempt("[numbering]\ncountry_code = '36'\n"), [true, false]);
+    assert_eq!(exempt("[numbering]\ncountry_code = '86'\n"), [false, true]);
+    assert_eq!(exempt(""), [true, true]);
+}
+
+#[test]
 fn limits_apply_by_default_and_an_entry_changes_only_the_keys_that_it_has() {
     let parse = |text: &str| Config::parse(text, Path::new("test.toml")).unwrap();
     let limits_of = |config: &Config| {
