@@ -163,6 +163,18 @@ fn the_last_person_who_leaves_a_unit_gets_a_warning() {
 }
 
 #[test]
+fn the_history_of_an_order_names_somebody_who_has_left() {
+    let (_node, _api, [root, ana]) =
+        start("127.0.56.33", "[[order_type]]\nid = 'repair'", ["root", "ana"]);
+    let opened = ana.posts("orders", &json!({ "type": "repair", "text": "It leaks" }));
+    let renamed = [set("agent/ana", json!({ "name": "Ana Ruiz" }))];
+    assert_eq!(outcome(sends(&root, "changes", &renamed)), "done");
+    assert_eq!(outcome(sends(&root, "changes", &[archive("agent/ana")])), "done");
+    root.sees("team/former", "/people/ana", "Ana Ruiz");
+    root.sees(&format!("orders/{}", opened["number"]), "/names/ana", "Ana Ruiz");
+}
+
+#[test]
 fn risky_changes_have_consequences_and_ordinary_ones_have_none() {
     let more =
         "[[order_type]]\nid = 'repair'\n[[channel]]\nid = 'chat'\nqueue = 'billing'\nchat = {}";

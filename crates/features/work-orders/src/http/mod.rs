@@ -195,11 +195,21 @@ async fn detail(api: web::Data<Api>, Who(who): Who, number: web::Path<i64>) -> A
         .map(|step| &step.by)
         .chain([&detail.order.handler, &detail.order.opened_by]);
     let people: BTreeSet<String> = people.flatten().cloned().collect();
+    let former = former_names(&api, &people);
     let named = move |center: &Center| {
         let known = center.directory().agents.iter().filter(|(id, _)| people.contains(id.as_str()));
-        known.map(|(id, person)| (id.to_string(), person.name.to_string())).collect()
+        let known = known.map(|(id, person)| (id.to_string(), person.name.to_string()));
+        former.into_iter().chain(known).collect()
     };
     Ok(Json(OrderDetail { names: read(&*api.backend, Freshness::Local, named).await?, ..detail }))
+}
+
+/// The ids and names of those of these people who have left.
+fn former_names(api: &Api, people: &BTreeSet<String>) -> Vec<(String, String)> {
+    let Some(node) = api.backend.running() else { return Vec::new() };
+    let config = &node.in_force().config;
+    let former = config.archive.agent.iter().filter(|of| people.contains(of.id.as_str()));
+    former.map(|of| (of.id.to_string(), of.display_name().to_owned())).collect()
 }
 
 async fn open(
