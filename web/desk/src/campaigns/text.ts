@@ -62,6 +62,7 @@ export const planner = {
 
   planLeads: ["Leads", "客户"],
   planConsentUnclear: ["Consent is unclear", "同意记录不明确"],
+  planConsentFuture: ["future date: {value}", "未来日期：{value}"],
   planPhone: ["Phone number", "电话号码"],
   planConsent: ["Consent", "同意记录"],
   planAllLists: ["All lists", "全部名单"],

@@ -10,6 +10,7 @@ import { Wrong } from "../../orders/parts";
 import { Mark } from "../../parts";
 import { send } from "../api";
 import { AgentSelect } from "../callbacks/agent-select";
+import { useConsentText } from "../planner/consent";
 import { LEAD_STATES } from "../planner/progress";
 import { answerWords, outcomeWords } from "../timeline";
 import { Reason } from "./reason";
@@ -47,10 +48,11 @@ export function Consent({ lead }: { lead: Http.CampaignLead }): ReactElement {
   const { api } = useDesk();
   const { t } = useText();
   const { isBusy, error, does } = useWork();
+  const consentText = useConsentText();
   const who = lead.name || lead.phone;
   return (
     <div className="row">
-      {lead.consent}
+      {consentText(lead.consent)}
       {lead.state !== "blocked" && (
         <Popconfirm
           title={t("planWithdrawAsk", { who })}

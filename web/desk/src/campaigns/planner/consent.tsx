@@ -21,14 +21,25 @@ interface Props {
 /** The node asks about another column as `column = value`. */
 const isFlag = (value: string): boolean => value.includes(" = ");
 
+/** The node stores this before a consent value whose date is in the future. */
+const FUTURE = "future date: ";
+
+/** Shows a stored consent value in the language of the page. */
+export function useConsentText(): (value: string | null | undefined) => string {
+  const { t } = useText();
+  return (value) =>
+    value?.startsWith(FUTURE) ? t("planConsentFuture", { value: value.slice(FUTURE.length) }) : (value ?? "");
+}
+
 export function ConsentValues({ campaign, values = [], onDecided }: Props): ReactElement | null {
   const { api } = useDesk();
   const { t } = useText();
+  const consentText = useConsentText();
   const { isBusy, error, does } = useWork();
   if (values.length === 0) return null;
   const decide = (json: Http.ConsentDecision): void =>
     does(() => send(api, "PUT", `/${campaign}/consent-values`, json).then(onDecided));
-  const label = (value: string): string => (value === "*" ? t("planConsentOthers") : value);
+  const label = (value: string): string => (value === "*" ? t("planConsentOthers") : consentText(value));
   return (
     <Sheet title={t("planConsentAsk")} data-testid="consent-values">
       <div className="soft">{t("planConsentAskHelp")}</div>

@@ -10,7 +10,7 @@ import { Figure, Mark, Sheet } from "../../parts";
 import type { Key } from "../../text";
 import { CAMPAIGNS, type Campaign } from "../api";
 import { needsConsent } from "../rules/purposes";
-import { ConsentValues } from "./consent";
+import { ConsentValues, useConsentText } from "./consent";
 import { ChoiceOption, Chooser, Skipped, TextOption, useImport } from "./importing";
 
 /** National numbers of these rule sets' countries begin with neither + nor 0, so a file needs the code. */
@@ -198,6 +198,7 @@ function Table({ title, headings, children }: { title: Key; headings: Key[]; chi
 
 function Preview({ report: { columns, first } }: { report: Http.ListReport }): ReactElement {
   const { t } = useText();
+  const consentText = useConsentText();
   return (
     <Sheet title={t("planFirstLeads")}>
       <div className="row plan-columns">
@@ -216,7 +217,7 @@ function Preview({ report: { columns, first } }: { report: Http.ListReport }): R
             <td>{name}</td>
             <td>{phones.join(", ")}</td>
             <td>{time_zone?.replace(/,\s*/g, ", ")}</td>
-            <td>{consent}</td>
+            <td>{consentText(consent)}</td>
           </tr>
         ))}
       </Table>
