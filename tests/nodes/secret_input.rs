@@ -94,6 +94,53 @@ fn a_pin_reaches_its_web_service_across_a_failover_and_nothing_else() {
     }
 }
 
+#[test]
+fn an_unmarked_pin_is_compared_with_the_one_that_a_service_returns_and_neither_is_stored() {
+    let bank = TcpListener::bind("127.0.0.1:0").unwrap();
+    bank.set_nonblocking(true).unwrap();
+    let flow = r#"
+        start = "pick_up"
+        [steps]
+        pick_up = { do = "answer", next = "pin" }
+        pin = { do = "collect", prompts = ["PIN?"], variable = "pin", digits_max = 10, first_digit_ms = 60000, between_digits_ms = 60000, next = "fetch", on_failure = "bye" }
+        fetch = { do = "http", url = "http://BANK/fetch", save = { known = "/code" }, timeout_ms = 30000, on_ok = "check", on_error = "bye" }
+        check = { do = "branch", cases = [{ variable = "pin", equals = "{known}", next = "right" }], otherwise = "wrong" }
+        right = { do = "http", url = "http://BANK/right", timeout_ms = 30000, on_ok = "bye", on_error = "bye" }
+        wrong = { do = "http", url = "http://BANK/wrong", timeout_ms = 30000, on_ok = "bye", on_error = "bye" }
+        bye = { do = "hang_up" }
+    "#;
+    let flow = flow.replace("BANK", &bank.local_addr().unwrap().to_string());
+    let mut cluster = cluster("127.0.54.11", &flow, "bank");
+    Person::at(cluster.http(1), "admin").sees("status", "/agreed", tandem_center::version::NEWEST);
+    let goes = |way: &str| {
+        let body = format!(r#"{{"code":"{PIN}"}}"#);
+        let head = format!("Content-Length: {}\r\nConnection: close", body.len());
+        write!(request_for(&bank, "fetch"), "HTTP/1.1 200 OK\r\n{head}\r\n\r\n{body}").unwrap();
+        respond(request_for(&bank, way), 200);
+    };
+    for (typed, way) in [(PIN, "right"), (CARD, "wrong")] {
+        let mut visitor = Visitor::new("bank", vec![cluster.http(1)]);
+        visitor.writes("My balance");
+        visitor.is_told("PIN?");
+        visitor.writes(typed);
+        goes(way);
+
+        let mut caller = Line::new("127.0.0.201", cluster.sip(1));
+        let offer = caller.sdp("sendrecv");
+        caller.calls("alice", "bank", &offer);
+        caller.is_told(200);
+        caller.acks("");
+        typed.chars().for_each(|key| caller.presses(key));
+        goes(way);
+        caller.is_hung_up();
+    }
+    for node in &mut cluster.nodes {
+        node.kill();
+        assert!(!files_with(&node.data, "alice").is_empty(), "the search finds what is stored");
+        assert_eq!([PIN, CARD].map(|typed| files_with(&node.data, typed).len()), [0, 0]);
+    }
+}
+
 /// Calls run `flow` under the name `bank`. Chats run `chat_flow`: `bank`, or `old`, which marks no step as secret.
 pub(crate) fn cluster(address: &str, flow: &str, chat_flow: &str) -> Cluster {
     let unmarked = flow.replace("secret_input = true,", "");

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use reqwest::Url;
 use tandem_center::flow::{
-    FETCHED_SECRET_BYTES_MAX, Flow, FlowName, HttpRequest, IvrResult, secret,
+    FETCHED_SECRET_BYTES_MAX, FeatureRequest, Flow, FlowName, HttpRequest, IvrResult, secret,
 };
 use tandem_outgoing::excerpt;
 
@@ -37,6 +37,14 @@ impl Node {
             })?;
         }
         Some(inputs)
+    }
+
+    /// Decides the cases of a `branch` that compare secret input.
+    pub(crate) fn compare_inputs(&self, owner: &str, request: &FeatureRequest) -> IvrResult {
+        request.compared(|sealed| self.sealer.open(owner, sealed)).unwrap_or_else(|| {
+            tracing::warn!(owner, "{UNUSABLE}");
+            IvrResult::Failed { reason: UNUSABLE.to_owned() }
+        })
     }
 
     /// Sends the request of an `http` step.
@@ -87,8 +95,8 @@ pub fn advice(flows: &BTreeMap<FlowName, Arc<str>>) -> Vec<Advice> {
     let mut found = Vec::new();
     for flow in flows.iter().filter_map(|(name, text)| Flow::parse(name, text).ok()) {
         for step in flow.suspected_secrets() {
-            let text = if flow.reads_answer(step) {
-                advice_secret_read(step, &flow.name)
+            let text = if flow.masks_answer(step) {
+                advice_secret_masked(step, &flow.name)
             } else {
                 advice_secret_assumed(step, &flow.name)
             };
@@ -116,7 +124,7 @@ tandem_center::diagnostics! {
     advice_secret_assumed(step, flow):
         "step {step} of flow {flow} seems to ask for a PIN or a password, so its answer is hidden from staff. Set secret_input = true on it, or false if the answer is no secret",
         "流程“{flow}”的步骤“{step}”似乎在询问密码，因此输入内容不会显示给员工。请在该步骤中明确是否为保密输入";
-    advice_secret_read(step, flow):
-        "step {step} of flow {flow} seems to ask for a PIN or a password, so its answer is hidden from staff. It is not encrypted, because another step reads it. Let a web service check it, or set secret_input = false if the answer is no secret",
-        "流程“{flow}”的步骤“{step}”似乎在询问密码，因此输入内容不会显示给员工。由于其他步骤需要读取，该内容未加密。请改由外部接口校验；若并非保密内容，请关闭保密输入";
+    advice_secret_masked(step, flow):
+        "step {step} of flow {flow} seems to ask for a PIN or a password, so a later step that says, shows or stores its answer gets •••• instead. Set secret_input = false if the answer is no secret",
+        "流程“{flow}”的步骤“{step}”似乎在询问密码，因此后续播报、显示或存储该内容的步骤只会得到 ••••。若并非保密内容，请关闭保密输入";
 }

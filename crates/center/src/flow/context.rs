@@ -79,6 +79,7 @@ impl Context<'_> {
             request.body = step.body.clone().map(|json| json.in_version_5().render(variables));
             request.headers = headers(step, variables, header_text_in_version_5);
         }
+        flow.seal_expected(&mut action, self.version());
         action
     }
 

@@ -36,6 +36,8 @@ pub enum Operation {
     Bot,
     /// Read a row of a database. Since version 5.
     Query,
+    /// Compare secret input for a `branch`. Since version 7.
+    Compare,
 }
 
 /// The step before the variables are put in.
@@ -78,6 +80,7 @@ impl Operation {
             Self::Ask => "ask",
             Self::Bot => "bot",
             Self::Query => "query",
+            Self::Compare => "compare",
         }
     }
 }
@@ -85,8 +88,10 @@ impl Operation {
 impl FeatureStep {
     /// The request, or nothing if the variables make it too large.
     pub(super) fn request(&self, variables: &Variables) -> Option<FeatureRequest> {
+        let is_query = self.operation == Operation::Query;
+        let put_in = if is_query { Template::render_with_secrets } else { Template::render };
         let render = |texts: &BTreeMap<String, Template>| {
-            texts.iter().map(|(name, text)| (name.clone(), text.render(variables))).collect()
+            texts.iter().map(|(name, text)| (name.clone(), put_in(text, variables))).collect()
         };
         let request = FeatureRequest {
             operation: self.operation,

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{
     Action, Again, BotInput, Collect, Context, DIGITS_MAX, Digits, FaxStep, FeatureStep, Flow,
     HangUpCause, HttpStep, IvrResult, Limit, Listen, Menu, MessageStep, Next, Operation, Position,
-    Rate, Rated, Scale, Stage, Step, StepName, StreamStep, Template, Variables, When,
+    Rate, Rated, Scale, Stage, Step, StepName, StreamStep, Template, Variables, branch,
     fax::AFTER_PROMPT,
     hearing,
     render::{dialable, request, said},
@@ -156,11 +156,18 @@ fn after_keys(mut walk: Walk<'_>, position: &Position, result: IvrResult) -> Nex
             walk.run(if result == IvrResult::Finished { next } else { on_error }.clone())
         }
         Some(Step::Fax(fax)) => walk.after_fax(fax, position, &result),
+        Some(Step::Branch { cases, otherwise }) => {
+            // Without the verdicts, any way on could be the one for a right PIN.
+            let IvrResult::Http { ok: true, fields } = result else {
+                return walk.hangs_up(HangUpCause::Failure);
+            };
+            let next = branch::taken(cases, &fields, walk.variables, &walk.context);
+            walk.run(next.unwrap_or(otherwise).clone())
+        }
         // The position was not made by this flow.
         Some(
             Step::Answer { .. }
             | Step::Set { .. }
-            | Step::Branch { .. }
             | Step::Enqueue { .. }
             | Step::Transfer { .. }
             | Step::HangUp { .. }
@@ -206,9 +213,9 @@ fn action_by_keys(step: &Step, position: &Position, variables: &Variables) -> Op
         Step::Fax(step) => Some(step.action(position, variables)),
         Step::Service { .. } => Some(Action::Await(None)),
         Step::Stream(step) => Some(Action::Stream(Box::new(step.request(variables)))),
+        Step::Branch { cases, .. } => branch::request(cases, variables).map(Action::Feature),
         Step::Answer { .. }
         | Step::Set { .. }
-        | Step::Branch { .. }
         | Step::Enqueue { .. }
         | Step::Transfer { .. }
         | Step::HangUp { .. }
@@ -291,17 +298,8 @@ impl<'a> Walk<'a> {
         answered: bool,
         ahead: String,
     ) -> Self {
-        flow.hide_read_secrets(variables, context.version());
+        flow.mask_suspected(variables, context.version());
         Self { flow, variables, context, answered, ahead, skipped: BTreeSet::new() }
-    }
-
-    fn holds(&self, when: &When) -> bool {
-        match when {
-            When::Variable { name, test } => {
-                self.flow.passes(name, test, self.variables, self.context.version())
-            }
-            When::Calendar { name, open } => (self.context.open)(name) == *open,
-        }
     }
 
     /// Runs to the next step that takes time, beginning with `name`.
@@ -354,8 +352,10 @@ impl<'a> Walk<'a> {
                 Step::Service { service, .. } => return self.waits(&name, 0, Again::by(service)),
                 Step::Set { variables, next } => self.set(variables, next),
                 Step::Branch { cases, otherwise } => {
-                    let holds = cases.iter().find(|case| self.holds(&case.when));
-                    holds.map_or(otherwise, |case| &case.next).clone()
+                    match branch::decided(cases, otherwise, self.variables, &self.context) {
+                        Some(next) => next.clone(),
+                        None => return self.waits(&name, 0, Again::First),
+                    }
                 }
                 Step::Rate(rate) => self.rate(rate),
                 Step::Reply(reply) => return self.replies(name, &reply.next),
@@ -522,8 +522,10 @@ impl<'a> Walk<'a> {
     /// All texts see the variables as they were before the step, so that the order of lines
     /// in the file means nothing.
     fn set(&mut self, texts: &BTreeMap<String, Template>, next: &StepName) -> StepName {
-        let values: Vec<_> =
-            texts.iter().map(|(name, text)| (name, text.render(self.variables))).collect();
+        let values: Vec<_> = texts
+            .iter()
+            .map(|(name, text)| (name, text.render_with_secrets(self.variables)))
+            .collect();
         for (name, value) in values {
             self.context.store(self.variables, name, &value, self.context.long_value());
         }
@@ -553,8 +555,8 @@ impl<'a> Walk<'a> {
                     self.flow.speech.is_some() && self.variables.get(ANNOUNCED).is_some();
                 let dialogue = self.variables.get(DIALOGUE).filter(|_| has_listened);
                 let dialogue = dialogue.map(|text| (DIALOGUE.to_owned(), text.to_owned()));
-                let shown = self.flow.shown_to_agent(self.variables, self.context.version());
-                let own = data.iter().map(|(name, text)| (name.clone(), text.render(&shown)));
+                let own =
+                    data.iter().map(|(name, text)| (name.clone(), text.render(self.variables)));
                 let data =
                     self.variables.hand_over().into_iter().chain(own).chain(dialogue).collect();
                 let goes_first = *priority == 0 && self.variables.is_urgent();

@@ -13,6 +13,7 @@
 
 mod action;
 mod bot;
+mod branch;
 mod context;
 mod fax;
 mod feature;

@@ -174,7 +174,7 @@ impl Json {
 
     fn has_valid_numbers(&self, variables: &Variables) -> bool {
         match self {
-            Self::Number(text) => json_number(&text.render(variables)).is_some(),
+            Self::Number(text) => json_number(&text.render_with_secrets(variables)).is_some(),
             Self::List(items) => items.iter().all(|item| item.has_valid_numbers(variables)),
             Self::Object(fields) => fields.values().all(|value| value.has_valid_numbers(variables)),
             Self::Literal(_) | Self::Decimal { .. } | Self::Text(_) => true,
@@ -186,8 +186,8 @@ impl Json {
             Self::Literal(literal) | Self::Decimal { written: literal, .. } => {
                 out.push_str(literal);
             }
-            Self::Number(text) => out.extend(json_number(&text.render(variables))),
-            Self::Text(text) => quote(&text.render(variables), out),
+            Self::Number(text) => out.extend(json_number(&text.render_with_secrets(variables))),
+            Self::Text(text) => quote(&text.render_with_secrets(variables), out),
             Self::List(items) => {
                 out.push('[');
                 for (n, item) in items.iter().enumerate() {
@@ -249,13 +249,13 @@ pub(super) fn json_text(text: &str, out: &mut String) {
 }
 
 /// Whether a variable passes the test of a branch.
-pub(super) fn passes(name: &str, test: &Test, variables: &Variables) -> bool {
-    let value = variables.get(name).unwrap_or_default();
+pub(super) fn passes(value: &str, test: &Test, variables: &Variables) -> bool {
     match test {
-        Test::Equals(text) => value == text.render(variables),
+        Test::Equals(text) => value == text.render_with_secrets(variables),
         Test::Matches(pattern) => matches_pattern(pattern, value),
         Test::Number(comparison, bound) => {
-            let (Some(value), Some(bound)) = (number(value), number(&bound.render(variables)))
+            let (Some(value), Some(bound)) =
+                (number(value), number(&bound.render_with_secrets(variables)))
             else {
                 return false;
             };

@@ -22,9 +22,7 @@ pub const DIGITS_MIN: usize = 3;
 
 /// What surrounds the ciphertext. No escaping changes these characters.
 const START: &str = "~secret~";
-pub(super) const END: char = '~';
-/// Precedes each note that a token has after its ciphertext.
-pub(super) const NOTE: char = '-';
+const END: char = '~';
 
 /// The token for a ciphertext of letters and digits.
 #[must_use]
@@ -50,7 +48,7 @@ pub fn revealed(text: &str, mut open: impl FnMut(&str) -> Option<String>) -> Opt
     while let Some((before, after)) = rest.split_once(START) {
         let (ciphertext, after) = after.split_once(END)?;
         whole.push_str(before);
-        whole.push_str(&open(ciphertext.split(NOTE).next()?)?);
+        whole.push_str(&open(ciphertext)?);
         rest = after;
     }
     Some(whole + rest)
@@ -145,7 +143,6 @@ impl Flow {
         else {
             return result;
         };
-        let seal = |input: &str| self.seal_answer(step, input, &seal);
         let min = usize::from(collect.digits.min).max(1);
         if let IvrResult::Digits { digits } = &result {
             let is_valid = (min..=usize::from(DIGITS_MAX)).contains(&digits.len());

@@ -36,7 +36,7 @@ impl StreamStep {
         StreamRequest {
             url: self.url.clone(),
             parameters: parameters
-                .map(|(name, text)| (name.clone(), text.render(variables)))
+                .map(|(name, text)| (name.clone(), text.render_with_secrets(variables)))
                 .collect(),
             save: self.save.clone(),
             seconds_max: self.seconds_max,

@@ -1,22 +1,16 @@
 //! Steps that seem to ask for a secret and do not say whether they do. Their answers are secret input.
 //!
-//! Their authors did not expect that, so the flow must still be able to use the answer:
-//!
-//! - A comparison with a fixed value is made before the log, and the token notes its result.
-//! - If a step has to read the answer in any other way, it is not encrypted. It is still masked wherever variables are shown or
-//!   recorded.
+//! Their authors did not expect that, so the flow must still run. A node makes its [comparisons](super::branch), and a step that
+//! would show or store the answer gets the mask.
 
-use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::render::passes;
-use super::secret::{self, END, NOTE};
-use super::{Flow, Prompt, Step, StepName, Test, Variables};
+use super::{Action, Flow, Prompt, Step, StepName, Variables, secret};
 
 /// The first version that takes these steps for secret. Earlier ones only warn.
-const VERSION: u8 = 7;
+pub(super) const VERSION: u8 = 7;
 
 /// Words in a variable's name or in a question that suggest a secret.
 const WORDS: [&str; 9] =
@@ -42,10 +36,10 @@ const PHRASES: [&str; 14] = [
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Suspected {
     pub steps: BTreeSet<StepName>,
-    /// The variables that the flow has to read, and their copies.
-    pub read: BTreeSet<String>,
-    /// The comparisons of encrypted variables. A token lists the positions of those that hold.
-    pub comparisons: Vec<(String, Test)>,
+    /// Those whose answers another step would show or store.
+    pub shown: BTreeSet<StepName>,
+    /// The variables that an answer has to equal, which are therefore secrets too.
+    pub expected: BTreeSet<String>,
 }
 
 impl Flow {
@@ -64,73 +58,34 @@ impl Flow {
         self
     }
 
-    /// Whether the answer at this suspected step cannot be encrypted, because the flow has to read it.
+    /// Whether another step would show or store the answer at this suspected step, and gets the mask instead.
     #[must_use]
-    pub fn reads_answer(&self, step: &str) -> bool {
-        let variable = self.step(step).and_then(Step::input_variable);
-        self.suspected.steps.contains(step)
-            && variable.is_some_and(|variable| self.suspected.read.contains(variable))
+    pub fn masks_answer(&self, step: &str) -> bool {
+        self.suspected.shown.contains(step)
     }
 
-    /// What the log gets of a valid answer at a secret step. `seal` makes a token.
-    pub fn seal_answer(&self, step: &str, input: &str, seal: impl Fn(&str) -> String) -> String {
-        if self.reads_answer(step) {
-            return input.to_owned();
-        }
-        let token = seal(input);
-        let variable = self.step(step).and_then(Step::input_variable);
-        let Some((variable, start)) = variable.zip(token.strip_suffix(END)) else { return token };
-        let (mut plain, mut noted) = (Variables::default(), start.to_owned());
-        plain.set(variable, input);
-        for (at, (name, test)) in self.suspected.comparisons.iter().enumerate() {
-            if name == variable && passes(name, test, &plain) {
-                noted.push(NOTE);
-                noted.push_str(&at.to_string());
-            }
-        }
-        noted.push(END);
-        noted
-    }
-
-    /// Whether these digits are what [`Self::seal_answer`] has made of an answer.
+    /// Whether these digits are the token of an answer at a secret step.
     pub(super) fn is_secret_answer(&self, step: &str, digits: &str, version: u8) -> bool {
         self.secrets.contains(step)
             && (version >= VERSION || !self.suspected.steps.contains(step))
-            && (secret::is_in(digits) || self.reads_answer(step) && !digits.is_empty())
+            && secret::is_in(digits)
     }
 
-    /// Whether a variable passes a test of a `branch`.
-    pub(super) fn passes(
-        &self,
-        name: &str,
-        test: &Test,
-        variables: &Variables,
-        version: u8,
-    ) -> bool {
-        let known = self.suspected.comparisons.iter().position(|of| of.0 == name && of.1 == *test);
-        let token = variables.get(name).filter(|value| version >= VERSION && secret::is_in(value));
-        let Some((at, token)) = known.zip(token) else { return passes(name, test, variables) };
-        token.trim_end_matches(END).split(NOTE).skip(1).any(|note| note.parse() == Ok(at))
-    }
-
-    /// Marks the variables that are secret without being encrypted.
-    pub(super) fn hide_read_secrets(&self, variables: &mut Variables, version: u8) {
-        if version >= VERSION {
-            self.suspected.read.iter().for_each(|name| variables.hide(name));
-        }
-    }
-
-    /// The variables for the data that an `enqueue` step shows.
-    pub(super) fn shown_to_agent<'a>(
-        &self,
-        variables: &'a Variables,
-        version: u8,
-    ) -> Cow<'a, Variables> {
-        let mut shown = Cow::Borrowed(variables);
+    /// Makes texts mask the answers, and the values that they are compared with.
+    pub(super) fn mask_suspected(&self, variables: &mut Variables, version: u8) {
         if version >= VERSION && !self.suspected.steps.is_empty() {
-            shown.to_mut().forget_secrets();
+            variables.mask_secrets(&self.suspected.expected);
         }
-        shown
+    }
+
+    /// Has the node encrypt the right answers that a web service returns.
+    pub(super) fn seal_expected(&self, action: &mut Action, version: u8) {
+        if let (Action::Http(request), VERSION..) = (action, version) {
+            let expected = self.suspected.expected.iter();
+            request
+                .secrets
+                .extend(expected.filter(|name| request.save.contains_key(*name)).cloned());
+        }
     }
 }
 

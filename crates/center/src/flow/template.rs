@@ -96,19 +96,28 @@ impl Template {
         })
     }
 
-    /// The text with the variables put in. One that was never set is empty.
+    /// The text with the variables put in, and the mask for secrets. One that was never set is empty.
     #[must_use]
     pub fn render(&self, variables: &Variables) -> String {
+        self.fill(|name, out| out.push_str(variables.for_text(name)))
+    }
+
+    /// The text with the variables put in, for a step that passes secrets on.
+    pub(super) fn render_with_secrets(&self, variables: &Variables) -> String {
         self.render_with(variables, |value, out| out.push_str(value))
     }
 
     /// The text with the variables put in by `put`, which escapes a value as its place needs.
     pub fn render_with(&self, variables: &Variables, put: impl Fn(&str, &mut String)) -> String {
+        self.fill(|name, out| put(variables.get(name).unwrap_or_default(), out))
+    }
+
+    fn fill(&self, put: impl Fn(&str, &mut String)) -> String {
         let mut out = String::new();
         for part in &self.0 {
             match part {
                 Part::Text(text) => out.push_str(text),
-                Part::Variable(name) => put(variables.get(name).unwrap_or_default(), &mut out),
+                Part::Variable(name) => put(name, &mut out),
             }
         }
         out

@@ -3,7 +3,7 @@
 //! Bounded, since they are part of the replicated state and their values come from callers
 //! and web services.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
@@ -33,7 +33,8 @@ const HAND_OVER: &str = "#hand_over ";
 /// version 6.
 pub const FROM_HEADERS: &str = "<headers";
 
-/// The key that lists, each with a comma, the variables that are secret without being encrypted. Since version 7.
+/// With this key, texts mask secrets. It lists, each with a comma, the variables that are secret even if they are not
+/// encrypted. Since version 7.
 const HIDDEN: &str = "<hidden";
 
 /// The variable that holds the caller's number when a flow begins.
@@ -207,10 +208,20 @@ impl Variables {
         }
     }
 
-    /// Marks a variable as secret although it is not encrypted. Since version 7.
-    pub(super) fn hide(&mut self, name: &str) {
-        if !self.hidden().any(|hidden| hidden == name) {
-            self.0.entry(HIDDEN.to_owned()).or_default().extend([name, ","]);
+    /// Makes texts mask secret input, and these variables. Since version 7.
+    pub(super) fn mask_secrets(&mut self, names: &BTreeSet<String>) {
+        let all = BTreeSet::from_iter(self.hidden().chain(names.iter().map(String::as_str)));
+        let list = all.into_iter().flat_map(|name| [name, ","]).collect();
+        self.0.insert(HIDDEN.to_owned(), list);
+    }
+
+    /// A variable as a prompt, a message or an order gets it.
+    pub(super) fn for_text(&self, name: &str) -> &str {
+        let value = self.get(name).unwrap_or_default();
+        if self.0.contains_key(HIDDEN) && self.is_secret(name, value) {
+            secret::MASK
+        } else {
+            value
         }
     }
 

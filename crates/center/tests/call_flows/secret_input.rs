@@ -1,8 +1,9 @@
 //! What a flow may do with secret input, and what the log gets of it.
 
-use tandem_center::flow::secret::{MASK, revealed, token};
+use tandem_center::flow::secret::{MASK, token};
 use tandem_center::flow::{
-    Action, Context, Flow, IvrResult, Next, Utterance, Variables, Warnings, resume, start,
+    Action, Context, Flow, IvrResult, Next, Operation, Utterance, Variables, Warnings, resume,
+    start,
 };
 
 const FLOW: &str = r#"
@@ -107,45 +108,85 @@ right = { do = "enqueue", queue = "right", data = { code = "{code}" } }
 wrong = { do = "enqueue", queue = "wrong", data = { code = "{code}" } }
 "#;
 
-/// What the log gets of these keys, the queue that they lead to, and what the agent sees of them.
-fn entered(text: &str, version: u8, keys: &str) -> [String; 3] {
+/// Enters these keys, and answers as a node would, with a cipher that reverses the text. The web service returns `known`.
+/// Returns all that the log gets, and where the flow ends or what it says.
+fn walked(text: &str, version: u8, keys: &str) -> (String, Next) {
+    let reversed = |text: &str| String::from_iter(text.chars().rev());
+    let seal = |input: &str| token(&reversed(input));
     let (flow, mut variables) =
         (Flow::parse("test", text).expect("it is valid"), Variables::default());
     let (mut rated, mut warnings) = (Vec::new(), Warnings::in_version(version));
     let context = Context { open: &|_| true, rated: &mut rated, warnings: warnings.as_mut() };
-    let Next::Act(position, _) = start(&flow, &mut variables, context) else { panic!() };
-    let keys = IvrResult::Digits { digits: keys.into() };
-    let logged = flow.clone().in_version(version).conceal("ask", keys, |_| token("ab"));
-    let IvrResult::Digits { digits } = logged.clone() else { panic!("{logged:?}") };
-    let context = Context { open: &|_| true, rated: &mut rated, warnings: warnings.as_mut() };
-    let next = resume(&flow, &position, logged, &mut variables, context);
+    let (mut next, mut logged) = (start(&flow, &mut variables, context), String::new());
+    while let Next::Act(position, action) = &next {
+        let result = if let Action::Collect { .. } = action {
+            let keys = IvrResult::Digits { digits: keys.into() };
+            flow.clone().in_version(version).conceal(&position.step, keys, seal)
+        } else if let Action::Http(request) = action {
+            let known =
+                if request.secrets.contains("known") { seal("7391") } else { "7391".into() };
+            IvrResult::Http { ok: true, fields: [("known".to_owned(), known)].into() }
+        } else if let Action::Feature(request) = action
+            && request.operation == Operation::Compare
+        {
+            assert_eq!(request.compared(|_| None), None, "a wrong key decides nothing");
+            request.compared(|sealed| Some(reversed(sealed))).expect("the key is right")
+        } else {
+            break;
+        };
+        logged = format!("{logged}{result:?}");
+        let context = Context { open: &|_| true, rated: &mut rated, warnings: warnings.as_mut() };
+        next = resume(&flow, position, result, &mut variables, context);
+    }
+    (logged, next)
+}
+
+/// Whether the log gets a PIN, the queue that these keys lead to, and what the agent sees of them.
+fn entered(text: &str, version: u8, keys: &str) -> (bool, String, String) {
+    let (logged, next) = walked(text, version, keys);
     let Next::Enqueue { queue, data, .. } = next else { panic!("{next:?}") };
-    assert_eq!(variables.shown().next(), Some(("code", &*data["code"])));
-    variables.forget_secrets();
-    assert_eq!(variables.get("code"), Some(&*data["code"]));
-    [digits, queue.to_string(), data["code"].clone()]
+    (logged.contains("739"), queue.to_string(), data["code"].clone())
 }
 
 #[test]
 fn an_unmarked_pin_is_encrypted_and_still_compared() {
-    assert_eq!(entered(UNMARKED, 7, "7391"), [&*token("ab-0"), "right", MASK]);
-    assert_eq!(entered(UNMARKED, 7, "7392"), [&*token("ab"), "wrong", MASK]);
-    let opened = revealed(&token("ab-0"), |ciphertext| Some(ciphertext.to_uppercase()));
-    assert_eq!(opened.unwrap(), "AB");
+    let known = UNMARKED.replace("equals = \"7391\"", "equals = \"{known}\"");
+    let fetched = known.replace("next = \"check\"", "next = \"fetch\"")
+        + r#"fetch = { do = "http", url = "http://localhost/", save = { known = "/pin" }, on_ok = "check", on_error = "wrong" }"#;
+    let copied = UNMARKED.replace("next = \"check\"", "next = \"copy\"");
+    let copied = copied.replace("\"code\", equals = \"7391\"", "\"copy\", equals = \"x7391\"")
+        + r#"copy = { do = "set", variables = { copy = "x{code}" }, next = "check" }"#;
+    let turned = known.replace("\"code\", equals = \"{known}\"", "\"known\", equals = \"{code}\"");
+    let others = ["matches = \"*1\"", "below = 7392"]
+        .map(|test| UNMARKED.replace("equals = \"7391\"", test));
+    for text in [UNMARKED, &known, &fetched, &copied, &turned, &others[0], &others[1]] {
+        for (keys, queue) in [("7391", "right"), ("7392", "wrong")] {
+            assert_eq!(entered(text, 7, keys), (false, queue.into(), MASK.into()), "{text}");
+        }
+    }
 }
 
 #[test]
-fn an_unmarked_pin_that_the_flow_has_to_read_is_still_hidden() {
-    let text = UNMARKED.replace("equals = \"7391\"", "equals = \"{known}\"");
-    assert_eq!(entered(&text, 7, "7391"), ["7391", "right", MASK]);
-    assert_eq!(entered(&text, 7, "7392"), ["7392", "wrong", MASK]);
+fn steps_that_would_say_or_store_an_unmarked_pin_get_the_mask() {
+    for step in [
+        r#"{ do = "play", prompts = ["It is {code}."], next = "wrong" }"#,
+        r#"{ do = "order", verb = "open", type = "fault", text = "It is {code}.", next = "wrong", on_failure = "wrong" }"#,
+    ] {
+        let text = UNMARKED
+            .replace(r#"{ do = "enqueue", queue = "right", data = { code = "{code}" } }"#, step);
+        for (version, value) in [(6, "7391"), (7, MASK)] {
+            let action = format!("{:?}", walked(&text, version, "7391").1);
+            assert!(action.contains(&format!("It is {value}.")), "{action}");
+        }
+        assert!(Flow::parse("test", &text).unwrap().masks_answer("ask"));
+    }
 }
 
 #[test]
 fn an_unmarked_pin_is_open_in_version_6_and_when_its_step_says_so() {
     let open = UNMARKED.replace("digits_max", "secret_input = false, digits_max");
     for (text, version) in [(UNMARKED, 6), (&*open, 7)] {
-        assert_eq!(entered(text, version, "7391"), ["7391", "right", "7391"]);
+        assert_eq!(entered(text, version, "7391"), (true, "right".into(), "7391".into()));
     }
     assert!(!Flow::parse("test", UNMARKED).unwrap().needs_version_6());
 }

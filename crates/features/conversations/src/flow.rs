@@ -524,6 +524,7 @@ impl<'a, 'b> FlowRun<'a, 'b> {
             | Operation::Rate
             | Operation::Open
             | Operation::Query
+            | Operation::Compare
             | Operation::Notify => {
                 self.sends_for(true, |number, step| match is_version_4 {
                     true => OutboxTask::Ask { number, step, request: request.for_version_4() },

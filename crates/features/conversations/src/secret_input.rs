@@ -96,7 +96,7 @@ impl Question {
             }
         } else {
             let fits = (1..=CHARS_MAX).contains(&text.chars().count());
-            fits.then(|| self.flow.seal_answer(&self.step, text, seal))
+            fits.then(|| seal(text))
         };
         mask(message);
         let wants_person = wants_keys && intent == Some(Intent::PersonAndMore);

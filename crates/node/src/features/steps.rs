@@ -117,6 +117,9 @@ impl Node {
     ) -> IvrResult {
         let phone = self.phone_of(request.argument("caller"));
         let step = Step { call, reference, phone, request };
+        if step.request.operation == Operation::Compare {
+            return self.compare_inputs(step.owner(), &step.request);
+        }
         let result = match self.features.services.iter().find_map(|of| of.step(self, &step)) {
             Some(running) => timeout(Duration::from_millis(FEATURE_TIMEOUT_MS.into()), running)
                 .await

@@ -7,7 +7,7 @@ use super::reader::{Fields, Notes};
 use super::steps::{Kind, ReadStep};
 use crate::flow::bot::Bots;
 use crate::flow::suspected::{Suspected, seems_secret};
-use crate::flow::{SlotKind, Spoken, Step, StepName, Test, When};
+use crate::flow::{SlotKind, Spoken, Step, StepName, Test, When, is_built_in};
 
 /// The key of a step, if it is given. A secret is never read back.
 pub(super) fn read(fields: &Fields<'_>, kind: Kind, spoken: Option<&mut Spoken>) -> Option<bool> {
@@ -88,34 +88,29 @@ pub(super) fn suspected(steps: &[ReadStep<'_>], notes: &Notes<'_>) -> Suspected 
         let Some(variable) = step.and_then(Step::input_variable) else { continue };
         found.steps.insert(read.name.into());
         let names = with_copies(steps, vec![variable]);
-        let is_read = notes.used().iter().any(|(name, _, user)| {
+        let is_shown = notes.used().iter().any(|(name, _, user)| {
             let user = steps.iter().find(|step| step.name == user);
-            names.contains(name.as_str())
-                && user.is_none_or(|user| has_to_read(user, name, name == variable))
+            names.contains(name.as_str()) && user.is_none_or(shows_values)
         });
-        if is_read {
-            found.read.extend(names.into_iter().map(str::to_owned));
-        } else {
-            let own = steps.iter().flat_map(comparisons).filter(|(name, _)| *name == variable);
-            found.comparisons.extend(own.map(|(name, test)| (name.to_owned(), test.clone())));
+        found.shown.extend(is_shown.then(|| read.name.into()));
+        for (subject, test) in steps.iter().flat_map(comparisons) {
+            let Test::Equals(other) = test else { continue };
+            let sides = Vec::from_iter(other.variables().chain([subject]));
+            if sides.iter().any(|name| names.contains(name)) {
+                let others =
+                    sides.into_iter().filter(|name| !names.contains(name) && !is_built_in(name));
+                found.expected.extend(others.map(str::to_owned));
+            }
         }
     }
     found
 }
 
-/// Whether a step that uses this variable cannot do with a token.
-fn has_to_read(user: &ReadStep<'_>, name: &str, is_answer: bool) -> bool {
-    if matches!(user.step, Some(Step::Branch { .. })) && is_answer {
-        return comparisons(user).any(|(subject, test)| match test {
-            Test::Equals(other) | Test::Number(_, other) => {
-                other.variables().any(|of| subject == name || of == name)
-            }
-            Test::Matches(_) => false,
-        });
-    }
+/// Whether a step would show or store the variables that it uses.
+fn shows_values(user: &ReadStep<'_>) -> bool {
     !matches!(
         user.kind,
-        Some(Kind::Http | Kind::Database | Kind::Stream | Kind::Set | Kind::Enqueue)
+        Some(Kind::Http | Kind::Database | Kind::Stream | Kind::Set | Kind::Branch)
     )
 }
 

@@ -8,9 +8,8 @@ use super::messages;
 use super::reader::{Fields, Notes, Value};
 use super::{bot, feature, http, query, secret, speech};
 use crate::flow::{
-    BotStep, Case, Collect, Comparison, DIGITS_MAX, Digits, FaxStep, HangUpCause, Listen, Menu,
-    MessageStep, Rate, SCORE_MAX, Say, Scale, Spoken, Step, StepName, Template, Test, When,
-    interpret::is_key,
+    BotStep, Case, Collect, DIGITS_MAX, Digits, FaxStep, HangUpCause, Listen, Menu, MessageStep,
+    Rate, SCORE_MAX, Say, Scale, Spoken, Step, StepName, Template, Test, When, interpret::is_key,
 };
 use crate::ids::ServiceId;
 
@@ -470,12 +469,7 @@ impl<'a> Reading<'a> {
         let matches =
             fields.optional("matches").map(|v| v.text().map(|text| Test::Matches(text.to_owned())));
         let mut tests = vec![equals, matches];
-        for (key, comparison) in [
-            ("below", Comparison::Below),
-            ("at_most", Comparison::AtMost),
-            ("at_least", Comparison::AtLeast),
-            ("above", Comparison::Above),
-        ] {
+        for (key, comparison) in crate::flow::branch::NUMBERS {
             let bound = fields.optional(key);
             tests.push(bound.map(|v| v.bound().map(|bound| Test::Number(comparison, bound))));
         }

@@ -113,6 +113,7 @@ fn an_unmarked_question_for_a_pin_is_secret_from_version_7_on() {
         let (mut shop, chat) = asked_by(version, UNMARKED);
         if version >= 7 {
             assert_eq!(answer(&mut shop, chat, "7391"), MASK);
+            shop.takes(None);
         } else {
             shop.writes(LI, "7391");
         }
@@ -121,6 +122,7 @@ fn an_unmarked_question_for_a_pin_is_secret_from_version_7_on() {
     }
     let (mut shop, chat) = asked_by(7, UNMARKED);
     answer(&mut shop, chat, "7392");
+    shop.takes(None);
     assert_eq!((shop.is(chat) == "waiting", shop.it(chat).data.get("code")), (true, None));
 }
 

@@ -404,6 +404,15 @@ impl Shop {
                     ));
                     continue;
                 }
+                OutboxTask::Feature { number, step, request }
+                    if request.operation == tandem_center::flow::Operation::Compare =>
+                {
+                    let compared = request.compared(|sealed| Some(sealed.to_owned()));
+                    let Some(tandem_center::flow::IvrResult::Http { fields, .. }) = compared else {
+                        panic!()
+                    };
+                    (number, step, Found::Fields(Some(fields)))
+                }
                 OutboxTask::Ask { number, step, .. } | OutboxTask::Feature { number, step, .. } => {
                     (
                         number,
