@@ -1,8 +1,9 @@
 //! Each strategy of distribution with callers at three nodes: who gets whom, as the records say.
 //!
-//! SIPp is all callers and all phones. Each queue has three agents of its own, who need no desk.
+//! SIPp is all phones, and callers hang up once they talk. Each queue has three agents of its own, who need no desk.
 
 use std::fmt::Write as _;
+use std::net::SocketAddr;
 use std::time::Duration;
 
 use serde_json::{Value, json};
@@ -11,7 +12,7 @@ use crate::support::cluster::{Cluster, PHONE};
 use crate::support::line::Line;
 use crate::support::person::Person;
 use crate::support::side::picks_up;
-use crate::support::{Sipp, fresh_directory, get};
+use crate::support::{Sipp, fresh_directory, get, wait_until};
 
 const A_MINUTE: Duration = Duration::from_secs(60);
 
@@ -75,11 +76,16 @@ fn entries() -> String {
 #[test]
 fn every_strategy_gives_callers_of_three_nodes_to_whom_it_says() {
     let cluster = Cluster::start_with("127.0.46.1", 15, |_, text| text + &entries());
-    let _phones = Sipp::start("uas_agent.xml", &["-p", "5085", "-cp", "8895", "-d", "100"]);
+    let _phones = Sipp::start("uas_agent.xml", &["-p", "5085", "-cp", "8895", "-d", "600000"]);
+    let supervisors = [1, 2, 3].map(|node| Person::at(cluster.http(node), "sue"));
     for round in 0..ROUNDS {
-        let callers: Vec<Sipp> =
-            (0..TEAMS.len()).map(|team| calls(&cluster, team, round)).collect();
-        callers.into_iter().for_each(|callers| callers.finishes(A_MINUTE));
+        std::thread::scope(|scope| {
+            for team in 0..TEAMS.len() {
+                let node = (team + round) % 3 + 1;
+                let (to, sue) = (cluster.sip(node), &supervisors[node - 1]);
+                scope.spawn(move || calls(to, sue, team));
+            }
+        });
     }
     let all = TEAMS.iter().map(|(.., calls, _)| calls * ROUNDS).sum();
     for node in 1..=3 {
@@ -97,16 +103,26 @@ fn every_strategy_gives_callers_of_three_nodes_to_whom_it_says() {
     }
 }
 
-/// One caller after the other, as long as the last one talks or waits.
-fn calls(cluster: &Cluster, team: usize, round: usize) -> Sipp {
+/// One caller after the other, each when the one before has talked and ended.
+fn calls(to: SocketAddr, sue: &Person, team: usize) {
     let (name, _, _, count, _) = TEAMS[team];
-    let to = cluster.sip((team + round) % 3 + 1).to_string();
-    let [port, control, media] = [5_200, 8_700, 20_000].map(|base| (base + 10 * team).to_string());
-    let count = count.to_string();
-    let ports = ["-p", &port, "-cp", &control, "-mp", &media];
-    let one_by_one = ["-m", &count, "-l", "1", "-r", "50"];
-    let arguments = [&[to.as_str(), "-s", name][..], &ports, &one_by_one].concat();
-    Sipp::start("uac_queue.xml", &arguments)
+    let phase = || {
+        std::thread::sleep(Duration::from_millis(100));
+        let calls = sue.gets("calls");
+        let call = calls["items"].as_array().unwrap().iter().find(|call| call["called"] == name);
+        call.map(|call| call["phase"].clone())
+    };
+    for number in 1..=count {
+        let mut caller = Line::new("127.0.0.201", to);
+        let offer = caller.sdp("sendrecv");
+        caller.calls(&format!("caller{number}"), name, &offer);
+        caller.repeats_until(&[200], A_MINUTE);
+        caller.acks("");
+        wait_until("an agent talks", A_MINUTE, || phase().is_some_and(|phase| phase == "bridged"));
+        caller.says_bye();
+        caller.repeats_until(&[200], A_MINUTE);
+        wait_until("the call is over", A_MINUTE, || phase().is_none());
+    }
 }
 
 /// The last letters of the agents, in the order of the calls.
