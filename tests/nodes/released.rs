@@ -112,9 +112,18 @@ fn is_whole(data: &Path, (before, like): &(Tables, Connection)) {
     {
         let [rows, now] = [rows, &after[table]]
             .map(|rows| BTreeSet::from_iter(rows.iter().map(|row| kept(table, row))));
-        let missing: Vec<_> = rows.difference(&now).collect();
+        let missing = rows.difference(&now).filter(|row| !is_compressed(data, table, row));
+        let missing = Vec::from_iter(missing);
         assert!(missing.is_empty(), "gone from {table}: {missing:#?}");
     }
+}
+
+/// Whether this is the row of a recording that was waiting for compression, and an Opus file has replaced exactly its file.
+fn is_compressed(data: &Path, table: &str, row: &str) -> bool {
+    let records = Connection::open(data.join("replica/records.sqlite")).unwrap();
+    let text = "SELECT 1 FROM recording_compressed JOIN recording_part USING (file)
+                WHERE instr(?1, original) AND instr(?1, original_sha256)";
+    table == "recording_part" && records.prepare(text).unwrap().exists([row]).unwrap()
 }
 
 /// The last id that each table has given out.
@@ -184,9 +193,7 @@ fn node_goes_on(version: u8, killed_at: i64, live: [&str; 2]) {
     is_whole(&data, &before);
     // And what it has written since is read again. After a day, stored deadlines would fire.
     node.kill();
-    // Compression would replace the row of a recording that was waiting for it.
-    let mut later = ["env", "TANDEM__RECORDING__STORE_AS=lossless"].map(str::to_owned).to_vec();
-    later.extend(at_time(killed_at + 12 * 3_600));
+    let later = at_time(killed_at + 12 * 3_600);
     let mut node = Node::start_under(&later, &folder.join("node.toml"), "127.0.5.1:8080", &data);
     node.wait_ready();
     is_whole(&data, &before);

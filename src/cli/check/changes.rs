@@ -4,6 +4,7 @@ mod databases;
 
 use std::collections::BTreeSet;
 
+use tandem_center::flow::Flow;
 use tandem_center::fraud::{Account, Limit, Limits, Scope};
 use tandem_center::{Center, Route};
 use tandem_settings::config::Config;
@@ -34,7 +35,7 @@ pub(super) fn of(config: &Config, center: Option<&Center>) -> Vec<String> {
     let changes = strangers(config).into_iter().chain(limits(config)).chain(destinations(config));
     let changes =
         changes.chain(passwords(config)).chain(api_keys(config)).chain(recordings(config));
-    let changes = changes.chain(databases::changes(config));
+    let changes = changes.chain(databases::changes(config)).chain(center.and_then(secret_steps));
     let mut lines = Vec::from_iter(changes.flat_map(|(change, old)| {
         [format!("- {change}"), format!("  To keep the old behaviour: {old}")]
     }));
@@ -183,9 +184,22 @@ fn api_keys(config: &Config) -> Option<Change> {
     Some((change, "set api_key_days = 36500 in each [[identity_provider]].".to_owned()))
 }
 
+fn secret_steps(center: &Center) -> Option<Change> {
+    let flows = center.directory().flows.iter();
+    let steps = flows.filter_map(|(name, text)| Flow::parse(name, text).ok()).flat_map(|flow| {
+        Vec::from_iter(flow.suspected_secrets().map(|step| format!("{step} of flow {}", flow.name)))
+    });
+    let change = format!(
+        "These steps seem to ask for a PIN, so agents, prompts and orders get a mask instead of the answer: {}.",
+        named(steps)?
+    );
+    Some((change, "set secret_input = false in each of these steps.".to_owned()))
+}
+
 fn recordings(config: &Config) -> Option<Change> {
-    let change = "New recordings are compressed to Opus, which loses detail for good. Existing \
-                  recordings stay as they are. A centre that began with 1.0 compresses already.";
+    let change = "New recordings are compressed to Opus, which loses detail for good. So are \
+                  those that were still waiting for compression; older ones stay as they are. \
+                  A centre that began with 1.0 compresses already.";
     let old = "set [recording] store_as = \"lossless\" on every node.";
     (!is_set(config, "recording", "store_as")).then(|| (change.to_owned(), old.to_owned()))
 }
