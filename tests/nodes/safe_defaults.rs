@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::net::SocketAddr;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use serde_json::{Value, json};
@@ -64,7 +64,7 @@ fn tandem(words: &[&str], file: &Path, data: &Path) -> (bool, String) {
     (output.status.success(), String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
 }
 
-fn start(file: &Path, http: &str, data: &Path, password: &str) -> (Node, Person) {
+fn start(file: &Path, http: &str, data: &Path, password: &str, version: u8) -> (Node, Person) {
     let mut node = Node::start_under(&with_defaults(), file, http, data);
     node.wait_ready();
     let (login, mut token) = (json!({ "user": "admin", "password": password }).to_string(), None);
@@ -74,7 +74,7 @@ fn start(file: &Path, http: &str, data: &Path, password: &str) -> (Node, Person)
         token.is_some()
     });
     let admin = Person { at: node.http, token: token.unwrap() };
-    admin.sees("status", "/agreed", NEWEST);
+    admin.sees("status", "/agreed", version);
     (node, admin)
 }
 
@@ -143,22 +143,35 @@ fn the_smallest_example_of_the_manual_is_safe() {
     assert!(!has_run && said.contains("choose another phone_password for ana"), "{said}");
 
     fs::write(folder.join("ana.secret"), "a long walk home").unwrap();
-    let (_node, admin) = start(&file, "127.0.0.1:8080", &data, PASSWORD);
+    let (_node, admin) = start(&file, "127.0.0.1:8080", &data, PASSWORD, NEWEST);
     is_safe(&admin);
     let (is_valid, said) = tandem(&["check"], &file, &data);
     assert!(is_valid && !said.contains("An upgrade"), "{said}");
+}
+
+fn released(version: u8) -> (PathBuf, PathBuf) {
+    let folder = fresh_directory("upgraded");
+    let archive = format!("{}/tests/released/{version}/node.tar.xz", env!("CARGO_MANIFEST_DIR"));
+    let unpacked = Command::new("tar").args(["xJf", &archive, "-C"]).arg(&folder).status();
+    assert!(unpacked.unwrap().success());
+    (folder.join("node.toml"), folder.join("data"))
+}
+
+#[test]
+fn released_data_is_safe_before_the_upgrade_is_final() {
+    let (file, data) = released(6);
+    fs::write(data.join("hold-version"), "").unwrap();
+    let (_node, admin) = start(&file, "127.0.5.1:8080", &data, "admin", 6);
+    admin.sees("call-limits", "/unlimited_trunks", json!([]));
+    is_safe(&admin);
+    assert_eq!(admin.gets("status")["agreed"], 6);
 }
 
 /// Version 4 has no call limits, and the data of version 6 has a published configuration.
 #[test]
 fn released_data_is_safe_after_the_upgrade_and_check_says_so_before() {
     for version in [4, 6] {
-        let folder = fresh_directory("upgraded");
-        let archive =
-            format!("{}/tests/released/{version}/node.tar.xz", env!("CARGO_MANIFEST_DIR"));
-        let unpacked = Command::new("tar").args(["xJf", &archive, "-C"]).arg(&folder).status();
-        assert!(unpacked.unwrap().success());
-        let (file, data) = (folder.join("node.toml"), folder.join("data"));
+        let (file, data) = released(version);
         if version == 6 {
             // Only the published limits count.
             let text = fs::read_to_string(&file).unwrap();
@@ -170,7 +183,7 @@ fn released_data_is_safe_after_the_upgrade_and_check_says_so_before() {
         assert_eq!(said.contains("at most 500 calls a day"), version == 4, "{said}");
 
         // The old password still works.
-        let (_node, admin) = start(&file, "127.0.5.1:8080", &data, "admin");
+        let (_node, admin) = start(&file, "127.0.5.1:8080", &data, "admin", NEWEST);
         admin.sees("call-limits", "/unlimited_trunks", json!([]));
         is_safe(&admin);
     }

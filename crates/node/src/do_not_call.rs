@@ -1,8 +1,8 @@
-//! Checks the numbers that people and programs dial against the do-not-call list, before their command is proposed.
+//! Checks outside numbers against the do-not-call list before their INVITE leaves. Those that people and programs dial are also
+//! checked before their command is proposed, so that they get a clear refusal and a transferred caller stays where they are.
 //!
 //! The list is in the rows, which `center` cannot read. Emergency numbers and our own are never looked up, so they work without
-//! the rows. Nor are the destinations of the configuration, such as a forwarding, or a callback to the number from which
-//! a waiting caller has asked for it.
+//! the rows.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use rusqlite::Connection;
 use tandem_center::directory::Destination;
 use tandem_center::numbering::dial_string;
 use tandem_center::service::Instruction;
-use tandem_center::{AgentCommand, Call, Center, Command, Seen};
+use tandem_center::{AgentCommand, Call, Center, Command, Leg, Seen};
 use tandem_protocol::error::Unavailable;
 use tandem_store::contact::{Contact, may_contact};
 
@@ -62,12 +62,19 @@ impl OutsideNumber {
         Self::of(center, dialled)
     }
 
-    /// The number of a queue's callback, unless it is the caller's own. Their request is newer than any entry for that one.
+    /// The number that this leg calls. Two need no check: a lead's, which the campaign's guard has checked, and the one from which
+    /// a caller has asked for a callback, because that request is newer than any entry.
     #[must_use]
-    pub fn of_callback(center: &Center, call: &Call) -> Option<Self> {
-        let number = Self::of(center, &call.call_back()?.number)?;
-        let own = Self::of(center, &call.caller.number).map(|own| own.readings).unwrap_or_default();
-        (!number.readings.iter().any(|reading| own.contains(reading))).then_some(number)
+    pub fn of_leg(center: &Center, call: &Call, leg: &Leg) -> Option<Self> {
+        let attempt = leg.attempt.as_ref().filter(|_| !leg.is_emergency())?;
+        let number = Self::of(center, &attempt.outside.number)?;
+        let lead = center.campaign_call(call.id).map(|of| &of.number);
+        let allowed = lead.or_else(|| call.call_back().map(|_| &call.caller.number));
+        let is_allowed =
+            allowed.and_then(|allowed| Self::of(center, allowed)).is_some_and(|allowed| {
+                number.readings.iter().any(|reading| allowed.readings.contains(reading))
+            });
+        (!is_allowed).then_some(number)
     }
 
     /// None for a number that cannot be on the list.

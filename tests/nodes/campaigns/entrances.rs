@@ -208,3 +208,42 @@ fn a_waiting_caller_is_called_back_at_a_listed_number_only_if_they_called_from_i
     picks_up(&mut ana);
     assert_eq!(trunk.is_invited().target(), format!("sip:{listed}@{ip}:5091"));
 }
+
+#[test]
+fn neither_a_flow_nor_a_number_nor_a_forwarding_leads_to_a_listed_number() {
+    let (ip, listed, free) = ("127.0.219.40", LISTED[0], "+493055510009");
+    let entries = format!(
+        "[[number]]\nnumber = 'menu'\nflow = 'onward'\n\
+         [[number]]\nnumber = 'night'\noutside = '{listed}'\n\
+         [[number]]\nnumber = 'free'\noutside = '{free}'\n\
+         [[agent]]\nid = 'dan'\nextension = '204'\nforward_signed_out = '{listed}'\n\
+         [[agent]]\nid = 'admin'\npassword = 'admin'\nrole = 'administrator'\n\
+         [[trunk]]\nname = 'main'\naddress = 'sip:{ip}:5091'\nshows = '555'\n\
+         [numbering]\ncountry_code = '49'\nnational_prefix = '0'\n[http]\nlisten = '{ip}:8080'\n"
+    );
+    let flow = format!("start = 'on'\nsteps.on = {{ do = 'transfer', number = '{listed}' }}");
+    let node = Inside::start(ip, &entries, &[("onward", &flow)]);
+    node.wait_for_newest_version();
+    let _api = node.serves_http();
+    let admin = Person::at(format!("{ip}:8080").parse().unwrap(), "admin");
+    admin.posts("campaigns/do-not-call", &json!({ "phone": listed }));
+    let mut trunk = node.phone_at(5091);
+    let calls = |number: &str| {
+        let mut line = node.phone();
+        let offer = line.sdp("sendrecv");
+        line.calls("alice", number, &offer);
+        line
+    };
+    for number in ["menu", "night", "204"] {
+        let mut caller = calls(number);
+        caller.repeats_until(&[480, 486, 603], A_MINUTE);
+        caller.acks_refusal();
+        admin.sees("cdrs", "/items/0/called", number);
+        let id = admin.gets("cdrs")["items"][0]["id"].as_str().unwrap().to_owned();
+        let timeline = admin.gets(&format!("calls/{id}/story")).to_string();
+        assert!(timeline.contains("is on the do-not-call list"), "{timeline}");
+    }
+    // The first INVITE at the provider shows that none of the calls above has left.
+    let _caller = calls("free");
+    assert_eq!(trunk.is_called_within(A_MINUTE).target(), format!("sip:{free}@{ip}:5091"));
+}

@@ -9,7 +9,10 @@ use crate::numbering::dial_string;
 use crate::service::Instruction;
 use crate::timeline::What;
 use crate::turn::Turn;
-use crate::{AgentCommand, CallId, Center, Command, LegNumber, Route, Seen};
+use crate::{
+    AgentCommand, CallId, Center, Command, InviteFailure, LegNumber, LegState, Rejected, Reply,
+    Route, Seen,
+};
 
 impl Center {
     /// Where a number leads that a desk, a flow or a service dials, or that is called back.
@@ -78,6 +81,24 @@ impl Center {
                 }
             }
         }
+    }
+
+    /// Fails a leg whose number is on the do-not-call list, and says so in the call's timeline.
+    pub(super) fn leg_is_listed(
+        &mut self,
+        turn: &mut Turn,
+        (id, number): (CallId, LegNumber),
+    ) -> Result<Reply, Rejected> {
+        let leg =
+            self.looked_up(id)?.legs.get(&number).filter(|leg| leg.state == LegState::Dialing);
+        let Some(attempt) = leg.and_then(|leg| leg.attempt.as_ref()) else {
+            return Ok(Reply::Already);
+        };
+        let text =
+            format!("{} is on the do-not-call list, and was not called", attempt.outside.number);
+        self.note(turn, id, What::Warning { text: text.into() });
+        // 603 is final, so no other trunk is tried (RFC 3261 §21.6.2).
+        self.leg_failed(turn, (id, number), InviteFailure::of_status(603, 603))
     }
 
     /// The number that the agent who dialled this call shows, if there is one of their own.

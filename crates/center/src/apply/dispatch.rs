@@ -178,6 +178,7 @@ impl Center {
             Seen::ReferredByTrunk { leg, to, replaces } => {
                 self.referred_by_trunk(turn, (call, leg), to, replaces)
             }
+            Seen::OnDoNotCallList { leg } => self.leg_is_listed(turn, (call, leg)),
             Seen::FaxTone => self.fax_tone(turn, call),
             Seen::HandedOver => Ok(self.handed_over(turn, call)),
         }

@@ -163,7 +163,9 @@ impl Center {
 }
 
 impl Leg {
-    pub(super) fn is_emergency(&self) -> bool {
+    /// Whether it takes the emergency route.
+    #[must_use]
+    pub fn is_emergency(&self) -> bool {
         self.attempt.as_ref().is_some_and(|attempt| attempt.outside.emergency_caller().is_some())
     }
 }

@@ -6,7 +6,7 @@
 use crate::directory::Outside;
 use crate::timeline::What;
 use crate::turn::Turn;
-use crate::{CallId, Center, Route};
+use crate::{Call, CallId, Center, Leg, Route};
 
 impl Center {
     /// Whether an unknown address may call this number.
@@ -16,10 +16,17 @@ impl Center {
         route.is_some_and(|route| self.is_open_to_strangers(route))
     }
 
-    /// Whether the call is from an unknown address, and no agent has talked with it or sent it on.
+    /// Whether a call from an unknown address may invite this leg. Below version 7 only its node knows where it came from.
+    #[must_use]
+    pub fn admits_leg_of_stranger(&self, call: &Call, leg: &Leg) -> bool {
+        !leg.role.is_outside()
+            || call.was_taken_by_staff()
+            || leg.attempt.as_ref().is_some_and(|to| self.reaches_emergency_service(&to.outside))
+    }
+
+    /// Whether the call is from an unknown address, and staff have not taken it.
     pub(super) fn is_stranger(&self, id: CallId) -> bool {
-        let call = self.calls.get(&id);
-        call.is_some_and(|call| call.is_stranger && call.recall.is_none() && !call.has_talked())
+        self.calls.get(&id).is_some_and(|call| call.is_stranger && !call.was_taken_by_staff())
     }
 
     /// What a plan chooses is checked when it is chosen.
@@ -47,5 +54,12 @@ impl Center {
                     add your provider's addresses to its trunk";
         self.note(turn, id, What::Warning { text: text.into() });
         self.refuse(turn, id, 403);
+    }
+}
+
+impl Call {
+    /// Whether an agent has talked with it or sent it on.
+    fn was_taken_by_staff(&self) -> bool {
+        self.recall.is_some() || self.has_talked()
     }
 }

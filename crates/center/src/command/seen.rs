@@ -127,6 +127,10 @@ pub enum Seen {
     Forwarded { leg: LegNumber, to: Arc<str> },
     /// A trusted trunk asks for a transfer to this number, with the Replaces header for the new call if it is attended.
     ReferredByTrunk { leg: LegNumber, to: Arc<str>, replaces: Option<Arc<str>> },
+
+    // Since version 7.
+    /// The leg was not invited, because its number is on the do-not-call list.
+    OnDoNotCallList { leg: LegNumber },
 }
 
 impl Seen {

@@ -89,6 +89,7 @@ impl State {
         self.arriving = Some(self.node.begin_arrival());
         // Of an address there are fewer epochs than failovers of its node.
         let epoch = u32::try_from(self.arrived_in).unwrap_or(u32::MAX);
+        self.is_unmarked_stranger = is_stranger && self.node.version() < MARKS_STRANGERS;
         self.propose_dialling(Command::Arrived(Box::new(Arrived {
             variables: self.node.variables_at_arrival(invite, trunk.as_deref(), &caller),
             call: self.id,
@@ -101,7 +102,7 @@ impl State {
             called: called.into(),
             wire,
             answer_ready: true,
-            is_stranger: is_stranger && self.node.version() >= MARKS_STRANGERS,
+            is_stranger: is_stranger && !self.is_unmarked_stranger,
         })));
     }
 

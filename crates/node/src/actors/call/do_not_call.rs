@@ -1,4 +1,4 @@
-//! Refuses an INVITE, a REFER or a callback for a number that is on the do-not-call list for all calls.
+//! Refuses an INVITE, a REFER or a leg to a number that must not be called.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -7,6 +7,9 @@ use tandem_center::{Call, Command, LegNumber, Seen};
 
 use super::{Message, State};
 use crate::do_not_call::OutsideNumber;
+
+/// The first format version in which a call's timeline says that a number is on the list.
+const NOTES_LISTED_NUMBERS: u8 = 7;
 
 impl State {
     /// Proposes a command that may call an outside number, once the list allows that.
@@ -17,11 +20,18 @@ impl State {
         }
     }
 
-    /// The number to check before this leg is invited. The centre starts callbacks by itself, so no command has named it.
-    pub(super) fn callback_to_check(&self, call: &Call, leg: LegNumber) -> Option<OutsideNumber> {
-        call.call_back()?;
-        call.legs.get(&leg).filter(|leg| leg.role.is_outside() && !leg.is_mobile())?;
-        self.node.replica.read_local(|machine| OutsideNumber::of_callback(machine.center(), call))
+    /// The number to check before this leg is invited. Flows, forwardings and callbacks dial numbers that no command has named.
+    pub(super) fn leg_to_check(&self, call: &Call, leg: LegNumber) -> Option<OutsideNumber> {
+        let leg = call.legs.get(&leg).filter(|leg| leg.role.is_outside())?;
+        self.node.replica.read_local(|machine| OutsideNumber::of_leg(machine.center(), call, leg))
+    }
+
+    /// Whether this leg would take a call from an unknown address outside, which `center` cannot know yet.
+    pub(super) fn is_closed_to_stranger(&self, call: &Call, leg: LegNumber) -> bool {
+        let leg = call.legs.get(&leg).filter(|_| self.is_unmarked_stranger);
+        leg.is_some_and(|leg| {
+            !self.node.replica.read_local(|it| it.center().admits_leg_of_stranger(call, leg))
+        })
     }
 
     /// `then` comes when the command is committed.
@@ -49,8 +59,10 @@ impl State {
         {
             self.refuse_refer(now, leg, status);
         } else if let Some(&Seen::WireChanged { leg, .. }) = command.seen() {
-            // 603 is final, so no other trunk is tried (RFC 3261 §21.6.2).
-            self.propose(Seen::LegFailed { leg, status: 603 }.of(self.id));
+            let says_why = status == 403 && self.node.version() >= NOTES_LISTED_NUMBERS;
+            let (listed, failed) =
+                (Seen::OnDoNotCallList { leg }, Seen::LegFailed { leg, status: 603 });
+            self.propose(if says_why { listed } else { failed }.of(self.id));
         } else if self.call.is_none() && !self.uncommitted_refused {
             self.refuse_uncommitted(now, status);
         }

@@ -173,6 +173,8 @@ pub struct State {
     arriving: Option<Arriving>,
     /// What it takes of a stranger's share, until its end.
     place: Option<StrangersPlace>,
+    /// It came from an unknown address before the format version could store that.
+    is_unmarked_stranger: bool,
     legs: BTreeMap<LegNumber, LiveLeg>,
     performer: Performer,
     sounds: notices::Sounds,
@@ -323,6 +325,7 @@ impl State {
             remembered_until: None,
             arriving: None,
             place: None,
+            is_unmarked_stranger: false,
             legs,
             performer,
             sounds: notices::Sounds::default(),

@@ -309,11 +309,14 @@ impl State {
     /// Begins an outgoing leg. Its identifiers derive from the value that was just committed.
     fn invite(&mut self, now: Instant, number: LegNumber, invitation: Invitation<'_>) {
         let Some(call) = &self.call else { return };
+        if self.is_closed_to_stranger(call, number) {
+            return self.propose(Seen::LegFailed { leg: number, status: 403 }.of(self.id));
+        }
         let names = LegNames::derive(self.id, call.salt, number);
         let other = self.legs.iter().find(|(other, _)| **other != number).map(|(_, leg)| leg);
         let key = port_key(self.id, number);
         let codec = other.and_then(LiveLeg::codec);
-        let to_check = self.callback_to_check(call, number);
+        let to_check = self.leg_to_check(call, number);
         let make = invite::Invite { names: names.clone(), key, invitation, other };
         match invite::invite(now, self.here(), make) {
             Ok(mut live) => {
