@@ -104,3 +104,12 @@ test("a list without logins finds people by their address", () => {
     { key: "agent", entry: 0, value: { ...now.agent[0], suspended: true } },
   ]);
 });
+
+test("a row with another login finds its person by address, unless they have a row of their own", () => {
+  const nora = { id: "nora", login: "nholm", email: "nora@kites.example", extension: "801" };
+  const now = { ...entries, agent: [nora] };
+  const row = { ...blank, id: "nora", email: "nora@kites.example", extension: "801", suspended: true };
+  expect(merge(now, [row])).toHaveProperty("edits", [{ key: "agent", entry: 0, value: { ...nora, suspended: true } }]);
+  expect(repeatedExtension(now, [row])).toBeUndefined();
+  expect(merge(now, [{ ...blank, id: "nholm" }, row])).toMatchObject({ changed: 1, added: 1 });
+});

@@ -49,7 +49,7 @@ export interface Screened {
   becomeSuspended: string[];
 }
 
-/** The place among `people` of the person with a row's login. */
+/** The place among `people` of the person with a row's login, or else with its address: a login may have changed since. */
 function placesOf(people: Entry[], rows: Http.PersonRow[]): (login: string) => number | undefined {
   const places = new Map(people.map((person, place) => [loginOf(person), place]));
   const spellings = new Map([...places.keys()].map((id) => [spelling(id), id]));
@@ -57,8 +57,18 @@ function placesOf(people: Entry[], rows: Http.PersonRow[]): (login: string) => n
   // A list without logins names people by their address.
   const addresses = new Map(people.map((person, place) => [String(person["email"] ?? "").toLowerCase(), place]));
   addresses.delete("");
-  return (login) =>
+  const byLogin = (login: string): number | undefined =>
     places.get(login) ?? places.get(spellings.get(login.toLowerCase()) ?? login) ?? addresses.get(login.toLowerCase());
+  const taken = new Set(rows.map(({ id }) => byLogin(id)));
+  const byAddress = new Map<string, number>();
+  for (const { id, email } of rows) {
+    const place = addresses.get(email?.toLowerCase() ?? "");
+    // Two rows with one address are two people, and saving them fails.
+    if (place === undefined || taken.has(place) || byLogin(id) !== undefined) continue;
+    taken.add(place);
+    byAddress.set(id, place);
+  }
+  return (login) => byLogin(login) ?? byAddress.get(login);
 }
 
 /** Finds a person by login, or else by a former login or their address: a file may be older than a change of name. */
@@ -134,8 +144,10 @@ export function repeatedExtension(
   entries: Entries,
   rows: Http.PersonRow[],
 ): { line: number; extension: string; name: string } | undefined {
-  const logins = new Set(rows.map(({ id }) => spelling(id)));
-  const others = listOf(entries, "agent").filter((person) => !logins.has(spelling(loginOf(person))));
+  const people = listOf(entries, "agent");
+  const placeOf = placesOf(people, rows);
+  const named = new Set(rows.map(({ id }) => placeOf(id)));
+  const others = people.filter((_, place) => !named.has(place));
   const owners = new Map(others.map((person) => [person["extension"], String(person["name"] ?? loginOf(person))]));
   for (const { line, extension, ...row } of rows) {
     const name = owners.get(extension);
