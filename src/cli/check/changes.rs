@@ -4,6 +4,7 @@ mod databases;
 
 use std::collections::BTreeSet;
 
+use tandem_center::directory::NumberPattern;
 use tandem_center::flow::Flow;
 use tandem_center::fraud::{Account, Limit, Limits, Scope};
 use tandem_center::{Center, Route};
@@ -99,8 +100,16 @@ fn limits(config: &Config) -> Vec<Change> {
             let max = now.filter(|_| before.is_none())?;
             Some((format!("at most {max} {unit} a day"), format!("{unit}_per_day = 0")))
         };
+        let open = named(now.open.iter().filter_map(|pattern| match pattern {
+            NumberPattern::Exact(number) => Some(number.to_string()),
+            NumberPattern::Prefix(prefix) => Some(format!("{prefix}*")),
+            NumberPattern::Anonymous => None,
+        }));
+        let except = open.map(|open| format!(" (still open: {open})")).unwrap_or_default();
         let closed = |before: bool, now: bool, key: &str| {
-            (now && !before).then(|| (format!("no {key} numbers"), format!("{key} = \"allowed\"")))
+            let except = if key == "international" { &*except } else { "" };
+            (now && !before)
+                .then(|| (format!("no {key} numbers{except}"), format!("{key} = \"allowed\"")))
         };
         let found = [
             daily(before.calls, now.calls, "calls"),
@@ -244,6 +253,14 @@ mod tests {
             ["agent", "flow", "trunk"].map(unlimited).concat()
         );
         assert_eq!(changes(&old), "");
+    }
+
+    #[test]
+    fn countries_that_stay_open_are_named() {
+        let said = changes(&format!(
+            "{CENTRE}[[call_limit]]\nper = 'trunk'\nopen_numbers = ['+43*', '+41*']"
+        ));
+        assert!(said.contains("no international numbers (still open: +43*, +41*)"), "{said}");
     }
 
     #[test]
