@@ -177,6 +177,7 @@ pub(crate) fn change(
     ensure(campaign.revision == revision, errors::campaign_changed)?;
     if campaign.settings != *settings {
         retired::keep(tx, &campaign, settings)?;
+        crate::costs::keep(tx, number, campaign.settings.costs, settings.costs)?;
         tx.run(
             "UPDATE campaign SET state = 'draft', revision = ?2, settings = ?3, approved_by = NULL, approved_ms = NULL
              WHERE number = ?1",

@@ -18,6 +18,7 @@ pub mod checks;
 pub mod command;
 pub mod consent;
 pub mod copy;
+mod costs;
 pub mod dialing;
 pub mod do_not_call;
 mod errors;

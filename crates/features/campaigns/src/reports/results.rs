@@ -75,7 +75,7 @@ pub struct CampaignFigures {
     pub sold_percent: Option<f64>,
     /// Those after which the lead was handed over to agents.
     pub handed_over: i64,
-    /// What they cost at the campaign's present rates, in hundredths.
+    /// What they cost at the rates that applied when they began, in hundredths.
     pub cost: i64,
     /// `cost` for each sale.
     pub cost_per_sale: Option<i64>,
@@ -288,7 +288,7 @@ fn queries(by: CampaignGrouping) -> Vec<String> {
 pub fn results(
     db: &Connection,
     campaigns: &[Reported],
-    (from, to): Period,
+    period: Period,
     by: CampaignGrouping,
 ) -> rusqlite::Result<CampaignReport> {
     use CampaignGrouping as By;
@@ -297,15 +297,17 @@ pub fn results(
     for campaign in campaigns {
         let scripts =
             if by == By::Script { scripts(db, campaign.number)? } else { BTreeMap::new() };
-        for query in &queries {
+        let parts = crate::costs::within(db, campaign.number, campaign.settings.costs, period)?;
+        let each = queries.iter().flat_map(|query| parts.iter().map(move |part| (query, *part)));
+        for (query, ((from, to), costs)) in each {
             let mut select = db.prepare_cached(query)?;
             let mut rows = select.query((campaign.number, from, to))?;
             while let Some(row) = rows.next()? {
                 let (place, empty) =
                     group(db, (campaign, &scripts), by, (row.get(0)?, row.get(1)?))?;
                 let group = groups.entry((place, empty.key.clone())).or_insert(empty);
-                group.figures.add(row, campaign.settings.costs)?;
-                report.total.add(row, campaign.settings.costs)?;
+                group.figures.add(row, costs)?;
+                report.total.add(row, costs)?;
             }
         }
         let lists = campaign::lists(db, campaign.number)?;

@@ -33,3 +33,8 @@ CREATE TABLE IF NOT EXISTS campaign_talk (
 
 -- The results that a campaign no longer offers, as a JSON array, the latest first.
 CREATE TABLE IF NOT EXISTS campaign_retired (campaign INTEGER PRIMARY KEY, results TEXT NOT NULL);
+
+-- A campaign's former rates, as JSON. They apply to the calls that began before `until_ms`. Since version 7.
+CREATE TABLE IF NOT EXISTS campaign_former_costs (
+  campaign INTEGER NOT NULL, until_ms INTEGER NOT NULL, costs TEXT NOT NULL, PRIMARY KEY (campaign, until_ms)
+) WITHOUT ROWID;

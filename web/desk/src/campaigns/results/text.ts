@@ -36,8 +36,8 @@ export const campaignResults = {
   resultsAllCalls: ["Export calls", "导出通话明细"],
   resultsCost: ["Cost", "成本"],
   resultsCostHelp: [
-    "Attempts, line minutes and agents' time, at the prices in the campaign's settings",
-    "按活动设置中的单价计算的呼叫、线路时长和坐席工时费用",
+    "Attempts, line minutes and agents' time, at the prices that applied to each call",
+    "按每通电话当时的单价计算的呼叫、线路时长和坐席工时费用",
   ],
   resultsCostPerSale: ["Cost per sale", "每单成本"],
   resultsCostPerSaleHelp: ["Cost ÷ sales", "成本 ÷ 成交数"],

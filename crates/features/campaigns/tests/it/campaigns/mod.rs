@@ -5,6 +5,7 @@
 mod breaker;
 mod callbacks;
 mod consent;
+mod costs;
 mod handover;
 mod mailboxes;
 mod managing;
