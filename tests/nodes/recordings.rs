@@ -164,7 +164,7 @@ fn what_is_due_is_deleted_by_the_clock_and_what_is_held_stays() {
                 [recording]\ndisk_mb_max = 0\nstore_as = \"lossless\"\n";
     fs::write(&config, fs::read_to_string(&config).unwrap() + rule).unwrap();
     let mut node = Node::start(&config, &http.to_string());
-    for _ in 0..2 {
+    for _ in 0..3 {
         let (_phone, _desk) = ana(5_086, 8_896, 60_000, http);
         let mut caller = Line::new("127.0.0.1", "127.0.0.42:5060".parse().unwrap());
         let audio = is_recorded(&mut caller, http);
@@ -177,13 +177,23 @@ fn what_is_due_is_deleted_by_the_clock_and_what_is_held_stays() {
     wait_until("the disk limit gives way to the rules", HALF_A_MINUTE * 2, || {
         metric(http, "tandem_alarm{name=\"recordings-over-limit\"}") == Some(1.0)
     });
-    let both = recordings(&node.data);
-    assert_eq!(both.len(), 2);
-    let hold = format!("/api/v1/recordings/{}/hold", both[0]);
+    let all = recordings(&node.data);
+    assert_eq!(all.len(), 3);
+    let hold = format!("/api/v1/recordings/{}/hold", all[0]);
     let sue = token(http);
     let (status, said) =
         request(http, "POST", &hold, Some(&sue), r#"{"reason":"case 12"}"#).unwrap();
     assert_eq!(status, 204, "{said}");
+    // The second is kept by a hold on its customer.
+    let (admin, id) = (Person::at(http, "admin"), "00000000000000a1");
+    for (path, body) in [
+        (format!("customers/{id}"), serde_json::json!({ "name": "Zelda" })),
+        (format!("customers/{id}/hold"), serde_json::json!({ "reason": "case 13" })),
+        (format!("calls/{}/customer", all[1]), serde_json::json!({ "customer": id })),
+    ] {
+        let (status, said) = admin.tries("PUT", &path, &body.to_string());
+        assert!(status < 300, "{path}: {said}");
+    }
     node.kill();
 
     // Thirty-one days later, by the wall clock.
@@ -191,10 +201,10 @@ fn what_is_due_is_deleted_by_the_clock_and_what_is_held_stays() {
     let mut node = Node::start_under(&with, &config, &http.to_string(), &node.data.clone());
     node.wait_ready();
     // A single node cannot tell that from a wrong clock.
-    assert_eq!(recordings(&node.data), both);
+    assert_eq!(recordings(&node.data), all);
     Person::at(http, "admin").posts("clock", &serde_json::json!({}));
-    wait_until("one is deleted", HALF_A_MINUTE, || recordings(&node.data).len() == 1);
-    assert_eq!(recordings(&node.data), both[..1]);
+    wait_until("one is deleted", HALF_A_MINUTE, || recordings(&node.data).len() == 2);
+    assert_eq!(recordings(&node.data), all[..2]);
     let accesses = json(http, "/api/v1/access", &token_of("admin", http));
     assert_eq!(accesses["items"][0]["detail"], "retention rule 2: 30 days", "{accesses}");
 }

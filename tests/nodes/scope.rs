@@ -85,6 +85,28 @@ fn calls(node: &Inside, from: &str, number: &str) -> Line {
     line
 }
 
+/// Leaves a voicemail for the queue `billing`, and returns its path.
+fn leaves_voicemail(node: &Inside, root: &Person, from: &str) -> String {
+    let mut caller = calls(node, from, "voicemail");
+    let audio = caller.is_told(200).audio();
+    caller.acks("");
+    caller.speaks_until(audio, 0x10, || {
+        node.looks_at(|center| center.calls().any(|call| call.has_spoken()))
+    });
+    caller.hangs_up();
+    root.sees("messages", "/items/0/queue", "billing");
+    wait_until("the call is over", A_MINUTE, || {
+        node.looks_at(|center| center.calls().next().is_none())
+    });
+    format!("recordings/{}", root.gets("messages")["items"][0]["id"].as_str().unwrap())
+}
+
+/// The status of a request, and the reason if it is refused.
+fn outcome(who: &Person, method: &str, path: &str, body: &str) -> String {
+    let (status, answer) = who.tries(method, path, body);
+    format!("{status} {}", answer["reason"]["code"].as_str().unwrap_or_default()).trim().to_owned()
+}
+
 pub(crate) struct Socket(Cti, Runtime);
 
 impl Socket {
@@ -266,4 +288,67 @@ fn exam_attempts_are_read_and_marked_within_the_scope() {
         )
     });
     assert_eq!(seen, [(0, 404, 404), (1, 200, 200)]);
+}
+
+#[test]
+fn a_limited_supervisor_erases_and_deletes_only_within_the_scope() {
+    let more = "[[custom_role]]\nid = 'cleaner'\npermissions = ['erase-data', 'delete-recordings', 'read-reports']\n\
+        [[agent]]\nid = 'ida'\npassword = 'ida'\ncustom_role = 'cleaner'\nsupervises = ['billing']\n\
+        [[agent]]\nid = 'otto'\npassword = 'otto'\ncustom_role = 'cleaner'\nsupervises = ['support']\n\
+        [[channel]]\nid = 'sms'\nqueue = 'billing'\ntoken = 'sixteenbytesormore'\n\
+        sms = { url = 'http://127.0.54.121:5071', form = ['to={to}', 'text={text}'] }\n";
+    let (node, _api, [ida, otto, root]) = start("127.0.54.121", more, ["ida", "otto", "root"]);
+    let voicemail = leaves_voicemail(&node, &root, "yuri");
+    assert_eq!(outcome(&otto, "DELETE", &voicemail, ""), "403 recording-forbidden");
+    assert_eq!(outcome(&ida, "DELETE", &voicemail, ""), "204");
+
+    let new = json!({ "channel": "sms", "to": "+4930123456", "text": "Hello" }).to_string();
+    let mut begun = (0, Value::Null);
+    wait_until("the channel is set up", A_MINUTE, || {
+        begun = root.tries("POST", "conversations", &new);
+        begun.0 == 200
+    });
+    let conversation = format!("conversations/{}", begun.1["number"]);
+    assert_eq!([&otto, &ida].map(|who| who.tries("DELETE", &conversation, "").0), [404, 200]);
+
+    let customer = "customers/00000000000000a1";
+    let version = &root.tries("PUT", customer, r#"{"name": "Yuri"}"#).1["version"];
+    let erasure = json!({ "version": version }).to_string();
+    for (method, path, body) in [
+        ("POST", format!("{customer}/erase"), &*erasure),
+        ("GET", format!("{customer}/personal-data"), ""),
+        ("DELETE", format!("{customer}/hold"), ""),
+        ("GET", "access".to_owned(), ""),
+        ("POST", "recording-compressions".to_owned(), r#"{"older_than_days": 0}"#),
+    ] {
+        assert_eq!(outcome(&ida, method, &path, body), "403 scope-too-narrow", "{path}");
+    }
+}
+
+#[test]
+fn a_legal_hold_covers_a_later_voicemail_and_outlasts_a_merge() {
+    let (node, _api, [root]) = start("127.0.54.122", "", ["root"]);
+    let [held, kept] = ["customers/00000000000000a1", "customers/00000000000000a2"];
+    let yuri =
+        json!({ "name": "Yuri", "contacts": [{ "channel": "phone", "address": "5551601" }] });
+    assert_eq!(outcome(&root, "PUT", held, &yuri.to_string()), "200");
+    assert_eq!(outcome(&root, "PUT", kept, r#"{"name": "Yuri"}"#), "200");
+    let hold = |reason: &str| {
+        outcome(&root, "PUT", &format!("{held}/hold"), &json!({ "reason": reason }).to_string())
+    };
+    assert_eq!([" ", "Case 17"].map(hold), ["400 hold-reason-invalid", "204"]);
+    let voicemail = leaves_voicemail(&node, &root, "5551601");
+
+    let version = |path: &str| root.gets(path)["version"].clone();
+    let merge = json!({ "version": version(kept), "duplicate": "00000000000000a1", "duplicate_version": version(held) });
+    root.posts(&format!("{kept}/merge"), &merge);
+    assert_eq!(root.gets(&format!("{kept}/hold"))["held"]["reason"], "Case 17");
+    let erasure = json!({ "version": version(kept) }).to_string();
+    let removal = format!("{kept}?version={}", version(kept));
+    assert_eq!(outcome(&root, "DELETE", &voicemail, ""), "409 recording-customer-on-hold");
+    assert_eq!(outcome(&root, "DELETE", &removal, ""), "409 customer-on-hold");
+    assert_eq!(outcome(&root, "POST", &format!("{kept}/erase"), &erasure), "409 customer-on-hold");
+
+    assert_eq!(outcome(&root, "DELETE", &format!("{kept}/hold"), ""), "204");
+    assert_eq!(outcome(&root, "DELETE", &voicemail, ""), "204");
 }

@@ -212,8 +212,10 @@ pub(super) struct AccessesQuery {
 
 pub(super) async fn list(
     api: web::Data<Api>,
+    who: Who,
     query: web::Query<AccessesQuery>,
 ) -> Answer<Page<AccessView>> {
+    who.0.require_unlimited()?;
     let AccessesQuery { from, to, agent, recording, limit, after } = query.into_inner();
     let place = |text: String| {
         let (index, recording) = text.split_once('-')?;

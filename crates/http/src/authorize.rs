@@ -67,9 +67,10 @@ async fn admit(endpoint: &Endpoint, request: &HttpRequest) -> Result<(), ErrorBo
     // It is the sender's turn until the request is dropped.
     let turn = api.guests.turn(&who.0.agent).await?;
     request.extensions_mut().insert(turn);
-    request.extensions_mut().insert(who.0.role);
+    let role = who.0.role_in(area);
+    request.extensions_mut().insert(role);
     if let Some(action) = endpoint.recording_action
-        && (Role::Agent..least).contains(&who.0.role)
+        && (Role::Agent..least).contains(&role)
         && let id = RecordingId(request.match_info().query("id").into())
         && id.call().is_some()
     {

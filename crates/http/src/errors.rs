@@ -24,6 +24,8 @@ tandem_protocol::errors! {
     /// `first` is in English.
     pub(crate) draft_has_faults(count, first): BadConfiguration, "{count} faults, the first: {first}", "有 {count} 处错误，第一处：{first}";
     pub(crate) recording_deleted_at(id, at): NotFound, "recording {id} was deleted at {at}", "录音 {id} 已被删除";
+    pub(crate) scope_too_narrow(agent): WrongRole, "this concerns everybody's work, and {agent} has a limited scope", "此操作涉及所有人的工作，超出了您的管理范围";
+    pub(crate) recording_customer_on_hold(id): Conflict, "recording {id} is of a customer on legal hold", "录音 {id} 所属的客户处于法律保全状态";
     pub(crate) recording_forbidden(who, role, id): WrongRole, "{who} ({role}) may not access recording {id}", "您无权访问录音 {id}";
     pub(crate) attachment_too_large(limit): TooLarge, "a file has at most {limit} bytes", "文件最大 {limit} 字节";
     pub(crate) upload_empty(): BadRequest, "the file is empty", "文件为空";

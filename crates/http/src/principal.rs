@@ -16,7 +16,7 @@ use tandem_settings::config::entries;
 use tandem_settings::config::permissions::{Area, Permission, Permissions};
 use tandem_settings::config::rights::PersonRights;
 
-use crate::errors::role_too_low;
+use crate::errors::{role_too_low, scope_too_narrow};
 use crate::staff::preset;
 
 /// A person, an API key that acts for a person, or a service.
@@ -33,6 +33,8 @@ pub struct Principal {
     permissions: Permissions,
     /// Their scope in the areas in which they are a supervisor.
     supervised: Arc<Scope>,
+    /// Whether they are a supervisor who does not see everybody. No permission widens that.
+    is_limited: bool,
 }
 
 /// The API key of a request.
@@ -66,8 +68,9 @@ impl Principal {
                 preset(permissions.highest_role())
             }
         };
+        let is_limited = permissions.has_scope() && supervised.limits().is_some();
         let (agent, supervised) = (claims.agent.clone(), Arc::new(supervised));
-        Self { agent, role, key: None, claims, permissions, supervised }
+        Self { agent, role, key: None, claims, permissions, supervised, is_limited }
     }
 
     /// The same person in another session, with the same role.
@@ -82,9 +85,18 @@ impl Principal {
     }
 
     /// The same person with the role that they have in an area.
+    ///
+    /// A limited supervisor who may also erase or delete keeps that permission, but sees only what a supervisor sees.
     #[must_use]
     pub fn in_area(&self, area: Area) -> Self {
-        Self { role: self.role_in(area), ..self.clone() }
+        let role = self.role_in(area);
+        let is_scoped = self.is_limited && area != Area::System && role == Role::Administrator;
+        Self { role: if is_scoped { Role::Supervisor } else { role }, ..self.clone() }
+    }
+
+    /// Refuses a supervisor with a limited scope, where an action cannot be limited to it.
+    pub fn require_unlimited(&self) -> Result<(), ErrorBody> {
+        if self.is_limited { Err(scope_too_narrow(&self.agent)) } else { Ok(()) }
     }
 
     /// Whether they have a permission.
@@ -155,7 +167,8 @@ impl Principal {
         areas.map(|(area, role)| (area.name().to_owned(), preset(role))).collect()
     }
 
-    fn role_in(&self, area: Area) -> Role {
+    /// The preset that their permissions equal in an area, whatever their scope.
+    pub(crate) fn role_in(&self, area: Area) -> Role {
         match self.claims.role {
             Role::Service => Role::Service,
             Role::Handler | Role::Agent | Role::Supervisor | Role::Administrator => {
@@ -209,6 +222,7 @@ mod tests {
         agent = [
             { id = 'ana', team = 'day', queues = ['support'] }, { id = 'ben', queues = ['sales'] },
             { id = 'cy', queues = ['support'] }, { id = 'eve', custom_role = 'privacy', scope = 'limited' },
+            { id = 'dee', custom_role = 'privacy', scope = 'everybody' },
             { id = 'lea', role = 'supervisor', supervises = ['sales'] }, { id = 'root', role = 'administrator' },
         ]";
 
@@ -242,10 +256,22 @@ mod tests {
 
     #[test]
     fn the_scope_follows_the_permissions_in_each_area() {
-        let eve = principal("eve", Role::Administrator);
+        let dee = principal("dee", Role::Administrator);
         let scopes =
-            [Area::Customers, Area::Calls, Area::Reports].map(|area| eve.in_area(area).scope());
-        assert_eq!(scopes, [Scope::Everybody, Scope::own("eve"), Scope::own("eve")]);
+            [Area::Customers, Area::Calls, Area::Reports].map(|area| dee.in_area(area).scope());
+        assert_eq!(scopes, [Scope::Everybody, Scope::Everybody, Scope::own("dee")]);
+        assert_eq!(dee.require_unlimited(), Ok(()));
+    }
+
+    #[test]
+    fn a_permission_to_erase_does_not_widen_a_limited_scope() {
+        let eve = principal("eve", Role::Administrator);
+        let key = eve.clone().limited_to(Permissions::of(&[Permission::EraseData]));
+        for who in [eve, key].map(|who| who.in_area(Area::Conversations)) {
+            assert_eq!((who.role, who.scope()), (Role::Supervisor, Scope::own("eve")));
+            assert_eq!(who.require(Permission::EraseData), Ok(()));
+            assert_eq!(who.require_unlimited(), Err(scope_too_narrow("eve")));
+        }
     }
 
     #[test]

@@ -148,10 +148,23 @@ pub(super) async fn delete(
     request: HttpRequest,
 ) -> Result<NoContent, ErrorBody> {
     let (id, viewer) = (named(&id)?, Viewer::new(&api, &who, &request));
-    viewer.may((Action::Delete, Role::Administrator), &id).await?;
+    // The router has checked the permission. A limited supervisor has it within their scope.
+    viewer.may((Action::Delete, Role::Supervisor), &id).await?;
     viewer.record(&id).await?;
+    if is_of_held_customer(&api, &id).await? {
+        return Err(errors::recording_customer_on_hold(id));
+    }
     let (recordings, why) = (vec![(id, Millis(0))], why.into_inner().reason.into());
     let delete = viewer.command(Doing::Delete { recordings, why, directory: None });
     api.backend.submit(delete).await?;
     Ok(NoContent::default())
+}
+
+async fn is_of_held_customer(api: &Api, id: &RecordingId) -> Result<bool, ErrorBody> {
+    let Some(call) = id.call().filter(|_| api.backend.records().is_some()) else {
+        return Ok(false);
+    };
+    let (records, catalog) =
+        (crate::submit::reader(api, true).await?, api.config.features.catalog());
+    Ok(records.ask(move |db| catalog.holds_call(db, &call.to_string())).await?)
 }

@@ -45,6 +45,12 @@ pub async fn require_version_6(api: &Api) -> Result<(), ErrorBody> {
     if version >= 6 { Ok(()) } else { Err(upgrade_not_finalised()) }
 }
 
+/// The same for what version 7 brings.
+pub async fn require_version_7(api: &Api) -> Result<(), ErrorBody> {
+    let version = read(&*api.backend, Freshness::Local, Center::version).await?;
+    if version >= 7 { Ok(()) } else { Err(upgrade_not_finalised()) }
+}
+
 async fn finalise(api: web::Data<Api>) -> Answer<UpgradeFinalised> {
     let voters = api.backend.cluster().members.into_iter().filter(|member| member.voter);
     let mut missing = Vec::from_iter(voters.map(|member| member.node.0));

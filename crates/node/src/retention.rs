@@ -19,7 +19,7 @@ use tandem_center::{Center, Command, Directory, Millis, RecordingId};
 use tandem_protocol::error::Unavailable;
 use tandem_records::recordings::{Stop, has_rule, is_kept_if_renamed, overdue};
 use tandem_settings::clock::unix_ms;
-use tandem_store::Reader;
+use tandem_store::{Catalog, Reader};
 
 use crate::node::Node;
 
@@ -67,8 +67,10 @@ async fn tour(node: &Node, directory: &Arc<Directory>, hash: u64) -> Result<(), 
     let mut stop: Stop = Stop::default();
     loop {
         let (own, now) = (Arc::clone(directory), Millis(unix_ms()));
+        let catalog = node.features.catalog.clone();
         let found = reader.ask(move |from| {
             let mut found = overdue(from, &own.retention, now, &stop)?;
+            found.recordings.retain(|(id, ..)| !is_of_held_customer(from, &catalog, id));
             let kept =
                 found.recordings.extract_if(.., |(id, ..)| may_be_renamed(from, &own, id)).count();
             if kept > 0 {
@@ -106,6 +108,7 @@ async fn make_room(node: &Arc<Node>, directory: Arc<Directory>, hash: u64) {
         let (surplus, excess) = own.recordings.surplus((bytes_max, DELETED_MAX), |id| {
             has_rule(&records, &directory.retention, &id.0).unwrap_or(true)
                 || may_be_renamed(&records, &directory, id)
+                || is_of_held_customer(&records, &own.features.catalog, id)
                 || own.replica.read_local(|machine| must_stay(machine.center(), id))
         })?;
         own.recordings_over_limit.store(excess > 0, Ordering::Relaxed);
@@ -127,6 +130,15 @@ async fn make_room(node: &Arc<Node>, directory: Arc<Directory>, hash: u64) {
 pub(crate) fn must_stay(center: &Center, recording: &RecordingId) -> bool {
     center.holds().contains_key(recording)
         || recording.call().is_some_and(|call| center.call(call).is_some())
+}
+
+/// Whether its customer is on legal hold. In doubt, the recording stays.
+pub(crate) fn is_of_held_customer(
+    records: &rusqlite::Connection,
+    catalog: &Catalog,
+    id: &RecordingId,
+) -> bool {
+    id.call().is_some_and(|call| catalog.holds_call(records, &call.to_string()).unwrap_or(true))
 }
 
 /// In doubt, the recording stays.

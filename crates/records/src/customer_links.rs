@@ -70,6 +70,14 @@ pub fn read(db: &Connection, call: &str) -> rusqlite::Result<Option<Link>> {
     Ok(links.pop())
 }
 
+/// The outside party's number in an ended call. A voicemail has it even after the call's record has expired.
+pub fn number_of(db: &Connection, call: &str) -> rusqlite::Result<Option<String>> {
+    let sql = "SELECT iif(direction = 'inbound', from_number, to_number) FROM cdr WHERE call = ?1
+     UNION ALL SELECT iif(direction = 'inbound', from_number, to_number) FROM archived_call WHERE call = ?1
+     UNION ALL SELECT number FROM message WHERE call = ?1 LIMIT 1";
+    Ok(all(db, sql, [call], |row| row.get(0))?.pop())
+}
+
 /// Stores a link. One that is stored during the call must be stored again at its end, when its arrival is on record.
 pub fn write(tx: &Transaction<'_>, call: &str, link: &Link) -> rusqlite::Result<()> {
     let sql = "INSERT OR REPLACE INTO call_customer

@@ -37,6 +37,11 @@ pub trait Data: Debug + Sync {
         Ok(Vec::new())
     }
 
+    /// Whether it knows that a call is of a customer on legal hold.
+    fn holds_call(&self, _db: &Connection, _call: &str) -> rusqlite::Result<bool> {
+        Ok(false)
+    }
+
     /// Its items for a page of a customer's timeline, as far as the requester may see them, in any order.
     fn timeline(
         &self,
@@ -215,6 +220,16 @@ impl Catalog {
         // At most 16 hashes differ from it only in the last digit.
         let before = hash.get(..hash.len().saturating_sub(1)).unwrap_or_default();
         Ok(self.files(db, before, 16)?.iter().any(|needed| needed == hash))
+    }
+
+    /// Whether a call is of a customer on legal hold, so that its recordings must stay.
+    pub fn holds_call(&self, db: &Connection, call: &str) -> rusqlite::Result<bool> {
+        for feature in self.features.iter() {
+            if feature.holds_call(db, call)? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Creates the tables that are missing.

@@ -220,18 +220,25 @@ impl Transaction<'_> {
             all(self.db, used, (self.subject, about), |row| row.try_into())?;
         report.count("attachments", files.len());
         self.release_files(about)?;
-        // A released file usually stays for a day. One that another item uses stays in any case.
-        let of_files = self.of_feature(Files::NAME);
-        for (file, hash) in files {
-            of_files.set_deadlines(file, &[])?;
-            of_files.delete_if_unused(file)?;
-            self.run(
-                "INSERT OR IGNORE INTO purge VALUES (?1, ?2, ?3)",
-                (self.index, hash, self.at),
-            )?;
-        }
+        files.iter().try_for_each(|(file, hash)| self.purge_file(*file, hash))?;
         self.delete_deliveries(about)?;
         self.reindex(about)
+    }
+
+    /// Deletes one file of an item that stays.
+    pub fn erase_file(&self, about: i64, hash: &str) -> rusqlite::Result<()> {
+        let text = "DELETE FROM file_use WHERE subject = ?1 AND about = ?2
+                    AND file = (SELECT number FROM file WHERE hash = ?3) RETURNING file";
+        let files: Vec<i64> = all(self.db, text, (self.subject, about, hash), |row| row.get(0))?;
+        files.into_iter().try_for_each(|file| self.purge_file(file, hash))
+    }
+
+    /// A released file usually stays for a day, but not an erased one. One that another item uses stays in any case.
+    fn purge_file(&self, file: i64, hash: &str) -> rusqlite::Result<()> {
+        let of_files = self.of_feature(Files::NAME);
+        of_files.set_deadlines(file, &[])?;
+        of_files.delete_if_unused(file)?;
+        self.run("INSERT OR IGNORE INTO purge VALUES (?1, ?2, ?3)", (self.index, hash, self.at))
     }
 }
 

@@ -75,7 +75,7 @@ async function api<T>(path: string, body?: object | string, method = body ? "POS
   const sent = typeof body === "object" ? JSON.stringify(body) : (body ?? null);
   const answer = await fetch(`http://${SERVER}/api/v1/${path}`, { method, headers, body: sent });
   if (!answer.ok) throw new Error(`${path}: ${await answer.text()}`);
-  return (await answer.json()) as T;
+  return (answer.status === 204 ? undefined : await answer.json()) as T;
 }
 
 const phone = (address: string): object => ({ channel: "phone", address });
@@ -345,11 +345,16 @@ test("a customer is exported and erased, except for a recording on legal hold", 
 
   await action("Legal hold");
   await page.getByLabel(/^Reason/).fill("Case 17");
-  await button("Place on hold (1)").click();
-  await button("Release hold (1)").click();
-  await button("Place on hold (1)").click();
-  await page.getByRole("listitem").getByText("Case 17").waitFor();
+  await button("Place on hold").click();
+  await expect(page.getByRole("listitem").getByText("Case 17")).toHaveCount(2);
+  const { version } = await api<CustomerView>(`customers/${ZOE}`);
+  expect(await api(`customers/${ZOE}/erase`, { version }).catch(String)).toContain("customer-on-hold");
+  await button("Release hold").click();
+  await expect(page.getByRole("listitem").getByText("No hold")).toHaveCount(2);
   await button("Done").click();
+  // A hold on one recording does not stop the erasure.
+  const { items } = await api<{ items: Http.TimelineItem[] }>(`customers/${ZOE}/timeline`);
+  await api(`recordings/${items.flatMap((item) => item.recordings)[0]}/hold`, { reason: "Case 18" });
 
   await action("Erase personal data");
   await expect(button("Erase")).toBeDisabled();

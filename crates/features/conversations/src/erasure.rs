@@ -6,6 +6,7 @@
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_center::erasure::ERASED;
+use tandem_customers::holds::customer_on_hold;
 use tandem_store::bus::Event;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason};
 use tandem_store::interaction::Source;
@@ -16,6 +17,7 @@ use crate::conversation::{Conversation, ConversationState, Message, MessageSourc
 use crate::help_desk::HelpDesk;
 use crate::identity::REDIRECTED;
 use crate::query::messages;
+use crate::retention::is_on_hold;
 use crate::timeline::{Relation, candidates, opt_outs, relation};
 use crate::update::{self, ConversationUpdate, Lifecycle};
 
@@ -62,6 +64,11 @@ const SAME_VISITOR: Reason = (
     "These conversations came from the same browser or messenger id, but name no customer. Delete those that are the person's.",
 );
 
+const HELD: Reason = (
+    "held-conversation",
+    "These conversations have data of the person, but belong to another customer, who is on legal hold.",
+);
+
 const OPT_OUT: Reason = (
     "opt-out",
     "The person has opted out of notices on these channels. The address is kept so that none is sent.",
@@ -76,6 +83,9 @@ struct Rows {
     unconfirmed: Vec<i64>,
     /// Somebody else's conversation in which this address of the person occurs.
     recipient: Option<(i64, String)>,
+    /// Such conversations that a legal hold keeps as they are. Since version 7.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    held: Vec<i64>,
     /// Channels.
     opt_outs: Vec<String>,
 }
@@ -111,7 +121,7 @@ pub(crate) fn find(
     if let Some(position) = first.map(|number| number - 1).or(last_of_others.copied()) {
         rows.of_others.retain(|number| *number <= position);
         next = Some(position);
-    } else if let Some(recipient) = recipient(db, subject)? {
+    } else if let Some(recipient) = recipient(db, subject, &mut rows.held)? {
         rows.recipient = Some(recipient);
         next = Some(after);
     } else {
@@ -120,11 +130,26 @@ pub(crate) fn find(
     Ok(Erasable { batch: Batch::of(&rows), commands: Vec::new(), next })
 }
 
-fn recipient(db: &Connection, subject: &DataSubject) -> rusqlite::Result<Option<(i64, String)>> {
+/// The next of other people's conversations in which an address of the person occurs. Those on legal hold are added to `held`.
+fn recipient(
+    db: &Connection,
+    subject: &DataSubject,
+    held: &mut Vec<i64>,
+) -> rusqlite::Result<Option<(i64, String)>> {
     let text = "SELECT conversation, address FROM conversation_recipient WHERE address IN
-                (SELECT value FROM json_each(?1) UNION SELECT value FROM json_each(?2)) LIMIT 1";
-    Ok(all(db, text, (json(&subject.numbers), json(&subject.addresses)), |row| row.try_into())?
-        .pop())
+                (SELECT value FROM json_each(?1) UNION SELECT value FROM json_each(?2))";
+    let mut statement = db.prepare_cached(text)?;
+    let mut rows = statement.query((json(&subject.numbers), json(&subject.addresses)))?;
+    while let Some(row) = rows.next()? {
+        let (number, address): (i64, String) = row.try_into()?;
+        if !is_on_hold(db, number)? {
+            return Ok(Some((number, address)));
+        }
+        if held.len() < ROWS_MAX {
+            held.push(number);
+        }
+    }
+    Ok(None)
 }
 
 pub(crate) fn erase(
@@ -146,6 +171,7 @@ pub(crate) fn erase(
         let reason = if rows.unconfirmed.contains(number) { UNCONFIRMED } else { OTHER_CUSTOMER };
         report.keep(reason, Some(number.to_string()));
     }
+    rows.held.iter().for_each(|number| report.keep(HELD, Some(number.to_string())));
     rows.opt_outs.into_iter().for_each(|channel| report.keep(OPT_OUT, Some(channel)));
     Ok(())
 }
@@ -179,12 +205,51 @@ fn erase_some(
 /// One step of deleting a conversation's content.
 pub(crate) fn delete(tx: &Transaction<'_>, number: i64) -> Result<ConversationResult, Failure> {
     ConversationUpdate::load(tx, number)?;
+    if is_on_hold(tx.db, number)? {
+        return Err(customer_on_hold().into());
+    }
     if !erase_some(tx, number, &mut ErasureReport::default())? {
         tx.request_purge()?;
         return Ok(ConversationResult { number, message: None });
     }
     let next = format!("SELECT max(number) FROM said WHERE {NOT_ERASED}");
     Ok(ConversationResult { number, message: tx.db.query_row(&next, [number], |row| row.get(0))? })
+}
+
+/// Erases the conversations that began with a fax of a work order.
+///
+/// # Errors
+/// The rows cannot be read or written.
+pub fn erase_faxes_of_order(
+    tx: &Transaction<'_>,
+    order: i64,
+    report: &mut ErasureReport,
+) -> Result<(), Failure> {
+    let tx = tx.of_feature(SUBJECT);
+    let text = "SELECT conversation FROM fax_of_order WHERE work_order = ?1 ORDER BY conversation";
+    for number in all(tx.db, text, [order], |row| row.get::<_, i64>(0))? {
+        if is_on_hold(tx.db, number)? {
+            report.keep(HELD, Some(number.to_string()));
+        } else {
+            while erase_some(&tx, number, report)? {}
+        }
+    }
+    Ok(())
+}
+
+/// Deletes the PDFs whose cover page has this number. The messages keep their texts and files.
+fn erase_cover_pages(tx: &Transaction<'_>, number: i64, address: &str) -> rusqlite::Result<()> {
+    let covered = "conversation = ?1 AND body ->> 'to' = ?2
+                   AND body ->> '$.fax.cover' IS NOT NULL AND body ->> '$.fax.document' IS NOT NULL";
+    let text =
+        format!("SELECT body ->> '$.fax.document' FROM said WHERE {covered} ORDER BY number");
+    for hash in all(tx.db, &text, (number, address), |row| row.get::<_, String>(0))? {
+        tx.erase_file(number, &hash)?;
+    }
+    let text = format!(
+        "UPDATE said SET body = json_replace(body, '$.fax.document', NULL) WHERE {covered}"
+    );
+    tx.run(&text, (number, address))
 }
 
 /// Removes an address from somebody else's conversation, with the messages that came from it.
@@ -197,6 +262,9 @@ fn erase_recipient(
                  WHERE conversation = ?1 AND recipient = ?2 ORDER BY message";
     for message in all(tx.db, faxes, (number, address), |row| row.get(0))? {
         crate::fax::sending::cancel(tx, message)?;
+    }
+    if tx.version()? >= crate::fax::ERASED_WHOLE {
+        erase_cover_pages(tx, number, address)?;
     }
     let station = "UPDATE said SET body = json_replace(body, '$.fax.remote_id', '')
                    WHERE conversation = ?1 AND body ->> 'to' = ?2 AND body -> 'fax' IS NOT NULL";
@@ -282,6 +350,7 @@ fn erase_conversation(mut update: ConversationUpdate<'_>) -> Result<(), Failure>
         [&it.channel, &it.address],
     )?;
     tx.run("DELETE FROM conversation_recipient WHERE conversation = ?1", [it.number])?;
+    tx.run("DELETE FROM fax_of_order WHERE conversation = ?1", [it.number])?;
     tx.run("UPDATE conversation SET address = ?2 WHERE number = ?1", (it.number, ERASED))?;
     // A label that an agent made up may name the person.
     let offered = HelpDesk::read(tx.db)?.labels;

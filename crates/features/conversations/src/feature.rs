@@ -62,6 +62,10 @@ impl Data for Conversations {
         timeline::caller_ids(db, subject)
     }
 
+    fn holds_call(&self, db: &Connection, call: &str) -> rusqlite::Result<bool> {
+        crate::retention::holds_call(db, call)
+    }
+
     fn refusals(&self, db: &Connection, contact: Contact<'_>) -> rusqlite::Result<Vec<Refusal>> {
         crate::opt_outs::refusals(db, contact)
     }

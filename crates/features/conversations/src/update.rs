@@ -16,7 +16,6 @@ use tandem_protocol::words::word;
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::bus::Event;
 use tandem_store::events::{Audience, Work};
-use tandem_store::interaction::Source;
 use tandem_store::{Failure, Transaction, all, files, json, of_json};
 
 use super::bot::Bot;
@@ -417,7 +416,7 @@ impl<'a> ConversationUpdate<'a> {
             }
             // The period was raised after this deadline was set. Saving sets the new one.
             State::Closed if self.tx.version()? >= 6 && self.deadline() > Some(self.tx.at) => (),
-            State::Closed if self.terms.keep_ms.is_some() => return self.forget(),
+            State::Closed if self.terms.keep_ms.is_some() => return self.expire(),
             State::Waiting | State::Given | State::Closed => (),
         }
         self.save("changed").map(drop)
@@ -429,23 +428,6 @@ impl<'a> ConversationUpdate<'a> {
         }
         self.becomes(State::Closed);
         self.event("closed".to_owned())
-    }
-
-    fn forget(self) -> Step {
-        let (tx, number) = (self.tx, self.it.number);
-        let (id, began) = (&*number.to_string(), self.it.began);
-        tx.emit(Event::InteractionExpiring { source: Source::Conversation, id, began })?;
-        let faxes = "SELECT number FROM said WHERE conversation = ?1 AND body -> 'fax' IS NOT NULL";
-        for message in all(tx.db, faxes, [number], |row| row.get(0))? {
-            crate::fax::forget(tx, message)?;
-        }
-        tx.run("DELETE FROM said WHERE conversation = ?1", [number])?;
-        count(tx, "forgotten", tx.db.changes() as i64)?;
-        tx.run("DELETE FROM conversation_recipient WHERE conversation = ?1", [number])?;
-        tx.run("DELETE FROM conversation_mark WHERE conversation = ?1", [number])?;
-        tx.run("DELETE FROM conversation_person WHERE conversation = ?1", [number])?;
-        tx.run("DELETE FROM conversation WHERE number = ?1", [number])?;
-        Ok(tx.forget(number)?)
     }
 
     pub(super) fn event(&mut self, text: String) -> Step {
@@ -590,7 +572,7 @@ impl<'a> ConversationUpdate<'a> {
     }
 }
 
-fn count(tx: &Transaction<'_>, name: &str, more: i64) -> rusqlite::Result<()> {
+pub(super) fn count(tx: &Transaction<'_>, name: &str, more: i64) -> rusqlite::Result<()> {
     tx.run(
         "INSERT INTO channel_state VALUES (?1, ?2) ON CONFLICT DO UPDATE SET value = value + ?2",
         (name, more),

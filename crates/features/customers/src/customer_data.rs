@@ -1,4 +1,5 @@
-//! The commands that change a customer in all features: merging a duplicate, and starting an erasure. Since version 5.
+//! The commands that change a customer in all features: merging a duplicate, starting an erasure, and legal holds.
+//! Since version 5.
 
 use serde::{Deserialize, Serialize};
 use tandem_center::directory::Role;
@@ -13,7 +14,7 @@ use crate::command::Customer;
 use crate::erasure_job::{self, CustomerErasure};
 use crate::links::handover;
 use crate::rows::{self, Refusal, StoredCustomer};
-use crate::{aliases, erasure, subject};
+use crate::{aliases, erasure, holds, subject};
 
 tandem_protocol::errors! {
     merge_not_allowed(): WrongRole, "only supervisors may merge customers", "只有主管可以合并客户";
@@ -34,6 +35,10 @@ pub(crate) enum CustomerDataCommand {
     Merge { duplicate: VersionedId, customer: Box<Customer>, version: Index },
     /// Starts an erasure.
     Erase { customer: VersionedId, subject: Box<DataSubject>, shared_with: Vec<String> },
+    /// Places a legal hold. Since version 7.
+    Hold { customer: CustomerId, reason: String },
+    /// Ends it. Since version 7.
+    Release { customer: CustomerId },
 }
 
 /// What a command has done.
@@ -46,6 +51,8 @@ pub(crate) enum Outcome {
     Merged,
     /// This job erases the customer.
     Job(i64),
+    /// The hold is placed or released.
+    Done,
 }
 
 impl Rules for CustomerData {
@@ -57,7 +64,9 @@ impl Rules for CustomerData {
     fn care(command: &CustomerDataCommand) -> Care {
         match command {
             CustomerDataCommand::Merge { .. } => Care::Once,
-            CustomerDataCommand::Erase { .. } => Care::OfAdministrator,
+            CustomerDataCommand::Erase { .. }
+            | CustomerDataCommand::Hold { .. }
+            | CustomerDataCommand::Release { .. } => Care::OfAdministrator,
         }
     }
 
@@ -69,6 +78,10 @@ impl Rules for CustomerData {
             CustomerDataCommand::Erase { customer, .. } => {
                 ("erase".to_owned(), customer.0.to_string())
             }
+            CustomerDataCommand::Hold { customer, .. } => ("hold".to_owned(), customer.to_string()),
+            CustomerDataCommand::Release { customer } => {
+                ("release".to_owned(), customer.to_string())
+            }
         }
     }
 
@@ -79,7 +92,15 @@ impl Rules for CustomerData {
             }
             CustomerDataCommand::Erase { customer, subject, shared_with } => {
                 unchanged(tx, customer)?;
+                holds::require_none(tx.db, customer.0)?;
                 erasure_job::start(tx, *subject, shared_with).map(Outcome::Job)
+            }
+            CustomerDataCommand::Hold { customer, reason } => {
+                holds::place(tx, customer, &reason).map(|()| Outcome::Done)
+            }
+            CustomerDataCommand::Release { customer } => {
+                holds::release(tx, customer)?;
+                Ok(Outcome::Done)
             }
         }
     }
@@ -102,6 +123,7 @@ fn merge(
     customer.check().map_err(ErrorBody::from)?;
     let kept = unchanged(tx, (customer.id, version))?;
     let (duplicate, mut is_moved) = (unchanged(tx, duplicate)?, true);
+    holds::inherit(tx, duplicate.customer.id, customer.id)?;
     handover::before_merge(tx, &kept.customer, &duplicate)?;
     for feature in tx.catalog.features() {
         is_moved &=
@@ -110,6 +132,7 @@ fn merge(
     if !is_moved {
         return Ok(Outcome::Merging);
     }
+    holds::release(tx, duplicate.customer.id)?;
     aliases::add(tx, &duplicate.customer, customer.id)?;
     // First, because an account number belongs to one customer.
     erasure::remove(tx, &duplicate, Removal::MergedInto(customer.id))?;

@@ -52,6 +52,10 @@ impl Data for Customers {
         Ok(Vec::new())
     }
 
+    fn holds_call(&self, db: &Connection, call: &str) -> rusqlite::Result<bool> {
+        crate::holds::cover_call(db, call)
+    }
+
     /// The customer's record heads the timeline, and is no item of it.
     fn timeline(
         &self,
@@ -167,6 +171,7 @@ impl Feature for Customers {
             http::views::ROUTES,
             http::customer_data::ROUTES,
             http::call_customer::ROUTES,
+            http::holds::ROUTES,
         ]
     }
 

@@ -7,6 +7,7 @@
 //! `matching` decides which customer a row is, and `aliases` remembers merged duplicates.
 //! [`import_job`] writes an import in short steps, through the side tables of `pending`.
 //! `changes` is the feed that other systems follow, and `patch` applies their partial updates.
+//! [`holds`] keeps the data of customers on legal hold.
 //! What an edit is stands in [`command`]; who may make it is the API's.
 
 mod aliases;
@@ -21,6 +22,7 @@ mod errors;
 pub mod export;
 mod feature;
 mod fields;
+pub mod holds;
 pub mod http;
 pub mod import;
 pub mod import_job;

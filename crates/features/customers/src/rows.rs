@@ -158,6 +158,7 @@ impl Rules for Customers {
                 (patch::apply(tx, customer, over, patch)?, Some(about), None)
             }
             Edit::Remove { customer, over } => {
+                crate::holds::require_none(tx.db, customer)?;
                 (remove(tx, customer, over, Removal::Deleted)?, Some(about), None)
             }
             Edit::Stage { import, part, customers } => {

@@ -52,6 +52,13 @@ CREATE INDEX IF NOT EXISTS customer_alias_by_customer ON customer_alias (custome
 CREATE INDEX IF NOT EXISTS customer_alias_by_name ON customer_alias (lower(name));
 CREATE INDEX IF NOT EXISTS customer_alias_by_account ON customer_alias (account);
 
+CREATE TABLE IF NOT EXISTS customer_hold (  -- customers on legal hold; since version 7
+    id           TEXT PRIMARY KEY NOT NULL,
+    reason       TEXT NOT NULL,
+    since_ms     INTEGER NOT NULL,
+    agent        TEXT
+) WITHOUT ROWID;
+
 CREATE TABLE IF NOT EXISTS customer_access ( -- who did what with which customers
     log_index    INTEGER PRIMARY KEY NOT NULL,
     at_ms        INTEGER NOT NULL,

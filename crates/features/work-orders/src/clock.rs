@@ -104,7 +104,7 @@ impl OrderUpdate<'_> {
         self.remind(&target, on)
     }
 
-    /// Until when the types, as they are now, keep an order or any that would be deleted with it. None means for ever.
+    /// Until when the types, as they are now, or a legal hold keep an order or any that would be deleted with it. None means for ever.
     fn kept_until(&self, number: i64) -> Result<Option<i64>, Failure> {
         let (mut until, mut going) = (0, vec![number]);
         while let Some(number) = going.pop() {
@@ -113,6 +113,9 @@ impl OrderUpdate<'_> {
             let terms = self.terms(&order)?;
             let kind = self.setup.kind(&order.kind).unwrap_or(&terms.kind);
             let Some(days) = kind.keep_days else { return Ok(None) };
+            if crate::holds::cover(self.tx.db, &order)? {
+                until = until.max(self.tx.at + tandem_customers::holds::CHECK_AGAIN_MS);
+            }
             until = until.max(order.closed.unwrap_or(0) + i64::from(days.get()) * 86_400_000);
         }
         Ok(Some(until))

@@ -161,6 +161,9 @@ pub(crate) fn delete(tx: &Transaction<'_>, number: i64) -> Result<OrderResult, F
     let update = OrderUpdate::of(tx)?;
     let (mut order, mut report) = (update.load(number)?, ErasureReport::default());
     let parts = order::those(tx.db, "parent = ?1 ORDER BY number", [number])?;
+    if crate::holds::cover(tx.db, &order)? {
+        return Err(tandem_customers::holds::customer_on_hold().into());
+    }
     if parts.iter().any(|part| part.closed.is_none()) {
         return Err(errors::order_has_open_parts(number).into());
     }
@@ -210,6 +213,7 @@ fn erase_order(update: &OrderUpdate<'_>, order: WorkOrder, report: &mut ErasureR
         mask_history(tx, target, &Mask::default().with(&order))?;
     }
     tx.erase_item(number, report)?;
+    tandem_conversations::erase_faxes_of_order(tx, number, report)?;
     let text =
         "UPDATE order_step SET log_index = ?2, text = ?3 WHERE work_order = ?1 AND text <> ''";
     tx.run(text, (number, tx.index, ERASED))?;

@@ -19,6 +19,7 @@ mod errors;
 mod events;
 mod feature;
 mod fields;
+mod holds;
 pub mod hot_words;
 mod http;
 mod import;

@@ -39,6 +39,7 @@ async fn start(
     edit: web::Query<EditQuery>,
     which: Json<CompressRecordings>,
 ) -> Answer<JobView> {
+    who.require_unlimited()?;
     let days = which.older_than_days;
     let before_ms = api.backend.now().0.cast_signed() - i64::from(days) * 86_400_000;
     let records = reader(&api, true).await?;

@@ -248,7 +248,8 @@ fn reach(rights: &Rights, id: &str) -> Reach {
     };
     if person.permissions.has(Permission::Administer) {
         Reach::Administrator
-    } else if rights.sees_everybody(id) || person.permissions.highest_role() == Role::Administrator
+    } else if rights.sees_everybody(id)
+        || person.permissions.highest_role() == Role::Administrator && !rights.is_limited(id)
     {
         Reach::Everybody
     } else {

@@ -1,15 +1,15 @@
-// Puts a customer's recordings on legal hold, which protects them from retention and erasure, or releases them.
+// Puts a customer and their recordings on legal hold, which protects their data from retention and erasure, or releases them.
 
 import { useQuery } from "@tanstack/react-query";
 import { Button, Input, Modal, Spin } from "antd";
-import { type ReactElement, useId, useState } from "react";
+import { type ReactElement, type ReactNode, useId, useState } from "react";
 import type { CustomerView, Http } from "tandem-client";
 
 import type { Api } from "../api";
 import { useDesk, useText } from "../context";
 import { useWork } from "../orders/asking";
 import { Wrong } from "../orders/parts";
-import { Hint, Mark, When } from "../parts";
+import { Mark, When } from "../parts";
 import type { Page } from "../records";
 import { customerPath } from "./links";
 
@@ -56,6 +56,18 @@ async function recordingsOf(api: Api, id: string): Promise<Item[]> {
   return all;
 }
 
+function HoldLine({ hold, children }: { hold: Item["held"]; children: ReactNode }): ReactElement {
+  const { t } = useText();
+  return (
+    <li>
+      <span>
+        {children} <span className="soft">{hold?.reason}</span>
+      </span>
+      <Mark tone={hold ? "held" : "away"}>{t(hold ? "holdOn" : "holdOff")}</Mark>
+    </li>
+  );
+}
+
 export function LegalHold({ customer, close }: { customer: CustomerView; close: () => void }): ReactElement {
   const { api } = useDesk();
   const { t } = useText();
@@ -63,33 +75,44 @@ export function LegalHold({ customer, close }: { customer: CustomerView; close: 
   const [reason, setReason] = useState("");
   const { isBusy, error, does } = useWork();
   const recordings = useQuery({ queryKey: ["holds", customer.id], queryFn: () => recordingsOf(api, customer.id) });
+  const path = `${customerPath(customer.id)}/hold`;
+  const own = useQuery({ queryKey: ["customer-hold", customer.id], queryFn: () => api.ask<{ held?: Item["held"] }>(path) });
+  const customerHold = own.data?.held;
   const all = recordings.data ?? [];
+  const mayPlace = own.isSuccess && !customerHold && !recordings.isPending;
   const [held, free] = [all.filter((one) => one.held), all.filter((one) => !one.held)];
 
-  async function apply(chosen: Item[], request: { method: string; json?: Http.Why }): Promise<void> {
+  /** A recording's own hold also keeps it from being compressed, and works before an upgrade is final. */
+  async function place(): Promise<void> {
+    const json: Http.Why = { reason: reason.trim() };
     try {
-      for (const { recording } of chosen) await api.ask(`${RECORDINGS}/${recording}/hold`, request);
+      for (const { recording } of free) await api.ask(`${RECORDINGS}/${recording}/hold`, { method: "POST", json });
+      await api.ask(path, { method: "PUT", json });
     } finally {
-      await recordings.refetch();
+      await Promise.all([own.refetch(), recordings.refetch()]);
+    }
+  }
+
+  async function release(): Promise<void> {
+    try {
+      if (customerHold) await api.ask(path, { method: "DELETE" });
+      for (const { recording } of held) await api.ask(`${RECORDINGS}/${recording}/hold`, { method: "DELETE" });
+    } finally {
+      await Promise.all([own.refetch(), recordings.refetch()]);
     }
   }
 
   const footer = (
     <div className="row" style={{ justifyContent: "flex-end" }}>
       <Button onClick={close}>{t("done")}</Button>
-      {held.length > 0 && (
-        <Button danger disabled={isBusy} onClick={() => does(() => apply(held, { method: "DELETE" }))}>
-          {t("holdRelease", { count: held.length })}
+      {(customerHold || held.length > 0) && (
+        <Button danger disabled={isBusy} onClick={() => does(release)}>
+          {t("holdRelease")}
         </Button>
       )}
-      {free.length > 0 && (
-        <Button
-          type="primary"
-          loading={isBusy}
-          disabled={!reason.trim()}
-          onClick={() => does(() => apply(free, { method: "POST", json: { reason: reason.trim() } }))}
-        >
-          {t("holdPlace", { count: free.length })}
+      {mayPlace && (
+        <Button type="primary" loading={isBusy} disabled={!reason.trim()} onClick={() => does(place)}>
+          {t("holdPlace")}
         </Button>
       )}
     </div>
@@ -99,24 +122,21 @@ export function LegalHold({ customer, close }: { customer: CustomerView; close: 
       <div className="customer-form">
         <p>{t("holdHint")}</p>
         {recordings.isPending && <Spin />}
-        {recordings.data?.length === 0 && <Hint>{t("holdNothing")}</Hint>}
         <ul className="customer-lines">
+          {own.isSuccess && <HoldLine hold={customerHold}>{customer.name}</HoldLine>}
           {all.map(({ recording, at, held: hold }) => (
-            <li key={recording}>
-              <span>
-                {t("callRecording")} <When at={at} /> <span className="soft">{hold?.reason}</span>
-              </span>
-              <Mark tone={hold ? "held" : "away"}>{t(hold ? "holdOn" : "holdOff")}</Mark>
-            </li>
+            <HoldLine key={recording} hold={hold ?? customerHold}>
+              {t("callRecording")} <When at={at} />
+            </HoldLine>
           ))}
         </ul>
-        {free.length > 0 && (
+        {mayPlace && (
           <div className="customer-field">
             <label htmlFor={reasonId}>{t("holdReason")}</label>
             <Input id={reasonId} maxLength={80} value={reason} onChange={(event) => setReason(event.target.value)} />
           </div>
         )}
-        <Wrong error={error ?? (recordings.error instanceof OlderMissing ? t("olderMissing") : recordings.error)} />
+        <Wrong error={error ?? own.error ?? (recordings.error instanceof OlderMissing ? t("olderMissing") : recordings.error)} />
       </div>
     </Modal>
   );

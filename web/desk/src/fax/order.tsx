@@ -32,7 +32,9 @@ export function OrderFax({ detail, files }: { detail: Http.OrderDetail; files: H
     // Files cannot be masked.
     files: isConfidential ? [] : files.map(({ hash, name }) => ({ hash, name })),
     cover: true,
-    // With the link, an erasure of the customer finds the fax. It would give a confidential reporter away.
+    // The fax is erased with the order. Nobody who reads it sees this link.
+    order: order.number,
+    // The link to the customer would give a confidential reporter away.
     who: { customer: isConfidential ? null : (detail.customer ?? null) },
   };
   return (

@@ -20,6 +20,9 @@ use crate::update::{ConversationUpdate, Step};
 /// The address of a sender whose number is not known.
 pub(crate) const HIDDEN: &str = "anonymous";
 
+/// The format version from which an erasure reaches the faxes of work orders, and cover pages.
+pub(crate) const ERASED_WHOLE: u8 = 7;
+
 /// A fax to send.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -45,6 +48,9 @@ pub struct NewFax {
     /// Of a new conversation: who the customer is.
     #[serde(default)]
     pub who: Writer,
+    /// Of a new conversation: the work order that it is made from. Erasing that order erases the conversation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub order: Option<i64>,
     /// The conversation that this answers. Without it, a new one begins.
     pub conversation: Option<i64>,
     /// With `conversation`: it goes to a third party, and the customer still waits for an answer.
@@ -57,7 +63,8 @@ pub struct NewFax {
 /// The pages of a fax, and how its transmission went.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FaxDetails {
-    /// The hash of the PDF with its pages, among the conversation's files. None before it is converted, or if no page came.
+    /// The hash of the PDF with its pages, among the conversation's files. None before it is converted, if no page came, or if
+    /// its cover page named somebody who was erased.
     pub document: Option<String>,
     /// How many pages that has.
     pub pages: u32,

@@ -21,3 +21,9 @@ CREATE TABLE IF NOT EXISTS fax_incoming (   -- faxes that have not reached the i
 CREATE TABLE IF NOT EXISTS fax_ocr (        -- received faxes whose text is still to be recognised
     message      INTEGER PRIMARY KEY
 );
+
+CREATE TABLE IF NOT EXISTS fax_of_order (   -- conversations that are erased with a work order; since version 7
+    conversation INTEGER PRIMARY KEY,
+    work_order   INTEGER NOT NULL           -- no client reads it: it would give a confidential requester away
+);
+CREATE INDEX IF NOT EXISTS fax_of_order_by_order ON fax_of_order (work_order);

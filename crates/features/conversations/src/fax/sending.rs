@@ -99,6 +99,9 @@ pub(super) fn send(
         None => {
             let mut update = ConversationUpdate::new(tx, channel, &to)?;
             update.knows_for_sure(new.who)?;
+            if let Some(order) = new.order {
+                tx.run("INSERT INTO fax_of_order VALUES (?1, ?2)", [update.it.number, order])?;
+            }
             update
         }
     };

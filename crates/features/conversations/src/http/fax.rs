@@ -26,7 +26,7 @@ use crate::channel_status::{ChannelTest, ChannelTestResult};
 use crate::command::ConversationResult;
 use crate::conversation::SUBJECT;
 use crate::errors;
-use crate::fax::{FaxCommand, Faxes, NewFax};
+use crate::fax::{ERASED_WHOLE, FaxCommand, Faxes, NewFax};
 use crate::setup::ChannelSettings;
 use crate::workers::fax::compose;
 
@@ -75,7 +75,10 @@ async fn send(
     query: web::Query<EditQuery>,
     payload: LongJson<NewFax>,
 ) -> Answer<ConversationResult> {
-    let (fax, _) = checked(&api, &who, payload).await?;
+    let (mut fax, _) = checked(&api, &who, payload).await?;
+    if reader(&api, false).await?.ask(tandem_store::cluster_version).await? < ERASED_WHOLE {
+        fax.order = None;
+    }
     let command = FaxCommand::Send { fax, reach: reach(&api, &who).await? };
     Ok(Json(done::<Faxes>(&api, Some(&who), query.0.command, &command).await?))
 }

@@ -10,11 +10,11 @@ use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader};
 
-use super::noted;
+use super::{ask, missing, noted};
 use crate::command::{ConversationCommand, ConversationResult};
 use crate::opt_outs::{OptOut, of_customer};
 use crate::query::with_merged;
-use crate::{Conversations, errors};
+use crate::{Conversations, errors, update};
 
 pub(crate) const ROUTES: &[Endpoint] = &[
     get(
@@ -68,7 +68,16 @@ async fn delete_conversation(
 ) -> Answer<ConversationResult> {
     require_version_5(&api).await?;
     let number = number.into_inner();
-    for number in reader(&api, true).await?.ask(move |db| with_merged(db, number)).await? {
+    let records = reader(&api, true).await?;
+    if who.scope().limits().is_some() {
+        let is_visible = ask((&api, &who), records.clone(), move |viewer, _| {
+            update::read(viewer.from, number)?.map_or(Ok(false), |(it, _)| viewer.may_read(&it))
+        });
+        if !is_visible.await? {
+            return Err(missing(number));
+        }
+    }
+    for number in records.ask(move |db| with_merged(db, number)).await? {
         let command = ConversationCommand::Delete { number };
         while done::<Conversations>(&api, Some(&who), None, &command).await?.message.is_some() {}
     }

@@ -217,6 +217,44 @@ fn erasure_and_retention_leave_no_row_and_no_page() {
 }
 
 #[test]
+fn erasing_a_recipient_deletes_the_cover_page_with_their_number_from_version_7() {
+    for (version, is_kept) in [(6, true), (7, false)] {
+        let (mut shop, catalog) = (Shop::at_version(version), super::catalog());
+        let received = shop.receive(Some(NUMBER), (1, 1), Ending::default());
+        let (number, to) = (received.message.conversation, "+4930123456");
+        let forward = json!({ "to": to, "conversation": number, "forward": true, "cover": true });
+        let message = shop.send_fax("sue", forward).unwrap().message.unwrap();
+        let cover = shop.store("a cover page");
+        shop.report("converted", json!({ "message": message, "document": (&cover, 2) }));
+        let person = DataSubject { numbers: [to.into()].into(), ..DataSubject::default() };
+        erase(&transaction(&shop.from, &catalog, shop.now), &person).unwrap();
+        let document = Fax::read(&shop.from, message).unwrap().unwrap().details.document;
+        let stored = [cover, received.details.document.unwrap()].map(|hash| {
+            shop.value(&format!("SELECT count(*) FROM file_stored WHERE hash = '{hash}'")) == 1
+        });
+        assert_eq!((document.is_some(), stored), (is_kept, [is_kept, true]));
+    }
+}
+
+#[test]
+fn the_fax_of_an_order_is_erased_with_its_requester_without_naming_them() {
+    let (mut shop, catalog) = (Shop::at_version(7), super::catalog());
+    let order =
+        json!({ "type": "complaint", "text": "A complaint", "reporter": { "phone": NUMBER } });
+    let open = serde_json::from_value(json!({ "open": { "source": "desk", "order": order } }));
+    let order = shop.enters::<tandem_work_orders::Orders>("ben", &open.unwrap()).unwrap().number;
+    let [of_order, other] = [Some(order), None]
+        .map(|order| shop.send_fax("sue", json!({ "to": "+4930123456", "order": order })).unwrap());
+    assert_eq!(shop.it(of_order.number).who.customer, None);
+    let person = DataSubject { numbers: [NUMBER.into()].into(), ..DataSubject::default() };
+    erase(&transaction(&shop.from, &catalog, shop.now), &person).unwrap();
+    let is_kept = [of_order, other]
+        .map(|sent| Fax::read(&shop.from, sent.message.unwrap()).unwrap().is_some());
+    assert_eq!(is_kept, [false, true]);
+    assert_eq!(shop.value("SELECT count(*) FROM fax_of_order"), 0);
+}
+
+#[test]
 fn wrong_settings_of_a_fax_channel_are_named() {
     for (table, problem) in [
         ("fax = { number = 'desk' }", "desk is no fax number"),

@@ -112,6 +112,7 @@ async fn erase(
     query: web::Query<CustomerErasureQuery>,
     body: Json<CustomerErasureRequest>,
 ) -> Result<MaybeJob<ErasureReport>, ErrorBody> {
+    who.require_unlimited()?;
     let (id, records) = (CustomerId::parse(&id)?, reader(&api, true).await?);
     if !are_available(&api).await? {
         return Err(jobs_need_upgrade());
@@ -153,6 +154,6 @@ async fn erase(
     };
     match done::<CustomerData>(&api, Some(&who), None, &command).await? {
         Outcome::Job(job) => answer::<CustomerErasure>(&api, job, query.background).await,
-        Outcome::Merging | Outcome::Merged => Err(Unavailable::Store.into()),
+        Outcome::Merging | Outcome::Merged | Outcome::Done => Err(Unavailable::Store.into()),
     }
 }

@@ -6,6 +6,7 @@ pub(crate) mod call_customer;
 mod callers;
 pub(crate) mod customer_data;
 mod files;
+pub(crate) mod holds;
 mod search;
 mod sync;
 pub(crate) mod views;

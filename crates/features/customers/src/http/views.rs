@@ -105,6 +105,7 @@ async fn export(
     Who(who): Who,
     id: web::Path<String>,
 ) -> Result<WithHeaders<PersonalDataExport>, ErrorBody> {
+    who.require_unlimited()?;
     let id = CustomerId::parse(&id)?;
     note(&api, &who, Reading::Export, &id.to_string()).await?;
     let (requester, plan) = (requester(&api, &who).await?, dial_plan(&api).await?);

@@ -42,3 +42,24 @@ fn a_merged_order_keeps_the_period_of_its_own_type() {
     line.plays(target, "ana answer");
     assert_eq!(is_kept(&mut line, merged), [true, false]);
 }
+
+#[test]
+fn a_legal_hold_keeps_a_customers_order_from_expiry_and_deletion() {
+    let mut line = Hotline::at_version(&keeping(1), 7);
+    let rows = "INSERT INTO customer (number, id, version, name, fields, changed_ms, changed_by)
+                VALUES (1, '00000000000000a1', 1, 'Wang', '{}', 0, '');
+                INSERT INTO customer_contact VALUES (1, 0, 'phone', '+8613800138000');
+                INSERT INTO customer_hold VALUES ('00000000000000a1', 'Case 17', 0, NULL)";
+    line.from.execute_batch(rows).unwrap();
+    let held = line.opens(json!({}));
+    let other = line.opens(json!({ "reporter": { "phone": "+8613900139999" } }));
+    for order in [held, other] {
+        line.plays(order, "ana answer");
+    }
+    let deleted = line.says("sue", json!({ "delete": { "number": held } }));
+    assert_eq!(deleted.err(), Some(tandem_customers::holds::customer_on_hold()));
+    assert_eq!(is_kept(&mut line, held), [true, true]);
+    assert!(crate::order::read(&line.from, other).unwrap().is_none());
+    line.from.execute_batch("DELETE FROM customer_hold").unwrap();
+    assert_eq!(is_kept(&mut line, held), [false, false]);
+}

@@ -11,7 +11,7 @@ use tandem_settings::clock::unix_ms;
 
 use super::Proposal;
 use crate::node::Node;
-use crate::retention::{may_be_renamed, must_stay};
+use crate::retention::{is_of_held_customer, may_be_renamed, must_stay};
 
 /// After this time, the count of recordings is given as a minimum.
 const COUNT_WITHIN: Duration = Duration::from_secs(3);
@@ -42,6 +42,7 @@ pub(super) fn of_recordings(
         let found = overdue(db, &directory.retention, now, &stop)?;
         let mut due = found.recordings;
         node.replica.read_local(|machine| due.retain(|(id, ..)| !must_stay(machine.center(), id)));
+        due.retain(|(id, ..)| !is_of_held_customer(db, &node.features.catalog, id));
         count += due.iter().filter(|(id, ..)| !may_be_renamed(db, directory, id)).count();
         next = found.next;
     }
