@@ -4,6 +4,7 @@
 //! bot trains a copy further, with the examples of its own tasks as ordinary sentences. The weights and thresholds were chosen by
 //! the cross-validation in `danger/tests.rs`.
 
+mod spelling;
 mod terms;
 #[cfg(test)]
 mod tests;
@@ -12,6 +13,7 @@ use std::borrow::Cow;
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
+use self::spelling::Speller;
 use self::terms::Term;
 pub use self::terms::without_denials;
 
@@ -125,6 +127,7 @@ impl Row {
 struct Model {
     /// The number of each feature.
     vocabulary: HashMap<u64, usize>,
+    speller: Speller,
     rows: Vec<Row>,
     duals: Vec<f32>,
     weights: Vec<f32>,
@@ -133,7 +136,9 @@ struct Model {
 impl Model {
     fn train<'a>(sentences: impl Iterator<Item = (&'a str, bool)>) -> Self {
         let (mut vocabulary, mut rows) = (HashMap::new(), Vec::new());
+        let mut speller = Speller::new(terms::grouped_words());
         for (text, is_emergency) in sentences {
+            speller.learn(text);
             let numbered = terms::features(&terms::of(text)).into_iter().map(|(feature, value)| {
                 let next = vocabulary.len();
                 (*vocabulary.entry(feature).or_insert(next), value)
@@ -142,7 +147,7 @@ impl Model {
         }
         let (mut weights, mut duals) = (vec![0.0; vocabulary.len()], vec![0.0; rows.len()]);
         fit(&rows.iter().collect::<Vec<_>>(), &mut weights, &mut duals, EPOCHS);
-        Self { vocabulary, rows, duals, weights }
+        Self { vocabulary, speller, rows, duals, weights }
     }
 
     fn vector(&self, terms: &[Term]) -> Vector {
@@ -150,8 +155,15 @@ impl Model {
         terms::features(terms).into_iter().filter_map(known).collect()
     }
 
-    /// The score of the message's most alarming part.
+    /// A corrected spelling is a guess, so it can raise a question but never makes an emergency sure.
     fn score(&self, weights: &[f32], text: &str) -> f32 {
+        let written = self.score_as_written(weights, text);
+        let Some(corrected) = self.speller.correct(terms::beginning(text)) else { return written };
+        written.max(self.score_as_written(weights, &corrected).min(SURE.next_down()))
+    }
+
+    /// The score of the message's most alarming part.
+    fn score_as_written(&self, weights: &[f32], text: &str) -> f32 {
         let terms = terms::of(text);
         let score = |part: &[Term]| dot(&self.vector(part), weights);
         let starts = (0..terms.len().saturating_sub(WINDOW)).step_by(WINDOW / 2);

@@ -78,9 +78,18 @@ fn entry_at(said: &Sentence<'_>, start: usize) -> Option<&'static Entry> {
     entries.max_by_key(|entry| (entry.words.len(), entry.words[0] == said.word(start)))
 }
 
+/// Every word of the groups and of their phrases.
+pub(super) fn grouped_words() -> impl Iterator<Item = &'static str> {
+    ENTRIES.values().flatten().flat_map(|entry| &entry.words).map(String::as_str)
+}
+
+/// The part of a message that is read.
+pub(super) fn beginning(text: &str) -> &str {
+    &text[..text.char_indices().nth(CHARACTERS_MAX).map_or(text.len(), |of| of.0)]
+}
+
 pub(super) fn of(text: &str) -> Vec<Term> {
-    let end = text.char_indices().nth(CHARACTERS_MAX).map_or(text.len(), |of| of.0);
-    let said = Sentence::unlimited(&text[..end], false);
+    let said = Sentence::unlimited(beginning(text), false);
     let (mut terms, mut at, mut negation) = (Vec::new(), 0, None);
     while at < said.len() {
         let entry = entry_at(&said, at);

@@ -86,6 +86,39 @@ fn an_overdose_differs_from_a_usual_dose() {
 }
 
 #[test]
+fn co_is_a_gas_only_where_it_is_measured() {
+    let reports = "CO alarm sounding, boiler does not work|the boiler does not work and the CO monitor shows 300 ppm|\
+        my CO alarm is going off|the CO detector keeps beeping|CO报警器响了";
+    let others = "Smith & Co|I work for Smith & Co and the boiler does not work|Boulder, CO 80301|\
+        I want to buy a CO alarm|CO报警器在哪里买";
+    assert_told_apart(reports, others);
+}
+
+#[test]
+fn a_typing_error_hides_no_emergency_and_a_similar_word_makes_none() {
+    let reports = "i smel gas|theres a gas leek|smoek in the kitchen|my hosue is on fier|theres smoek coming out of teh socket|\
+        he is unconcious|my son is drowing|we are traped in the lift|there was an explosian|she is bleding badly";
+    let others = "what is the fare|my car is on hire|I spoke in the kitchen|the house is on file|leek soup|I dont smel gas|\
+        wher is my pacrel|my adress has chagned|see attached|a detailed one|my nose|near the runway";
+    assert_told_apart(reports, others);
+}
+
+#[test]
+fn a_corrected_spelling_is_only_asked_about() {
+    assert_eq!(Detector::general().judge("my house is on fire"), Danger::Sure);
+    assert_eq!(Detector::general().judge("my house is on fier"), Danger::Possible);
+}
+
+fn assert_told_apart(reports: &str, others: &str) {
+    for (texts, is_emergency) in [(reports, true), (others, false)] {
+        for text in texts.split('|') {
+            assert!(labelled().all(|(example, _)| !example.eq_ignore_ascii_case(text)), "{text}");
+            assert_eq!(Detector::general().judge(text) != Danger::Absent, is_emergency, "{text}");
+        }
+    }
+}
+
+#[test]
 fn a_long_message_does_not_hide_an_emergency() {
     let bill = "I would like to check my bill and the price of my last order. ".repeat(20);
     assert_eq!(Detector::general().judge(&bill), Danger::Absent);
