@@ -21,9 +21,10 @@ const ADVICE: [&str; 2] = [
     "如有人身危险，请立即拨打紧急电话。",
 ];
 
-/// Whether the text clearly reports danger. The first call in a process trains the detector, which blocks.
+/// Whether the text may report danger. No bot is there to ask, so a doubt counts as an emergency, as it does when the bot's question
+/// gets no clear answer. The first call in a process trains the detector, which blocks.
 pub(crate) fn is_described(text: &str) -> bool {
-    Detector::general().judge(text) == Danger::Sure
+    Detector::general().judge(text) != Danger::Absent
 }
 
 pub(crate) fn has_bot(db: &Connection, terms: &ChannelSettings) -> rusqlite::Result<bool> {

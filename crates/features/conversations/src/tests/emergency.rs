@@ -25,6 +25,8 @@ fn a_waiting_customer_is_advised_once_and_goes_first_from_version_7() {
     for (version, text, advice, expected) in [
         (7, FIRE, ADVICE, (1, 9, Some(1))),
         (7, "我家着火了，孩子被困在里面", "拨打紧急电话", (1, 9, Some(1))),
+        (7, "pipe by the meter is hissing", ADVICE, (1, 9, Some(1))),
+        (7, "i smel gas", ADVICE, (1, 9, Some(1))),
         (7, "I would like a copy of my invoice", ADVICE, (0, 0, Some(2))),
         (6, FIRE, ADVICE, (0, 0, Some(2))),
     ] {
