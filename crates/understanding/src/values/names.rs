@@ -19,7 +19,8 @@ pub(super) fn usual_names(kind: Kind) -> &'static str {
         }
         Kind::Place => "place|address|location|city|地点|地址|位置|住址|城市",
         Kind::Secret => {
-            "password|passwords|passcode|pin|pins|query code|security code|verification code|my code|cvv|密码|口令|查询码|验证码"
+            "password|passwords|passcode|pin|pins|query code|security code|verification code|my code|cvv|otp|otp code|one time code|\
+            sms code|code you sent|code you texted|密码|口令|查询码|验证码|动态码"
         }
         Kind::Text => "description|details|content|内容|描述",
         Kind::Number | Kind::Choice => "",

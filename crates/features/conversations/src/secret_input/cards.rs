@@ -27,7 +27,7 @@ const CARD_NAMES: &str = "card|visa|pay|paid|charge|refund|卡|付|退";
 const CODE_WORDS: &str = "exp expiry expires expiration date valid thru until cvv cvc cid security code pin and is the \
                           有效期 安全码 密码 后三位 有效期是 安全码是 密码是";
 /// A text with one of these is searched for a secret that it names.
-const SECRET_NAMES: &str = "cvv|cvc|code|pin|password|安全码|密码|验证码|查询码|口令";
+const SECRET_NAMES: &str = "cvv|cvc|code|pin|otp|password|安全码|密码|验证码|动态码|查询码|口令";
 
 /// Digits without anything between them.
 pub(crate) struct Group {
@@ -224,6 +224,8 @@ mod tests {
             ("安全码是737", "安全码是••••"),
             ("验证码是 482913", "验证码是 ••••"),
             ("the verification code is 482913", "the verification code is ••••"),
+            ("my OTP is 909112", "my OTP is ••••"),
+            ("the code you texted me is 553311", "the code you texted me is ••••"),
             ("my PIN is 7391", "my PIN is ••••"),
             ("my PIN is 7391, again 7399", "my PIN is ••••, again ••••"),
             (
