@@ -3,7 +3,9 @@
 //! A lead is judged when it is loaded and again before each call, so lists that an earlier release loaded need no migration.
 //! Rules never read words: all of this but `decide` runs before the log.
 
+mod dates;
 pub(crate) mod flags;
+pub(crate) mod requests;
 pub mod words;
 
 use std::cmp::Reverse;
@@ -27,7 +29,10 @@ pub(crate) const FIELD: &str = "consent";
 /// Different values that are listed. All further ones are counted under [`OTHERS`].
 const LISTED_MAX: usize = 50;
 
-/// Stands for every unclear value that has no decision of its own.
+/// The limit up to which values that read like a refusal are still listed.
+const REQUESTS_LISTED_MAX: usize = 250;
+
+/// Stands for every unclear value that has no decision of its own. It never allows calls to one that reads like a refusal.
 const OTHERS: &str = "*";
 
 /// Decisions of one campaign. Another one is refused.
@@ -61,17 +66,31 @@ pub(crate) fn decision(
     campaign: i64,
     value: &str,
 ) -> rusqlite::Result<Option<bool>> {
-    let select = "SELECT is_consent FROM campaign_consent WHERE campaign = ?1 AND value IN (?2, ?3) ORDER BY value = ?3 LIMIT 1";
-    db.prepare_cached(select)?
-        .query_row([campaign, key(value), key(OTHERS)], |row| row.get(0))
-        .optional()
+    let select = "SELECT is_consent, value = ?2 FROM campaign_consent WHERE campaign = ?1 AND value IN (?2, ?3)
+        ORDER BY value = ?3 LIMIT 1";
+    let found: Option<(bool, bool)> = db
+        .prepare_cached(select)?
+        .query_row([campaign, key(value), key(OTHERS)], |row| row.try_into())
+        .optional()?;
+    Ok(found
+        .filter(|&(is_consent, is_own)| {
+            is_own || !is_consent || !requests::is_request(value, false)
+        })
+        .map(|(is_consent, _)| is_consent))
+}
+
+/// Everything that a planner is asked about a lead with these values.
+pub(crate) fn doubts(consent: Option<&str>, fields: &BTreeMap<String, String>) -> Vec<String> {
+    let (reading, value) = words::of_lead(consent, fields);
+    let mut doubts = flags::questions(consent, fields);
+    doubts.extend((reading == Reading::Unclear).then(|| value.to_owned()));
+    doubts
 }
 
 /// What holds for a stored lead. It is unclear while one of its [`flags`] has no answer. An answer never gives it consent.
 pub(crate) fn of(db: &Connection, lead: &CampaignLead) -> rusqlite::Result<Reading> {
     let mut reading = without_flags(db, lead)?;
-    let written = words::of_lead(lead.consent.as_deref(), &lead.fields).0;
-    for question in flags::questions(&lead.fields, written) {
+    for question in flags::questions(lead.consent.as_deref(), &lead.fields) {
         match decision(db, lead.campaign, &question)? {
             Some(false) => return Ok(reading.max(Reading::Objects)),
             None if reading < Reading::Objects => reading = Reading::Unclear,
@@ -88,7 +107,7 @@ pub(crate) fn new_flags(
     fields: &BTreeMap<String, String>,
 ) -> rusqlite::Result<BTreeMap<String, String>> {
     let mut added = BTreeMap::new();
-    for (name, value) in flags::suspects(fields, Reading::No) {
+    for (name, value) in flags::suspects(None, fields) {
         if lead.fields.get(name) != Some(value)
             && decision(db, lead.campaign, &flags::question(name, value))? != Some(true)
         {
@@ -96,6 +115,22 @@ pub(crate) fn new_flags(
         }
     }
     Ok(added)
+}
+
+/// A row's unclear consent value, unless a planner has said that it is consent, or it would replace an open question.
+pub(crate) fn new_value(
+    db: &Connection,
+    lead: &CampaignLead,
+    value: Option<&str>,
+) -> rusqlite::Result<Option<String>> {
+    let Some(value) = value.filter(|value| words::read(value) == Reading::Unclear) else {
+        return Ok(None);
+    };
+    let value = words::stored(value.to_owned());
+    let is_new = lead.consent.as_ref() != Some(&value)
+        && without_flags(db, lead)? != Reading::Unclear
+        && decision(db, lead.campaign, &value)? != Some(true);
+    Ok(is_new.then_some(value))
 }
 
 /// What its known columns say. A value that a planner has called a refusal blocks it even if its campaign needs no consent.
@@ -143,15 +178,16 @@ pub(crate) fn decide(
 pub(crate) struct Tally(BTreeMap<i64, ConsentValue>);
 
 impl Tally {
-    /// Counts what is unclear about a lead, of which [`words::of_lead`] says this. Returns whether it has consent.
+    /// Counts what is unclear about a lead. Returns whether it has consent.
     pub(crate) fn add_lead(
         &mut self,
         db: &Connection,
         campaign: i64,
-        (reading, value): (Reading, &str),
+        consent: Option<&str>,
         fields: &BTreeMap<String, String>,
     ) -> rusqlite::Result<bool> {
-        for question in flags::questions(fields, reading) {
+        let (reading, value) = words::of_lead(consent, fields);
+        for question in flags::questions(consent, fields) {
             self.add(db, campaign, &question)?;
         }
         Ok(reading == Reading::Yes
@@ -159,8 +195,15 @@ impl Tally {
     }
 
     /// Returns whether the value counts as consent.
-    fn add(&mut self, db: &Connection, campaign: i64, value: &str) -> rusqlite::Result<bool> {
-        let is_listed = self.0.len() < LISTED_MAX || self.0.contains_key(&key(value));
+    pub(crate) fn add(
+        &mut self,
+        db: &Connection,
+        campaign: i64,
+        value: &str,
+    ) -> rusqlite::Result<bool> {
+        let is_listed = self.0.len() < LISTED_MAX
+            || self.0.contains_key(&key(value))
+            || self.0.len() < REQUESTS_LISTED_MAX && requests::is_request(value, false);
         let shown = if is_listed { value } else { OTHERS };
         let is_consent = decision(db, campaign, shown)?;
         let new = || ConsentValue { value: shown.to_owned(), leads: 0, is_consent };
@@ -185,7 +228,7 @@ pub fn unclear(db: &Connection, campaign: i64) -> rusqlite::Result<Vec<ConsentVa
     let (mut rows, mut tally) = (select.query([campaign])?, Tally::default());
     while let Some(row) = rows.next()? {
         let (consent, fields): (Option<String>, _) = (row.get(0)?, of_json(row, 1)?);
-        tally.add_lead(db, campaign, words::of_lead(consent.as_deref(), &fields), &fields)?;
+        tally.add_lead(db, campaign, consent.as_deref(), &fields)?;
     }
     Ok(tally.finish())
 }

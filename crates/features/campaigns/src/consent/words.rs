@@ -3,11 +3,10 @@
 use std::collections::{BTreeMap, HashSet};
 use std::sync::LazyLock;
 
-use jiff::Timestamp;
-use jiff::civil::Date;
-use jiff::tz::Offset;
 use tandem_sheets::cells::{is_among, is_placeholder};
 use tandem_store::words::squeezed;
+
+use super::{dates, requests};
 
 /// What a lead's values say, from the most permissive to the least.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -43,22 +42,42 @@ const OBJECTIONS: &str = "unsub optout optedout remov withdr revok refus declin 
 const OBJECTIONS_ZH: [&str; 8] =
     ["撤回", "撤销", "退订", "拒绝", "不同意", "勿扰", "禁呼", "黑名单"];
 
-const NEGATIONS: &str = "no not never false pending expired nein nicht kein keine";
-const NEGATIONS_ZH: [&str; 5] = ["未同意", "未授权", "未取得", "未获", "没有同意"];
+/// A plain no is one of these before words of `EVIDENCE`, `FILLERS` and `MISSING`. Other words may make it a refusal.
+const NEGATIONS: &str = "no not false nein nicht kein keine";
+const MISSING: &str = "yet obtained recorded file einwilligung";
+const NEGATIONS_ZH: &str =
+    "未同意 未授权 未取得 未取得同意 未取得授权 未获 未获同意 未获授权 没有同意";
 
-/// Words that make a date the end of a consent, and not the day on which it was given.
-const EXPIRY: &str = "until till through expires expiry bis";
-const EXPIRY_ZH: [&str; 3] = ["至", "到期", "截止"];
+/// Words that limit what follows `yes:`.
+const CAVEATS: &str = "no not never none dont doesnt without except but only unless if however stop expired ended lapsed cancelled \
+    canceled pending unconfirmed maybe nicht kein keine nur aber abgelaufen";
+const CAVEATS_ZH: &str = "不 未 勿 别再 仅 只 但 除外 过期 失效 取消 待";
+
+/// Consent to these is none to calls. Beside a word of `EVIDENCE`, or after one of `MEANS`, they say how it was given.
+const OTHER_CHANNELS: &str = "email emails mail sms text texts whatsapp newsletter";
+const MEANS: &str = "by via per in from";
+
+/// What else says yes or no in a column that forbids calls. Some databases write true as -1.
+const SET: &str = "-1 active on enabled set listed registered";
+const CLEAR: &str = "allow allowed clear clean ok off inactive disabled 正常";
 
 /// Headings and statuses, without spaces. DNC, DNCL and DNCC are VICIdial's.
 const DO_NOT_CALL: &str = "dnc dncl dncc dnd donotdisturb donotcall dontcall donotphone donotdial donotcontact donotallowphonecalls nocall nocalls \
     nichtanrufen 禁呼 禁止呼叫 禁止外呼 请勿来电 拒绝来电 勿扰 免打扰 请勿打扰";
 const OPTED_OUT: &str = "optout optedout phoneoptout calloptout optedoutofcalls unsubscribe unsubscribed consentwithdrawn consentrevoked \
-    blacklist blacklisted werbesperre 黑名单";
+    blacklist blacklisted werbesperre 黑名单 撤回同意";
 
 /// Headings under which a no is a refusal. A yes is no evidence of consent.
 const MAY_CALL: &str = "oktocall okaytocall oktophone oktocontact cancall maycall cancontact maycontact callable contactable \
     allowcalls allowphonecalls callsallowed 可呼叫 可外呼 可联系 允许呼叫 允许外呼";
+
+/// A heading that consists of these parts asks for permission, so that a yes allows the call. It needs one of `GRANTS`, or
+/// one of `MODALS` and one of `CALLS`. Any other part, such as "no" or "missing", might reverse it.
+const GRANTS: &str = "permission permissions permitted consent consented optin optedin allowed subscribed marketing 同意 授权 允许 许可 营销";
+const MODALS: &str = "may can ok okay allow allows accept accepts agreed byphone 可以 可 可否 接受";
+const CALLS: &str =
+    "call calls called calling phone telephone contact contacted 电话 联系 呼叫 外呼 来电";
+const NEUTRAL: &str = "to be by for given granted sales status customer 客户 是否";
 
 /// Headings of further columns that matter.
 const STATUS: &str = "status dncstatus contactstatus callstatus customerstatus disposition lastdisposition tags class 状态 客户状态 线索状态 标签";
@@ -78,43 +97,51 @@ pub fn read(text: &str) -> Reading {
     }
     let words = Vec::from_iter(spaced.split_whitespace());
     // "Not opted out" and 未退订 are neither a refusal nor a yes.
-    let objections = (0..words.len()).filter(|at| is_objection(words[*at]));
+    let mut objections = (0..words.len()).filter(|at| is_objection(words[*at]));
     let is_negated = |at: usize| {
         words[at].contains('未') || at > 0 && is_among(words[at - 1], "not never nicht")
     };
-    let objects = objections.map(|at| !is_negated(at)).max();
-    if objects == Some(true) || text == "stop" || is_do_not_call(&text) {
+    if objections.any(|at| !is_negated(at)) || text == "stop" || is_do_not_call(&text) {
         Reading::Objects
     } else if is_among(&text, TRUE)
-        || text.starts_with("yes:") && (!has_future_date(&text) || names_expiry(&words))
-        || is_evidence(&text, &spaced) && !has_future_date(&text)
+        || text.starts_with("yes:") && dates::is_current(&text) && !has_caveat(&text, &words[1..])
+        || is_evidence(&text, &spaced) && !dates::has_future(&text)
     {
         Reading::Yes
-    } else if objects.is_none()
-        && words.first().is_some_and(|first| {
-            is_among(first, NEGATIONS) || NEGATIONS_ZH.iter().any(|word| first.starts_with(word))
-        })
-    {
+    } else if is_plain_no(&words) {
         Reading::No
     } else {
         Reading::Unclear
     }
 }
 
+fn is_plain_no(words: &[&str]) -> bool {
+    let Some((first, rest)) = words.split_first() else { return false };
+    let is_known = |word: &str| [EVIDENCE, FILLERS, MISSING].iter().any(|of| is_among(word, of));
+    (is_among(first, NEGATIONS) || is_among(first, NEGATIONS_ZH))
+        && rest.iter().all(|&word| word != "phone" && is_known(word))
+}
+
+/// Whether the words after `yes:` take some of it back.
+fn has_caveat(text: &str, words: &[&str]) -> bool {
+    let has = |list: &str| words.iter().any(|word| is_among(word, list));
+    has(CAVEATS)
+        || text.contains("n't")
+        || text.contains("n’t")
+        || text.contains('?')
+        || CAVEATS_ZH.split(' ').any(|part| text.contains(part))
+        || has(OTHER_CHANNELS) && !has(EVIDENCE) && !has(MEANS) && !has(CALLS)
+        || requests::is_request(text, false)
+}
+
+/// Whether it is a refusal or a no, and not only a placeholder.
+pub(super) fn refuses(text: &str) -> bool {
+    read(text) >= Reading::No && !is_placeholder(text) || bare(text) == "never"
+}
+
 /// Whether a refusal asks for no calls at all, and not only withdraws a consent.
 pub(crate) fn is_do_not_call(text: &str) -> bool {
     is_among(&squeezed(text), DO_NOT_CALL)
-}
-
-/// Whether a value that counts as a refusal is surely one. `not checked` in a `DNC` column only may be.
-pub(crate) fn is_definite(text: &str) -> bool {
-    yes_or_no(text).is_some() || matches!(read(text), Reading::Yes | Reading::Objects)
-}
-
-fn names_expiry(words: &[&str]) -> bool {
-    words
-        .iter()
-        .any(|word| is_among(word, EXPIRY) || EXPIRY_ZH.iter().any(|part| word.contains(part)))
 }
 
 fn bare(text: &str) -> String {
@@ -131,27 +158,10 @@ pub(super) fn yes_or_no(text: &str) -> Option<bool> {
     is_among(&text, TRUE).then_some(true).or(is_among(&text, FALSE).then_some(false))
 }
 
-/// Whether its first date has not begun anywhere on earth, in whichever order its day and month are read.
-fn has_future_date(text: &str) -> bool {
-    let numbers = text.split(|sign: char| !sign.is_ascii_digit());
-    let numbers = Vec::from_iter(numbers.filter_map(|number| number.parse::<i16>().ok()));
-    let date = |year, month: i16, day: i16| {
-        Date::new(year, month.try_into().ok()?, day.try_into().ok()?).ok()
-    };
-    let earliest = numbers.windows(3).find_map(|parts| match *parts {
-        [year @ 1900..=9999, month, day] => date(year, month, day),
-        [one, other, year @ 1900..=9999] => {
-            date(year, one, other).into_iter().chain(date(year, other, one)).min()
-        }
-        _ => None,
-    });
-    earliest.is_some_and(|date| date > Offset::constant(14).to_datetime(Timestamp::now()).date())
-}
-
 /// A consent value as it is stored. A future date is marked, or it would turn into consent when its day comes.
 pub(crate) fn stored(text: String) -> String {
     const MARK: &str = "future date: ";
-    let is_future = has_future_date(&text) && read(&text) == Reading::Unclear;
+    let is_future = dates::has_future(&text) && read(&text) == Reading::Unclear;
     if is_future && !text.starts_with(MARK) { format!("{MARK}{text}") } else { text }
 }
 
@@ -194,6 +204,54 @@ pub(crate) fn is_flag(name: &str) -> bool {
     [DO_NOT_CALL, OPTED_OUT, MAY_CALL, CONSENT].iter().any(|names| is_among(&name, names))
 }
 
+/// Whether a heading asks for permission in so many words.
+pub(super) fn is_permission(name: &str) -> bool {
+    asks_permission(&heading(name))
+}
+
+fn asks_permission(heading: &str) -> bool {
+    static PARTS: LazyLock<Vec<&str>> = LazyLock::new(|| {
+        [GRANTS, MODALS, CALLS, NEUTRAL].into_iter().flat_map(str::split_whitespace).collect()
+    });
+    let (mut rest, mut found) = (heading, Vec::new());
+    while !rest.is_empty() {
+        let fitting = PARTS.iter().copied().filter(|part| rest.starts_with(part));
+        let Some(part) = fitting.max_by_key(|part| part.len()) else { return false };
+        found.push(part);
+        rest = &rest[part.len()..];
+    }
+    let has = |list: &str| found.iter().any(|part| is_among(part, list));
+    has(GRANTS) || has(MODALS) && has(CALLS)
+}
+
+/// What a cell says under such a heading. A yes is no evidence of consent, and `no` is what a plain no means there.
+fn read_permission(value: &str, no: Reading) -> Option<Reading> {
+    match read(value) {
+        Reading::Yes => None,
+        _ if is_among(&bare(value), "allow allowed permitted 可以 允许 接受") => None,
+        _ if is_placeholder(value) => {
+            value.contains(char::is_alphanumeric).then_some(Reading::Unclear)
+        }
+        Reading::Unclear => Some(Reading::Unclear),
+        Reading::No => Some(no),
+        Reading::Objects | Reading::DoNotCall => Some(Reading::Objects),
+    }
+}
+
+/// What a cell says in a column that forbids calls. `yes` is what a yes means there.
+fn read_prohibition(value: &str, yes: Reading) -> Option<Reading> {
+    let text = bare(value);
+    if is_among(&text, TRUE) || is_among(&text, SET) {
+        return Some(yes);
+    }
+    if is_false(&text) || is_among(&text, CLEAR) {
+        return None;
+    }
+    let reading = read(value);
+    let is_dated = reading == Reading::Yes && text.starts_with(|sign: char| sign.is_ascii_digit());
+    Some(if is_dated || reading >= Reading::Objects { Reading::Objects } else { Reading::Unclear })
+}
+
 pub(super) fn read_field(name: &str, value: &str) -> Option<Reading> {
     // Imports and exports ask this for every cell, and most columns are about something else.
     static RELEVANT: LazyLock<HashSet<&str>> = LazyLock::new(|| {
@@ -204,7 +262,7 @@ pub(super) fn read_field(name: &str, value: &str) -> Option<Reading> {
     });
     let name = heading(name);
     if !RELEVANT.contains(name.as_str()) {
-        None
+        if asks_permission(&name) { read_permission(value, Reading::Unclear) } else { None }
     } else if is_among(&name, STATUS) {
         let has = |words| {
             value.split([',', ';', '|', '(', '，']).any(|part| is_among(&squeezed(part), words))
@@ -213,18 +271,11 @@ pub(super) fn read_field(name: &str, value: &str) -> Option<Reading> {
             .then_some(Reading::DoNotCall)
             .or(has(OPTED_OUT).then_some(Reading::Objects))
     } else if is_among(&name, MAY_CALL) {
-        match read(value) {
-            Reading::Yes => None,
-            _ if is_placeholder(value) => None,
-            Reading::Unclear => Some(Reading::Unclear),
-            Reading::No | Reading::Objects | Reading::DoNotCall => Some(Reading::Objects),
-        }
-    } else if is_among(&name, DO_NOT_CALL) && is_among(&bare(value), TRUE) {
-        Some(Reading::DoNotCall)
-    } else if is_among(&name, DO_NOT_CALL) || is_among(&name, OPTED_OUT) {
-        let is_clear =
-            is_false(&bare(value)) || is_among(&bare(value), "allow clear clean ok 正常");
-        (!is_clear).then_some(Reading::Objects)
+        read_permission(value, Reading::Objects)
+    } else if is_among(&name, DO_NOT_CALL) {
+        read_prohibition(value, Reading::DoNotCall)
+    } else if is_among(&name, OPTED_OUT) {
+        read_prohibition(value, Reading::Objects)
     } else {
         (is_among(&name, CONSENT) && !value.trim().is_empty()).then(|| read(value))
     }
@@ -237,8 +288,12 @@ pub fn of_lead<'a>(
     fields: &'a BTreeMap<String, String>,
 ) -> (Reading, &'a str) {
     let consent = consent.unwrap_or_default();
-    let others =
-        fields.iter().filter_map(|(name, value)| Some((read_field(name, value)?, value.as_str())));
+    let others = fields.iter().filter_map(|(name, value)| {
+        let reading = read_field(name, value)?;
+        // An unclear value of another column is asked about as a flag, whose answer gives no consent.
+        (reading != Reading::Unclear || is_among(&heading(name), CONSENT))
+            .then_some((reading, value.as_str()))
+    });
     others.fold(
         (read(consent), consent),
         |worst, other| if other.0 > worst.0 { other } else { worst },

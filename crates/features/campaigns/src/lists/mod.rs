@@ -7,6 +7,7 @@
 
 mod columns;
 pub mod do_not_call_file;
+mod doubts;
 mod errors;
 pub(crate) mod http;
 pub mod job;

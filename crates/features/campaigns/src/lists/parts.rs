@@ -42,6 +42,16 @@ impl<T> Parts<T> {
         }
     }
 
+    /// Changes the parts so far.
+    pub(super) fn revise(&mut self, change: &mut impl FnMut(&mut Part)) {
+        self.end_part();
+        for text in &mut self.done {
+            let mut part: Part = serde_json::from_str(text).expect("`end_part` has written it");
+            change(&mut part);
+            *text = json(&part);
+        }
+    }
+
     pub(super) fn finish(mut self) -> Vec<String> {
         self.end_part();
         self.done

@@ -12,6 +12,7 @@ use tandem_sheets::cells::is_placeholder;
 use tandem_sheets::{Import, Meaning, Outcome, Row, Table};
 use tandem_store::{Failure, json, of_json};
 
+use super::doubts::{Doubts, with_name_remark};
 use super::job::{self, LeadUpdate, Part, Repeats};
 use super::parts::{Parts, STEP_NUMBERS, size};
 use super::report::RowSkipReason::{AlreadyInCampaign, DoNotCall, Duplicate, Finished, Invalid};
@@ -106,6 +107,12 @@ pub fn of_file(
             && lead.as_ref().is_ok_and(|lead| {
                 words::of_lead(lead.consent.as_deref(), &lead.fields).0 >= Reading::Objects
             });
+        if checked.is_err()
+            && !must_stay
+            && let Ok(lead) = &lead
+        {
+            planner.note_doubts(lead)?;
+        }
         planner
             .add(if must_stay { lead } else { checked.map_err(|fault| fault.error).and(lead) }, row)
     })?;
@@ -144,7 +151,8 @@ pub fn of_rows(
     rows: Vec<LeadBody>,
 ) -> rusqlite::Result<(ListReport, Vec<CheckedRow>)> {
     let mut planner = Planner { repeats, ..Planner::new(db, target, ExistingLeads::Skip)? };
-    let checked = (1..).zip(rows).map(|(line, lead)| planner.count(Ok(lead), line));
+    let checked =
+        (1..).zip(rows).map(|(line, lead)| planner.count(Ok(with_name_remark(lead)), line));
     let checked = checked.collect::<Result<_, _>>()?;
     Ok((ListReport { consent_values: planner.unclear.finish(), ..planner.report }, checked))
 }
@@ -191,7 +199,7 @@ impl Phones {
 
 pub(super) struct Planner<'a> {
     pub(super) db: &'a Connection,
-    target: Target<'a>,
+    pub(super) target: Target<'a>,
     regional: Vec<RegionalRules>,
     is_vicidial: bool,
     repeats: Repeats,
@@ -202,10 +210,11 @@ pub(super) struct Planner<'a> {
     consenting: BTreeSet<usize>,
     /// Numbers whose status puts them on the do-not-call list.
     pub(super) forbidden: BTreeSet<String>,
-    new_leads: Parts<NewLead>,
-    updated_leads: Parts<LeadUpdate>,
+    pub(super) new_leads: Parts<NewLead>,
+    pub(super) updated_leads: Parts<LeadUpdate>,
     skipped: Skipped,
-    unclear: Tally,
+    pub(super) unclear: Tally,
+    pub(super) doubts: Doubts,
     pub(super) report: ListReport,
     pub(super) updates: Updates<'a>,
 }
@@ -231,6 +240,7 @@ impl<'a> Planner<'a> {
             updated_leads: Parts::new(Part::Updates),
             skipped: Skipped::default(),
             unclear: Tally::default(),
+            doubts: Doubts::new(),
             report: ListReport::default(),
             updates: Updates::new(db, target.campaign, existing)?,
         })
@@ -243,9 +253,14 @@ impl<'a> Planner<'a> {
         if self.new_leads.bytes + self.updated_leads.bytes > INPUT_BYTES_MAX {
             return Err(errors::list_too_large(INPUT_BYTES_MAX >> 20).into());
         }
+        let lead = lead.map(with_name_remark);
+        let read = lead.as_ref().ok().cloned();
         match self.keep(lead, row)? {
             Ok(()) => Ok(Outcome::Accepted),
             Err((reason, error)) => {
+                if let Some(read) = read.filter(|_| reason != DoNotCall) {
+                    self.note_doubts(&read)?;
+                }
                 self.skipped.add(row, &error);
                 Ok(if reason == Invalid {
                     Outcome::Refused(error.into())
@@ -317,7 +332,7 @@ impl<'a> Planner<'a> {
         }
         let says_no = reading == Reading::No && !is_placeholder(value);
         if reading == Reading::Objects || says_no && self.had_consent(&lead)? {
-            self.note_refusal(&lead, value, line)?;
+            self.note_refusal(&lead, line);
             return Ok(Err((DoNotCall, errors::lead_has_refused(format!("{value:.64}")))));
         }
         if let Some(status) = self.final_status(&lead) {
@@ -342,14 +357,18 @@ impl<'a> Planner<'a> {
         }
         self.note_dropped(&checked.dropped, line);
         self.note_state(&lead.fields, first, line);
-        self.note_lead(&checked.phones, &lead.fields, (reading, value), line)?;
+        let inherited = self.inherited(&lead, &checked.phones)?;
+        lead.fields.extend(inherited);
+        self.note_lead(&checked.phones, &lead.fields, lead.consent.as_deref(), line)?;
         let counts = &mut self.report.counts;
         counts.without_time_zone += u32::from(checked.zones.is_empty());
         counts.several_time_zones += u32::from(checked.zones.len() > 1);
         counts.callbacks +=
             u32::from(self.is_vicidial && CALLBACK.contains(&status(&lead).as_str()));
         counts.called_before += u32::from(self.is_vicidial && called_count(&lead.fields) > 0);
-        let consent = lead.consent.filter(|_| reading != Reading::No);
+        let consent = lead
+            .consent
+            .filter(|text| reading != Reading::No || words::read(text) == Reading::Unclear);
         Ok(Ok(self.new_lead(LeadBody { consent, ..lead }, checked)))
     }
 
@@ -427,14 +446,14 @@ impl<'a> Planner<'a> {
         &mut self,
         phones: &[String],
         fields: &BTreeMap<String, String>,
-        (reading, value): (Reading, &str),
+        consent: Option<&str>,
         line: usize,
     ) -> rusqlite::Result<()> {
         for phone in phones {
             self.seen.entry(phone.clone()).or_insert(line);
         }
-        let has_consent =
-            self.unclear.add_lead(self.db, self.target.campaign, (reading, value), fields)?;
+        let has_consent = self.unclear.add_lead(self.db, self.target.campaign, consent, fields)?;
+        let reading = words::of_lead(consent, fields).0;
         self.consenting.extend((reading < Reading::No).then_some(line));
         self.report.counts.without_consent += u32::from(!has_consent);
         if !has_consent && !self.regional.is_empty() {
@@ -454,21 +473,12 @@ impl<'a> Planner<'a> {
         Ok(self.consenting.contains(line))
     }
 
-    /// Lists the numbers of a row with an opt-out, or a later file would load them. If `value` only may be a refusal,
-    /// numbers that are new to the campaign are not listed.
-    fn note_refusal(&mut self, lead: &LeadBody, value: &str, line: usize) -> rusqlite::Result<()> {
-        let is_definite = words::is_definite(value);
+    /// Lists the numbers of a row with an opt-out, or a later file would load them.
+    fn note_refusal(&mut self, lead: &LeadBody, line: usize) {
         for phone in lead.phones.iter().filter_map(|phone| self.numbers.e164(phone).ok()) {
-            // Skipping this row would not stop the lead of an earlier row or list, and a closed one can be reset.
-            if is_definite
-                || self.seen.get(&phone).is_some_and(|first| *first != line)
-                || job::is_in_campaign(self.db, self.target.campaign, &phone, Repeats::Never)?
-            {
-                self.forbidden.extend([phone.clone()]);
-            }
+            self.forbidden.insert(phone.clone());
             self.seen.entry(phone).or_insert(line);
         }
-        Ok(())
     }
 
     /// Notes a row's numbers for the do-not-call list, and returns why the row is skipped.
@@ -518,6 +528,7 @@ impl<'a> Planner<'a> {
         if invalid == rows {
             return Err(self.skipped.all_invalid().into());
         }
+        self.pass_on_doubts()?;
         let forbidden = Vec::from_iter(self.forbidden);
         for phone in &forbidden {
             self.report.counts.added_to_do_not_call +=

@@ -132,15 +132,17 @@ impl Planner<'_> {
         }))
     }
 
-    /// Gives an existing lead the flags of a row that would be skipped, so that they hold it. None: there are no new ones.
+    /// Gives an existing lead the flags and the unclear consent of a row that would be skipped, so that they hold it.
+    /// None: there are no new ones.
     fn add_flags(
         &mut self,
         row: &LeadBody,
         number: Option<i64>,
         line: usize,
     ) -> rusqlite::Result<Option<Correction>> {
-        let has_flags = consent::flags::questions(&row.fields, Reading::No).next().is_some();
-        if !has_flags || !self.updates.can_close {
+        if !self.updates.can_close
+            || consent::doubts(row.consent.as_deref(), &row.fields).is_empty()
+        {
             return Ok(None);
         }
         let phone = row.phones.iter().find_map(|phone| self.numbers.e164(phone).ok());
@@ -149,12 +151,16 @@ impl Planner<'_> {
         let Ok(Some(old)) = self.updates.matcher.find(keys)? else { return Ok(None) };
         let has_number = phone.is_some_and(|phone| old.phones.contains(&phone));
         let fields = consent::new_flags(self.db, &old, &row.fields)?;
-        if !has_number || fields.is_empty() || consent::of(self.db, &old)? >= Reading::Objects {
+        let consent = consent::new_value(self.db, &old, row.consent.as_deref())?;
+        let is_new = consent.is_some() || !fields.is_empty();
+        if !has_number || !is_new || consent::of(self.db, &old)? >= Reading::Objects {
             return Ok(None);
         }
+        self.note_doubts(row)?;
         // Without the file's shape, its other columns clear nothing.
         let shape = std::mem::take(&mut self.updates.shape);
-        let correction = self.update(&old, &LeadBody { fields, ..LeadBody::default() }, line);
+        let correction =
+            self.update(&old, &LeadBody { consent, fields, ..LeadBody::default() }, line);
         self.updates.shape = shape;
         correction.map(Some)
     }
@@ -197,8 +203,7 @@ impl Planner<'_> {
         };
         self.updates.lines.insert(old.number, line);
         self.note_state(&row.fields, &new.phones[0], line);
-        let reading = words::of_lead(new.consent.as_deref(), &new.fields);
-        self.note_lead(&new.phones, &new.fields, reading, line)?;
+        self.note_lead(&new.phones, &new.fields, new.consent.as_deref(), line)?;
         let wants_reset = self.updates.existing == ExistingLeads::UpdateAndReset
             && old.state == LeadState::Exhausted;
         let resets = wants_reset && managing::can_reset(self.db, old)?;
@@ -264,10 +269,11 @@ impl Planner<'_> {
         let shape = &self.updates.shape;
         let mut new = NewLead { phones, ..job::data_of(old) };
         // An empty cell clears a field, but does not take back a no.
-        new.fields.retain(|name, _| {
+        new.fields.retain(|name, value| {
             !shape.fields.contains(name)
                 || words::is_flag(name)
                 || consent::flags::is_suspect_heading(name)
+                || consent::flags::is_suspect(name, value)
         });
         new.fields.extend(row.fields.clone());
         if new.fields.len() > FIELDS_MAX {
@@ -283,7 +289,8 @@ impl Planner<'_> {
         {
             new.reference.clone_from(&row.reference);
         }
-        if words::of_lead(row.consent.as_deref(), &row.fields).0 < Reading::No {
+        let is_unclear = row.consent.as_deref().map(words::read) == Some(Reading::Unclear);
+        if is_unclear || words::of_lead(row.consent.as_deref(), &row.fields).0 < Reading::No {
             new.consent = row.consent.clone().map(words::stored);
         }
         let named = row.time_zone.as_deref().or(shape.has_zone.then_some(""));

@@ -1,12 +1,12 @@
 //! Corrected files, stated zones, and do-not-call files with a purpose.
 
 use serde_json::json;
-use tandem_campaigns::leads;
 use tandem_campaigns::lists::ExistingLeads;
 use tandem_campaigns::lists::job::Repeats;
 use tandem_campaigns::lists::plan;
 use tandem_campaigns::lists::report::ListCounts;
 use tandem_campaigns::opt_outs::CallPurpose;
+use tandem_campaigns::{consent, leads};
 use tandem_center::Record;
 use tandem_store::jobs::{JobCommand, JobState};
 
@@ -176,6 +176,46 @@ fn an_import_that_skips_existing_leads_gives_them_its_flags_and_nothing_else() {
     ann.fields.insert("suppress".into(), "Y".into());
     assert_eq!(leads::get(&office.db, 1).unwrap(), Some(ann));
     assert_eq!(office.load(file).counts.already_in_campaign, 2);
+}
+
+/// What campaign 1 asks about its leads.
+fn questions(office: &Office) -> Vec<String> {
+    consent::unclear(&office.db, 1).unwrap().into_iter().map(|of| of.value).collect()
+}
+
+#[test]
+fn a_possible_refusal_holds_its_lead_even_if_its_row_would_be_skipped() {
+    for (file, question) in [
+        ("phone,consent\n2125550101,stop calling me\n", "stop calling me"),
+        ("phone,consent\n2125550101,expired\n", "expired"),
+        ("phone,notes\n2125550101,Opted out\n", "notes = Opted out"),
+        ("phone,name\n2125550101,Ann (do not call)\n", "name_remark = Ann (do not call)"),
+        ("account,phone,consent\nA9,2125550101,go away\n", "other_row = go away"),
+        ("phone,consent\n2125550104,yes\n2125550104,go away\n", "other_row = go away"),
+        ("phone,consent,phone consent\n2125550104,go away,no\n", "consent = go away"),
+    ] {
+        let mut office = office();
+        office.existing = ExistingLeads::Skip;
+        let asked = office.load(file).consent_values;
+        assert_eq!(Vec::from_iter(asked.iter().map(|of| &*of.value)), [question], "{file}");
+        assert_eq!(questions(&office), [question], "{file}");
+        assert_eq!(office.count("do_not_call"), 0, "{file}");
+    }
+}
+
+#[test]
+fn a_refusal_or_an_open_question_in_another_campaign_holds_a_new_lead() {
+    let mut office = office();
+    office.load("phone,opt-in,DND\n2125550104,take me off,\n2125550105,,see letter\n");
+    office.run("UPDATE campaign_lead SET campaign = 2, phones = phones");
+    office.run(&format!(
+        "INSERT INTO campaign_consent VALUES (2, {}, 0, 1)",
+        consent::key("take me off")
+    ));
+    let report = office.plan("phone\n2125550101\n2125550104\n2125550105\n").report;
+    let asked = Vec::from_iter(report.consent_values.iter().map(|of| (&*of.value, of.leads)));
+    assert_eq!(asked, [("refused_in_campaign = 2", 1), ("unclear_in_campaign = 2", 1)]);
+    assert_eq!(report.counts.loaded, 3);
 }
 
 #[test]

@@ -56,16 +56,13 @@ fn only_known_words_are_a_yes() {
     for (reading, values) in [
         (
             Reading::Yes,
-            "yes| Y |TRUE|1|1.0|Opted-in|web form 2026-03-01|3/1/2026|3/1/2026 12:30|yes: until 2099-12-31|yes: 有效期至 2099-12-31|yes: 2026-03-01|2026-03-01T10:00:00Z|已同意|网页表单 2026-03-01|门店登记 2026-03-02|2026-03-01 门店|yes: at the fair",
+            "yes| Y |TRUE|1|1.0|Opted-in|web form 2026-03-01|3/1/2026|3/1/2026 12:30|yes: until 2099-12-31|yes: 有效期至 2099-12-31|yes: 2026-03-01|2026-03-01T10:00:00Z|已同意|网页表单 2026-03-01|门店登记 2026-03-02|2026-03-01 门店|yes: at the fair|yes: simulated|yes: 模拟的同意记录|yes: club rules|yes: 1 Jan 2026|yes: by email|yes: through the website 2026-03-01|yes: 2026-03-01 10:30 until 31 Dec 2099",
         ),
         (
             Reading::Unclear,
-            "maybe|yes?|2|-1|opt-in: 0|form not signed|unconfirmed|yes, email only|not opted out|0000-00-00|待同意|取消授权|未退订|✗|*|2099-12-31|web form 12/31/2099|31.12.2099|2099年12月31日|yes: 2099-01-01|yes: at the fair 1/1/2099",
+            "maybe|yes?|2|-1|opt-in: 0|form not signed|unconfirmed|yes, email only|not opted out|0000-00-00|待同意|取消授权|未退订|✗|*|2099-12-31|web form 12/31/2099|31.12.2099|2099年12月31日|yes: 2099-01-01|yes: at the fair 1/1/2099|yes: 1 Jan 2099|yes: January 1st, 2099|yes: from March 2099|yes: until 2020-01-01|yes: valid to 2020-01-01|yes: until last spring|yes: expired 2026-01-01|yes: no calls|yes: but not by phone|yes: email only|yes: sms|yes: 仅限短信|never|never call again|no more calls|not by phone|未同意，别再打|expired|pending",
         ),
-        (
-            Reading::No,
-            "|-|no|No.|FALSE|0|0.0|n/a|No consent|Not given|not opted in|pending|未同意|否",
-        ),
+        (Reading::No, "|-|no|No.|FALSE|0|0.0|n/a|No consent|Not given|not opted in|未同意|否"),
         (
             Reading::Objects,
             "Unsubscribed|withdrawn 2026-05-02|Opted-out|opt out|Do not call|Don't call|denied|STOP|remove me|yes: revoked|已撤回|不同意",
@@ -95,7 +92,14 @@ fn a_column_that_forbids_calls_skips_its_row() {
         ("Opt-out", "no", "2026-05-02", 1),
         ("Consent", "yes", "Unsubscribed", 1),
         ("Phone consent", "yes", "withdrawn", 1),
-        ("DND", "", "not checked", 0),
+        ("DND", "", "active", 1),
+        ("DND", "0", "-1", 1),
+        ("撤回同意", "", "2026-05-02", 1),
+        ("Permission to call", "yes", "revoked", 1),
+        ("Call allowed", "yes", "denied", 1),
+        ("Marketing", "yes", "opted out", 1),
+        ("Marketing permission", "yes", "refused", 1),
+        ("可以联系", "是", "withdrawn", 1),
     ] {
         let file = format!(
             "Name,Phone,DNC checked,{heading}\nAnn,2125550123,yes,{allows}\nBo,2125550124,,{forbids}\nBo,2125550124,,\n"
@@ -193,6 +197,35 @@ fn the_preview_asks_about_columns_that_look_like_flags() {
         ("Email opt out", "yes", None),
         ("Call count", "1", None),
         ("Homeowner", "yes", None),
+        ("DND", "not checked", Some("dnd = not checked")),
+        ("Permission to call", "yes", None),
+        ("Permission to call", "ask my son", Some("permission_to_call = ask my son")),
+        ("Permission to call", "none", Some("permission_to_call = none")),
+        ("Consent missing", "yes", Some("consent_missing = yes")),
+        ("GDPR basis", "gone", Some("gdpr_basis = gone")),
+        ("Consent source", "Trade fair", None),
+        ("Consent until", "2020-01-01", Some("consent_until = 2020-01-01")),
+        ("Consent until", "2099-01-01", None),
+        ("Subscribed", "no", Some("subscribed = no")),
+        ("Subscribed", "yes", None),
+        ("Notes", "Opted out", Some("notes = Opted out")),
+        ("Notes", "Unsubscribed", Some("notes = Unsubscribed")),
+        ("Notes", "DNC", Some("notes = DNC")),
+        ("Notes", "asked not to be called", Some("notes = asked not to be called")),
+        ("Notes", "客户拒绝联系", Some("notes = 客户拒绝联系")),
+        ("Status", "退订", Some("status = 退订")),
+        ("Status", "deceased", Some("status = deceased")),
+        ("Disposition", "stop calling me", Some("disposition = stop calling me")),
+        ("Extra 3", "doesn't want any more calls", Some("extra_3 = doesn't want any more calls")),
+        ("Notes", "No answer, call again", None),
+        ("Notes", "Did not call back", None),
+        ("Status", "new", None),
+        ("Status", "Not contacted", None),
+        ("Status", "未退订", None),
+        ("Email status", "unsubscribed", None),
+        ("City", "Dunstable", None),
+        ("Best time to call", "mornings", None),
+        ("Marketing channel", "Radio", None),
     ] {
         let report =
             preview(&office, &format!("Name,Phone,{heading}\nAnn,2125550123,\"{value}\"\n"));
@@ -209,7 +242,7 @@ fn a_flag_holds_its_leads_until_it_is_explained_and_gives_no_consent() {
         let flags = [(Some("yes"), "Y"), (Some("yes"), "N"), (None, "Y"), (Some("yes"), "")];
         let leads = (1..).zip(flags).map(|(at, (consent, flag))| NewLead {
             consent: consent.map(str::to_owned),
-            fields: [("marketing".to_owned(), flag.to_owned())].into(),
+            fields: [("call_flag".to_owned(), flag.to_owned())].into(),
             ..lead(at)
         });
         let mut more = agentless();
@@ -219,15 +252,25 @@ fn a_flag_holds_its_leads_until_it_is_explained_and_gives_no_consent() {
         assert_eq!(states(&office), "held held held calling");
         let values = consent::unclear(&office.db, 1).unwrap();
         let values = Vec::from_iter(values.iter().map(|of| (&*of.value, of.leads)));
-        assert_eq!(values, [("marketing = Y", 2), ("marketing = N", 1)]);
+        assert_eq!(values, [("call_flag = Y", 2), ("call_flag = N", 1)]);
 
-        office.tries("sue", &decision("marketing = Y", true)).unwrap();
-        office.tries("sue", &decision("marketing = N", false)).unwrap();
+        office.tries("sue", &decision("call_flag = Y", true)).unwrap();
+        office.tries("sue", &decision("call_flag = N", false)).unwrap();
         assert!(office.releases());
         office.now += MINUTE;
         office.dials();
         assert_eq!(states(&office), expected);
     }
+}
+
+#[test]
+fn an_answer_for_all_other_values_allows_no_call_to_a_refusal() {
+    let with = |(at, value): (u32, &str)| NewLead { consent: Some(value.into()), ..lead(at) };
+    let leads = (1..).zip(["trade fair", "stop calling me"]).map(with);
+    let mut office = Office::running(&agentless(), leads.collect()).upgraded();
+    office.tries("sue", &decision("*", true)).unwrap();
+    office.dials();
+    assert_eq!(states(&office), "calling held");
 }
 
 #[test]
@@ -260,7 +303,7 @@ fn a_no_after_a_yes_is_a_withdrawal_and_an_empty_cell_is_not() {
         preview(&office, &format!("phone,consent\n{rows}\n")).counts.added_to_do_not_call
     };
     for (number, value, count) in
-        [(1, "no", 1), (1, "未同意", 1), (1, "", 0), (1, "N/A", 0), (2, "no", 0)]
+        [(1, "no", 1), (1, "未同意", 1), (1, "expired", 0), (1, "", 0), (1, "N/A", 0), (2, "no", 0)]
     {
         assert_eq!(listed(&format!("{},{value}", lead(number).phones[0])), count, "{value}");
     }
