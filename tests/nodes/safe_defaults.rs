@@ -199,7 +199,7 @@ fn a_weak_password_behind_a_hash_is_named_from_its_first_use_until_it_is_changed
          [[agent]]\nid = 'ana'\npassword_hash = '{hash}'\n"
     );
     fs::write(&file, text).unwrap();
-    let (_node, admin) = start(&file, "127.0.0.1:8080", &folder.join("data"), PASSWORD);
+    let (_node, admin) = start(&file, "127.0.0.1:8080", &folder.join("data"), PASSWORD, NEWEST);
     let is_named = || admin.gets("configuration/warnings").to_string().contains("password for ana");
     let wrong = json!({ "user": "ana", "password": "1" }).to_string();
     assert_eq!(request(admin.at, "POST", "/api/v1/login", None, &wrong).unwrap().0, 401);
