@@ -3333,7 +3333,7 @@ export type CampaignFigures = {
    */
   completed: number;
   /**
-   * What they cost at the campaign's present rates, in hundredths.
+   * What they cost at the rates that applied when they began, in hundredths.
    */
   cost: number;
   /**
@@ -3431,7 +3431,7 @@ export type CampaignGroup = {
    */
   completed: number;
   /**
-   * What they cost at the campaign's present rates, in hundredths.
+   * What they cost at the rates that applied when they began, in hundredths.
    */
   cost: number;
   /**
@@ -6287,6 +6287,16 @@ export type CustomerHistory = {
 };
 
 /**
+ * Whether a customer is on legal hold.
+ */
+export type CustomerHold = {
+  /**
+   * The hold, if there is one.
+   */
+  held?: Held | null;
+};
+
+/**
  * An import has added or changed customers.
  */
 export type CustomerImportedWebhook = {
@@ -7854,7 +7864,8 @@ export type FaxDetails = {
    */
   damaged_pages: Array<number>;
   /**
-   * The hash of the PDF with its pages, among the conversation's files. None before it is converted, or if no page came.
+   * The hash of the PDF with its pages, among the conversation's files. None before it is converted, if no page came, or if
+   * its cover page named somebody who was erased.
    */
   document?: string | null;
   /**
@@ -11421,6 +11432,16 @@ export type NewConversation = {
 };
 
 /**
+ * A legal hold to place.
+ */
+export type NewCustomerHold = {
+  /**
+   * Why, such as a case number. An existing hold keeps its reason.
+   */
+  reason: string;
+};
+
+/**
  * A fax to send.
  */
 export type NewFax = {
@@ -11448,6 +11469,10 @@ export type NewFax = {
    * The text at the top of each page, in place of the channel's.
    */
   header?: string | null;
+  /**
+   * Of a new conversation: the work order that it is made from. Erasing that order erases the conversation.
+   */
+  order?: number | null;
   /**
    * With `conversation`: the last message on the screen. `conflict` if a colleague has answered since.
    */
@@ -20810,6 +20835,9 @@ export interface Routes {
   "PATCH /customers/{id}": { takes: { path: { id: string; }; json: CustomerPatch }; gives: CustomerView };
   "PUT /customers/{id}": { takes: { path: { id: string; }; json: CustomerBody }; gives: CustomerView };
   "POST /customers/{id}/erase": { takes: { path: { id: string; }; query?: { background?: boolean; }; json: CustomerErasureRequest }; gives: ErasureReport | JobView };
+  "DELETE /customers/{id}/hold": { takes: { path: { id: string; } }; gives: undefined };
+  "GET /customers/{id}/hold": { takes: { path: { id: string; } }; gives: CustomerHold };
+  "PUT /customers/{id}/hold": { takes: { path: { id: string; }; json: NewCustomerHold }; gives: undefined };
   "POST /customers/{id}/merge": { takes: { path: { id: string; }; json: CustomerMerge }; gives: CustomerView };
   "GET /customers/{id}/opt-outs": { takes: { path: { id: string; } }; gives: Array<OptOut> };
   "PUT /customers/{id}/opt-outs": { takes: { path: { id: string; }; json: OptOut }; gives: Array<OptOut> };

@@ -330,6 +330,14 @@ pub struct CustomerErasureRequest {
     pub version: u64,
 }
 
+/// Whether a customer is on legal hold.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CustomerHold {
+    /// The hold, if there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub held: Option<Held>,
+}
+
 /// A merge of two customers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CustomerMerge {
@@ -561,6 +569,18 @@ pub enum Grouping {
     Month,
 }
 
+/// A protection from deletion.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Held {
+    /// Who set it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub by: Option<String>,
+    /// The reason.
+    pub reason: String,
+    /// When.
+    pub since: u64,
+}
+
 /// What a field holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -754,6 +774,13 @@ pub enum LinkSource {
     Shared,
     /// The customer was erased.
     Erased,
+}
+
+/// A legal hold to place.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NewCustomerHold {
+    /// Why, such as a case number. An existing hold keeps its reason.
+    pub reason: String,
 }
 
 /// A work order that is to be opened.
