@@ -76,7 +76,10 @@ export function LegalHold({ customer, close }: { customer: CustomerView; close: 
   const { isBusy, error, does } = useWork();
   const recordings = useQuery({ queryKey: ["holds", customer.id], queryFn: () => recordingsOf(api, customer.id) });
   const path = `${customerPath(customer.id)}/hold`;
-  const own = useQuery({ queryKey: ["customer-hold", customer.id], queryFn: () => api.ask<{ held?: Item["held"] }>(path) });
+  const own = useQuery({
+    queryKey: ["customer-hold", customer.id],
+    queryFn: () => api.ask<{ held?: Item["held"] }>(path),
+  });
   const customerHold = own.data?.held;
   const all = recordings.data ?? [];
   const mayPlace = own.isSuccess && !customerHold && !recordings.isPending;
@@ -136,7 +139,11 @@ export function LegalHold({ customer, close }: { customer: CustomerView; close: 
             <Input id={reasonId} maxLength={80} value={reason} onChange={(event) => setReason(event.target.value)} />
           </div>
         )}
-        <Wrong error={error ?? own.error ?? (recordings.error instanceof OlderMissing ? t("olderMissing") : recordings.error)} />
+        <Wrong
+          error={
+            error ?? own.error ?? (recordings.error instanceof OlderMissing ? t("olderMissing") : recordings.error)
+          }
+        />
       </div>
     </Modal>
   );
