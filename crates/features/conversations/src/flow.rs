@@ -4,17 +4,17 @@
 //! do in writing, does not understand or fails at, leads to the queue. So does asking for a person, at any step.
 
 mod menus;
+mod requests;
 
 use std::collections::BTreeMap;
 
 use tandem_center::flow::{
-    self, Action, BotEvent, CALLER_NAME, CALLER_NUMBER, Context, FeatureRequest, Flow, HangUpCause,
-    IvrResult, Next, Operation, Position,
+    self, Action, BotEvent, CALLER_NAME, CALLER_NUMBER, Context, Flow, HangUpCause, IvrResult,
+    Next, Operation, Position,
 };
 use tandem_settings::config::channels::ChannelKind;
-use tandem_store::outbox::{BEFORE_ALL, QUICK_PARTNER};
 use tandem_store::words::squeezed;
-use tandem_store::{Failure, Transaction, json};
+use tandem_store::{Failure, Transaction};
 
 use self::menus::written;
 pub use self::menus::{choices, typed_keys};
@@ -22,7 +22,7 @@ use super::bot::intent::Intent;
 use super::bot::{GOODBYE, HANDING_OVER, WELCOME};
 use super::command::{ConversationResult, Found, SecretAnswer};
 use super::conversation::{ConversationState as State, Message, Writer};
-use super::delivery::{self, OutboxTask};
+use super::delivery::OutboxTask;
 use super::setup;
 use super::update::{ConversationUpdate, Step};
 
@@ -510,52 +510,6 @@ impl<'a, 'b> FlowRun<'a, 'b> {
         self.line(&text);
         self.said.choices = choices(&text);
         if text.is_empty() || !self.may_speak { self.enqueue() } else { self.speak() }
-    }
-
-    fn asks_feature(&mut self, request: FeatureRequest) -> Step {
-        let is_version_4 = !self.has_intents;
-        match request.operation {
-            Operation::Ask | Operation::Bot if !self.may_speak => return self.enqueue(),
-            Operation::Ask => self.line(request.argument("text")),
-            Operation::Bot => self.bot_begins(request.argument("text"))?,
-            Operation::Customer
-            | Operation::Find
-            | Operation::Urge
-            | Operation::Rate
-            | Operation::Open
-            | Operation::Query
-            | Operation::Compare
-            | Operation::Notify => {
-                self.sends_for(true, |number, step| match is_version_4 {
-                    true => OutboxTask::Ask { number, step, request: request.for_version_4() },
-                    false => OutboxTask::Feature { number, step, request },
-                })?;
-            }
-        }
-        self.speak()
-    }
-
-    /// Has a node find something out.
-    pub(super) fn sends_for(
-        &mut self,
-        repeats: bool,
-        task: impl FnOnce(i64, u32) -> OutboxTask,
-    ) -> Step {
-        let ConversationUpdate { tx, it, lifecycle, .. } = &mut *self.work;
-        (lifecycle.step, lifecycle.may_speak) = (lifecycle.step + 1, self.may_speak);
-        let task = task(it.number, lifecycle.step);
-        let about = (it.number, &*lifecycle.step.to_string());
-        let mut partner = delivery::OUTBOX_TASKS.to_owned();
-        if let Some(dialogue) = &mut lifecycle.dialogue {
-            dialogue.is_busy = true;
-            if matches!(task, OutboxTask::Turn { .. } | OutboxTask::Feature { .. }) {
-                partner.insert_str(0, QUICK_PARTNER);
-            }
-            // A partner's deliveries go in order. A turn must not wait for the report of the last one, whose node may be lost.
-            partner.push_str(about.1);
-        }
-        tx.enqueue_at(BEFORE_ALL, about, (&partner, repeats), &json(&task))?;
-        Ok(())
     }
 
     pub(super) fn line(&mut self, text: &str) {
