@@ -226,7 +226,8 @@ pub fn erase_faxes_of_order(
     report: &mut ErasureReport,
 ) -> Result<(), Failure> {
     let tx = tx.of_feature(SUBJECT);
-    let text = "SELECT conversation FROM fax_of_order WHERE work_order = ?1 ORDER BY conversation";
+    let text =
+        "SELECT conversation FROM fax_of_order WHERE order_number = ?1 ORDER BY conversation";
     for number in all(tx.db, text, [order], |row| row.get::<_, i64>(0))? {
         if is_on_hold(tx.db, number)? {
             report.keep(HELD, Some(number.to_string()));

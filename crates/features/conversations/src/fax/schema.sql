@@ -24,6 +24,6 @@ CREATE TABLE IF NOT EXISTS fax_ocr (        -- received faxes whose text is stil
 
 CREATE TABLE IF NOT EXISTS fax_of_order (   -- conversations that are erased with a work order; since version 7
     conversation INTEGER PRIMARY KEY,
-    work_order   INTEGER NOT NULL           -- no client reads it: it would give a confidential requester away
+    order_number INTEGER NOT NULL           -- no client reads it: it would give a confidential requester away
 );
-CREATE INDEX IF NOT EXISTS fax_of_order_by_order ON fax_of_order (work_order);
+CREATE INDEX IF NOT EXISTS fax_of_order_by_order ON fax_of_order (order_number);
