@@ -116,7 +116,8 @@ fn calls(to: SocketAddr, sue: &Person, team: usize) {
         let mut caller = Line::new("127.0.0.201", to);
         let offer = caller.sdp("sendrecv");
         caller.calls(&format!("caller{number}"), name, &offer);
-        caller.repeats_until(&[200], A_MINUTE);
+        let answer = caller.repeats_until(&[200], A_MINUTE);
+        caller.goes_on(&answer);
         caller.acks("");
         wait_until("an agent talks", A_MINUTE, || phase().is_some_and(|phase| phase == "bridged"));
         caller.says_bye();

@@ -238,8 +238,8 @@ fn neither_a_flow_nor_a_number_nor_a_forwarding_leads_to_a_listed_number() {
         let mut caller = calls(number);
         caller.repeats_until(&[480, 486, 603], A_MINUTE);
         caller.acks_refusal();
-        admin.sees("cdrs", "/items/0/called", number);
-        let id = admin.gets("cdrs")["items"][0]["id"].as_str().unwrap().to_owned();
+        admin.sees("cdrs", "/items/0/to", number);
+        let id = admin.gets("cdrs")["items"][0]["call"].as_str().unwrap().to_owned();
         let timeline = admin.gets(&format!("calls/{id}/story")).to_string();
         assert!(timeline.contains("is on the do-not-call list"), "{timeline}");
     }
