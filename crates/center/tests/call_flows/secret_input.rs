@@ -167,6 +167,14 @@ fn an_unmarked_pin_is_encrypted_and_still_compared() {
 }
 
 #[test]
+fn the_repetition_of_an_unmarked_pin_is_encrypted_too() {
+    let text = UNMARKED.replace("next = \"check\"", "next = \"again\"");
+    let text = text.replace("equals = \"7391\"", "equals = \"{again}\"")
+        + r#"again = { do = "collect", prompts = ["Once more"], variable = "again", digits_max = 4, next = "check", on_failure = "wrong" }"#;
+    assert_eq!(entered(&text, 7, "7392"), (false, "right".into(), MASK.into()));
+}
+
+#[test]
 fn steps_that_would_say_or_store_an_unmarked_pin_get_the_mask() {
     for step in [
         r#"{ do = "play", prompts = ["It is {code}."], next = "wrong" }"#,

@@ -83,11 +83,18 @@ fn with_copies<'a>(steps: &'a [ReadStep<'_>], mut open: Vec<&'a str>) -> BTreeSe
 /// Finds the steps that seem to ask for a secret without the key, and how the flow uses their answers.
 pub(super) fn suspected(steps: &[ReadStep<'_>], notes: &Notes<'_>) -> Suspected {
     let mut found = Suspected::default();
-    for read in steps.iter().filter(|read| read.secret.is_none()) {
-        let step = read.step.as_ref().filter(|step| seems_secret(read.name, step));
-        let Some(variable) = step.and_then(Step::input_variable) else { continue };
-        found.steps.insert(read.name.into());
+    let unmarked = steps.iter().filter(|read| read.secret.is_none());
+    // The second round finds a question such as "Once more, please", whose answer has to equal a PIN.
+    for read in unmarked.clone().chain(unmarked) {
+        let Some(step) = &read.step else { continue };
+        let Some(variable) = step.input_variable() else { continue };
         let names = with_copies(steps, vec![variable]);
+        if !seems_secret(read.name, step)
+            && !names.iter().any(|name| found.expected.contains(*name))
+        {
+            continue;
+        }
+        found.steps.insert(read.name.into());
         let is_shown = notes.used().iter().any(|(name, _, user)| {
             let user = steps.iter().find(|step| step.name == user);
             names.contains(name.as_str()) && user.is_none_or(shows_values)
