@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 
 use tandem_sheets::cells::{is_among, is_placeholder};
 
-use super::words::{self, Reading};
-use super::{FIELD, dates, requests};
+use super::words::{self, Column, Reading};
+use super::{FIELD, dates, headings, requests};
 
 /// Stands between the column and its value.
 const SEPARATOR: &str = " = ";
@@ -37,6 +37,10 @@ const PERMITTING_WORDS: &str = "call calls calling contact phone dial stop block
 /// Words of headings whose values are no flags, and of those whose 0 and 1 are numbers unless the heading is clear.
 const UNRELATED_WORDS: &str = "count amount attempts id token link url";
 const NUMBER_WORDS: &str = "code number type";
+
+/// Parts and words of headings whose yes or no states a fact, as in `Phone verified`.
+const FACTS: &str = "已联系 联系过 已呼叫 已外呼 hasphone";
+const FACT_WORDS: &str = "verified valid primary made qualified back";
 
 /// Words of headings that are about another way to reach somebody.
 const MAIL_WORDS: &str = "mail email newsletter";
@@ -88,16 +92,24 @@ pub(crate) fn is_suspect_heading(name: &str) -> bool {
 
 /// Whether only a planner can say that this field allows calls.
 pub(crate) fn is_suspect(name: &str, value: &str) -> bool {
-    if let Some(reading) = words::read_field(name, value) {
+    let heading = headings::of(name);
+    if let Some(reading) = words::read_field(heading.column, value) {
         return reading == Reading::Unclear;
     }
-    if value.trim().is_empty() || words::is_flag(name) || words::is_permission(name) {
+    if value.trim().is_empty() || !matches!(heading.column, Column::Status | Column::Other) {
         return false;
     }
-    let is_about_mail = has_word(name, MAIL_WORDS) && !has_word(name, "call calls phone");
     [OTHER_ROW, REFUSED_IN, UNCLEAR_IN].iter().any(|added| name.starts_with(added))
-        || requests::is_request(value, is_about_mail)
-        || !is_about_mail && !has_word(name, UNRELATED_WORDS) && looks_like_flag(name, value)
+        || requests::is_request(value, heading.is_about_mail)
+        || heading.may_be_flag && looks_like_flag(name, value)
+}
+
+pub(super) fn is_about_mail(name: &str) -> bool {
+    has_word(name, MAIL_WORDS) && !has_word(name, "call calls phone")
+}
+
+pub(super) fn may_be_flag(name: &str) -> bool {
+    !is_about_mail(name) && !has_word(name, UNRELATED_WORDS) && is_suspect_heading(name)
 }
 
 fn looks_like_flag(name: &str, value: &str) -> bool {
@@ -115,6 +127,7 @@ fn looks_like_flag(name: &str, value: &str) -> bool {
     } else {
         has(name, PERMITTING, PERMITTING_WORDS)
             && !has_word(name, NUMBER_WORDS)
+            && !has(name, FACTS, FACT_WORDS)
             && (words::yes_or_no(value).is_some() || !is_detail() && words::refuses(value))
     }
 }

@@ -5,6 +5,7 @@
 
 mod dates;
 pub(crate) mod flags;
+mod headings;
 pub(crate) mod requests;
 pub mod words;
 

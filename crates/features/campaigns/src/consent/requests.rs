@@ -1,5 +1,8 @@
 //! Recognises a request not to be called in free text, such as a note. A match holds a lead, and a planner decides.
 
+use std::collections::HashSet;
+use std::sync::LazyLock;
+
 use tandem_sheets::cells::is_among;
 
 /// Words that say so wherever they stand, and those that do only as a whole cell.
@@ -20,6 +23,15 @@ const NEGATIONS: &str = "no not never dont doesnt stop quit cease refuses refuse
 const LINKS: &str = "to be ever more further any all longer want wants wish wishes like receive us sales phone cold future";
 const CONTACTS: &str = "call calls calling contact contacting disturb marketing consent permission";
 
+/// With one of these, a "no" reports what has happened: "no contact yet".
+const REPORTS: &str = "yet missed";
+
+/// Every request has one of these words, and most cells have none.
+static KNOWN: LazyLock<HashSet<&str>> = LazyLock::new(|| {
+    let lists = [MARKS, OPT_OUTS, NEGATIONS, PHRASES, "consent permission"];
+    lists.into_iter().chain(OPT_OUT_PHRASES).flat_map(|list| list.split([' ', '|'])).collect()
+});
+
 /// Whether a text asks for no calls. `is_about_mail`: an opt-out in its column is one from mail.
 pub(crate) fn is_request(text: &str, is_about_mail: bool) -> bool {
     let is_address = !text.contains(' ') && (text.contains('@') || text.contains("://"));
@@ -39,11 +51,18 @@ pub(crate) fn is_request(text: &str, is_about_mail: bool) -> bool {
 fn asks(clause: &str, is_about_mail: bool) -> bool {
     let words = clause.split(|sign: char| !sign.is_ascii_alphanumeric());
     let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
+    if !words.iter().any(|word| KNOWN.contains(word)) {
+        return false;
+    }
+    let is_report = words.iter().any(|word| is_among(word, REPORTS));
     let is_marked = words.iter().enumerate().any(|(at, word)| {
         let before = words[..at].last().copied().unwrap_or_default();
         let is_mark = is_among(word, MARKS) || !is_about_mail && is_among(word, OPT_OUTS);
         is_mark && before != "not"
-            || is_among(word, NEGATIONS) && before != "did" && names_contact(word, &words[at + 1..])
+            || is_among(word, NEGATIONS)
+                && before != "did"
+                && !(is_report && *word == "no")
+                && names_contact(word, &words[at + 1..])
     });
     if is_marked || words.len() < 2 {
         return is_marked;

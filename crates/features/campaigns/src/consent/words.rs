@@ -1,12 +1,12 @@
 //! What the words of a list say about calling a person. Only known words are a yes, so a refusal in unknown words is never one.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use tandem_sheets::cells::{is_among, is_placeholder};
 use tandem_store::words::squeezed;
 
-use super::{dates, requests};
+use super::{dates, headings, requests};
 
 /// What a lead's values say, from the most permissive to the least.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -205,10 +205,6 @@ pub(crate) fn is_flag(name: &str) -> bool {
 }
 
 /// Whether a heading asks for permission in so many words.
-pub(super) fn is_permission(name: &str) -> bool {
-    asks_permission(&heading(name))
-}
-
 fn asks_permission(heading: &str) -> bool {
     static PARTS: LazyLock<Vec<&str>> = LazyLock::new(|| {
         [GRANTS, MODALS, CALLS, NEUTRAL].into_iter().flat_map(str::split_whitespace).collect()
@@ -252,32 +248,50 @@ fn read_prohibition(value: &str, yes: Reading) -> Option<Reading> {
     Some(if is_dated || reading >= Reading::Objects { Reading::Objects } else { Reading::Unclear })
 }
 
-pub(super) fn read_field(name: &str, value: &str) -> Option<Reading> {
-    // Imports and exports ask this for every cell, and most columns are about something else.
-    static RELEVANT: LazyLock<HashSet<&str>> = LazyLock::new(|| {
-        [STATUS, DO_NOT_CALL, OPTED_OUT, MAY_CALL, CONSENT]
-            .into_iter()
-            .flat_map(str::split_whitespace)
-            .collect()
-    });
+/// The kinds of column whose words are known.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Column {
+    Status,
+    MayCall,
+    DoNotCall,
+    OptedOut,
+    Consent,
+    Permission,
+    Other,
+}
+
+pub(super) fn column(name: &str) -> Column {
     let name = heading(name);
-    if !RELEVANT.contains(name.as_str()) {
-        if asks_permission(&name) { read_permission(value, Reading::Unclear) } else { None }
-    } else if is_among(&name, STATUS) {
-        let has = |words| {
-            value.split([',', ';', '|', '(', '，']).any(|part| is_among(&squeezed(part), words))
-        };
-        has(DO_NOT_CALL)
-            .then_some(Reading::DoNotCall)
-            .or(has(OPTED_OUT).then_some(Reading::Objects))
-    } else if is_among(&name, MAY_CALL) {
-        read_permission(value, Reading::Objects)
-    } else if is_among(&name, DO_NOT_CALL) {
-        read_prohibition(value, Reading::DoNotCall)
-    } else if is_among(&name, OPTED_OUT) {
-        read_prohibition(value, Reading::Objects)
-    } else {
-        (is_among(&name, CONSENT) && !value.trim().is_empty()).then(|| read(value))
+    let kinds = [
+        (STATUS, Column::Status),
+        (MAY_CALL, Column::MayCall),
+        (DO_NOT_CALL, Column::DoNotCall),
+        (OPTED_OUT, Column::OptedOut),
+        (CONSENT, Column::Consent),
+    ];
+    match kinds.into_iter().find(|(names, _)| is_among(&name, names)) {
+        Some((_, column)) => column,
+        None if asks_permission(&name) => Column::Permission,
+        None => Column::Other,
+    }
+}
+
+pub(super) fn read_field(column: Column, value: &str) -> Option<Reading> {
+    match column {
+        Column::Status => {
+            let has = |words| {
+                value.split([',', ';', '|', '(', '，']).any(|part| is_among(&squeezed(part), words))
+            };
+            has(DO_NOT_CALL)
+                .then_some(Reading::DoNotCall)
+                .or(has(OPTED_OUT).then_some(Reading::Objects))
+        }
+        Column::MayCall => read_permission(value, Reading::Objects),
+        Column::DoNotCall => read_prohibition(value, Reading::DoNotCall),
+        Column::OptedOut => read_prohibition(value, Reading::Objects),
+        Column::Consent => (!value.trim().is_empty()).then(|| read(value)),
+        Column::Permission => read_permission(value, Reading::Unclear),
+        Column::Other => None,
     }
 }
 
@@ -289,9 +303,10 @@ pub fn of_lead<'a>(
 ) -> (Reading, &'a str) {
     let consent = consent.unwrap_or_default();
     let others = fields.iter().filter_map(|(name, value)| {
-        let reading = read_field(name, value)?;
+        let column = headings::of(name).column;
+        let reading = read_field(column, value)?;
         // An unclear value of another column is asked about as a flag, whose answer gives no consent.
-        (reading != Reading::Unclear || is_among(&heading(name), CONSENT))
+        (reading != Reading::Unclear || column == Column::Consent)
             .then_some((reading, value.as_str()))
     });
     others.fold(

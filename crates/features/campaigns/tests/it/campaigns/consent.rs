@@ -224,6 +224,10 @@ fn the_preview_asks_about_columns_that_look_like_flags() {
         ("Status", "未退订", None),
         ("Email status", "unsubscribed", None),
         ("City", "Dunstable", None),
+        ("Phone verified", "true", None),
+        ("Primary contact", "no", None),
+        ("是否已联系", "否", None),
+        ("Notes", "No contact yet", None),
         ("Best time to call", "mornings", None),
         ("Marketing channel", "Radio", None),
     ] {
