@@ -85,14 +85,19 @@ impl OutsideNumber {
             return None;
         }
         let numbering = directory.numbering.as_deref().cloned().unwrap_or_default();
-        let plan = directory.dial_plan(numbering);
+        let (country, plan) = (numbering.country.clone(), directory.dial_plan(numbering));
         let sent = center.trunks_to(&number).into_iter().map(|(_, sent)| sent.to_string());
         let mut readings: Vec<String> = sent
             .chain([number.clone()])
             // Some phones send the key that ends the number.
             .flat_map(|written| plan.meanings(written.trim_end_matches('#')))
-            // Without `[numbering]`, digits stay as they were dialled.
-            .map(|normal| format!("+{}", normal.trim_start_matches(['+', '0'])))
+            // Digits that `[numbering]` does not explain stay as they were dialled, and may lack the country's code.
+            .flat_map(|normal| {
+                let digits = normal.trim_start_matches(['+', '0']);
+                let is_national = !normal.starts_with('+') && digits.len() >= DIGITS_MIN;
+                let national = is_national.then(|| format!("+{country}{digits}"));
+                national.into_iter().chain([format!("+{digits}")])
+            })
             .filter(|reading| reading.len() > DIGITS_MIN)
             .collect();
         readings.sort();

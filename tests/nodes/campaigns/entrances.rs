@@ -215,6 +215,7 @@ fn neither_a_flow_nor_a_number_nor_a_forwarding_leads_to_a_listed_number() {
     let entries = format!(
         "[[number]]\nnumber = 'menu'\nflow = 'onward'\n\
          [[number]]\nnumber = 'night'\noutside = '{listed}'\n\
+         [[number]]\nnumber = 'bare'\noutside = '3055510001'\n\
          [[number]]\nnumber = 'free'\noutside = '{free}'\n\
          [[agent]]\nid = 'dan'\nextension = '204'\nforward_signed_out = '{listed}'\n\
          [[agent]]\nid = 'admin'\npassword = 'admin'\nrole = 'administrator'\n\
@@ -234,7 +235,7 @@ fn neither_a_flow_nor_a_number_nor_a_forwarding_leads_to_a_listed_number() {
         line.calls("alice", number, &offer);
         line
     };
-    for number in ["menu", "night", "204"] {
+    for number in ["menu", "night", "bare", "204"] {
         let mut caller = calls(number);
         caller.repeats_until(&[480, 486, 603], A_MINUTE);
         caller.acks_refusal();
