@@ -6,6 +6,7 @@
 mod links;
 
 use rusqlite::Connection;
+use tandem_customers::holds::require_still_covered;
 pub use tandem_customers::shared::owners;
 pub(crate) use tandem_customers::shared::{contacts, name_of};
 use tandem_settings::config::channels::ChannelKind;
@@ -13,6 +14,7 @@ use tandem_settings::config::channels::ChannelKind;
 pub(crate) use self::links::{CONFIRMED_LINKS, confirmed};
 use super::command::Received;
 use super::conversation::{ContactDetail, Conversation, Message, MessageSource, Writer};
+use super::retention::is_covered;
 use super::update::{self, ConversationUpdate, Lifecycle, Step, cut};
 use super::{errors, fax, is_mail_address};
 
@@ -64,6 +66,7 @@ impl Conversation {
 impl ConversationUpdate<'_> {
     /// An agent says who the customer is. Answers to a forwarded mail go to that customer from now on.
     pub(crate) fn identify(&mut self, details: Writer) -> Step {
+        let was_held = is_covered(self.tx.db, &self.it)?;
         let before = std::mem::take(&mut self.it.who);
         self.tx.reindex(self.it.number)?;
         if self.tx.version()? < 5 {
@@ -74,6 +77,7 @@ impl ConversationUpdate<'_> {
             details.customer.is_some() || details.phone.is_some() || details.email.is_some();
         self.lifecycle.is_unclaimed &= !self.lifecycle.is_identified;
         self.knows_for_sure(details)?;
+        require_still_covered(was_held, is_covered(self.tx.db, &self.it)?)?;
         self.lifecycle.is_identified = true;
         self.lifecycle.borrowed.clear();
         let who = &self.it.who;

@@ -8,7 +8,7 @@ use tandem_store::all;
 use tandem_store::bus::Event;
 use tandem_store::interaction::Source;
 
-use crate::conversation::CALLER;
+use crate::conversation::{CALLER, Conversation};
 use crate::update::{self, ConversationUpdate, Step, count};
 
 /// Whether a legal hold covers a conversation, or the one that it was merged into.
@@ -22,14 +22,19 @@ pub fn is_on_hold(db: &Connection, number: i64) -> rusqlite::Result<bool> {
     let (mut next, mut seen) = (Some(number), Vec::new());
     while let Some(number) = next.filter(|number| !seen.contains(number)) {
         let Some((it, _)) = update::read(db, number)? else { break };
-        let contacts = it.who.phone.iter().chain(&it.who.email).chain([&it.address]);
-        if holds::cover(db, it.who.customer.as_deref(), contacts)? {
+        if is_covered(db, &it)? {
             return Ok(true);
         }
         seen.push(number);
         next = it.merged_into;
     }
     Ok(false)
+}
+
+/// Whether a hold covers a conversation through its own customer or addresses.
+pub(crate) fn is_covered(db: &Connection, it: &Conversation) -> rusqlite::Result<bool> {
+    let contacts = it.who.phone.iter().chain(&it.who.email).chain([&it.address]);
+    Ok(holds::exist(db)? && holds::cover(db, it.who.customer.as_deref(), contacts)?)
 }
 
 /// Whether a call came from a web chat that is on hold.

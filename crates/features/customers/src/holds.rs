@@ -22,7 +22,7 @@ const OWNERS_MAX: usize = 1_000;
 
 tandem_protocol::errors! {
     /// Release the hold first.
-    pub customer_on_hold(): Conflict, "the customer is on legal hold, so their data cannot be deleted", "该客户处于法律保全状态，不能删除其数据";
+    pub customer_on_hold(): Conflict, "the customer is on legal hold, so their data cannot be deleted or given to somebody else", "该客户处于法律保全状态，其数据不能删除或改归他人";
     customer_being_erased(): Conflict, "the customer is being erased", "正在清除该客户的数据";
 }
 
@@ -70,6 +70,11 @@ pub(crate) fn read(db: &Connection, id: &str) -> rusqlite::Result<Option<Held>> 
         Ok(Held { by, since: since.cast_unsigned(), reason })
     })?;
     Ok(found.pop())
+}
+
+/// Refuses a change of whose an item is, if that would take it out of a hold.
+pub fn require_still_covered(was_covered: bool, is_covered: bool) -> Result<(), Failure> {
+    if was_covered && !is_covered { Err(customer_on_hold().into()) } else { Ok(()) }
 }
 
 /// Refuses to remove a customer who is on hold.

@@ -144,6 +144,8 @@ impl OrderUpdate<'_> {
             self.classify(order, &new.kind)?;
         }
         self.fill(order, new, true)?;
+        let is_held = |order: &WorkOrder| crate::holds::cover(self.tx.db, order);
+        tandem_customers::holds::require_still_covered(is_held(&before)?, is_held(order)?)?;
         if self.tx.version()? >= 5 && !order.remember_reporter(before.reporter.clone()) {
             return Err(errors::reporter_changed_too_often(order::FORMER_REPORTERS_MAX).into());
         }

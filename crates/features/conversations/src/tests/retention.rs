@@ -52,6 +52,11 @@ fn a_legal_hold_keeps_later_conversations_from_expiry_deletion_and_erasures_of_o
     });
     let deleted = shop.tries("admin", json!({ "delete": { "number": later } }));
     assert_eq!(deleted.err(), Some(customer_on_hold()));
+    let bo = "INSERT INTO customer (number, id, version, name, fields, changed_ms, changed_by)
+              VALUES (2, '00000000000000b2', 1, 'Bo', '{}', 0, '')";
+    shop.from.execute_batch(bo).unwrap();
+    let identify = json!({ "verb": "identify", "who": { "customer": "00000000000000b2" } });
+    assert_eq!(shop.acts("sue", later, identify).err(), Some(customer_on_hold()));
 
     let copied = "INSERT INTO conversation_recipient VALUES (?1, 'bo@example.com')";
     shop.from.execute(copied, [later]).unwrap();

@@ -84,7 +84,9 @@ impl Rules for CallLinks {
         }
         let before = customer_links::read(tx.db, &call)?.and_then(|link| link.customer);
         let (customer, agent) = (customer.map(|id| id.to_string()), tx.person().map(str::to_owned));
+        let was_held = crate::holds::cover_call(tx.db, &call)?;
         customer_links::write(tx, &call, &Link { customer, source: LinkSource::Agent, agent })?;
+        crate::holds::require_still_covered(was_held, crate::holds::cover_call(tx.db, &call)?)?;
         tx.emit(Event::CallLinked { call: &call })?;
         Ok(before)
     }

@@ -39,6 +39,21 @@ fn version_5_stores_no_link_and_the_upgrade_infers_them() {
 }
 
 #[test]
+fn a_call_cannot_be_moved_out_of_a_legal_hold() {
+    let mut node = Node::with_alice();
+    node.appends(&Record::Agreed { version: 6 });
+    node.adds(2, "Bob", "+4930777777");
+    node.is_called(1, ALICE);
+    let hold = "INSERT INTO customer_hold VALUES (?1, 'Case 17', 0, NULL)";
+    node.db.execute(hold, [CustomerId(1).to_string()]).unwrap();
+    let to_bob = Choice { call: CallId(1).to_string(), customer: Some(CustomerId(2)) };
+    assert_eq!(node.sends::<CallLinks>(&to_bob), Err(crate::holds::customer_on_hold()));
+    assert_eq!(node.links(), ["number 1"]);
+    node.db.execute_batch("DELETE FROM customer_hold").unwrap();
+    node.sends::<CallLinks>(&to_bob).unwrap();
+}
+
+#[test]
 fn an_import_that_gives_a_number_to_somebody_else_leaves_its_calls_with_the_owner() {
     let mut node = Node::with_alice();
     node.appends(&Record::Agreed { version: 6 });

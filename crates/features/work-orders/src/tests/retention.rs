@@ -53,6 +53,9 @@ fn a_legal_hold_keeps_a_customers_order_from_expiry_and_deletion() {
     line.from.execute_batch(rows).unwrap();
     let held = line.opens(json!({}));
     let other = line.opens(json!({ "reporter": { "phone": "+8613900139999" } }));
+    let edited = json!({ "edited": { "text": "Again", "reporter": { "name": "nobody" } } });
+    let refusal = line.tries("sue", "edit", held, edited).err();
+    assert_eq!(refusal, Some(tandem_customers::holds::customer_on_hold().code));
     for order in [held, other] {
         line.plays(order, "ana answer");
     }
