@@ -26,7 +26,10 @@ impl Solution {
                 .spawn()
                 .unwrap(),
         );
-        (running, Person::at("127.0.0.1:8080".parse().unwrap(), "sue"))
+        let sue = Person::at("127.0.0.1:8080".parse().unwrap(), "sue");
+        // A new node begins with the oldest format version, in which a bot has no tasks.
+        sue.sees("status", "/agreed", tandem_center::version::NEWEST);
+        (running, sue)
     }
 }
 
