@@ -166,6 +166,7 @@ fn the_last_person_who_leaves_a_unit_gets_a_warning() {
 fn the_history_of_an_order_names_somebody_who_has_left() {
     let (_node, _api, [root, ana]) =
         start("127.0.56.33", "[[order_type]]\nid = 'repair'", ["root", "ana"]);
+    ana.sees("orders/setup", "/types/0/id", "repair");
     let opened = ana.posts("orders", &json!({ "type": "repair", "text": "It leaks" }));
     let renamed = [set("agent/ana", json!({ "name": "Ana Ruiz" }))];
     assert_eq!(outcome(sends(&root, "changes", &renamed)), "done");
