@@ -1,14 +1,15 @@
 //! Decides which utterances of a turn are its answer.
 //!
 //! A caller says something and then waits, but a radio goes on. So an utterance that may be either is held back for a moment, and
-//! joined with what follows. Talk that goes on for too long is background. Clear answers are never delayed.
+//! joined with what follows. Talk that goes on for too long is background. Clear answers are not delayed, unless they may be the
+//! first digits of a payment card: those are masked if more digits follow.
 
 use std::time::{Duration, Instant};
 
 use tandem_center::flow::Expect;
 use tandem_speech_api::Heard;
 use tandem_speech_text::heard::agreement::{is_agreement, is_hum, objects};
-use tandem_speech_text::heard::digits;
+use tandem_speech_text::heard::digits::{self, Masker};
 
 use super::background::Background;
 
@@ -21,9 +22,9 @@ const REACTION_MS: u64 = 700;
 /// Talk without any of a menu's phrases, or faint talk over a prompt, is background if it goes on after this time.
 const SHORT_TALK_MS: u64 = 6_000;
 
-/// How long an utterance that is held back waits for more. A faint one waits for longer than an announcer pauses.
+/// How long an utterance that is held back waits for more. The long time outlasts the pause of an announcer, or of somebody who reads a card.
 const HOLD: Duration = Duration::from_millis(900);
-const FAINT_HOLD: Duration = Duration::from_millis(1_600);
+const LONG_HOLD: Duration = Duration::from_millis(1_600);
 
 /// No answer is longer.
 const HELD_MS_MAX: u64 = 60_000;
@@ -54,14 +55,21 @@ pub(crate) struct Attention {
     /// When the talk that is under way began.
     pub(crate) moment: Moment,
     pub(crate) held: Option<Heard>,
+    /// Masks the card number that the held talk ends in.
+    card: Option<Masker>,
 }
 
 impl Attention {
     pub(crate) fn new(expect: Expect) -> Self {
-        Self { expect, moment: Moment::Before, held: None }
+        Self { expect, moment: Moment::Before, held: None, card: None }
     }
 
-    pub(crate) fn judge(&mut self, heard: Heard, line: &mut Background, now: Instant) -> Verdict {
+    pub(crate) fn judge(
+        &mut self,
+        mut heard: Heard,
+        line: &mut Background,
+        now: Instant,
+    ) -> Verdict {
         let agrees = is_agreement(heard.phrase.as_deref().unwrap_or(&heard.text));
         if line.covers(heard.level) {
             return Verdict::Noise;
@@ -73,6 +81,7 @@ impl Attention {
         if self.is_backchannel(&heard, agrees) {
             return Verdict::Backchannel;
         }
+        self.mask_card(&mut heard);
         let heard = match self.held.take().filter(|before| !is_hum(&before.text)) {
             Some(before) => Heard {
                 from_ms: before.from_ms,
@@ -87,7 +96,7 @@ impl Attention {
             },
             None => heard,
         };
-        if self.is_clear(&heard, line) {
+        if self.is_clear(&heard, line) && !self.is_inside_card(&heard) {
             return Verdict::Answer(heard);
         }
         self.held = Some(heard);
@@ -110,7 +119,8 @@ impl Attention {
 
     /// How long to wait for more, if an utterance is held back.
     pub(crate) fn hold(&self, line: &Background) -> Option<Duration> {
-        self.held.as_ref().map(|talk| if line.is_faint(talk.level) { FAINT_HOLD } else { HOLD })
+        let is_long = |talk: &Heard| line.is_faint(talk.level) || self.is_inside_card(talk);
+        self.held.as_ref().map(|talk| if is_long(talk) { LONG_HOLD } else { HOLD })
     }
 
     /// Whether talk that nothing has followed is the answer. During a prompt, the echo gate may have muted the rest of a radio's
@@ -122,6 +132,29 @@ impl Attention {
                 Moment::During => self.expect != Expect::Choice && talk.from_ms > REACTION_MS,
                 Moment::After => true,
             }
+    }
+
+    /// Masks both the held talk and the `next` utterance, if a card number goes on from one to the other.
+    fn mask_card(&mut self, next: &mut Heard) {
+        let card = self.card.take();
+        let Some(before) = self.held.as_mut().filter(|_| digits::begins_with_digits(&next.text))
+        else {
+            return;
+        };
+        self.card = card.or_else(|| {
+            digits::ends_inside_card(&before.text).then(|| {
+                let mut masker = Masker::default();
+                before.text = masker.mask(&before.text);
+                masker
+            })
+        });
+        if let Some(masker) = &mut self.card {
+            (next.text, next.digits) = (masker.mask(&next.text), None);
+        }
+    }
+
+    fn is_inside_card(&self, talk: &Heard) -> bool {
+        self.card.is_some() || digits::ends_inside_card(&talk.text)
     }
 
     fn is_backchannel(&self, heard: &Heard, agrees: bool) -> bool {
@@ -188,6 +221,39 @@ mod tests {
         let mut turn = Turn::new(Expect::Choice, Moment::After);
         assert_eq!(turn.hears("I'd like", None, 600), "Held");
         assert_eq!(turn.hears("the news", Some("news"), 600), "I'd like the news [news]");
+    }
+
+    #[test]
+    fn a_card_that_is_read_with_pauses_is_masked_from_its_first_digit() {
+        for (parts, stored) in [
+            ("It is 4111|2222|3333|4444.", "It is **** **** **** ****."),
+            ("3782|822463|10005", "**** ****** *****"),
+            ("4111 2222|33|33|4444", "**** **** ** ** ****"),
+            ("卡号六二二二|零二零零|一二三四|五六七八", "卡号**** **** **** ****"),
+        ] {
+            for expect in [Expect::Sentence, Expect::Digits] {
+                let mut turn = Turn::new(expect, Moment::After);
+                // The speech process has masked what it could.
+                let mut process = Masker::of_answers();
+                for part in parts.split('|') {
+                    assert_eq!(turn.hears(&process.mask(part), None, 1_500), "Held", "{part}");
+                    assert_eq!(turn.attention.hold(&turn.line), Some(LONG_HOLD));
+                }
+                assert_eq!(turn.attention.held.unwrap().text, stored);
+            }
+        }
+    }
+
+    #[test]
+    fn other_numbers_stay_readable() {
+        for text in ["13812345678", "card 4701236851", "My order is 4729", "3500 yuan", "1234"] {
+            let mut turn = Turn::new(Expect::Sentence, Moment::After);
+            assert_eq!(turn.hears(text, None, 1_500), format!("{text} []"));
+        }
+        let mut turn = Turn::new(Expect::Sentence, Moment::After);
+        assert_eq!(turn.hears("4729", None, 1_000), "Held");
+        assert_eq!(turn.attention.held.as_ref().unwrap().text, "4729");
+        assert_eq!(turn.hears("is my room", None, 600), "4729 is my room []");
     }
 
     #[test]

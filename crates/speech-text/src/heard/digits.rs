@@ -176,8 +176,6 @@ impl Masker {
     /// the beginning of a card is masked at once, and one that began in an earlier line is masked to its end.
     pub fn mask(&mut self, text: &str) -> String {
         let words = words(text, Language::English);
-        let are_carriers =
-            |words: &[Word]| words.iter().all(|word| word.is_carrier() || word.is_in(JOINERS));
         let (carried, was_masked) =
             (std::mem::take(&mut self.carried), std::mem::take(&mut self.was_masked));
         let (mut masked, mut copied) = (String::new(), 0);
@@ -226,6 +224,28 @@ impl Masker {
         }
         masked + &text[copied..]
     }
+}
+
+fn are_carriers(words: &[Word]) -> bool {
+    words.iter().all(|word| word.is_carrier() || word.is_in(JOINERS))
+}
+
+/// Whether the text ends where people pause in reading out a card: after its first groups of four digits.
+pub fn ends_inside_card(text: &str) -> bool {
+    let words = words(text, Language::English);
+    runs(&words).last().is_some_and(|run| {
+        let digits: String = run.iter().map(|group| group.digits.as_str()).collect();
+        let lead = text[..words[run[0].words.start].span.start].to_lowercase();
+        matches!(digits.len(), 4 | 8 | 12)
+            && are_carriers(&words[run[run.len() - 1].words.end..])
+            && may_begin_card(&digits, &lead, true)
+    })
+}
+
+/// Whether the text begins with digits, masked or not.
+pub fn begins_with_digits(text: &str) -> bool {
+    let words = words(&text.replace('*', "0"), Language::English);
+    runs(&words).first().is_some_and(|run| are_carriers(&words[..run[0].words.start]))
 }
 
 /// Whether these digits may be the first of a card. `lead` is what the line says before them, and `is_last` that nothing follows.
