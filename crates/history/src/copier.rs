@@ -275,7 +275,7 @@ impl Work {
         if copied >= 0 {
             self.repeat_erasures(client, copied, applied).await?;
         }
-        step(database::whole(client, self.node, applied)).await?;
+        step(database::whole(client, self.node, copied, applied)).await?;
         let parts = self.parts();
         let retention = *self.retention.lock().unwrap_or_else(PoisonError::into_inner);
         step(self.expiry.step((client, &self.records), &parts, retention, applied)).await

@@ -286,10 +286,18 @@ pub(crate) async fn turn(client: &Client, node: i64, applied: i64) -> Result<Sta
     })
 }
 
-/// Everything up to this place in the log is here.
-pub(crate) async fn whole(client: &Client, node: i64, applied: i64) -> Result<(), Error> {
-    let text = "UPDATE tandem.copy SET log_index = $2, whole_at = now() WHERE node = $1";
-    client.execute_typed(text, &[(&node, Type::INT8), (&applied, Type::INT8)]).await?;
+/// Notes that everything up to `applied` is here, after a round that began at `copied`. If the database was restored during
+/// the round, it keeps its older index, so that the next round repeats the erasures since then.
+pub(crate) async fn whole(
+    client: &Client,
+    node: i64,
+    copied: i64,
+    applied: i64,
+) -> Result<(), Error> {
+    let text = "UPDATE tandem.copy SET log_index = $3, whole_at = now() WHERE node = $1 AND log_index = $2";
+    client
+        .execute_typed(text, &[(&node, Type::INT8), (&copied, Type::INT8), (&applied, Type::INT8)])
+        .await?;
     Ok(())
 }
 

@@ -16,7 +16,11 @@ const ALWAYS: &str = "from=0&to=4000000000000";
 const BACK_UP: &str = "
     CREATE SCHEMA backup; DO $$ DECLARE name text; BEGIN FOR name IN SELECT tablename FROM pg_tables WHERE schemaname = 'tandem' LOOP
       EXECUTE format('CREATE TABLE backup.%I AS TABLE tandem.%1$I', name); END LOOP; END $$";
+/// It waits until a round of the copier is under way, which must not pass over the restore.
 const RESTORE: &str = "
+    LOCK TABLE tandem.message;
+    DO $$ BEGIN WHILE NOT EXISTS (SELECT 1 FROM pg_locks WHERE NOT granted AND relation = 'tandem.message'::regclass) LOOP
+      PERFORM pg_sleep(0.02); END LOOP; END $$;
     DO $$ DECLARE name text; BEGIN FOR name IN SELECT tablename FROM pg_tables WHERE schemaname = 'tandem' LOOP
       EXECUTE format('DELETE FROM tandem.%I; INSERT INTO tandem.%1$I TABLE backup.%1$I', name); END LOOP; END $$";
 
