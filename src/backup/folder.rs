@@ -26,7 +26,7 @@ use tandem_files::{FileKeys, KeyId};
 
 use super::lock::Lock;
 use super::storage::Storage;
-use super::{Backup, Blob, FORMAT, Filed, PIECE_BYTES, said};
+use super::{Backup, Blob, FORMAT, Filed, PIECE_BYTES};
 
 const MARK: &str = "tandem-backups";
 
@@ -336,8 +336,7 @@ fn piece_name(hash: &str) -> String {
 }
 
 fn backup_name(backup: &Backup) -> String {
-    let (at, node) = (said(backup.made_ms).replace(':', "-"), backup.node);
-    format!("backups/{at}-{:03}-node{node}", backup.made_ms % 1_000)
+    format!("backups/{}", backup.id())
 }
 
 /// Makes a folder of backups in an empty place. Returns the text of its mark.

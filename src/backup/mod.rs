@@ -104,9 +104,21 @@ pub struct Backup {
     pub occasion: Occasion,
 }
 
-/// A time for people.
+impl Backup {
+    /// Its name in the folder, by which it can be restored.
+    #[must_use]
+    pub fn id(&self) -> String {
+        format!("{}-node{}", formatted(self.made_ms, "%FT%H-%M-%SZ-%3f"), self.node)
+    }
+}
+
+/// A time for people. It has milliseconds, so that `restore --at` gets the same moment back.
 #[must_use]
 pub fn said(at_ms: u64) -> String {
+    formatted(at_ms, "%FT%T%.3fZ")
+}
+
+fn formatted(at_ms: u64, format: &str) -> String {
     let at = i64::try_from(at_ms).ok().and_then(|at| jiff::Timestamp::from_millisecond(at).ok());
-    at.map_or_else(|| "an unknown time".to_owned(), |at| at.strftime("%FT%TZ").to_string())
+    at.map_or_else(|| "an unknown time".to_owned(), |at| at.strftime(format).to_string())
 }

@@ -73,10 +73,11 @@ impl<'a> Way<'a> {
             return Ok(Self::of(base, backups));
         };
         let before = usable.filter(|backup| backup.records.at <= at);
-        let Some(base) = before.max_by_key(|backup| backup.records) else {
+        // A later backup of a node that was behind may not reach as far as an earlier one of another node.
+        let ways = before.map(|base| Self::of(base, backups));
+        let Some(way) = ways.max_by_key(|way| (way.end().at.min(at), way.base.records)) else {
             bail!("{none} is as old as {}", said(at));
         };
-        let way = Self::of(base, backups);
         if way.end().at < at {
             bail!(
                 "{} cannot be reached: the log behind the backup before it ends at {}",

@@ -26,7 +26,7 @@ use crate::backup::restore::{Request, Restored, restore};
 use crate::backup::scheduled::job::Job;
 use crate::backup::storage::Storage;
 use crate::backup::take::{CONFIGURATION, Source};
-use crate::backup::{files, said};
+use crate::backup::{Backup, files, said};
 
 /// What to do about missing recordings and files.
 const ALL_NODES: &str = "Back up every node into this folder.";
@@ -254,7 +254,8 @@ fn list(folder: &Folder) -> anyhow::Result<()> {
         let (from, to) = (said(backup.records.at), said(Way::of(backup, &backups).end().at));
         let reach = if from == to { from } else { format!("any moment from {from} to {to}") };
         let lacks = if missing.is_empty() { String::new() } else { format!("{missing} missing  ") };
-        say(&format!("{}  node {}  {lacks}{reach}", said(backup.made_ms), backup.node));
+        let (made, node, id) = (said(backup.made_ms), backup.node, backup.id());
+        say(&format!("{made}  node {node}  id {id}  {lacks}{reach}"));
     }
     Ok(())
 }
@@ -283,6 +284,9 @@ pub(super) struct RestoreArguments {
     /// The moment to go back to, as 2026-12-24T08:30:00+01:00, instead of the newest backup.
     #[arg(long, value_name = "TIME")]
     at: Option<jiff::Timestamp>,
+    /// The backup to go back to, by the id that `backup list` shows.
+    #[arg(long = "backup", value_name = "ID", conflicts_with = "at")]
+    id: Option<String>,
     /// If the records of a backup are damaged, begin at the last good one and apply the later logs.
     #[arg(long)]
     skip_damaged: bool,
@@ -298,8 +302,8 @@ pub(super) struct RestoreArguments {
 impl RestoreArguments {
     /// Restores, and says what comes next.
     pub(super) fn run(self) -> anyhow::Result<()> {
-        let at = self.at.map(|at| u64::try_from(at.as_millisecond())).transpose()?;
         let folder = self.backups.read()?;
+        let at = self.moment(&folder.backups()?)?;
         let request = Request { node: self.node, at, skip_damaged: self.skip_damaged };
         let restored = restore(&folder, &self.data, request)?;
         self.describe(&restored);
@@ -308,6 +312,18 @@ impl RestoreArguments {
         say(&format!("    {}", mark_of(&self.data).display()));
         say("and start it again.");
         Ok(())
+    }
+
+    /// The moment that was asked for. A backup's id, and the time at which it was made, stand for the end of its log.
+    fn moment(&self, backups: &[Backup]) -> anyhow::Result<Option<u64>> {
+        if let Some(id) = &self.id {
+            let backup = backups.iter().find(|backup| backup.id() == *id);
+            let unknown = || format!("there is no backup {id}; `tandem backup list` shows the ids");
+            return Ok(Some(backup.with_context(unknown)?.last.at));
+        }
+        let at = self.at.map(|at| u64::try_from(at.as_millisecond())).transpose()?;
+        let made_then = backups.iter().find(|backup| Some(backup.made_ms) == at);
+        Ok(made_then.map(|backup| backup.last.at).or(at))
     }
 
     fn describe(&self, restored: &Restored) {
@@ -320,7 +336,7 @@ impl RestoreArguments {
             said(restored.point.at),
             self.node
         ));
-        if self.at.is_none() && restored.point.index < restored.newest.index {
+        if self.at.is_none() && self.id.is_none() && restored.point.index < restored.newest.index {
             say(&format!(
                 "Changes from then until {} are lost: the log in between is in no backup.",
                 said(restored.newest.at)

@@ -3,6 +3,7 @@
 
 mod by_default;
 mod damage;
+mod moments;
 mod scheduled;
 
 use std::collections::{BTreeMap, BTreeSet};
