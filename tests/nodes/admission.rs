@@ -63,6 +63,24 @@ fn only_trunks_and_authenticated_phones_get_in() {
 }
 
 #[test]
+fn a_refused_call_stays_refused_when_its_retransmission_finds_room() {
+    let entries = "[limits]\ncalls_max = 1\n[[number]]\nnumber = 'echo'\necho = true\n";
+    let node = Inside::start("127.0.138.14", entries, &[]);
+    let mut first = calls(node.phone(), "alice", "echo");
+    first.is_told(200);
+    first.acks("");
+    let mut refused = calls(node.phone(), "bob", "echo");
+    refused.is_told(503);
+    first.hangs_up();
+    wait_until("there is room", A_MINUTE, || node.node().admit().is_ok());
+
+    assert_eq!(refused.repeats_until(&[100, 200, 503], A_MINUTE).status(), 503);
+    let offer = refused.sdp("sendrecv");
+    refused.tries_again("echo", &offer);
+    refused.repeats_until(&[200], A_MINUTE);
+}
+
+#[test]
 fn a_caller_who_has_waited_too_long_hears_speech_before_the_end() {
     let node = start("127.0.138.12");
     let mut caller = calls(Line::new(CARRIER, node.sip()), "alice", "sales");

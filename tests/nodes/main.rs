@@ -52,6 +52,7 @@ mod flow_reload;
 mod follow_up;
 mod fraud;
 mod full_disk;
+mod hanging_disk;
 mod help_page;
 mod hold;
 mod hook;

@@ -84,6 +84,7 @@ pub(super) fn unavailable(error: ProposalError) -> SubmitError {
     match error {
         ProposalError::NoLeader => Unavailable::NoLeader.into(),
         ProposalError::Full | ProposalError::TooLarge { .. } => Unavailable::Busy.into(),
+        ProposalError::DiskHangs => Unavailable::DiskHangs.into(),
         ProposalError::NotYet => Unavailable::Upgrading.into(),
         ProposalError::Unknown => SubmitError::Unknown,
         ProposalError::Stopped => Unavailable::Stopping.into(),
@@ -136,7 +137,11 @@ impl Backend for NodeBackend {
         }
         let proposal = self.node.propose(&command);
         Box::pin(async move {
-            let answer = proposal.await.map_err(unavailable)?;
+            let answer = tokio::select! {
+                biased;
+                answer = proposal => answer.map_err(unavailable)?,
+                () = self.node.replica.next_disk_hang() => return Err(SubmitError::Unknown),
+            };
             let reply = answer.reply.inspect_err(|why| self.node.report_rejection(why))?;
             Ok(Applied { index: answer.index, reply })
         })
@@ -336,6 +341,10 @@ impl Backend for NodeBackend {
         }
         if self.node.draining.load(Ordering::Relaxed) || self.node.drains() {
             return Readiness::Draining;
+        }
+        // The other reasons would follow from it, and blame the network.
+        if self.node.replica.disk_hangs() {
+            return Readiness::NotReady(vec!["the disk does not answer".to_owned()]);
         }
         let mut reasons = Vec::new();
         if self.node.replica.status().role.leader.is_none() {

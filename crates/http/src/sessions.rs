@@ -58,12 +58,16 @@ async fn owner_of(api: &Api, session: SessionId) -> Result<Option<AgentId>, Unav
 
 /// Submits a command that may be repeated, for as long as an election lasts.
 pub(super) async fn submit_patiently(api: &Api, command: Command) -> Result<Applied, SubmitError> {
-    let begun = Instant::now();
+    let (begun, mut may_be_done) = (Instant::now(), false);
     loop {
-        match api.backend.submit(command.clone()).await {
+        let result = api.backend.submit(command.clone()).await;
+        may_be_done |= matches!(result, Err(SubmitError::Unknown));
+        match result {
             Err(error) if is_passing(&error) && begun.elapsed() < SIGN_IN_TIMEOUT => {
                 sleep(RETRY_EVERY).await;
             }
+            // A refusal would say that it did not run.
+            Err(SubmitError::Unavailable(_)) if may_be_done => return Err(SubmitError::Unknown),
             result => return result,
         }
     }

@@ -220,6 +220,8 @@ impl Node {
         let ended = self.router.calls_ended();
         if self.draining.load(Ordering::Relaxed) || crate::drain::refuses_calls(self) {
             Err(NoPlace::Draining)
+        } else if self.replica.disk_hangs() {
+            Err(NoPlace::DiskHangs)
         } else if self.is_cut_off() {
             Err(NoPlace::CutOff)
         } else if self.has_no_room() {

@@ -13,7 +13,7 @@ use crate::node::Node;
 
 impl Node {
     /// No other node could go on with a call.
-    pub(crate) fn is_alone(&self) -> bool {
+    pub fn is_alone(&self) -> bool {
         self.alone.load(Ordering::Relaxed)
     }
 

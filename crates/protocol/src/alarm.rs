@@ -286,7 +286,7 @@ impl Kind {
                 "disk-failing",
                 page,
                 false,
-                5_000,
+                0,
                 "Look at the disk in the kernel's log, and at what else writes to it. Move the \
                  leadership and the callers to another node before it is replaced.",
             ),

@@ -241,6 +241,12 @@ pub enum Unavailable {
     /// More waits than the node takes.
     #[error("too many commands are waiting")]
     Busy,
+    /// The node does not have all that the cluster has acknowledged.
+    #[error("this node is catching up with the cluster; try again, or use another node")]
+    CatchingUp,
+    /// The node waits for its disk.
+    #[error("the disk of this node does not answer; use another node")]
+    DiskHangs,
     /// Not every node reads such a command yet.
     #[error("the cluster is being upgraded: not every node supports this yet")]
     Upgrading,

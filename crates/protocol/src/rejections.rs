@@ -92,6 +92,8 @@ crate::errors! {
 
     no_leader(): Unavailable, "the cluster has no leader at the moment; try again", "集群暂时没有主节点，请重试";
     node_busy(): Unavailable, "too many commands are waiting; try again", "等待的命令过多，请重试";
+    node_catching_up(): Unavailable, "this node is catching up with the cluster; try again, or use another node", "该节点正在同步集群数据，请重试或使用其他节点";
+    disk_hangs(): Unavailable, "the disk of this node does not answer; use another node", "该节点的磁盘没有响应，请使用其他节点";
     cluster_upgrading(): Unavailable,
         "the cluster is being upgraded: not every node supports this yet", "集群正在升级，部分节点尚不支持此功能";
     node_stopping(): Unavailable, "the node is shutting down", "节点正在关闭";
@@ -125,6 +127,8 @@ impl From<Unavailable> for ErrorBody {
         let coded = match error {
             Unavailable::NoLeader => no_leader(),
             Unavailable::Busy => node_busy(),
+            Unavailable::CatchingUp => node_catching_up(),
+            Unavailable::DiskHangs => disk_hangs(),
             Unavailable::Upgrading => cluster_upgrading(),
             Unavailable::Stopping => node_stopping(),
             Unavailable::Witness => node_is_witness(),

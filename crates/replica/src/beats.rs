@@ -4,6 +4,8 @@
 //! log's disk or with the TCP links, so that neither a slow disk nor a long snapshot makes a node
 //! look dead. A beat that cannot be sent is lost, as the network would lose it. Other datagrams
 //! that come in are handed to the links, which do not wait.
+//!
+//! A node whose disk hangs sends no beats. So its lease ends, and the others take over its calls as from a node that is cut off.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -138,6 +140,9 @@ impl Beats {
 
     fn send(&self, clock_due: &mut Moment) {
         let due = self.present.with(|machine| machine.poll_beats(moment()));
+        if self.present.disk.hangs() {
+            return;
+        }
         let Some(now) = due.first().map(|due| due.beat.sent) else { return };
         let sends_clock = now >= *clock_due;
         if sends_clock {

@@ -9,6 +9,7 @@ use tandem_protocol::error::Unavailable;
 use tandem_protocol::metrics::Metrics;
 
 use super::addresses::MemberAddress;
+use super::disk_watch::DiskStep;
 use super::inputs::{Haste, InputSender, Queued};
 use super::machine::Machine;
 use super::presence::{Lease, Present};
@@ -74,7 +75,13 @@ pub(super) type Reading<M> = Box<dyn FnOnce(Result<&M, ReadError>) + Send>;
 /// What reaches the Raft thread.
 pub(super) enum Input<M: Machine> {
     /// Append this, and with `sets_clock` let the log's time be that from there on.
-    Propose { data: Vec<u8>, sets_clock: Option<Millis>, haste: Haste, waiter: Waiter<M::Reply> },
+    Propose {
+        data: Vec<u8>,
+        sets_clock: Option<Millis>,
+        haste: Haste,
+        queued: DiskStep,
+        waiter: Waiter<M::Reply>,
+    },
     /// Call this when the state is as recent as it was anywhere when this was sent.
     Read { then: Reading<M> },
     /// Change the members.
@@ -136,6 +143,9 @@ pub enum ProposalError {
     /// Not committed, and will not be: too many wait. Shed load.
     #[error("too many proposals wait for their commit")]
     Full,
+    /// Not committed, and will not be: this node's disk hangs, or did while the proposal waited.
+    #[error("the disk of this node does not answer")]
+    DiskHangs,
     /// Not committed, and will not be.
     #[error("the proposal has {bytes} bytes, which is too large")]
     TooLarge { bytes: usize },
@@ -157,6 +167,9 @@ pub enum ReadError {
     /// No leader confirmed in time that it still leads.
     #[error("no leader confirmed the read in time")]
     NoLeader,
+    /// The Raft thread waits for the disk.
+    #[error("the disk of this node does not answer")]
+    DiskHangs,
     /// This node's records must not be used until they are repaired.
     #[error("the records of this node are quarantined")]
     Quarantined,
@@ -169,6 +182,7 @@ impl From<ReadError> for Unavailable {
     fn from(error: ReadError) -> Self {
         match error {
             ReadError::NoLeader => Self::NoLeader,
+            ReadError::DiskHangs => Self::DiskHangs,
             ReadError::Quarantined => Self::Quarantined,
             ReadError::Stopped => Self::Stopping,
         }
@@ -286,11 +300,13 @@ impl<M: Machine> ReplicaHandle<M> {
         haste: Haste,
         then: impl FnOnce(Result<Answer<M::Reply>, ProposalError>) + Send + 'static,
     ) {
-        if self.shared.waiting.fetch_add(1, Ordering::Relaxed) >= PROPOSALS_WAITING_MAX {
+        let is_full = self.shared.waiting.fetch_add(1, Ordering::Relaxed) >= PROPOSALS_WAITING_MAX;
+        let (queued, hangs) = (self.shared.present.disk.step(), self.disk_hangs());
+        if hangs || is_full {
             self.shared.answered(1, Proposed::Refused);
-            return then(Err(ProposalError::Full));
+            return then(Err(if hangs { ProposalError::DiskHangs } else { ProposalError::Full }));
         }
-        let input = Input::Propose { data, sets_clock, haste, waiter: Box::new(then) };
+        let input = Input::Propose { data, sets_clock, haste, queued, waiter: Box::new(then) };
         if let Err(refused) = self.shared.inputs.try_send(input) {
             self.shared.answered(1, Proposed::Refused);
             let (input, why) = match refused {
@@ -315,12 +331,19 @@ impl<M: Machine> ReplicaHandle<M> {
         &self,
         look: impl FnOnce(&M) -> T + Send + 'static,
     ) -> Result<T, ReadError> {
+        if self.disk_hangs() {
+            return Err(ReadError::DiskHangs);
+        }
         let (sender, receiver) = oneshot::channel();
         let then = Box::new(move |machine: Result<&M, ReadError>| {
             drop(sender.send(machine.map(look)));
         });
         self.send(Input::Read { then }).map_err(|_| ReadError::Stopped)?;
-        receiver.await.unwrap_or(Err(ReadError::Stopped))
+        tokio::select! {
+            biased;
+            read = receiver => read.unwrap_or(Err(ReadError::Stopped)),
+            () = self.next_disk_hang() => Err(ReadError::DiskHangs),
+        }
     }
 
     /// Ends when the records of this node have everything up to `index`, which is about a tenth of a
@@ -365,6 +388,17 @@ impl<M: Machine> ReplicaHandle<M> {
     /// way.
     pub fn is_disk_low(&self) -> bool {
         self.shared.disk_low.load(Ordering::Relaxed)
+    }
+
+    /// Whether the Raft thread has waited for the disk for two seconds, and still does. Proposals and linear reads are refused
+    /// meanwhile, and in a cluster the node loses its lease.
+    pub fn disk_hangs(&self) -> bool {
+        self.shared.present.disk.hangs()
+    }
+
+    /// Ends when the disk hangs. Proposals that were made before get no answer until it is back.
+    pub async fn next_disk_hang(&self) {
+        self.shared.present.disk.next_hang().await;
     }
 
     /// Until when this node may act for the cluster.

@@ -4,7 +4,7 @@
 //! state means: that is a [`Machine`]. Read: `machine` (what is replicated), `handle` (what others
 //! hold), `start` (what is believed of the disk), `thread` (the loop), `background_writer` (what is written
 //! later than the log), `records` (their comparison and repair), `links` and `beats` (the sockets), `addresses`
-//! (where the members are), `founding` (what an empty disk does).
+//! (where the members are), `founding` (what an empty disk does), `disk_watch` (a disk that hangs).
 
 mod addresses;
 mod background_writer;
@@ -13,6 +13,7 @@ mod catching_up;
 mod clock;
 mod config;
 pub mod directory_lease;
+mod disk_watch;
 mod failover;
 mod fatal;
 pub mod founding;
@@ -102,6 +103,7 @@ impl Replica {
         let incarnation = (config.clock)();
         let presence = Presence::new(config.node, incarnation, config.presence);
         let present = Arc::new(Present::new(presence, Arc::clone(&config.clock)));
+        present.disk.start().map_err(StartError::Thread)?;
         let (sender, inputs) = inputs::channel();
         let (recorded, written) = watch::channel(records.as_ref().map_or(0, Records::applied));
         let source = records.as_ref().map(|_| Arc::new(Source::new(&store.records())));

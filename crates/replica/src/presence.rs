@@ -13,6 +13,8 @@ use tandem_cluster::clock::{Clocks, Readings};
 use tandem_cluster::presence::{Moment, Presence};
 use tandem_cluster::{Millis, NodeId, Role};
 
+use crate::disk_watch::DiskWatch;
+
 /// Until when this node may act for the cluster; see [`tandem_cluster::presence`].
 ///
 /// Cheap to ask before everything that is sent: one load and one reading of the clock.
@@ -108,6 +110,7 @@ pub(super) struct Present {
     lease: Lease,
     pub(super) addresses: Mutex<BTreeMap<NodeId, SocketAddr>>,
     pub(super) stopped: AtomicBool,
+    pub(super) disk: Arc<DiskWatch>,
 }
 
 struct WallClock(Arc<dyn Fn() -> Millis + Send + Sync>);
@@ -127,6 +130,7 @@ impl Present {
             lease: Lease::until_moment(0),
             addresses: Mutex::default(),
             stopped: AtomicBool::new(false),
+            disk: Arc::default(),
         }
     }
 

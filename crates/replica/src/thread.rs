@@ -126,6 +126,13 @@ impl<M: Machine> RaftThread<M> {
 
     fn handle(&mut self, input: Input<M>) {
         match input {
+            // Its sender has probably given up, and a call that is dialled now would reach nobody.
+            Input::Propose { queued, waiter, .. }
+                if self.shared.present.disk.has_hung_since(queued) =>
+            {
+                self.shared.answered(1, Proposed::Refused);
+                waiter(Err(ProposalError::DiskHangs));
+            }
             Input::Propose { .. } if self.waits_for_clocks() => self.state.later.push(input),
             Input::Propose { data, sets_clock, waiter, .. } => {
                 self.propose(data, sets_clock, waiter);
@@ -231,7 +238,7 @@ impl<M: Machine> RaftThread<M> {
     }
 
     fn look_at_the_disk(&mut self) {
-        let free = match self.store.free_bytes() {
+        let free = match self.shared.present.disk.during(|| self.store.free_bytes()) {
             Ok(free) => free,
             Err(error) => return tracing::warn!(%error, "free space is not known"),
         };
@@ -291,7 +298,11 @@ impl<M: Machine> RaftThread<M> {
                     self.apply();
                     self.may_write()?;
                     let begun = Instant::now();
-                    self.driver.persist().map_err(|error| error.to_string())?;
+                    self.shared
+                        .present
+                        .disk
+                        .during(|| self.driver.persist())
+                        .map_err(|error| error.to_string())?;
                     // What was written later than that may be where nobody reads it.
                     self.may_write()?;
                     let seconds = begun.elapsed().as_secs_f64();
@@ -454,7 +465,9 @@ impl<M: Machine> RaftThread<M> {
             let peers = self.driver.status().peers;
             through = self.state.catching_up.through(through, &peers, Instant::now());
         }
-        if let Err(error) = self.driver.compact(snapshot, through) {
+        if let Err(error) =
+            self.shared.present.disk.during(|| self.driver.compact(snapshot, through))
+        {
             return self.state.failed = Some(error.to_string());
         }
         tracing::info!(index, "snapshot made");

@@ -154,6 +154,9 @@ async fn publish(
             Err(SubmitError::Unavailable(Unavailable::NoLeader | Unavailable::Busy)) => {
                 sleep(RETRY_EVERY).await;
             }
+            Err(SubmitError::Unavailable(_)) if may_be_done => {
+                return answer(batch, |_| Err(SubmitError::Unknown.into()));
+            }
             Err(SubmitError::Unavailable(why)) => return answer(batch, |_| Err(why.into())),
             Err(SubmitError::Rejected(why)) => return answer(batch, |_| Err(why.clone().into())),
         }

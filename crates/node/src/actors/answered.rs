@@ -1,7 +1,7 @@
 //! Requests that were answered a moment ago, and with what: who sends one again gets it again.
 //!
 //! Owns what is left of a server transaction (RFC 3261 §17.2.2) where nothing else holds it: the
-//! BYE of a call that is forgotten, and each REGISTER of a phone that we know. Knows nothing of
+//! BYE of a call that is forgotten, and each REGISTER of a phone that we know, and a refused INVITE. Knows nothing of
 //! calls and bindings, and keeps no more than it was given room for.
 
 use std::collections::{HashMap, VecDeque};
@@ -57,13 +57,13 @@ const PLACES_MIN: usize = 1_024;
 
 /// The requests of the last 32 s.
 #[derive(Debug)]
-pub struct Answered {
-    answers: HashMap<Asked, (Instant, Answer)>,
+pub struct Answered<A = Answer> {
+    answers: HashMap<Asked, (Instant, A)>,
     in_order: VecDeque<(Instant, Asked)>,
     room: usize,
 }
 
-impl Answered {
+impl<A> Answered<A> {
     /// Keeps `room` requests at most. Past it the oldest goes, and who repeats it is somebody who
     /// asks for the first time.
     pub fn with_room(room: usize) -> Self {
@@ -71,7 +71,7 @@ impl Answered {
     }
 
     /// Keeps what the request is answered with. Its time begins anew.
-    pub fn keep(&mut self, now: Instant, asked: Asked, answer: Answer) {
+    pub fn keep(&mut self, now: Instant, asked: Asked, answer: A) {
         self.make_room(now);
         self.answers.insert(asked.clone(), (now, answer));
         self.in_order.push_back((now, asked));
@@ -82,8 +82,13 @@ impl Answered {
         self.answers.remove(asked);
     }
 
+    /// Whether no answer is kept.
+    pub fn is_empty(&self) -> bool {
+        self.answers.is_empty()
+    }
+
     /// What the request was answered with, if it was.
-    pub fn get(&self, now: Instant, asked: &Asked) -> Option<&Answer> {
+    pub fn get(&self, now: Instant, asked: &Asked) -> Option<&A> {
         let (since, answer) = self.answers.get(asked)?;
         (now.duration_since(*since) <= REPEATED_WITHIN).then_some(answer)
     }

@@ -431,7 +431,10 @@ impl Actor for ReplicaActor {
                     drop(me.send_after(CLEARED_EVERY, || Message::ProposeCleared));
                 }
             }
-            Message::LookAtPresence => state.look_at_presence(),
+            Message::LookAtPresence => {
+                state.look_at_presence();
+                state.refuse_stuck_arrivals();
+            }
             Message::ProposeCleared => {
                 state.timer_armed = false;
                 state.propose_cleared();

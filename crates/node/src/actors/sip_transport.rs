@@ -15,7 +15,7 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use ractor::{Actor, ActorProcessingErr, ActorRef, MessagingErr};
 use tandem_sip::leg;
@@ -24,6 +24,7 @@ use tandem_sip::wire::{
     ResponseBuilder, Transport, validate_request,
 };
 
+use super::answered::{Answered, Asked};
 use super::sip_sockets::{Inbound, Reading};
 use super::{call, registrar};
 use crate::call_encryption::Failure;
@@ -57,6 +58,10 @@ pub const ABILITIES: Abilities = Abilities {
 
 /// Seconds after which a refused caller may try again (RFC 3261 §20.33).
 const RETRY_AFTER_SECONDS: &str = "2";
+
+/// Refused INVITEs that are remembered: 32 s of 4,000 a second. Past it the oldest is forgotten, whose caller has most likely
+/// had the refusal by then.
+const REFUSALS_MAX: usize = 131_072;
 
 /// How often the answers to BYEs that nobody can repeat any more are given up.
 const ANSWERS_FORGOTTEN_EVERY: Duration = Duration::from_secs(1);
@@ -143,6 +148,7 @@ async fn forget_answers(node: Arc<Node>) {
     loop {
         tokio::time::sleep(ANSWERS_FORGOTTEN_EVERY).await;
         node.router.forget_answers();
+        node.dispatcher().forget_refusals();
         if looked.elapsed() >= ORPHANS_FORGOTTEN_EVERY {
             looked = tokio::time::Instant::now();
             suspects = node.router.forget_orphans(&suspects, |call| {
@@ -158,14 +164,21 @@ async fn forget_answers(node: Arc<Node>) {
 pub struct Dispatcher {
     node: Arc<Node>,
     /// Held while a call is started. A finished actor may hand on an INVITE just as a socket reads its retransmission.
-    starting: Mutex<()>,
+    ///
+    /// It holds the INVITEs that were refused for want of room. Their retransmissions may be on their way, and must not
+    /// start a call when there is room again.
+    starting: Mutex<Answered<NoPlace>>,
     waiting: Waiting,
 }
 
 impl Dispatcher {
     /// For this node.
     pub fn new(node: Arc<Node>) -> Self {
-        Self { node, starting: Mutex::default(), waiting: Waiting::default() }
+        Self {
+            node,
+            starting: Mutex::new(Answered::with_room(REFUSALS_MAX)),
+            waiting: Waiting::default(),
+        }
     }
 
     /// Hands a request to its call, or answers it.
@@ -247,6 +260,10 @@ impl Dispatcher {
         }
     }
 
+    fn forget_refusals(&self) {
+        self.starting.lock().unwrap_or_else(PoisonError::into_inner).forget_old(Instant::now());
+    }
+
     /// Serves the kept requests whose call has an actor by now, or is known not to exist.
     fn serve_waiting(&self) {
         let is_due = |request: &Request, peer: &Peer| {
@@ -267,7 +284,7 @@ impl Dispatcher {
             }
             return;
         };
-        let starting = self.starting.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut starting = self.starting.lock().unwrap_or_else(PoisonError::into_inner);
         if self.node.router.by_sip_call_id(invite.call_id().as_bytes()).is_some() {
             drop(starting);
             return self.request(invite, peer);
@@ -275,13 +292,21 @@ impl Dispatcher {
         if self.is_coming(&invite) {
             return;
         }
+        let now = Instant::now();
+        if !starting.is_empty()
+            && let Some(&no_place) = starting.get(now, &Asked::of(&invite))
+        {
+            return self.respond(&no_place_for(&invite, no_place).build(), &invite, &peer);
+        }
+        let can_commit = || !self.node.is_cut_off() && !self.node.replica.disk_hangs();
         let place = match self.node.admit_from(&peer) {
             Ok(place) => place,
-            // Without a majority it could not be committed, and a prompt refusal lets the phone try another server.
-            Err(_) if !self.node.is_cut_off() && self.node.is_emergency_call(&invite, &peer) => {
-                None
-            }
+            // If it cannot be committed, a prompt refusal lets the phone try another server.
+            Err(_) if can_commit() && self.node.is_emergency_call(&invite, &peer) => None,
             Err(no_place) => {
+                if !peer.transport.is_reliable() {
+                    starting.keep(now, Asked::of(&invite), no_place);
+                }
                 self.node.metrics.calls_refused_total.with_label_values(&[no_place.reason()]).inc();
                 return self.respond(&no_place_for(&invite, no_place).build(), &invite, &peer);
             }

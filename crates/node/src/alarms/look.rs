@@ -23,6 +23,8 @@ const CLOCK_MS_MAX: u64 = 1_000;
 /// call is answered after one or two.
 const SYNC_SECONDS_MAX: f64 = 0.5;
 
+const DISK_HANGS: &str = "the disk does not answer, so this node refuses calls and changes";
+
 /// Between two rounds of the copy of the records, if it goes on.
 const HISTORY_STILL_MAX: Duration = Duration::from_secs(60);
 
@@ -63,14 +65,17 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
     if node.replica.is_removed() {
         return Vec::new();
     }
-    let mut found = of_nodes(node, &mut before.flapping);
+    // The node's view of the cluster is then old, and would blame the network.
+    let disk_hangs = node.replica.disk_hangs();
+    let mut found = if disk_hangs { Vec::new() } else { of_nodes(node, &mut before.flapping) };
     found.extend(of_rows(node).chain(crate::call_limits::alarms(node)));
     found.extend(crate::emergency::alarms(node));
     found.extend(node.https.alarm());
     found.extend(of_features(node).chain(of_clocks(node)).chain(node.alarms.of_queues()));
     let own = |kind, detail: String| Condition { kind, about: None, detail, mark: None };
     found.extend(of_disk_space(node).into_iter().map(|(kind, detail)| own(kind, detail)));
-    if let Some(why) = before.disk.failure(Written::of(node)) {
+    let slow = before.disk.failure(Written::of(node));
+    if let Some(why) = disk_hangs.then(|| DISK_HANGS.to_owned()).or(slow) {
         found.push(own(Kind::DiskFailing, why));
     }
     let purge =
@@ -124,7 +129,8 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
             found.push(own(Kind::CallsFull, detail));
         }
         // They have alarms of their own, or are wanted.
-        Err(NoPlace::Draining | NoPlace::DiskFull | NoPlace::CutOff) | Ok(()) => (),
+        Err(NoPlace::Draining | NoPlace::DiskFull | NoPlace::DiskHangs | NoPlace::CutOff)
+        | Ok(()) => (),
     }
     found
 }

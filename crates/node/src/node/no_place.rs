@@ -15,6 +15,8 @@ pub enum NoPlace {
     Draining,
     /// Nothing more can be written.
     DiskFull,
+    /// The disk does not answer.
+    DiskHangs,
     /// This node is cut off from the others: it may decide nothing.
     CutOff,
 }
@@ -29,6 +31,7 @@ impl NoPlace {
             Self::Overload => "overload",
             Self::Draining => "draining",
             Self::DiskFull => "disk_full",
+            Self::DiskHangs => "disk_hangs",
             Self::CutOff => "cut_off",
         }
     }
@@ -40,6 +43,7 @@ impl NoPlace {
             Self::Overload => "Overloaded",
             Self::Draining => "Going Out Of Service",
             Self::DiskFull => "Disk Full",
+            Self::DiskHangs => "Disk Does Not Answer",
             Self::CutOff => "Cut Off From The Cluster",
         }
     }

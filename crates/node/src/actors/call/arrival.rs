@@ -200,8 +200,13 @@ impl State {
     /// The caller repeats an INVITE that could not be committed for so long, and cannot be now.
     pub(super) fn refuse_if_late(&mut self, now: Instant) {
         let is_late = self.invited.is_some_and(|invited| now - invited >= LEADERLESS_MAX);
-        let waits = self.call.is_none() && !self.uncommitted_refused && self.arriving.is_some();
-        if waits && is_late && self.node.is_cut_off() {
+        if is_late && self.node.is_cut_off() {
+            self.refuse_if_uncommitted(now);
+        }
+    }
+
+    pub(super) fn refuse_if_uncommitted(&mut self, now: Instant) {
+        if self.call.is_none() && !self.uncommitted_refused && self.arriving.is_some() {
             self.give_arrival_up(now);
         }
     }

@@ -123,6 +123,8 @@ pub enum Message {
     /// The cluster knows no such call. It has forgotten it, or does not know it yet; and it never will
     /// if the address has moved since it arrived.
     NotKnown,
+    /// The disk of a single node hangs, so the call's arrival is not committed for a long time.
+    DiskHangs,
     /// Another version is written now: what is committed of the legs is to be in it.
     Recommit,
     /// Wakes an actor that is finished, so that it stops.
@@ -395,6 +397,7 @@ impl State {
                     self.forsake();
                 }
             }
+            Message::DiskHangs => self.refuse_if_uncommitted(now),
             Message::Recommit => {
                 let legs: Vec<_> = self.legs.keys().copied().collect();
                 self.commit_wires(now, &legs);

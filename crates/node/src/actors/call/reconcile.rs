@@ -239,7 +239,10 @@ impl State {
     fn close_difference(&mut self, now: Instant, number: LegNumber, want: &LegWant) {
         let known = self.legs.contains_key(&number);
         match want {
-            LegWant::Invited { role, target, shows, auto_answer, .. } if !known => {
+            // A call that was committed after its caller was refused is about to end, and rings nobody.
+            LegWant::Invited { role, target, shows, auto_answer, .. }
+                if !known && !self.uncommitted_refused =>
+            {
                 let auto_answer = *auto_answer;
                 self.invite(now, number, Invitation { role, target, shows, auto_answer });
             }

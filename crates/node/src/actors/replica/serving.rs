@@ -80,6 +80,17 @@ impl State {
         }
     }
 
+    /// Refuses the callers who wait for the hanging disk of a single node. In a cluster, the others may have committed their
+    /// calls, and answer them after the takeover.
+    pub(super) fn refuse_stuck_arrivals(&self) {
+        let waits = self.node.arrivals_uncommitted.load(Ordering::Relaxed) > 0;
+        if waits && self.node.is_alone() && self.node.replica.disk_hangs() {
+            for (_, actor) in self.node.router.served() {
+                drop(actor.send_message(call::Message::DiskHangs));
+            }
+        }
+    }
+
     pub(super) fn look_at_people(&self, people: Vec<tandem_center::AgentId>) {
         self.node.follow_published();
         for id in people {

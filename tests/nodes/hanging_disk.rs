@@ -1,0 +1,153 @@
+//! A node whose disk does not answer: it says so, refuses new work, gives up its calls, and does nothing late.
+
+use std::fs;
+use std::path::PathBuf;
+use std::process::Command;
+
+use serde_json::json;
+
+use crate::support::cluster::Cluster;
+use crate::support::line::Line;
+use crate::support::person::{A_MINUTE, Person};
+use crate::support::{fresh_directory, get, request, wait_until};
+
+const OFFICE: &str = "127.0.212.20";
+const VOICE: u8 = 0x66;
+
+/// The disk hangs while this file exists.
+struct Disk(PathBuf);
+
+impl Disk {
+    /// Restarts the node with a disk that can hang.
+    fn of(cluster: &mut Cluster, node: usize) -> Self {
+        let folder = fresh_directory("hanging-disk");
+        let (library, file) = (folder.join("disk.so"), folder.join("hangs"));
+        let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/support/hanging_disk.c");
+        let mut compiler = Command::new("cc");
+        compiler.args(["-Wall", "-Werror", "-shared", "-fPIC", source, "-o"]).arg(&library);
+        assert!(compiler.status().unwrap().success());
+        let with = [
+            "env".to_owned(),
+            format!("LD_PRELOAD={}", library.display()),
+            format!("HANGING_DISK={}", file.display()),
+        ];
+        cluster.nodes[node - 1].end();
+        cluster.starts_under(&with, node);
+        cluster.nodes[node - 1].wait_ready();
+        Self(file)
+    }
+
+    fn hang(&self) {
+        fs::write(&self.0, "").unwrap();
+    }
+
+    fn recover(&self) {
+        fs::remove_file(&self.0).unwrap();
+    }
+}
+
+fn calls_the_echo(cluster: &Cluster, node: usize) -> Line {
+    let mut caller = Line::new(OFFICE, cluster.sip(node));
+    let offer = caller.sdp("sendrecv");
+    caller.calls("alice", "echo", &offer);
+    caller
+}
+
+fn names_its_disk(cluster: &Cluster, node: usize, admin: &Person) {
+    wait_until("the node is not ready", A_MINUTE, || {
+        let (status, text) = get(cluster.http(node), "/readyz", None).unwrap();
+        status == 503 && text.starts_with("not ready: the disk does not answer\n")
+    });
+    wait_until("the alarm names the disk", A_MINUTE, || {
+        admin.gets("alarms").to_string().contains("the disk does not answer")
+    });
+}
+
+fn gives_up_its_call(leads: bool) {
+    let mut cluster = Cluster::start("127.0.212.1", 15);
+    let disk = Disk::of(&mut cluster, 1);
+    let [admin, elsewhere] = [1, 2].map(|node| Person::at(cluster.http(node), "admin"));
+    let leader = if leads { 1 } else { 2 };
+    wait_until("the chosen node leads", A_MINUTE, || {
+        admin.tries("POST", "leader", &json!({ "node": leader }).to_string());
+        cluster.leader() == leader
+    });
+    let mut caller = calls_the_echo(&cluster, 1);
+    let audio = caller.repeats_until(&[200], A_MINUTE);
+    caller.goes_on(&audio);
+    caller.acks("");
+    caller.hears_itself(audio.audio(), VOICE);
+
+    disk.hang();
+    let asks = |method, body| {
+        let path = "/api/v1/customers/00000000000000a1";
+        let (status, answer) = request(admin.at, method, path, Some(&admin.token), body).unwrap();
+        assert_eq!(status, 503, "{answer}");
+        answer
+    };
+    asks("PUT", r#"{"name": "Alice"}"#);
+    names_its_disk(&cluster, 1, &admin);
+    assert!(asks("GET", "").contains("disk-hangs"));
+    cluster.wait_for_owned_call(&[2, 3]);
+    caller.hears_itself(audio.audio(), VOICE + 1);
+    wait_until("the others miss the node", A_MINUTE, || {
+        elsewhere.gets("alarms").to_string().contains("node 1 is lost")
+    });
+    let alarms = admin.gets("alarms").to_string();
+    assert!(!alarms.contains("lease-lost") && !alarms.contains("no-leader"), "{alarms}");
+
+    disk.recover();
+    cluster.nodes[0].wait_ready();
+    cluster.wait_for_owned_call(&[1]);
+    caller.hears_itself(audio.audio(), VOICE + 2);
+}
+
+#[test]
+fn a_follower_gives_up_its_call() {
+    gives_up_its_call(false);
+}
+
+#[test]
+fn a_leader_gives_up_its_call() {
+    gives_up_its_call(true);
+}
+
+#[test]
+fn a_single_node_refuses_calls_and_dials_none_of_them_later() {
+    let mut cluster = Cluster::alone("127.0.212.1");
+    cluster.edit(1, |text| text.replace("127.0.0.1:5090", &format!("{OFFICE}:5090")));
+    let disk = Disk::of(&mut cluster, 1);
+    let mut service = Line::at(format!("{OFFICE}:5090").parse().unwrap(), cluster.sip(1));
+    let admin = Person::at(cluster.http(1), "admin");
+    wait_until("the route is in force", A_MINUTE, || {
+        admin.tries("POST", "route", r#"{"from":"","to":"911"}"#).1["outbound"]["loopback"] == "911"
+    });
+    let sip = cluster.sip(1);
+    let dials = |number: &str| {
+        let mut phone = Line::new(OFFICE, sip);
+        let offer = phone.sdp("sendrecv");
+        phone.calls_as(("ben", "ben"), number, &offer);
+        phone
+    };
+    let mut talker = calls_the_echo(&cluster, 1);
+    let audio = talker.is_told(200).audio();
+    talker.acks("");
+
+    disk.hang();
+    // One of them is being written, and the other waits behind it.
+    std::thread::scope(|scope| {
+        for _ in 0..2 {
+            scope.spawn(|| dials("112").repeats_until(&[503], A_MINUTE));
+        }
+    });
+    names_its_disk(&cluster, 1, &admin);
+    calls_the_echo(&cluster, 1).is_told(503);
+    assert!(cluster.metric(1, r#"tandem_calls_refused_total{reason="disk_hangs"}"#) >= Some(1.0));
+    talker.hears_itself(audio, VOICE);
+
+    disk.recover();
+    cluster.nodes[0].wait_ready();
+    // The first call that the provider gets is this later one.
+    dials("911").repeats_until(&[100], A_MINUTE);
+    assert_eq!(service.is_called_within(A_MINUTE).target(), format!("sip:911@{OFFICE}:5090"));
+}
