@@ -127,6 +127,7 @@ mod trunk_dialogs;
 mod trunk_probes;
 mod trunk_registration;
 mod trunks;
+mod up_to_date;
 mod vanished;
 mod virtual_hold;
 mod webhooks;

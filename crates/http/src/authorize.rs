@@ -61,8 +61,14 @@ async fn admit(endpoint: &Endpoint, request: &HttpRequest) -> Result<(), ErrorBo
     if endpoint.authorization == Authorization::Monitoring {
         return crate::metrics_access::admit(request).await;
     }
-    let Some((area, least)) = endpoint.authorization.level() else { return Ok(()) };
+    if endpoint.authorization == Authorization::Public {
+        return Ok(());
+    }
     let api = request.app_data::<web::Data<Api>>().ok_or_else(route_admits_nobody)?;
+    if let Some(node) = api.backend.running().filter(|_| !endpoint.describes_node) {
+        crate::up_to_date::wait(&node).await?;
+    }
+    let Some((area, least)) = endpoint.authorization.level() else { return Ok(()) };
     let who = Who(of_request(request).await?.0.in_area(area));
     // It is the sender's turn until the request is dropped.
     let turn = api.guests.turn(&who.0.agent).await?;

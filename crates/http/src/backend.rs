@@ -211,12 +211,19 @@ pub async fn read<T: Send + 'static>(
 /// How long the records may take to have what was applied: usually a tenth of a second.
 pub(crate) const WRITTEN_WITHIN: Duration = Duration::from_secs(3);
 
+/// How long somebody waits for the records before the node says that it is behind. That happens after a large import, or a
+/// long absence.
+pub(crate) const READ_TIMEOUT: Duration = Duration::from_secs(10);
+
 /// Waits until the records have what this node has applied: whoever did something sees it in the list
-/// that they ask for next. Records that are far behind are read as they are.
+/// that they ask for next. Damaged records never catch up, and their reader says whether they can be used.
 pub(crate) async fn catch_up(backend: &dyn Backend) -> Result<(), Unavailable> {
     let applied = read(backend, Freshness::Local, Center::index).await?;
-    let _late = timeout(WRITTEN_WITHIN, backend.recorded(applied)).await;
-    Ok(())
+    if backend.running().is_some_and(|node| node.replica.records().fault().is_some()) {
+        return Ok(());
+    }
+    let recorded = timeout(READ_TIMEOUT, backend.recorded(applied)).await;
+    recorded.map(drop).map_err(|_| Unavailable::CatchingUp)
 }
 
 /// The cluster as one node sees it.

@@ -19,6 +19,7 @@ use super::shared::Api;
 
 pub(super) const ROUTES: &[Endpoint] = &[
     get("/api/v1/clock", "The cluster's time, and the clocks of its voters", &show)
+        .describes_node()
         .needs(Permission::Administer),
     post("/api/v1/clock", "Sets the cluster's time to that of the nodes' clocks", &set)
         .named("setClock")

@@ -26,6 +26,8 @@ pub struct Endpoint {
     pub authorization: Authorization,
     /// Whether it can change something, so that a read-only key is refused.
     pub writes: bool,
+    /// See [`Self::describes_node()`].
+    pub describes_node: bool,
     /// See [`Self::stores_answer()`].
     pub stores_answer: bool,
     /// What it does to the recording in its path, whose own access log then also has the refusals.
@@ -158,6 +160,7 @@ impl Endpoint {
             tag: None,
             authorization: Authorization::Nobody,
             writes,
+            describes_node: false,
             stores_answer: false,
             recording_action: None,
             integers: &[],
@@ -219,6 +222,11 @@ impl Endpoint {
     /// For a query that needs a body.
     pub const fn only_reads(self) -> Self {
         Self { writes: false, ..self }
+    }
+
+    /// For what an operator asks of a node in trouble. It is answered even while the node is behind the others.
+    pub const fn describes_node(self) -> Self {
+        Self { describes_node: true, ..self }
     }
 
     /// Takes `Idempotency-Key`, for a route that creates something and is more than one command of a feature. Otherwise take

@@ -99,6 +99,7 @@ mod team;
 mod team_feed;
 pub mod time_filters;
 mod trunks;
+mod up_to_date;
 pub mod upgrade;
 pub mod visitors;
 mod warnings;

@@ -63,8 +63,8 @@ impl<T> Page<T> {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct ReadQuery {
-    /// Whether the answer must include every change that any node has acknowledged. This asks the
-    /// cluster; without it, the answer is what this node knows.
+    /// Whether a node without a majority refuses, instead of answering with what it has. With a majority, every answer
+    /// includes all acknowledged changes.
     linear: bool,
 }
 

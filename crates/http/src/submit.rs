@@ -15,7 +15,7 @@ use tandem_store::files::{Files, StoredFile};
 use tandem_store::requests::Request;
 use tokio::time::timeout;
 
-use super::backend::{Freshness, read};
+use super::backend::{Freshness, READ_TIMEOUT, read};
 use super::commands::command_id;
 use super::principal::Principal;
 use super::request_ids::{for_feature, request_id_reused};
@@ -23,11 +23,7 @@ use super::sessions::submit_patiently;
 use super::shared::Api;
 use crate::errors;
 
-/// How long somebody waits for the records to have what is committed. They are written at once,
-/// but for a while after a large import.
-const READ_TIMEOUT: Duration = Duration::from_secs(10);
-
-/// The same for an entry, which may be that import.
+/// How long somebody waits for the records to have their entry, which may be a large import.
 const DONE_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// How an edit is made.
@@ -40,10 +36,10 @@ pub struct EditQuery {
     pub command: Option<String>,
 }
 
-/// The records of this node; with everything that is committed by now, if that is asked for.
+/// The records, with all that this node has applied. With `linear`, they have all that is committed anywhere by now.
 pub async fn reader(api: &Api, linear: bool) -> Result<Reader, ErrorBody> {
     if !linear {
-        return Ok(api.backend.records().ok_or(Unavailable::Store)?);
+        return Ok(crate::records::reader(api).await?);
     }
     recorded(api, read(&*api.backend, Freshness::Linear, Center::index).await?).await
 }
@@ -52,7 +48,7 @@ pub async fn reader(api: &Api, linear: bool) -> Result<Reader, ErrorBody> {
 pub async fn recorded(api: &Api, index: Index) -> Result<Reader, ErrorBody> {
     Ok(timeout(READ_TIMEOUT, api.backend.recorded(index))
         .await
-        .map_err(|_| Unavailable::Busy)??)
+        .map_err(|_| Unavailable::CatchingUp)??)
 }
 
 /// Proposes an entry until it is known to be in the log, and answers where.

@@ -147,6 +147,7 @@ const TABLE: &[Endpoint] = &[
         .tagged("monitoring")
         .needs(Permission::ListColleagues),
     get("/api/v1/members", "The nodes of the cluster", &members::members)
+        .describes_node()
         .needs(Permission::ListColleagues),
     post(
         "/api/v1/members",
@@ -261,6 +262,7 @@ const TABLE: &[Endpoint] = &[
         .tagged("recordings")
         .needs(Permission::DeleteRecordings),
     get("/api/v1/alarms", "The active alarms, as this node sees them", &routes::alarms)
+        .describes_node()
         .tagged("monitoring")
         .needs(Permission::WatchSystem),
     post("/api/v1/leader", "Hands the leadership to a node", &routes::transfer)
@@ -268,6 +270,7 @@ const TABLE: &[Endpoint] = &[
         .tagged("members")
         .needs(Permission::Administer),
     get("/api/v1/nodes", "The nodes and their load", &nodes::nodes)
+        .describes_node()
         .needs(Permission::ListColleagues),
     get("/api/v1/trunks", "The trunks, their load, and which nodes reach them", &trunks::trunks)
         .needs(Permission::WatchSystem),
