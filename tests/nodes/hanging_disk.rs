@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
+use std::time::Duration;
 
 use serde_json::json;
 
@@ -63,6 +64,12 @@ fn names_its_disk(cluster: &Cluster, node: usize, admin: &Person) {
     });
 }
 
+fn is_missed(elsewhere: &Person) {
+    wait_until("the others miss the node", A_MINUTE, || {
+        elsewhere.gets("alarms").to_string().contains("node 1 is lost")
+    });
+}
+
 fn gives_up_its_call(leads: bool) {
     let mut cluster = Cluster::start("127.0.212.1", 15);
     let disk = Disk::of(&mut cluster, 1);
@@ -90,9 +97,7 @@ fn gives_up_its_call(leads: bool) {
     assert!(asks("GET", "").contains("disk-hangs"));
     cluster.wait_for_owned_call(&[2, 3]);
     caller.hears_itself(audio.audio(), VOICE + 1);
-    wait_until("the others miss the node", A_MINUTE, || {
-        elsewhere.gets("alarms").to_string().contains("node 1 is lost")
-    });
+    is_missed(&elsewhere);
     let alarms = admin.gets("alarms").to_string();
     assert!(!alarms.contains("lease-lost") && !alarms.contains("no-leader"), "{alarms}");
 
@@ -110,6 +115,28 @@ fn a_follower_gives_up_its_call() {
 #[test]
 fn a_leader_gives_up_its_call() {
     gives_up_its_call(true);
+}
+
+#[test]
+fn a_caller_whom_another_node_has_answered_is_not_refused_afterwards() {
+    let mut cluster = Cluster::start("127.0.212.1", 15);
+    let disk = Disk::of(&mut cluster, 1);
+    disk.hang();
+    let _first = calls_the_echo(&cluster, 1);
+    wait_until("the first call is being written", A_MINUTE, || {
+        cluster.metric(1, "tandem_proposals_waiting") >= Some(1.0)
+    });
+    let mut second = calls_the_echo(&cluster, 1);
+    // It waits behind the first, unless the test was so slow that the node knows of its disk already.
+    let status = second.repeats_until(&[200, 503], A_MINUTE).status();
+    // After a longer outage, the node drops what was waiting before it learns that its address has moved.
+    is_missed(&Person::at(cluster.http(2), "admin"));
+
+    disk.recover();
+    cluster.nodes[0].wait_ready();
+    let other = if status == 200 { 503 } else { 200 };
+    // A refusal would be repeated at least every four seconds.
+    assert!(!second.hears_within(other, Duration::from_secs(5)), "{status}, and then {other}");
 }
 
 #[test]

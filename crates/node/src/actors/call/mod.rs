@@ -462,8 +462,10 @@ impl State {
             .node
             .replica
             .read_local(|machine| machine.center().call(id).map(|call| (call.owner, call.epoch)));
-        // Forgotten is a call that was known here: it went on elsewhere, and has ended there.
-        if now.map_or(self.call.is_some(), |now| now != (self.node.id, epoch)) {
+        // A call that was known here and is forgotten went on elsewhere, and has ended there. The caller of one that was never
+        // committed has reached the node that had the address, and must not get a late refusal from here.
+        let is_gone = || self.call.is_some() || self.address_has_moved();
+        if now.map_or_else(is_gone, |now| now != (self.node.id, epoch)) {
             return true;
         }
         self.confirmed = confirmed;
