@@ -55,7 +55,6 @@ pub(super) fn next(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::backup::said;
 
     #[test]
     fn without_a_schedule_the_first_backup_is_due_after_an_hour_and_then_daily() {
@@ -85,7 +84,7 @@ mod tests {
             let config = Config::built_in().with_published(&text).unwrap();
             let status = Status { attempted: Some((ms(last), None)), ..Status::default() };
             let due = next(&config, node, &status, (ms("2027-04-01T00:00:00Z"), Duration::ZERO));
-            assert_eq!(due.map(said).as_deref(), expected, "{keys} after {last}");
+            assert_eq!(due, expected.map(ms), "{keys} after {last}");
         }
     }
 }
