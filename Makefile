@@ -1,14 +1,12 @@
 # The commands of the project. `make run` and `make test` are all that a newcomer needs;
-# both install what is missing (Debian packages, as root or through sudo).
+# with Rust and Node.js in place, both install what is missing (Debian packages, as root or through sudo).
 
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 
 # What the node needs to build, speak, read PDF and fax, and what the tests and benchmarks use as peers.
-# A Node.js of another origin brings its npm with it, and does not go with Debian's.
-NODE_PACKAGES  := $(shell command -v npm >/dev/null || echo nodejs npm)
-RUN_PACKAGES   := cmake pkg-config espeak-ng sox libsox-fmt-mp3 poppler-utils poppler-data libspandsp2 $(NODE_PACKAGES)
+RUN_PACKAGES   := cmake pkg-config espeak-ng sox libsox-fmt-mp3 poppler-utils poppler-data libspandsp2
 TEST_PACKAGES  := $(RUN_PACKAGES) sip-tester baresip-core opus-tools prometheus prometheus-alertmanager \
                   shellcheck dnsmasq-base uidmap iproute2 iptables libfaketime chromium-headless-shell procps xz-utils mmdebstrap systemd openssl pebble \
                   kamailio kamailio-tls-modules kamailio-websocket-modules rtpengine-daemon linphone-cli postgresql pgbouncer mariadb-server-core \
@@ -38,7 +36,6 @@ DESK_SOURCES := $(shell find web -type f -not -path 'web/manual/*' -not -path '*
 # So does the manual's website. A folder is a source too, because it may have lost a page.
 MANUAL         := web/manual/dist/pages/index.html.gz
 MANUAL_SOURCES := $(shell find docs) $(wildcard *.md web/manual/*.js web/manual/static/*)
-NPM          := web/with-node npm
 # npm writes this file at the end of an installation.
 INSTALLED    := node_modules/.package-lock.json
 
@@ -82,13 +79,13 @@ run: build
 	exec $${CARGO_TARGET_DIR:-target}/release/tandem run
 
 %/$(INSTALLED): %/package-lock.json
-	$(NPM) --prefix $* ci --no-audit --no-fund
+	npm --prefix $* ci --no-audit --no-fund
 
 $(DESK): $(DESK_SOURCES) web/client/$(INSTALLED) web/desk/$(INSTALLED)
-	$(NPM) --prefix web/desk run build
+	npm --prefix web/desk run build
 
 $(MANUAL): $(MANUAL_SOURCES) web/manual/$(INSTALLED)
-	$(NPM) --prefix web/manual run build
+	npm --prefix web/manual run build
 
 package:
 	$(call install,$(PACK_PACKAGES))
@@ -120,18 +117,18 @@ $(TARGET)/kubernetes/installed:
 generated:
 	. tests/env; TANDEM_WRITE_DOCS=1 cargo test --workspace --locked --lib -- openapi:: config::tests
 	. tests/env; TANDEM_WRITE_DOCS=1 cargo test --workspace --locked --test protocol
-	$(NPM) --prefix web/client ci --no-audit --no-fund
-	$(NPM) --prefix web/client run generate
-	$(NPM) --prefix web/desk run generate
+	npm --prefix web/client ci --no-audit --no-fund
+	npm --prefix web/client run generate
+	npm --prefix web/desk run generate
 	cp packaging/container/cluster.toml grafana/{alerts.yml,dashboard.json} packaging/helm/tandem/files
 
 lint: lint-web lint-rust lint-scripts
 	tests/licences
 
 lint-web: web/$(INSTALLED) web/client/$(INSTALLED) web/desk/$(INSTALLED) web/manual/$(INSTALLED)
-	$(NPM) --prefix web run lint
-	web/with-node web/desk/node_modules/.bin/tsc --project web/manual
-	$(NPM) --prefix web/desk run types -- --incremental --tsBuildInfoFile $(abspath $(TARGET))/desk.tsbuildinfo
+	npm --prefix web run lint
+	web/desk/node_modules/.bin/tsc --project web/manual
+	npm --prefix web/desk run types -- --incremental --tsBuildInfoFile $(abspath $(TARGET))/desk.tsbuildinfo
 
 # Clippy is the compiler here (tests/clippy-rustc), so this also builds the program, its tests and its benchmarks.
 lint-rust:
@@ -140,7 +137,7 @@ lint-rust:
 
 lint-scripts: $(PYTHON)/installed
 	$(call install,shellcheck)
-	shellcheck --external-sources .ci/run tests/{check,clippy-rustc,env,isolate,run} web/with-node packaging/{image,container/entrypoint}
+	shellcheck --external-sources .ci/run tests/{check,clippy-rustc,env,isolate,run} packaging/{image,container/entrypoint}
 	$(PYTHON)/bin/ruff check --quiet --no-cache examples/python tests/openapi tests/containers tests/summary.py benches/dialogues
 	$(PYTHON)/bin/mypy --strict --cache-dir $(PYTHON)/types tests/containers tests/summary.py benches/dialogues
 
@@ -201,12 +198,12 @@ screenshots:
 	$(call install,$(TEST_PACKAGES))
 	cargo build --locked
 	$(MAKE) --no-print-directory $(DESK) $(MANUAL)
-	. tests/env; $(NPM) --prefix web/desk run screens
+	. tests/env; npm --prefix web/desk run screens
 
 bench:
 	$(call install,$(BENCH_PACKAGES))
 	$(MAKE) --no-print-directory $(DESK) $(MANUAL)
-	web/with-node benches/run
+	benches/run
 
 bench-build:
 	benches/build

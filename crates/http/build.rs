@@ -30,6 +30,6 @@ fn make(part: &str, target: &str) {
         Err(error) => format!("make: {error}"),
     };
     println!(
-        "cargo:warning=this program has no {part} for browsers ({why}); it needs make, Node.js and npm"
+        "cargo:warning=this program has no {part} for browsers ({why}); it needs make, Node.js 26 and npm"
     );
 }

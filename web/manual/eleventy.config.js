@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 
-import decodePng, { init as initPng } from "@jsquash/png/decode.js";
+import decodePng from "@jsquash/png/decode.js";
 import encodeWebp, { init as initWebp } from "@jsquash/webp/encode.js";
 
 import { layout } from "./layout.js";
@@ -37,7 +37,6 @@ export default function configure(eleventy) {
 
 /** Screenshots become WebP, to keep the program small. */
 async function copyLinkedFiles() {
-  await initPng(readFileSync("node_modules/@jsquash/png/codec/pkg/squoosh_png_bg.wasm"));
   await initWebp({ wasmBinary: readFileSync("node_modules/@jsquash/webp/codec/enc/webp_enc_simd.wasm") });
   for (const source of linkedFiles) {
     let bytes = new Uint8Array(readFileSync(join(ROOT, source))).buffer;

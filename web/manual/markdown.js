@@ -20,7 +20,8 @@ export const sections = new Map();
 // The generated references have comments, and line breaks in tables.
 export const markdown = new MarkdownIt({ html: true });
 
-markdown.core.ruler.push("manual", ({ tokens, env: { source } }) => {
+markdown.core.ruler.push("manual", ({ tokens, env }) => {
+  const source = String(env["source"]);
   const slugger = new Slugger();
   /** @type {Section[]} */
   const found = [];
@@ -63,7 +64,7 @@ function textOf({ type, children, content }) {
 function rewriteLinks(tokens, source) {
   tokens.forEach((token, at) => {
     const attribute = token.type === "image" ? "src" : "href";
-    const link = token.attrGet(attribute);
+    const link = token.attrGet(attribute)?.toString();
     if (!link || /^(#|\w+:)/.test(link)) return;
     const [path = "", anchor] = link.split("#");
     const address = publish(posix.join(posix.dirname(source), decodeURI(path)));

@@ -27,7 +27,7 @@ use super::{embedding, proxy};
 struct Files;
 
 const MISSING: &str = "<!doctype html><title>Tandem</title><h1>The desk is not in this program</h1>\
-    <p>It was built without its pages. With Node.js 20.19 or newer, <code>make run</code> builds both; \
+    <p>It was built without its pages. With Node.js 26 or newer, <code>make run</code> builds both; \
     or <code>npm --prefix web/desk ci</code> and <code>npm --prefix web/desk run build</code>, and then the \
     program again.<p>The API is here: <a href=\"./api/v1/openapi.json\">openapi.json</a>.";
 

@@ -6,9 +6,8 @@
 // Start it twice, and callers do not notice when one of them dies.
 
 import { pathToFileURL } from "node:url";
-import { WebSocket } from "ws";
 
-import { asked, Client, type Do, type NotDone, type Socket, type WhatNext } from "../src/client.js";
+import { asked, Client, type Do, type NotDone, type WhatNext } from "../src/client.js";
 
 /** What is next for a caller. */
 function next({ call, ended }: WhatNext): Do {
@@ -24,8 +23,7 @@ function next({ call, ended }: WhatNext): Do {
 
 /** Serves callers until the client is over. */
 export function serve(servers: string[], secret: string): Client {
-  const webSocket = (at: string): Socket => new WebSocket(at) as unknown as Socket;
-  const client = new Client({ servers, user: "booking", password: secret, webSocket });
+  const client = new Client({ servers, user: "booking", password: secret });
   client.listen((news) => {
     for (const question of asked(news)) {
       // The caller may have hung up meanwhile: then there is nothing left to do.

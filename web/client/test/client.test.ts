@@ -2,7 +2,6 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { WebSocket } from "ws";
 
 import { Client, type EventView, type News, NotDone, type Options, type Socket } from "../src/client.js";
 import { Cluster, SERVERS, until } from "./cluster.js";
@@ -33,12 +32,10 @@ class Desk {
       this.sent.push(text);
       send(text);
     };
-    const emit = socket.emit.bind(socket);
-    socket.emit = (event: string | symbol, ...rest: unknown[]) => {
-      const isLost = event === "message" && this.deafTo && String(rest[0]).includes(this.deafTo);
-      return isLost ? true : emit(event as never, ...(rest as never[]));
-    };
-    return socket as unknown as Socket;
+    socket.addEventListener("message", (event) => {
+      if (this.deafTo && String(event.data).includes(this.deafTo)) event.stopImmediatePropagation();
+    });
+    return socket;
   }
 
   connections(): Array<News & { is: "connected" }> {

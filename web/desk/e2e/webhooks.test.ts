@@ -44,7 +44,7 @@ async function receives(secret: string): Promise<() => Promise<string>> {
   const started = spawn(process.execPath, ["../../examples/webhook-receiver/receiver.mjs"], { env });
   receiver = started;
   const lines = createInterface({ input: started.stdout })[Symbol.asyncIterator]();
-  const next = async (): Promise<string> => (await lines.next()).value;
+  const next = async (): Promise<string> => (await lines.next()).value ?? "the receiver has ended";
   expect(await next()).toBe("listening on port 9000");
   return next;
 }

@@ -10,7 +10,7 @@ const PRELOAD_AFTER_MS = 1_000;
 /** Like `lazy`, but fetched soon after the first page: a call needs it even when the page's node is gone. */
 export const preloaded: typeof lazy = (load) => {
   // A failure is shown where the part is used.
-  setTimeout(() => void load().catch(() => undefined), PRELOAD_AFTER_MS);
+  setTimeout(() => void Promise.resolve(load()).catch(() => undefined), PRELOAD_AFTER_MS);
   return lazy(load);
 };
 

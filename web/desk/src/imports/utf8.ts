@@ -11,7 +11,7 @@ export async function readUtf8(file: Blob): Promise<string> {
   const decoder = new TextDecoder("utf-8", { fatal: true });
   const lines: string[] = [];
   try {
-    for (let start = 0; start < bytes.length; ) {
+    for (let start = 0; start < bytes.length;) {
       const end = bytes.indexOf(LINE_FEED, start) + 1 || bytes.length;
       lines.push(decoder.decode(bytes.subarray(start, end)));
       start = end;

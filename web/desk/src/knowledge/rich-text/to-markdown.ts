@@ -49,7 +49,7 @@ function wrapped(mark: Mark, inner: string, isStrict: boolean): string {
 /** Wraps the mark that reaches furthest first, so that delimiters nest. */
 function spans(nodes: JSONContent[], types: string[], isStrict: boolean): string {
   let markdown = "";
-  for (let start = 0; start < nodes.length; ) {
+  for (let start = 0; start < nodes.length;) {
     let outer: Mark | undefined;
     let end = start;
     for (const type of types) {
