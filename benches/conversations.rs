@@ -89,7 +89,7 @@ async fn main() {
     }
     let most = getrlimit(Resource::Nofile).maximum;
     setrlimit(Resource::Nofile, Rlimit { current: most, maximum: most }).unwrap();
-    rustls::crypto::ring::default_provider().install_default().unwrap();
+    tandem_tls::install();
     let web = reqwest::Client::builder()
         .no_proxy()
         .pool_idle_timeout(Duration::from_secs(2))

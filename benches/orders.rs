@@ -10,7 +10,7 @@ mod support;
 use std::time::{Duration, Instant};
 
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use rusqlite::Connection;
 use rusqlite::config::DbConfig;
 use serde_json::json;

@@ -15,7 +15,7 @@ use std::process::{Child, Command, Stdio};
 use std::sync::LazyLock;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use rand::Rng as _;
+use rand::RngExt as _;
 use serde_json::{Value, json};
 use tandem_http::client::{Cti, Server};
 use tandem_protocol::token::{Claims, TokenKey};

@@ -1,8 +1,6 @@
 //! What keeps the project readable, where no compiler looks: headers of files, their length, and
 //! that dashboard, rules and documents name what exists.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by a panic, its helpers too")]
-
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -262,7 +262,7 @@ impl Streams {
             }
         }
         for stream in self.all.iter_mut().skip(tick).step_by(TICKS_PER_FRAME) {
-            stream.send(Some(&self.speech).filter(|_| !self.is_muted), now)?;
+            stream.send((!self.is_muted).then_some(&self.speech), now)?;
         }
         Ok(())
     }

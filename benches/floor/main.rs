@@ -78,7 +78,7 @@ fn main() -> anyhow::Result<ExitCode> {
     }
     let files = getrlimit(Resource::Nofile);
     setrlimit(Resource::Nofile, Rlimit { current: files.maximum, ..files })?;
-    let _chosen_already = rustls::crypto::ring::default_provider().install_default();
+    tandem_tls::install();
     let mut status = ExitCode::SUCCESS;
     for case in cases {
         let options = Options::new(case, &values)?;

@@ -31,7 +31,8 @@ pub(crate) struct Speech {
 impl Speech {
     pub(crate) fn new() -> anyhow::Result<Self> {
         let whole = Clip::from_wav(VOICE)?;
-        let spoken = whole.pcm().chunks_exact(160).filter(|frame| level(frame) >= SPOKEN);
+        let spoken =
+            whole.pcm().as_chunks::<160>().0.iter().filter(|frame| level(*frame) >= SPOKEN);
         let clip = Clip::from_pcm(&Vec::from_iter(spoken.flatten().copied()))?;
         let mut speech = Self { frames: BTreeMap::new(), decoders: BTreeMap::new() };
         for codec in CodecKind::ALL {

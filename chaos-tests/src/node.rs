@@ -422,7 +422,7 @@ fn unreadable(error: impl std::fmt::Display) -> Broken {
 /// The state as a snapshot carries it.
 pub(crate) fn seal(center: &Center, ledger: &Ledger) -> Vec<u8> {
     let ledger: Vec<(u64, u64)> = ledger.iter().map(|(call, index)| (call.0, *index)).collect();
-    postcard::to_allocvec(&(center.save(), ledger)).expect("a vector takes all bytes")
+    postcard::to_vec(&(center.save(), ledger)).expect("a vector takes all bytes")
 }
 
 /// Reads what `seal` wrote.

@@ -132,7 +132,6 @@ enum Command {
 
 impl Cli {
     /// Does what the arguments say. What went wrong is said on standard error.
-    #[must_use]
     pub fn run(self) -> ExitCode {
         let result = match self.command {
             Command::Run(arguments) => arguments.run(),

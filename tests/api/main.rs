@@ -2,8 +2,6 @@
 //! centre in memory on a virtual clock. Every frame and answer that arrives is checked against
 //! the published schemas.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by a panic")]
-
 mod browser;
 mod campaign_reports;
 mod conventions;

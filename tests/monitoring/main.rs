@@ -4,8 +4,6 @@
 //! Owns neither the figures nor the rules; checks that each panel shows something, that figures
 //! move with the calls, and that each rule is loaded and says what to do.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by a panic, its helpers too")]
-
 mod pages;
 mod prometheus;
 mod runbook;

@@ -145,7 +145,7 @@ fn recorded(node: &Node) -> PathBuf {
 fn channels(file: &Path) -> [Vec<f64>; 2] {
     let bytes = fs::read(file).unwrap();
     assert_eq!((&bytes[..4], bytes[22]), (&b"RIFF"[..], 2), "stereo WAV");
-    let frames = bytes[tandem_media::wav::PART_HEADER_BYTES..].chunks_exact(4);
+    let frames = bytes[tandem_media::wav::PART_HEADER_BYTES..].as_chunks::<4>().0.iter();
     let sample =
         |frame: &[u8], at: usize| f64::from(i16::from_le_bytes([frame[at], frame[at + 1]]));
     [

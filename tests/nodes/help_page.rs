@@ -27,7 +27,7 @@ channel = [
 
 #[tokio::test]
 async fn a_visitor_reads_public_articles_writes_with_files_and_follows_an_order() {
-    drop(rustls::crypto::ring::default_provider().install_default());
+    tandem_tls::install();
     let (mail_server, file) =
         (TcpListener::bind("127.0.0.1:0").unwrap(), fresh_directory("help").join("node.toml"));
     std::fs::write(

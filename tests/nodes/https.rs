@@ -48,7 +48,7 @@ fn node(folder: &Path, ip: &str, https: &str) -> Node {
 
 /// Somebody on another machine, who trusts the authority and follows nobody.
 fn browser(root: &Path, from: &str) -> reqwest::Client {
-    let _chosen = rustls::crypto::ring::default_provider().install_default();
+    tandem_tls::install();
     let root = reqwest::Certificate::from_pem(&fs::read(root).unwrap()).unwrap();
     reqwest::Client::builder()
         .tls_certs_only([root])
@@ -90,7 +90,11 @@ async fn one_address_speaks_both_and_takes_passwords_over_https_alone() {
     // Its WebSocket, and the command line.
     let mut roots = rustls::RootCertStore::empty();
     roots.add(CertificateDer::from_pem_file(&made.authority).unwrap()).unwrap();
-    let tls = rustls::ClientConfig::builder().with_root_certificates(roots).with_no_client_auth();
+    let tls = rustls::ClientConfig::builder_with_provider(tandem_tls::provider().into())
+        .with_safe_default_protocol_versions()
+        .unwrap()
+        .with_root_certificates(roots)
+        .with_no_client_auth();
     let tls = Some(Connector::Rustls(Arc::new(tls)));
     let socket = connect_async_tls_with_config("wss://127.0.83.1:8443/cti", None, false, tls);
     let (mut socket, _) = socket.await.unwrap();

@@ -88,7 +88,6 @@ fn a_large_import_delays_nobody_for_long() {
 }
 
 /// Asserts that chat messages and lookups succeed during an import, and that its steps are short.
-#[expect(clippy::print_stdout, reason = "the benchmark's figures")]
 fn slowest_during_an_import(count: u32) -> Duration {
     let cluster = Cluster::start_with("127.0.36.2", 15, |_, text| {
         let text = text.replacen("[http]\n", "[http]\ntrusted_proxies = ['127.0.0.0/8']\n", 1);

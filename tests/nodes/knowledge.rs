@@ -78,7 +78,7 @@ async fn samples_come_once_and_go_to_another_centre_with_their_pictures() {
         );
     }
 
-    drop(rustls::crypto::ring::default_provider().install_default());
+    tandem_tls::install();
     let (client, path) = (reqwest::Client::new(), "api/v1/knowledge/archive");
     let archive = client.get(format!("http://{}/{path}", there.at)).bearer_auth(&there.token);
     let archive = archive.send().await.unwrap().bytes().await.unwrap();

@@ -201,7 +201,7 @@ fn first_bytes(
     version: &'static SupportedProtocolVersion,
     (certificate, key): (&Path, &Path),
 ) -> std::io::Result<[u8; 6]> {
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = Arc::new(tandem_tls::provider());
     let key = provider.key_provider.load_private_key(PrivateKeyDer::from_pem_file(key).unwrap());
     let chain = vec![CertificateDer::from_pem_file(certificate).unwrap()];
     let identity = SingleCertAndKey::from(CertifiedKey::new(chain, key.unwrap()));

@@ -460,7 +460,7 @@ impl Phone {
 
     /// Speaks at four times the pace of life.
     fn says(&mut self, pcm: &[i16]) {
-        for frame in pcm.chunks_exact(160) {
+        for frame in pcm.as_chunks::<160>().0 {
             self.says_frame(frame);
             std::thread::sleep(Duration::from_millis(5));
         }

@@ -341,7 +341,7 @@ async fn has_all_subjects(node: &Node, version: u8) {
     )
     .unwrap();
     assert_eq!(expected.len(), 17);
-    drop(rustls::crypto::ring::default_provider().install_default());
+    tandem_tls::install();
     for case in expected {
         let (who, path) = (case["as"].as_str().unwrap(), case["get"].as_str().unwrap());
         let authorization = match who.starts_with("Visitor ") {

@@ -4,12 +4,6 @@
 //! Owns the namespaces: made here under names of this process, and deleted at the end. Needs
 //! root and iproute2, and fails without them.
 
-#![expect(
-    clippy::unwrap_used,
-    clippy::print_stderr,
-    reason = "a test that cannot go on should end"
-)]
-
 use std::fs::File;
 use std::net::{IpAddr, UdpSocket};
 use std::num::NonZero;

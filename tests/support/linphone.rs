@@ -104,7 +104,7 @@ impl Linphone {
         let Some((header, samples)) = file.split_at_checked(44) else { return Vec::new() };
         let rate = u32::from_le_bytes(header[24..28].try_into().unwrap());
         let every = usize::try_from(rate / 8_000).unwrap().max(1);
-        samples.chunks_exact(2).step_by(every).flatten().copied().collect()
+        samples.as_chunks::<2>().0.iter().step_by(every).flatten().copied().collect()
     }
 }
 

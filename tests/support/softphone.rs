@@ -142,7 +142,7 @@ impl Softphone {
         wait_until("the phone hears a voice", Duration::from_secs(40), || {
             let heard = self.heard();
             since = since.min(heard.len());
-            let samples = heard[since & !1..].chunks_exact(2);
+            let samples = heard[since & !1..].as_chunks::<2>().0.iter();
             let loud = samples.filter(|two| i16::from_le_bytes([two[0], two[1]]).abs() > 2_000);
             loud.count() > 1_000
         });
@@ -207,7 +207,7 @@ pub fn until_heard(phone: &Path, heard: impl Fn() -> Vec<u8>, hertz: f64, is_the
             return !is_there && begun.elapsed() > Duration::from_secs(1);
         }
         let lately = &heard[(heard.len() - LATELY_BYTES) & !1..];
-        let samples = lately.chunks_exact(2);
+        let samples = lately.as_chunks::<2>().0.iter();
         let samples = samples.map(|two| f64::from(i16::from_le_bytes([two[0], two[1]])));
         (share(&samples.collect::<Vec<_>>(), hertz) > HEARD_SHARE) == is_there
     });
@@ -217,7 +217,7 @@ pub fn until_heard(phone: &Path, heard: impl Fn() -> Vec<u8>, hertz: f64, is_the
 pub fn share(samples: &[f64], hertz: f64) -> f64 {
     let step = 2.0 * (std::f64::consts::TAU * hertz / RATE).cos();
     let (mut at_tone, mut all) = (0.0, 1.0);
-    for window in samples.chunks_exact(160) {
+    for window in samples.as_chunks::<160>().0 {
         let (mut last, mut before) = (0.0, 0.0);
         for sample in window {
             (last, before) = (sample + step * last - before, last);

@@ -111,7 +111,7 @@ impl Owner {
 
     /// What is to be committed of it now.
     pub(super) fn kept(&self, now: Instant) -> Kept {
-        let dialog = postcard::to_allocvec(&self.leg.export(now));
+        let dialog = postcard::to_vec(&self.leg.export(now));
         Kept {
             dialog: dialog.expect("a leg has a postcard form"),
             version: self.versions.last(),

@@ -7,7 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rusqlite::types::{ToSqlOutput, ValueRef};
+use rusqlite::types::ValueRef;
 use rusqlite::{Connection, Row, params_from_iter};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
@@ -240,7 +240,7 @@ pub(super) fn encode(value: ValueRef<'_>, out: &mut Vec<u8>) {
 }
 
 /// A malformed key gives too few values, which the statement refuses.
-fn decode(mut key: &[u8]) -> impl Iterator<Item = ToSqlOutput<'_>> {
+fn decode(mut key: &[u8]) -> impl Iterator<Item = ValueRef<'_>> {
     std::iter::from_fn(move || {
         let (kind, rest) = key.split_first()?;
         let (word, rest) = rest.split_first_chunk()?;
@@ -248,12 +248,12 @@ fn decode(mut key: &[u8]) -> impl Iterator<Item = ToSqlOutput<'_>> {
         let length = if *kind >= 3 { usize::try_from(word).ok()? } else { 0 };
         let (bytes, rest) = rest.split_at_checked(length)?;
         key = rest;
-        Some(ToSqlOutput::Borrowed(match kind {
+        Some(match kind {
             0 => ValueRef::Null,
             1 => ValueRef::Integer(word.cast_signed()),
             2 => ValueRef::Real(f64::from_bits(word)),
             3 => ValueRef::Text(bytes),
             _ => ValueRef::Blob(bytes),
-        }))
+        })
     })
 }

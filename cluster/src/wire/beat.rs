@@ -49,7 +49,7 @@ pub fn seal(
     let Beat { incarnation, sent, echo, echo_of, term, leader, grants_ms } = *beat;
     bytes[..8].copy_from_slice(MAGIC);
     let words = [from, to, incarnation, sent, echo, echo_of, term, leader, grants_ms];
-    for (place, word) in bytes[8..BODY_BYTES].chunks_exact_mut(8).zip(words) {
+    for (place, word) in bytes[8..BODY_BYTES].as_chunks_mut::<8>().0.iter_mut().zip(words) {
         place.copy_from_slice(&word.to_le_bytes());
     }
     let (body, proof) = bytes.split_at_mut(BODY_BYTES);
@@ -70,9 +70,7 @@ pub fn open(secret: &Secret, to: NodeId, bytes: &[u8]) -> Option<(Says, NodeId, 
         secret.known([says.purpose(), body, b""], is_right).is_some()
     };
     let says = [Says::Beat, Says::NoMember].into_iter().find(proves)?;
-    let mut words = body[8..].chunks_exact(8).map(|word| {
-        u64::from_le_bytes(word.try_into().expect("chunks of eight bytes have eight bytes"))
-    });
+    let mut words = body[8..].as_chunks::<8>().0.iter().copied().map(u64::from_le_bytes);
     let mut next = || words.next().expect("the body has nine words");
     let (from, addressee) = (next(), next());
     let beat = Beat {

@@ -67,9 +67,7 @@ pub fn open(secret: &Secret, to: NodeId, bytes: &[u8]) -> Option<Datagram> {
     let (body, proof) = bytes.split_last_chunk::<PROOF_BYTES>()?;
     let (head, messages) = body.split_first_chunk::<HEAD_BYTES>()?;
     secret.known([b"copy", body, b""], |mac| mac.verify_truncated_left(proof).is_ok())?;
-    let mut words = head[8..].chunks_exact(8).map(|word| {
-        u64::from_le_bytes(word.try_into().expect("chunks of eight bytes have eight bytes"))
-    });
+    let mut words = head[8..].as_chunks::<8>().0.iter().copied().map(u64::from_le_bytes);
     let mut next = || words.next().expect("the head has five words");
     let (from, addressee, of) = (next(), next(), next());
     let batch = BatchId { incarnation: next(), number: next() };

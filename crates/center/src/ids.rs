@@ -108,36 +108,48 @@ macro_rules! number {
 
 number!(
     /// A node of the cluster: 1 to [`NODE_MAX`].
-    NodeId(u64), "node", "{}", |text| text.parse().ok().filter(|n| (1..=NODE_MAX).contains(n))
+    NodeId(u64),
+    "node",
+    "{}",
+    |text| text.parse().ok().filter(|n| (1..=NODE_MAX).contains(n))
 );
 number!(
     /// A service address that calls live on and that moves from node to node with them: the
     /// number of the node that brought it, and which of its addresses it is.
-    HomeId(u64), "home", "{}", |text| text.parse().ok()
+    HomeId(u64),
+    "home",
+    "{}",
+    |text| text.parse().ok()
 );
 number!(
     /// A call: the node that saw it first, the time and a counter (see [`CallId::new`]). Shown
     /// as sixteen hexadecimal digits.
-    CallId(u64), "call", "{:016x}", |text| (text.len() == 16)
-        .then(|| u64::from_str_radix(text, 16).ok())
-        .flatten()
+    CallId(u64),
+    "call",
+    "{:016x}",
+    |text| (text.len() == 16).then(|| u64::from_str_radix(text, 16).ok()).flatten()
 );
 number!(
     /// A leg of a call. 0 is the first: the caller, or the agent's own leg of an outbound call.
-    LegNumber(u16), "leg", "{}", |text| text.parse().ok()
+    LegNumber(u16),
+    "leg",
+    "{}",
+    |text| text.parse().ok()
 );
 number!(
     /// One sign-in of an agent at one desk. Shown as sixteen hexadecimal digits.
-    SessionId(u64), "session", "{:016x}", |text| (text.len() == 16)
-        .then(|| u64::from_str_radix(text, 16).ok())
-        .flatten()
+    SessionId(u64),
+    "session",
+    "{:016x}",
+    |text| (text.len() == 16).then(|| u64::from_str_radix(text, 16).ok()).flatten()
 );
 
 number!(
     /// A customer: random, chosen by who adds it. Shown as sixteen hexadecimal digits.
-    CustomerId(u64), "customer", "{:016x}", |text| (text.len() == 16)
-        .then(|| u64::from_str_radix(text, 16).ok())
-        .flatten()
+    CustomerId(u64),
+    "customer",
+    "{:016x}",
+    |text| (text.len() == 16).then(|| u64::from_str_radix(text, 16).ok()).flatten()
 );
 
 impl HomeId {
@@ -238,19 +250,27 @@ macro_rules! name {
 
 name!(
     /// A person who signs in: agent, supervisor or administrator.
-    AgentId, "agent name", NAME_BYTES_MAX
+    AgentId,
+    "agent name",
+    NAME_BYTES_MAX
 );
 name!(
     /// A queue of callers.
-    QueueId, "queue name", NAME_BYTES_MAX
+    QueueId,
+    "queue name",
+    NAME_BYTES_MAX
 );
 name!(
     /// A program outside that controls calls.
-    ServiceId, "service name", NAME_BYTES_MAX
+    ServiceId,
+    "service name",
+    NAME_BYTES_MAX
 );
 name!(
     /// What a client calls its command.
-    CommandName, "command id", COMMAND_ID_BYTES_MAX
+    CommandName,
+    "command id",
+    COMMAND_ID_BYTES_MAX
 );
 
 /// Which command of an agent it is, so that a repeated one is recognised: the client's name of it,
@@ -389,9 +409,9 @@ mod tests {
 
     #[test]
     fn a_stored_name_is_checked_like_any_other() {
-        let good = postcard::to_allocvec("ana").unwrap();
+        let good = postcard::to_vec("ana").unwrap();
         assert_eq!(postcard::from_bytes::<AgentId>(&good).map(|a| a.to_string()), Ok("ana".into()));
-        let bad = postcard::to_allocvec("a\0b").unwrap();
+        let bad = postcard::to_vec("a\0b").unwrap();
         assert!(postcard::from_bytes::<AgentId>(&bad).is_err());
     }
 

@@ -33,7 +33,7 @@ pub(crate) fn write_command(command: &Command, version: u8) -> Option<Vec<u8>> {
         3 => Some([vec![version], version_3::write(command)?].concat())
             .filter(|bytes| bytes.len() <= VERSION_3_BYTES_MAX),
         4 if !version_4::has(command) => None,
-        4 | 5 => postcard::to_extend(command, vec![version]).ok(),
+        4 | 5 => postcard::serialize_with_flavor(command, vec![version]).ok(),
         _ => None,
     }
 }

@@ -424,7 +424,7 @@ impl Center {
         bytes.push(self.version());
         let pairs: Vec<(Vec<u8>, Vec<u8>)> =
             self.pairs().into_iter().filter_map(|(key, value)| Some((key, value?))).collect();
-        postcard::to_extend(&pairs, bytes).expect("a vector takes all bytes")
+        postcard::serialize_with_flavor(&pairs, bytes).expect("a vector takes all bytes")
     }
 
     /// Reads what [`Center::save`] wrote.
@@ -480,7 +480,7 @@ fn corrupt(what: &str) -> LoadError {
 
 /// For keys and framing, whose layout is the same in all versions.
 pub(crate) fn pack<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
-    postcard::to_allocvec(value).expect("added fields are empty below version 6")
+    postcard::to_vec(value).expect("added fields are empty below version 6")
 }
 
 pub(crate) fn unpack<'a, T: Deserialize<'a>>(what: &str, bytes: &'a [u8]) -> Result<T, LoadError> {

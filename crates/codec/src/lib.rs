@@ -22,8 +22,8 @@ pub enum Format {
 #[error("{0}")]
 pub struct Error(String);
 
-impl From<postcard::Error> for Error {
-    fn from(error: postcard::Error) -> Self {
+impl From<postcard::DeserializerError<postcard::UnexpectedEnd, !>> for Error {
+    fn from(error: postcard::DeserializerError<postcard::UnexpectedEnd, !>) -> Self {
         Self(error.to_string())
     }
 }
@@ -44,7 +44,7 @@ impl Format {
         match self {
             Self::Tagged => append_tagged(value, Vec::new()),
             Self::Legacy => {
-                postcard::to_stdvec(value).expect("added fields are empty below version 6")
+                postcard::to_vec(value).expect("added fields are empty below version 6")
             }
         }
     }
@@ -99,7 +99,7 @@ fn nothing_left(rest: &[u8]) -> Result<(), Error> {
 /// Bytes to hash or to count. They are the same in every build that can hold the value.
 #[must_use]
 pub fn canonical<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
-    postcard::to_stdvec(value).unwrap_or_else(|_| append_tagged(value, Vec::new()))
+    postcard::to_vec(value).unwrap_or_else(|_| append_tagged(value, Vec::new()))
 }
 
 #[cfg(test)]
@@ -141,7 +141,7 @@ mod tests {
         assert_eq!(bytes, [17, 3, 0, 3, 7, 3, 2, 3, 9, 18]);
         assert_eq!(read_tagged(&bytes), Ok(SET));
         assert_eq!(read_tagged(&bytes), Ok(Released { id: 7 }));
-        assert!(postcard::to_stdvec(&SET).is_err());
+        assert!(postcard::to_vec(&SET).is_err());
         assert_eq!(canonical(&SET), bytes);
     }
 

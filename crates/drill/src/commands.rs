@@ -70,7 +70,7 @@ struct Common {
 impl Common {
     fn takes_one(&self) -> bool {
         let one = |left: usize| left.checked_sub(1);
-        self.left.fetch_update(Ordering::Relaxed, Ordering::Relaxed, one).is_ok()
+        self.left.try_update(Ordering::Relaxed, Ordering::Relaxed, one).is_ok()
             || self.goes_on.load(Ordering::Relaxed)
     }
 }

@@ -44,8 +44,7 @@ pub(crate) fn make_certificate(
         CertificateDer::from_pem_file(authority::make(folder, &names)?.authority)
             .map_err(io::Error::other)?,
     )?;
-    let builder =
-        ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
+    let builder = ClientConfig::builder_with_provider(Arc::new(tandem_tls::provider()));
     Ok(Arc::new(
         builder
             .with_safe_default_protocol_versions()?

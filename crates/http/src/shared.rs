@@ -120,7 +120,7 @@ impl Api {
     /// A place for one more WebSocket client, if there is one; it is free again when dropped.
     pub(crate) fn admit(self: &Arc<Self>) -> Option<Place> {
         let max = self.config.sessions_max;
-        let taken = self.connections.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |count| {
+        let taken = self.connections.try_update(Ordering::Relaxed, Ordering::Relaxed, |count| {
             (count < max).then_some(count + 1)
         });
         taken.ok()?;

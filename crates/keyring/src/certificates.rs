@@ -12,7 +12,7 @@ use rcgen::{
 };
 use ring::hkdf;
 use rustls::client::{ResolvesClientCert, Resumption, verify_server_name};
-use rustls::crypto::ring::{cipher_suite, default_provider, sign};
+use rustls::crypto::ring::{cipher_suite, sign};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::{ClientHello, ParsedCertificate, ResolvesServerCert, WebPkiClientVerifier};
 use rustls::sign::CertifiedKey;
@@ -63,7 +63,7 @@ pub(crate) fn configure(
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(others.chain([own.der().clone()]));
     let identity = Arc::new(Identity { node, authority: own, issued: Mutex::default() });
-    let mut provider = default_provider();
+    let mut provider = tandem_tls::provider();
     provider.cipher_suites = vec![cipher_suite::TLS13_AES_128_GCM_SHA256];
     let (roots, provider) = (Arc::new(roots), Arc::new(provider));
 

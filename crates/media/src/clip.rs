@@ -94,7 +94,7 @@ impl Clip {
 
     /// The samples of one frame, 8 kHz.
     pub fn pcm_frame(&self, number: usize) -> Option<&[i16]> {
-        self.inner.pcm.chunks_exact(FRAME_SAMPLES_8K).nth(number)
+        Some(self.inner.pcm.as_chunks::<FRAME_SAMPLES_8K>().0.get(number)?)
     }
 
     /// Encodes the clip for a codec unless that is done. Takes milliseconds for each minute of
@@ -141,7 +141,7 @@ impl Frames {
         let mut encoder = Encoder::new(kind, Rate::Khz8)?;
         let mut payload = [0; PAYLOAD_BYTES_MAX];
         let (mut bytes, mut ends) = (Vec::new(), Vec::new());
-        for frame in pcm.chunks_exact(FRAME_SAMPLES_8K) {
+        for frame in pcm.as_chunks::<FRAME_SAMPLES_8K>().0 {
             let written = encoder.encode(frame, &mut payload)?;
             bytes.extend_from_slice(&payload[..written]);
             // Half an hour of the longest payloads is 115 MB, well within 32 bits.
@@ -180,7 +180,7 @@ mod tests {
             assert_eq!((frames.count(), frames.get(50)), (50, None));
             let mut decoder = Decoder::new(kind, Rate::Khz8).unwrap();
             let mut heard = vec![0; pcm.len()];
-            for (number, out) in heard.chunks_exact_mut(160).enumerate() {
+            for (number, out) in heard.as_chunks_mut::<160>().0.iter_mut().enumerate() {
                 decoder.decode(frames.get(number).unwrap(), out).unwrap();
             }
             let alike = (0..200)

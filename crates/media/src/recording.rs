@@ -308,7 +308,8 @@ impl Recording {
         let start = (position % self.window_samples()) as usize;
         let (first, second) = pcm.split_at(pcm.len().min(self.window_samples() as usize - start));
         for (from, samples) in [(start, first), (0, second)] {
-            let frames = self.window[from * FRAME_BYTES..].chunks_exact_mut(FRAME_BYTES);
+            let frames =
+                self.window[from * FRAME_BYTES..].as_chunks_mut::<FRAME_BYTES>().0.iter_mut();
             for (frame, sample) in frames.zip(samples) {
                 frame[channel..channel + 2].copy_from_slice(&sample.to_le_bytes());
             }

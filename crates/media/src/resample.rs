@@ -130,7 +130,9 @@ impl Resampler {
 
 fn dot(weights: &[f32], samples: &[f32]) -> f32 {
     let mut sums = [0.0; LANES];
-    for (weights, samples) in weights.chunks_exact(LANES).zip(samples.chunks_exact(LANES)) {
+    for (weights, samples) in
+        weights.as_chunks::<LANES>().0.iter().zip(samples.as_chunks::<LANES>().0.iter())
+    {
         for lane in 0..LANES {
             sums[lane] += weights[lane] * samples[lane];
         }

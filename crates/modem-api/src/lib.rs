@@ -122,7 +122,8 @@ impl fmt::Debug for Page {
 /// A message with its length in front, big-endian.
 #[must_use]
 pub fn frame(message: &impl Serialize) -> Vec<u8> {
-    let mut bytes = postcard::to_extend(message, vec![0; 4]).expect("messages are plain data");
+    let mut bytes =
+        postcard::serialize_with_flavor(message, vec![0; 4]).expect("messages are plain data");
     let length = (bytes.len() - 4) as u32;
     bytes[..4].copy_from_slice(&length.to_be_bytes());
     bytes

@@ -1,7 +1,7 @@
 //! Two modems fax each other in virtual time, over a line that loses packets.
 
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use tandem_media::codec::g711::{alaw_decode, alaw_encode};
 use tandem_modem_api::{Event, FromModem, Mode, Outcome, Page, ToModem, WIDTH};
 

@@ -60,7 +60,7 @@ impl Document {
             fields.iter().all(|(tag, value)| (c.TIFFSetField)(tiff, *tag, *value) == 1)
                 && (c.TIFFSetField)(tiff, X_RESOLUTION, f64::from(page.x_dpi)) == 1
                 && (c.TIFFSetField)(tiff, Y_RESOLUTION, f64::from(page.y_dpi)) == 1
-                && (page.bits.chunks_exact_mut(ROW_BYTES).zip(0..))
+                && (page.bits.as_chunks_mut::<ROW_BYTES>().0.iter_mut().zip(0..))
                     .all(|(row, y)| (c.TIFFWriteScanline)(tiff, row.as_mut_ptr(), y, 0) == 1)
                 && (c.TIFFWriteDirectory)(tiff) == 1
         };
@@ -84,7 +84,7 @@ impl Document {
         ensure!(is_found, "page {} is not {WIDTH} dots wide, or is empty", index + 1);
         ensure!(rows <= ROWS_MAX, "page {} has more than {ROWS_MAX} rows", index + 1);
         let mut bits = vec![0; ROW_BYTES * rows as usize];
-        for (row, y) in bits.chunks_exact_mut(ROW_BYTES).zip(0..) {
+        for (row, y) in bits.as_chunks_mut::<ROW_BYTES>().0.iter_mut().zip(0..) {
             // SAFETY: the row has the size of a scanline, as checked above.
             let read = unsafe { (c.TIFFReadScanline)(tiff, row.as_mut_ptr(), y, 0) };
             ensure!(read == 1, "page {} could not be decoded", index + 1);

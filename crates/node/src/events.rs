@@ -315,7 +315,7 @@ impl EncodedEvent {
 
 impl Inner {
     fn keep(&mut self, index: Index, at: Millis, event: &Event) {
-        let event_bytes = match postcard::to_stdvec(event) {
+        let event_bytes = match postcard::to_vec(event) {
             Ok(bytes) => self.lay_together(&bytes),
             Err(error) => {
                 // Whoever follows receives a snapshot instead.

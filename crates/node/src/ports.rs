@@ -213,7 +213,7 @@ fn address(text: &str) -> Option<IpAddr> {
         return Some(Ipv4Addr::from(word(0)?).into());
     }
     let mut bytes = [0; 16];
-    for (at, part) in bytes.chunks_exact_mut(4).enumerate() {
+    for (at, part) in bytes.as_chunks_mut::<4>().0.iter_mut().enumerate() {
         part.copy_from_slice(&word(at)?);
     }
     Some(Ipv6Addr::from(bytes).to_canonical())

@@ -44,12 +44,12 @@ pub fn encode(registered: &Registered) -> Wire {
     };
     let bytes = if registered.bindings.iter().all(|binding| binding.path.is_empty()) {
         head.push(VERSION);
-        postcard::to_extend(registered, head)
+        postcard::serialize_with_flavor(registered, head)
     } else {
         let paths = registered.bindings.iter().map(|binding| binding.path.clone()).collect();
         let registered = registered.clone();
         head.push(WITH_PATHS);
-        postcard::to_extend(&WithPaths { registered, paths }, head)
+        postcard::serialize_with_flavor(&WithPaths { registered, paths }, head)
     };
     Wire::from(bytes.expect("a Vec takes all bytes, and every field has a postcard form"))
 }

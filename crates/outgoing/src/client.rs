@@ -100,7 +100,7 @@ impl Builder {
     /// The HTTP library refuses the options.
     pub fn build(self) -> reqwest::Result<Client> {
         // Libraries that set up TLS themselves rely on this. It fails if it has been done.
-        let _installed = rustls::crypto::ring::default_provider().install_default();
+        tandem_tls::install();
         let tls = self.tls.unwrap_or_else(|| Arc::unwrap_or_clone(Network::current().tls()));
         let mut inner = self.inner.tls_backend_preconfigured(tls);
         if !self.is_direct {

@@ -35,7 +35,7 @@ pub(crate) fn write_cdr(entry: Entry<'_>, cdr: &Cdr) -> rusqlite::Result<()> {
     let Entry { db: to, index, .. } = entry;
     let variables: serde_json::Map<_, _> =
         cdr.variables.iter().map(|(name, value)| (name.clone(), value.as_str().into())).collect();
-    let whole = postcard::to_stdvec(cdr).expect("a record has a postcard form");
+    let whole = postcard::to_vec(cdr).expect("a record has a postcard form");
     let mut insert = to.prepare_cached(
         "INSERT OR IGNORE INTO cdr VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12,
          ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21, ?22, ?23, ?24, ?25, ?26, ?27, ?28, ?29)",
@@ -241,7 +241,7 @@ pub(crate) fn write_timeline(entry: Entry<'_>, ended: &Ended) -> rusqlite::Resul
             index as i64,
             serde_json::to_string(&notes).unwrap_or_else(|_| "[]".into()),
             ended.timeline.dropped(),
-            postcard::to_stdvec(&(ended.call, &ended.timeline))
+            postcard::to_vec(&(ended.call, &ended.timeline))
                 .expect("a timeline has a postcard form"),
         ],
     )?;

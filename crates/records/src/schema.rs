@@ -84,7 +84,7 @@ impl Row {
         };
         let events = Vec::from_iter(events.filter(|it| moves_call_on(it) || is_of_agent(it)));
         if center.version() >= 5 && !(rows.is_empty() && events.is_empty()) {
-            let end = postcard::to_stdvec(&(END_OF_ENTRY, center.at(), events));
+            let end = postcard::to_vec(&(END_OF_ENTRY, center.at(), events));
             rows.push(end.expect("events have a postcard form"));
         }
         rows
@@ -92,7 +92,7 @@ impl Row {
 
     /// The bytes that [`Sink`] reads.
     pub fn encode(record: &Record) -> Vec<u8> {
-        postcard::to_stdvec(record)
+        postcard::to_vec(record)
             .unwrap_or_else(|_| tandem_codec::append_tagged(record, vec![TAGGED]))
     }
 

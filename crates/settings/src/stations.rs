@@ -91,7 +91,7 @@ impl From<ServiceAddress1> for ServiceAddress {
 }
 
 fn encoded(version: u8, form: &impl Serialize) -> Wire {
-    let bytes = postcard::to_extend(form, vec![version])
+    let bytes = postcard::serialize_with_flavor(form, vec![version])
         .expect("a Vec takes all bytes, and every field has a postcard form");
     Wire::from(bytes)
 }

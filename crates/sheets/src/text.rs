@@ -40,7 +40,8 @@ pub fn decode(bytes: &[u8], named: Option<&str>) -> Result<Decoded, ErrorBody> {
 /// UTF-16 without its mark, by the side on which ASCII characters have their zero.
 fn utf_16(bytes: &[u8]) -> Option<&'static Encoding> {
     let sample = &bytes[..bytes.len().min(SAMPLE_BYTES)];
-    let count = |is: fn(&[u8]) -> bool| sample.chunks_exact(2).filter(|pair| is(pair)).count();
+    let count =
+        |is: fn(&[u8]) -> bool| sample.as_chunks::<2>().0.iter().filter(|pair| is(*pair)).count();
     let little = count(|pair| matches!(pair, [b'\t'..=b'~', 0]));
     let big = count(|pair| matches!(pair, [0, b'\t'..=b'~']));
     let is_wide = bytes.len().is_multiple_of(2) && little.max(big) > 1 + sample.len() / 100;
@@ -57,9 +58,9 @@ fn guess(bytes: &[u8]) -> Option<&'static Encoding> {
         return None;
     }
     let sample: Vec<u8> = lines().flatten().copied().take(SAMPLE_BYTES).collect();
-    let mut detector = chardetng::EncodingDetector::new();
+    let mut detector = chardetng::EncodingDetector::new(chardetng::Iso2022JpDetection::Allow);
     detector.feed(&sample, sample.len() < SAMPLE_BYTES);
-    let detected = detector.guess(None, false);
+    let detected = detector.guess(None, chardetng::Utf8Detection::Deny);
     if is_chinese(bytes) {
         // The detector needs more than a few names, but a Chinese heading settles it.
         let is_heading =

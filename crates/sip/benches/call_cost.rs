@@ -168,7 +168,7 @@ fn responds(leg: &mut Leg, now: Instant, bytes: &[u8]) {
 }
 
 fn commits(leg: &Leg, now: Instant) -> usize {
-    black_box(postcard::to_allocvec(&leg.export(now)).unwrap()).len()
+    black_box(postcard::to_vec(&leg.export(now)).unwrap()).len()
 }
 
 fn call(far: &Far, settings: &Arc<Settings>, mut now: Instant) -> [usize; 4] {

@@ -22,7 +22,7 @@ use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use tandem_media::frame::Rate;
 use tandem_media::wav;
 use tandem_speech_api::{Event, Expect, Heard};

@@ -221,7 +221,7 @@ impl Handler {
 /// An entry for the log.
 pub fn entry<S: Rules>(by: Option<(AgentId, CommandId)>, entry: &S::Command) -> Entry {
     let bytes = match S::IS_BINARY {
-        true => postcard::to_stdvec(entry).expect("an entry has a postcard form"),
+        true => postcard::to_vec(entry).expect("an entry has a postcard form"),
         false => json(entry).into_bytes(),
     };
     let (by, id) = by.unzip();

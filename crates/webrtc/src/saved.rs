@@ -52,7 +52,7 @@ impl Seal {
     /// For the page. It is said anew before it is too old.
     pub(crate) fn close(&self, agent: &AgentId, now_ms: u64, line: &SavedLine) -> Option<String> {
         let (agent, until_ms) = (agent.to_string(), now_ms + HOLDS_MS);
-        let mut bytes = postcard::to_stdvec(&Saved { agent, until_ms, line }).ok()?;
+        let mut bytes = postcard::to_vec(&Saved { agent, until_ms, line }).ok()?;
         let seal = mac(self.0.first()?, &bytes).finalize().into_bytes();
         bytes.extend_from_slice(&seal);
         Some(URL_SAFE_NO_PAD.encode(bytes))

@@ -23,7 +23,11 @@ impl Phone {
     fn registers_at(node: IpAddr, authority: &Path, cseq: u32) -> Self {
         let mut roots = RootCertStore::empty();
         roots.add(CertificateDer::from_pem_file(authority).unwrap()).unwrap();
-        let config = ClientConfig::builder().with_root_certificates(roots).with_no_client_auth();
+        let config = ClientConfig::builder_with_provider(tandem_tls::provider().into())
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_root_certificates(roots)
+            .with_no_client_auth();
         let socket = TcpStream::connect((node, 5061)).unwrap();
         socket.set_read_timeout(Some(A_MINUTE)).unwrap();
         let tls = ClientConnection::new(Arc::new(config), node.into()).unwrap();

@@ -93,8 +93,11 @@ impl Phone {
         let stream: Box<dyn Stream> = if self.transport == Transport::Tls {
             let mut roots = RootCertStore::empty();
             roots.add(CertificateDer::from_pem_file(&self.authority).unwrap()).unwrap();
-            let config =
-                ClientConfig::builder().with_root_certificates(roots).with_no_client_auth();
+            let config = ClientConfig::builder_with_provider(tandem_tls::provider().into())
+                .with_safe_default_protocol_versions()
+                .unwrap()
+                .with_root_certificates(roots)
+                .with_no_client_auth();
             let tls = ClientConnection::new(Arc::new(config), node.ip().into()).unwrap();
             Box::new(StreamOwned::new(tls, socket))
         } else {

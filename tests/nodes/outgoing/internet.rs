@@ -110,7 +110,14 @@ impl Drop for Internet {
 fn tls(made: &Made) -> Arc<ServerConfig> {
     let chain = vec![CertificateDer::from_pem_file(&made.certificate).unwrap()];
     let key = PrivateKeyDer::from_pem_file(&made.key).unwrap();
-    Arc::new(ServerConfig::builder().with_no_client_auth().with_single_cert(chain, key).unwrap())
+    Arc::new(
+        ServerConfig::builder_with_provider(tandem_tls::provider().into())
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_no_client_auth()
+            .with_single_cert(chain, key)
+            .unwrap(),
+    )
 }
 
 fn listen(port: u16, tls: Option<Arc<ServerConfig>>, requests: &Requests) {

@@ -5,7 +5,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use rand::Rng as _;
+use rand::RngExt as _;
 use thiserror::Error;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};

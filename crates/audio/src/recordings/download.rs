@@ -182,7 +182,7 @@ impl Download {
             return Ok(Vec::new());
         }
         let pcm = self.read_pcm(self.header_bytes() + sample * 2, wanted * 2).await?;
-        let samples = pcm.chunks_exact(2).map(|two| i16::from_le_bytes([two[0], two[1]]));
+        let samples = pcm.as_chunks::<2>().0.iter().copied().map(i16::from_le_bytes);
         Ok(samples.map(alaw_encode).collect())
     }
 

@@ -103,7 +103,7 @@ impl Layout {
             if silence > 0 || reason == GapReason::Lost {
                 gaps.push(Gap { at_ms: ms(audio), length_ms: ms(silence), reason });
             }
-            Some(Piece::Silence(silence)).filter(|_| silence > 0)
+            (silence > 0).then_some(Piece::Silence(silence))
         };
         for at in present() {
             let part = &parts[at];

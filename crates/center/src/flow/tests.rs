@@ -332,13 +332,13 @@ fn all_that_a_call_keeps_of_its_flow_survives_being_stored() {
     for next in kept {
         let Next::Act(position, action) = next else { panic!("{next:?}") };
         let value = (position, action, call.variables.clone());
-        let bytes = postcard::to_stdvec(&value).unwrap();
+        let bytes = postcard::to_vec(&value).unwrap();
         assert_eq!(postcard::from_bytes(&bytes), Ok(value));
     }
-    let bytes = postcard::to_stdvec(&call.flow).unwrap();
+    let bytes = postcard::to_vec(&call.flow).unwrap();
     assert_eq!(postcard::from_bytes(&bytes), Ok(call.flow));
     let result = IvrResult::Http { ok: true, fields: BTreeMap::new() };
-    let bytes = postcard::to_stdvec(&result).unwrap();
+    let bytes = postcard::to_vec(&result).unwrap();
     assert_eq!(postcard::from_bytes(&bytes), Ok(result));
 }
 

@@ -75,14 +75,14 @@ mod tests {
     #[test]
     fn what_has_none_is_stored_as_before_and_what_has_some_is_read_whole_or_not_at_all() {
         let name = || "ana".to_owned();
-        let before = postcard::to_stdvec(&Before { name: name() }).unwrap();
+        let before = postcard::to_vec(&Before { name: name() }).unwrap();
         let now = Now { name: name(), more: BTreeMap::new() };
-        assert_eq!(postcard::to_stdvec(&now).unwrap(), before);
+        assert_eq!(postcard::to_vec(&now).unwrap(), before);
         assert_eq!(postcard::from_bytes(&before), Ok(now));
         let now = Now { name: name(), more: BTreeMap::from([(1, "a".into()), (2, "b".into())]) };
         let tagged = tandem_codec::Format::Tagged.encode(&now);
         assert_eq!(tandem_codec::read_tagged(&tagged).as_ref(), Ok(&now));
-        let bytes = postcard::to_stdvec(&now).unwrap();
+        let bytes = postcard::to_vec(&now).unwrap();
         assert_eq!(postcard::from_bytes(&bytes), Ok(now));
         for end in before.len() + 1..bytes.len() {
             assert!(postcard::from_bytes::<Now>(&bytes[..end]).is_err(), "{end}");

@@ -29,8 +29,8 @@ enum Edit {
 }
 
 pub(super) fn write(entry: &Entry) -> Option<Vec<u8>> {
-    let by = postcard::to_stdvec(entry.by.as_ref()?).ok()?;
-    let id = postcard::to_stdvec(&entry.id).ok()?;
+    let by = postcard::to_vec(entry.by.as_ref()?).ok()?;
+    let id = postcard::to_vec(&entry.id).ok()?;
     match &*entry.subject {
         "customers" => Some([&[CUSTOMERS], &*by, &entry.bytes.0, &id].concat()),
         "prompts" => Some([&[PROMPTS], &*by, &id, &entry.bytes.0].concat()),
@@ -55,5 +55,5 @@ pub(super) fn of_prompts(fields: &[u8]) -> Result<Box<Entry>, String> {
 }
 
 fn wire(of: &impl Serialize) -> Result<Wire, String> {
-    postcard::to_stdvec(of).map(|bytes| Wire(bytes.into())).map_err(|error| error.to_string())
+    postcard::to_vec(of).map(|bytes| Wire(bytes.into())).map_err(|error| error.to_string())
 }

@@ -49,7 +49,7 @@ fn is_understood(command: &Command) -> bool {
 }
 
 fn numbered(number: u8, fields: impl Serialize) -> Option<Vec<u8>> {
-    postcard::to_extend(&fields, vec![number]).ok()
+    postcard::serialize_with_flavor(&fields, vec![number]).ok()
 }
 
 /// Both directions from one table. An order stands between its agent and its id, and what was seen

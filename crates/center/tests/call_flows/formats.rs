@@ -82,7 +82,8 @@ fn only_version_5_has_the_role_and_the_key_in_the_subject() {
             ..entry("orders")
         }));
         let released =
-            postcard::to_extend(&Command::Entry(Box::new(entry(subject))), vec![5]).unwrap();
+            postcard::serialize_with_flavor(&Command::Entry(Box::new(entry(subject))), vec![5])
+                .unwrap();
         assert_eq!(command.encode(5).as_ref(), Ok(&released));
         assert_eq!(Command::decode(&released).as_ref(), Ok(&command));
         assert!(command.encode(4).is_err());

@@ -3,8 +3,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use encoding_rs::{Encoding, GB18030, WINDOWS_1252};
-use mail_parser::decoders::base64::base64_decode;
-use mail_parser::decoders::quoted_printable::quoted_printable_decode;
+use mail_parser::Encoding::{Base64, QuotedPrintable};
 
 /// Of a longer header only the beginning is read.
 const HEADER_BYTES_MAX: usize = 256 << 10;
@@ -120,8 +119,8 @@ fn word(text: &str) -> Option<(&str, Vec<u8>, &str)> {
     let (charset, encoding, content) = (fields.next()?, fields.next()?, fields.next()?);
     let after = fields.next()?.strip_prefix('=')?;
     let bytes = match encoding {
-        "B" | "b" => base64_decode(format!("{content}==").as_bytes())?,
-        "Q" | "q" => quoted_printable_decode(content.replace('_', "=20").as_bytes())?,
+        "B" | "b" => Base64.decode(content.as_bytes()).into_owned(),
+        "Q" | "q" => QuotedPrintable.decode(content.replace('_', "=20").as_bytes()).into_owned(),
         _ => return None,
     };
     Some((charset, bytes, after))

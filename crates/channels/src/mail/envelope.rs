@@ -1,6 +1,6 @@
 //! Who wrote a mail and to whom, also if a group, a list or a web form passed it on. Verifies no header.
 
-use mail_parser::{Address, HeaderForm, Message};
+use mail_parser::{HeaderForm, Message};
 
 use super::address::readable;
 use super::{Mail, one_line};
@@ -53,12 +53,12 @@ pub(super) fn parties(settings: &Mail, header: &Message<'_>) -> Parties {
 /// The addresses of the list that distributed it (RFC 2369, Mailman, Google Groups).
 fn lists(header: &Message<'_>, recipients: &[String]) -> Vec<String> {
     let address = |name: &'static str| {
-        let mut words = header.header_raw(name)?.split([' ', '<', '>', ';', ',', '?']);
+        let mut words = raw_header(header, name)?.split([' ', '<', '>', ';', ',', '?']);
         words.find_map(|word| readable(word.trim_start_matches("mailto:")))
     };
     let mut lists: Vec<_> =
         ["List-Post", "Mailing-List", "X-BeenThere"].into_iter().filter_map(address).collect();
-    if lists.is_empty() && header.header_raw("List-Id").is_some() {
+    if lists.is_empty() && header.headers().contains("List-Id") {
         // A list that gives no address shows it by standing among the recipients as well.
         let named = ["From", "Reply-To"].into_iter().filter_map(|name| first(header, name));
         lists.extend(named.map(|it| it.address).filter(|it| recipients.contains(it)));
@@ -127,11 +127,19 @@ fn first(header: &Message<'_>, name: &'static str) -> Option<Person> {
 
 /// Everybody who has an address in the headers of this name.
 fn people(header: &Message<'_>, name: &'static str) -> Vec<Person> {
-    let values = header.header_as(name, HeaderForm::Addresses);
-    let all = values.iter().filter_map(|value| value.as_address()).flat_map(Address::iter);
-    all.filter_map(|one| {
-        let name = one_line(one.name().unwrap_or_default(), 200);
-        Some(Person { address: readable(one.address()?)?, name })
-    })
-    .collect()
+    let mut people = Vec::new();
+    for field in header.headers().all(name) {
+        let parsed = field.parse_as(HeaderForm::Addresses);
+        let all = parsed.value().as_address().into_iter().flat_map(|list| list.mailboxes());
+        people.extend(all.filter_map(|one| {
+            let name = one_line(one.name().unwrap_or_default(), 200);
+            Some(Person { address: readable(one.address()?)?, name })
+        }));
+    }
+    people
+}
+
+/// The last header of this name, as it is written.
+pub(super) fn raw_header<'a>(header: &'a Message<'_>, name: &str) -> Option<&'a str> {
+    str::from_utf8(header.headers().get(name)?.raw_value()).ok()
 }

@@ -3,6 +3,7 @@
 use mail_parser::Message;
 
 use super::address::readable;
+use super::envelope::raw_header;
 use super::token::{Ours, Tokens};
 use super::{one_line, parts, quotes};
 
@@ -85,7 +86,7 @@ pub(super) enum Report {
 
 /// A header's value in small letters.
 fn value(header: &Message<'_>, name: &'static str) -> Option<String> {
-    header.header_raw(name).map(|value| value.trim().to_lowercase())
+    raw_header(header, name).map(|value| value.trim().to_lowercase())
 }
 
 fn begins(header: &Message<'_>, name: &'static str, words: &[&str]) -> bool {
@@ -153,10 +154,10 @@ pub(super) fn report(
         || sender.starts_with("postmaster@")
         || begins(header, "Return-Path", &["<>"]);
     // A person may forward a report, with all its parts.
-    let is_report = parts::type_of(mail.parts.first()?) == "multipart/report";
-    let status = mail.parts.iter().find(|part| parts::type_of(part).ends_with("delivery-status"));
+    let is_report = parts::type_of(&mail.root_part()) == "multipart/report";
+    let status = mail.root().parts().find(|part| parts::type_of(part).ends_with("delivery-status"));
     if let Some(status) = status.filter(|_| is_server || is_report) {
-        let status = parts::text_of(mail, status).replace("\n ", " ").replace("\n\t", " ");
+        let status = parts::text_of(&status).replace("\n ", " ").replace("\n\t", " ");
         // Each recipient has a paragraph (RFC 3464 §2.1).
         let has_failed = |it: &&str| has_action(it, "failed") || has_action(it, "expired");
         let failed: Vec<_> = status.split("\n\n").filter(has_failed).take(100).collect();
@@ -221,9 +222,9 @@ fn fields<'a>(text: &'a str, name: &'a str) -> impl Iterator<Item = &'a str> {
 /// The mail of ours that a report sends back. Its `References` name earlier ones, which have arrived.
 pub(super) fn returned(mail: &Message<'_>, tokens: &Tokens) -> Option<Ours> {
     let mut texts = Vec::new();
-    for part in mail.parts.iter().filter(|part| !part.is_multipart()).take(10) {
-        texts.push(parts::text_of(mail, part).replace("\n ", " ").replace("\n\t", " "));
-        texts.extend(part.message().and_then(|inner| inner.body_text(0)).map(String::from));
+    for part in mail.root().parts().filter(|part| part.children().next().is_none()).take(10) {
+        texts.push(parts::text_of(&part).replace("\n ", " ").replace("\n\t", " "));
+        texts.extend(part.nested().and_then(|inner| inner.body_text(0)).map(String::from));
     }
     let mut ids = texts.iter().flat_map(|text| fields(text, "Message-ID")).take(100);
     ids.find_map(|id| tokens.find(id))

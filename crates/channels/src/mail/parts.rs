@@ -2,10 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use mail_parser::decoders::base64::base64_decode;
 use mail_parser::decoders::html::html_to_text;
-use mail_parser::parsers::MessageStream;
-use mail_parser::{Encoding, Message, MessagePart, MimeHeaders, PartType};
+use mail_parser::{Encoding, Message, MessagePart, PartId, PartKind};
 
 use super::{FILE_BYTES_MAX, charset, html, names, one_line, tnef};
 use crate::Attachment;
@@ -44,7 +42,7 @@ pub(super) struct Content {
 /// A file that may have a place in the text.
 struct Picture {
     /// The number of its part, unless it is written into the HTML.
-    part: Option<usize>,
+    part: Option<PartId>,
     content_id: Option<String>,
     /// `[image: NAME]`, which stands in its place.
     marker: String,
@@ -53,25 +51,27 @@ struct Picture {
 /// Of a mail that `is_cut`, the file that reaches its end is not whole.
 pub(super) fn content(mail: &Message<'_>, is_cut: bool) -> Content {
     let mut content = Content::default();
-    let all = bodies(mail, &mail.text_body).chain(bodies(mail, &mail.html_body));
-    let shown: BTreeSet<_> = all.map(|(id, _)| id).collect();
+    let bodies = [Vec::from_iter(mail.text_body()), Vec::from_iter(mail.html_body())];
+    let texts = bodies.iter().flat_map(|body| texts_in(mail, body));
+    let shown: BTreeSet<_> = texts.map(|part| part.id()).collect();
+    let broken = mail.root().parts().last().filter(|_| is_cut).map(|part| part.id());
     let mut packed = Vec::new();
-    for (id, part) in mail.parts.iter().enumerate() {
-        let is_broken = is_cut && id + 1 == mail.parts.len();
-        if shown.contains(&id) || part.is_multipart() || is_broken {
+    for part in mail.root().parts() {
+        // A multipart without parts could not be opened, and becomes a file.
+        let (id, is_container) = (part.id(), part.children().next().is_some());
+        if shown.contains(&id) || is_container || broken == Some(id) {
             continue;
         }
-        let file = Attachment { name: name_of(mail, part, id), content: bytes_of(mail, part) };
+        let file = Attachment { name: name_of(&part), content: part.decoded().into_owned() };
         if let Some(unpacked) = tnef::unpack(&file.content) {
             packed.push((file, unpacked));
-        } else if type_of(part).starts_with("image/") || is_picture(&file.name) {
+        } else if type_of(&part).starts_with("image/") || is_picture(&file.name) {
             content.add_picture(file, Some(id), part.content_id());
         } else {
             content.add(file);
         }
     }
-    let mut plain = content.texts(mail, &mail.text_body);
-    let mut rich = content.texts(mail, &mail.html_body);
+    let [mut plain, mut rich] = bodies.map(|body| content.texts(mail, &body));
     for (file, unpacked) in packed {
         if is_blank(&plain) {
             plain = vec![(false, unpacked.text)];
@@ -100,17 +100,17 @@ type Bodies = Vec<(bool, String)>;
 
 impl Content {
     /// The texts among these parts. Apple Mail cuts a text in two to put a picture between them.
-    fn texts(&self, mail: &Message<'_>, ids: &[u32]) -> Bodies {
+    fn texts(&self, mail: &Message<'_>, body: &[MessagePart<'_>]) -> Bodies {
         let (mut texts, mut before) = (Vec::new(), None);
-        for (id, part) in bodies(mail, ids) {
-            let is_between = |at: usize| {
-                before.is_some_and(|before| (before..id).contains(&at))
-                    && ids.iter().any(|body| *body as usize == at)
+        for part in texts_in(mail, body) {
+            let is_between = |at: PartId| {
+                before.is_some_and(|before| (before..part.id()).contains(&at))
+                    && body.iter().any(|other| other.id() == at)
             };
             let between = self.pictures.iter().filter(|it| it.part.is_some_and(is_between));
             texts.extend(between.map(|picture| (false, picture.marker.clone())));
-            texts.push((part.is_text_html(), text_of(mail, part)));
-            before = Some(id);
+            texts.push((is_html(&part), text_of(&part)));
+            before = Some(part.id());
         }
         texts
     }
@@ -170,7 +170,8 @@ impl Content {
         let (kind, data) = source.strip_prefix("data:image/")?.split_once(";base64,")?;
         let name = Some(format!("picture-{}.{kind}", self.files.len() + 1));
         let name = name.filter(|name| is_picture(name))?;
-        let file = Attachment { name, content: base64_decode(data.as_bytes())? };
+        let file =
+            Attachment { name, content: Encoding::Base64.decode(data.as_bytes()).into_owned() };
         Some(self.add_picture(file, None, None).unwrap_or_default())
     }
 
@@ -196,7 +197,7 @@ impl Content {
     fn add_picture(
         &mut self,
         mut file: Attachment,
-        part: Option<usize>,
+        part: Option<PartId>,
         content_id: Option<&str>,
     ) -> Option<String> {
         // A bracket would end the marker, and HTML runs blanks together.
@@ -243,63 +244,36 @@ fn is_blank(bodies: &Bodies) -> bool {
     bodies.iter().all(|(_, text)| text.trim().is_empty())
 }
 
-fn bodies<'a>(
-    mail: &'a Message<'a>,
-    ids: &'a [u32],
-) -> impl Iterator<Item = (usize, &'a MessagePart<'a>)> {
-    let parts = ids.iter().filter_map(|id| Some((*id as usize, mail.part(*id)?)));
+/// The texts among a body's parts.
+fn texts_in<'a>(mail: &'a Message<'_>, body: &[MessagePart<'a>]) -> Vec<MessagePart<'a>> {
     // The parser finds no body where a boundary is missing: then all is one text.
-    let is_lost = ids.is_empty() && mail.parts.len() == 1 && mail.attachment_name().is_none();
-    let lost = mail.parts.iter().enumerate().take(usize::from(is_lost));
-    parts.chain(lost).filter(|(_, part)| part.is_text())
+    if body.is_empty() && mail.parts().len() == 1 && mail.attachment_name().is_none() {
+        return mail.parts().filter(|part| part.is_text() || part.is_multipart()).collect();
+    }
+    body.iter().copied().filter(MessagePart::is_text).collect()
 }
 
-pub(super) fn text_of(mail: &Message<'_>, part: &MessagePart<'_>) -> String {
-    let bytes = bytes_of(mail, part);
+fn is_html(part: &MessagePart<'_>) -> bool {
+    matches!(part.kind(), PartKind::Html)
+}
+
+pub(super) fn text_of(part: &MessagePart<'_>) -> String {
+    let bytes = part.decoded();
     let declared = part.content_type().and_then(|kind| kind.attribute("charset"));
     // Mailers write `us-ascii` where they know no better.
     let is_unnamed = declared.is_none_or(|name| name.eq_ignore_ascii_case("us-ascii"));
-    let by_meta = (is_unnamed && part.is_text_html()).then(|| charset::by_meta(&bytes)).flatten();
-    let text = by_meta.unwrap_or_else(|| match &part.body {
-        PartType::Text(text) | PartType::Html(text) if !part.is_encoding_problem => {
-            charset::body(text, &bytes)
-        }
-        PartType::Text(_) | PartType::Html(_) | PartType::Multipart(_) => charset::guess(&bytes),
-        PartType::Binary(_) | PartType::InlineBinary(_) | PartType::Message(_) => {
-            charset::guess(&bytes)
-        }
+    let by_meta = (is_unnamed && is_html(part)).then(|| charset::by_meta(&bytes)).flatten();
+    let text = by_meta.unwrap_or_else(|| match part.text() {
+        Some(text) => charset::body(&text, &bytes),
+        None => charset::guess(&bytes),
     });
     text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\0', "")
 }
 
-/// What was sent. The parser turns every text into UTF-8, which would spoil a spreadsheet in GBK.
-fn bytes_of(mail: &Message<'_>, part: &MessagePart<'_>) -> Vec<u8> {
-    if let PartType::Binary(bytes) | PartType::InlineBinary(bytes) = &part.body {
-        return bytes.to_vec();
-    }
-    let raw = slice(mail, part.offset_body, part.offset_end);
-    let is_base64 = |name: &str| name.eq_ignore_ascii_case("base64");
-    match part.encoding {
-        Encoding::Base64 => MessageStream::new(raw).decode_base64_mime(b"").1.into_owned(),
-        Encoding::QuotedPrintable => {
-            MessageStream::new(raw).decode_quoted_printable_mime(b"").1.into_owned()
-        }
-        // The parser gives up on base64 that has lost its closing boundary.
-        Encoding::None if part.content_transfer_encoding().is_some_and(is_base64) => {
-            base64_decode(raw).unwrap_or_else(|| raw.to_vec())
-        }
-        Encoding::None => raw.to_vec(),
-    }
-}
-
-fn slice<'a>(mail: &'a Message<'_>, from: u32, to: u32) -> &'a [u8] {
-    mail.raw_message.get(from as usize..to as usize).unwrap_or_default()
-}
-
-fn name_of(mail: &Message<'_>, part: &MessagePart<'_>, id: usize) -> String {
-    let name = names::of_header(slice(mail, part.offset_header, part.offset_body));
+fn name_of(part: &MessagePart<'_>) -> String {
+    let name = names::of_header(part.raw_headers());
     let name = name.as_deref().and_then(file_name);
-    if let Some(inner) = part.message() {
+    if let Some(inner) = part.nested() {
         let name = name.or_else(|| file_name(&inner.subject()?.replace(['/', '\\'], "-")));
         return format!("{}.eml", name.as_deref().unwrap_or("mail").trim_end_matches(".eml"));
     }
@@ -309,13 +283,13 @@ fn name_of(mail: &Message<'_>, part: &MessagePart<'_>, id: usize) -> String {
         let is_text =
             part.is_text() || kind.starts_with("message/") || kind.starts_with("multipart/");
         let other = if is_text { "txt" } else { "bin" };
-        format!("file-{id}.{}", known.map_or(other, |(ending, _)| ending))
+        format!("file-{}.{}", part.id(), known.map_or(other, |(ending, _)| ending))
     })
 }
 
 /// A part's media type, in small letters.
 pub(super) fn type_of(part: &MessagePart<'_>) -> String {
-    let name = |kind: &mail_parser::ContentType<'_>| {
+    let name = |kind: mail_parser::ContentType<'_>| {
         format!("{}/{}", kind.ctype(), kind.subtype().unwrap_or_default()).to_lowercase()
     };
     part.content_type().map(name).unwrap_or_default()

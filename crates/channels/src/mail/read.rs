@@ -1,6 +1,6 @@
 //! What one mail says, as the inbox takes it. Whatever its bytes are, something is heard.
 
-use mail_parser::{HeaderValue, Message, MessageParser};
+use mail_parser::{Message, MessageParser, TextList};
 use sha2::{Digest, Sha256};
 
 use super::envelope::{Parties, Person, parties};
@@ -36,7 +36,7 @@ pub(super) fn read(account: &Account, raw: &[u8], is_cut: bool) -> Heard {
     let tokens = &account.tokens;
     let sender = header.from().and_then(|from| from.first()?.address()).unwrap_or_default();
     if let Some(report) = machines::report(&header, &mail, &sender.to_lowercase(), &content.text) {
-        let parent = || tokens.find(header.in_reply_to().as_text()?);
+        let parent = || tokens.find(header.in_reply_to()?.last()?);
         let ours = machines::returned(&mail, tokens).or_else(parent);
         incoming.is_automatic = true;
         incoming.is_aside = !matches!(report, Report::Failed(_));
@@ -103,7 +103,7 @@ pub(super) fn is_placeholder(heard: &Heard) -> bool {
 pub(super) fn received(header: &[u8]) -> Option<i64> {
     let mended = charset::mend(header);
     let header = MessageParser::default().parse_headers(&mended)?;
-    let date = header.received_all().next()?.date()?;
+    let date = header.all_received().next()?.date()?;
     date.is_valid().then(|| date.to_timestamp())
 }
 
@@ -121,7 +121,7 @@ fn of_header(account: &Account, header: &Message<'_>) -> Incoming {
     let ours = references.iter().find_map(|id| account.tokens.find(id));
     let is_aside = machines::is_aside(header);
     Incoming {
-        id: ids(header.header("Message-ID").unwrap_or(&HeaderValue::Empty)).next(),
+        id: ids(header.headers().value("Message-ID").and_then(|value| value.as_text_list())).next(),
         subject: one_line(header.subject().unwrap_or_default(), 500),
         conversation: ours.map(|ours| ours.conversation),
         is_automatic: is_aside || is_own || from == NOBODY || machines::is_automatic(header, &from),
@@ -135,8 +135,8 @@ fn of_header(account: &Account, header: &Message<'_>) -> Incoming {
 }
 
 /// A header's ids, the last first.
-fn ids(value: &HeaderValue<'_>) -> impl Iterator<Item = String> {
-    let ids = value.as_text_list().unwrap_or_default().iter().rev();
+fn ids(list: Option<TextList<'_>>) -> impl Iterator<Item = String> {
+    let ids = list.into_iter().flat_map(|list| list.iter().rev());
     let is_id = |id: &String| (1..=ID_BYTES_MAX).contains(&id.len()) && id != "<>";
     ids.map(|id| one_line(id, ID_BYTES_MAX + 1)).filter(is_id)
 }

@@ -55,7 +55,7 @@ fn fits(text: &str, length: std::ops::RangeInclusive<usize>) -> bool {
 /// Damaged copies of `sample`, the same in every run.
 #[cfg(test)]
 fn mutations(sample: &[u8]) -> impl Iterator<Item = Vec<u8>> {
-    use rand::{Rng, SeedableRng};
+    use rand::{RngExt, SeedableRng};
     let mut random = rand::rngs::StdRng::seed_from_u64(22);
     (0..4_000).map(move |_| {
         let mut copy = sample.to_vec();

@@ -186,7 +186,7 @@ impl Peer {
             roots.add_parsable_certificates(certificates(pem));
             roots
         };
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = Arc::new(tandem_tls::provider());
         let config = rustls::ClientConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()?
             .with_root_certificates(roots)

@@ -174,7 +174,7 @@ fn query<'a>(push: &'a Push, name: &str) -> &'a str {
 
 #[cfg(test)]
 mod tests {
-    use rand::{Rng as _, SeedableRng as _};
+    use rand::{RngExt as _, SeedableRng as _};
 
     use super::*;
 

@@ -99,7 +99,7 @@ impl Program {
 
     /// Has a mock do something.
     pub(crate) async fn does(&self, what: &str, with: Value) -> Value {
-        let _chosen = rustls::crypto::ring::default_provider().install_default();
+        tandem_tls::install();
         let client = reqwest::Client::builder().no_proxy().tls_certs_only([]).build().unwrap();
         let answer = client.post(format!("{}/do/{what}", self.url)).json(&with).send().await;
         answer.unwrap().json().await.unwrap()

@@ -143,7 +143,8 @@ fn damaged_files_are_refused_or_give_markdown_that_is_safe() {
             );
         }
         // Each PDF starts five programs.
-        let pdf = Some(damaged(&pdf)).filter(|_| round % 15 == 0);
+        let pdf = damaged(&pdf);
+        let pdf = (round % 15 == 0).then_some(pdf);
         for document in own.into_iter().chain(pdf).filter_map(|f| read("a.md", &f).ok()) {
             taken += 1;
             for event in Parser::new_ext(&document.markdown, Options::ENABLE_TABLES) {

@@ -6,7 +6,7 @@
 use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};
 
-use rand::Rng as _;
+use rand::RngExt as _;
 use tandem_client::protocol::{Do, State, Subscription};
 use tandem_client::{Client, Options};
 

@@ -10,7 +10,7 @@ use anyhow::Context as _;
 use jiff::civil::Weekday;
 use jiff::{Timestamp, ToSpan as _, ZonedDateTime};
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use rusqlite::{Connection, Transaction};
 use tandem_center::directory::Role;
 use tandem_center::record::{Disposition, Ended, Score, Segment, SegmentKind, Stint};

@@ -202,5 +202,5 @@ fn erase_beside(tx: &Transaction<'_>, call: &str) -> rusqlite::Result<()> {
 }
 
 fn pack(record: &impl Serialize) -> Vec<u8> {
-    postcard::to_stdvec(record).expect("a record has a postcard form")
+    postcard::to_vec(record).expect("a record has a postcard form")
 }

@@ -221,8 +221,7 @@ impl Service for Conversations {
     fn fingerprint(&self, config: &Config) -> Vec<u8> {
         let sections =
             (&config.channel, &config.template, config.roster().during_calls, &config.capacity);
-        postcard::to_stdvec(&serde_json::to_string(&sections).ok())
-            .expect("text has a postcard form")
+        postcard::to_vec(&serde_json::to_string(&sections).ok()).expect("text has a postcard form")
     }
 
     fn problems(&self, db: &Connection, now: i64) -> rusqlite::Result<Vec<(Kind, String)>> {

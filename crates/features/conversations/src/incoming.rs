@@ -209,7 +209,7 @@ impl ConversationUpdate<'_> {
             html: message.html,
             files: message.files,
             is_automatic: message.is_automatic,
-            id: Some(message.id).filter(|_| on.answers_by.is_none()),
+            id: on.answers_by.is_none().then_some(message.id),
             from: Some(message.from).filter(|from| *from != self.it.address),
             ..Message::default()
         };

@@ -146,7 +146,7 @@ pub(super) fn quoted(
             _ => format!("On {at}, {who} wrote:"),
         };
         // What the later ones quote is here already.
-        let older = Some(message.quoted.as_str()).filter(|_| place + 1 == numbers.len());
+        let older = (place + 1 == numbers.len()).then_some(message.quoted.as_str());
         let lines = message.text.lines().chain(older.into_iter().flat_map(str::lines));
         blocks.push(lines.fold(head, |block, line| block + "\n> " + line));
     }

@@ -95,7 +95,7 @@ pub(super) fn document(from: &Connection, number: i64) -> rusqlite::Result<Optio
     // A reply to a confidential notice quotes it.
     let has_secret = messages.iter().any(|message| message.is_sealed);
     let words = messages.into_iter().flat_map(|message| {
-        let quoted = Some(message.quoted).filter(|_| !has_secret);
+        let quoted = (!has_secret).then_some(message.quoted);
         let people = message.others.into_iter().chain(message.from).chain(message.to);
         let files = message.files.into_iter().map(|file| file.name);
         let fax = message.fax.into_iter().flat_map(|fax| [fax.text, fax.outcome.remote_id]);

@@ -141,7 +141,7 @@ impl Setup {
                 .map(|of| (format!("template {}", of.id), json(&of.for_records()))),
         );
         for (name, calendar) in &directory.calendars {
-            let both = postcard::to_stdvec(&(calendar, directory.zones.get(&calendar.zone)));
+            let both = postcard::to_vec(&(calendar, directory.zones.get(&calendar.zone)));
             rows.insert(format!("calendar {name}"), json(&both.unwrap_or_default()));
         }
         Self(rows)

@@ -332,7 +332,7 @@ fn stage(
     customers: &[(Customer, Index)],
 ) -> rusqlite::Result<()> {
     let to = tx.db;
-    let whole = postcard::to_stdvec(customers).expect("customers have a postcard form");
+    let whole = postcard::to_vec(customers).expect("customers have a postcard form");
     to.prepare_cached("DELETE FROM customer_staged WHERE at_ms < ?1")?
         .execute([tx.at - STAGED_MS_MAX])?;
     to.prepare_cached("INSERT OR REPLACE INTO customer_staged VALUES (?1, ?2, ?3, ?4)")?

@@ -142,7 +142,7 @@ impl Service for Orders {
     }
 
     fn fingerprint(&self, config: &Config) -> Vec<u8> {
-        postcard::to_stdvec(&Setup::of(config, &Directory::default()))
+        postcard::to_vec(&Setup::of(config, &Directory::default()))
             .expect("a setup has a postcard form")
     }
 

@@ -24,7 +24,7 @@ pub fn of(text: &str) -> BTreeSet<String> {
     let mut found: BTreeSet<String> =
         words::asked(&text.replace(is_han, " ")).into_iter().collect();
     for run in text.split(|character| !is_han(character)).filter(|run| !run.is_empty()) {
-        found.extend(DICTIONARY.cut(run, false).into_iter().map(str::to_owned));
+        found.extend(DICTIONARY.cut(run, false).into_iter().map(|token| token.word.to_owned()));
     }
     found.retain(|word| {
         let is_stop_word = STOP_WORDS.split(' ').any(|stop_word| stop_word == word);

@@ -84,7 +84,7 @@ struct PersonRemoval {
 
 /// An entry in force, with its defaults and without its secrets.
 fn view<T: Section>(object: &Object) -> Option<Shown<T>> {
-    let body = Some(&object.body.0).filter(|_| !object.is_archived)?;
+    let body = (!object.is_archived).then_some(&object.body.0)?;
     let mut view = json!(T::deserialize(&entries(body)[T::KEY][0]).ok()?);
     view.as_object_mut()?.retain(|_, value| !value.is_null());
     Some(Shown(view, PhantomData))

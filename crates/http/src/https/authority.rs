@@ -265,7 +265,7 @@ mod tests {
             &roots,
             &[],
             UnixTime::now(),
-            rustls::crypto::ring::default_provider().signature_verification_algorithms.all,
+            tandem_tls::provider().signature_verification_algorithms.all,
         )
         .is_ok();
         let folder = tempfile::tempdir().unwrap();

@@ -11,7 +11,6 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use rustls::ServerConfig;
-use rustls::crypto::ring;
 use rustls::server::Acceptor;
 use tandem_keyring::{Keyring, is_node_name};
 use tandem_node::certificate::Shown;
@@ -69,7 +68,7 @@ impl Door {
     /// With whatever certificate is shown at the time.
     #[must_use]
     pub fn new(shown: Arc<Shown>, keyring: &Keyring) -> Self {
-        let builder = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()));
+        let builder = ServerConfig::builder_with_provider(Arc::new(tandem_tls::provider()));
         let builder = builder
             .with_safe_default_protocol_versions()
             .expect("the provider knows both versions of TLS");

@@ -5,9 +5,7 @@ use std::sync::Arc;
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::verify_server_cert_signed_by_trust_anchor;
-use rustls::crypto::{
-    WebPkiSupportedAlgorithms, ring, verify_tls12_signature, verify_tls13_signature,
-};
+use rustls::crypto::{WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::{ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme};
@@ -20,7 +18,7 @@ struct Pinned {
 
 /// `certificate` is DER.
 pub(crate) fn client(certificate: Vec<u8>) -> ClientConfig {
-    let provider = ring::default_provider();
+    let provider = tandem_tls::provider();
     let pinned = Pinned { certificate, algorithms: provider.signature_verification_algorithms };
     ClientConfig::builder_with_provider(Arc::new(provider))
         .with_safe_default_protocol_versions()

@@ -341,7 +341,7 @@ mod tests {
 
     #[tokio::test]
     async fn what_one_node_has_the_other_gets_and_nobody_else() {
-        let _chosen = rustls::crypto::ring::default_provider().install_default();
+        tandem_tls::install();
         let folder = tempfile::tempdir().unwrap();
         let ((first, _one), (second, _two)) = (node(1, folder.path()), node(2, folder.path()));
         assert_eq!(second.ask_others().await, None);

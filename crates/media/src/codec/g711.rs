@@ -165,8 +165,8 @@ mod tests {
     #[test]
     fn g711_every_ulaw_code_decodes_to_the_middle_of_its_interval() {
         let law = ulaw();
-        for number in 0..128 {
-            let value = law.values[number] as i16;
+        for (number, value) in law.values[..128].iter().enumerate() {
+            let value = *value as i16;
             assert_eq!(ulaw_decode(!(number as u8)), value, "positive {number}");
             assert_eq!(ulaw_decode(!(number as u8 | 0x80)), -value, "negative {number}");
         }
@@ -175,8 +175,8 @@ mod tests {
     #[test]
     fn g711_every_alaw_code_decodes_to_the_middle_of_its_interval() {
         let law = alaw();
-        for number in 0..128 {
-            let value = law.values[number] as i16;
+        for (number, value) in law.values[..128].iter().enumerate() {
+            let value = *value as i16;
             assert_eq!(alaw_decode((number as u8 | 0x80) ^ 0x55), value, "positive {number}");
             assert_eq!(alaw_decode(number as u8 ^ 0x55), -value, "negative {number}");
         }

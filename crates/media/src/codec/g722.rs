@@ -61,7 +61,7 @@ impl Encoder {
     /// without a partner, or without room for its byte, is left.
     pub fn encode(&mut self, pcm: &[i16], payload: &mut [u8]) -> usize {
         let mut written = 0;
-        for (pair, byte) in pcm.chunks_exact(2).zip(payload) {
+        for (pair, byte) in pcm.as_chunks::<2>().0.iter().zip(payload) {
             *byte = self.encode_pair(i32::from(pair[0]), i32::from(pair[1]));
             written += 1;
         }
@@ -104,7 +104,7 @@ impl Decoder {
     /// room for their samples are left.
     pub fn decode(&mut self, payload: &[u8], pcm: &mut [i16]) -> usize {
         let mut written = 0;
-        for (byte, pair) in payload.iter().zip(pcm.chunks_exact_mut(2)) {
+        for (byte, pair) in payload.iter().zip(pcm.as_chunks_mut::<2>().0.iter_mut()) {
             let (early, late) = self.decode_byte(*byte);
             pair.copy_from_slice(&[early, late]);
             written += 2;

@@ -77,7 +77,9 @@ fn opus_recovers_a_lost_frame_from_the_next() {
     let pcm = Signal::rate(16_000).sweep(200.0, 2_500.0, 9_000.0).seconds(2.0);
     let mut encoder = Encoder::new(CodecKind::Opus, rate).unwrap();
     let packets: Vec<Vec<u8>> = pcm
-        .chunks_exact(320)
+        .as_chunks::<320>()
+        .0
+        .iter()
         .map(|frame| {
             let mut payload = [0; PAYLOAD_BYTES_MAX];
             let bytes = encoder.encode(frame, &mut payload).unwrap();

@@ -201,7 +201,7 @@ pub(super) fn recognise(before: &Half, now: &Half, samples: &[f32]) -> Option<Ca
 fn energy_without(samples: &[f32], row: Tone, column: Tone) -> f32 {
     let [low_step, high_step] = [row, column].map(|tone| Complex::turned(f64::from(tone.hz), 1.0));
     let mut left = 0.0;
-    for (half, samples) in samples.chunks_exact(HOP).enumerate() {
+    for (half, samples) in samples.as_chunks::<HOP>().0.iter().enumerate() {
         let (mut low, mut high) = (row.amplitudes[half], column.amplitudes[half]);
         for sample in samples {
             left += (sample - 2.0 * (low.re + high.re)).powi(2);

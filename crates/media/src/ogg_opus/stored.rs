@@ -126,7 +126,7 @@ impl Header {
         let [node, epoch, began_ms, frames] = numbers.map(u64::from_le_bytes);
         let audio = *page_bounds(start).get(2)? as u64;
         let offset = |bytes: [u8; 4]| audio + u64::from(u32::from_le_bytes(bytes));
-        let blocks = blocks.as_chunks::<4>().0.chunks_exact(2);
+        let blocks = blocks.as_chunks::<4>().0.as_chunks::<2>().0.iter();
         (8_000..=48_000).contains(&rate_hz).then_some(Self {
             stamp: Stamp { node, epoch: epoch.try_into().ok()?, began_ms },
             rate_hz,

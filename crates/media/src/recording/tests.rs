@@ -308,7 +308,7 @@ fn frames_far_from_any_sense_are_bounded() {
         let pcm = vec![1; random.next() as usize % 6_000];
         let now = call.at(f64::from(n) + random.signed() * 900.0);
         let side = SIDES[random.next() as usize % 2];
-        let timestamp = Some(timestamp).filter(|_| !random.next().is_multiple_of(3));
+        let timestamp = (!random.next().is_multiple_of(3)).then_some(timestamp);
         call.recording.handle_frame(side, timestamp, &pcm, now);
         call.drain();
     }

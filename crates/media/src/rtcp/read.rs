@@ -93,9 +93,10 @@ fn packet_parts(packet: &[u8]) -> impl Iterator<Item = Part> + '_ {
         RECEIVER_REPORT => body.get(4..).unwrap_or_default(),
         _ => &[],
     };
-    let blocks = blocks.chunks_exact(BLOCK_BYTES).take(count).filter_map(block);
+    let blocks =
+        blocks.as_chunks::<BLOCK_BYTES>().0.iter().take(count).filter_map(|bytes| block(bytes));
     let leaving = if kind == GOODBYE { body } else { &[] };
-    let goodbyes = leaving.chunks_exact(4).take(count).filter_map(|ssrc| word(ssrc, 0));
+    let goodbyes = leaving.as_chunks::<4>().0.iter().take(count).filter_map(|ssrc| word(ssrc, 0));
     sender
         .into_iter()
         .chain(blocks.map(Part::Block))

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use prometheus::IntCounterVec;
-use rand::Rng as _;
+use rand::RngExt as _;
 use serde::Serialize;
 use tandem_protocol::alarm::Alarm;
 use tandem_protocol::metrics::Metrics;

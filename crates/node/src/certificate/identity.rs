@@ -6,7 +6,6 @@ use std::fmt;
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use rustls::crypto::ring;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::CertifiedKey;
@@ -77,7 +76,7 @@ impl Identity {
         let expires_ms = ms(read.validity().not_after.timestamp());
         let since_ms = ms(read.validity().not_before.timestamp());
         let names = names(&read);
-        let key = CertifiedKey::from_der(chain, key, &ring::default_provider())
+        let key = CertifiedKey::from_der(chain, key, &tandem_tls::provider())
             .map_err(|error| IdentityError::NotItsKey(error.to_string()))?;
         Ok(Self { key: Arc::new(key), expires_ms, since_ms, names, der })
     }

@@ -159,7 +159,7 @@ impl Node {
 
     /// The answer to another node at [`ROUTE`].
     pub fn sip_trace_part(&self, call: CallId) -> Vec<u8> {
-        postcard::to_stdvec(&self.own_part(call)).expect("every field has a postcard form")
+        postcard::to_vec(&self.own_part(call)).expect("every field has a postcard form")
     }
 
     /// After an erasure. A person's number may stand in any call, such as one that was transferred to them.

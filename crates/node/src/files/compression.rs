@@ -50,7 +50,7 @@ pub(crate) async fn prepare_step(node: &Arc<Node>, job: &JobRow) -> anyhow::Resu
     if let Some(why) = failure.filter(|_| next.first().is_some_and(|first| cursor.after < *first)) {
         bail!(why);
     }
-    Ok(serde_json::to_vec(&Some(cursor).filter(|_| !next.is_empty()))?)
+    Ok(serde_json::to_vec(&(!next.is_empty()).then_some(cursor))?)
 }
 
 /// The detail of the alarm, if it is due.

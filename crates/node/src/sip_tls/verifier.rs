@@ -9,7 +9,6 @@ use std::sync::{Arc, LazyLock};
 
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::ring::default_provider;
 use rustls::crypto::verify_tls13_signature_with_raw_key;
 use rustls::pki_types::{CertificateDer, ServerName, SignatureVerificationAlgorithm, UnixTime};
 use rustls::{CertificateError, DigitallySignedStruct, Error, RootCertStore, SignatureScheme};
@@ -29,7 +28,7 @@ impl Verifier {
     pub(super) fn new(trusted: Option<Vec<CertificateDer<'static>>>) -> io::Result<Self> {
         let roots = trusted.as_deref().map_or_else(|| Arc::clone(&SYSTEM_ROOTS), store);
         let chains =
-            WebPkiServerVerifier::builder_with_provider(roots, Arc::new(default_provider()))
+            WebPkiServerVerifier::builder_with_provider(roots, Arc::new(tandem_tls::provider()))
                 .build();
         let chains = chains.map_err(|_| {
             io::Error::other(
@@ -72,7 +71,7 @@ impl ServerCertVerifier for Verifier {
             return self.chains.verify_tls12_signature(message, certificate, signature);
         };
         // A scheme of TLS 1.2 does not name the curve, so it has several algorithms.
-        let schemes = default_provider().signature_verification_algorithms.mapping.iter();
+        let schemes = tandem_tls::provider().signature_verification_algorithms.mapping.iter();
         let of_scheme = schemes.filter(|(scheme, _)| *scheme == signature.scheme);
         let mut algorithms = of_scheme.flat_map(|(_, algorithms)| algorithms.iter());
         algorithms
@@ -90,7 +89,7 @@ impl ServerCertVerifier for Verifier {
         let Some(key) = self.version_1_key(certificate) else {
             return self.chains.verify_tls13_signature(message, certificate, signature);
         };
-        let algorithms = default_provider().signature_verification_algorithms;
+        let algorithms = tandem_tls::provider().signature_verification_algorithms;
         verify_tls13_signature_with_raw_key(message, &key.raw.into(), signature, &algorithms)
     }
 

@@ -30,7 +30,9 @@ impl RegisteredRoute {
     }
 
     pub(super) fn encode(&self) -> Wire {
-        Wire::from(postcard::to_extend(self, vec![VERSION]).expect("a vector takes all bytes"))
+        Wire::from(
+            postcard::serialize_with_flavor(self, vec![VERSION]).expect("a vector takes all bytes"),
+        )
     }
 
     /// The route that the registering node has committed.

@@ -71,7 +71,7 @@ pub(super) fn notes(db: &Connection, call: &str) -> rusqlite::Result<Vec<Note>> 
 }
 
 fn pack(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_stdvec(value).expect("a record has a postcard form")
+    postcard::to_vec(value).expect("a record has a postcard form")
 }
 
 impl Body {

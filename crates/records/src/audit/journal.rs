@@ -306,7 +306,7 @@ impl Files {
         let Some(path) = newest else { return Self::begin(folder, node) };
         let mut file = OpenOptions::new().read(true).append(true).open(path)?;
         let bytes = file.seek(SeekFrom::End(0))?;
-        let mut last = [b'\n'];
+        let mut last = *b"\n";
         if bytes > 0 {
             file.seek(SeekFrom::End(-1))?;
             file.read_exact(&mut last)?;

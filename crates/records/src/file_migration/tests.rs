@@ -174,9 +174,9 @@ fn a_prompt_that_is_replaced_during_its_migration_keeps_the_new_sound() {
 #[test]
 fn a_prompt_command_of_version_4_has_the_same_bytes() {
     let wire = Wire::from(&b"RIFF"[..]);
-    let released = [None, Some(wire.clone())].map(|of| postcard::to_stdvec(&of).unwrap());
+    let released = [None, Some(wire.clone())].map(|of| postcard::to_vec(&of).unwrap());
     assert_eq!(
-        [Change::Remove, Change::Bytes(wire)].map(|of| postcard::to_stdvec(&of).unwrap()),
+        [Change::Remove, Change::Bytes(wire)].map(|of| postcard::to_vec(&of).unwrap()),
         released
     );
 }

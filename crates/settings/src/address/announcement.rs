@@ -75,7 +75,12 @@ pub(super) fn advertisement(holder: Hardware, address: Ipv6Addr) -> [u8; ADVERTI
 /// RFC 4443 §2.3: the complement of the sum over the pseudo-header and the message.
 fn checksum(source: Ipv6Addr, destination: Ipv6Addr, message: &[u8; ADVERTISEMENT_BYTES]) -> u16 {
     let words = |bytes: &[u8]| -> u32 {
-        bytes.chunks_exact(2).map(|word| u32::from(word[0]) << 8 | u32::from(word[1])).sum()
+        bytes
+            .as_chunks::<2>()
+            .0
+            .iter()
+            .map(|word| u32::from(word[0]) << 8 | u32::from(word[1]))
+            .sum()
     };
     let mut sum = words(&source.octets())
         + words(&destination.octets())

@@ -446,10 +446,14 @@ macro_rules! text {
 
 text!(
     /// The name of an agent, queue, trunk or flow.
-    Name, "^[A-Za-z0-9._-]{1,64}$", |value| {
+    Name,
+    "^[A-Za-z0-9._-]{1,64}$",
+    |value| {
         (1..=Name::BYTES_MAX).contains(&value.len())
             && value.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte))
-    }, NotAName);
+    },
+    NotAName
+);
 
 impl Name {
     /// Names are keys of the replicated state and parts of SIP URIs: 64 bytes are plenty.
@@ -458,7 +462,12 @@ impl Name {
 
 text!(
     /// What callers dial: the user part of the URI that they invite.
-    Dialled, "^[A-Za-z0-9+*#._-]{1,64}$", is_dialled, NotANumber, without_spaces);
+    Dialled,
+    "^[A-Za-z0-9+*#._-]{1,64}$",
+    is_dialled,
+    NotANumber,
+    without_spaces
+);
 
 impl Dialled {
     /// E.164 has 15 digits; service names and trunk prefixes are longer.
@@ -479,83 +488,127 @@ fn is_dialled(value: &str) -> bool {
 
 text!(
     /// A number, a beginning followed by `*`, or `*` for every caller.
-    Pattern, "^[A-Za-z0-9+#._-]{0,63}\\*?$", |value| {
+    Pattern,
+    "^[A-Za-z0-9+#._-]{0,63}\\*?$",
+    |value| {
         let beginning = value.strip_suffix('*').unwrap_or(value);
-        !value.is_empty() && !beginning.contains('*')
+        !value.is_empty()
+            && !beginning.contains('*')
             && (beginning.is_empty() || is_dialled(beginning))
-    }, NotAPattern, without_spaces);
+    },
+    NotAPattern,
+    without_spaces
+);
 
 text!(
     /// What stands before numbers: a country's code, or what is dialled before one.
-    NumberPrefix, "^[0-9]{1,5}$", |value| {
-        (1..=5).contains(&value.len()) && value.bytes().all(|byte| byte.is_ascii_digit())
-    }, NotAPrefix);
+    NumberPrefix,
+    "^[0-9]{1,5}$",
+    |value| { (1..=5).contains(&value.len()) && value.bytes().all(|byte| byte.is_ascii_digit()) },
+    NotAPrefix
+);
 
 text!(
     /// An emergency number, without any prefix.
-    EmergencyNumber, "^[0-9]{2,15}$", |value| {
-        (2..=15).contains(&value.len()) && value.bytes().all(|byte| byte.is_ascii_digit())
-    }, NotAnEmergencyNumber);
+    EmergencyNumber,
+    "^[0-9]{2,15}$",
+    |value| { (2..=15).contains(&value.len()) && value.bytes().all(|byte| byte.is_ascii_digit()) },
+    NotAnEmergencyNumber
+);
 
 text!(
     /// A SIP or SIPS URI that a call is sent to.
-    SipUri, "^sips?:[^\\s<>\"]{1,250}$", |value| {
+    SipUri,
+    "^sips?:[^\\s<>\"]{1,250}$",
+    |value| {
         let rest = value.strip_prefix("sip:").or_else(|| value.strip_prefix("sips:"));
         rest.is_some_and(|rest| {
             (1..=250).contains(&rest.len())
                 && rest.bytes().all(|byte| byte.is_ascii_graphic() && !b"<>\"".contains(&byte))
-                && !rest.starts_with('@') && !rest.ends_with('@')
+                && !rest.starts_with('@')
+                && !rest.ends_with('@')
         })
-    }, NotASipUri);
+    },
+    NotASipUri
+);
 
 text!(
     /// Where requests come from: an IP address, one with a port, or a range of them.
-    Source, "^[0-9a-fA-F:./\\[\\]]{2,48}$", |value| crate::address::source::Source::parse(value).is_some(),
-    NotASource);
+    Source,
+    "^[0-9a-fA-F:./\\[\\]]{2,48}$",
+    |value| crate::address::source::Source::parse(value).is_some(),
+    NotASource
+);
 
 text!(
     /// The name of a host or domain, or an IP address.
-    Host, "^[A-Za-z0-9._:\\[\\]-]{1,253}$", |value| {
+    Host,
+    "^[A-Za-z0-9._:\\[\\]-]{1,253}$",
+    |value| {
         value.len() <= 253
             && tandem_sip::wire::Uri::sip(None, value, None)
                 .is_ok_and(|uri| uri.port().is_none() && !uri.host().is_empty())
-    }, NotAHost);
+    },
+    NotAHost
+);
 
 text!(
     /// Where a web service is.
-    HttpUrl, "^https?://[^\\s]{1,2000}$", |value| {
+    HttpUrl,
+    "^https?://[^\\s]{1,2000}$",
+    |value| {
         value.len() <= 2_000
             && reqwest::Url::parse(value)
                 .is_ok_and(|url| ["http", "https"].contains(&url.scheme()) && url.has_host())
-    }, NotAnHttpUrl);
+    },
+    NotAnHttpUrl
+);
 
 text!(
     /// Where a speech engine is.
-    EngineUrl, "^(https?|tcp)://[^\\s]{1,2000}$", |value| {
+    EngineUrl,
+    "^(https?|tcp)://[^\\s]{1,2000}$",
+    |value| {
         value.len() <= 2_000
             && reqwest::Url::parse(value).is_ok_and(|url| match url.scheme() {
                 "tcp" => url.has_host() && url.port().is_some(),
                 scheme => ["http", "https"].contains(&scheme) && url.has_host(),
             })
-    }, NotAnEngineUrl);
+    },
+    NotAnEngineUrl
+);
 
 text!(
     /// A place whose time counts.
-    ZoneName, "^[A-Za-z0-9/_+-]{1,64}$", |value| value.len() <= 64 && Zones::latest().has(value),
-    NotAZone);
+    ZoneName,
+    "^[A-Za-z0-9/_+-]{1,64}$",
+    |value| value.len() <= 64 && Zones::latest().has(value),
+    NotAZone
+);
 
 text!(
     /// A weekday, or one to another.
-    Weekdays, "^[a-z]{3}(-[a-z]{3})?$", |value| days::weekdays(value).is_some(), NotAWeekday);
+    Weekdays,
+    "^[a-z]{3}(-[a-z]{3})?$",
+    |value| days::weekdays(value).is_some(),
+    NotAWeekday
+);
 
 text!(
     /// From when to when something is open.
-    OpenHours, "^[0-9]{2}:[0-9]{2}-[0-9]{2}:[0-9]{2}$",
-    |value| days::open_hours(value).is_some(), NotHours);
+    OpenHours,
+    "^[0-9]{2}:[0-9]{2}-[0-9]{2}:[0-9]{2}$",
+    |value| days::open_hours(value).is_some(),
+    NotHours
+);
 
 text!(
     /// A date, a day of every year, or one to another.
-    Dates, "^[0-9-]{5,10}(\\.\\.[0-9-]{5,10})?$", |value| days::dates(value).is_some(), NotADay);
+    Dates,
+    "^[0-9-]{5,10}(\\.\\.[0-9-]{5,10})?$",
+    |value| days::dates(value).is_some(),
+    NotADay
+);
 
 /// Something that must not be seen: printing it prints dots.
 #[derive(Clone, PartialEq, Eq, Deserialize)]

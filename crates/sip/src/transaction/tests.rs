@@ -462,6 +462,6 @@ impl Script {
 }
 
 fn rebuild<M: serde::Serialize + serde::de::DeserializeOwned>(machine: &mut M) {
-    let bytes = postcard::to_allocvec(machine).unwrap();
+    let bytes = postcard::to_vec(machine).unwrap();
     *machine = postcard::from_bytes(&bytes).unwrap();
 }

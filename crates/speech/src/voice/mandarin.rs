@@ -43,7 +43,7 @@ pub(super) fn phonemes(text: &str) -> String {
     let mut syllables = syllables(text).into_iter();
     let words = DICTIONARY.cut(text, true).into_iter();
     let words = words
-        .map(|word| syllables.by_ref().take(word.chars().count()).flatten().map(ipa).collect());
+        .map(|word| syllables.by_ref().take(word.end - word.start).flatten().map(ipa).collect());
     words.collect::<Vec<String>>().join(" ")
 }
 

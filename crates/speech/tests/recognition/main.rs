@@ -11,7 +11,7 @@ use std::path::Path;
 use std::process::Command;
 
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use serde_json::Value;
 use tandem_media::frame::Rate;
 use tandem_media::wav;

@@ -1,7 +1,7 @@
 //! Character sets, HTML, files, limits and damaged mails.
 
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::*;
 use crate::mail::tnef;

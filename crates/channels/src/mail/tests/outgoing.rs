@@ -1,6 +1,6 @@
 //! What our own mails hold.
 
-use mail_parser::{MessageParser, MimeHeaders};
+use mail_parser::MessageParser;
 
 use super::*;
 use crate::mail::{compose, markdown};
@@ -58,7 +58,7 @@ fn a_long_chinese_file_name_is_sent_in_both_encodings_on_short_lines() {
     assert!(raw.is_ascii() && raw.lines().all(|line| line.len() <= 78), "{raw}");
     assert_eq!(of_bytes(raw.as_bytes()).files, files);
     let mail = MessageParser::default().parse(&raw).unwrap();
-    assert_eq!(mail.attachment(0).unwrap().attachment_name(), Some(&*name));
+    assert_eq!(mail.attachments().next().unwrap().attachment_name(), Some(&*name));
     assert_eq!(of_bytes(raw.replace("filename*", "other*").as_bytes()).files, files);
 }
 

@@ -31,7 +31,7 @@ async fn copies_are_sent_once_each_and_a_blind_one_is_in_no_header() {
     assert_eq!(dovecot.sink.envelope(), list(all));
     let raw = dovecot.sink.mails().remove(0);
     let mail = MessageParser::default().parse(&raw).unwrap();
-    let cc: Vec<_> = mail.cc().unwrap().iter().filter_map(|it| it.address()).collect();
+    let cc: Vec<_> = mail.cc().unwrap().mailboxes().filter_map(|it| it.address()).collect();
     assert_eq!(cc, ["bo@example.com", "cy@example.com"]);
     assert!(!raw.contains("secret@") && raw.matches("From:").count() == 1, "{raw}");
 }

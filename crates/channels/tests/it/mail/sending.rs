@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use mail_parser::{MessageParser, MimeHeaders};
+use mail_parser::MessageParser;
 use tandem_channels::mail::{Mail, Security};
 use tandem_channels::{Attachment, Delivery, Heard, Outgoing, Sent};
 
@@ -67,8 +67,8 @@ async fn a_mail_arrives_as_written_and_a_repetition_has_its_id() {
     assert!(!raw.contains("Auto-Submitted"));
     let text = format!("Hello\r\n.\r\n..dots\r\n\r\n[{}]", ids[0].split('@').next().unwrap());
     assert_eq!(mail.body_text(0).unwrap().trim_end(), text);
-    let file = mail.attachment(0).unwrap();
-    assert_eq!((file.attachment_name(), file.contents()), (Some("说明 \"书\".pdf"), &*content));
+    let file = mail.attachments().next().unwrap();
+    assert_eq!((file.attachment_name(), &*file.decoded()), (Some("说明 \"书\".pdf"), &*content));
 }
 
 #[tokio::test]

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use md5::{Digest, Md5};
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use tandem_channels::sms::{Cmpp, CmppEncoding, CmppVersion};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};

@@ -115,8 +115,7 @@ impl ConversationUpdate<'_> {
         self.classify_details()?;
         let is_checked = self.tx.version()? >= CONFIRMED_LINKS;
         let Self { tx, it, terms, lifecycle, .. } = self;
-        let (kind, sender) =
-            (it.kind, Some(it.address.clone()).filter(|_| !lifecycle.is_identified));
+        let (kind, sender) = (it.kind, (!lifecycle.is_identified).then(|| it.address.clone()));
         let own = |kinds: &[ChannelKind]| sender.clone().filter(|_| kinds.contains(&kind));
         let line = |text: Option<String>| {
             text.map(|text| cut(text.trim(), LINE_CHARACTERS_MAX)).filter(|text| !text.is_empty())

@@ -137,8 +137,8 @@ impl Script<'_> {
         }
         goes_on(&mut self.cdr, SegmentKind::Queue(QueueId::parse(queue).unwrap()), ms);
         self.cdr.queue = QueueId::parse(queue).ok();
-        let agent =
-            Some(self.random.of(&AGENTS)).filter(|_| queue != "nobody" && self.random.below(4) > 0);
+        let agent = self.random.of(&AGENTS);
+        let agent = (queue != "nobody" && self.random.below(4) > 0).then_some(agent);
         let part = (queue, agent.unwrap_or_default());
         self.truth.once(part, "contacts");
         for (what, amount) in [

@@ -25,7 +25,7 @@ const EVERY_SECONDS: u64 = 14;
 pub(super) async fn keep(node: Arc<Node>) {
     let mut ticks = tokio::time::interval(Duration::from_secs(1));
     ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Skip);
-    for turn in 0_u64.. {
+    for turn in 0..u64::MAX {
         ticks.tick().await;
         // Another node may have the addresses, and asks.
         if node.lease.holds() {

@@ -249,7 +249,7 @@ fn call_of(sip_call_id: &str) -> Option<CallId> {
 }
 
 fn seal(secret: &[u8], carried: &Carried) -> Vec<u8> {
-    let body = postcard::to_stdvec(carried).expect("every field has a postcard form");
+    let body = postcard::to_vec(carried).expect("every field has a postcard form");
     let seal = mac(secret, &body).finalize().into_bytes();
     [&seal[..], &body].concat()
 }

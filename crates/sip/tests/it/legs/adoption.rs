@@ -211,7 +211,7 @@ fn an_answer_that_waited_for_a_prack_goes_at_once_with_its_sdp_3262() {
 #[test]
 fn a_newer_export_is_refused_and_says_so() {
     let call = called();
-    let mut bytes = postcard::to_allocvec(&export(&call)).unwrap();
+    let mut bytes = postcard::to_vec(&export(&call)).unwrap();
     bytes[0] = 99;
     let newer = postcard::from_bytes(&bytes).unwrap();
     let refused = Leg::restore(call.now, newer, 0).unwrap_err();
@@ -238,6 +238,6 @@ fn a_password_is_not_in_an_export() {
     let mut call = Way::Straight.caller_with(&with);
     let asks = "WWW-Authenticate: Digest realm=\"r\", nonce=\"n\"";
     call.far_says("INVITE", 401, asks, "").gives(&["INVITE+sdp", "ACK", "INVITE+sdp"]);
-    let bytes = postcard::to_allocvec(&export(&call)).unwrap();
+    let bytes = postcard::to_vec(&export(&call)).unwrap();
     assert!(!bytes.windows(6).any(|window| window == b"secret"));
 }

@@ -169,7 +169,7 @@ fn a_silent_phone_holds_up_who_takes_the_leg_over_as_briefly() {
     let mut call = ringing(Way::Straight, &[DESK]);
     call.phone_says("bob", 486, "").gives(&["ACK"]);
     // What was refused is not in what is kept.
-    let kept = postcard::to_allocvec(&call.leg.export(call.now)).unwrap();
+    let kept = postcard::to_vec(&call.leg.export(call.now)).unwrap();
     call.is_adopted(postcard::from_bytes(&kept).unwrap()).after_ms(2_000);
     call.gives(&["INVITE+sdp", "INVITE+sdp", "Refused 480"]);
 }

@@ -361,7 +361,7 @@ impl World {
             Way::Adopted => 1_000,
         };
         let Some(leg) = &mut self.end(side).leg else { return };
-        let bytes = postcard::to_allocvec(&leg.export(now)).unwrap();
+        let bytes = postcard::to_vec(&leg.export(now)).unwrap();
         *leg = Leg::restore(now, postcard::from_bytes(&bytes).unwrap(), cseq_skip).unwrap();
     }
 

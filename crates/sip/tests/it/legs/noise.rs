@@ -205,7 +205,7 @@ impl Noise {
         self.outputs += count;
         assert!(count <= OUTPUTS_MAX, "seed {}: {count} outputs", self.seed);
         let export = self.call.leg.export(self.call.now);
-        let bytes = postcard::to_allocvec(&export).unwrap();
+        let bytes = postcard::to_vec(&export).unwrap();
         assert!(bytes.len() < 100_000, "seed {}: {} bytes", self.seed, bytes.len());
         if self.seed.is_multiple_of(2) {
             let export = postcard::from_bytes(&bytes).unwrap();

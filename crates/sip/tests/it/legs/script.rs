@@ -299,7 +299,7 @@ impl Script {
     }
 
     fn rebuild(&mut self, cseq_skip: u32) {
-        let bytes = postcard::to_allocvec(&self.leg.export(self.now)).unwrap();
+        let bytes = postcard::to_vec(&self.leg.export(self.now)).unwrap();
         let export: LegExport = postcard::from_bytes(&bytes).unwrap();
         // Another machine's clock has nothing to do with ours.
         if cseq_skip > 0 {

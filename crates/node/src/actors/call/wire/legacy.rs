@@ -11,9 +11,9 @@ pub(super) fn encode(mut leg: CommittedLeg, version: u8) -> Vec<u8> {
     let bytes = match leg.agreed.as_mut().and_then(|agreed| agreed.srtp.take()) {
         Some(keys) => {
             let keys = SrtpKeys { mki_bytes: None, ..keys };
-            postcard::to_extend(&(leg, keys, rollover), vec![version])
+            postcard::serialize_with_flavor(&(leg, keys, rollover), vec![version])
         }
-        None => postcard::to_extend(&leg, vec![version]),
+        None => postcard::serialize_with_flavor(&leg, vec![version]),
     };
     bytes.expect("added fields are empty below version 6")
 }
