@@ -233,7 +233,7 @@ fn headers(request: &HttpRequest) -> Result<HeaderMap, AskError> {
     }
     for (name, value) in &request.headers {
         let wrong = || AskError::Request(format!("header {name:?}"));
-        let value = HeaderValue::from_str(value).map_err(|_| wrong())?;
+        let value = HeaderValue::from_bytes(value.as_bytes()).map_err(|_| wrong())?;
         let name: HeaderName = name.parse().map_err(|_| wrong())?;
         headers.insert(name, value);
     }

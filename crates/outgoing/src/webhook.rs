@@ -109,7 +109,7 @@ impl Post {
     }
 
     fn header(self, name: &str, value: &str) -> Self {
-        Self { request: self.request.header(name, value), ..self }
+        Self { request: self.request.header(name, value.as_bytes()), ..self }
     }
 }
 

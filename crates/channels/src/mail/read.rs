@@ -28,7 +28,9 @@ pub(super) fn read(account: &Account, raw: &[u8], is_cut: bool) -> Heard {
     let (Some(header), Some(mail)) = (parser.parse_headers(&mended), parser.parse(bounded)) else {
         return unparsed(raw);
     };
-    if header.from().is_none() && header.subject().is_none() && mail.body_text(0).is_none() {
+    // The parser takes a first paragraph without any field for a header, and drops it.
+    let has_no_form = mail.body_text(0).is_none() || !header.headers().has_known();
+    if header.from().is_none() && header.subject().is_none() && has_no_form {
         return unparsed(raw);
     }
     let mut incoming = of_header(account, &header);

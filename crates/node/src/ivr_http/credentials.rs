@@ -85,7 +85,7 @@ impl Credentials {
             }
         };
         let name = credential.header.as_ref().map_or(Some(AUTHORIZATION), |name| name.parse().ok());
-        let value = HeaderValue::try_from(format!("{scheme}{sent}")).ok();
+        let value = HeaderValue::from_bytes(format!("{scheme}{sent}").as_bytes()).ok();
         let (name, mut value) =
             name.zip(value).ok_or_else(|| unusable("it is not valid in a header".to_owned()))?;
         value.set_sensitive(true);

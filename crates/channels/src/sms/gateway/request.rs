@@ -158,7 +158,7 @@ impl Places<'_> {
 
     fn authenticated(&self, mut request: Request) -> Result<Request, String> {
         for (name, value) in self.headers()? {
-            let value = HeaderValue::from_str(&value);
+            let value = HeaderValue::from_bytes(value.as_bytes());
             let mut value =
                 value.map_err(|_| format!("the header {name} would have a line break"))?;
             value.set_sensitive(true);
