@@ -10,10 +10,9 @@ import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 
 import type { Browser, BrowserContextOptions, Page } from "@playwright/test";
-import { Client, type Http, type Socket } from "tandem-client";
+import { Client, type Http } from "tandem-client";
 
 import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
-import WebSocket from "../../client/node_modules/ws/wrapper.mjs";
 import { reachable } from "../chat/nodes";
 import { pieces } from "../chat/parts";
 import { expect, test } from "./harness";
@@ -88,7 +87,7 @@ const cluster = new Cluster();
 const folder = mkdtempSync(join(tmpdir(), "tandem-chat-"));
 /** Only who is signed in at a desk keeps a conversation. */
 const desk = new Client({
-  servers: [THREE], learns: false, user: "sue", password: "sue", signIn: true, webSocket: (at) => new WebSocket(at) as Socket,
+  servers: [THREE], learns: false, user: "sue", password: "sue", signIn: true,
 });
 let chromium: Browser;
 let token: string;

@@ -168,7 +168,7 @@ test("the floor has the chats' service level, and links to the conversations tha
   const seen = (await visitor("50", "bills").asks<Http.ChatView>()).messages.at(-1)!.number;
   await asks("cyd", `conversations/${answered}`, { verb: "say", text: "On its way", closes: true, seen });
   await shows(sue.getByTestId("levelToday"), /^100 % Service level today Calls – Chats 100 %$/);
-  await sue.getByRole("button", { name: "Supervise Cyd: Not ready, Chats 1" }).click();
+  await sue.getByRole("button", { name: /^Supervise Cyd Not ready .*Chats 1$/ }).click();
   await sue.getByRole("link", { name: `Open conversation ${open}` }).click();
   await reads(sue, "I paid twice");
 

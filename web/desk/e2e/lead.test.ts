@@ -84,7 +84,7 @@ test("a supervisor helps those who wait, listens, and reads what came of it", as
   await takesHeadset(ana);
   await goesReady(ana);
   await ana.getByRole("button", { name: /^Answer/ }).click();
-  await sue.getByTestId("agents").getByRole("button", { name: "Supervise Ana: Talking" }).click();
+  await sue.getByTestId("agents").getByRole("button", { name: "Supervise Ana Talking" }).click();
   // Her page becomes her phone for it, since she has no other.
   await sue.getByRole("menuitem", { name: "Listen" }).click();
   await sue.getByTestId("supervising").getByText("You are monitoring Ana with 4722").waitFor();

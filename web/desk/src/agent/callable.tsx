@@ -12,7 +12,7 @@ export function Callable({ number, name }: { number: string; name?: string | und
   const call = ownCall(floor);
   if (!number || number === "anonymous") return <>{t("hidden")}</>;
   if (number.startsWith("erased-")) return <>{t("customerErased")}</>;
-  const label = t(call ? "consultWhom" : "callWhom", { who: name ?? number });
+  const label = t(call ? "consultWhom" : "callWhom", { who: name ? `${name} ${number}` : number });
   return (
     <Button
       type="link" size="small" className="number" style={{ padding: 0, height: "auto" }} aria-label={label} title={label} disabled={call?.consultation !== undefined}

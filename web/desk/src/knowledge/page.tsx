@@ -128,7 +128,7 @@ export default function KnowledgePage() {
                 <Select allowClear aria-label={t("knowKind")} placeholder={t("knowKind")} value={list.kind} onChange={(kind) => narrow({ kind })} options={optionsOf(KINDS, t)} />
                 {languages.length > 1 && <Select allowClear aria-label={t("knowLanguage")} placeholder={t("knowLanguage")} value={list.language} onChange={(language) => narrow({ language })} options={languages.map((value) => ({ value, label: languageName(value) }))} />}
                 {list.tag && <Button aria-label={`${t("remove")} ${list.tag}`} onClick={() => narrow({ tag: undefined })}>{list.tag} ✕</Button>}
-                {number && list.library && <Button aria-label={t("knowAllLibraries")} onClick={() => narrow({ library: undefined, folder: undefined })}>{list.folder || t("knowLibrary")} ✕</Button>}
+                {number && list.library && <Button aria-label={`${t("remove")} ${list.folder || t("knowLibrary")}`} onClick={() => narrow({ library: undefined, folder: undefined })}>{list.folder || t("knowLibrary")} ✕</Button>}
               </div>
               <Wrong error={found.error} />
             </Finder>

@@ -46,7 +46,7 @@ export default function Search(): ReactElement {
           <path d="M11 18a7 7 0 1 0 0-14 7 7 0 0 0 0 14m5-2 5 5" />
         </svg>
         <span className="search-words">
-          {t("searchShort")} <kbd className="soft small">{SHORTCUT}</kbd>
+          {t("searchShort")} <kbd className="soft small" data-shortcut={SHORTCUT} />
         </span>
       </Button>
       {isOpen && <SearchDialog close={close} />}

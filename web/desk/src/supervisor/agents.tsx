@@ -123,9 +123,10 @@ const Person = memo(function Person({ agent, call, held, lacksPhone, reasons, ac
   ];
   return (
     <Dropdown trigger={["click"]} menu={{ items: items() }}>
-      <button type="button" className="person" aria-label={`${t("supervise")} ${agent.name}: ${state}${written && `, ${written}`}`} data-state={agent.state} style={{ "--tone": colour(STATES[agent.state]) } as CSSProperties}>
+      <button type="button" className="person" data-state={agent.state} style={{ "--tone": colour(STATES[agent.state]) } as CSSProperties}>
+        <span className="visually-hidden">{t("supervise")}</span>
         <b>{agent.name}</b>
-        {isHere && <Since from={agent.since} />}
+        {isHere && <span aria-hidden><Since from={agent.since} /></span>}
         <small>{reason ?? state}{call && talks && <> · <Who caller={customerOf(call)} /></>}</small>
         {lacksPhone && <small className="held">{t("floorNoPhone")}</small>}
         {written && <small className="held">{written}</small>}
