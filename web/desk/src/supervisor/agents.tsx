@@ -127,6 +127,7 @@ const Person = memo(function Person({ agent, call, held, lacksPhone, reasons, ac
         <span className="visually-hidden">{t("supervise")}</span>
         <b>{agent.name}</b>
         {isHere && <span aria-hidden><Since from={agent.since} /></span>}
+        {reason && <span className="visually-hidden">{state}</span>}
         <small>{reason ?? state}{call && talks && <> · <Who caller={customerOf(call)} /></>}</small>
         {lacksPhone && <small className="held">{t("floorNoPhone")}</small>}
         {written && <small className="held">{written}</small>}
