@@ -11,13 +11,14 @@
 mod opening;
 mod streams;
 mod stun;
+mod udp;
 
 use std::collections::{HashMap, VecDeque};
 use std::io;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use tokio::net::{TcpListener, TcpStream, UdpSocket};
 use tokio::sync::mpsc;
@@ -29,13 +30,8 @@ use crate::sip_tls::TlsClient;
 use streams::bind_tcp;
 use tandem_settings::dscp::Dscp;
 use tandem_sip::wire::{Malformed, Message, Peer, Transport};
+use udp::{bind_udp, read_udp};
 
-/// The largest datagram there is.
-const DATAGRAM_BYTES_MAX: usize = 65_535;
-/// Datagrams taken from a socket before other tasks get their turn.
-const DATAGRAMS_A_TURN: usize = 256;
-/// Kernel buffer of a UDP socket: a second of 2,000 calls/s. The kernel may grant less.
-const SOCKET_BUFFER_BYTES: usize = 8 << 20;
 /// Connections at one time. Past it the stranger who has waited longest gives way, and where all have
 /// spoken, the new one.
 const CONNECTIONS_MAX: usize = 4_096;
@@ -469,65 +465,6 @@ impl Drop for Reading {
     fn drop(&mut self) {
         self.tasks.iter().for_each(JoinHandle::abort);
     }
-}
-
-async fn read_udp(socket: Arc<UdpSocket>, local: SocketAddr, inbound: Arc<impl Inbound>) {
-    let mut buffer = vec![0; DATAGRAM_BYTES_MAX];
-    let mut backlog_since = None;
-    'waiting: loop {
-        if let Err(error) = socket.readable().await {
-            warn!(%error, "SIP socket");
-            return;
-        }
-        let (since, mut messages) = (backlog_since.take(), 0);
-        for _ in 0..DATAGRAMS_A_TURN {
-            // Errors here are ICMP messages about earlier sends (connection refused); they say
-            // nothing about this read.
-            match socket.try_recv_from(&mut buffer) {
-                // An empty line keeps a router from forgetting the phone, and says nothing else.
-                Ok((length, _)) if is_keep_alive(&buffer[..length]) => (),
-                Ok((length, remote)) if buffer[..length].starts_with(&MARK) => {
-                    let peer =
-                        Peer { transport: Transport::Sealed, remote, local, connection: None };
-                    inbound.carried(&buffer[..length], peer);
-                }
-                Ok((_, remote)) if inbound.is_banned(remote) => (),
-                Ok((length, remote)) => {
-                    if let Some(answer) = stun::answer(&buffer[..length], remote) {
-                        // Lost, it is asked for again.
-                        let _ = socket.try_send_to(&answer, remote);
-                        continue;
-                    }
-                    let peer = Peer { transport: Transport::Udp, remote, local, connection: None };
-                    inbound.message(Message::parse(&buffer[..length]), peer);
-                    messages += 1;
-                }
-                Err(error) if error.kind() == io::ErrorKind::WouldBlock => continue 'waiting,
-                Err(error) => debug!(%error, "SIP socket"),
-            }
-        }
-        // A flood from a banned address must not make the node refuse calls.
-        if messages > DATAGRAMS_A_TURN / 2 {
-            inbound.backlog(backlog_since.insert(since.unwrap_or_else(Instant::now)).elapsed());
-        }
-        tokio::task::yield_now().await;
-    }
-}
-
-fn is_keep_alive(datagram: &[u8]) -> bool {
-    datagram.iter().all(|byte| matches!(byte, b'\r' | b'\n' | 0))
-}
-
-fn bind_udp(address: SocketAddr, shared: bool) -> io::Result<UdpSocket> {
-    let domain = socket2::Domain::for_address(address);
-    let socket = socket2::Socket::new(domain, socket2::Type::DGRAM, None)?;
-    // Best effort: the system caps it at net.core.rmem_max.
-    let _ = socket.set_recv_buffer_size(SOCKET_BUFFER_BYTES);
-    let _ = socket.set_send_buffer_size(SOCKET_BUFFER_BYTES);
-    socket.set_nonblocking(true)?;
-    socket.set_reuse_address(shared)?;
-    socket.bind(&address.into())?;
-    UdpSocket::from_std(socket.into())
 }
 
 #[cfg(test)]
