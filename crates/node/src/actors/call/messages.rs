@@ -1,0 +1,104 @@
+//! What a call's actor is started with, and what it can be told.
+
+use std::sync::Arc;
+
+use tandem_audio::media_engine::PortEvent;
+use tandem_center::flow::IvrResult;
+use tandem_center::{Call, CallId, Command, LegNumber, Rejected};
+use tandem_replica::ProposalError;
+use tandem_settings::stations::Station;
+use tandem_sip::wire::{Peer, Request, Response};
+
+use super::FaxMessage;
+use crate::node::Node;
+use crate::strangers::StrangersPlace;
+use crate::voicemail_audio::Playlist;
+
+/// What the rest of the node may tell a call.
+#[derive(Debug)]
+pub enum Message {
+    /// A commit changed the call: this is its value now.
+    Changed(Arc<Call>),
+    /// A request of one of its dialogs, or a repeated INVITE.
+    Request(Box<Request>, Peer),
+    /// A response to one of its requests.
+    Response(Box<Response>),
+    /// One of its requests does not reach this peer, or no answer can come from there.
+    Unreachable(Peer),
+    /// Something happened at one of its media ports.
+    Media(PortEvent),
+    /// A proposal was not committed, or nobody knows whether it was.
+    NotCommitted(Box<Command>, ProposalError, Option<Box<Self>>),
+    /// The state machine refused a command: the state has moved on since it was proposed.
+    Rejected(Box<Command>, Rejected),
+    /// The command's number must not be dialled. Its request is refused with this status.
+    MayNotDial(Box<Command>, u16),
+    /// The prompts of an IVR action are ready to be played.
+    Prompts { playing: u64, playlist: Playlist },
+    /// A notice or a queue's music is ready to be played.
+    Sound { index: usize, playlist: Playlist },
+    /// An IVR action ended outside the call: a web service has answered.
+    ActEnded { seq: u32, result: IvrResult },
+    /// The speech process tells of a turn.
+    Speech { seq: u32, event: Box<tandem_speech_api::Event> },
+    /// The words of a greeting have shown what has answered.
+    Greeting(tandem_audio::media_engine::Verdict),
+    /// News of its fax.
+    Fax(FaxMessage),
+    /// A digit timer of the IVR, by its generation.
+    DigitTimer { generation: u64 },
+    /// A timer of a transaction or dialog may be due.
+    Timer,
+    /// Propose this again: it was not committed the last time. What was to come when it is comes
+    /// then.
+    Again(Box<Command>, Option<Box<Self>>),
+    /// The answer of this leg's far end is committed.
+    AnswerKept(LegNumber),
+    /// What the INVITE of this leg says is committed.
+    InviteKept(LegNumber),
+    /// It is time to commit that our 200 on this leg was acknowledged.
+    CommitAck(LegNumber),
+    /// The answer to a re-INVITE on this leg is committed.
+    Reanswer(LegNumber),
+    /// This leg was asked a while ago whether it is still there.
+    StillQuiet(LegNumber),
+    /// A phone has registered that may be in this call.
+    PhoneRegistered,
+    /// It is time to look for such a phone again.
+    SeekPhones,
+    /// A far end is to be told our address once more.
+    TellAgain(LegNumber),
+    /// The address that the call lives on goes to another node: let go of it without a word.
+    Forsake,
+    /// The node drains, and the call lives on no service address: give it to another node.
+    HandOver,
+    /// The cluster knows no such call. It has forgotten it, or does not know it yet; and it never will
+    /// if the address has moved since it arrived.
+    NotKnown,
+    /// The disk of a single node hangs, so the call's arrival is not committed for a long time.
+    DiskHangs,
+    /// Another version is written now: what is committed of the legs is to be in it.
+    Recommit,
+    /// Wakes an actor that is finished, so that it stops.
+    Finished,
+    /// A test of the supervision: die.
+    Panic,
+}
+
+/// From what a call's actor begins.
+#[derive(Debug)]
+pub enum Arguments {
+    /// A new INVITE.
+    Arriving {
+        node: Arc<Node>,
+        call: CallId,
+        invite: Box<Request>,
+        peer: Peer,
+        /// The address and its epoch when the INVITE was found to be new. It may have moved before the actor starts.
+        station: Arc<Station>,
+        epoch: u64,
+        place: Option<StrangersPlace>,
+    },
+    /// A committed value: the call was dialled by an agent, or its last actor is gone.
+    Committed { node: Arc<Node>, call: Arc<Call> },
+}
