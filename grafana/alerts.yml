@@ -112,7 +112,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "Beats come late to {{ $labels.instance }}"
-          description: "{{ $value | humanize }} gaps of more than 0.4 s in ten minutes, or of more than 0.1 s with fast failover. A node counts as lost after 1.1 s or 0.38 s."
+          description: "{{ $value | humanize }} gaps of more than 0.4 s in ten minutes, or of more than 0.1 s with fast failover. A node counts as lost after 0.85 s or 0.38 s."
           action: "Look for full processors and for a network that loses packets, before a healthy node counts as lost. With fast failover, go back to standard."
           runbook_url: "docs/operate/runbook.md#cluster-slow"
 

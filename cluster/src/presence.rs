@@ -7,8 +7,9 @@
 //!   echoed. A follower may act for as long as the leader granted, counted from its own beat that the leader echoed. No
 //!   follower's lease outlasts the leader's. A node that was frozen finds its lease expired before it reads anything.
 //! - **The loss.** A leader counts a node as lost after [`Timing::loss_ms`] of silence, which is longer than the lease.
-//!   Silence counts only while the leader holds a lease itself. A node whose machine refuses connections has no process,
-//!   and is lost at once. Only refusals to this leader count, since a later process may have an earlier leader's lease.
+//!   Silence counts only while the leader holds a lease and sends beats itself. A node whose machine refuses connections has
+//!   no process, and is lost at once.
+//!   Only refusals to this leader count, since a later process may have an earlier leader's lease.
 //! - **Earlier leaders.** A follower's echo is a promise to its leader, and each follower reports when its promises to
 //!   earlier leaders end. Any two majorities share a voter, so all earlier leases are over when a majority's promises are.
 //!   A new leader waits only for that, and the election runs while the old lease does.
@@ -22,6 +23,7 @@
 
 mod timing;
 
+use self::timing::PROMISE_MS_MAX;
 pub use self::timing::Timing;
 use crate::driver::Role;
 use crate::entry::NodeId;
@@ -36,7 +38,10 @@ const DISMISSED_MS: u64 = 10_000;
 
 /// A node suspects its leader only after sending this many beats without hearing one. After a pause of its own, that gives
 /// it time to read what has arrived.
-const UNANSWERED_MIN: u32 = 3;
+const UNANSWERED_MIN: u64 = 3;
+
+/// The rates of two clocks differ by at most one part in so many.
+const DRIFT_PARTS: u64 = 50;
 
 /// What one node says to another.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -53,7 +58,7 @@ pub struct Beat {
     pub term: u64,
     /// Whom it follows, itself if it leads; 0 for nobody.
     pub leader: NodeId,
-    /// If it leads: how long its own lease still holds. Otherwise: how much sooner than the standard `loss_ms` from now its
+    /// If it leads: how long its own lease still holds. Otherwise: how much sooner than `PROMISE_MS_MAX` from now its
     /// promises to earlier leaders end. Builds of version 4 send 0.
     pub grants_ms: u64,
 }
@@ -91,18 +96,26 @@ struct Peer {
     last: Beat,
     /// When its last beat came, by our clock.
     heard: Option<Moment>,
+    /// When that beat would have come if it had been as quick as the recent ones.
+    expected: Moment,
     /// When the log last said that it is there.
     back: Option<Moment>,
     /// Its machine refused a connection that was begun then: there was no process.
     refused: Option<Moment>,
     /// Beats that were sent to it since it was heard.
-    unanswered: u32,
+    unanswered: u64,
 }
 
 impl Peer {
     /// When it last showed itself, in whichever way.
     fn seen(&self) -> Option<Moment> {
         self.heard.max(self.back)
+    }
+
+    /// When this beat should come, going by the peer's clock. `None` for the first beat of a process.
+    fn expects(&self, beat: &Beat) -> Option<Moment> {
+        let is_known = self.heard.is_some() && beat.incarnation == self.last.incarnation;
+        is_known.then(|| self.expected.saturating_add(beat.sent.saturating_sub(self.last.sent)))
     }
 }
 
@@ -211,7 +224,13 @@ impl Presence {
             return;
         }
         self.dismissed = None;
-        let peer = Peer { last: beat, heard: Some(now), refused: None, unanswered: 0, ..peer };
+        let drift = beat.sent.saturating_sub(peer.last.sent).div_ceil(DRIFT_PARTS);
+        let expected = peer.expects(&beat).map_or(now, |at| at.saturating_add(drift));
+        // It was sent after the beat that it echoes. Without a lower limit, a pause of the peer's clock would hide one of ours.
+        let echo = if beat.echo_of == self.incarnation { beat.echo } else { 0 };
+        let expected = expected.max(echo).clamp(now.saturating_sub(self.timing.late_ms), now);
+        let peer =
+            Peer { last: beat, heard: Some(now), expected, refused: None, unanswered: 0, ..peer };
         self.peers.insert(from, peer);
         self.renew(now);
     }
@@ -272,9 +291,9 @@ impl Presence {
         self.renew(now);
         let grants_ms = match self.role.leading {
             true => self.lease_until.saturating_sub(now).min(self.timing.lease_ms),
-            false => self.promised_until.map_or(0, |until| {
-                Timing::STANDARD.loss_ms.saturating_sub(until.saturating_sub(now))
-            }),
+            false => self
+                .promised_until
+                .map_or(0, |until| PROMISE_MS_MAX.saturating_sub(until.saturating_sub(now))),
         };
         let peers = self.peers.iter_mut();
         peers
@@ -342,6 +361,7 @@ impl Presence {
             let refused = peer.refused.filter(|refused| *refused >= self.role_since);
             refused > seen && seen.is_some_and(|seen| now > seen)
                 || is_fenced
+                    && peer.unanswered >= self.timing.unanswered_min()
                     && now.saturating_sub(seen.unwrap_or(since).max(since)) >= self.timing.loss_ms
         };
         let missed = self.peers.iter().filter(|(_, peer)| is_missed(peer));
@@ -398,23 +418,17 @@ impl Presence {
 
     /// When this leader knows that no lease of an earlier leader holds. Its voters promised nothing after their votes.
     fn end_of_earlier_leases(&self) -> Moment {
-        let longest = Timing::STANDARD.loss_ms;
         let reported =
-            |peer: &Peer| Some(peer.heard? + longest.saturating_sub(peer.last.grants_ms));
+            |peer: &Peer| Some(peer.heard? + PROMISE_MS_MAX.saturating_sub(peer.last.grants_ms));
         let ends = self.of_supporters(self.promised_until, reported);
         let of_majority = ends.get(self.voters.len() / 2).copied();
-        of_majority.unwrap_or(Moment::MAX).min(self.role_since + longest)
+        of_majority.unwrap_or(Moment::MAX).min(self.role_since + Timing::STANDARD.loss_ms)
     }
 
-    /// Whether the peer's clock went on by so much more than this node's since its last beat that
-    /// this one must have stood still. A beat that was late makes less of a difference.
+    /// Whether this beat comes so early that this node's clock must have stood still for longer than the margin of its lease.
     fn stood_still(&self, now: Moment, peer: &Peer, beat: Beat) -> bool {
-        let Some(heard) = peer.heard.filter(|_| beat.incarnation == peer.last.incarnation) else {
-            return false;
-        };
-        let theirs = beat.sent.saturating_sub(peer.last.sent);
-        theirs.saturating_sub(now.saturating_sub(heard))
-            >= self.timing.loss_ms - self.timing.lease_ms
+        let margin = self.timing.loss_ms.abs_diff(self.timing.lease_ms);
+        peer.expects(&beat).is_some_and(|at| at >= now + margin)
     }
 
     /// Takes what the newest beats grant.

@@ -4,7 +4,10 @@ use super::*;
 use std::collections::BTreeSet;
 
 const LEASE: u64 = 750;
-const LOSS: u64 = 1_100;
+const LOSS: u64 = 850;
+
+/// The default of 1.0.0.
+const RELEASED: Timing = Timing { loss_ms: 1_100, late_ms: 0, ..Timing::STANDARD };
 
 /// Three nodes, node 1 leading in term 5, on a network that delivers at once unless it is cut.
 /// Their clocks differ by a lot; only the rates are equal.
@@ -134,6 +137,62 @@ fn beats_that_are_late_are_no_sign_of_a_clock_that_stood_still() {
     assert_eq!(three.nodes[&3].lease_number(), before);
 }
 
+/// The pause is shorter than a lease, but the leader does not hear the node afterwards.
+#[test]
+fn a_short_pause_of_the_clock_does_not_stretch_a_lease_beyond_the_loss() {
+    for pause_ms in (0..700).step_by(10) {
+        let mut three = Script::new();
+        // An earlier pause of the others' clocks must not hide it.
+        three.runs_ms(1_000).frozen = [1, 2].into();
+        three.runs_ms(300).frozen.clear();
+        three.stood_still = [(1, 300), (2, 300)].into();
+        three.runs_ms(4_000);
+        three.nodes.get_mut(&3).unwrap().confirm(1);
+        assert!(three.clock(3) < three.nodes[&3].acts_until());
+        three.frozen.insert(3);
+        three.runs_ms(pause_ms).unread.clear();
+        three.frozen.clear();
+        three.stood_still.insert(3, pause_ms);
+        three.cut.insert((3, 1));
+        while three.missed_by(1).is_empty() {
+            three.runs_ms(1);
+        }
+        assert!(three.clock(3) >= three.nodes[&3].acts_until(), "{pause_ms} ms");
+    }
+}
+
+/// Node 3 reads a beat late, and at once the next, which its sender had paused before.
+#[test]
+fn pauses_on_a_busy_machine_are_no_sign_of_a_clock_that_stood_still() {
+    let mut three = Script::new();
+    three.runs_ms(1_000).frozen.insert(3);
+    three.runs_ms(200).frozen.insert(2);
+    three.runs_ms(350).frozen.remove(&2);
+    three.runs_ms(1).frozen.clear();
+    three.runs_ms(200);
+    assert_eq!(three.nodes[&3].lease_number(), 1);
+}
+
+#[test]
+fn a_leader_that_pauses_does_not_miss_a_node_whose_beats_wait_for_it() {
+    let mut three = Script::new();
+    three.runs_ms(1_000).frozen.insert(3);
+    three.runs_ms(300).frozen = [1].into();
+    for _ in 0..LOSS {
+        assert_eq!(three.runs_ms(1).missed_by(1), []);
+    }
+}
+
+#[test]
+fn promises_are_reported_as_released_builds_read_them() {
+    let mut three = Script::new();
+    three.runs_ms(2_000).follows(3, 2, 6);
+    let (now, follower) = (three.clock(3) + 50, three.nodes.get_mut(&3).unwrap());
+    let promised_until = follower.peers[&1].heard.unwrap() + LOSS;
+    let beat = follower.poll_beats(now)[0].beat;
+    assert_eq!(now + RELEASED.loss_ms - beat.grants_ms, promised_until);
+}
+
 #[test]
 fn all_may_act_and_none_is_missed_while_beats_come() {
     let mut three = Script::new();
@@ -211,15 +270,15 @@ fn the_election_adds_nothing_to_the_time_until_a_frozen_leader_is_lost() {
 /// The new leader has not heard the old one for a while, but the third node has supported it until the vote.
 #[test]
 fn no_mix_of_timings_lets_a_lost_node_act() {
-    for (mix, unheard_ms) in (0..8).flat_map(|mix| [0, 100, 200, 500, 2_000].map(|ms| (mix, ms))) {
-        let timing = |bit| if mix & bit == 0 { Timing::STANDARD } else { Timing::FAST };
-        let mut three = Script::with([1, 2, 4].map(timing));
+    for (mix, unheard_ms) in (0..27).flat_map(|mix| [0, 100, 200, 500, 2_000].map(|ms| (mix, ms))) {
+        let timing = |digit: usize| [Timing::STANDARD, Timing::FAST, RELEASED][mix / digit % 3];
+        let mut three = Script::with([1, 3, 9].map(timing));
         three.runs_ms(2_000);
         assert!((1..=3).all(|node| three.may_act(node)), "mix {mix}");
         three.cut.extend([(1, 2), (2, 1)]);
         three.runs_ms(unheard_ms).cuts_off(1);
         [2, 3].into_iter().for_each(|node| three.follows(node, 2, 6));
-        for _ in 0..LOSS + 200 {
+        for _ in 0..RELEASED.loss_ms + 200 {
             three.runs_ms(1);
             assert!(
                 three.missed_by(2).is_empty() || !three.may_act(1),

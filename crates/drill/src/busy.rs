@@ -38,7 +38,7 @@ const FAREWELL_WITHIN: Duration = Duration::from_secs(40);
 const LOOK: Duration = Duration::from_millis(200);
 
 /// Buckets of the gaps between beats of which the report speaks, in seconds.
-const GAPS: [&str; 5] = ["0.1", "0.2", "0.4", "0.75", "1.1"];
+const GAPS: [&str; 5] = ["0.1", "0.2", "0.4", "0.75", "0.85"];
 
 /// What a drill is.
 #[derive(Clone, Copy, Debug)]
@@ -307,7 +307,7 @@ mod tests {
         let said = after.since(&before);
         assert_eq!((said.missed, said.term, said.leases), (0, 1, 2));
         let gaps = "20 gaps between heartbeats: 4 over 0.1 s, 2 over 0.2 s, 0 over 0.4 s, \
-                    0 over 0.75 s, 0 over 1.1 s";
+                    0 over 0.75 s, 0 over 0.85 s";
         assert_eq!(said.gaps(), gaps);
         let seen = Seen { cast: Cast::default(), stalls: Vec::new() };
         let drill = Drill { name: "busy", load: 1 };

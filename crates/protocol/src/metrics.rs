@@ -253,7 +253,7 @@ metrics! {
     fast_failover: IntGauge, "tandem_fast_failover",
         "1 if this node has fast failover, 0 if it has the standard times";
     beat_gap_seconds: Histogram, "tandem_beat_gap_seconds",
-        "Between two beats of another node: it counts as lost after 1.1 s, or 0.38 s with fast failover";
+        "Between two beats of another node: it counts as lost after 0.85 s, or 0.38 s with fast failover";
     nodes_missed_total: IntCounter, "tandem_nodes_missed_total",
         "Times that the cluster lost a node, as applied at this node";
     node_missed: IntGaugeVec, "tandem_node_missed",
@@ -476,7 +476,7 @@ declare! {
 }
 
 /// Buckets of gaps between beats, in seconds: of one beat's time, and up to the loss.
-const BEAT_BUCKETS: [f64; 7] = [0.06, 0.1, 0.2, 0.4, 0.75, 1.1, 2.0];
+const BEAT_BUCKETS: [f64; 8] = [0.06, 0.1, 0.2, 0.4, 0.75, 0.85, 1.1, 2.0];
 
 fn histogram(name: &str, help: &str) -> HistogramOpts {
     let of_people = ["tandem_queue_wait_seconds", "tandem_talk_seconds"].contains(&name);

@@ -116,7 +116,7 @@ impl Default for Cluster {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Failover {
-    /// After 1.1 s, which tolerates busy and shared machines.
+    /// After 0.85 s, which tolerates busy and shared machines.
     #[default]
     Standard,
     /// After 0.38 s, for dedicated machines on a local network. Run `tandem drill qualify` on each of them first.
