@@ -17,12 +17,15 @@
 //!   node acts ([`Presence::acts_until`]) only after it has applied something that it proposed during that lease.
 //! - **A clock that stood still.** A suspended machine does not find its lease expired. It notices that a peer's clock has
 //!   jumped ahead of its own, and begins a new lease.
+//! - **A disk that hangs.** Its node sends no beats ([`DiskProgress`]), and so is lost like one that is cut off.
 //!
 //! (Leases by echoed send times: Gray and Cheriton, "Leases", SOSP 1989.) Owns no socket and no
 //! clock; decides nothing about calls.
 
+mod disk;
 mod timing;
 
+pub use self::disk::{DiskLooks, DiskProgress, DiskStep};
 use self::timing::PROMISE_MS_MAX;
 pub use self::timing::Timing;
 use crate::driver::Role;
