@@ -19,7 +19,7 @@ use tandem_cluster::records::{Records, Rows};
 use tandem_cluster::snapshot::SnapshotFiles;
 use tandem_cluster::store::Store;
 use tandem_cluster::{ConfState, EngineLog, HardState, Log as _, Snapshot, SnapshotData, Write};
-use tandem_node::apart::APART;
+use tandem_node::trial;
 use tandem_records::Sink;
 use tandem_settings::clock::unix_ms;
 use tandem_store::Reader;
@@ -188,12 +188,7 @@ fn fill(
     for file in &configured(folder, node, point, backups).unwrap_or(way.base).files {
         write(folder, &file.kept, &part.join(&file.name))?;
     }
-    let text = format!(
-        "This folder was restored from a backup of {}.\nIts node registers with no provider until \
-         this file is removed and the node is started again.\n",
-        said(point.at)
-    );
-    fs::write(part.join(APART), text).context(APART)?;
+    trial::mark(part).context(trial::FILE)?;
     let skipped = skipped.into_iter().map(|backup| folder.path_of(backup)).collect();
     let newest = backups.iter().map(|backup| backup.last).max().unwrap_or_default();
     Ok(Restored { point, calls, files, missing, code, skipped, newest })

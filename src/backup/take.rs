@@ -19,8 +19,8 @@ use tandem_cluster::records::{self, Pages};
 use tandem_cluster::replay::Replay;
 use tandem_cluster::store::Store;
 use tandem_files::{Content, FileKeys, MissingKey, encrypted_bytes};
-use tandem_node::apart::is_apart;
 use tandem_node::files::keyring;
+use tandem_node::trial;
 use tandem_records::audit::offline::Places;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::{Config, Origin};
@@ -191,7 +191,7 @@ impl Source {
 
 /// The object store that has the node's files. A restored node that is being tried out has none.
 pub(crate) fn files_bucket(config: &Config) -> anyhow::Result<Option<Bucket>> {
-    let url = config.object_store.files.as_ref().filter(|_| !is_apart(&config.node.data));
+    let url = config.object_store.files.as_ref().filter(|_| !trial::is_marked(&config.node.data));
     Ok(url.map(|url| Bucket::for_backups(config, url)).transpose()?)
 }
 

@@ -11,8 +11,8 @@ use anyhow::{Context as _, bail};
 use clap::{Args, Subcommand};
 use tandem_cluster::shared::directory::SharedDirectory;
 use tandem_files::FileKeys;
-use tandem_node::apart::mark_of;
 use tandem_node::files::{keyring, note_backup};
+use tandem_node::trial;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::Config;
 use tandem_store::integrity;
@@ -309,7 +309,7 @@ impl RestoreArguments {
         self.describe(&restored);
         self.configure(restored.code.as_deref())?;
         say("It registers with no provider. When it takes the place of the old centre, remove");
-        say(&format!("    {}", mark_of(&self.data).display()));
+        say(&format!("    {}", self.data.join(trial::FILE).display()));
         say("and start it again.");
         Ok(())
     }

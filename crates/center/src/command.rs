@@ -147,6 +147,8 @@ pub enum Command {
     ChangeObjects(Box<crate::objects::ChangeSet>),
     /// A session has begun, or has renewed its token.
     NoteSignIn(AgentId, Box<crate::sign_ins::SignIn>),
+    /// Begins or ends the trial of a restored centre. Below version 7 only a trial's nodes propose it, and they all read it.
+    SetTrial(bool),
 }
 
 /// Why bytes are not a command.

@@ -71,6 +71,7 @@ pub mod supervision;
 mod target_set;
 pub mod task;
 pub mod timeline;
+mod trial;
 pub mod trunk;
 pub mod trunk_status;
 mod turn;

@@ -59,6 +59,8 @@ pub struct Touched {
     pub sign_ins: BTreeSet<AgentId>,
     /// The emergency routes and calls.
     pub emergency: bool,
+    /// Whether the centre is on trial.
+    pub trial: bool,
     /// The version that is written: everything is stored anew.
     pub version: bool,
     /// Remembered results of an agent's commands, by slot.
@@ -102,6 +104,7 @@ impl Touched {
         self.objects.extend(more.objects.iter().cloned());
         self.sign_ins.extend(more.sign_ins.iter().cloned());
         self.emergency |= more.emergency;
+        self.trial |= more.trial;
         self.version |= more.version;
         self.results.extend(more.results.iter().cloned());
         self.messages.extend(more.messages.iter().cloned());

@@ -40,6 +40,7 @@ pub struct Center {
     pub(crate) index: Index,
     pub(crate) at: Millis,
     pub(crate) clock_jump: Option<crate::clock::Jump>,
+    pub(crate) is_trial: bool,
     pub(crate) directory: Arc<Directory>,
     pub(crate) directory_hash: u64,
     pub(crate) sites: Arc<crate::sites::Sites>,

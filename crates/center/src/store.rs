@@ -119,6 +119,8 @@ pub(crate) mod tag {
     pub(super) const NUMBER: u8 = b'u';
     pub(super) const OBJECT: u8 = b'O';
     pub(super) const SIGN_INS: u8 = b'I';
+    /// Only in a restored state, of any version.
+    pub(super) const TRIAL: u8 = b'y';
     /// Of version 8.
     #[cfg(feature = "next-version")]
     pub(super) const REHEARSED: u8 = b'v';
@@ -293,6 +295,9 @@ impl Center {
         if touched.emergency && self.version() >= 6 {
             pairs.push((vec![tag::EMERGENCY], Some(self.format().encode(&self.emergency))));
         }
+        if touched.trial {
+            pairs.push((vec![tag::TRIAL], self.is_trial.then(|| pack(&true))));
+        }
         for key in &touched.fraud {
             pairs.push((
                 [vec![tag::FRAUD], pack(key)].concat(),
@@ -385,6 +390,7 @@ impl Center {
             objects: self.published.objects.keys().cloned().collect(),
             sign_ins: self.sign_ins.keys().cloned().collect(),
             emergency: true,
+            trial: self.is_trial,
             version: false,
             results: self
                 .results

@@ -14,7 +14,6 @@ use tandem_records::retention::bytes_used;
 use tandem_settings::clock::unix_ms;
 use tokio::time::sleep;
 
-use crate::apart;
 use crate::node::Node;
 
 const LOOK_EVERY: Duration = Duration::from_secs(5);
@@ -75,9 +74,9 @@ impl Log for Node {
 /// It is not reached or lacks calls, or this node was restored for a trial.
 pub async fn finish_erasures(node: &Node) -> anyhow::Result<()> {
     ensure!(
-        node.archive.target.is_none() || !apart::is_apart(&node.config.node.data),
+        node.archive.target.is_none() || node.may_reach_outside(),
         "this node was restored, and changes PostgreSQL only after the file {} is deleted and the node restarted",
-        apart::APART
+        crate::trial::FILE
     );
     // An expired call can no longer be found by its customer, so its deletion is waited for too.
     if node.ask(|db| archive::changes(db, 1)).await?.is_empty() {
@@ -166,7 +165,7 @@ impl Work {
         mover: &mut Mover<'_, Node>,
         days: u32,
     ) -> anyhow::Result<()> {
-        let progress = node.history.as_ref().context("there is no copy")?.progress();
+        let progress = node.history.get().context("there is no copy")?.progress();
         // The copy has an alarm of its own. It also notices the database of another call centre.
         let is_copying = progress.trouble.is_none() && progress.behind() < MOVE_FOR;
         let Some(copied) = progress.copied.filter(|_| is_copying) else { return Ok(()) };

@@ -42,7 +42,7 @@ pub(crate) fn open(
     files.use_needs(Arc::new(NeededFiles(Arc::clone(outlet))));
     let rows = Arc::new(PartRows::of_node(Reader::of_node(data), Arc::clone(outlet)));
     let recordings = Recordings::of_config(config, Arc::clone(&files), rows)?;
-    let object_store = ObjectStore::open(config, &files)?;
+    let object_store = ObjectStore::open(config)?;
     Ok((files, recordings, object_store))
 }
 

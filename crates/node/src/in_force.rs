@@ -27,7 +27,6 @@ use tandem_sip::auth::Credentials;
 use tandem_sip::wire::Uri;
 
 pub use self::following::file_is_overridden;
-use crate::apart;
 use crate::node::Node;
 use crate::routes::{Dns, Names, Routes, Wanted};
 use crate::services::Services;
@@ -141,15 +140,7 @@ pub fn around(config: &Config, prompts: &PromptStore) -> Surroundings {
 }
 
 fn trunks(config: &Config) -> anyhow::Result<Vec<Trunk>> {
-    let trunks = config.trunk.iter().map(|trunk| trunk_of(config, trunk));
-    let mut trunks: Vec<Trunk> = trunks.collect::<anyhow::Result<_>>()?;
-    if apart::is_apart(&config.node.data) {
-        let remove = apart::mark_of(&config.node.data);
-        let remove = remove.display();
-        tracing::warn!(%remove, "this node was restored and registers with no provider");
-        trunks.iter_mut().for_each(|trunk| trunk.registers = None);
-    }
-    Ok(trunks)
+    config.trunk.iter().map(|trunk| trunk_of(config, trunk)).collect()
 }
 
 pub(crate) fn trunk_of(config: &Config, trunk: &config::trunk::Trunk) -> anyhow::Result<Trunk> {

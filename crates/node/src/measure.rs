@@ -45,7 +45,7 @@ impl Node {
         {
             raise(&metrics.prompts_spoken_total.with_label_values(&[source]), count);
         }
-        if let Some(copier) = &self.history {
+        if let Some(copier) = self.history.get() {
             metrics.history_behind_seconds.set(copier.progress().behind().as_secs_f64());
         }
         self.measure_media();

@@ -123,8 +123,8 @@ pub struct Node {
     pub(crate) object_store: Option<Arc<crate::files::ObjectStore>>,
     /// Recordings.
     pub recordings: Arc<Recordings>,
-    /// Copies the records to a database, if one is configured.
-    pub history: Option<Copier>,
+    /// Copies the records to a database, if one is configured and the node may reach it.
+    pub history: std::sync::OnceLock<Copier>,
     /// Old calls that have moved to that database.
     pub archive: crate::archive::Archive,
     /// Music on hold, and the tone of a phone that rings far away.
@@ -182,6 +182,7 @@ pub struct Node {
     pub(crate) loading: Mutex<()>,
     /// The revision that was read last, whether or not this node could use it.
     pub(crate) loaded: tokio::sync::watch::Sender<tandem_center::Index>,
+    pub(crate) mode: crate::trial::SharedMode,
     pub(crate) version_hold: crate::version_hold::VersionHold,
     /// See [`Self::is_alone`].
     pub(crate) alone: AtomicBool,

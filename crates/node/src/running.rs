@@ -115,6 +115,7 @@ impl Running {
             loading: Default::default(),
             loaded: Default::default(),
             version_hold,
+            mode: Default::default(),
             in_force: RwLock::new(Arc::new(InForce::of_files(&config, &directory, &metrics)?)),
             metrics,
             events,
@@ -125,7 +126,7 @@ impl Running {
             file_store,
             object_store,
             recordings,
-            history: copier(&config, &features),
+            history: OnceLock::new(),
             archive: crate::archive::Archive::new(database(&config)),
             music: sounds::music(&config)?,
             ringback: sounds::ringback(&config)?,
@@ -215,6 +216,7 @@ async fn start_actors(node: &Arc<Node>) -> anyhow::Result<()> {
     if !node.is_witness() {
         node.load_published();
     }
+    crate::trial::start(node);
     Supervisor::start(node).await?;
     crate::workers::start(node);
     Ok(())
@@ -374,9 +376,9 @@ fn database(config: &Config) -> Option<Target> {
     })
 }
 
-/// Copies the records, if there is somewhere to. A node that was restored for a trial would spoil the copy of the original.
-fn copier(config: &Config, features: &Features) -> Option<Copier> {
-    let target = database(config).filter(|_| !crate::apart::is_apart(&config.node.data))?;
+/// Copies the records, if there is somewhere to.
+pub(crate) fn copier(config: &Config, features: &Features) -> Option<Copier> {
+    let target = database(config)?;
     let records = Reader::of_node(&config.node.data);
     let declared = Vec::from_iter(features.services.iter().filter_map(|service| service.copied()));
     Some(Copier::start(config.node.id.get().into(), records.file(), target, &declared))

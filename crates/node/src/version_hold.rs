@@ -14,7 +14,6 @@ use tandem_center::version::{NEWEST, OLDEST, Reads};
 use tandem_center::{Command, Millis};
 use tandem_settings::config::Config;
 
-use crate::apart::is_apart;
 use crate::node::Node;
 
 /// In the data directory.
@@ -52,13 +51,11 @@ impl VersionHold {
     /// Must be called before the records are opened.
     pub(crate) fn of(config: &Config) -> Self {
         let data = &config.node.data;
-        // A restored centre that is being tried out still has the backup that it came from.
-        let takes_none = config.is_witness() || is_apart(data);
         Self {
             file: data.join(FILE),
             lifted_until: AtomicU64::new(0),
             had_records: tandem_store::Reader::of_node(data).file().exists(),
-            backup: Mutex::new(if takes_none {
+            backup: Mutex::new(if config.is_witness() {
                 UpgradeBackup::Done
             } else {
                 UpgradeBackup::Missing
@@ -104,7 +101,10 @@ impl Node {
 
     /// Whether the version waits for this node's backup.
     pub(crate) fn awaits_backup(&self) -> bool {
-        self.has_older_data() && *self.version_hold.backup() != UpgradeBackup::Done
+        // A restored centre that is being tried out still has the backup that it came from.
+        self.has_older_data()
+            && !self.is_trial()
+            && *self.version_hold.backup() != UpgradeBackup::Done
     }
 
     /// Whether the operator's file keeps the cluster below the version of this build.
@@ -133,6 +133,7 @@ impl Node {
         let (version, backup) = (self.version(), self.version_hold.backup().clone());
         let held = self.holds_version().then(|| advice_version_held(FILE, version, NEWEST));
         match backup {
+            UpgradeBackup::Missing if self.is_trial() => held,
             UpgradeBackup::Failed(why) if self.is_upgrading() => {
                 Some(advice_upgrade_backup_failed(version, why))
             }

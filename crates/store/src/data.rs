@@ -16,6 +16,7 @@ use crate::erasure::{Batch, Erasable, ErasureReport};
 use crate::files::{self, Files};
 use crate::jobs::{JobKind, Jobs};
 use crate::outbox::Outbox;
+use crate::restore::Restore;
 use crate::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
 };
@@ -40,6 +41,11 @@ pub trait Data: Debug + Sync {
     /// Whether it knows that a call is of a customer on legal hold.
     fn holds_call(&self, _db: &Connection, _call: &str) -> rusqlite::Result<bool> {
         Ok(false)
+    }
+
+    /// After a restore to an earlier moment, repeats what was decided since to protect somebody.
+    fn repeat_decisions(&self, _restore: &mut Restore<'_>) -> Result<(), Failure> {
+        Ok(())
     }
 
     /// Its items for a page of a customer's timeline, as far as the requester may see them, in any order.

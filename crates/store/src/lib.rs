@@ -24,6 +24,7 @@ mod reader;
 #[cfg(test)]
 mod reason_tests;
 pub mod requests;
+pub mod restore;
 mod rules;
 pub mod search;
 pub mod sheets;

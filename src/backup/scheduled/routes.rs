@@ -11,7 +11,6 @@ use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader};
 use tandem_http::upgrade::require_version_6;
-use tandem_node::apart::is_apart;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_settings::config::backups::Schedule;
 
@@ -137,7 +136,7 @@ async fn request(
 ) -> Result<NoContent, ErrorBody> {
     require_version_6(api).await?;
     let here = api.backend.running().ok_or(Unavailable::Store)?;
-    if is_apart(&here.config.node.data) {
+    if here.is_trial() {
         return Err(backup_of_trial_restore());
     }
     places::chosen(&here, &here.in_force().config).ok_or_else(backup_place_not_allowed)?;

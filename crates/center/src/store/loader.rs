@@ -75,6 +75,7 @@ impl Loader {
             tag::DIALER => center.dialer.load(format, id, value)?,
             tag::SITES => center.sites = Arc::new(decode(format, "sites", value)?),
             tag::EMERGENCY => center.emergency = decode(format, "emergency routes", value)?,
+            tag::TRIAL => center.is_trial = unpack("trial", value)?,
             tag::FRAUD => center.fraud.load(format, id, value)?,
             tag::RESULT => self.take_result(id, value)?,
             tag::COUNTS => self.counts = Some(decode(format, "counts", value)?),

@@ -186,7 +186,7 @@ async fn erase_copy(
     position: Position,
 ) -> anyhow::Result<Prepared> {
     tandem_node::archive::finish_erasures(node).await?;
-    let Some(copy) = &node.history else {
+    let Some(copy) = node.history.get() else {
         return Ok(Prepared { batch: Batch::of(&false), next: None });
     };
     let mentions = Mentions::of(&subject);

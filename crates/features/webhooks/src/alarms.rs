@@ -8,7 +8,6 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use tandem_node::apart::is_apart;
 use tandem_node::node::Node;
 use tandem_node::workers::POLL_EVERY;
 use tandem_protocol::alarm::Alarm;
@@ -112,11 +111,7 @@ pub(crate) async fn run(node: Weak<Node>) {
         let endpoints = node.ask_promptly(endpoint::list).await.ok();
         let wants = |to: &WebhookEndpoint| events.iter().any(|event| to.wants(&event.name));
         let is_wanted = endpoints.as_ref().is_none_or(|all| all.iter().any(wants));
-        if !is_wanted
-            || node.version() < 5
-            || is_apart(&node.config.node.data)
-            || commit(&node, &events).await
-        {
+        if !is_wanted || node.version() < 5 || node.is_trial() || commit(&node, &events).await {
             uncommitted.lock().retain(|(event, _)| events.iter().all(|done| done.id != event.id));
             continue;
         }

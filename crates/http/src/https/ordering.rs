@@ -4,7 +4,6 @@
 
 use std::sync::{Arc, Weak};
 
-use tandem_node::apart::is_apart;
 use tandem_node::certificate::Shown;
 use tandem_node::certificate::setup::{FailedOrder, KeyedCertificate, Order, Setup, SetupChange};
 use tandem_node::node::Node;
@@ -26,9 +25,11 @@ pub(super) async fn run(managed: Arc<Managed>, node: Weak<Node>) {
         sleep(POLL_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         let (setup, _) = managed.current().await;
-        // A restored centre that is being tried out does not have the names yet.
-        let is_lost = managed.has_lost_key(&setup) && !is_apart(&node.config.node.data);
-        let order = due(&setup, (&node.https, is_lost), tried_ms, unix_ms());
+        // A restored centre on trial does not have the names yet, so it orders only what an administrator asks for.
+        if !node.may_reach_outside() && setup.pending.is_none() {
+            continue;
+        }
+        let order = due(&setup, (&node.https, managed.has_lost_key(&setup)), tried_ms, unix_ms());
         let Some(order) = order.filter(|_| node.is_job_leader()) else { continue };
         let withdrawn = async {
             while managed.current().await.0.order() == Some(order) {

@@ -10,7 +10,7 @@ use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tokio::task::{AbortHandle, JoinError};
 
 use crate::node::Node;
-use crate::workers::Worker;
+use crate::workers::{Place, Worker};
 
 /// What a worker's actor is told.
 #[derive(Debug)]
@@ -56,9 +56,15 @@ impl Actor for WorkerActor {
         me: ActorRef<Message>,
         Arguments { node, worker, pause }: Arguments,
     ) -> Result<State, ActorProcessingErr> {
+        let live = (worker.place == Place::Outbound).then(|| node.until_live());
         let node: Weak<Node> = Arc::downgrade(&node);
         let task = tokio::spawn(async move {
             tokio::time::sleep(pause).await;
+            if let Some(live) = live
+                && !live.await
+            {
+                return;
+            }
             (worker.run)(node).await;
         });
         let state = State(task.abort_handle());

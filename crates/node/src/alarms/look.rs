@@ -110,7 +110,7 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
         let detail = "the nodes' files differ in [records] or [history]: no records are deleted";
         found.push(own(Kind::FilesDiffer, detail.to_owned()));
     }
-    if let Some(detail) = node.history.as_ref().and_then(history_stopped) {
+    if let Some(detail) = node.history.get().and_then(history_stopped) {
         found.push(own(Kind::HistoryStopped, detail));
     }
     if let Some(detail) = node.certificate_problems() {

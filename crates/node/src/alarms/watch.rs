@@ -95,7 +95,9 @@ impl Watch {
             for service in &node.features.services {
                 service.alarm_changed(node, alarm, status == Status::Raised);
             }
-            self.webhook.as_ref().is_none_or(|webhook| webhook.send(alarm, status))
+            // A node without any state may have lost its disk, which must page.
+            let webhook = self.webhook.as_ref().filter(|_| !node.is_trial());
+            webhook.is_none_or(|webhook| webhook.send(alarm, status))
         };
         let leads = node.replica.status().role.leading;
         let alone = self.board.raised().any(|(kind, _)| kind == Kind::NoLeader);

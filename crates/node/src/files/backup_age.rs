@@ -10,7 +10,7 @@ use std::{fs, io};
 use tandem_settings::config::Config;
 use tokio::sync::watch;
 
-use crate::apart::is_apart;
+use crate::trial;
 
 const MARK: &str = "last-backup";
 
@@ -56,7 +56,11 @@ impl BackupAge {
                 && running.as_secs() >= 2 * u64::from(config.backups.first_after_seconds);
             let overdue = self.overdue.clone();
             tokio::task::spawn_blocking(move || {
-                overdue.send_replace(judge(backup_age(&data), limit, is_late && !is_apart(&data)));
+                overdue.send_replace(judge(
+                    backup_age(&data),
+                    limit,
+                    is_late && !trial::is_marked(&data),
+                ));
             });
         }
         self.overdue.borrow().clone()

@@ -14,7 +14,6 @@ use tandem_settings::config::Config;
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
 
-use crate::apart::is_apart;
 use crate::node::Node;
 
 /// How often a working store is asked for an object that does not exist, which is the cheapest request.
@@ -39,20 +38,22 @@ pub(crate) struct ObjectStore {
 }
 
 impl ObjectStore {
-    /// Gives `files` the configured store, if there is one. A restored backup that is being tried out gets none: it
-    /// would delete the newer files of the cluster that it came from.
-    pub(crate) fn open(config: &Config, files: &Files) -> Result<Option<Arc<Self>>, BucketError> {
-        let section = &config.object_store;
-        let is_used = !config.is_witness() && !is_apart(&config.node.data);
-        let Some(url) = section.files.as_ref().filter(|_| is_used) else { return Ok(None) };
-        let store = Arc::new(Self {
+    /// The configured store, if there is one. It sends no request yet.
+    pub(crate) fn open(config: &Config) -> Result<Option<Arc<Self>>, BucketError> {
+        let url = config.object_store.files.as_ref().filter(|_| !config.is_witness());
+        let Some(url) = url else { return Ok(None) };
+        Ok(Some(Arc::new(Self {
             bucket: Bucket::new(config, url)?,
             failure: watch::Sender::new(None),
             request_failed: Notify::new(),
-        });
-        let cache_for = Duration::from_secs(u64::from(section.cache_days) * 86_400);
-        files.use_bucket(Arc::clone(&store) as _, cache_for);
-        Ok(Some(store))
+        })))
+    }
+
+    /// Lets `files` use it. A restored centre on trial must not: it would delete the newer files of the original.
+    pub(crate) fn attach(self: &Arc<Self>, config: &Config, files: &Files) {
+        let cache_for = Duration::from_secs(u64::from(config.object_store.cache_days) * 86_400);
+        files.use_bucket(Arc::clone(self) as _, cache_for);
+        files.check_soon();
     }
 
     /// Why it does not work now.

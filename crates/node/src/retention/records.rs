@@ -36,7 +36,7 @@ pub(super) async fn watch(node: Weak<Node>) {
                 "the nodes' files differ in [records] or [history]: no records are deleted"
             );
         }
-        if let Some(copier) = &node.history {
+        if let Some(copier) = node.history.get() {
             copier.set_retention(retention_of_copy(&node));
         }
         let now = node.own_marks().records;
@@ -65,7 +65,7 @@ fn retention_of_copy(node: &Node) -> Option<Retention> {
 }
 
 fn is_job_leader(node: &Node) -> bool {
-    let copy = node.history.as_ref().map(|copier| copier.progress());
+    let copy = node.history.get().map(|copier| copier.progress());
     let is_copied =
         copy.is_none_or(|copy| copy.copied.is_some() && copy.behind() < COPY_BEHIND_MAX);
     node.is_job_leader() && is_copied && node.agree_on_records() == Some(true)

@@ -149,7 +149,7 @@ impl Accounts {
     pub(super) fn look(&self, node: &Arc<Node>) {
         let in_force = node.in_force();
         let wanted = in_force.routes.trunks().filter_map(|trunk| {
-            let registers = trunk.registers?;
+            let registers = trunk.registers.filter(|_| node.may_reach_outside())?;
             let station = in_charge(node, &trunk.name)?;
             Some((Arc::clone(trunk), registers, station))
         });

@@ -204,7 +204,7 @@ async fn run(node: &Node, trunk: &Trunk) -> TrunkTest {
     let (warning, in_force) = (tls_warning(trunk), node.in_force());
     let mut steps =
         vec![(TrunkStep::Dns, Ok([listed.join(", ").into()].into_iter().chain(warning).collect()))];
-    if trunk.registers.is_none() {
+    if trunk.registers.is_none() || !node.may_reach_outside() {
         steps.push((TrunkStep::Reach, reach(node, &in_force.routes, trunk, &servers).await));
 
         steps.extend(

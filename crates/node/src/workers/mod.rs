@@ -23,7 +23,7 @@ pub(crate) use self::tick::ticks;
 use crate::features::Later;
 use crate::node::Node;
 use crate::{
-    alarms, apart, clock, drain, integrity, measure, own_address, retention, running, trunks,
+    alarms, clock, drain, integrity, measure, own_address, retention, running, trunks,
     uploaded_prompts,
 };
 
@@ -51,7 +51,7 @@ pub enum Place {
     Everywhere,
     /// Those that take calls.
     Serving,
-    /// The same, except a restored backup that is being tried out: it must not reach customers or partners.
+    /// The same, but only once [`Node::may_reach_outside`]: a restored centre on trial must not reach customers or partners.
     Outbound,
 }
 
@@ -74,6 +74,7 @@ const OWN: &[Worker] = &[
     Worker::new("compare", Place::Everywhere, |node| Box::pin(integrity::compare(node))),
     Worker::new("repair", Place::Everywhere, |node| Box::pin(integrity::repair(node))),
     Worker::new("purge", Place::Everywhere, |node| Box::pin(crate::purge::run(node))),
+    Worker::new("trial", Place::Everywhere, |node| Box::pin(crate::trial::follow(node))),
     Worker::new("drain", Place::Serving, |node| Box::pin(drain::move_calls(node))),
     Worker::new("address", Place::Serving, |node| Box::pin(own_address::follow::watch(node))),
     Worker::new("trunks", Place::Serving, |node| Box::pin(trunks::watch(node))),
@@ -119,8 +120,7 @@ async fn fire(node: Arc<Node>) -> anyhow::Result<bool> {
 pub fn all(node: &Node) -> Vec<Worker> {
     let runs_here = |worker: &Worker| match worker.place {
         Place::Everywhere => true,
-        Place::Serving => !node.config.is_witness(),
-        Place::Outbound => !node.config.is_witness() && !apart::is_apart(&node.config.node.data),
+        Place::Serving | Place::Outbound => !node.config.is_witness(),
     };
     let of_features = node.features.services.iter().flat_map(|service| service.workers());
     OWN.iter().copied().chain(of_features).filter(runs_here).collect()
