@@ -10,7 +10,9 @@
 
 mod backup;
 mod builds;
+mod emergency;
 mod encrypted;
+mod flood;
 mod memory;
 mod node;
 mod overload;
@@ -67,6 +69,10 @@ fn main() {
     }
     if wanted("backup") {
         backup::first_backup(&mut report);
+    }
+    if wanted("emergency") {
+        emergency::without_a_majority(&mut report);
+        emergency::in_a_flood(&mut report);
     }
     if wanted("memory") || wanted("overload") {
         let clean = if wanted("overload") { overload::clean_rate(&mut report) } else { 0 };

@@ -25,7 +25,7 @@ fn dials(cluster: &Cluster, login: (&str, &str), number: &str) -> Line {
 
 #[test]
 fn a_file_without_emergency_numbers_sends_911_whole_from_a_full_node_and_alerts_supervisors() {
-    let mut cluster = Cluster::start_with("127.0.211.1", 15, |_, text| {
+    let cluster = Cluster::start_with("127.0.211.1", 15, |_, text| {
         let text = text.replace("emergency_numbers = [\"112\", \"911\"]", "calls_out_max = 1");
         text.replace("127.0.0.1:5090", &format!("{OFFICE}:5090"))
             + SHARED_PHONE
@@ -63,10 +63,6 @@ fn a_file_without_emergency_numbers_sends_911_whole_from_a_full_node_and_alerts_
             .iter()
             .all(|it| alarms.contains(it))
     });
-
-    cluster.nodes[1].kill();
-    cluster.nodes[2].kill();
-    calls(&cluster, "hall", "112").repeats_until(&[503], A_MINUTE);
 }
 
 #[test]

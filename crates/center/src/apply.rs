@@ -51,6 +51,7 @@ mod hours;
 mod invite;
 mod ivr;
 mod legs;
+mod local_calls;
 mod metering;
 mod missed;
 mod mobile;

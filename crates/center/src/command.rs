@@ -149,6 +149,8 @@ pub enum Command {
     NoteSignIn(AgentId, Box<crate::sign_ins::SignIn>),
     /// Begins or ends the trial of a restored centre. Below version 7 only a trial's nodes propose it, and they all read it.
     SetTrial(bool),
+    /// A node has connected an emergency call by itself. Since version 7.
+    LocalCall(Box<crate::emergency::LocalCallReport>),
 }
 
 /// Why bytes are not a command.

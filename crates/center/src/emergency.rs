@@ -9,13 +9,20 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::directory::Outside;
-use crate::{AgentId, CallId, Index, Millis};
+use crate::record::Ended;
+use crate::{AgentId, CallId, Cdr, Index, Millis};
 
 /// Bytes of all encoded routes, which are stored as one value. More are refused.
 pub const ROUTES_BYTES_MAX: usize = 64 << 10;
 
 /// Calls that are remembered for the alarm. One more replaces the oldest.
-pub(crate) const CALLS_MAX: usize = 32;
+const CALLS_MAX: usize = 32;
+
+/// Local calls whose ids are remembered, so that a repeated report writes no second record. A node sends one report at a time.
+pub(crate) const RECORDED_MAX: usize = 256;
+
+/// The first format version that takes a [`LocalCallReport`].
+pub const RECORDS_LOCAL_CALLS: u8 = 7;
 
 /// [`Outside`] is a released type, so an emergency call has this and its caller in place of a trunk's prefix.
 const MARK: &str = "emergency call by ";
@@ -35,7 +42,7 @@ pub struct EmergencyRoute {
 /// Somebody has dialled an emergency number, whether or not the call got through.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EmergencyCall {
-    /// The command that dialled it.
+    /// The command that dialled it. A local call had none, and has its id here.
     pub index: Index,
     /// When.
     pub at: Millis,
@@ -49,6 +56,15 @@ pub struct EmergencyCall {
     pub number: Arc<str>,
 }
 
+/// An emergency call that a node connected by itself, because it could not commit it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LocalCallReport {
+    /// Who dialled which number.
+    pub dialled: EmergencyCall,
+    /// Its record and timeline, once it has ended.
+    pub end: Option<(Cdr, Ended)>,
+}
+
 /// The replicated value.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Emergency {
@@ -56,6 +72,19 @@ pub struct Emergency {
     pub routes: Routes,
     /// The latest calls, oldest first.
     pub calls: VecDeque<EmergencyCall>,
+    /// The latest local calls that have their record, oldest first. Since version 7.
+    #[serde(default, skip_serializing_if = "VecDeque::is_empty")]
+    pub(crate) recorded: VecDeque<CallId>,
+}
+
+impl Emergency {
+    /// Remembers a call for the alarm.
+    pub(crate) fn note(&mut self, call: EmergencyCall) {
+        if self.calls.len() >= CALLS_MAX {
+            self.calls.pop_front();
+        }
+        self.calls.push_back(call);
+    }
 }
 
 /// The size that [`ROUTES_BYTES_MAX`] applies to.

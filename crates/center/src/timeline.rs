@@ -336,6 +336,11 @@ impl Timeline {
         }
     }
 
+    /// Gives all notes this index, because the commands that made them were not in the log.
+    pub(crate) fn restamp(&mut self, index: Index) {
+        self.first.iter_mut().chain(&mut self.latest).for_each(|note| note.index = index);
+    }
+
     /// The notes in order.
     pub fn notes(&self) -> impl Iterator<Item = &Note> {
         self.first.iter().chain(&self.latest)

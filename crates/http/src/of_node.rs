@@ -135,12 +135,14 @@ impl Backend for NodeBackend {
         if matches!(command, Command::Entry(_)) && self.node.replica.records().is_quarantined() {
             return Box::pin(async { Err(Unavailable::Quarantined.into()) });
         }
-        let proposal = self.node.propose(&command);
         Box::pin(async move {
-            let answer = tokio::select! {
-                biased;
-                answer = proposal => answer.map_err(unavailable)?,
-                () = self.node.replica.next_disk_hang() => return Err(SubmitError::Unknown),
+            let answer = match self.node.dial_emergency(&command).await {
+                Some(answer) => answer.map_err(unavailable)?,
+                None => tokio::select! {
+                    biased;
+                    answer = self.node.propose(&command) => answer.map_err(unavailable)?,
+                    () = self.node.replica.next_disk_hang() => return Err(SubmitError::Unknown),
+                },
             };
             let reply = answer.reply.inspect_err(|why| self.node.report_rejection(why))?;
             Ok(Applied { index: answer.index, reply })
@@ -349,6 +351,7 @@ impl Backend for NodeBackend {
         let mut reasons = Vec::new();
         if self.node.replica.status().role.leader.is_none() {
             reasons.push("no leader".to_owned());
+            reasons.extend(self.node.replica.refusals());
         }
         // A call that comes before that is taken, and hears nothing of it until it is.
         if !self.node.has_joined() {

@@ -25,6 +25,9 @@ use crate::own_numbers;
 /// The user of calls from a web chat. No phone can have this name.
 const VISITOR: &str = "(visitor)";
 
+/// Before an agent's id, it makes the user of an emergency call from their browser. No phone can have such a name.
+pub(crate) const BROWSER_PREFIX: &str = "(browser)";
+
 /// The first format version whose calls remember that they came from an unknown address.
 pub(crate) const MARKS_STRANGERS: u8 = 7;
 
@@ -100,8 +103,18 @@ impl Node {
     /// What this node's own gateway authenticates with when a web visitor calls.
     #[must_use]
     pub fn visitor_credentials(&self) -> Credentials {
-        let hash = Sha256::new().chain_update(VISITOR).chain_update(self.nonce_key).finalize();
-        Credentials { username: VISITOR.to_owned(), password: hex::encode(hash) }
+        self.gateway_credentials(VISITOR.to_owned())
+    }
+
+    /// The same when an agent's browser dials an emergency number.
+    #[must_use]
+    pub fn browser_credentials(&self, agent: &AgentId) -> Credentials {
+        self.gateway_credentials(format!("{BROWSER_PREFIX}{agent}"))
+    }
+
+    fn gateway_credentials(&self, username: String) -> Credentials {
+        let hash = Sha256::new().chain_update(&username).chain_update(self.nonce_key).finalize();
+        Credentials { username, password: hex::encode(hash) }
     }
 
     /// The trunk whose server this peer is. One that lists no sources calls from the servers that we call.
@@ -178,8 +191,9 @@ impl Node {
     ) -> Result<String, Box<Response>> {
         let (in_force, now, ip) = (self.in_force(), unix_ms(), peer.remote.ip().to_canonical());
         let password = |user: &str| {
-            let of_visitor = (user == VISITOR).then(|| self.visitor_credentials().password);
-            of_visitor.or_else(|| in_force.phones.get(user).cloned()).map(Secret::Password)
+            let is_gateway = user == VISITOR || user.starts_with(BROWSER_PREFIX);
+            let of_gateway = is_gateway.then(|| self.gateway_credentials(user.to_owned()).password);
+            of_gateway.or_else(|| in_force.phones.get(user).cloned()).map(Secret::Password)
         };
         let mut authenticator = self.dial_out.lock().unwrap_or_else(PoisonError::into_inner);
         let user = authenticator.verify(invite, now, password);

@@ -1,13 +1,21 @@
 //! The node's part in emergency calls: it commits their routes, recognises their INVITEs, and raises the alarm.
+//!
+//! A call that cannot be committed becomes a [`local`] call, which [`recording`] reports to the cluster later.
 
+mod local;
+mod recording;
+
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_center::emergency::EmergencyCall;
-use tandem_center::{Center, Command, Millis};
+use tandem_center::{AgentId, Center, Command, Millis};
 use tandem_protocol::alarm::Kind;
 use tandem_settings::config::Config;
 use tandem_sip::wire::{Peer, Request};
 
+pub(crate) use self::local::{CHECK_EVERY, LocalCall, LocalCalls};
+pub(crate) use self::recording::run;
 use crate::advice::Advice;
 use crate::alarms::Condition;
 use crate::node::Node;
@@ -23,11 +31,21 @@ impl Node {
     /// Whether an INVITE is for an emergency number and names one of our phones. It still has to give the password.
     pub(crate) fn is_emergency_call(&self, invite: &Request, peer: &Peer) -> bool {
         let in_force = self.in_force();
-        invite.from().uri().user().is_some_and(|user| in_force.phones.contains_key(user))
+        let is_ours =
+            |phone| self.replica.read_local(|it| it.center().directory().has_phone(&phone));
+        invite.from().uri().user().and_then(|user| AgentId::parse(user).ok()).is_some_and(is_ours)
             && self.is_emergency_number(&Brought::by(&in_force, invite, peer.remote).called)
     }
 
-    pub(crate) fn is_emergency_number(&self, dialled: &str) -> bool {
+    /// What can be dialled for an emergency, with and without prefixes.
+    #[must_use]
+    pub fn emergency_numbers(&self) -> Vec<Arc<str>> {
+        self.replica.read_local(|it| it.center().emergency().routes.keys().cloned().collect())
+    }
+
+    /// Whether these digits take the emergency route.
+    #[must_use]
+    pub fn is_emergency_number(&self, dialled: &str) -> bool {
         self.replica.read_local(|machine| machine.center().emergency_route(dialled).is_some())
     }
 }
@@ -55,11 +73,13 @@ pub(crate) fn advice(config: &Config) -> Vec<Advice> {
 /// Waits until this node carries no emergency call, because a planned stop must not cut one.
 pub(crate) async fn wait_for_calls(node: &Node) {
     let is_carried = || {
-        node.replica.read_local(|machine| {
-            let center = machine.center();
-            let mut calls = center.emergency().calls.iter().filter_map(|of| center.call(of.call));
-            calls.any(|call| call.owner == node.id)
-        })
+        node.local_calls.all().iter().any(|call| !call.has_ended())
+            || node.replica.read_local(|machine| {
+                let center = machine.center();
+                let mut calls =
+                    center.emergency().calls.iter().filter_map(|of| center.call(of.call));
+                calls.any(|call| call.owner == node.id)
+            })
     };
     let deadline = Instant::now() + STOP_DELAY_MAX;
     if is_carried() {
@@ -73,8 +93,10 @@ pub(crate) async fn wait_for_calls(node: &Node) {
 /// One alarm for each recent call.
 pub(crate) fn alarms(node: &Node) -> Vec<Condition> {
     let now = Millis(node.replica.log_time());
+    let local = Vec::from_iter(node.local_calls.all().iter().filter_map(|call| call.dialled()));
     node.replica.read_local(|machine| {
-        let calls = machine.center().emergency().calls.iter();
+        let known = &machine.center().emergency().calls;
+        let calls = known.iter().chain(local.iter().filter(|call| !known.contains(call)));
         let recent = calls.filter(|call| now < call.at.plus_seconds(ALARM_SECONDS));
         let condition = |call: &EmergencyCall| Condition {
             kind: Kind::EmergencyCall,

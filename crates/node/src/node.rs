@@ -166,6 +166,7 @@ pub struct Node {
     /// All that was committed before this process started is applied. The cache alone may be behind.
     pub(crate) caught_up: AtomicBool,
     pub(crate) relays: Relays,
+    pub(crate) local_calls: crate::emergency::LocalCalls,
     /// The calls that the node had before this process started have their actors again.
     pub(crate) calls_restored: AtomicBool,
     /// Its rows.

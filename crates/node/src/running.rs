@@ -153,6 +153,7 @@ impl Running {
             announced: AtomicBool::new(false),
             caught_up: AtomicBool::new(false),
             relays: Default::default(),
+            local_calls: Default::default(),
             calls_restored: AtomicBool::new(false),
             search: Arc::new(Search::beside(records.file(), features.catalog.clone())),
             records,

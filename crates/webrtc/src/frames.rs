@@ -26,6 +26,11 @@ pub enum PageSays {
     Answer {},
     /// Do not: somebody else is asked.
     Decline {},
+    /// Call one of the `emergency_numbers` of `ready`. Unlike the desk's command, this needs no majority.
+    Dial {
+        /// The number.
+        to: String,
+    },
     /// Put the phone down.
     HangUp {},
     /// Is the node there? During a call a page cannot wait until the network says that it is not.
@@ -45,7 +50,12 @@ pub enum PhoneSays {
         /// TURN servers, with credentials for this connection.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         ice_servers: Vec<IceServer>,
+        /// What `dial` takes.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        emergency_numbers: Vec<String>,
     },
+    /// The number of `dial` is being called.
+    Dials {},
     /// A call comes.
     Rings {
         /// Whom the phone shows.

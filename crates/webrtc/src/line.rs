@@ -117,7 +117,7 @@ impl Line {
         })
     }
 
-    /// A visitor calls a number of the centre, at this address of it.
+    /// Calls a number through the centre, at this address of it.
     pub(crate) fn calls(
         now: Instant,
         (user, place): (&str, Place),
@@ -263,6 +263,11 @@ impl Line {
 
     pub(crate) fn is_talking(&self) -> bool {
         self.leg.status() == LegStatus::Talking
+    }
+
+    /// Nobody calls, rings or talks on it any more.
+    pub(crate) fn is_over(&self) -> bool {
+        !matches!(self.leg.status(), LegStatus::Calling | LegStatus::Arriving | LegStatus::Talking)
     }
 
     /// Nobody has lifted the phone yet.

@@ -10,7 +10,9 @@ use std::time::{Duration, Instant};
 
 use tandem_audio::media_engine::LocalAddress;
 use tandem_center::AgentId;
+use tandem_center::numbering::dial_string;
 use tandem_settings::clock::unix_ms;
+use tandem_sip::auth::Credentials;
 use tandem_sip::wire::{self, Message, Method, Transport};
 use tokio::net::UdpSocket;
 use tokio::sync::{mpsc, oneshot};
@@ -206,8 +208,11 @@ impl Session {
     fn begin(&mut self, answer: String, kept: Option<String>) {
         let (now, now_ms) = (Instant::now(), unix_ms());
         let ice_servers = ice_servers(&self.phones.node.config.turn, self.agent.as_str(), now_ms);
+        let numbers =
+            self.phones.node.emergency_numbers().into_iter().filter(|_| self.dials.is_none());
+        let emergency_numbers = numbers.map(|number| number.to_string()).collect();
         if let Some(from) = self.line.as_ref().map(|line| line.from.clone()) {
-            self.tell(PhoneSays::Ready { answer, resumes: false, ice_servers });
+            self.tell(PhoneSays::Ready { answer, resumes: false, ice_servers, emergency_numbers });
             self.tell(PhoneSays::Rings { from });
             return self.registers();
         }
@@ -215,7 +220,7 @@ impl Session {
         self.line =
             kept.and_then(|kept| Line::goes_on(now, self.identity(), self.codecs.all(), kept));
         let resumes = self.line.is_some();
-        self.tell(PhoneSays::Ready { answer, resumes, ice_servers });
+        self.tell(PhoneSays::Ready { answer, resumes, ice_servers, emergency_numbers });
         self.registers();
     }
 
@@ -265,28 +270,40 @@ impl Session {
     }
 
     fn obeys(&mut self, now: Instant, frame: &PageSays) {
+        let node = &self.phones.node;
         if let (PageSays::Answer {}, None, Some(number)) = (frame, &self.line, &self.dials) {
-            let stations = &self.phones.node.stations;
-            let station =
-                stations.of(stations.open_homes().pop()).unwrap_or_else(|| stations.own());
-            let (from, to) = (
-                self.identity(),
-                (
-                    number.as_str(),
-                    hop(self.sip.transport, station.facing(self.sip.address), self.sip.address),
-                ),
-            );
-            let credentials = self.phones.node.visitor_credentials();
-            self.line = Some(Line::calls(now, from, self.codecs.all(), to, credentials));
+            self.line = Some(self.call(now, number, node.visitor_credentials()));
+        } else if let PageSays::Dial { to } = frame
+            && self.dials.is_none()
+            && self.is_free()
+            && node.is_emergency_number(to)
+            && let Some(number) = dial_string(to)
+        {
+            let credentials = node.browser_credentials(&self.agent);
+            self.line = Some(self.call(now, number.trim_end_matches('#'), credentials));
+            self.tell(PhoneSays::Dials {});
         }
         let Some(line) = &mut self.line else { return };
         match frame {
             PageSays::Answer {} => line.answer(now),
             PageSays::Decline {} => line.decline(now),
             PageSays::HangUp {} => line.hang_up(now),
-            // The WebSocket answers these itself.
-            PageSays::Hello { .. } | PageSays::Ping {} => (),
+            // The WebSocket answers the first two itself.
+            PageSays::Hello { .. } | PageSays::Ping {} | PageSays::Dial { .. } => (),
         }
+    }
+
+    /// Sends this node an INVITE, as any phone would.
+    fn call(&self, now: Instant, number: &str, credentials: Credentials) -> Line {
+        let stations = &self.phones.node.stations;
+        let station = stations.of(stations.open_homes().pop()).unwrap_or_else(|| stations.own());
+        let node = hop(self.sip.transport, station.facing(self.sip.address), self.sip.address);
+        Line::calls(now, self.identity(), self.codecs.all(), (number, node), credentials)
+    }
+
+    /// Of a call that is over only repetitions can come.
+    fn is_free(&self) -> bool {
+        self.line.as_ref().is_none_or(Line::is_over)
     }
 
     /// A message of the call, or of another one.
@@ -314,11 +331,8 @@ impl Session {
         if self.line.as_mut().is_some_and(|line| line.receive(now, &message, peer)) {
             return;
         }
-        // Of a call that is over only repetitions can come.
-        let is_free =
-            self.line.as_ref().is_none_or(|line| !line.is_talking() && !line.is_ringing());
-        if let Some(invite) =
-            new_call(&message).filter(|_| is_free && self.page.is_some() && self.dials.is_none())
+        if let Some(invite) = new_call(&message)
+            .filter(|_| self.is_free() && self.page.is_some() && self.dials.is_none())
         {
             match Line::rings(now, self.identity(), self.codecs.all(), &invite, peer) {
                 Ok(mut line) if line.answers_itself => {

@@ -1,4 +1,5 @@
 // An agent dials 911 where no emergency route is set: the trunk gets it whole, and the administrator is told both.
+// She also gets through when her cluster has no majority.
 
 import type { ChildProcess } from "node:child_process";
 import { createSocket } from "node:dgram";
@@ -6,6 +7,7 @@ import { once } from "node:events";
 
 import type { Browser } from "@playwright/test";
 
+import { Cluster } from "../../client/dist/test/cluster.js";
 import { expect, test } from "./harness";
 import { browser, cleanUp, signsIn, singleNode, takesHeadset } from "./world";
 
@@ -32,6 +34,7 @@ prefix = "9"
 strip_prefix = true
 `;
 
+const cluster = new Cluster();
 let node: ChildProcess;
 let chromium: Browser;
 
@@ -41,6 +44,7 @@ test.beforeAll(async () => {
 test.afterAll(async () => {
   await chromium?.close();
   node?.kill("SIGKILL");
+  cluster.end();
   cleanUp();
 });
 
@@ -60,4 +64,35 @@ test("911 from the desk reaches the trunk, and the notice appears on any page", 
   await ana.getByRole("button", { name: "Call", exact: true }).press("Enter");
   expect(String((await invited)[0])).toMatch(/^INVITE sip:911@/);
   await admin.getByText("Ana (ana) dialled 911").waitFor();
+});
+
+test("without a majority her headset dials 112, also after her node has died, and she can hang up", async () => {
+  await cluster.start();
+  const [one, two, three] = cluster.servers;
+  const ana = await signsIn(await chromium.newContext(), two, "ana");
+  await takesHeadset(ana);
+  cluster.kill(three);
+  cluster.kill(two);
+  const phoneNode = () =>
+    ana.evaluate(() => (window as { tandemSpeaker?: HTMLElement }).tandemSpeaker?.dataset["server"]);
+  await expect.poll(phoneNode).toBe(`http://${one}`);
+  await ana.getByText("You can still dial emergency numbers").waitFor();
+
+  const provider = createSocket("udp4").bind(5090, "127.0.0.1").unref();
+  const requests: string[] = [];
+  provider.on("message", (bytes, from) => {
+    const [first = "", ...headers] = String(bytes).split("\r\n");
+    requests.push(first);
+    const dialog = headers.filter((line) => /^(Via|From|To|Call-ID|CSeq):/.test(line)).join("\r\n");
+    const status = first.startsWith("INVITE") ? "100 Trying" : "200 OK";
+    provider.send(`SIP/2.0 ${status}\r\n${dialog}\r\nContent-Length: 0\r\n\r\n`, from.port, from.address);
+  });
+  await ana.getByRole("button", { name: "Dial" }).click();
+  await ana.getByLabel("Name or number").fill("112");
+  await ana.getByRole("button", { name: "Call", exact: true }).press("Enter");
+  await expect.poll(() => requests).toContain("INVITE sip:112@127.0.0.1:5090 SIP/2.0");
+  await ana.getByText("Emergency call to 112").waitFor();
+  await ana.getByRole("button", { name: "Hang up" }).click();
+  await expect.poll(() => requests).toContain("CANCEL sip:112@127.0.0.1:5090 SIP/2.0");
+  provider.close();
 });

@@ -47,13 +47,14 @@ const INHERITED = [SESSION, HAS_PHONE, KEPT, RINGS_AT];
 const TAKEOVER_MS = 250;
 
 type PhoneAction = "answer" | "decline" | "hangUp" | "expectCall" | "turnOff";
-type PhoneLights = Pick<Lights, "phone" | "hasNoAudio" | "isSoundBlocked" | "warning">;
+type PhoneLights = Pick<Lights, "phone" | "hasNoAudio" | "isSoundBlocked" | "warning" | "emergencyNumbers">;
 
 type TabMessage =
   | { is: "joined" }
   | { is: "state"; lights: PhoneLights; stored: (string | null)[] }
   | { is: "last-call"; last: Last | undefined }
   | { is: "phone"; action: PhoneAction; at: number }
+  | { is: "emergency"; to: string }
   | { is: "over"; why: string };
 
 export type AudioWarning = AudioFault | "microphone" | "speaker" | "ringer";
@@ -71,6 +72,8 @@ export interface Lights {
   isSoundBlocked?: boolean | undefined;
   /** The audio is poor, or the default device stands in for a chosen one. */
   warning?: AudioWarning | undefined;
+  /** What the phone can dial without the desk's connection. */
+  emergencyNumbers?: string[] | undefined;
   /** Another tab is the holder. */
   isElsewhere?: boolean;
 }
@@ -124,6 +127,7 @@ export class Desk {
         else this.light({ phone });
       },
       tellNoAudio: (hasNoAudio) => this.light({ hasNoAudio }),
+      tellEmergencyNumbers: (emergencyNumbers) => this.light({ emergencyNumbers }),
       speaker: this.speaker,
     });
   }
@@ -168,8 +172,24 @@ export class Desk {
 
   /** Does something, once, whatever becomes of the connection. */
   command(command: Do): Promise<ResultView> {
+    if (command.do === "dial" && this.dialsEmergency(command.to)) return Promise.resolve({ is: "done" });
+    // The command would wait for the connection, and the phone could not dial meanwhile.
+    if (command.do === "hang-up" && this.lights.get().connection === "lost" && this.lights.get().phone.is === "talking") {
+      this.operate("hangUp");
+      return Promise.resolve({ is: "done" });
+    }
     if (BEGINS_AT_PHONE.includes(command.do)) this.operate("expectCall");
     return this.client.command(command);
+  }
+
+  /** Without a connection a command would wait, so the phone dials an emergency number itself. Answers whether it does. */
+  private dialsEmergency(typed: string): boolean {
+    const { connection, phone, emergencyNumbers, isElsewhere } = this.lights.get();
+    const to = typed.replace(/[^\d+]/g, "");
+    if (connection === "connected" || phone.is !== "ready" || !emergencyNumbers?.includes(to)) return false;
+    if (isElsewhere) this.tabs.post({ is: "emergency", to });
+    else this.phone.dial(to);
+    return true;
   }
 
   /** Operates the browser's phone, in whichever tab it is. */
@@ -265,6 +285,7 @@ export class Desk {
     }
     if (!this.isHolder) return;
     if (message.is === "phone") this.operate(message.action, message.at);
+    if (message.is === "emergency") this.phone.dial(message.to);
     if (message.is === "joined") {
       this.light({});
       const { last } = this.floor.get();
@@ -278,8 +299,8 @@ export class Desk {
     this.lights.set(lights);
     this.ring();
     if (!this.isHolder) return;
-    const { phone, hasNoAudio, isSoundBlocked, warning } = lights;
-    this.tabs.post({ is: "state", lights: { phone, hasNoAudio, isSoundBlocked, warning }, stored: INHERITED.map((key) => sessionStorage.getItem(key)) });
+    const { phone, hasNoAudio, isSoundBlocked, warning, emergencyNumbers } = lights;
+    this.tabs.post({ is: "state", lights: { phone, hasNoAudio, isSoundBlocked, warning, emergencyNumbers }, stored: INHERITED.map((key) => sessionStorage.getItem(key)) });
   }
 
   private ring(): void {

@@ -12,7 +12,8 @@ export type PhoneState =
   | { is: "connecting" }
   | { is: "ready" }
   | { is: "ringing"; from: string }
-  | { is: "talking" }
+  /** `dialled`: the emergency number that the phone itself has called. */
+  | { is: "talking"; dialled?: string }
   | { is: "blocked" }
   /** Browsers keep the microphone from pages that came without HTTPS. */
   | { is: "insecure" }
@@ -20,7 +21,8 @@ export type PhoneState =
   | { is: "failed"; why: string };
 
 type Said =
-  | { type: "ready"; answer: string; resumes: boolean; ice_servers?: RTCIceServer[] }
+  | { type: "ready"; answer: string; resumes: boolean; ice_servers?: RTCIceServer[]; emergency_numbers?: string[] }
+  | { type: "dials" }
   | { type: "rings"; from: string }
   | { type: "talks"; kept: string }
   | { type: "codec"; codec: string }
@@ -59,6 +61,8 @@ export interface PhoneOptions {
   tell: (state: PhoneState) => void;
   /** Called when the audio has not connected although the node answers, and when that is over. */
   tellNoAudio: (hasNoAudio: boolean) => void;
+  /** Called with the numbers that `dial` takes. */
+  tellEmergencyNumbers?: (numbers: string[]) => void;
   /** Where the caller is heard. */
   speaker: HTMLAudioElement;
 }
@@ -93,6 +97,7 @@ export class BrowserPhone {
   private hasNoAudio = false;
   /** Settles when the browser has the node's answer, and every change of codec that was asked for since. */
   private negotiated: Promise<void> = Promise.resolve();
+  private dialled = "";
   private offer: RTCSessionDescriptionInit | undefined;
   /** What the person did last, until the phone shows its effect. It is repeated at the next node. */
   private unconfirmed: { type: Action; from: string | undefined; at: number } | undefined;
@@ -148,6 +153,12 @@ export class BrowserPhone {
 
   hangUp(): void {
     this.act("hang-up");
+  }
+
+  /** Calls an emergency number through this phone's node, which needs no majority for it. */
+  dial(to: string): void {
+    this.dialled = to;
+    this.say({ type: "dial", to });
   }
 
   private act(type: Action): void {
@@ -266,6 +277,7 @@ export class BrowserPhone {
     switch (said.type) {
       case "ready":
         this.tries = 0;
+        this.options.tellEmergencyNumbers?.(said.emergency_numbers ?? []);
         this.negotiated = this.connectAudio(said.answer, said.ice_servers);
         this.speaks(said.resumes);
         if (said.resumes && this.unconfirmed?.type === "hang-up") this.hangUp();
@@ -282,11 +294,14 @@ export class BrowserPhone {
         this.unconfirmed = undefined;
         return this.tell({ is: "ringing", from: said.from });
       }
+      case "dials":
+        this.speaks(true);
+        return this.tell({ is: "talking", dialled: this.dialled });
       case "talks":
         if (this.unconfirmed?.type !== "hang-up") this.unconfirmed = undefined;
         sessionStorage.setItem(KEPT, said.kept);
         this.speaks(true);
-        return this.tell({ is: "talking" });
+        return this.tell(this.state.is === "talking" ? this.state : { is: "talking" });
       case "codec": {
         const { sender } = this;
         this.negotiated = this.negotiated.then(() => sender && sendCodec(sender, said.codec));

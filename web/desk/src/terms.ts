@@ -70,6 +70,8 @@ export const terms = {
   reloadPage: ["Reload", "刷新页面"],
   reconnecting: ["Connection lost. Reconnecting… Your call continues.", "连接中断，正在重连。您的通话仍在继续。"],
   neverConnected: ["No live connection. A proxy or firewall may be blocking WebSockets.", "无法建立实时连接，代理或防火墙可能拦截了 WebSocket。"],
+  emergencyCallTo: ["Emergency call to {number}", "紧急呼叫 {number}"],
+  emergencyStillWorks: ["You can still dial emergency numbers with the headset.", "仍可通过耳麦拨打紧急号码。"],
   reconnectingAlone: ["The server is not responding. Reconnecting…", "服务器没有响应，正在重连……"],
   recording: ["Recorded", "录音中"],
   ringing: ["Ringing", "振铃"],

@@ -19,14 +19,15 @@ impl Worker {
     /// Who describes a port under the present lease knows whose the call is; a description that is
     /// older may be of a call that has moved.
     pub(super) fn settle_doubt(&mut self, index: u32, by: &Described) {
-        let is_old = by.confirmed < self.lease.confirmed();
+        let is_old = by.confirmed.is_some_and(|confirmed| confirmed < self.lease.confirmed());
         let (holds, now) = (self.lease.holds(), self.now);
         let Some(slot) = self.slot(index) else { return };
+        slot.needs_lease = by.confirmed.is_some();
         if is_old {
             slot.doubted = slot.doubted.or(Some(now));
             slot.muted = true;
             self.fenced = true;
-        } else if holds {
+        } else if holds || !slot.needs_lease {
             (slot.doubted, slot.muted) = (None, false);
         }
     }
@@ -41,7 +42,7 @@ impl Worker {
         self.fenced = fenced;
         let is_regained = mem::replace(&mut self.lease_is_lost, fenced) && !fenced;
         let is_unconfirmed = self.lease.is_unconfirmed();
-        for slot in self.slots.iter_mut().flatten() {
+        for slot in self.slots.iter_mut().flatten().filter(|slot| slot.needs_lease) {
             let lasts = |since: &Instant| is_unconfirmed || self.now - *since < DOUBTED;
             slot.doubted = slot.doubted.filter(lasts);
             // Another node may serve it, and give it back: its packets come here before that is known.
@@ -59,7 +60,7 @@ impl Worker {
     pub(super) fn throw_away(&mut self, buffers: &mut Buffers) {
         self.fenced = true;
         self.local.take(&mut buffers.local);
-        for slot in self.slots.iter_mut().flatten() {
+        for slot in self.slots.iter_mut().flatten().filter(|slot| slot.needs_lease) {
             (slot.muted, slot.doubted) = (true, Some(self.now));
             for rtcp in [false, true] {
                 // A socket's buffer holds no more than this.

@@ -38,11 +38,12 @@ pub(super) enum Close {
     Silent,
 }
 
-/// A plan, and how many leases had been confirmed when it was seen whose the call is.
+/// A plan, and how many leases had been confirmed when it was seen whose the call is. A call that no other node can take
+/// over needs no lease.
 #[derive(Debug)]
 pub(super) struct Described {
     pub(super) plan: PortPlan,
-    pub(super) confirmed: u64,
+    pub(super) confirmed: Option<u64>,
 }
 
 /// The very RTP port that a leg's far end knows.
@@ -129,7 +130,7 @@ impl Mailbox {
         self.post(key, Look::Now, |request| request.hold = Some(hold));
     }
 
-    pub(super) fn apply(&self, plans: Vec<(PortKey, PortPlan)>, confirmed: u64) {
+    pub(super) fn apply(&self, plans: Vec<(PortKey, PortPlan)>, confirmed: Option<u64>) {
         let mut inner = self.lock();
         for (key, plan) in plans {
             inner.requests.entry(key).or_default().plan = Some(Described { plan, confirmed });

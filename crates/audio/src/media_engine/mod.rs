@@ -227,13 +227,13 @@ impl Engine {
     /// thread encodes their frames, which costs it little in G.711 and much in Opus: prepare
     /// what many will hear at once ([`Clip::prepare`]) when it is loaded.
     pub fn apply(&self, key: PortKey, plan: PortPlan) {
-        self.apply_under(u64::MAX, vec![(key, plan)]);
+        self.apply_under(Some(u64::MAX), vec![(key, plan)]);
     }
 
     /// The same for ports of one call, by somebody who looked whose the call is when so many leases had been confirmed
     /// ([`Lease::confirmed`]). By a description that is older than a stop of this process, or than
-    /// the lease that followed it, nothing is sent.
-    pub fn apply_under(&self, confirmed: u64, plans: Vec<(PortKey, PortPlan)>) {
+    /// the lease that followed it, nothing is sent. `None` is for a call that no other node knows, which needs no lease.
+    pub fn apply_under(&self, confirmed: Option<u64>, plans: Vec<(PortKey, PortPlan)>) {
         for (_, plan) in &plans {
             if let Some(((clips, _), preparer)) =
                 plan.source.clips().zip(self.shared.preparer.as_ref())

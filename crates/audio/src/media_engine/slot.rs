@@ -44,6 +44,8 @@ pub(super) struct Slot {
     pub(super) muted: bool,
     /// The process was stopped until then: whether the call is still here is not known.
     pub(super) doubted: Option<Instant>,
+    /// False for a call that no other node knows, and so none can have taken over.
+    pub(super) needs_lease: bool,
     /// The next thing that the machine does panics: a test of the supervision.
     pub(super) panic: bool,
     /// The peer, if it is in this process.
@@ -72,6 +74,7 @@ impl Slot {
             ticking: false,
             muted: false,
             doubted: None,
+            needs_lease: true,
             panic: false,
             shortcut: None,
             remote: None,

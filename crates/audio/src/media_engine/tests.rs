@@ -215,7 +215,7 @@ impl Site {
         let source = Source::Play { seq: 1, clips: vec![clip], repeat: true, from_ms: 0 };
         let remote = Some(self.phone.local_addr().unwrap());
         let plan = PortPlan { source, remote, ..PortPlan::new(PCMA) };
-        self.engine.apply_under(self.lease.confirmed(), vec![(CALLER, plan)]);
+        self.engine.apply_under(Some(self.lease.confirmed()), vec![(CALLER, plan)]);
     }
 
     fn is_spoken_to(&self, port: u16) {

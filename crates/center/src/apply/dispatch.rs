@@ -66,6 +66,7 @@ impl Center {
             Command::Revoke(revocation) => Ok(self.revoke(turn, revocation)),
             Command::Sites(command) => self.change_sites(turn, *command),
             Command::SetEmergencyRoutes(routes) => self.set_emergency_routes(turn, routes),
+            Command::LocalCall(report) => Ok(self.take_local_call(turn, *report)),
             Command::Fraud(command) => self.run_fraud_command(turn, command),
             Command::SetTrial(is_trial) => Ok(self.set_trial(turn, is_trial)),
             Command::SetClock => Ok(self.set_clock(turn)),

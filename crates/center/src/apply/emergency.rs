@@ -10,7 +10,7 @@ use super::invite::Invitation;
 use crate::call::Reach;
 use crate::directory::{Destination, Outside};
 use crate::emergency::{
-    CALLS_MAX, Emergency, EmergencyCall, EmergencyRoute, ROUTES_BYTES_MAX, Routes, encoded_bytes,
+    Emergency, EmergencyCall, EmergencyRoute, ROUTES_BYTES_MAX, Routes, encoded_bytes,
 };
 use crate::leg::Attempt;
 use crate::numbering::dial_string;
@@ -89,11 +89,8 @@ impl Center {
         }
         self.note(turn, call, What::Emergency { by: by.clone(), number: Arc::clone(&number) });
         let phone = self.agents.get(&by).and_then(|agent| agent.phone.clone());
-        let calls = &mut self.emergency.calls;
-        if calls.len() >= CALLS_MAX {
-            calls.pop_front();
-        }
-        calls.push_back(EmergencyCall { index: turn.index, at: turn.at, call, by, phone, number });
+        let (index, at) = (turn.index, turn.at);
+        self.emergency.note(EmergencyCall { index, at, call, by, phone, number });
         turn.outcome.touched.emergency = true;
     }
 

@@ -24,7 +24,7 @@ const NEW_RULES: [&str; 11] = [
 
 /// Each of these recognises commands that came with version 6.
 const IS_NEW: &[fn(&Command) -> bool] = &[
-    |command| matches!(command, Command::SetEmergencyRoutes(_)),
+    |command| matches!(command, Command::SetEmergencyRoutes(_) | Command::LocalCall(_)),
     has_new_flow_keys,
     |command| matches!(command, Command::Revoke(_) | Command::NoteSignIn(..)),
     |command| matches!(command, Command::ChangeObjects(_)),

@@ -1,10 +1,13 @@
 //! Emergency numbers are reached from every phone and desk, whatever is full or closed, and not by callers.
 
 use tandem_center::directory::NumberPattern;
-use tandem_center::emergency::EmergencyRoute;
+use tandem_center::emergency::{EmergencyRoute, LocalCallReport};
 use tandem_center::fraud::{FraudCommand, Limit, Scope};
+use tandem_center::record::Ended;
 use tandem_center::sites::{Assignments, SitesCommand};
-use tandem_center::{CallId, Center, Command, Directory, Hears, LegWant, Rejected, Route, Seen};
+use tandem_center::{
+    CallId, Cause, Center, Command, Directory, Hears, LegWant, Record, Rejected, Route, Seen,
+};
 
 use crate::script::{Script, agent, leg, queue};
 use crate::trunks::{goes_by, trunks};
@@ -168,4 +171,40 @@ fn version_5_routes_as_it_was_released() {
     script.gives(routes());
     let call = script.phone_dials("ana", "911");
     assert_eq!(sent(&script, call, 1), "first:11");
+}
+
+#[test]
+fn a_local_call_gets_out_for_a_busy_agent_and_is_recorded_once() {
+    let mut cluster = Script::of_version(7, office());
+    cluster.gives(routes());
+    cluster.phone_dials("ana", "933");
+    let mut local = Script::of_version(7, office());
+    local.center = cluster.center.for_local_call(cluster.center.at());
+    assert_eq!((local.center.calls().len(), local.center.check_invariants()), (0, Ok(())));
+    local.phone_dials("bob", "933");
+    let call = local.phone_dials("ana", "911");
+    assert!(sent(&local, call, 1).ends_with(":911"));
+
+    let center = &mut local.center;
+    let hangs_up = Seen::LegEnded { leg: leg(0), cause: Cause::Cancelled }.of(call);
+    let records = center.apply(center.index() + 1, center.at(), hangs_up).unwrap().records;
+    let cdr =
+        records.iter().find_map(|it| if let Record::Cdr(cdr) = it { Some(cdr) } else { None });
+    let timeline = center.call(call).unwrap().timeline.clone();
+    let end = Some((*cdr.unwrap().clone(), Ended { call, timeline, failure: None }));
+    let dialled = center.emergency().calls[1].clone();
+
+    let mut reports = |end| {
+        let report =
+            Command::LocalCall(Box::new(LocalCallReport { dialled: dialled.clone(), end }));
+        let report = Command::decode(&report.encode(7).unwrap()).unwrap();
+        let center = &mut cluster.center;
+        let records = center.apply(center.index() + 1, center.at(), report).unwrap().records;
+        *center = Center::load(&center.save()).unwrap();
+        (records.len(), center.emergency().calls.len(), center.counts().ended)
+    };
+    assert_eq!(
+        [reports(None), reports(end.clone()), reports(end)],
+        [(0, 2, 0), (2, 2, 1), (0, 2, 1)]
+    );
 }

@@ -4,12 +4,14 @@
 //! not own who holds them: that is replicated. Calls of an address are served only once it is
 //! open. What may block (the kernel, a hook) runs on a thread of its own and reports back. While
 //! the lease holds, addresses with a lifetime are renewed; a node that is frozen or cut off does
-//! not, and the kernel withdraws them. When this actor dies, addresses stay open, and its
+//! not, and the kernel withdraws them, unless [`isolated`] finds that nobody else has them. When this actor dies, addresses stay open, and its
 //! successor compares again.
 //!
 //! An INVITE, or a request of an unknown dialog, that arrives at an address before all its calls are
 //! served here is dropped, not refused: the far end repeats it, and the node that has the address by
 //! then knows the call.
+
+mod isolated;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -53,6 +55,10 @@ pub enum Message {
     Quiet(HomeId, u32),
     /// It is time to renew what is held.
     Renew,
+    /// It is time to look after the addresses of a node that has no majority.
+    KeepIfIsolated,
+    /// No other machine has answered for these of them, so they are on the interface.
+    Probed(Vec<HomeId>),
     /// The renewal of an address failed.
     NotRenewed(HomeId, AddressError),
     /// A test of the supervision: die.
@@ -76,6 +82,7 @@ pub struct State {
     yielded: BTreeMap<HomeId, u32>,
     /// A [`Message::TryAgain`] is on its way.
     again: bool,
+    isolated: isolated::Isolated,
 }
 
 impl Actor for HomesActor {
@@ -93,6 +100,9 @@ impl Actor for HomesActor {
             let every = node.config.takeover.lifetime() / RENEWALS;
             drop(me.send_interval(every, || Message::Renew));
         }
+        if node.address.is_some() {
+            drop(me.send_interval(TRY_AGAIN, || Message::KeepIfIsolated));
+        }
         Ok(State {
             node,
             me,
@@ -100,6 +110,7 @@ impl Actor for HomesActor {
             failed: BTreeSet::new(),
             yielded: BTreeMap::new(),
             again: false,
+            isolated: isolated::Isolated::default(),
         })
     }
 
@@ -120,6 +131,8 @@ impl Actor for HomesActor {
             Message::Yield(home, epoch, since) => state.yields(home, epoch, since),
             Message::Quiet(home, epoch) => state.yielded(home, epoch),
             Message::Renew => state.renew(),
+            Message::KeepIfIsolated => state.keep_if_isolated(),
+            Message::Probed(homes) => state.probed(&homes),
             Message::NotRenewed(home, error) => {
                 tracing::error!(%home, %error, "the service address is not renewed");
                 state.close(home);
@@ -198,6 +211,12 @@ impl State {
             let due = center.homes().filter(|(_, home)| goes(home));
             due.map(|(id, home)| (id, home.epoch)).collect()
         });
+        // A local call cannot move, so its address waits for its end.
+        let (busy, due): (Vec<_>, Vec<_>) =
+            due.into_iter().partition(|(home, _)| self.node.local_calls.use_address(*home));
+        if !busy.is_empty() {
+            self.look_again();
+        }
         self.yielded.retain(|id, epoch| due.contains(&(*id, *epoch)));
         let now = Instant::now();
         for (home, epoch) in due {

@@ -1,4 +1,4 @@
-//! The sockets that SIP leaves and enters by: for each address a UDP socket, and listeners for TCP and TLS.
+//! The sockets that SIP leaves and enters by: for each address two UDP sockets (see [`priority`]), and listeners for TCP and TLS.
 //!
 //! Owns sockets and connections. Decides nothing: what arrives goes to an [`Inbound`]. A message
 //! that cannot be sent at once over UDP is dropped and counted, as the network would do;
@@ -9,6 +9,7 @@
 //! answer from another.
 
 mod opening;
+mod priority;
 mod streams;
 mod stun;
 mod udp;
@@ -95,6 +96,8 @@ pub struct SipSockets {
     connection_next: AtomicU64,
     connections_max: usize,
     dropped: AtomicU64,
+    /// INVITEs to these numbers are read from the priority sockets.
+    urgent_numbers: Mutex<Vec<Arc<str>>>,
 }
 
 /// The sockets of one address.
@@ -102,6 +105,7 @@ pub struct SipSockets {
 struct Bound {
     address: SocketAddr,
     udp: Arc<UdpSocket>,
+    priority: Arc<UdpSocket>,
     listeners: Vec<Listener>,
 }
 
@@ -185,6 +189,7 @@ impl SipSockets {
             connection_next: AtomicU64::new(rand::random()),
             connections_max: CONNECTIONS_MAX,
             dropped: AtomicU64::new(0),
+            urgent_numbers: Mutex::default(),
         })
     }
 
@@ -195,11 +200,13 @@ impl SipSockets {
     /// What the system says when an address is in use or not ours.
     pub fn open(&self, addresses: &[SocketAddr]) -> io::Result<Vec<SocketAddr>> {
         let mut new: Vec<Bound> = Vec::new();
+        let numbers = self.urgent_numbers.lock().unwrap_or_else(PoisonError::into_inner);
         for &address in addresses {
             if self.bound().iter().any(|bound| bound.address == address) {
                 continue;
             }
-            let udp = bind_udp(address, self.shared)?;
+            let (udp, priority) = bind_udp(address, self.shared)?;
+            priority::steer(&udp, &numbers);
             self.dscp.mark(&udp);
             let address = udp.local_addr()?;
             let has_tls =
@@ -215,11 +222,25 @@ impl SipSockets {
                 };
                 listeners.push(Listener { transport, address, socket });
             }
-            new.push(Bound { address, udp: Arc::new(udp), listeners });
+            new.push(Bound {
+                address,
+                udp: Arc::new(udp),
+                priority: Arc::new(priority),
+                listeners,
+            });
         }
         let opened = new.iter().map(|bound| bound.address).collect();
         self.bound.write().unwrap_or_else(PoisonError::into_inner).append(&mut new);
         Ok(opened)
+    }
+
+    /// Keeps INVITEs to these numbers apart from all other new calls.
+    pub fn set_urgent_numbers(&self, numbers: Vec<Arc<str>>) {
+        let mut known = self.urgent_numbers.lock().unwrap_or_else(PoisonError::into_inner);
+        if *known != numbers {
+            self.bound().iter().for_each(|bound| priority::steer(&bound.udp, &numbers));
+            *known = numbers;
+        }
     }
 
     /// Opens the TCP listeners that were not free before. Whether any was opened, and whether any
@@ -279,8 +300,9 @@ impl SipSockets {
     /// Starts reading. Dropping the handles stops it; the sockets stay open.
     pub fn read(self: &Arc<Self>, inbound: &Arc<impl Inbound>) -> Reading {
         let mut tasks = Vec::new();
-        for Bound { address, udp, listeners } in self.bound().iter().cloned() {
-            tasks.push(tokio::spawn(read_udp(udp, address, Arc::clone(inbound))));
+        for Bound { address, udp, priority, listeners } in self.bound().iter().cloned() {
+            let read = |socket| tokio::spawn(read_udp(socket, address, Arc::clone(inbound)));
+            tasks.extend([udp, priority].map(read));
             for listener in listeners {
                 let acceptor = Arc::clone(self).accept(listener, address, Arc::clone(inbound));
                 tasks.push(tokio::spawn(acceptor));

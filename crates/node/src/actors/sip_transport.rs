@@ -278,7 +278,11 @@ impl Dispatcher {
     fn arrival(&self, invite: Request, peer: Peer) {
         // With a lease or without: a node that wakes up has sockets full of what another one has
         // answered meanwhile.
-        let Some((station, epoch)) = self.node.served_at(peer.local) else {
+        let for_emergency = || {
+            let is_urgent = self.node.is_isolated() && self.node.is_emergency_call(&invite, &peer);
+            Some((self.node.stations.still_at(peer.local).filter(|_| is_urgent)?, 0))
+        };
+        let Some((station, epoch)) = self.node.served_at(peer.local).or_else(for_emergency) else {
             if peer.transport.is_reliable() {
                 self.put_off(invite, peer);
             }
@@ -298,11 +302,9 @@ impl Dispatcher {
         {
             return self.respond(&no_place_for(&invite, no_place).build(), &invite, &peer);
         }
-        let can_commit = || !self.node.is_cut_off() && !self.node.replica.disk_hangs();
         let place = match self.node.admit_from(&peer) {
             Ok(place) => place,
-            // If it cannot be committed, a prompt refusal lets the phone try another server.
-            Err(_) if can_commit() && self.node.is_emergency_call(&invite, &peer) => None,
+            Err(_) if self.node.is_emergency_call(&invite, &peer) => None,
             Err(no_place) => {
                 if !peer.transport.is_reliable() {
                     starting.keep(now, Asked::of(&invite), no_place);
@@ -316,8 +318,16 @@ impl Dispatcher {
         self.node.router.bind(invite.call_id().as_bytes(), id);
         self.node.trace_received(&invite, &peer);
         let (node, invite) = (Arc::clone(&self.node), Box::new(invite));
-        let arguments =
-            call::Arguments::Arriving { node, call: id, invite, peer, station, epoch, place };
+        let arguments = call::Arguments::Arriving {
+            node,
+            call: id,
+            invite,
+            peer,
+            station,
+            epoch,
+            place,
+            verified: None,
+        };
         self.node.actors.start_call(&self.node, id, arguments);
     }
 

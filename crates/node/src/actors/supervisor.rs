@@ -383,14 +383,17 @@ impl State {
 
     fn restart_call(&self, id: CallId, died: ActorId, deaths: usize) {
         self.node.router.release(id, died);
-        let value = self.node.replica.read_local(|machine| machine.center().call(id).cloned());
+        let value = self.node.read_center_of(id, |center| center.call(id).cloned());
         let Some(call) = value else { return };
         if deaths > RESTARTS_MAX {
             tracing::error!(call = %id, "the call's actor cannot live; the call is ended");
             // All of them: a conversation goes on as long as two are in it.
             for &leg in call.legs.keys() {
                 let ended = Seen::LegEnded { leg, cause: Cause::Failed }.of(id);
-                self.node.propose_then(&ended, |_| ());
+                match self.node.local_calls.get(id) {
+                    Some(local) => drop(local.apply(&self.node, ended)),
+                    None => self.node.propose_then(&ended, |_| ()),
+                }
             }
             return;
         }

@@ -75,6 +75,7 @@ const OWN: &[Worker] = &[
     Worker::new("repair", Place::Everywhere, |node| Box::pin(integrity::repair(node))),
     Worker::new("purge", Place::Everywhere, |node| Box::pin(crate::purge::run(node))),
     Worker::new("trial", Place::Everywhere, |node| Box::pin(crate::trial::follow(node))),
+    Worker::new("emergency", Place::Serving, |node| Box::pin(crate::emergency::run(node))),
     Worker::new("drain", Place::Serving, |node| Box::pin(drain::move_calls(node))),
     Worker::new("address", Place::Serving, |node| Box::pin(own_address::follow::watch(node))),
     Worker::new("trunks", Place::Serving, |node| Box::pin(trunks::watch(node))),

@@ -17,7 +17,7 @@ pub(super) const HOP_LIMIT: u8 = 255;
 
 const BROADCAST: Hardware = [0xff; 6];
 const NOBODY: Hardware = [0; 6];
-const ETHERTYPE_ARP: u16 = 0x0806;
+pub(super) const ETHERTYPE_ARP: u16 = 0x0806;
 const ARP_REQUEST: u16 = 1;
 const ARP_REPLY: u16 = 2;
 const ARP_FRAME_BYTES: usize = 42;
@@ -36,6 +36,20 @@ pub(super) fn gratuitous_arp(holder: Hardware, address: Ipv4Addr) -> [[u8; ARP_F
     // The target of the reply is its sender: Linux replaces a fresh entry only for a reply that
     // is gratuitous in this sense.
     [arp(ARP_REQUEST, holder, NOBODY, address), arp(ARP_REPLY, holder, holder, address)]
+}
+
+/// The frame that asks who has an address. Its sender has none, so nobody's cache changes (RFC 5227 §2.1.1).
+pub(super) fn arp_probe(asker: Hardware, address: Ipv4Addr) -> [u8; ARP_FRAME_BYTES] {
+    let mut frame = arp(ARP_REQUEST, asker, NOBODY, address);
+    frame[28..32].fill(0);
+    frame
+}
+
+/// The machine that has sent an ARP frame, and the address that it says it has.
+pub(super) fn arp_sender(frame: &[u8]) -> Option<(Hardware, Ipv4Addr)> {
+    let hardware: Hardware = frame.get(22..28)?.try_into().ok()?;
+    let address: [u8; 4] = frame.get(28..32)?.try_into().ok()?;
+    Some((hardware, address.into()))
 }
 
 fn arp(

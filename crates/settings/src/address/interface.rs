@@ -103,6 +103,13 @@ impl Interface {
         Ok(())
     }
 
+    pub(super) fn is_unclaimed(&self, addresses: &[IpAddr]) -> Result<bool, AddressError> {
+        let link = Link::find_up(&self.name)?;
+        super::probe::is_unclaimed(&link, addresses).map_err(|source| {
+            AddressError::refused(source, "CAP_NET_RAW", || format!("probing on {}", link.name))
+        })
+    }
+
     pub(super) fn wait_announced(&self) {
         self.announcing.wait();
     }

@@ -23,6 +23,7 @@ pub mod machine;
 pub mod names;
 mod netlink;
 pub mod network;
+mod probe;
 mod route_socket;
 pub mod settings;
 pub mod source;
@@ -79,6 +80,14 @@ impl AddressBackend {
             Self::Loopback => are_loopback(addresses),
             Self::Interface(interface) => interface.refresh(addresses, lifetime),
             Self::Hook(hook) => hook.refresh(addresses, lifetime),
+        }
+    }
+
+    /// Whether it is certain that no other machine on the network has these addresses. Only an interface can find that out.
+    pub fn is_unclaimed(&self, addresses: &[IpAddr]) -> Result<bool, AddressError> {
+        match self {
+            Self::Interface(interface) => interface.is_unclaimed(addresses),
+            Self::Loopback | Self::Hook(_) => Ok(false),
         }
     }
 

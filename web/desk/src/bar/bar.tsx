@@ -67,7 +67,10 @@ function Dial(): ReactNode {
   const floor = useFloor();
   const { t } = useText();
   useDialFailedNotice();
-  if (floor.offer || ownCall(floor)) return null;
+  const { connection, phone } = useShown(useDesk().lights);
+  // Without a connection the call may be long over, and an emergency number can still be dialled.
+  const mayBeFree = connection === "lost" && phone.is === "ready";
+  if ((floor.offer || ownCall(floor)) && !mayBeFree) return null;
   return (
     <Panel icon="calls" label={t("dial")} shortcut="P">
       {(close) => <DialPanel close={close} />}

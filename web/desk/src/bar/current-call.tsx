@@ -20,7 +20,7 @@ import { Supervision } from "./supervision";
 export function CurrentCall(): ReactNode {
   const hasOrders = useModule("orders");
   const floor = useFloor();
-  const { phone } = useShown(useDesk().lights);
+  const { phone, connection } = useShown(useDesk().lights);
   const call = ownCall(floor);
   const offered = floor.offer && floor.calls[floor.offer.call];
   const state = floor.agents[floor.me]?.state;
@@ -35,6 +35,8 @@ export function CurrentCall(): ReactNode {
     KeyO: hasOrders && Boolean(call ?? floor.last) && !hasOwnShortcut && (() => location.assign("#/desk/order")),
   });
 
+  const dialled = phone.is === "talking" ? phone.dialled : undefined;
+  if (dialled && !(call && connection === "connected")) return <DirectCall number={dialled} />;
   if (offered || phone.is === "ringing") return <Ringing offer={offered && floor.offer} call={offered} />;
   if (call?.supervisedBy?.agent === floor.me) return <Supervision call={call} {...call.supervisedBy} />;
   if (call) return <ActiveCall key={call.id} call={call} />;

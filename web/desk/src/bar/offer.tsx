@@ -102,7 +102,7 @@ function DirectCaller({ from }: { from: string }): ReactNode {
 }
 
 /** A direct call once it is answered: only the phone knows about it. */
-export function DirectCall(): ReactNode {
+export function DirectCall({ number }: { number?: string }): ReactNode {
   const desk = useDesk();
   const { t } = useText();
   const hangUp = (): void => desk.operate("hangUp");
@@ -110,7 +110,7 @@ export function DirectCall(): ReactNode {
   return (
     <div className="bar-call">
       <div className="bar-party">
-        <b>{t("talk")}</b>
+        <b>{number ? t("emergencyCallTo", { number }) : t("talk")}</b>
       </div>
       <Button type="primary" danger title="Alt+E" onClick={hangUp}>
         {t("end")}

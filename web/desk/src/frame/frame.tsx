@@ -98,6 +98,7 @@ export function Frame({ leave }: { leave: () => void }) {
         <Guarded><Alerts /></Guarded>
         {desk.person.role !== "handler" && isAtLeast(desk.person, "agent", "campaigns") && <Guarded><CampaignWatcher /></Guarded>}
         {lights.connection === "lost" && <div role="alert" className="notice">{t(!lights.server ? "neverConnected" : desk.api.servers.length > 1 ? "reconnecting" : "reconnectingAlone")}</div>}
+        {lights.connection === "lost" && lights.phone.is === "ready" && Boolean(lights.emergencyNumbers?.length) && <div className="notice">{t("emergencyStillWorks")}</div>}
         {lights.isSoundBlocked && (
           <div role="alert" className="notice row">
             {t(lights.isElsewhere ? "soundBlockedElsewhere" : "soundBlocked")}

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_center::call::{TEXT_BYTES_MAX, WIRE_BYTES_MAX};
-use tandem_center::{Arrived, Command, LegNumber, Party, Rejected};
+use tandem_center::{AgentId, Arrived, Command, LegNumber, Party, Rejected};
 use tandem_sip::b2bua::hops_left;
 use tandem_sip::leg::Leg;
 use tandem_sip::transaction::GIVE_UP_MS;
@@ -35,8 +35,14 @@ const PROPOSED_MAX: Duration = Duration::from_millis(GIVE_UP_MS);
 
 impl State {
     /// Prepares the call and proposes it, or refuses it where no commit is needed to see that it
-    /// cannot be.
-    pub(super) fn arrive(&mut self, now: Instant, invite: &Request, peer: Peer) {
+    /// cannot be. `verified` is the phone of an emergency call that is to be a local call.
+    pub(super) fn arrive(
+        &mut self,
+        now: Instant,
+        invite: &Request,
+        peer: Peer,
+        verified: Option<AgentId>,
+    ) {
         let Brought { trunk, called, mut caller } =
             Brought::by(&self.node.in_force(), invite, peer.remote);
         let settings = trunk.as_ref().and_then(|of| self.node.in_force().routes.trunk(of).cloned());
@@ -50,7 +56,9 @@ impl State {
             return self.turn_away(invite);
         }
         caller.name = caller.name.map(|name| beginning(&name).into());
-        let Dialler { phone, is_stranger } = match self.dialler(invite, &peer, &called) {
+        let is_local = verified.is_some();
+        let Dialler { phone, is_stranger } = match self.dialler((invite, &peer), &called, verified)
+        {
             Ok(dialler) => dialler,
             Err(challenge) => {
                 // First, or a quick answer to the challenge would come to this actor as it stops.
@@ -85,7 +93,10 @@ impl State {
         if let Err(status) = self.may_dial(phone.as_ref(), &called).and(prepared).and(fits) {
             return self.refuse_uncommitted(now, status);
         }
-        self.node.journal.invited(self.id, invite);
+        self.watch_emergency((invite, peer), (phone.as_ref(), &called), is_local);
+        if self.local.is_none() {
+            self.node.journal.invited(self.id, invite);
+        }
         self.arriving = Some(self.node.begin_arrival());
         // Of an address there are fewer epochs than failovers of its node.
         let epoch = u32::try_from(self.arrived_in).unwrap_or(u32::MAX);
@@ -192,7 +203,7 @@ impl State {
     pub(super) fn give_arrival_up(&mut self, now: Instant) {
         if self.address_has_moved() {
             self.forsake();
-        } else {
+        } else if !self.keeps_emergency() {
             self.refuse_uncommitted(now, 503);
         }
     }

@@ -91,7 +91,7 @@ impl State {
             let plan = self.fax_plan(number, plan);
             plans.push((port_key(self.id, number), plan));
         }
-        self.node.engine.apply_under(self.confirmed, plans);
+        self.node.engine.apply_under(self.local.is_none().then_some(self.confirmed), plans);
     }
 
     /// Reports who has answered. The centre ignores a verdict that it no longer waits for.

@@ -146,8 +146,8 @@ pub(super) fn invite(
 
 /// A contact that a trunk redirected the call to has as long to respond as the trunk itself.
 fn response_time_of_redirect(node: &Node, key: PortKey) -> Option<Duration> {
-    let trunk = node.replica.read_local(|machine| {
-        let call = machine.center().call(CallId(key.call))?;
+    let trunk = node.read_center_of(CallId(key.call), |center| {
+        let call = center.call(CallId(key.call))?;
         call.legs.get(&LegNumber(key.leg))?.trunk().cloned()
     })?;
     Some(node.in_force().routes.trunk(&trunk)?.answers_within)
@@ -239,8 +239,8 @@ impl State {
 /// A name is known, or is not to be had: the call looks again at what it wants. The value is read and sent
 /// under one lock, so that it comes in its order.
 fn look_again(node: &Node, call: CallId) {
-    node.replica.read_local(|machine| {
-        if let (Some(actor), Some(call)) = (node.router.call(call), machine.center().call(call)) {
+    node.read_center_of(call, |center| {
+        if let (Some(actor), Some(call)) = (node.router.call(call), center.call(call)) {
             drop(actor.send_message(Message::Changed(Arc::clone(call))));
         }
     });

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tandem_audio::media_engine::PortEvent;
 use tandem_center::flow::IvrResult;
-use tandem_center::{Call, CallId, Command, LegNumber, Rejected};
+use tandem_center::{AgentId, Call, CallId, Command, LegNumber, Rejected};
 use tandem_replica::ProposalError;
 use tandem_settings::stations::Station;
 use tandem_sip::wire::{Peer, Request, Response};
@@ -77,6 +77,8 @@ pub enum Message {
     NotKnown,
     /// The disk of a single node hangs, so the call's arrival is not committed for a long time.
     DiskHangs,
+    /// It is time to look whether an emergency call that waits for its commit has to become a local call.
+    CheckEmergency,
     /// Another version is written now: what is committed of the legs is to be in it.
     Recommit,
     /// Wakes an actor that is finished, so that it stops.
@@ -98,6 +100,8 @@ pub enum Arguments {
         station: Arc<Station>,
         epoch: u64,
         place: Option<StrangersPlace>,
+        /// The phone that an earlier actor has authenticated for this emergency call, which is now a local call.
+        verified: Option<AgentId>,
     },
     /// A committed value: the call was dialled by an agent, or its last actor is gone.
     Committed { node: Arc<Node>, call: Arc<Call> },

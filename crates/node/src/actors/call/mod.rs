@@ -47,6 +47,7 @@ use tandem_settings::stations::Station;
 use tandem_sip::leg::Output;
 use tandem_sip::wire::{Method, Peer, Request, Response};
 
+use crate::emergency::LocalCall;
 use crate::node::{Arriving, Node};
 use crate::strangers::StrangersPlace;
 
@@ -54,6 +55,7 @@ use leg::{Far, LiveLeg};
 use performer::Performer;
 use proposals::PROPOSE_AGAIN;
 
+pub(crate) use emergency::EMERGENCY_WAIT_MAX;
 pub use fax::FaxMessage;
 pub use messages::{Arguments, Message};
 pub use phones::phone_registered;
@@ -74,6 +76,10 @@ pub struct State {
     confirmed: u64,
     /// The committed value; none until the arrival is committed.
     call: Option<Arc<Call>>,
+    /// What stands in for the log, if this is an emergency call that the cluster does not know.
+    local: Option<Arc<LocalCall>>,
+    /// The INVITE of an emergency call, until ours has left for the trunk.
+    urgent: Option<Box<emergency::UrgentInvite>>,
     /// When the INVITE came, until it is answered.
     invited: Option<Instant>,
     /// Which life of the address it came in, as [`State::lives`] counts them.
@@ -158,18 +164,19 @@ impl Actor for CallActor {
         }
         let now = Instant::now();
         let mut state = match arguments {
-            Arguments::Arriving { node, call, invite, peer, station, epoch, place } => {
+            Arguments::Arriving { node, call, invite, peer, station, epoch, place, verified } => {
                 let mut state = State::new(node, me, call, station);
                 state.invited = Some(now);
                 state.invite_cseq = Some(invite.cseq().number);
                 state.place = place;
                 state.arrived_in = epoch;
-                state.arrive(now, &invite, peer);
+                state.arrive(now, &invite, peer, verified);
                 state
             }
             Arguments::Committed { node, call } => {
                 let station = node.stations.of(call.home).unwrap_or_else(|| node.stations.own());
                 let mut state = State::new(node, me, call.id, station);
+                state.local = state.node.local_calls.get(call.id);
                 state.take_up(now, &call);
                 state.changed(now, call);
                 state.adopt_ringing_browsers(now);
@@ -231,6 +238,8 @@ impl State {
             epoch: 0,
             confirmed,
             call,
+            local: None,
+            urgent: None,
             invited: None,
             arrived_in: 0,
             remembered_until: None,
@@ -300,6 +309,8 @@ impl State {
             }
             Message::HandOver => self.hand_over(),
             Message::Finished => (),
+            Message::CheckEmergency => self.check_emergency(now),
+            Message::NotKnown if self.local.is_some() => (),
             Message::NotKnown => {
                 let waits = self.call.is_none() && !self.uncommitted_refused;
                 if self.call.is_some() || waits && self.address_has_moved() {
@@ -351,6 +362,9 @@ impl State {
         if let Some(leg) = self.legs.get_mut(&number) {
             leg.keep_last_answer(peer, &bytes);
         }
+        if self.local.is_some() {
+            return self.node.send_sip(peer, bytes);
+        }
         // A lease that came while this was being made says nothing for a call that has moved.
         let may_act = self.node.lease.holds() && !self.is_another_nodes();
         if may_act || self.may_say_without_lease(number, &bytes) {
@@ -363,7 +377,7 @@ impl State {
     /// value that says so is on its way to this actor, behind others that are older.
     fn is_another_nodes(&mut self) -> bool {
         let confirmed = self.node.lease.confirmed();
-        if self.confirmed == confirmed {
+        if self.confirmed == confirmed || self.local.is_some() {
             return false;
         }
         let (id, epoch) = (self.id, self.epoch);
@@ -417,6 +431,7 @@ impl State {
             return self.node.answer_unknown_dialog(&request, &peer);
         };
         if *request.method() == Method::Invite {
+            self.emergency_is_repeated(now);
             self.refuse_if_late(now);
         }
         self.note_broken_connection(number, &request);
@@ -427,7 +442,9 @@ impl State {
                 self.node.refuse_plain(&request, &peer, leg.trunk.as_deref());
             }
         } else if !leg.is_called_anew(&request) {
-            self.node.journal.received(self.id, number, &request);
+            if self.local.is_none() {
+                self.node.journal.received(self.id, number, &request);
+            }
             let before = leg.dialog.peer();
             leg.dialog.handle_request(now, &request, peer);
             // Whoever takes the call over is to find the far end where it is now.

@@ -40,6 +40,13 @@ impl State {
     fn propose_and(&self, command: Command, then: Option<Message>) {
         let me = self.me.clone();
         let command = self.dated(command);
+        if let Some(local) = &self.local {
+            let next = match local.apply(&self.node, command.clone()) {
+                Ok(_) => then,
+                Err(why) => Some(Message::Rejected(Box::new(command), why)),
+            };
+            return drop(next.map(|next| me.send_message(next)));
+        }
         let bytes = command.clone().of_epoch(self.epoch).encode(self.node.version());
         let Ok(bytes) = bytes else {
             let not_yet =
@@ -69,7 +76,8 @@ impl State {
         } else if matches!(command, Command::Arrived(_)) {
             tracing::info!(call = %self.id, %why, "the call is not taken");
             // If it exists, an earlier proposal was committed whose result was lost.
-            if self.call.is_none() && !matches!(why, Rejected::CallExists { .. }) {
+            let is_lost = self.call.is_none() && !matches!(why, Rejected::CallExists { .. });
+            if is_lost && !self.call_locally() {
                 self.refuse_uncommitted(now, 503);
             }
         } else if matches!(why, Rejected::CallMoved { .. }) {

@@ -149,7 +149,7 @@ impl State {
             drop(self.me.send_message(Message::Reanswer(number)));
         }
         let came_in = call.direction == Direction::Inbound || call.dialled_by.is_some();
-        if number == LegNumber::FIRST && came_in {
+        if number == LegNumber::FIRST && came_in && self.local.is_none() {
             self.node.journal.taken_up(self.id);
         }
         self.node.router.bind(live.sip_call_id.as_bytes(), self.id);
@@ -315,6 +315,9 @@ impl State {
         if self.is_closed_to_stranger(call, number) {
             return self.propose(Seen::LegFailed { leg: number, status: 403 }.of(self.id));
         }
+        if self.is_stale_emergency(call, number) {
+            return self.propose(end_of_refused(self.id));
+        }
         let names = LegNames::derive(self.id, call.salt, number);
         let other = self.legs.iter().find(|(other, _)| **other != number).map(|(_, leg)| leg);
         let key = port_key(self.id, number);
@@ -372,10 +375,11 @@ impl State {
         }
         // What was said last may not have gone out. Whoever has the address next says it again, as
         // long as the call is not forgotten.
-        if self.call.is_some() && (self.is_closed() || self.remembered_until.is_some()) {
+        let is_replicated = self.call.is_some() && self.local.is_none();
+        if is_replicated && (self.is_closed() || self.remembered_until.is_some()) {
             return;
         }
-        if self.call.is_some() {
+        if is_replicated {
             self.node.cleared(self.id);
         }
         self.abandon();

@@ -42,6 +42,10 @@ impl State {
 
     /// A phone asks for a transfer.
     pub(super) fn far_refers(&mut self, now: Instant, number: LegNumber, refer: &Refer) {
+        // A local call has no queues to go to, and no limits on calls outside.
+        if self.local.is_some() {
+            return self.refuse_refer(now, number, 503);
+        }
         let call = self.id;
         let trunk = self.legs.get(&number).and_then(|leg| leg.trunk.as_deref());
         let is_trusted = trunk.is_some_and(|trunk| trunk.trusted) && self.node.version() >= 6;

@@ -69,7 +69,19 @@ fn is_keep_alive(datagram: &[u8]) -> bool {
     datagram.iter().all(|byte| matches!(byte, b'\r' | b'\n' | 0))
 }
 
-pub(super) fn bind_udp(address: SocketAddr, shared: bool) -> io::Result<UdpSocket> {
+/// The ordinary socket of an address, and its priority socket.
+pub(super) fn bind_udp(address: SocketAddr, shared: bool) -> io::Result<(UdpSocket, UdpSocket)> {
+    let first = new_socket(address, shared)?;
+    first.bind(&address.into())?;
+    // Only now, so that a second node at the same address is still told that it is in use.
+    first.set_reuse_port(true)?;
+    let second = new_socket(address, shared)?;
+    second.set_reuse_port(true)?;
+    second.bind(&first.local_addr()?)?;
+    Ok((UdpSocket::from_std(first.into())?, UdpSocket::from_std(second.into())?))
+}
+
+fn new_socket(address: SocketAddr, shared: bool) -> io::Result<socket2::Socket> {
     let domain = socket2::Domain::for_address(address);
     let socket = socket2::Socket::new(domain, socket2::Type::DGRAM, None)?;
     // Best effort: the system caps it at net.core.rmem_max.
@@ -77,6 +89,5 @@ pub(super) fn bind_udp(address: SocketAddr, shared: bool) -> io::Result<UdpSocke
     let _ = socket.set_send_buffer_size(SOCKET_BUFFER_BYTES);
     socket.set_nonblocking(true)?;
     socket.set_reuse_address(shared)?;
-    socket.bind(&address.into())?;
-    UdpSocket::from_std(socket.into())
+    Ok(socket)
 }
