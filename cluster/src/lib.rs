@@ -18,6 +18,7 @@ pub mod clock;
 pub mod copies;
 pub mod driver;
 pub mod entry;
+pub mod founding;
 pub mod log;
 pub mod presence;
 pub mod records;

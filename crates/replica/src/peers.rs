@@ -8,7 +8,7 @@ use tandem_cluster::NodeId;
 use tandem_cluster::driver::Members;
 
 use super::addresses::MemberAddress;
-use super::founding::Standing;
+use super::founding;
 use super::handle::ReplicaHandle;
 use super::machine::Machine;
 use super::place::Place;
@@ -40,7 +40,7 @@ impl<M: Machine> RaftThread<M> {
         // A member whose name is not found is still a member, and is missed like any other.
         self.shared.present.set_members(&members.voters, places.keys().copied());
         let common = self.links.common();
-        *common.standing() = Standing::running(&self.config.data, &members.voters);
+        *common.standing() = founding::standing(&self.config.data, &members.voters);
         self.addresses.set(places);
         self.addresses.follow(&common.senders, moment());
         self.use_addresses(&members.voters);

@@ -10,13 +10,13 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use tandem_cluster::copies::{BatchId, Taken};
+use tandem_cluster::founding::Standing;
 use tandem_cluster::presence::Moment;
 use tandem_cluster::snapshot::SnapshotFiles;
 use tandem_cluster::wire::Secret;
 use tandem_cluster::{Message, NodeId};
 use tandem_keyring::Keyring;
 
-use super::super::founding::Standing;
 use super::super::presence::Present;
 use super::super::records::Checks;
 use super::handshake::LinkFailure;

@@ -165,7 +165,7 @@ pub(super) fn accept(
     let (mut stream, node, purpose) = greet(&common.keyring, socket)?;
     if purpose == FOUNDING {
         let standing = common.standing().clone();
-        return standing.send(&mut stream).map(|()| None);
+        return crate::founding::send(&standing, &mut stream).map(|()| None);
     }
     let purpose = PURPOSES.get(usize::from(purpose));
     let purpose = *purpose.ok_or_else(|| Error::other(HandshakeError::NotTandem))?;
