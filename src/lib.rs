@@ -10,4 +10,5 @@ mod reset_requests;
 pub mod shared;
 mod solutions;
 pub mod start;
+mod unmounted;
 mod waiting;

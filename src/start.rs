@@ -27,7 +27,7 @@ use tokio::signal::unix::{SignalKind, signal};
 
 use crate::features::FEATURES;
 use crate::shared::Holder;
-use crate::{file_passwords, founding, shared};
+use crate::{file_passwords, founding, shared, unmounted};
 
 /// How long whoever started the node waits at most until it has its calls. Without a majority it has none.
 const READY_WITHIN: Duration = Duration::from_secs(30);
@@ -40,6 +40,7 @@ pub async fn run(mut config: Config) -> anyhow::Result<()> {
     let starting = notify::TakesTime::begin();
     // Before anything is opened: a node that finds a port taken later has its calls, and serves none.
     ports::check(&config)?;
+    unmounted::check_node(&config)?;
     let lacks = lacks::of(&config).into_iter().chain(tandem_documents::weakness());
     lacks.for_each(|lack| tracing::warn!("{lack}"));
     let metrics = Arc::new(Metrics::new());

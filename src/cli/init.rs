@@ -17,6 +17,7 @@ use std::process::Command;
 
 use anyhow::{Context as _, bail};
 use clap::Args;
+use tandem_cluster::shared::directory::SharedDirectory;
 use tandem_http::invitation::Invitation;
 use tandem_node::flows;
 use tandem_settings::address::machine;
@@ -79,6 +80,10 @@ pub(super) struct Arguments {
     /// The folder of the node's data.
     #[arg(long, value_name = "DIR", default_value = DATA)]
     data: PathBuf,
+    /// Only make the folder of --data the shared storage of a new centre on two machines. Run it once, with the
+    /// disk mounted, as the user that runs the nodes.
+    #[arg(long, requires = "data", conflicts_with_all = ["join", "address", "service_address", "folder"])]
+    shared: bool,
     /// Do not start the service.
     #[arg(long)]
     no_start: bool,
@@ -96,6 +101,12 @@ pub(super) struct Invite {
 
 impl Arguments {
     pub(super) fn run(self) -> anyhow::Result<()> {
+        crate::unmounted::check(&self.data)?;
+        if self.shared {
+            SharedDirectory::create(&self.data)?;
+            screen::say(&format!("{} is shared storage. Start both nodes.", self.data.display()));
+            return Ok(());
+        }
         let file = self.folder.join(FILE);
         if file.exists() {
             bail!(

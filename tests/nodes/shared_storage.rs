@@ -11,13 +11,14 @@ use std::io::Read as _;
 use std::net::SocketAddr;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use crate::support::line::Line;
-use crate::support::{Node, fresh_directory, get, request, wait_until};
+use crate::support::{Node, fresh_directory, get, program, request, wait_until};
 
 const SIP: &str = "127.0.0.81:5060";
 const PHONES: &str = "127.0.0.81";
@@ -141,6 +142,22 @@ fn without_a_fencing_that_succeeds_nothing_is_taken_over() {
     assert_eq!(metric(&beta, "tandem_shared_active"), Some(1.0));
 }
 
+#[test]
+fn a_machine_whose_shared_disk_is_not_mounted_founds_nothing() {
+    let pair = Pair::new("fence_waived = true", "");
+    let (disk, unmounted) = (pair.disk(), pair.folder.join("unmounted"));
+    fs::rename(&disk, &unmounted).unwrap();
+    fs::create_dir(&disk).unwrap();
+    let (config, data) = (pair.folder.join("beta.toml"), pair.folder.join("beta"));
+    let mut beta = Node::start_in(&config, "127.0.0.82:8080", &data);
+    wait_until("it ends", SOON, || beta.has_ended());
+    assert!(beta.log_text().contains("Check that the shared disk is mounted"));
+    assert_eq!(fs::read_dir(&disk).unwrap().count(), 0);
+
+    fs::rename(&unmounted, &disk).unwrap();
+    assert_eq!(readiness(&pair.start("beta")).0, 200);
+}
+
 /// The folder that is the disk, and the configurations of two machines.
 struct Pair {
     folder: PathBuf,
@@ -149,7 +166,9 @@ struct Pair {
 impl Pair {
     fn new(fencing: &str, fence: &str) -> Self {
         let folder = fresh_directory("shared");
-        fs::create_dir(folder.join("disk")).unwrap();
+        let mut init = Command::new(program());
+        init.args(["init", "--shared", "--data"]).arg(folder.join("disk"));
+        assert!(init.output().unwrap().status.success());
         fs::create_dir(folder.join("flows")).unwrap();
         let pair = Self { folder };
         pair.fences_by(fence);

@@ -19,7 +19,7 @@ use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
-/// The file that says what the directory is; made once, by the first machine.
+/// The file that says what the directory is; made once, by [`SharedDirectory::create`].
 const FORMAT_FILE: &str = "tandem-shared";
 const FORMAT: &str = "tandem shared storage\nformat 1\n";
 
@@ -43,18 +43,26 @@ pub enum SharedError {
     Disk { path: PathBuf, error: io::Error },
     /// Something else is there.
     #[error(
-        "{path} is not empty and no shared storage. A node's data becomes one: with no process \
+        "{path} is not empty and no shared storage. Check that the shared disk is mounted. A node's \
+         data becomes shared storage: with no process \
          running, make the file tandem-shared with the lines \"tandem shared storage\" and \
          \"format 1\", and move everything else into generation-0000000000.nobody"
     )]
     NotOurs { path: PathBuf },
+    /// Nothing is there. An empty mount point looks the same as a new disk, so it is never taken for one.
+    #[error(
+        "{path} is no shared storage: it is empty or missing. Check that the shared disk is mounted. \
+         Only for a new centre, run `tandem init --shared --data {path}` once"
+    )]
+    Missing { path: PathBuf },
     /// Another format.
     #[error("{path} is not of format 1: start the version that wrote it")]
     Newer { path: PathBuf },
     /// It was begun and never finished.
     #[error(
         "{path} has no generation: the machine that made it ended meanwhile, or it was removed. If \
-         it never held data, remove the file tandem-shared; otherwise restore its generation"
+         it never held data, remove the file tandem-shared and run `tandem init --shared`; otherwise \
+         restore its generation"
     )]
     Empty { path: PathBuf },
     /// Two folders claim to be the newest.
@@ -66,23 +74,33 @@ pub enum SharedError {
 }
 
 impl SharedDirectory {
-    /// The directory; made if there is none.
+    /// The directory that [`Self::create`] has made. Writes nothing.
     pub fn open(root: &Path) -> Result<Self, SharedError> {
         let directory = Self { root: root.to_owned() };
-        fs::create_dir_all(root).map_err(|error| directory.disk(error))?;
         let path = root.join(FORMAT_FILE);
         match fs::read_to_string(&path) {
-            Ok(text) if text == FORMAT => return Ok(directory),
-            Ok(text) if FORMAT.starts_with(&text) => return Ok(directory), // Being written.
+            // A beginning of it is being written.
+            Ok(text) if FORMAT.starts_with(&text) => return Ok(directory),
             Ok(_) => return Err(SharedError::Newer { path }),
             Err(error) if error.kind() == ErrorKind::NotFound => (),
             Err(error) => return Err(directory.disk(error)),
         }
-        let mut entries = fs::read_dir(root).map_err(|error| directory.disk(error))?;
-        if entries.next().is_some() && !path.exists() {
-            return Err(SharedError::NotOurs { path: root.to_owned() });
+        match fs::read_dir(root).map(|mut entries| entries.next().is_some()) {
+            Ok(true) => Err(SharedError::NotOurs { path: directory.root }),
+            Err(error) if error.kind() != ErrorKind::NotFound => Err(directory.disk(error)),
+            Ok(false) | Err(_) => Err(SharedError::Missing { path: directory.root }),
         }
-        match OpenOptions::new().write(true).create_new(true).open(&path) {
+    }
+
+    /// Makes an empty or missing folder a shared directory. One that exists stays as it is.
+    pub fn create(root: &Path) -> Result<Self, SharedError> {
+        match Self::open(root) {
+            Err(SharedError::Missing { .. }) => (),
+            opened => return opened,
+        }
+        let directory = Self { root: root.to_owned() };
+        fs::create_dir_all(root).map_err(|error| directory.disk(error))?;
+        match OpenOptions::new().write(true).create_new(true).open(root.join(FORMAT_FILE)) {
             Ok(file) => directory.begin(file).map_err(|error| directory.disk(error))?,
             Err(error) if error.kind() == ErrorKind::AlreadyExists => (),
             Err(error) => return Err(directory.disk(error)),
@@ -255,7 +273,7 @@ mod tests {
     #[test]
     fn of_two_that_saw_the_same_one_takes_it() {
         let root = tempfile::tempdir().unwrap();
-        let directory = SharedDirectory::open(root.path()).unwrap();
+        let directory = SharedDirectory::create(root.path()).unwrap();
         let again = SharedDirectory::open(root.path()).unwrap();
         let seen = directory.look().unwrap();
         assert_eq!(again.look().unwrap(), seen);
@@ -271,7 +289,7 @@ mod tests {
     #[test]
     fn what_a_former_holder_still_writes_is_read_by_nobody() {
         let root = tempfile::tempdir().unwrap();
-        let directory = SharedDirectory::open(root.path()).unwrap();
+        let directory = SharedDirectory::create(root.path()).unwrap();
         let alpha = take(&directory, "alpha");
         let log = alpha.folder.join("log");
         fs::create_dir(&log).unwrap();
@@ -295,7 +313,7 @@ mod tests {
     #[test]
     fn a_folder_that_a_former_holder_makes_again_is_passed_over() {
         let root = tempfile::tempdir().unwrap();
-        let directory = SharedDirectory::open(root.path()).unwrap();
+        let directory = SharedDirectory::create(root.path()).unwrap();
         let alpha = take(&directory, "alpha");
         let beta = take(&directory, "beta");
         fs::create_dir_all(alpha.folder.join("recordings")).unwrap();
@@ -306,7 +324,7 @@ mod tests {
     #[test]
     fn the_kernel_says_whether_its_own_process_is_gone() {
         let root = tempfile::tempdir().unwrap();
-        let directory = SharedDirectory::open(root.path()).unwrap();
+        let directory = SharedDirectory::create(root.path()).unwrap();
         let alpha = take(&directory, "alpha");
         let seen = directory.look().unwrap();
         let process = |name, boot| directory.process(&seen, name, boot);
@@ -320,7 +338,7 @@ mod tests {
     #[test]
     fn a_takeover_that_was_cut_off_is_taken_over_again() {
         let root = tempfile::tempdir().unwrap();
-        let directory = SharedDirectory::open(root.path()).unwrap();
+        let directory = SharedDirectory::create(root.path()).unwrap();
         let alpha = take(&directory, "alpha");
         fs::write(alpha.folder.join("log"), "committed").unwrap();
         // Beta dies after the rename, and in the middle of a copy.
@@ -336,6 +354,15 @@ mod tests {
     }
 
     #[test]
+    fn an_empty_or_missing_folder_is_refused_and_left_alone() {
+        let root = tempfile::tempdir().unwrap();
+        for path in [root.path(), &root.path().join("tandem")] {
+            assert!(matches!(SharedDirectory::open(path), Err(SharedError::Missing { .. })));
+        }
+        assert_eq!(fs::read_dir(root.path()).unwrap().count(), 0);
+    }
+
+    #[test]
     fn a_directory_of_something_else_is_left_alone() {
         let root = tempfile::tempdir().unwrap();
         fs::create_dir(root.path().join("replica")).unwrap();
@@ -345,7 +372,7 @@ mod tests {
         fs::write(root.path().join(FORMAT_FILE), "tandem shared storage\nformat 2\n").unwrap();
         assert!(matches!(SharedDirectory::open(root.path()), Err(SharedError::Newer { .. })));
         let root = tempfile::tempdir().unwrap();
-        let directory = SharedDirectory::open(root.path()).unwrap();
+        let directory = SharedDirectory::create(root.path()).unwrap();
         fs::remove_dir(root.path().join(folder(0, NOBODY))).unwrap();
         assert!(matches!(directory.look(), Err(SharedError::Empty { .. })));
         fs::create_dir(root.path().join(folder(1, "alpha"))).unwrap();

@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
 use rustix::process::{Pid, Signal, kill_process};
+use tandem_cluster::shared::directory::SharedDirectory;
 use tandem_settings::config::types::Secret;
 use tandem_settings::passwords::hash as hash_password;
 use tokio::time::sleep;
@@ -170,7 +171,7 @@ impl Drop for Machines {
 
 /// Two files that differ in what is a machine's own.
 fn write(folder: &Path, addresses: Addresses) -> std::io::Result<()> {
-    fs::create_dir_all(folder.join("disk"))?;
+    SharedDirectory::create(&folder.join("disk")).map_err(std::io::Error::other)?;
     fs::create_dir_all(folder.join("flows"))?;
     let fence = folder.join("fence");
     fs::write(&fence, "#!/bin/sh\nexit 0\n")?;
