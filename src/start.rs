@@ -1,5 +1,6 @@
 //! A node with its API, from the start of the process to its end.
 
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -32,7 +33,7 @@ use crate::{file_passwords, founding, shared, unmounted};
 /// How long whoever started the node waits at most until it has its calls. Without a majority it has none.
 const READY_WITHIN: Duration = Duration::from_secs(30);
 
-/// Runs a node until it is told to end (SIGTERM or SIGINT); then drains it.
+/// Runs a node until it is told to end (SIGTERM or SIGINT) or the cluster refuses it; then drains it.
 ///
 /// # Errors
 /// What stands in the way of starting, and what to do about it.
@@ -79,13 +80,7 @@ pub async fn run(mut config: Config) -> anyhow::Result<()> {
         key,
     );
     let api = api.with_context(|| format!("HTTP cannot listen on {listen}"))?;
-    let failover = config.cluster.failover;
-    if config.is_witness() {
-        tracing::info!(http = %api.address, ?failover, "the witness is up");
-    } else {
-        let sip = &running.node.stations.own().host;
-        tracing::info!(%sip, http = %api.address, ?failover, "the node is up");
-    }
+    log_start(&running, api.address);
     tokio::spawn(tell_ready(NodeBackend::new(&running.node), starting));
     let mut desks_go = running.node.desks_go.subscribe();
     let told = async {
@@ -94,11 +89,12 @@ pub async fn run(mut config: Config) -> anyhow::Result<()> {
         }
         std::future::pending::<()>().await;
     };
-    tokio::select! {
-        told = told_to_end() => told?,
-        () = told => (),
-        () = crate::reset_requests::serve(&data, &api.shared) => (),
-    }
+    let refused = tokio::select! {
+        told = told_to_end() => told.map(|()| None)?,
+        why = running.node.replica.refused() => Some(why),
+        () = told => None,
+        () = crate::reset_requests::serve(&data, &api.shared) => None,
+    };
     notify::stopping();
     let _ending = notify::TakesTime::begin();
     api.drain(true);
@@ -106,7 +102,17 @@ pub async fn run(mut config: Config) -> anyhow::Result<()> {
     if let Some(holder) = holder {
         tokio::task::spawn_blocking(|| holder.release()).await?;
     }
-    Ok(())
+    refused.map_or(Ok(()), |why| Err(anyhow::Error::msg(why)))
+}
+
+fn log_start(running: &Running, http: SocketAddr) {
+    let failover = running.node.config.cluster.failover;
+    if running.node.config.is_witness() {
+        tracing::info!(%http, ?failover, "the witness is up");
+    } else {
+        let sip = &running.node.stations.own().host;
+        tracing::info!(%sip, %http, ?failover, "the node is up");
+    }
 }
 
 /// Whoever starts one node after the other waits for this: the next one may be stopped when this one has its calls

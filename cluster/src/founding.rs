@@ -69,6 +69,15 @@ pub fn decide(
             None => missing.push(format!("node {other} does not answer")),
         }
     }
+    // Only a cluster that has this node as a member, or a node that waits to join it, knows its address.
+    for (other, answer) in answers.iter().filter(|(other, _)| !members.contains(other)) {
+        if let Err(why) = answer {
+            return Err(format!(
+                "node {other} has called this node, whose data directory is empty, and does not answer \
+                 ({why}). A cluster probably exists: check that this node's disk is mounted"
+            ));
+        }
+    }
     if missing.is_empty() {
         return Ok(Decision::Found { tokens });
     }
@@ -111,6 +120,13 @@ mod tests {
         assert_eq!(late, Ok(Decision::Found { tokens: [11, 22, 33].into() }));
         let why = decided([empty(22), Ok(running(&[10, 20, 33], &[1, 2, 3]))]).unwrap_err();
         assert!(why.contains("tandem ctl members remove 1"), "{why}");
+    }
+
+    #[test]
+    fn a_node_that_lists_only_itself_founds_nothing_after_a_caller_that_it_cannot_ask() {
+        let alone = |answer| decide((1, 11), &[1].into(), &[(2, answer)].into());
+        assert!(alone(empty(0)).unwrap_err().starts_with("node 2 has called this node"));
+        assert_eq!(alone(Ok(running(&[], &[]))), Ok(Decision::Found { tokens: [11].into() }));
     }
 
     #[test]

@@ -11,7 +11,8 @@
 //! disk), [`store`] (the directory), [`snapshot`], [`cache`] (applied state), [`records`],
 //! [`wire`] (frames, handshake and datagrams between nodes), [`presence`] (who is there, and who may
 //! act), [`copies`] (messages that go both ways), [`replay`] (all of it, read again later),
-//! [`shared`] (two machines over one directory), [`recovery`] (what is done when a majority is lost).
+//! [`shared`] (two machines over one directory), [`recovery`] (what is done when a majority is lost),
+//! [`founding`] (what an empty disk does), [`identity`] (which nodes are admitted).
 
 pub mod cache;
 pub mod clock;
@@ -19,6 +20,7 @@ pub mod copies;
 pub mod driver;
 pub mod entry;
 pub mod founding;
+pub mod identity;
 pub mod log;
 pub mod presence;
 pub mod records;

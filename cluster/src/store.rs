@@ -3,6 +3,8 @@
 //! ```text
 //! tandem-store        format, node; held locked by the process that uses the directory
 //! tandem-recovery     the code of the last forced recovery, if there was one
+//! identity            see [`crate::identity`]
+//! refused             why the other nodes have refused this directory for good, if they have
 //! log/                raft-engine
 //! snapshots/          one file each
 //! cache/              sled; may be deleted while the node is stopped

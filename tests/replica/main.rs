@@ -5,6 +5,7 @@
 mod counter;
 mod encryption;
 mod failing;
+mod identity;
 mod killed;
 mod large;
 mod lease;
@@ -249,10 +250,9 @@ fn a_node_that_has_begun_a_cluster_of_its_own_never_votes_in_another() {
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
     let add = MembershipChange::AddLearner { node: 2, address: members[&2].to_string().into() };
     runtime.block_on(real.0.change(add)).unwrap();
-    let term = real.0.status().role.term;
-    wait_for("it hears the leader", || other.0.status().role.term >= term);
-    // An answer would come within milliseconds.
-    std::thread::sleep(Duration::from_millis(500));
+    identity::refuses(&real, 2, "node 2 belongs to another cluster");
+    identity::refuses(&other, 1, "node 1 belongs to another cluster");
+    assert!(other.0.status().role.term < real.0.status().role.term, "it has not heard the leader");
     assert!(runtime.block_on(real.0.change(MembershipChange::Promote { node: 2 })).is_err());
     [real, other].into_iter().for_each(stop);
 }

@@ -108,6 +108,11 @@ impl Sessions {
         of_peer.truncate(SESSIONS_MAX);
     }
 
+    pub(crate) fn remove(&mut self, peer: u64) {
+        self.sending.remove(&peer);
+        self.receiving.remove(&peer);
+    }
+
     pub(crate) fn of(&self, datagram: &[u8]) -> Option<Arc<Session>> {
         self.receiving.values().flatten().find(|session| datagram.starts_with(&session.id)).cloned()
     }

@@ -144,6 +144,11 @@ impl Keyring {
         }
     }
 
+    /// Drops the datagram keys of a peer whose process has been replaced by another.
+    pub fn forget(&self, peer: u64) {
+        lock(&self.sessions).remove(peer);
+    }
+
     /// A datagram as it goes to this peer. `None` if there has been no connection with it yet.
     pub fn seal(&self, peer: u64, bytes: &[u8]) -> Option<Vec<u8>> {
         if self.is_plain(peer) {

@@ -71,6 +71,13 @@ fn a_datagram_opens_once_unchanged_and_only_at_its_addressee() {
 }
 
 #[test]
+fn a_forgotten_peer_is_neither_heard_nor_sent_to() {
+    let [one, two] = connected();
+    one.forget(2);
+    assert_eq!((one.open(&two.seal(1, b"beat").unwrap()), one.seal(2, b"beat")), (None, None));
+}
+
+#[test]
 fn datagrams_may_overtake_each_other_and_a_new_connection() {
     let [one, two] = connected();
     let sealed: Vec<_> = (0..WINDOW + 5).map(|_| two.seal(1, b"beat").unwrap()).collect();

@@ -175,6 +175,9 @@ pub enum StartError {
     /// A new directory would begin another cluster of the same name.
     #[error("a cluster that was recovered exists already: a node with a new directory joins it")]
     BeginsAnew,
+    /// The other nodes have refused the directory for good.
+    #[error("{why}. This data directory is not used again, unless you delete {file}")]
+    Refused { why: String, file: PathBuf },
     /// Several members need an address and a secret.
     #[error("a cluster of several nodes needs {0}")]
     Missing(&'static str),

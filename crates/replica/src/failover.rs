@@ -4,6 +4,7 @@ use std::sync::PoisonError;
 
 use tandem_cluster::Role;
 
+use super::identity;
 use super::links::probe;
 use super::machine::Machine;
 use super::presence::moment;
@@ -27,6 +28,7 @@ impl<M: Machine> RaftThread<M> {
         tracing::info!(?role, "the leader changed");
         self.shared.metrics.raft_leader_changes_total.inc();
         self.shared.present.set_role(role);
+        self.links.common().admission.set_view(identity::view(&self.driver));
         if role.leading {
             probe::repeat_refused(self.links.common());
         }

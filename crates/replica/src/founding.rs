@@ -1,7 +1,7 @@
 //! Asks the other members what a node with an empty disk does: see [`tandem_cluster::founding`].
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::{self, Read as _, Write as _};
+use std::io::{self, Write as _};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -16,7 +16,7 @@ use tandem_settings::address::endpoint::Endpoint;
 use super::config::{ReplicaConfig, StartError};
 use super::links::common::HANDSHAKE_TIMEOUT;
 use super::links::handshake::{self, EMPTY, FOUNDING, LinkFailure};
-use super::links::stream::Stream;
+use super::links::introduction::{self, Reply};
 
 /// In the replica's folder.
 const FILE: &str = "founding";
@@ -24,25 +24,21 @@ const FILE: &str = "founding";
 /// How long a node that lists only itself waits for a cluster to call it. Members dial every 200 ms.
 const LISTEN_ALONE: Duration = Duration::from_millis(600);
 
+/// How long a caller's word on its voters is believed.
+const CALL_COUNTS: Duration = Duration::from_secs(2);
+
 /// How often the listener looks for a connection.
 const ACCEPT_EVERY: Duration = Duration::from_millis(10);
 
 /// Connections that are served at a time. Further ones are closed.
 const CONNECTIONS_MAX: usize = 64;
 
-/// What a running node with this folder answers.
-pub(super) fn standing(data: &Path, voters: &[NodeId]) -> Standing {
-    let founders = match read(&data.join(FILE)) {
+/// The tokens of the disks that founded the cluster, if this folder was one of them.
+pub(super) fn founders(data: &Path) -> BTreeSet<u64> {
+    match read(&data.join(FILE)) {
         Ok(Some(Decision::Found { tokens })) => tokens,
         Ok(Some(Decision::Open { .. } | Decision::Join) | None) | Err(_) => BTreeSet::new(),
-    };
-    Standing::Running { founders, voters: voters.to_vec() }
-}
-
-pub(super) fn send(standing: &Standing, stream: &mut Stream) -> io::Result<()> {
-    let bytes = serde_json::to_vec(standing)?;
-    let length = u16::try_from(bytes.len()).map_err(io::Error::other)?;
-    stream.write_all(&[&length.to_le_bytes()[..], &bytes].concat())
+    }
 }
 
 /// The outcome of one round of questions.
@@ -76,7 +72,16 @@ struct Door {
     keyring: Arc<Keyring>,
     standing: Standing,
     /// The nodes that have dialled this one as a member. `None` closes the door.
-    callers: Mutex<Option<BTreeMap<NodeId, SocketAddr>>>,
+    callers: Mutex<Option<BTreeMap<NodeId, Caller>>>,
+}
+
+#[derive(Clone, Debug)]
+struct Caller {
+    /// A guess: the source of its call, and this node's port.
+    address: SocketAddr,
+    at: Instant,
+    /// Release 1.0 does not name them.
+    voters: Option<Vec<NodeId>>,
 }
 
 impl Founding {
@@ -130,17 +135,21 @@ impl Founding {
         if self.members.len() == 1 {
             std::thread::sleep(LISTEN_ALONE.saturating_sub(self.since.elapsed()));
         }
+        let (mut others, mut answers) = (self.members.clone(), BTreeMap::new());
         let callers = self.door.callers().clone().into_iter().flatten();
-        let mut others: BTreeMap<_, Endpoint> = callers.map(|(id, at)| (id, at.into())).collect();
-        others.extend(self.members.clone());
+        for (node, caller) in callers.filter(|(node, _)| !self.members.contains_key(node)) {
+            if let Some(voters) = caller.voters.filter(|_| caller.at.elapsed() < CALL_COUNTS) {
+                answers.insert(node, Ok(Standing::Running { founders: BTreeSet::new(), voters }));
+            } else {
+                others.insert(node, caller.address.into());
+            }
+        }
         others.remove(&self.node);
-        let answers = std::thread::scope(|scope| {
+        std::thread::scope(|scope| {
             let ask = |(node, at)| (node, scope.spawn(move || self.ask_one(node, &at)));
             let asked: Vec<_> = others.into_iter().map(ask).collect();
-            asked
-                .into_iter()
-                .filter_map(|(node, thread)| Some((node, thread.join().ok()?)))
-                .collect()
+            let asked = asked.into_iter();
+            answers.extend(asked.filter_map(|(node, thread)| Some((node, thread.join().ok()?))));
         });
         let members = self.members.keys().copied().collect();
         match decide((self.node, self.token), &members, &answers) {
@@ -154,13 +163,9 @@ impl Founding {
         let ask = |address: SocketAddr| {
             let socket = TcpStream::connect_timeout(&address, HANDSHAKE_TIMEOUT / 4)?;
             limit(&socket)?;
-            let mut stream = handshake::connect(&self.door.keyring, socket, node)?;
+            let mut stream = handshake::connect(self.door.keyring.client(), socket, node)?;
             stream.write_all(&handshake::hello(FOUNDING, self.node))?;
-            let mut length = [0; 2];
-            stream.read_exact(&mut length)?;
-            let mut bytes = vec![0; u16::from_le_bytes(length).into()];
-            stream.read_exact(&mut bytes)?;
-            Ok(serde_json::from_slice(&bytes)?)
+            introduction::read(&mut stream)
         };
         let answer = endpoint.look_up(self.listen.ip()).and_then(|addresses| {
             let none = Err(io::ErrorKind::NotFound.into());
@@ -183,7 +188,7 @@ impl Drop for Founding {
 }
 
 impl Door {
-    fn callers(&self) -> std::sync::MutexGuard<'_, Option<BTreeMap<NodeId, SocketAddr>>> {
+    fn callers(&self) -> std::sync::MutexGuard<'_, Option<BTreeMap<NodeId, Caller>>> {
         self.callers.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -203,13 +208,21 @@ impl Door {
 
     fn answer(&self, socket: TcpStream, from: SocketAddr) -> io::Result<()> {
         limit(&socket)?;
-        let (mut stream, node, purpose) = handshake::greet(&self.keyring, socket)?;
+        let mut stream = handshake::greet(&self.keyring, socket)?;
+        let note = |node, voters| {
+            if let Some(callers) = &mut *self.callers() {
+                callers.insert(node, Caller { address: from, at: Instant::now(), voters });
+            }
+        };
+        if let Some(card) = introduction::read_card(&mut stream)? {
+            note(card.node, Some(card.view.voters));
+            return introduction::write(&mut stream, &Reply::Empty);
+        }
+        let (node, purpose) = handshake::read_hello(&mut stream)?;
         if purpose == FOUNDING {
-            return send(&self.standing, &mut stream);
+            return introduction::write(&mut stream, &self.standing);
         }
-        if let Some(callers) = &mut *self.callers() {
-            callers.insert(node, from);
-        }
+        note(node, None);
         stream.write_all(&[EMPTY])
     }
 }

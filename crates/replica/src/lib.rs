@@ -4,7 +4,8 @@
 //! state means: that is a [`Machine`]. Read: `machine` (what is replicated), `handle` (what others
 //! hold), `start` (what is believed of the disk), `thread` (the loop), `background_writer` (what is written
 //! later than the log), `records` (their comparison and repair), `links` and `beats` (the sockets), `addresses`
-//! (where the members are), `founding` (what an empty disk does), `disk_watch` (a disk that hangs).
+//! (where the members are), `founding` (what an empty disk does), `identity` (who is admitted),
+//! `disk_watch` (a disk that hangs).
 
 mod addresses;
 mod background_writer;
@@ -18,6 +19,7 @@ mod failover;
 mod fatal;
 pub mod founding;
 mod handle;
+mod identity;
 mod inputs;
 mod links;
 mod logger;
@@ -98,7 +100,7 @@ impl Replica {
         machine: M,
     ) -> Result<(ReplicaHandle<M>, Self), StartError> {
         let listener = config.listen.map(listener).transpose()?;
-        let Recovered { store, driver, machine, files, cache, records, kept } =
+        let Recovered { store, driver, machine, files, cache, records, kept, admission } =
             recover(&mut config, machine)?;
         let incarnation = (config.clock)();
         let presence = Presence::new(config.node, incarnation, config.presence);
@@ -124,7 +126,7 @@ impl Replica {
             recorded: written,
         });
         let inbox: Arc<dyn Inbox> = Arc::<Shared<M>>::clone(&shared);
-        let keys = (config.keyring(), config.take_secret());
+        let keys = (config.keyring(), config.take_secret(), admission);
         let gaps = config.metrics.beat_gap_seconds.clone();
         let own = Arc::clone(&present);
         let common = Arc::new(Common::new(config.node, keys, files.clone(), inbox, own));

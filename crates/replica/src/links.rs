@@ -10,6 +10,7 @@ mod copies;
 pub(super) mod dial;
 pub(super) mod handshake;
 mod interrupted;
+pub(super) mod introduction;
 pub(super) mod probe;
 pub(super) mod senders;
 mod snapshots;
@@ -71,7 +72,10 @@ impl<M: Machine> ReplicaHandle<M> {
     pub fn link_failures(&self) -> BTreeMap<NodeId, LinkFailure> {
         let unknown = self.addresses().into_iter();
         let unknown = unknown.filter_map(|(node, at)| Some((node, LinkFailure::Name(at.failure?))));
-        unknown.chain(self.records.common.failures().clone()).collect()
+        let common = &self.records.common;
+        let refused = common.admission.refusals().into_iter();
+        let refused = refused.map(|(node, why)| (node, LinkFailure::Refused(why)));
+        unknown.chain(refused).chain(common.failures().clone()).collect()
     }
 }
 
@@ -147,8 +151,8 @@ impl Links {
         }
     }
 
-    /// A node that was started empty and without `join` has begun a cluster of its own. Raft would take
-    /// its entries for those of the real one, by their index and term, so it must not answer that leader.
+    /// Clusters that release 1.0 has founded all have one identity. Raft would take the entries of one for
+    /// those of another, by their index and term, so a single node must not answer another's leader.
     fn is_whole_cluster(&self) -> bool {
         self.common.present.machine().lease_until() == Moment::MAX
     }

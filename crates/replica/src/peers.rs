@@ -6,10 +6,12 @@ use std::sync::PoisonError;
 
 use tandem_cluster::NodeId;
 use tandem_cluster::driver::Members;
+use tandem_cluster::founding::Standing;
 
 use super::addresses::MemberAddress;
 use super::founding;
 use super::handle::ReplicaHandle;
+use super::identity;
 use super::machine::Machine;
 use super::place::Place;
 use super::presence::moment;
@@ -40,7 +42,9 @@ impl<M: Machine> RaftThread<M> {
         // A member whose name is not found is still a member, and is missed like any other.
         self.shared.present.set_members(&members.voters, places.keys().copied());
         let common = self.links.common();
-        *common.standing() = founding::standing(&self.config.data, &members.voters);
+        let founders = founding::founders(&self.config.data);
+        *common.standing() = Standing::Running { founders, voters: members.voters.clone() };
+        common.admission.set_view(identity::view(&self.driver));
         self.addresses.set(places);
         self.addresses.follow(&common.senders, moment());
         self.use_addresses(&members.voters);

@@ -14,6 +14,7 @@ use tandem_cluster::{EngineLog, Index, LogError, NodeId};
 
 /// A stopped node's directory, held until this is dropped.
 pub struct Recovery {
+    data: PathBuf,
     store: Store,
     log: EngineLog,
 }
@@ -53,7 +54,7 @@ impl Recovery {
         }
         let store = Store::open(data, node)?;
         let (log, _) = EngineLog::open(&store.log())?;
-        Ok(Self { store, log })
+        Ok(Self { data: data.to_owned(), store, log })
     }
 
     /// What the log says.
@@ -75,6 +76,7 @@ impl Recovery {
     pub fn perform(mut self, survivors: &BTreeSet<NodeId>, code: &str) -> Result<(), RecoverError> {
         self.check(survivors)?;
         self.store.recovered(code)?;
+        super::identity::after_recovery(&self.data)?;
         Ok(recovery::recover(&mut self.log, survivors)?)
     }
 }

@@ -13,6 +13,7 @@ use tandem_cluster::{
 };
 
 use super::config::{ReplicaConfig, StartError};
+use super::identity::{self, Admission};
 use super::logger::logger;
 use super::machine::Machine;
 use super::place::Place;
@@ -28,6 +29,7 @@ pub(super) struct Recovered<M> {
     pub(super) records: Option<Records>,
     /// What the cache has already.
     pub(super) kept: Index,
+    pub(super) admission: Admission,
 }
 
 /// Opens everything in the data directory.
@@ -43,6 +45,7 @@ pub(super) fn recover<M: Machine>(
         tracing::warn!(copy = %copy.display(), "the end of the log was torn and is cut off");
     }
     check_recovery(config, &store, log.is_new())?;
+    let admission = Admission::start(config, &log)?;
     if log.is_new() && !config.join {
         let genesis = genesis(&addresses(config), Vec::new());
         files.write(&genesis, &machine.snapshot())?;
@@ -72,7 +75,8 @@ pub(super) fn recover<M: Machine>(
         ..Options::new(config.node)
     };
     let driver = Driver::new(&options, log, &logger())?;
-    Ok(Recovered { store, driver, machine, files, cache, records, kept: applied })
+    admission.set_view(identity::view(&driver));
+    Ok(Recovered { store, driver, machine, files, cache, records, kept: applied, admission })
 }
 
 fn check(config: &ReplicaConfig) -> Result<(), StartError> {

@@ -59,7 +59,9 @@ fn serve_connection(common: &Arc<Common>, stream: TcpStream) -> Result<(), WireE
     stream.set_read_timeout(Some(HANDSHAKE_TIMEOUT))?;
     let from = stream.peer_addr()?;
     let accepted = handshake::accept(common, stream).inspect_err(|error| {
+        // A refused identity is logged where it is refused.
         if let Some(why) = LinkFailure::of(error)
+            && !matches!(why, LinkFailure::Refused(_))
             && common.strangers.is_news(from.ip(), Instant::now())
         {
             tracing::warn!(%from, %why, "a connection was refused; logged every ten minutes");
@@ -84,6 +86,7 @@ fn receive(common: &Common, node: NodeId, mut stream: Stream) -> Result<(), Wire
         if stream.tls().is_none() && !common.keyring.accepts_plain() {
             return Err(WireError::Malformed("an unencrypted frame after the upgrade"));
         }
+        common.check_admitted(node, &stream)?;
         match frame {
             Frame::Messages(messages) => {
                 check(common, node, &messages)?;

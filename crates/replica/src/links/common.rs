@@ -17,12 +17,14 @@ use tandem_cluster::wire::Secret;
 use tandem_cluster::{Message, NodeId};
 use tandem_keyring::Keyring;
 
+use super::super::identity::Admission;
 use super::super::presence::Present;
 use super::super::records::Checks;
 use super::handshake::LinkFailure;
 use super::interrupted::Interrupted;
 use super::senders::Senders;
 use super::strangers::Strangers;
+use super::stream::Stream;
 
 /// Connections that may come in at once. Members need two each; more are strangers, and are
 /// closed.
@@ -58,6 +60,7 @@ pub(crate) struct Common {
     pub(crate) node: NodeId,
     pub(crate) secret: Secret,
     pub(crate) keyring: Arc<Keyring>,
+    pub(crate) admission: Admission,
     /// Why the last attempt to dial a member failed, unless the network was the cause.
     failures: Mutex<BTreeMap<NodeId, LinkFailure>>,
     pub(crate) files: SnapshotFiles,
@@ -110,7 +113,7 @@ pub(super) struct Batch {
 impl Common {
     pub(crate) fn new(
         node: NodeId,
-        (keyring, secret): (Arc<Keyring>, Secret),
+        (keyring, secret, admission): (Arc<Keyring>, Secret, Admission),
         files: SnapshotFiles,
         inbox: Arc<dyn Inbox>,
         present: Arc<Present>,
@@ -119,6 +122,7 @@ impl Common {
             node,
             secret,
             keyring,
+            admission,
             failures: Mutex::default(),
             files,
             inbox,
@@ -158,6 +162,11 @@ impl Common {
         if let Some(datagram) = self.keyring.seal(to.0, bytes) {
             let _lost = socket.send_to(&datagram, to.1);
         }
+    }
+
+    /// Fails once another process has the peer's place. Releases that do not encrypt are not told apart.
+    pub(super) fn check_admitted(&self, node: NodeId, stream: &Stream) -> std::io::Result<()> {
+        stream.tls().map_or(Ok(()), |_| self.admission.while_admitted(node, stream.run, || ()))
     }
 
     pub(crate) fn is_stopped(&self) -> bool {

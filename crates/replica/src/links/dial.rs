@@ -114,6 +114,7 @@ impl Link {
             if stream.tls().is_none() && !self.common.keyring.is_plain(self.peer.0) {
                 return Err(std::io::Error::other("the link moves to TLS"));
             }
+            self.common.check_admitted(self.peer.0, &stream)?;
             let first = match first {
                 Ok(first) => first,
                 Err(RecvTimeoutError::Timeout) => {

@@ -3,6 +3,7 @@
 //! ```text
 //! dialer                         acceptor
 //!   ◀─  mutual TLS 1.3  ─▶
+//!   ◀─  identities  ─▶            see `introduction`; not with release 1.0
 //!   purpose, own node number  ─▶
 //!   ◀─  one byte
 //! ```
@@ -14,12 +15,15 @@ use std::io::{self, Error, Read as _, Write as _};
 use std::net::TcpStream;
 use std::sync::Arc;
 
-use rustls::{AlertDescription, CertificateError, ClientConnection, ServerConnection};
+use rustls::{
+    AlertDescription, CertificateError, ClientConfig, ClientConnection, ServerConnection,
+};
 use tandem_cluster::NodeId;
 use tandem_cluster::wire::{Accepting, Dialing, HandshakeError, Purpose};
 use tandem_keyring::{Keyring, Session, is_certificate_of, node_name};
 
 use super::common::Common;
+use super::introduction::{self, PROTOCOL};
 use super::stream::Stream;
 
 /// The first byte of a TLS connection (RFC 8446 §5.1).
@@ -52,6 +56,9 @@ pub enum LinkFailure {
     /// See [`crate::founding`].
     #[error("its data directory is empty, and its /readyz says what it waits for")]
     Empty,
+    /// One side does not admit the other: see [`tandem_cluster::identity`].
+    #[error("{0}")]
+    Refused(String),
     /// The resolver's error.
     #[error("its name is not found ({0})")]
     Name(String),
@@ -90,9 +97,13 @@ impl LinkFailure {
 }
 
 /// The dialer's side of TLS.
-pub(crate) fn connect(keyring: &Keyring, socket: TcpStream, node: NodeId) -> io::Result<Stream> {
+pub(crate) fn connect(
+    config: Arc<ClientConfig>,
+    socket: TcpStream,
+    node: NodeId,
+) -> io::Result<Stream> {
     let name = node_name(node).try_into().map_err(Error::other)?;
-    let tls = ClientConnection::new(keyring.client(), name).map_err(Error::other)?;
+    let tls = ClientConnection::new(config, name).map_err(Error::other)?;
     Stream::secure(socket, tls.into())
 }
 
@@ -101,19 +112,28 @@ pub(crate) fn hello(purpose: u8, own: NodeId) -> Vec<u8> {
     [&[purpose][..], &own.to_le_bytes()].concat()
 }
 
-/// The acceptor's side of TLS and of the hello. Returns the dialer and its purpose.
-pub(crate) fn greet(keyring: &Keyring, socket: TcpStream) -> io::Result<(Stream, NodeId, u8)> {
-    let tls = ServerConnection::new(keyring.server()).map_err(Error::other)?;
-    let mut stream = Stream::secure(socket, tls.into())?;
+/// The acceptor's side of TLS.
+pub(crate) fn greet(keyring: &Keyring, socket: TcpStream) -> io::Result<Stream> {
+    // The keyring's configuration also serves HTTP.
+    let mut config = Arc::unwrap_or_clone(keyring.server());
+    config.alpn_protocols = vec![PROTOCOL.to_vec()];
+    let tls = ServerConnection::new(config.into()).map_err(Error::other)?;
+    Stream::secure(socket, tls.into())
+}
+
+/// Returns the dialer and its purpose.
+pub(crate) fn read_hello(stream: &mut Stream) -> io::Result<(NodeId, u8)> {
     let mut hello = [0; 9];
     stream.read_exact(&mut hello)?;
     let [purpose, node @ ..] = hello;
     let node = NodeId::from_le_bytes(node);
+    check_certificate(stream, node).map(|()| (node, purpose))
+}
+
+pub(super) fn check_certificate(stream: &Stream, node: NodeId) -> io::Result<()> {
     let certificate = stream.tls().and_then(|tls| tls.peer_certificates()?.first());
-    if !certificate.is_some_and(|certificate| is_certificate_of(certificate, node)) {
-        return Err(Error::other(HandshakeError::NotTandem));
-    }
-    Ok((stream, node, purpose))
+    let is_its = certificate.is_some_and(|certificate| is_certificate_of(certificate, node));
+    is_its.then_some(()).ok_or_else(|| Error::other(HandshakeError::NotTandem))
 }
 
 pub(super) fn dial_tls(
@@ -122,7 +142,10 @@ pub(super) fn dial_tls(
     node: NodeId,
     purpose: Purpose,
 ) -> io::Result<Stream> {
-    let mut stream = connect(&common.keyring, socket, node)?;
+    let mut config = Arc::unwrap_or_clone(common.keyring.client());
+    config.alpn_protocols = vec![PROTOCOL.to_vec()];
+    let mut stream = connect(config.into(), socket, node)?;
+    introduction::as_dialer(common, &mut stream, node)?;
     let session = datagram_session(common, &stream, node, purpose)?;
     let index = PURPOSES.iter().position(|listed| *listed == purpose).expect("all are listed");
     stream.write_all(&hello(index as u8, common.node))?;
@@ -132,7 +155,7 @@ pub(super) fn dial_tls(
         return Err(Error::other(LinkFailure::Empty));
     }
     if let Some(session) = session {
-        common.keyring.send_with(session);
+        common.admission.while_admitted(node, stream.run, || common.keyring.send_with(session))?;
     }
     Ok(stream)
 }
@@ -162,15 +185,22 @@ pub(super) fn accept(
     if first != [TLS_HANDSHAKE] || !common.keyring.has_tls() {
         return accept_plain(common, socket).map(Some);
     }
-    let (mut stream, node, purpose) = greet(&common.keyring, socket)?;
+    let mut stream = greet(&common.keyring, socket)?;
+    if let Some(card) = introduction::read_card(&mut stream)? {
+        introduction::as_acceptor(common, &mut stream, &card)?;
+    }
+    let (node, purpose) = read_hello(&mut stream)?;
     if purpose == FOUNDING {
         let standing = common.standing().clone();
-        return crate::founding::send(&standing, &mut stream).map(|()| None);
+        return introduction::write(&mut stream, &standing).map(|()| None);
+    }
+    if stream.run.is_none() {
+        introduction::accept_without_card(common, &mut stream, node)?;
     }
     let purpose = PURPOSES.get(usize::from(purpose));
     let purpose = *purpose.ok_or_else(|| Error::other(HandshakeError::NotTandem))?;
     if let Some(session) = datagram_session(common, &stream, node, purpose)? {
-        common.keyring.send_with(session);
+        common.admission.while_admitted(node, stream.run, || common.keyring.send_with(session))?;
     }
     stream.write_all(&[0])?;
     Ok(Some((stream, node, purpose)))
@@ -202,6 +232,7 @@ fn datagram_session(
     node: NodeId,
     purpose: Purpose,
 ) -> io::Result<Option<Arc<Session>>> {
-    let tls = stream.tls().filter(|_| purpose == Purpose::Messages);
-    tls.map(|tls| common.keyring.receive_with(node, tls)).transpose().map_err(Error::other)
+    let Some(tls) = stream.tls().filter(|_| purpose == Purpose::Messages) else { return Ok(None) };
+    let receive = || common.keyring.receive_with(node, tls);
+    common.admission.while_admitted(node, stream.run, receive)?.map(Some).map_err(Error::other)
 }

@@ -7,6 +7,7 @@ use std::net::TcpStream;
 use std::time::Instant;
 
 use rustls::Connection;
+use tandem_cluster::identity::Run;
 
 use super::common::HANDSHAKE_TIMEOUT;
 
@@ -16,11 +17,13 @@ const READ_BYTES: usize = 256 * 1024;
 pub(crate) struct Stream {
     socket: BufReader<TcpStream>,
     tls: Option<Box<Connection>>,
+    /// The peer's process, if it has presented a card.
+    pub(super) run: Option<Run>,
 }
 
 impl Stream {
     pub(super) fn plain(socket: TcpStream) -> Self {
-        Self { socket: BufReader::with_capacity(READ_BYTES, socket), tls: None }
+        Self { socket: BufReader::with_capacity(READ_BYTES, socket), tls: None, run: None }
     }
 
     /// Completes the TLS handshake. A client's last flight leaves with its first write.
@@ -33,7 +36,7 @@ impl Stream {
             send(&mut tls, socket.get_mut())?;
             receive(&mut tls, &mut socket)?;
         }
-        Ok(Self { socket, tls: Some(Box::new(tls)) })
+        Ok(Self { socket, tls: Some(Box::new(tls)), run: None })
     }
 
     pub(crate) fn socket(&self) -> &TcpStream {

@@ -1,12 +1,14 @@
 //! Snapshots over sockets that are cut and bent: between sender and receiver is a wire that does
 //! what the test says to each connection in turn. Most tests use plain links, on which a changed byte reaches the checksum.
 
+use tandem_cluster::identity::{Beginning, Identity};
 use tandem_cluster::presence::{Moment, Presence, Timing};
 use tandem_cluster::snapshot::SnapshotFiles;
 use tandem_cluster::wire::Secret;
 use tandem_cluster::{Index, Snapshot, SnapshotData};
 use tandem_keyring::Keyring;
 
+use super::super::super::identity::Admission;
 use super::super::super::presence::Present;
 use super::super::Links;
 use super::super::common::Inbox;
@@ -119,6 +121,7 @@ struct Node {
     common: Arc<Common>,
     notes: Arc<Notes>,
     folder: tempfile::TempDir,
+    _data: tempfile::TempDir,
     address: SocketAddr,
     /// Ends the thread that accepts.
     links: Option<Links>,
@@ -154,12 +157,14 @@ impl Node {
         let secret = Secret::new(b"secret".to_vec());
         let presence = Presence::new(node, 100 + node, Timing::default());
         let present = Arc::new(Present::new(presence, Arc::new(|| 0)));
-        let common =
-            Arc::new(Common::new(node, (Arc::new(keyring), secret), files, inbox, present));
+        let data = tempfile::tempdir().unwrap();
+        let identity = Identity::at_start(None, Beginning::Joins, node);
+        let keys = (Arc::new(keyring), secret, Admission::new(node, data.path(), identity));
+        let common = Arc::new(Common::new(node, keys, files, inbox, present));
         let address = listener.as_ref().map(|listener| listener.local_addr().unwrap());
         let links = listener.map(|l| Links::start(Arc::clone(&common), Some(l)).unwrap());
         let address = address.unwrap_or(SocketAddr::from(([127, 0, 0, 1], 9)));
-        Self { common, notes, folder, address, links }
+        Self { common, notes, folder, _data: data, address, links }
     }
 
     fn listening(node: NodeId) -> Self {
