@@ -1,11 +1,15 @@
-//! Data directories that are not what their node's number says: an old copy, and an empty one.
+//! Data directories that are not what their node's number says: an old copy, and an empty one. And peers that
+//! present no identity.
 
 use std::fs;
+use std::io::{Read as _, Write as _};
+use std::net::{TcpListener, TcpStream};
 use std::path::Path;
 use std::process::Command;
 
+use rustls::{ClientConnection, ServerConnection, StreamOwned};
 use tandem_cluster::MembershipChange;
-use tandem_replica::{Recovery, ReplicaConfig, StartError};
+use tandem_replica::{Keyring, Recovery, ReplicaConfig, StartError};
 
 use super::counter::{Node, addresses, count, counted, leader, start, stop, wait_for};
 
@@ -80,4 +84,32 @@ fn an_emptied_voter_waits_until_it_is_removed_and_added() {
     }
     wait_for("the state", || counted(&empty, "a") == 1);
     [first, second, empty].into_iter().for_each(stop);
+}
+
+/// Release 1.0 offers no ALPN, and knows only the hello and its answer of one byte.
+#[test]
+fn release_1_0_gets_the_handshake_that_it_knows_and_no_link_to_a_second_cluster() {
+    let members = addresses(2);
+    let (old, listener) = (Keyring::new(2, &[b"secret"], None), TcpListener::bind(members[&2]));
+    let hello = |node: u64| [&[0][..], &node.to_le_bytes()].concat();
+    let answer = || {
+        let tls = ClientConnection::new(old.client(), "node-1.tandem.invalid".try_into().unwrap())
+            .unwrap();
+        let mut stream = StreamOwned::new(tls, TcpStream::connect(members[&1]).unwrap());
+        let mut answer = [9];
+        stream.write_all(&hello(2)).and_then(|()| stream.read_exact(&mut answer)).unwrap();
+        answer
+    };
+    let data = [(); 2].map(|()| tempfile::tempdir().unwrap());
+    let member = start(1, data[0].path(), &members, |_| ()).unwrap();
+    let (socket, _) = listener.unwrap().accept().unwrap();
+    let mut first = [9; 9];
+    let mut stream = StreamOwned::new(ServerConnection::new(old.server()).unwrap(), socket);
+    stream.read_exact(&mut first).unwrap();
+    assert_eq!((first.to_vec(), answer()), (hello(1), [0]));
+    stop(member);
+
+    let single = start(1, data[1].path(), &[(1, members[&1])].into(), |_| ()).unwrap();
+    assert_eq!(answer(), [1]);
+    stop(single);
 }
