@@ -115,3 +115,22 @@ fn administrators_see_refused_addresses_and_warnings_about_what_was_published() 
     assert_eq!(status, 200, "{answer}");
     wait_until("the warning", A_MINUTE, || warns("hide their number"));
 }
+
+/// In a flood, a retransmission waits in the socket while the call's ACK and BYE pass it.
+#[test]
+fn a_retransmission_that_comes_after_the_call_has_ended_begins_no_other() {
+    let node = start("127.0.138.15");
+    let mut caller = calls(Line::new(CARRIER, node.sip()), "alice", "+49301234567");
+    let invite = caller.last_request().to_owned();
+    caller.is_told(200);
+    caller.acks("");
+    caller.hangs_up();
+    wait_until("the call is forgotten", A_MINUTE, || {
+        node.looks_at(|center| center.calls().count()) == 0
+    });
+
+    let late = std::net::UdpSocket::bind((CARRIER, 0)).unwrap();
+    late.send_to(invite.as_bytes(), node.sip()).unwrap();
+    calls(Line::new(CARRIER, node.sip()), "bob", "+49301234567").is_told(200);
+    assert_eq!(node.node().metrics.calls_total.with_label_values(&["inbound"]).get(), 2);
+}

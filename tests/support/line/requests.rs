@@ -26,6 +26,11 @@ impl Line {
         self.socket.send_to(self.last.as_bytes(), self.node).unwrap();
     }
 
+    /// The request that was sent last.
+    pub fn last_request(&self) -> &str {
+        &self.last
+    }
+
     /// Calls with further headers, each of which ends with CR LF.
     pub fn calls_with(&mut self, (from, number): (&str, &str), headers: &str, sdp: &str) {
         headers.clone_into(&mut self.referring);

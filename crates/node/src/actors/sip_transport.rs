@@ -59,9 +59,9 @@ pub const ABILITIES: Abilities = Abilities {
 /// Seconds after which a refused caller may try again (RFC 3261 §20.33).
 const RETRY_AFTER_SECONDS: &str = "2";
 
-/// Refused INVITEs that are remembered: 32 s of 4,000 a second. Past it the oldest is forgotten, whose caller has most likely
-/// had the refusal by then.
-const REFUSALS_MAX: usize = 131_072;
+/// Decided INVITEs that are remembered: 32 s of 4,000 a second. Past it the oldest is forgotten, whose caller has most likely
+/// had the response by then.
+const DECIDED_MAX: usize = 131_072;
 
 /// How often the answers to BYEs that nobody can repeat any more are given up.
 const ANSWERS_FORGOTTEN_EVERY: Duration = Duration::from_secs(1);
@@ -148,7 +148,7 @@ async fn forget_answers(node: Arc<Node>) {
     loop {
         tokio::time::sleep(ANSWERS_FORGOTTEN_EVERY).await;
         node.router.forget_answers();
-        node.dispatcher().forget_refusals();
+        node.dispatcher().forget_decided();
         if looked.elapsed() >= ORPHANS_FORGOTTEN_EVERY {
             looked = tokio::time::Instant::now();
             suspects = node.router.forget_orphans(&suspects, |call| {
@@ -165,9 +165,9 @@ pub struct Dispatcher {
     node: Arc<Node>,
     /// Held while a call is started. A finished actor may hand on an INVITE just as a socket reads its retransmission.
     ///
-    /// It holds the INVITEs that were refused for want of room. Their retransmissions may be on their way, and must not
-    /// start a call when there is room again.
-    starting: Mutex<Answered<NoPlace>>,
+    /// It holds the INVITEs that are decided, with the reason if there was no room. Their retransmissions may still wait in
+    /// the socket, and must neither start a call nor be refused after it.
+    starting: Mutex<Answered<Option<NoPlace>>>,
     waiting: Waiting,
 }
 
@@ -176,7 +176,7 @@ impl Dispatcher {
     pub fn new(node: Arc<Node>) -> Self {
         Self {
             node,
-            starting: Mutex::new(Answered::with_room(REFUSALS_MAX)),
+            starting: Mutex::new(Answered::with_room(DECIDED_MAX)),
             waiting: Waiting::default(),
         }
     }
@@ -260,7 +260,16 @@ impl Dispatcher {
         }
     }
 
-    fn forget_refusals(&self) {
+    /// A call's actor answers this INVITE. Once that is gone, retransmissions are ignored (RFC 6026 §7.1).
+    pub(super) fn remember_decided(&self, invite: Asked) {
+        self.starting.lock().unwrap_or_else(PoisonError::into_inner).keep(
+            Instant::now(),
+            invite,
+            None,
+        );
+    }
+
+    fn forget_decided(&self) {
         self.starting.lock().unwrap_or_else(PoisonError::into_inner).forget_old(Instant::now());
     }
 
@@ -298,16 +307,19 @@ impl Dispatcher {
         }
         let now = Instant::now();
         if !starting.is_empty()
-            && let Some(&no_place) = starting.get(now, &Asked::of(&invite))
+            && let Some(&decided) = starting.get(now, &Asked::of(&invite))
         {
-            return self.respond(&no_place_for(&invite, no_place).build(), &invite, &peer);
+            if let Some(no_place) = decided {
+                self.respond(&no_place_for(&invite, no_place).build(), &invite, &peer);
+            }
+            return;
         }
         let place = match self.node.admit_from(&peer) {
             Ok(place) => place,
             Err(_) if self.node.is_emergency_call(&invite, &peer) => None,
             Err(no_place) => {
                 if !peer.transport.is_reliable() {
-                    starting.keep(now, Asked::of(&invite), no_place);
+                    starting.keep(now, Asked::of(&invite), Some(no_place));
                 }
                 self.node.metrics.calls_refused_total.with_label_values(&[no_place.reason()]).inc();
                 return self.respond(&no_place_for(&invite, no_place).build(), &invite, &peer);

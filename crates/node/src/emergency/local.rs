@@ -149,9 +149,11 @@ impl Node {
     }
 
     /// Whether an emergency call that has waited so long for its commit has to become a local call. Where addresses move, one
-    /// that began too early would lose its address.
+    /// that began too early would lose its address. An overloaded node would make it wait for three commits.
     pub(crate) fn must_call_locally(&self, waited: Duration) -> bool {
         self.is_isolated()
+            || self.lease.holds()
+                && self.lag.get() > self.config.limits.task_delay_ms_max.duration()
             || !self.can_be_replaced() && (waited >= COMMIT_WAIT || self.replica.disk_hangs())
     }
 

@@ -156,10 +156,18 @@ impl State {
         }
     }
 
+    /// The INVITE is committed or refused, and cannot become another call.
+    pub(super) fn note_decided(&mut self) {
+        if let Some(invite) = self.undecided.take() {
+            self.node.dispatcher().remember_decided(invite);
+        }
+    }
+
     /// Refuses a call that the cluster never knew.
     pub(super) fn refuse_uncommitted(&mut self, now: Instant, status: u16) {
         self.node.journal.uncommitted(self.id);
         self.uncommitted_refused = true;
+        self.note_decided();
         if self.arriving.is_some() {
             self.node.router.refuse(self.id);
         }

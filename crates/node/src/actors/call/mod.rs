@@ -47,6 +47,7 @@ use tandem_settings::stations::Station;
 use tandem_sip::leg::Output;
 use tandem_sip::wire::{Method, Peer, Request, Response};
 
+use super::answered::Asked;
 use crate::emergency::LocalCall;
 use crate::node::{Arriving, Node};
 use crate::strangers::StrangersPlace;
@@ -114,6 +115,8 @@ pub struct State {
     anew: Option<(Box<Request>, Peer)>,
     /// The CSeq of the INVITE that started this actor. A retry has a higher one, and a retransmission the same.
     invite_cseq: Option<u32>,
+    /// Its transaction, until it is committed or refused, if it came as a datagram.
+    undecided: Option<Asked>,
     /// Legs that came from other calls and were taken up here; once each.
     came: BTreeSet<LegNumber>,
     /// Nothing is left to do: stop when the mailbox is empty.
@@ -168,6 +171,7 @@ impl Actor for CallActor {
                 let mut state = State::new(node, me, call, station);
                 state.invited = Some(now);
                 state.invite_cseq = Some(invite.cseq().number);
+                state.undecided = (!peer.transport.is_reliable()).then(|| Asked::of(&invite));
                 state.place = place;
                 state.arrived_in = epoch;
                 state.arrive(now, &invite, peer, verified);
@@ -260,6 +264,7 @@ impl State {
             ends: BTreeMap::new(),
             anew: None,
             invite_cseq: None,
+            undecided: None,
             came: BTreeSet::new(),
             over: false,
         }

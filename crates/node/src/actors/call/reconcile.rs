@@ -191,6 +191,7 @@ impl State {
         self.node.note_legs(&call);
         let wants = call.wants();
         self.arriving = None;
+        self.note_decided();
         for (number, leg) in &self.legs {
             let alive = call.legs.get(number).is_some_and(|leg| leg.state.is_alive());
             if let Some(report) = leg.farewell.as_ref().filter(|_| alive) {
