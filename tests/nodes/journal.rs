@@ -12,7 +12,13 @@ use tandem_records::audit::journal::{FILE_BYTES_MAX, FILES_MAX, Journal, hashed,
 use tandem_records::audit::wire::{Recorded, SETTLE_MS, Wire, doubles_between};
 use tandem_sip::wire::{Message, Request};
 
+use crate::support::cluster::Cluster;
+use crate::support::line::Line;
+use crate::support::person::{A_MINUTE, Person};
+use crate::support::{fresh_directory, wait_until, with_clock};
+
 const BEGAN: u64 = 1_764_000_000_000;
+const HOUR: u64 = 3_600_000;
 const FIRST: LegNumber = LegNumber::FIRST;
 
 fn call(counter: u16) -> CallId {
@@ -208,4 +214,97 @@ fn two_calls_from_one_invite_are_found_at_one_node_and_between_nodes() {
     let elsewhere = CallId::new(NodeId(2), Millis(BEGAN), 1);
     let wires = [wire(&[accepted(call(1), 0, "aa")]), wire(&[accepted(elsewhere, 500, "aa")])];
     assert_eq!(Vec::from_iter(doubles_between(&wires).into_iter().map(|it| it.what)), [double]);
+}
+
+#[test]
+fn a_wrong_clock_accuses_no_call_and_hides_no_fault() {
+    let id = call(1);
+    let answered = |at: u64| format!("{at} accepted {id} 00 100\n{at} final {id} 200");
+    let step = |from: u64, to: u64| format!("{to} step {from}");
+    let found = |lines: &[String]| found(lines, Some(record(true, |_| {})));
+    let corrected = [step(BEGAN, BEGAN + HOUR), step(BEGAN + HOUR + 10, BEGAN + 10)].join("\n");
+    let restart = format!("{} start", BEGAN + 500);
+    // In each of these, the process died during the call.
+    assert_eq!(found(&[corrected.clone(), answered(BEGAN + 20), restart.clone()]), "");
+    assert_eq!(found(&[answered(BEGAN), step(BEGAN + 9, BEGAN + HOUR), restart.clone()]), "");
+    let ahead = [step(BEGAN, BEGAN + 20_000), answered(BEGAN + 20_005)].join("\n");
+    assert_eq!(found(&[ahead, format!("{} start", BEGAN + 20_500)]), "");
+    assert_eq!(found(&[corrected.clone(), restart]), "");
+
+    assert!(found(&[corrected, answered(BEGAN + 20)]).contains("no BYE was seen or sent"));
+    let behind = [step(BEGAN, BEGAN - HOUR), answered(BEGAN - HOUR), step(BEGAN - 9, BEGAN)];
+    assert!(found(&behind).contains("no BYE was seen or sent"));
+}
+
+#[test]
+fn a_call_that_was_accepted_while_the_clock_was_ahead_expires_with_its_record() {
+    let ahead = BEGAN + 24 * HOUR;
+    let mut wire = wire(&[
+        format!("{ahead} step {BEGAN}"),
+        format!("{} accepted {} 00 100", ahead + 10, call(1)),
+        format!("{} step {}", BEGAN + 20, ahead + 20),
+        format!("{} accepted {} 00 100", BEGAN + 30, call(2)),
+    ]);
+    wire.forget_before(BEGAN + 5, |_| false);
+    assert_eq!(wire.calls.len(), 2);
+    wire.forget_before(BEGAN + 25, |_| false);
+    assert_eq!(Vec::from_iter(wire.calls.into_keys()), [call(2)]);
+}
+
+#[test]
+fn a_new_file_is_the_last_one_after_the_clock_was_set_back() {
+    let folder = tempfile::tempdir().unwrap();
+    let from_the_future = folder.path().join(format!("{:020}.journal", BEGAN * 2));
+    fs::write(&from_the_future, vec![b'\n'; FILE_BYTES_MAX as usize]).unwrap();
+    Journal::start(folder.path(), 1).unwrap().stop();
+    assert_eq!(names(folder.path()).unwrap()[0], from_the_future);
+    assert_eq!(lines(folder.path()), ["1 node 1", "start", "stop"]);
+}
+
+#[test]
+fn a_node_whose_clock_was_stepped_and_corrected_passes_its_audit() {
+    let mut cluster = Cluster::alone("127.0.29.4");
+    let clock = fresh_directory("clock").join("offset");
+    fs::write(&clock, "+0").unwrap();
+    let mut with = with_clock(0);
+    with.retain(|word| !word.starts_with("FAKETIME="));
+    with.push(format!("FAKETIME_TIMESTAMP_FILE={}", clock.display()));
+    with.push("FAKETIME_CACHE_DURATION=1".to_owned());
+    cluster.nodes[0].end();
+    cluster.starts_under(&with, 1);
+    cluster.nodes[0].wait_ready();
+    let journal = cluster.nodes[0].data.join("journal");
+    let talks = || {
+        let mut caller = Line::new("127.0.29.50", cluster.sip(1));
+        let offer = caller.sdp("sendrecv");
+        caller.calls("alice", "echo", &offer);
+        let answer = caller.repeats_until(&[200], A_MINUTE);
+        caller.goes_on(&answer);
+        caller.acks("");
+        caller
+    };
+    let has = |word: &str, count: usize| {
+        wait_until(&format!("the journal has {count} of {word}"), A_MINUTE, || {
+            lines(&journal).iter().filter(|line| line.starts_with(word)).count() == count
+        });
+    };
+    for (steps, offset) in [(1, "+3600"), (2, "+0")] {
+        let next = clock.with_extension("next");
+        fs::write(&next, offset).unwrap();
+        fs::rename(next, &clock).unwrap();
+        has("step", steps);
+        talks().hangs_up();
+        has("bye", steps);
+    }
+
+    // The journal loses its last line, as in a power cut.
+    cluster.records_are(1, 2);
+    cluster.nodes[0].kill();
+    let file = names(&journal).unwrap().pop().unwrap();
+    let text = fs::read_to_string(&file).unwrap();
+    fs::write(&file, format!("{}\n", text.trim_end().rsplit_once('\n').unwrap().0)).unwrap();
+    cluster.restart(1);
+    let audit = Person::at(cluster.http(1), "admin").gets("audit");
+    assert_eq!(audit["good"], true, "{audit}");
+    assert_eq!(audit["gaps"].to_string().matches("the clock was set").count(), 2, "{audit}");
 }

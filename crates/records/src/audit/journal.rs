@@ -4,7 +4,8 @@
 //! bounded channel and never waits: what does not fit is dropped and counted, and the count is
 //! written, so that whoever reads knows what the evidence is worth. Holds no customer's data: a
 //! SIP Call-ID is hashed, numbers and names are not there. Not synced: a power cut may take the
-//! last lines, and the `start` line after it says where to doubt. `wire` reads it.
+//! last lines, and the `start` line after it says where to doubt. Times are those of this machine's
+//! clock, and a `step` line says when that was set. `wire` reads it.
 
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
@@ -12,9 +13,9 @@ use std::io::{self, BufWriter, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::thread::JoinHandle;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use sha2::{Digest as _, Sha256};
 use tandem_center::{CallId, LegNumber};
@@ -29,6 +30,12 @@ const EVENTS_WAITING_MAX: usize = 8_192;
 /// How long events are gathered, to be written together. Waking the writer for each would cost as much as the
 /// call's signalling.
 const GATHERED: Duration = Duration::from_millis(50);
+
+/// How often an idle writer looks whether the clock was set.
+const IDLE_EVERY: Duration = Duration::from_secs(1);
+
+/// A smaller step of the clock is not written. It is well within [`super::wire::SETTLE_MS`].
+const STEP_MS_MIN: u64 = 1_000;
 
 /// Bytes of one file. Past it the next one is begun.
 pub const FILE_BYTES_MAX: u64 = 8 << 20;
@@ -62,12 +69,34 @@ enum Event {
     Bye { call: CallId, is_ours: bool },
     /// The process ends in order.
     Stop,
+    /// Nothing has happened for a while.
+    Idle,
+}
+
+/// This machine's clock, and what it showed at one moment.
+#[derive(Clone, Copy, Debug)]
+struct Clock {
+    read_at: Instant,
+    showed: u64,
+}
+
+impl Clock {
+    fn now() -> Self {
+        Self { read_at: Instant::now(), showed: unix_ms() }
+    }
+
+    /// What it shows at a moment, unless it is set.
+    fn at(self, moment: Instant) -> u64 {
+        let later = moment.saturating_duration_since(self.read_at).as_millis() as u64;
+        let earlier = self.read_at.saturating_duration_since(moment).as_millis() as u64;
+        (self.showed + later).saturating_sub(earlier)
+    }
 }
 
 /// The journal, from the SIP path.
 #[derive(Debug)]
 pub struct Journal {
-    events: SyncSender<(u64, Event)>,
+    events: SyncSender<(Clock, Event)>,
     dropped: std::sync::Arc<AtomicU64>,
     writer: Mutex<Option<JoinHandle<()>>>,
 }
@@ -90,10 +119,11 @@ impl Journal {
         let (events, waiting) = sync_channel(EVENTS_WAITING_MAX);
         let dropped = std::sync::Arc::<AtomicU64>::default();
         let mut files = Files::open(folder, node)?;
-        files.line(&format!("{} start", unix_ms()))?;
+        let clock = Clock::now();
+        files.line(&format!("{} start", clock.showed))?;
         files.flush()?;
         let (open, told) = (BTreeMap::new(), dropped.clone());
-        let writer = Writer { lease, files, open, dropped: told, told: 0 };
+        let writer = Writer { lease, files, clock, open, dropped: told, told: 0 };
         let writer = std::thread::Builder::new()
             .name("journal".to_owned())
             .spawn(move || writer.run(&waiting))?;
@@ -139,7 +169,7 @@ impl Journal {
     }
 
     fn tell(&self, event: Event) {
-        if self.events.try_send((unix_ms(), event)).is_err() {
+        if self.events.try_send((Clock::now(), event)).is_err() {
             self.dropped.fetch_add(1, Ordering::Relaxed);
         }
     }
@@ -148,7 +178,7 @@ impl Journal {
     pub fn stop(&self) {
         let writer = self.writer.lock().unwrap_or_else(std::sync::PoisonError::into_inner).take();
         if let Some(writer) = writer
-            && self.events.send((unix_ms(), Event::Stop)).is_ok()
+            && self.events.send((Clock::now(), Event::Stop)).is_ok()
         {
             drop(writer.join());
         }
@@ -186,6 +216,8 @@ struct Open {
 struct Writer {
     lease: DirectoryLease,
     files: Files,
+    /// As of the last event.
+    clock: Clock,
     open: BTreeMap<CallId, Open>,
     dropped: std::sync::Arc<AtomicU64>,
     /// Of `dropped`, what was written.
@@ -193,9 +225,14 @@ struct Writer {
 }
 
 impl Writer {
-    fn run(mut self, events: &Receiver<(u64, Event)>) {
+    fn run(mut self, events: &Receiver<(Clock, Event)>) {
         let mut failed = false;
-        while let Ok((at, event)) = events.recv() {
+        loop {
+            let (at, event) = match events.recv_timeout(IDLE_EVERY) {
+                Ok(next) => next,
+                Err(RecvTimeoutError::Timeout) => (Clock::now(), Event::Idle),
+                Err(RecvTimeoutError::Disconnected) => return,
+            };
             if !self.lease.holds() {
                 return; // The process is about to end.
             }
@@ -222,7 +259,12 @@ impl Writer {
         }
     }
 
-    fn take(&mut self, at: u64, event: Event) -> io::Result<()> {
+    fn take(&mut self, clock: Clock, event: Event) -> io::Result<()> {
+        let (at, expected) = (clock.showed, self.clock.at(clock.read_at));
+        self.clock = clock;
+        if at.abs_diff(expected) >= STEP_MS_MIN {
+            self.files.line(&format!("{at} step {expected}"))?;
+        }
         let dropped = self.dropped.load(Ordering::Relaxed);
         if dropped != self.told {
             self.files.line(&format!("{at} dropped {}", dropped - self.told))?;
@@ -251,6 +293,7 @@ impl Writer {
                 }
             }
             Event::Stop => self.files.line(&format!("{at} stop"))?,
+            Event::Idle => (),
         }
         Ok(())
     }
@@ -320,11 +363,14 @@ impl Files {
 
     fn begin(folder: &Path, node: u64) -> io::Result<Self> {
         let mut old = names(folder)?;
+        // The names give the order, also after the clock was set back.
+        let newest = old.last().and_then(|path| path.file_stem()?.to_str()?.parse::<u64>().ok());
+        let number = unix_ms().max(newest.map_or(0, |newest| newest.saturating_add(1)));
         old.truncate((old.len() + 1).saturating_sub(FILES_MAX));
         for path in old {
             std::fs::remove_file(path)?;
         }
-        let path = folder.join(format!("{:020}.{ENDING}", unix_ms()));
+        let path = folder.join(format!("{number:020}.{ENDING}"));
         let file = OpenOptions::new().create(true).append(true).open(path)?;
         let file = BufWriter::new(file);
         let mut files = Self { folder: folder.to_owned(), node, file, bytes: 0 };

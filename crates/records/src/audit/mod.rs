@@ -89,10 +89,7 @@ impl Case<'_> {
         if let Some(wire) =
             self.wire.as_mut().filter(|_| answer.expired.calls + answer.archived.calls > 0)
         {
-            wire.calls.retain(|id, call| {
-                let is_old = call.accepted.is_some_and(|(at, _)| at < before.0 + CLOCKS_APART_MS);
-                !is_old || answer.recorded.contains_key(id)
-            });
+            wire.forget_before(before.0 + CLOCKS_APART_MS, |id| answer.recorded.contains_key(id));
         }
     }
 
@@ -183,7 +180,7 @@ fn records_covers(report: &mut Report, answer: &Answer, marked: &Marked) {
 }
 
 fn wire_covers(report: &mut Report, wire: &Wire) {
-    let Some((first, last)) = wire.range else {
+    let Some((first, last)) = wire.range() else {
         return report.gaps.push("the journal of the wire is empty".to_owned());
     };
     let accepted = wire.calls.values().filter(|call| call.accepted.is_some()).count();

@@ -3,6 +3,9 @@
 //!
 //! Trusts the journal only where it is whole: what happened around a start of the process or a
 //! dropped event proves nothing, and is said to be a gap.
+//!
+//! The journal goes by its machine's clock, which may be set at any time, and the records go by the cluster's. So a time of one is
+//! never compared with a time of the other to accuse a call. Its first line places it in the journal, and its record gives its length.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -20,6 +23,21 @@ pub const SETTLE_MS: u64 = 5_000;
 /// Gaps that are kept one by one. More are one gap from the first to the last of them.
 const GAPS_MAX: usize = 1_024;
 
+/// How much of a journal a power cut may take. Linux writes a file's data after 30 s.
+const UNSYNCED_MS_MAX: u64 = 60_000;
+
+/// A call may last longer than its record says, by one in so many milliseconds, while the cluster's time follows a correction.
+const SLEW: u64 = 20;
+
+/// Lines between which nothing is missing, and the clock was not set.
+#[derive(Clone, Copy, Debug)]
+struct Span {
+    first: u64,
+    last: u64,
+    /// Whether it begins with a step of the clock, so that no time passed since the one before.
+    follows_step: bool,
+}
+
 /// What the journal says of one call.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WireCall {
@@ -33,6 +51,8 @@ pub struct WireCall {
     pub finals: BTreeSet<u16>,
     /// A BYE was seen or sent.
     pub has_bye: bool,
+    /// The number of the span with its first line, and that line's time.
+    began: (usize, u64),
 }
 
 /// What the journal says.
@@ -40,8 +60,8 @@ pub struct WireCall {
 pub struct Wire {
     /// The node that wrote it.
     pub node: u64,
-    /// The times of the first and last line.
-    pub range: Option<(u64, u64)>,
+    /// In the order of the lines.
+    spans: Vec<Span>,
     /// The calls.
     pub calls: BTreeMap<CallId, WireCall>,
     /// From when to when something may be missing, and why.
@@ -56,6 +76,7 @@ pub struct Wire {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Recorded {
     ended: u64,
+    length_ms: u64,
     answered: bool,
     inbound: bool,
     stayed: bool,
@@ -67,6 +88,7 @@ impl Recorded {
     pub fn of(cdr: &Cdr) -> Self {
         Self {
             ended: cdr.ended.0,
+            length_ms: cdr.ended.0.saturating_sub(cdr.arrived.0),
             answered: cdr.answered.is_some(),
             inbound: cdr.direction == Direction::Inbound,
             stayed: cdr.takeovers == 0 && cdr.node == cdr.call.first_node(),
@@ -99,8 +121,32 @@ impl Wire {
     /// Nothing happened from its last line to this time, at which it was read.
     #[must_use]
     pub fn until(mut self, at: u64) -> Self {
-        self.range = self.range.map(|(first, last)| (first, last.max(at)));
+        if let Some(span) = self.spans.last_mut() {
+            span.last = span.last.max(at);
+        }
         self
+    }
+
+    /// The times of the first and last line.
+    #[must_use]
+    pub fn range(&self) -> Option<(u64, u64)> {
+        Some((self.spans.first()?.first, self.spans.last()?.last))
+    }
+
+    /// Forgets the calls that were accepted before this time, unless `keeps` wants them. A clock that was set back later is taken to
+    /// have been ahead.
+    pub fn forget_before(&mut self, time: u64, keeps: impl Fn(&CallId) -> bool) {
+        let mut ahead = vec![0_i64; self.spans.len()];
+        for (number, [span, next]) in self.spans.array_windows().enumerate().rev() {
+            let by =
+                ahead[number + 1].saturating_add(span.last.wrapping_sub(next.first).cast_signed());
+            // Time that the process was down is no step forward.
+            ahead[number] = if next.follows_step { by } else { by.max(ahead[number + 1]) };
+        }
+        self.calls.retain(|id, call| {
+            let limit = time.saturating_add_signed(ahead[call.began.0].max(0));
+            call.accepted.is_none_or(|(at, _)| at >= limit) || keeps(id)
+        });
     }
 
     fn line(&mut self, line: &str) {
@@ -115,19 +161,24 @@ impl Wire {
         let mut words = line.split(' ');
         let at: u64 = words.next()?.parse().ok()?;
         let what = words.next()?;
-        let last = self.range.map_or(at, |(_, last)| last);
         match what {
-            "start" if self.range.is_some() => {
+            "start" => {
                 let in_order = if self.was_stop { "in order" } else { "without notice" };
-                self.gap(last, at, format!("the process had ended {in_order}"));
+                self.gap(at, format!("the process had ended {in_order}"));
             }
-            "start" | "stop" => {}
+            "stop" => {}
+            "step" => {
+                let before: u64 = words.next()?.parse().ok()?;
+                self.reach(before);
+                self.spans.push(Span { first: at, last: at, follows_step: true });
+                self.note_gap(before, at, "the clock was set".to_owned());
+            }
             "dropped" => {
                 let count = words.next()?;
-                self.gap(last, at, format!("{count} events were dropped"));
+                self.gap(at, format!("{count} events were dropped"));
             }
             "accepted" | "refused" => {
-                let call = self.calls.entry(CallId::parse(words.next()?).ok()?).or_default();
+                let call = self.call(words.next()?, at)?;
                 let status = words.nth(1)?.parse().ok()?;
                 let seen = if what == "accepted" { &mut call.accepted } else { &mut call.refused };
                 seen.get_or_insert((at, status));
@@ -136,21 +187,41 @@ impl Wire {
                     .or(words.next().and_then(|hash| u64::from_str_radix(hash, 16).ok()));
             }
             "final" => {
-                let call = self.calls.entry(CallId::parse(words.next()?).ok()?).or_default();
+                let call = self.call(words.next()?, at)?;
                 call.finals.insert(words.next()?.parse().ok()?);
             }
-            "bye" => {
-                let call = CallId::parse(words.next()?).ok()?;
-                self.calls.entry(call).or_default().has_bye = true;
-            }
+            "bye" => self.call(words.next()?, at)?.has_bye = true,
             _ => return None,
         }
         self.was_stop = what == "stop";
-        self.range = Some((self.range.map_or(at, |(first, _)| first), last.max(at)));
+        self.reach(at);
         Some(())
     }
 
-    fn gap(&mut self, from: u64, to: u64, why: String) {
+    fn call(&mut self, id: &str, at: u64) -> Option<&mut WireCall> {
+        let id = CallId::parse(id).ok()?;
+        self.reach(at);
+        let began = (self.spans.len() - 1, at);
+        Some(self.calls.entry(id).or_insert_with(|| WireCall { began, ..WireCall::default() }))
+    }
+
+    /// The present span lasts at least until this time.
+    fn reach(&mut self, at: u64) {
+        match self.spans.last_mut() {
+            Some(span) => span.last = span.last.max(at),
+            None => self.spans.push(Span { first: at, last: at, follows_step: false }),
+        }
+    }
+
+    /// Lines may be missing before this time.
+    fn gap(&mut self, at: u64, why: String) {
+        if let Some(&Span { last, .. }) = self.spans.last() {
+            self.note_gap(last, at, why);
+        }
+        self.spans.push(Span { first: at, last: at, follows_step: false });
+    }
+
+    fn note_gap(&mut self, from: u64, to: u64, why: String) {
         if self.gaps.len() < GAPS_MAX {
             self.gaps.push((from, to, why));
         } else if let Some(last) = self.gaps.last_mut() {
@@ -158,10 +229,25 @@ impl Wire {
         }
     }
 
-    /// Whether all that happened between the two times is in it.
-    fn is_whole(&self, from: u64, to: u64) -> bool {
-        let Some((first, last)) = self.range else { return false };
-        from >= first && to <= last && !self.gaps.iter().any(|gap| gap.0 <= to && from <= gap.1)
+    /// Whether all that happened to a call is in it.
+    fn is_whole(&self, id: CallId, record: &Recorded) -> bool {
+        let length = record.length_ms + record.length_ms / SLEW + SETTLE_MS;
+        if let Some(call) = self.calls.get(&id) {
+            let (span, at) = call.began;
+            // Otherwise its first line is lost, or was in a file that is gone.
+            let has_beginning = call.accepted.or(call.refused).is_some();
+            return has_beginning && at.saturating_add(length) <= self.spans[span].last;
+        }
+        // Its id has the time of the journal's clock. That may have shown the same time twice.
+        let from = when(id, record.ended);
+        let is_lost = |[span, next]: &[Span; 2]| {
+            let is_set_back = next.first < span.last;
+            let until =
+                if is_set_back { span.last.saturating_add(UNSYNCED_MS_MAX) } else { next.first };
+            !next.follows_step && (span.last..=until).contains(&from)
+        };
+        self.spans.iter().any(|span| span.first <= from && from + length <= span.last)
+            && !self.spans.array_windows().any(is_lost)
     }
 
     /// Compares with what the cluster knows: the calls that are alive, and the records of calls
@@ -209,8 +295,7 @@ impl Wire {
         if was_answered && !record.answered {
             return Some("its caller got 200, its record says that nobody answered".to_owned());
         }
-        let began = when(id, record.ended);
-        if !self.is_whole(began, record.ended.max(began) + SETTLE_MS) {
+        if !self.is_whole(id, record) {
             return None;
         }
         let ended = record.ended;
@@ -219,7 +304,7 @@ impl Wire {
                 "its record says that it ended at {ended}, but no caller was \
                                   ever answered"
             )),
-            Some(call) if call.finals.is_empty() => {
+            Some(call) if call.finals.is_empty() && call.refused.is_none() => {
                 Some(format!("it ended at {ended}, but its INVITE got no final response"))
             }
             Some(call) if was_answered && !call.has_bye => {
