@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::support::{fresh_directory, wait_until};
+use crate::support::{fresh_directory, program, wait_until};
 
 #[test]
 fn no_call_is_lost_when_its_node_is_killed() {
@@ -112,6 +112,27 @@ fn no_call_is_lost_on_a_lossy_network() {
 #[test]
 fn no_call_is_lost_when_a_disk_is_full() {
     passes(&["full-disk"]);
+}
+
+#[test]
+fn no_call_is_lost_when_a_disk_hangs() {
+    if std::fs::File::open("/dev/loop-control").is_ok() {
+        return passes(&["hanging-disk"]);
+    }
+    // Root in a user namespace cannot make a file system.
+    let output = Command::new(program()).args(["drill", "hanging-disk"]).output().unwrap();
+    let says = String::from_utf8_lossy(&output.stdout);
+    assert!(says.contains("skipped") && says.contains("loop devices"), "{says}");
+}
+
+#[test]
+fn a_clone_is_refused_and_no_call_is_lost() {
+    passes(&["cloned-node"]);
+}
+
+#[test]
+fn a_node_with_an_empty_disk_is_refused_and_no_call_is_lost() {
+    passes(&["empty-disk"]);
 }
 
 /// `make drill-day` plays two hours.

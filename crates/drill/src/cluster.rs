@@ -122,16 +122,22 @@ impl Cluster {
             machines,
         };
         for config in configs {
-            let log = config.with_extension("log");
-            let child = cluster.spawn(program, (config, &log), cluster.nodes.len())?;
-            cluster.nodes.push(Node {
-                child,
-                program: program.to_owned(),
-                config: config.clone(),
-                log,
-            });
+            cluster.add(program, config)?;
         }
         Ok(cluster)
+    }
+
+    /// Starts one more process, which gets the next number.
+    pub(crate) fn add(&mut self, program: &Path, config: &Path) -> anyhow::Result<()> {
+        let log = config.with_extension("log");
+        let child = self.spawn(program, (config, &log), self.nodes.len())?;
+        self.nodes.push(Node {
+            child,
+            program: program.to_owned(),
+            config: config.to_owned(),
+            log,
+        });
+        Ok(())
     }
 
     fn spawn(

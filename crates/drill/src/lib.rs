@@ -24,6 +24,7 @@ mod desks;
 mod encryption;
 mod exchange;
 mod fault;
+mod faulty_node;
 mod hands;
 mod judge;
 pub mod leg;
@@ -85,6 +86,8 @@ enum Drill {
     NoQuorum(&'static str, Survivor),
     /// One node's records are damaged under calls: [`damage`].
     Damage(&'static str, damage::Damage),
+    /// A node that is neither dead nor well: [`faulty_node`].
+    FaultyNode(faulty_node::Fault),
     /// A node is lost behind NAT, where no address can move: [`cloud`].
     Cloud,
     /// Node after node is started with another build: [`upgrade`].
@@ -94,7 +97,7 @@ enum Drill {
 }
 
 /// All drills.
-const DRILLS: [Drill; 45] = [
+const DRILLS: [Drill; 48] = [
     calls("node-killed", Fault::Killed, Place::Carrier),
     calls("node-frozen", Fault::Frozen, Place::Carrier),
     calls("node-cut-off", Fault::CutOff, Place::Carrier),
@@ -111,6 +114,9 @@ const DRILLS: [Drill; 45] = [
     witness("witness-killed", Fault::Killed, Place::Witness),
     Drill::Damage("row-changed", damage::Damage::Row),
     Drill::Damage("page-damaged", damage::Damage::Page),
+    Drill::FaultyNode(faulty_node::Fault::HangingDisk),
+    Drill::FaultyNode(faulty_node::Fault::Clone),
+    Drill::FaultyNode(faulty_node::Fault::EmptyDisk),
     Drill::NoQuorum("no-quorum", Survivor::Follower),
     Drill::NoQuorum("no-quorum-leading", Survivor::Leader),
     under("full-disk", Fault::FullDisk, Place::Carrier, Under::SmallDisks),
@@ -186,6 +192,7 @@ impl Drill {
             Self::Busy(drill) => drill.name,
             Self::SharedStorage(drill) => drill.name,
             Self::NoQuorum(name, _) | Self::Damage(name, _) => name,
+            Self::FaultyNode(fault) => fault.name(),
             Self::Cloud => cloud::NAME,
             Self::Upgrade => upgrade::NAME,
             Self::Day => day::NAME,
@@ -200,6 +207,7 @@ impl Drill {
                     || drill.under.needs_namespace()
                     || drill.means.has_machines()
             }
+            Self::FaultyNode(fault) => fault == faulty_node::Fault::HangingDisk,
             Self::Cloud | Self::Day => true,
             Self::Queue(_)
             | Self::Commands(_)
@@ -218,12 +226,14 @@ impl Drill {
                 let under = || drill.under.impossible();
                 drill.fault.impossible().or_else(under).or_else(|| drill.means.impossible())
             }
+            Self::FaultyNode(faulty_node::Fault::HangingDisk) => fault::hanging_disk::impossible(),
             Self::Queue(_)
             | Self::Commands(_)
             | Self::Busy(_)
             | Self::Day
             | Self::SharedStorage(_)
             | Self::NoQuorum(..)
+            | Self::FaultyNode(_)
             | Self::Damage(..) => None,
             Self::Cloud => fault::cut_off::impossible().or_else(machines::impossible),
             Self::Upgrade => {
@@ -241,6 +251,7 @@ impl Drill {
             | Self::Commands(_)
             | Self::SharedStorage(_)
             | Self::NoQuorum(..)
+            | Self::FaultyNode(_)
             | Self::Damage(..)
             | Self::Cloud
             | Self::Upgrade => true,
@@ -255,6 +266,7 @@ impl Drill {
             | Self::Queue(_)
             | Self::SharedStorage(_)
             | Self::NoQuorum(..)
+            | Self::FaultyNode(_)
             | Self::Damage(..)
             | Self::Cloud
             | Self::Upgrade => false,
@@ -279,6 +291,7 @@ impl Drill {
             | Self::Day
             | Self::SharedStorage(_)
             | Self::NoQuorum(..)
+            | Self::FaultyNode(_)
             | Self::Damage(..)
             | Self::Upgrade => Bounds::default(),
         }
@@ -295,6 +308,7 @@ impl Drill {
             | Self::Day
             | Self::SharedStorage(_)
             | Self::NoQuorum(..)
+            | Self::FaultyNode(_)
             | Self::Damage(..)
             | Self::Upgrade => Means::Loopback,
         }
@@ -326,6 +340,7 @@ impl Drill {
             Self::Cloud => cloud::play(round, (order.calls, addresses), folder).await,
             Self::Day => day::play(round, (order, addresses), folder, says).await,
             Self::Damage(name, how) => damage::play((name, how), round, addresses, folder).await,
+            Self::FaultyNode(fault) => faulty_node::play(fault, round, addresses, folder).await,
             Self::NoQuorum(name, survivor) => {
                 let outage = no_quorum::play(survivor, order.calls, addresses, folder).await?;
                 Ok(judge::no_quorum::judge(name, round, &outage))

@@ -3,6 +3,7 @@
 pub(crate) mod cut_off;
 mod frozen;
 mod full_disk;
+pub(crate) mod hanging_disk;
 mod killed;
 mod transferred;
 
