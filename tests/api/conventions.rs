@@ -17,7 +17,7 @@ const WITHOUT_KEY: [&str; 4] = [
     "configuration/draft configuration/people knowledge/documents reports/contacts reports/run route",
     // They change a state or remove something, and create nothing.
     "bots/misunderstood/dismiss call-limits/raise campaigns/calls/{id}/message campaigns/{campaign}/next
-     campaigns/{campaign}/state clock customers/{id}/erase customers/{id}/merge demo/lost-node file-store/accept-loss
+     clock customers/{id}/erase demo/lost-node file-store/accept-loss
      file-store/check jobs/{job}/cancel leader members/{node}/promote nodes/{node}/drain nodes/{node}/resume
      recordings/{id}/transcript records/replace sign-in/accounts/{id}/end-sessions sign-in/accounts/{id}/reset sign-in/link
      upgrade/finalise",

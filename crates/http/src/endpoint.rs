@@ -161,7 +161,7 @@ impl Endpoint {
             authorization: Authorization::Nobody,
             writes,
             describes_node: false,
-            stores_answer: false,
+            stores_answer: matches!(method, Method::Put | Method::Patch | Method::Delete),
             recording_action: None,
             integers: &[],
             query: None,
@@ -229,11 +229,16 @@ impl Endpoint {
         Self { describes_node: true, ..self }
     }
 
-    /// Takes `Idempotency-Key`, for a route that creates something and is more than one command of a feature. Otherwise take
-    /// [`EditQuery`](crate::submit::EditQuery). The handler still runs twice if a repetition overtakes the first request, or a node
-    /// fails before it has stored the answer, so that must do no harm.
+    /// Takes `Idempotency-Key`, as every PUT, PATCH and DELETE does. A POST that is one command of a feature takes
+    /// [`EditQuery`](crate::submit::EditQuery) instead. The handler still runs twice if a repetition overtakes the first request, or
+    /// a node fails before it has stored the answer, so that must do no harm.
     pub const fn stores_answer(self) -> Self {
         Self { stores_answer: true, ..self }
+    }
+
+    /// For a request with a password, of which not even a hash is to be stored.
+    pub(crate) const fn never_stores_answer(self) -> Self {
+        Self { stores_answer: false, ..self }
     }
 
     pub(crate) const fn acts_on_recording(self, action: Action) -> Self {

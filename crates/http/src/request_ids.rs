@@ -6,9 +6,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use actix_web::body::MessageBody;
-use actix_web::dev::{Payload, ServiceRequest, ServiceResponse};
-use actix_web::middleware::Next;
+use actix_web::dev::{Payload, ServiceRequest};
 use actix_web::{HttpMessage as _, HttpRequest};
 use futures_util::TryStreamExt as _;
 use serde::Serialize;
@@ -28,6 +26,9 @@ use crate::shared::Api;
 
 /// The name of the id in a query.
 const PARAMETER: &str = "command";
+
+/// The parameter that only says whether the client waits for a job's result.
+const BACKGROUND: &str = "background";
 
 pub(crate) const KEY_BYTES_MAX: usize = 255;
 
@@ -51,22 +52,37 @@ pub(crate) struct Content {
     body: Sha256,
     /// None once the body is longer than [`JSON_BYTES_MAX`].
     short_body: Option<Vec<u8>>,
+    /// The result that the rows remember for the request's id, in JSON.
+    outcome: Option<String>,
 }
 
 impl Content {
     /// Follows the request's body while it is read.
     pub(crate) fn of(request: &mut ServiceRequest) -> Rc<RefCell<Self>> {
         let mut query = pairs(request.query_string());
-        // `background` only says whether the client waits for the result.
-        query.retain(|(name, _)| name != PARAMETER && name != "background");
+        query.retain(|(name, _)| name != PARAMETER && name != BACKGROUND);
         query.sort();
         let target = json(&(request.method().as_str(), request.path(), query));
-        let content = Self { target, body: Sha256::new(), short_body: Some(Vec::new()) };
+        let content =
+            Self { target, body: Sha256::new(), short_body: Some(Vec::new()), outcome: None };
         let content = Rc::new(RefCell::new(content));
         let noted = Rc::clone(&content);
         let body = request.take_payload().inspect_ok(move |bytes| noted.borrow_mut().add(bytes));
         request.set_payload(Payload::Stream { payload: Box::pin(body) });
         content
+    }
+
+    /// Runs the request's handler, whose commands then get ids for this content.
+    pub(crate) async fn during<T>(
+        content: &Rc<RefCell<Self>>,
+        handler: impl Future<Output = T>,
+    ) -> T {
+        CONTENT.scope(Rc::clone(content), handler).await
+    }
+
+    /// Whether this answer is just the result that the rows remember.
+    pub(crate) fn is_outcome(&self, answer: &[u8]) -> bool {
+        self.outcome.as_ref().is_some_and(|outcome| outcome.as_bytes() == answer)
     }
 
     fn add(&mut self, bytes: &[u8]) {
@@ -103,36 +119,53 @@ pub(crate) fn header(request: &HttpRequest) -> Result<Option<String>, ErrorBody>
     }))
 }
 
-/// Whether a route takes `command`.
-pub(crate) fn is_taken_by(endpoint: &Endpoint) -> bool {
-    endpoint.method != Method::Get
-        && openapi::declared_query(endpoint).iter().any(|parameter| parameter["name"] == PARAMETER)
+/// How a route recognises a repeated request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Repetition {
+    /// By `command` or the header. The rows apply its command once.
+    Command,
+    /// The same, and the command starts a job. A repetition gets that job's progress or result.
+    Job,
+    /// By the header. Only the stored answer keeps its handler from running again.
+    Header,
 }
 
-/// Wraps each route that takes `command`, and notes the content of a request that has an id.
-pub(crate) async fn track(
-    mut request: ServiceRequest,
-    next: Next<impl MessageBody + 'static>,
-) -> Result<ServiceResponse<impl MessageBody>, actix_web::Error> {
-    match prepare(&mut request) {
-        Ok(true) => (),
-        Ok(false) => return Ok(next.call(request).await?.map_into_left_body()),
-        Err(error) => return Ok(request.error_response(error).map_into_right_body()),
+impl Repetition {
+    /// None for a route that takes no id.
+    pub(crate) fn of(endpoint: &Endpoint) -> Option<Self> {
+        if endpoint.method == Method::Get {
+            return None;
+        }
+        let query = openapi::declared_query(endpoint);
+        let takes = |name: &str| query.iter().any(|parameter| parameter["name"] == name);
+        if takes(PARAMETER) {
+            return Some(if takes(BACKGROUND) { Self::Job } else { Self::Command });
+        }
+        // An answer is stored for its sender.
+        (endpoint.stores_answer && endpoint.authorization.level().is_some()).then_some(Self::Header)
     }
-    let content = Content::of(&mut request);
-    Ok(CONTENT.scope(content, next.call(request)).await?.map_into_left_body())
-}
 
-/// Turns the header into the parameter, unless that is given. Returns whether the request has an id.
-fn prepare(request: &mut ServiceRequest) -> Result<bool, ErrorBody> {
-    if !pairs(request.query_string()).iter().any(|(name, _)| name == PARAMETER) {
-        let Some(id) = header(request.request())? else { return Ok(false) };
-        let id: String = id.bytes().map(|byte| format!("%{byte:02x}")).collect();
-        let uri = format!("{}?{PARAMETER}={id}&{}", request.path(), request.query_string());
+    /// The request's id, if it has one. For a handler that takes `command`, the header becomes that parameter.
+    pub(crate) fn id(self, request: &mut ServiceRequest) -> Result<Option<String>, ErrorBody> {
+        if self == Self::Header {
+            return header(request.request());
+        }
+        let query = pairs(request.query_string());
+        if let Some((_, id)) = query.into_iter().find(|(name, _)| name == PARAMETER) {
+            return Ok(Some(id));
+        }
+        let Some(id) = header(request.request())? else { return Ok(None) };
+        let escaped: String = id.bytes().map(|byte| format!("%{byte:02x}")).collect();
+        let uri = format!("{}?{PARAMETER}={escaped}&{}", request.path(), request.query_string());
         let uri = uri.parse::<actix_web::http::Uri>();
         request.head_mut().uri = uri.map_err(|error| bad_request(&error))?;
+        Ok(Some(id))
     }
-    Ok(true)
+}
+
+/// Notes the result of the current request's command, if the request has an id.
+pub(crate) fn note_outcome(outcome: &impl Serialize) {
+    let _has_no_id = CONTENT.try_with(|content| content.borrow_mut().outcome = Some(json(outcome)));
 }
 
 /// The log's id for a feature's command in the current request. The rows decide whether the id was used before.

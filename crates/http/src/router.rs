@@ -19,9 +19,10 @@ use super::feature::FeatureList;
 
 use super::errors::method_not_allowed;
 use super::parameters::{path_error, query_error};
+use super::request_ids::Repetition;
 use super::shared::Api;
 use super::table;
-use super::{origins, pages, recordings, request_ids, stored_answers, time_filters};
+use super::{origins, pages, recordings, stored_answers, time_filters};
 
 /// Bytes of a request's body. Commands and log-ins are a few hundred.
 const BODY_BYTES_MAX: usize = 16 << 10;
@@ -51,11 +52,9 @@ pub(super) fn configure(config: &mut web::ServiceConfig, features: FeatureList) 
         if entry.query.is_some() {
             route = time_filters::wrap(route, entry);
         }
-        if entry.stores_answer {
-            let repeat = move |request, next| stored_answers::repeat(entry, request, next);
+        if let Some(by) = Repetition::of(entry) {
+            let repeat = move |request, next| stored_answers::repeat((entry, by), request, next);
             route = route.wrap(from_fn(repeat));
-        } else if request_ids::is_taken_by(entry) {
-            route = route.wrap(from_fn(request_ids::track));
         }
         let enforce = move |request, next| super::authorize::enforce(entry, request, next);
         all = all.route(entry.path, route.wrap(from_fn(enforce)));

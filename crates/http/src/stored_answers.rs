@@ -1,9 +1,11 @@
-//! `Idempotency-Key` for the routes that declare [`Endpoint::stores_answer()`]: a repeated request gets the stored answer, and its
-//! handler does not run.
+//! Gives a repeated request its first answer, on every route that takes an id. The answer is stored, and the handler does not run again.
+//!
+//! Most answers are just the result of one command. They are not stored twice: their handler runs, and gets that result from the rows.
 //!
 //! A success is committed before it is sent. It is encrypted with the cluster's secret and the client's key, which no node keeps,
 //! so the rows and the backups do not reveal the secret of a new API key. [`tandem_store::answers`] keeps it.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use actix_web::body::{BoxBody, MessageBody as _};
@@ -17,7 +19,8 @@ use base64::engine::general_purpose::STANDARD;
 use futures_util::StreamExt as _;
 use ring::aead::{AES_256_GCM, LessSafeKey, UnboundKey};
 use sha2::{Digest as _, Sha256};
-use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_node::node::Node;
+use tandem_protocol::error::ErrorBody;
 use tandem_store::answers::{self, Answer, Answers};
 use tandem_store::cluster_version;
 use tandem_store::files::FILE_BYTES_MAX;
@@ -27,7 +30,7 @@ use tokio::time::timeout;
 use crate::authorize::Who;
 use crate::endpoint::Endpoint;
 use crate::https::shared::{open, seal};
-use crate::request_ids::{self, Content, request_id_reused};
+use crate::request_ids::{Content, Repetition, request_id_reused};
 use crate::routes::bad_request;
 use crate::shared::Api;
 use crate::submit::{reader, submit};
@@ -44,17 +47,26 @@ tandem_protocol::errors! {
 
 /// Wraps such a route, after its sender was admitted.
 pub(crate) async fn repeat(
-    endpoint: &Endpoint,
+    (endpoint, by): (&Endpoint, Repetition),
     mut request: ServiceRequest,
     next: Next<BoxBody>,
 ) -> Result<ServiceResponse, actix_web::Error> {
-    let keyed = match Keyed::of(&request).await {
-        Ok(Some(keyed)) => keyed,
+    let key = match by.id(&mut request) {
+        Ok(Some(key)) => key,
         Ok(None) => return next.call(request).await,
         Err(error) => return Ok(request.error_response(error)),
     };
     let content = Content::of(&mut request);
-    if let Some(first) = &keyed.first {
+    let keyed = match Keyed::of(&request, by, key).await {
+        Ok(Some(keyed)) => keyed,
+        Ok(None) => return Content::during(&content, next.call(request)).await,
+        Err(error) => return Ok(request.error_response(error)),
+    };
+    // The rows apply a command once, so its handler can stand in for an answer that is gone.
+    let first = keyed.first.as_ref();
+    if let Some(first) =
+        first.filter(|first| by == Repetition::Header || keyed.open(first).is_some())
+    {
         // The handler would not have read a body that its route does not take.
         let read = if endpoint.body.is_some() { drain(&mut request).await } else { Ok(()) };
         return Ok(match read.and_then(|()| keyed.replay(first, &content.borrow())) {
@@ -65,23 +77,30 @@ pub(crate) async fn repeat(
             Err(error) => request.error_response(error),
         });
     }
-    let response = next.call(request).await?;
-    if !response.status().is_success() {
+    let response = Content::during(&content, next.call(request)).await?;
+    if !response.status().is_success() || first.is_some() {
         return Ok(response);
     }
     let (request, response) = response.into_parts();
     let (head, body) = response.into_parts();
     let body = body.try_into_bytes();
-    let answer = keyed.answer(&content.borrow(), head.status(), body.as_deref().ok());
-    let stored = timeout(STORE_TIMEOUT, submit::<Answers>(&keyed.api, None, None, &answer)).await;
+    let is_outcome = body.as_deref().is_ok_and(|body| content.borrow().is_outcome(body));
+    if by == Repetition::Header || !is_outcome {
+        let answer = keyed.answer(&content.borrow(), head.status(), body.as_deref().ok());
+        store(&keyed.api, endpoint, &answer).await;
+    }
+    let body = body.map_or_else(|stream| stream, BoxBody::new);
+    Ok(ServiceResponse::new(request, head.set_body(body)))
+}
+
+async fn store(api: &Api, endpoint: &Endpoint, answer: &Answer) {
+    let stored = timeout(STORE_TIMEOUT, submit::<Answers>(api, None, None, answer)).await;
     if !matches!(stored, Ok(Ok(_))) {
         tracing::warn!(
             endpoint.path,
             "an answer was not stored: a repeated request would run again"
         );
     }
-    let body = body.map_or_else(|stream| stream, BoxBody::new);
-    Ok(ServiceResponse::new(request, head.set_body(body)))
 }
 
 /// Reads a body only so that it can be compared. No such route takes more than a file.
@@ -106,26 +125,34 @@ struct Keyed {
 }
 
 impl Keyed {
-    /// None without a key, and while the cluster's version cannot store answers.
-    async fn of(request: &ServiceRequest) -> Result<Option<Self>, ErrorBody> {
-        let key = request_ids::header(request.request())?;
+    /// None for a job, and while the cluster's version cannot store answers.
+    async fn of(
+        request: &ServiceRequest,
+        by: Repetition,
+        key: String,
+    ) -> Result<Option<Self>, ErrorBody> {
+        if by == Repetition::Job {
+            return Ok(None);
+        }
         let api = request.app_data::<web::Data<Api>>().cloned();
         let who = request.extensions().get::<Who>().cloned();
-        let (Some(key), Some(api), Some(who)) = (key, api, who) else { return Ok(None) };
+        let (Some(api), Some(who)) = (api, who) else { return Ok(None) };
         let keyed = Self { api, who, key, first: None };
         let id = keyed.request(&[]).id;
         let found = async {
-            let records = reader(&keyed.api, true).await?;
+            // The node was brought up to date before it admitted the sender.
+            let records = reader(&keyed.api, false).await?;
             let found = records.ask(move |db| Ok((cluster_version(db)?, answers::find(db, &id)?)));
             Ok::<_, ErrorBody>(found.await?)
         };
         let found = found.await;
+        let is_damaged = |node: Arc<Node>| node.replica.records().fault().is_some();
         match found {
             Ok((version, first)) => {
                 Ok((version >= SINCE_VERSION).then_some(Self { first, ..keyed }))
             }
             // An administrator must be able to change the configuration and the members while the rows are damaged.
-            Err(error) if error == ErrorBody::from(Unavailable::Quarantined) => {
+            Err(_) if keyed.api.backend.running().is_some_and(is_damaged) => {
                 tracing::warn!("Idempotency-Key is ignored, because this node's rows are damaged");
                 Ok(None)
             }
@@ -154,16 +181,18 @@ impl Keyed {
         if first.content != self.request(&content.bytes()).content {
             return Err(request_id_reused());
         }
-        let decrypted = || {
-            let mut bytes = STANDARD.decode(first.encrypted.as_ref()?).ok()?;
-            let (status, body) = open(&self.cipher(&first.id), &mut bytes)?.split_first_chunk()?;
-            let mut answer =
-                HttpResponse::build(StatusCode::from_u16(u16::from_be_bytes(*status)).ok()?);
-            Some(match body {
-                [] => answer.finish(),
-                json => answer.insert_header(ContentType::json()).body(json.to_vec()),
-            })
-        };
-        decrypted().ok_or_else(request_answer_gone)
+        self.open(first).ok_or_else(request_answer_gone)
+    }
+
+    /// None after an erasure or a change of the cluster's secret, and if it was too long.
+    fn open(&self, first: &Answer) -> Option<HttpResponse> {
+        let mut bytes = STANDARD.decode(first.encrypted.as_ref()?).ok()?;
+        let (status, body) = open(&self.cipher(&first.id), &mut bytes)?.split_first_chunk()?;
+        let mut answer =
+            HttpResponse::build(StatusCode::from_u16(u16::from_be_bytes(*status)).ok()?);
+        Some(match body {
+            [] => answer.finish(),
+            json => answer.insert_header(ContentType::json()).body(json.to_vec()),
+        })
     }
 }

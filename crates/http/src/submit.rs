@@ -18,7 +18,7 @@ use tokio::time::timeout;
 use super::backend::{Freshness, READ_TIMEOUT, read};
 use super::commands::command_id;
 use super::principal::Principal;
-use super::request_ids::{for_feature, request_id_reused};
+use super::request_ids::{for_feature, note_outcome, request_id_reused};
 use super::sessions::submit_patiently;
 use super::shared::Api;
 use crate::errors;
@@ -110,7 +110,7 @@ pub async fn done<S: Rules + 'static>(
     };
     match timeout(DONE_TIMEOUT, outcome).await {
         Ok(Err(Unavailable::Quarantined)) | Err(_) => Err(unknown()),
-        Ok(outcome) => outcome?.ok_or_else(request_id_reused)?,
+        Ok(outcome) => outcome?.ok_or_else(request_id_reused)?.inspect(note_outcome),
     }
 }
 

@@ -114,6 +114,7 @@ const TABLE: &[Endpoint] = &[
         &own_password::change,
     )
     .named("changePassword")
+    .never_stores_answer()
     .tagged("session")
     .for_any_person(Area::System),
     get(
@@ -144,6 +145,7 @@ const TABLE: &[Endpoint] = &[
     .named("sendCommand")
     .for_people_and_services(),
     get("/api/v1/status", "The node and its cluster in a few numbers", &routes::status)
+        .describes_node()
         .tagged("monitoring")
         .needs(Permission::ListColleagues),
     get("/api/v1/members", "The nodes of the cluster", &members::members)

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::endpoint::Endpoint;
-use crate::request_ids::{self, KEY_BYTES_MAX};
+use crate::request_ids::{KEY_BYTES_MAX, Repetition};
 use crate::time_filters::is_time;
 
 pub(super) const OVERVIEW: &str = "The HTTP interface of a Tandem node.\n\n\
@@ -36,7 +36,7 @@ pub(super) fn add_to(parameters: &mut Vec<Value>, endpoint: &Endpoint) {
         let text = parameter["description"].as_str().unwrap_or_default();
         parameter["description"] = format!("{text} An ISO 8601 date or time works too.").into();
     }
-    if endpoint.stores_answer || request_ids::is_taken_by(endpoint) {
+    if Repetition::of(endpoint).is_some() {
         parameters.push(json!({
             "name": "Idempotency-Key",
             "in": "header",

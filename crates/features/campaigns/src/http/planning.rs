@@ -53,6 +53,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         &set_state,
     )
     .named("setCampaignState")
+    .stores_answer()
     .needs(Permission::ManageCampaigns),
     put(
         "/api/v1/campaigns/{campaign}/lists/{list}/dialing",

@@ -32,6 +32,7 @@ const MERGE_COMMANDS_MAX: usize = 1_000;
 
 pub(crate) const ROUTES: &[Endpoint] = &[
     post("/api/v1/customers/{id}/merge", "Merges a duplicate into this customer", &merge)
+        .stores_answer()
         .needs(Permission::ManageCustomers),
     post("/api/v1/customers/{id}/erase", "Erases a customer in all features, as a job", &erase)
         .needs(Permission::EraseData),
