@@ -13,10 +13,12 @@ use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
 
 use crate::access::Viewer;
+use crate::credentials::has_key;
 use crate::endpoint::{Authorization, Endpoint};
 use crate::principal::Principal;
 use crate::rights::of_request;
 use crate::shared::Api;
+use crate::up_to_date;
 
 tandem_protocol::errors! {
     route_admits_nobody(): Internal, "this route does not declare who may use it", "该接口未声明访问权限";
@@ -65,8 +67,14 @@ async fn admit(endpoint: &Endpoint, request: &HttpRequest) -> Result<(), ErrorBo
         return Ok(());
     }
     let api = request.app_data::<web::Data<Api>>().ok_or_else(route_admits_nobody)?;
-    if let Some(node) = api.backend.running().filter(|_| !endpoint.describes_node) {
-        crate::up_to_date::wait(&node).await?;
+    if !endpoint.describes_node {
+        // A command needs a majority anyway, unless it dials an emergency number.
+        let is_command = endpoint.authorization == Authorization::PersonOrService;
+        if has_key(request) && !is_command {
+            up_to_date::require(api).await?;
+        } else {
+            up_to_date::wait(api).await?;
+        }
     }
     let Some((area, least)) = endpoint.authorization.level() else { return Ok(()) };
     let who = Who(of_request(request).await?.0.in_area(area));

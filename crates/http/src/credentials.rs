@@ -17,7 +17,7 @@ use crate::endpoint::Endpoint;
 use crate::principal::{KeyInUse, Principal};
 use crate::rights::{Standing, holder};
 use crate::shared::Api;
-use crate::{audit, staff, table};
+use crate::{audit, staff, table, up_to_date};
 
 /// Every API key begins with this, and no token does.
 pub const KEY_PREFIX: &str = "tdm_";
@@ -66,20 +66,30 @@ pub fn in_scheme<'a>(authorization: &'a str, scheme: &str) -> Option<&'a str> {
     given.eq_ignore_ascii_case(scheme).then(|| rest.trim_start_matches(' '))
 }
 
+/// Whether a request presents an API key.
+pub(crate) fn has_key(request: &HttpRequest) -> bool {
+    bearer(request).starts_with(KEY_PREFIX)
+}
+
+fn bearer(request: &HttpRequest) -> String {
+    let authorization = header(request, AUTHORIZATION.as_str()).unwrap_or_default();
+    in_scheme(&authorization, "Bearer").unwrap_or_default().to_owned()
+}
+
+fn header(request: &HttpRequest, name: &str) -> Option<String> {
+    Some(String::from_utf8_lossy(request.headers().get(name)?.as_bytes()).into_owned())
+}
+
 impl Credentials {
     pub(crate) fn of(api: &Api, request: &HttpRequest) -> Self {
-        let header = |name: &str| {
-            Some(String::from_utf8_lossy(request.headers().get(name)?.as_bytes()).into_owned())
-        };
-        let authorization = header(AUTHORIZATION.as_str()).unwrap_or_default();
-        let token = in_scheme(&authorization, "Bearer").unwrap_or_default().to_owned();
+        let token = bearer(request);
         let features = api.config.features;
         let endpoint = token.starts_with(KEY_PREFIX).then(|| table::find(features, request));
         Self {
             scopes: endpoint.flatten().map(scopes_of).unwrap_or_default(),
             token,
             is_socket: false,
-            act_as: header(ACT_AS),
+            act_as: header(request, ACT_AS),
             route: audit::route_of(request),
             origin: audit::origin(api, request, None),
         }
@@ -106,6 +116,17 @@ impl Credentials {
         if self.token.is_empty() {
             return Err(ErrorBody::new(ErrorCode::NotLoggedIn, "there is no bearer token; log in"));
         }
+        // The router does this for a request, but a WebSocket's token comes after it.
+        if self.is_socket && self.is_key() {
+            up_to_date::require(api).await?;
+        } else if self.is_socket {
+            up_to_date::wait(api).await?;
+        }
+        self.check(api).await
+    }
+
+    /// The same, by the state that the node has.
+    async fn check(&mut self, api: &Api) -> Result<(Principal, Standing), ErrorBody> {
         let result = if self.is_key() { self.by_key(api).await } else { self.by_token(api).await };
         let refusal = result.as_ref().err();
         let is_refused =
@@ -123,7 +144,7 @@ impl Credentials {
         api: &Api,
         before: &Principal,
     ) -> Result<Principal, ErrorBody> {
-        let who = self.authenticate(api).await?.0.in_area(Area::Phone);
+        let who = self.check(api).await?.0.in_area(Area::Phone);
         let changed =
             || ErrorBody::new(ErrorCode::NotLoggedIn, "the role has changed; connect again");
         Some(who).filter(|who| who.role == before.role).ok_or_else(changed)

@@ -68,6 +68,8 @@ async fn serve(
             gauge.is_known();
             converse(&api, &owner, phone, (&mut session, &gauge, &mut frames)).await
         }
+        // A page gives up after a refusal, but tries again after a mere close.
+        Ok(Err(error)) if is_behind(&error) => CloseCode::Again,
         Ok(Err(error)) => {
             let _gone = say(&api, &mut session, &PhoneSays::Refused { error }).await;
             CloseCode::Policy
@@ -75,6 +77,10 @@ async fn serve(
     };
     let _may_not_read = timeout(api.config.patience.send, session.close(Some(code.into()))).await;
     drop(guest);
+}
+
+fn is_behind(error: &ErrorBody) -> bool {
+    [Unavailable::CatchingUp, Unavailable::DiskHangs].map(ErrorBody::from).contains(error)
 }
 
 /// Who logged in, and what that rested on. None: a visitor.
@@ -89,6 +95,10 @@ async fn open(
     let PageSays::Hello { token, offer, kept } = frame else {
         return Err(ErrorBody::new(ErrorCode::BadRequest, "say hello first"));
     };
+    // A caller may be waiting for a phone that resumes. Its owner's rights are checked again at each beat.
+    if kept.is_none() {
+        super::up_to_date::wait_for_phone(api).await?;
+    }
     let (owner, who) = if let Some((chat, authorization)) = token.split_once(' ') {
         let client = api.client_of(request);
         let visitor = Visitor { channel: chat, authorization, client, resumes: kept.is_some() };

@@ -20,7 +20,7 @@ use crate::rights::Standing;
 use crate::routes::{LoginAnswer, known_by};
 use crate::sessions::submit_patiently;
 use crate::shared::Api;
-use crate::{audit, errors};
+use crate::{audit, errors, up_to_date};
 
 /// How long a call can keep a session open after its end.
 const CALL_GRACE_SECONDS: u64 = 3600;
@@ -42,7 +42,24 @@ pub struct Identified {
 
 impl Identified {
     /// By their password. Wrong ones are counted.
+    ///
+    /// A node that cannot catch up goes by the passwords that it has, so that an operator can ask it what is wrong. Other routes
+    /// refuse the token meanwhile, and afterwards too if its password was outdated.
     pub async fn by_password(
+        api: &Api,
+        request: &HttpRequest,
+        user: &str,
+        password: Secret,
+    ) -> Result<Self, ErrorBody> {
+        let behind = up_to_date::wait(api).await.err();
+        let result = Self::by_stored_password(api, request, user, password).await;
+        result.map_err(|error| match behind {
+            Some(behind) if error.code == ErrorCode::WrongPassword => behind.into(),
+            _ => error,
+        })
+    }
+
+    async fn by_stored_password(
         api: &Api,
         request: &HttpRequest,
         user: &str,
@@ -66,6 +83,7 @@ impl Identified {
 
     /// By an identity provider, whose answer the caller has verified.
     pub async fn by_provider(api: &Api, agent: AgentId) -> Result<Self, ErrorBody> {
+        up_to_date::wait(api).await?;
         require_active(api, agent.as_str()).await?;
         let id = agent.clone();
         let standing =
