@@ -42,8 +42,14 @@ impl Disk {
         fs::write(&self.0, "").unwrap();
     }
 
+    /// As if the log had a disk of its own, which goes on.
+    fn hang_but_for_the_log(&self) {
+        fs::write(self.0.with_extension("but-log"), "").unwrap();
+    }
+
     fn recover(&self) {
-        fs::remove_file(&self.0).unwrap();
+        let but_log = self.0.with_extension("but-log");
+        fs::remove_file(if but_log.exists() { &but_log } else { &self.0 }).unwrap();
     }
 }
 
@@ -118,6 +124,29 @@ fn a_leader_gives_up_its_call() {
 }
 
 #[test]
+fn an_idle_node_notices_its_disk_and_an_operator_can_sign_in_to_see_why() {
+    let mut cluster = Cluster::start("127.0.212.1", 15);
+    let disk = Disk::of(&mut cluster, 1);
+    let elsewhere = Person::at(cluster.http(2), "admin");
+    wait_until("the node leads", A_MINUTE, || {
+        elsewhere.tries("POST", "leader", r#"{"node": 1}"#);
+        cluster.leader() == 1
+    });
+    // No write of the log can give it away.
+    disk.hang_but_for_the_log();
+    wait_until("the alarm is raised", A_MINUTE, || {
+        cluster.metric(1, r#"tandem_alarm{name="disk-failing"}"#) == Some(1.0)
+    });
+    names_its_disk(&cluster, 1, &Person::at(cluster.http(1), "admin"));
+    is_missed(&elsewhere);
+    calls_the_echo(&cluster, 2).repeats_until(&[200], A_MINUTE);
+
+    disk.recover();
+    cluster.nodes[0].wait_ready();
+    calls_the_echo(&cluster, 1).repeats_until(&[200], A_MINUTE);
+}
+
+#[test]
 fn a_caller_whom_another_node_has_answered_is_not_refused_afterwards() {
     let mut cluster = Cluster::start("127.0.212.1", 15);
     let disk = Disk::of(&mut cluster, 1);
@@ -164,17 +193,23 @@ fn a_single_node_refuses_calls_and_dials_none_of_them_later() {
     // One of them is being written, and the other waits behind it.
     std::thread::scope(|scope| {
         for _ in 0..2 {
-            scope.spawn(|| dials("112").repeats_until(&[503], A_MINUTE));
+            scope.spawn(|| dials("9123").repeats_until(&[503], A_MINUTE));
         }
     });
     names_its_disk(&cluster, 1, &admin);
     calls_the_echo(&cluster, 1).is_told(503);
     assert!(cluster.metric(1, r#"tandem_calls_refused_total{reason="disk_hangs"}"#) >= Some(1.0));
     talker.hears_itself(audio, VOICE);
+    let mut in_need = dials("112");
+    assert_eq!(service.is_called_within(A_MINUTE).target(), format!("sip:112@{OFFICE}:5090"));
+    let answer = service.sdp("sendrecv");
+    service.answers(200, "", &answer);
+    in_need.is_told(200);
+    in_need.acks("");
 
     disk.recover();
     cluster.nodes[0].wait_ready();
-    // The first call that the provider gets is this later one.
+    // The next call that the provider gets is this later one.
     dials("911").repeats_until(&[100], A_MINUTE);
     assert_eq!(service.is_called_within(A_MINUTE).target(), format!("sip:911@{OFFICE}:5090"));
 }

@@ -214,6 +214,10 @@ impl<M: Machine> RaftThread<M> {
         if now >= self.state.tick_at {
             self.state.tick_at = (self.state.tick_at + self.config.tick).max(now);
             self.driver.handle_tick();
+            // A leader without beats grants no leases. If only the probe hangs, this thread would keep it in office.
+            if self.shared.present.disk.hangs() && self.driver.role().leading {
+                self.driver.hand_over(&self.config.witnesses);
+            }
             // The first tick comes after the log was replayed, so a restart allows no plain link.
             self.links.follow_version(&self.shared);
             self.follow_addresses();
