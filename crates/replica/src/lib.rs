@@ -106,6 +106,10 @@ impl Replica {
         let presence = Presence::new(config.node, incarnation, config.presence);
         let present = Arc::new(Present::new(presence, Arc::clone(&config.clock)));
         present.disk.start().map_err(StartError::Thread)?;
+        present
+            .disk
+            .start_probe(&config.data, config.directory.clone())
+            .map_err(StartError::Thread)?;
         let (sender, inputs) = inputs::channel();
         let (recorded, written) = watch::channel(records.as_ref().map_or(0, Records::applied));
         let source = records.as_ref().map(|_| Arc::new(Source::new(&store.records())));
