@@ -75,7 +75,7 @@ impl<'a> Way<'a> {
         let before = usable.filter(|backup| backup.records.at <= at);
         // A later backup of a node that was behind may not reach as far as an earlier one of another node.
         let ways = before.map(|base| Self::of(base, backups));
-        let Some(way) = ways.max_by_key(|way| (way.end().at.min(at), way.base.records)) else {
+        let Some(mut way) = ways.max_by_key(|way| (way.end().at.min(at), way.base.records)) else {
             bail!("{none} is as old as {}", said(at));
         };
         if way.end().at < at {
@@ -85,6 +85,8 @@ impl<'a> Way<'a> {
                 said(way.end().at)
             );
         }
+        // Later logs are not needed, and one of them may be damaged.
+        way.logs.truncate(1 + way.logs.iter().take_while(|log| log.last.at < at).count());
         Ok(way)
     }
 
