@@ -3,13 +3,15 @@
 //! A backup is the state at an entry of the log, the log behind it, the records, and the recordings and stored
 //! [`files`]. It is in a [`folder`] that stores equal bytes once, on a disk or in a bucket ([`storage`]). [`take`]
 //! makes one beside the node, whether that runs or not, and changes nothing of what it reads; [`points`] says to
-//! which moments a folder leads back; [`restore`] makes a data folder of it; [`check`] reads everything back;
+//! which moments a folder leads back; [`restore`] makes a data folder of it, with the protective decisions of `later` backups; [`check`] reads everything back;
 //! `thin` removes old backups; `scheduled` has the nodes do all that themselves.
 //! Decides nothing about calls: that they end with the restore is [`tandem_center`]'s.
 
 pub mod check;
+mod dismissals;
 pub mod files;
 pub mod folder;
+mod later;
 mod lock;
 pub mod points;
 pub mod restore;

@@ -25,10 +25,12 @@ use tandem_settings::clock::unix_ms;
 use tandem_store::Reader;
 use tandem_store::audit::{AuditEvent, AuditLog, Origin};
 use tandem_store::integrity::CheckError;
+use tandem_store::restore::Repeated;
 use toml_edit::{DocumentMut, Item};
 
 use super::files::{self, Count};
 use super::folder::Folder;
+use super::later::Later;
 use super::points::Way;
 use super::take::CONFIGURATION;
 use super::{Backup, Blob, Point, said};
@@ -53,6 +55,8 @@ pub struct Request {
     pub at: Option<u64>,
     /// Begin at an earlier backup if the records of one are damaged, instead of failing.
     pub skip_damaged: bool,
+    /// Do not repeat the erasures, revocations and opt-outs that later backups have.
+    pub undo_later_decisions: bool,
 }
 
 /// What was restored.
@@ -73,6 +77,10 @@ pub struct Restored {
     pub skipped: Vec<PathBuf>,
     /// Where the log of the newest backup ends.
     pub newest: Point,
+    /// The later decisions that were repeated.
+    pub decisions: Repeated,
+    /// Up to where they were read; none if no later backup was.
+    pub decided_until: Option<Point>,
 }
 
 /// Restores into a folder that does not exist or is empty.
@@ -115,15 +123,15 @@ fn part_of(data: &Path) -> anyhow::Result<PathBuf> {
 
 /// Writes the records of the backup from which the restore begins, and checks them. Returns the way from
 /// there, and the backups that were skipped.
-fn lay_records<'a>(
+pub(super) fn lay_records<'a>(
     folder: &Folder,
     to: &Path,
-    request: Request,
+    (at, skip_damaged): (Option<u64>, bool),
     backups: &'a [Backup],
 ) -> anyhow::Result<(Way<'a>, Vec<&'a Backup>)> {
     let mut damaged = Vec::new();
     loop {
-        let way = Way::avoiding(request.at, backups, &damaged)?;
+        let way = Way::avoiding(at, backups, &damaged)?;
         // Reading comes first, so that a full disk here is not taken for a damaged backup.
         let why = match folder.give(&way.base.sqlite, |_| Ok(())) {
             // Nor is an outage of the store.
@@ -138,7 +146,7 @@ fn lay_records<'a>(
                 }
             }
         };
-        if !request.skip_damaged {
+        if !skip_damaged {
             bail!(
                 "records.sqlite in {}: {why:#}. Nothing was restored. With --skip-damaged the restore \
                  begins at the last good backup, and applies the logs of the later ones",
@@ -149,49 +157,94 @@ fn lay_records<'a>(
     }
 }
 
-fn fill(
+/// Applies the log up to a moment to the records that [`lay_records`] has written. Returns the state there.
+pub(super) fn replay(
     folder: &Folder,
-    part: &Path,
-    request: Request,
-    backups: &[Backup],
-) -> anyhow::Result<Restored> {
-    let Request { node, at, .. } = request;
-    let replica = part.join("replica");
-    let store = Store::open(&replica, node.into())?;
-    let (way, skipped) = lay_records(folder, &store.records(), request, backups)?;
-    let mut records = Records::open(&store.records(), Box::new(Sink::new(FEATURES.catalog())))?;
+    way: &Way<'_>,
+    records: &Path,
+    until: u64,
+) -> anyhow::Result<(Center, Point)> {
+    let mut records = open_records(records)?;
     let mut waiting: Vec<Rows> = Vec::new();
-    let until = at.unwrap_or(u64::MAX);
-    let (mut center, point) = way.follow(folder, until, |index, rows| {
+    let (center, point) = way.follow(folder, until, |index, rows| {
         waiting.push((index, rows));
         if waiting.len() >= ROWS_AT_ONCE {
             records.write(&std::mem::take(&mut waiting), index)?;
         }
         Ok(())
     })?;
+    records.write(&waiting, point.index)?;
+    Ok((center, point))
+}
+
+fn open_records(path: &Path) -> anyhow::Result<Records> {
+    Ok(Records::open(path, Box::new(Sink::new(FEATURES.catalog())))?)
+}
+
+fn fill(
+    folder: &Folder,
+    part: &Path,
+    request: Request,
+    backups: &[Backup],
+) -> anyhow::Result<Restored> {
+    let Request { node, at, skip_damaged, undo_later_decisions } = request;
+    let store = Store::open(&part.join("replica"), node.into())?;
+    let records = store.records();
+    let (way, skipped) = lay_records(folder, &records, (at, skip_damaged), backups)?;
+    let (mut center, point) = replay(folder, &way, &records, at.unwrap_or(u64::MAX))?;
     let calls = center.calls().filter(|call| !call.has_ended()).count();
-    let index = point.index.max(way.base.records.index) + 1;
+    let reached = point.index.max(way.base.records.index);
     let had_others = center.nodes().len() > 1;
-    let mut outcome = center.begin_elsewhere(index);
+    let mut outcome = center.begin_elsewhere(reached + 1);
     outcome.records.extend((center.version() >= 5).then(|| audit_entry(point)));
-    waiting.push((index, tandem_records::Row::all(&center, &outcome)));
-    records.write(&waiting, index)?;
+    let rows = tandem_records::Row::all(&center, &outcome);
+    open_records(&records)?.write(&[(center.index(), rows)], center.index())?;
+    for file in &configured(folder, node, point, backups).unwrap_or(way.base).files {
+        write(folder, &file.kept, &part.join(&file.name))?;
+    }
+
+    let (mut decisions, mut decided_until) = (Repeated::default(), None);
+    if !undo_later_decisions {
+        let (scratch, file) = (tempfile::tempdir_in(part)?, part.join(node_file()));
+        let failed = "later erasures, revocations and opt-outs cannot be applied again, so nothing was restored. \
+                      --undo-later-decisions restores without them";
+        let later = Later::read(folder, backups, (point, scratch.path()), &mut decisions.warnings);
+        if let Some(later) = later.context(failed)? {
+            later
+                .repeat((&mut center, reached), (&records, &file), &mut decisions)
+                .context(failed)?;
+            decided_until = Some(later.point);
+        }
+        scratch.close()?;
+    }
+
+    let mut records = open_records(&records)?;
+    records.write(&[], center.index())?;
     records.sync()?;
     drop(records);
-    begin_log(&store, &center, index, node.into())?;
+    begin_log(&store, &center, center.index(), node.into())?;
     let code = had_others.then(|| format!("{:016x}", rand::random::<u64>()));
     if let Some(code) = &code {
         store.recovered(code)?;
     }
     let needed = files::needed(&Reader::of_node(part).connect()?).context("the records")?;
     let (files, missing) = files::restore(folder, part, &needed, backups)?;
-    for file in &configured(folder, node, point, backups).unwrap_or(way.base).files {
-        write(folder, &file.kept, &part.join(&file.name))?;
-    }
     trial::mark(part).context(trial::FILE)?;
     let skipped = skipped.into_iter().map(|backup| folder.path_of(backup)).collect();
     let newest = backups.iter().map(|backup| backup.last).max().unwrap_or_default();
-    Ok(Restored { point, calls, files, missing, code, skipped, newest })
+    Ok(Restored { point, calls, files, missing, code, skipped, newest, decisions, decided_until })
+}
+
+/// The name of the node's file in a backup.
+fn node_file() -> String {
+    format!("{CONFIGURATION}/node.toml")
+}
+
+/// The text of the node's file that is nearest to a moment; empty if there is none that can be read.
+pub(super) fn configuration_of(folder: &Folder, point: Point, backups: &[Backup]) -> String {
+    let files = configured(folder, 0, point, backups).into_iter().flat_map(|backup| &backup.files);
+    let mut texts = files.filter(|file| file.name == node_file()).map(|of| folder.bytes(&of.kept));
+    texts.find_map(|text| String::from_utf8(text.ok()?).ok()).unwrap_or_default()
 }
 
 /// A restore also takes the audit log back, so this entry explains the gap before it.
@@ -215,7 +268,7 @@ fn configured<'a>(
         let apart = backup.last.at.abs_diff(point.at);
         (backup.node != u64::from(node) || apart > SAME_ROUND_MS, apart)
     });
-    let name = format!("{CONFIGURATION}/node.toml");
+    let name = node_file();
     nearest.into_iter().find(|backup| {
         let file = backup.files.iter().find(|file| file.name == name);
         // A file that cannot be read is reported when it is restored.

@@ -31,6 +31,11 @@ use crate::backup::{Backup, files, said};
 /// What to do about missing recordings and files.
 const ALL_NODES: &str = "Back up every node into this folder.";
 
+/// What a restore to an earlier moment undoes although it may have protected somebody.
+const NOT_REPEATED: &str = "All other changes are undone, including: reduced rights; new passwords of phones and trunks; \
+    removed webhooks and their new secrets; blocked callers and senders; deleted customers, leads, messages and files; \
+    stopped campaigns, and the calls that count towards a lead's limits.";
+
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true)]
 pub(super) struct Arguments {
@@ -290,6 +295,10 @@ pub(super) struct RestoreArguments {
     /// If the records of a backup are damaged, begin at the last good one and apply the later logs.
     #[arg(long)]
     skip_damaged: bool,
+    /// Also undo the erasures, revocations, dismissals, password changes and opt-outs that later backups have.
+    /// Without this option they are applied again.
+    #[arg(long)]
+    undo_later_decisions: bool,
     /// This machine's address, for the restored configuration. Without it, the old one if this machine
     /// has it, or else the one that leads outside.
     #[arg(long, value_name = "IP")]
@@ -304,11 +313,16 @@ impl RestoreArguments {
     pub(super) fn run(self) -> anyhow::Result<()> {
         let folder = self.backups.read()?;
         let at = self.moment(&folder.backups()?)?;
-        let request = Request { node: self.node, at, skip_damaged: self.skip_damaged };
+        let Self { node, skip_damaged, undo_later_decisions, .. } = self;
+        let request = Request { node, at, skip_damaged, undo_later_decisions };
         let restored = restore(&folder, &self.data, request)?;
         self.describe(&restored);
+        self.describe_decisions(&restored);
         self.configure(restored.code.as_deref())?;
-        say("It registers with no provider. When it takes the place of the old centre, remove");
+        say(
+            "It is on trial: it registers with no provider and sends nothing, nor does a node that joins it.",
+        );
+        say("When it takes the place of the old centre, remove");
         say(&format!("    {}", self.data.join(trial::FILE).display()));
         say("and start it again.");
         Ok(())
@@ -357,6 +371,27 @@ impl RestoreArguments {
                 restored.missing
             ));
         }
+    }
+
+    fn describe_decisions(&self, restored: &Restored) {
+        let Restored { decisions, decided_until, point, .. } = restored;
+        if let Some(until) = decided_until {
+            let (until, none) = (said(until.at), decisions.counts.is_empty().then_some(" none"));
+            say(&format!(
+                "Decisions until {until} that were applied again:{}",
+                none.unwrap_or_default()
+            ));
+            decisions.counts.iter().for_each(|(kind, count)| say(&format!("    {kind}: {count}")));
+            say("Passwords and second factors are as of that time.");
+            say(NOT_REPEATED);
+        }
+        decisions.warnings.iter().for_each(|warning| say(warning));
+        let why = if self.undo_later_decisions { "was applied again" } else { "is known" };
+        say(&format!(
+            "Nothing after {} {why}. Repeat any erasures, legal holds, revocations, dismissals, password \
+             changes and opt-outs from after that time.",
+            said(decided_until.unwrap_or(*point).at)
+        ));
     }
 
     /// Adapts the configuration from the backup, and says how to start the node.

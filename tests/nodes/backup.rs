@@ -42,7 +42,7 @@ fn tandem(arguments: &[&str]) -> Output {
 }
 
 /// What a command says that succeeds.
-fn does(arguments: &[&str]) -> String {
+pub(crate) fn does(arguments: &[&str]) -> String {
     let output = tandem(arguments);
     let said = String::from_utf8_lossy(&output.stdout).into_owned();
     assert!(output.status.success(), "{said}{}", String::from_utf8_lossy(&output.stderr));
@@ -56,12 +56,12 @@ fn refuses(arguments: &[&str]) -> String {
     String::from_utf8_lossy(&output.stderr).into_owned()
 }
 
-fn back_up(data: &Path, to: &Path, more: &[&str]) -> String {
+pub(crate) fn back_up(data: &Path, to: &Path, more: &[&str]) -> String {
     let [data, to] = [data, to].map(|path| path.to_str().unwrap());
     does(&[&["backup", "--data", data, "--to", to], more].concat())
 }
 
-fn tables(data: &Path) -> Tables {
+pub(crate) fn tables(data: &Path) -> Tables {
     let records = Connection::open(data.join("replica/records.sqlite")).unwrap();
     let text = "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'tandem_%'";
     let mut names = records.prepare(text).unwrap();
@@ -123,7 +123,7 @@ fn publishes(http: SocketAddr, token: &str) {
 }
 
 /// Leaves a message for the agents of `support`.
-fn leaves_message(cluster: &Cluster, node: usize) {
+pub(crate) fn leaves_message(cluster: &Cluster, node: usize) {
     let mut alice = Line::new("127.0.0.1", cluster.sip(node));
     let offer = alice.sdp("sendrecv");
     alice.calls("alice", "voicemail", &offer);
@@ -316,7 +316,7 @@ fn goes_on(node: &Node, cluster: &Cluster) {
     }
 }
 
-fn list(folder: &Path) -> String {
+pub(crate) fn list(folder: &Path) -> String {
     does(&["backup", "list", folder.to_str().unwrap()])
 }
 

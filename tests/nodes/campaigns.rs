@@ -50,7 +50,7 @@ fn number(lead: usize) -> String {
 }
 
 /// Makes a campaign that may call at any hour, loads a list, and answers the campaign's path.
-fn plans(sue: &Person, mut settings: Value, csv: &str) -> String {
+pub(crate) fn plans(sue: &Person, mut settings: Value, csv: &str) -> String {
     let days = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
     let hours: BTreeMap<_, _> = days.into_iter().map(|day| (day, "00:00-24:00")).collect();
     settings["rules"] = json!({ "hours": hours, "needs_consent": true, "abandon_percent": 20 });

@@ -4,7 +4,7 @@
 mod call_control;
 mod customers;
 mod load;
-mod receiver;
+pub(crate) mod receiver;
 
 use std::net::TcpListener;
 use std::sync::LazyLock;

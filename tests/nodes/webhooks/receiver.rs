@@ -8,8 +8,8 @@ use std::sync::{Arc, Mutex};
 use serde_json::Value;
 use tandem_settings::clock::unix_ms;
 
-pub(super) struct Receiver {
-    pub(super) url: String,
+pub(crate) struct Receiver {
+    pub(crate) url: String,
     /// What it answers.
     pub(super) status: AtomicU16,
     /// The rest of its answer: more headers, and the body.
@@ -20,7 +20,7 @@ pub(super) struct Receiver {
 }
 
 impl Receiver {
-    pub(super) fn start() -> Arc<Self> {
+    pub(crate) fn start() -> Arc<Self> {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let url = format!("http://{}/", listener.local_addr().unwrap());
         let receiver = Arc::new(Self {
@@ -40,7 +40,7 @@ impl Receiver {
         receiver
     }
 
-    pub(super) fn events(&self) -> Vec<(u64, Value)> {
+    pub(crate) fn events(&self) -> Vec<(u64, Value)> {
         self.events.lock().unwrap().clone()
     }
 

@@ -15,6 +15,7 @@ use tandem_node::publishing::Proposal;
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
+use tandem_store::restore::Restore;
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
 };
@@ -101,6 +102,10 @@ impl Data for Access {
 
     fn caller_ids(&self, _: &Connection, _: &DataSubject) -> rusqlite::Result<Vec<String>> {
         Ok(Vec::new())
+    }
+
+    fn repeat_decisions(&self, restore: &mut Restore<'_>) -> Result<(), Failure> {
+        keys::revoke_again(restore)
     }
 
     fn timeline(

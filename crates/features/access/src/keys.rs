@@ -7,6 +7,7 @@ use sha2::{Digest as _, Sha256};
 use tandem_center::entry::Care;
 use tandem_settings::config::permissions::Permission;
 use tandem_store::bus::{Event, Subscriber};
+use tandem_store::restore::Restore;
 use tandem_store::{Failure, Rules, Transaction, all, json, of_json};
 
 use crate::Access;
@@ -123,6 +124,24 @@ impl Rules for Access {
         }
         Ok(tx.index)
     }
+}
+
+/// Ends the restored keys that have ended since. They are known by their secrets, because a name can be used again.
+pub(crate) fn revoke_again(restore: &mut Restore<'_>) -> Result<(), Failure> {
+    let sql = "SELECT number, name, hash, owner_removed FROM api_key";
+    let keys: Vec<(i64, String, String, bool)> = all(restore.db, sql, [], |row| row.try_into())?;
+    let mut ended = 0;
+    for (number, name, hash, owner_removed) in keys {
+        let command = match by_hash(restore.later_db, &hash)? {
+            None => KeyCommand::Revoke { number, name: name.clone() },
+            Some(key) if key.owner_removed && !owner_removed => KeyCommand::Disown(vec![number]),
+            Some(_) => continue,
+        };
+        restore.audit(format!("revoke API key {name}"))?;
+        Access::apply(&restore.transaction(Access::NAME), command)?;
+        ended += 1;
+    }
+    restore.count("API keys revoked", ended)
 }
 
 pub(crate) fn hash(secret: &str) -> String {

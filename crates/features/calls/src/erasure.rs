@@ -20,6 +20,9 @@ use tandem_store::{DataSubject, Failure, Transaction, all, json};
 /// Calls that one command erases. Each has about five rows.
 const CALLS_MAX: usize = 50;
 
+/// What the access log says of the recordings that an erasure deletes.
+pub(crate) const DELETION_REASON: &str = "erasure of a customer";
+
 const LEGAL_HOLD: Reason =
     ("legal-hold", "These recordings are on legal hold. Delete them after the hold is released.");
 
@@ -79,8 +82,7 @@ pub(crate) fn find(
     for some in recordings(db, &rows)?.chunks(DELETED_MAX) {
         let recordings =
             some.iter().map(|id| (RecordingId(id.as_str().into()), Millis(0))).collect();
-        let what =
-            Doing::Delete { recordings, why: "erasure of a customer".into(), directory: None };
+        let what = Doing::Delete { recordings, why: DELETION_REASON.into(), directory: None };
         commands.push(Command::Recordings(Box::new(Use { by: None, from: "".into(), what })));
     }
     let scan = Scan::of(db, subject, ("access", "detail, 0"), after)?;

@@ -10,6 +10,7 @@ use tandem_node::features::Service;
 use tandem_node::features::declaration::Declaration;
 use tandem_node::subscriptions::StoredSubscriptions;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
+use tandem_store::restore::Restore;
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
 };
@@ -36,6 +37,10 @@ impl Data for Calls {
 
     fn caller_ids(&self, _: &Connection, _: &DataSubject) -> rusqlite::Result<Vec<String>> {
         Ok(Vec::new())
+    }
+
+    fn repeat_decisions(&self, restore: &mut Restore<'_>) -> Result<(), Failure> {
+        crate::restore::repeat(restore)
     }
 
     fn timeline(

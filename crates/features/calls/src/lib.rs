@@ -8,6 +8,7 @@ mod events;
 mod feature;
 mod http;
 mod overview;
+mod restore;
 mod timeline;
 
 /// The feature.

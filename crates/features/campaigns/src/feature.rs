@@ -17,6 +17,7 @@ use tandem_node::workers::{Place, Worker};
 use tandem_settings::config::references::ObjectUse;
 use tandem_store::contact::{Contact, Refusal};
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
+use tandem_store::restore::Restore;
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
 };
@@ -57,6 +58,10 @@ impl Data for Campaigns {
 
     fn refusals(&self, db: &Connection, contact: Contact<'_>) -> rusqlite::Result<Vec<Refusal>> {
         crate::do_not_call::refusals(db, contact)
+    }
+
+    fn repeat_decisions(&self, restore: &mut Restore<'_>) -> Result<(), Failure> {
+        crate::restore::repeat(restore)
     }
 
     fn timeline(

@@ -41,6 +41,7 @@ mod personal_data;
 pub mod picking;
 pub mod regions;
 pub mod reports;
+mod restore;
 pub mod results;
 pub mod settings;
 pub mod shared;

@@ -33,6 +33,7 @@ use tandem_settings::config::references::ObjectUse;
 use tandem_store::contact::{Contact, Refusal};
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, Destination, OutboundDelivery};
+use tandem_store::restore::Restore;
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
 };
@@ -68,6 +69,10 @@ impl Data for Conversations {
 
     fn refusals(&self, db: &Connection, contact: Contact<'_>) -> rusqlite::Result<Vec<Refusal>> {
         crate::opt_outs::refusals(db, contact)
+    }
+
+    fn repeat_decisions(&self, restore: &mut Restore<'_>) -> Result<(), Failure> {
+        crate::opt_outs::repeat(restore)
     }
 
     fn timeline(

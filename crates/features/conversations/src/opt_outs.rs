@@ -8,8 +8,9 @@ use tandem_center::dialer::OPT_OUT;
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::bus::Event;
 use tandem_store::contact::{Contact, Refusal};
+use tandem_store::restore::Restore;
 use tandem_store::words::squeezed;
-use tandem_store::{Failure, Transaction, all};
+use tandem_store::{Failure, Rules as _, Transaction, all};
 
 use crate::conversation::{ConversationState as State, Message};
 use crate::flow::FlowRun;
@@ -93,6 +94,22 @@ pub(crate) fn set(
         crate::fax::sending::cancel(tx, message)?;
     }
     Ok(true)
+}
+
+/// Stores the later opt-outs that a restored centre lacks.
+pub(crate) fn repeat(restore: &mut Restore<'_>) -> Result<(), Failure> {
+    let sql = "SELECT substr(name, 5) FROM channel_state WHERE name GLOB 'out *'";
+    let mut added = 0;
+    for name in all(restore.later_db, sql, [], |row| row.get::<_, String>(0))? {
+        let Some((channel, address)) = name.split_once(' ') else { continue };
+        if refusals(restore.db, Contact::Message { channel, address })?.is_empty() {
+            // Each has a log index of its own, for the notices that it cancels.
+            restore.audit(format!("opt-out on channel {channel}"))?;
+            set(&restore.transaction(crate::Conversations::NAME), (channel, address), true)?;
+            added += 1;
+        }
+    }
+    restore.count("opt-outs from messages added", added)
 }
 
 /// Every address at which a notice can reach a customer: their own on mail, SMS and fax channels, and those they have written from.

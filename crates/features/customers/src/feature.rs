@@ -17,6 +17,7 @@ use tandem_node::publishing::Proposal;
 use tandem_protocol::happened::EventView;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::jobs::JobRow;
+use tandem_store::restore::Restore;
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
 };
@@ -54,6 +55,10 @@ impl Data for Customers {
 
     fn holds_call(&self, db: &Connection, call: &str) -> rusqlite::Result<bool> {
         crate::holds::cover_call(db, call)
+    }
+
+    fn repeat_decisions(&self, restore: &mut Restore<'_>) -> Result<(), Failure> {
+        crate::restore::repeat(restore)
     }
 
     /// The customer's record heads the timeline, and is no item of it.

@@ -7,7 +7,7 @@
 //! `matching` decides which customer a row is, and `aliases` remembers merged duplicates.
 //! [`import_job`] writes an import in short steps, through the side tables of `pending`.
 //! `changes` is the feed that other systems follow, and `patch` applies their partial updates.
-//! [`holds`] keeps the data of customers on legal hold.
+//! [`holds`] keeps the data of customers on legal hold. `restore` repeats later erasures and holds in a restored centre.
 //! What an edit is stands in [`command`]; who may make it is the API's.
 
 mod aliases;
@@ -35,6 +35,7 @@ pub mod numbering;
 mod overview;
 mod patch;
 mod pending;
+mod restore;
 mod row;
 pub mod rows;
 mod search;
