@@ -99,13 +99,15 @@ struct Peer {
     last: Beat,
     /// When its last beat came, by our clock.
     heard: Option<Moment>,
-    /// When that beat would have come if it had been as quick as the recent ones.
+    /// When its last beat came that knew this process. A clone at another address sends beats, but gets none.
+    answered: Option<Moment>,
+    /// When its last beat would have come if it had been as quick as the recent ones.
     expected: Moment,
     /// When the log last said that it is there.
     back: Option<Moment>,
     /// Its machine refused a connection that was begun then: there was no process.
     refused: Option<Moment>,
-    /// Beats that were sent to it since it was heard.
+    /// Beats that were sent to it since it answered.
     unanswered: u64,
 }
 
@@ -113,6 +115,11 @@ impl Peer {
     /// When it last showed itself, in whichever way.
     fn seen(&self) -> Option<Moment> {
         self.heard.max(self.back)
+    }
+
+    /// For how long it has given no sign that it can act.
+    fn silent_ms(&self, now: Moment, since: Moment) -> u64 {
+        now.saturating_sub(self.answered.max(self.back).unwrap_or(since))
     }
 
     /// When this beat should come, going by the peer's clock. `None` for the first beat of a process.
@@ -230,10 +237,11 @@ impl Presence {
         let drift = beat.sent.saturating_sub(peer.last.sent).div_ceil(DRIFT_PARTS);
         let expected = peer.expects(&beat).map_or(now, |at| at.saturating_add(drift));
         // It was sent after the beat that it echoes. Without a lower limit, a pause of the peer's clock would hide one of ours.
-        let echo = if beat.echo_of == self.incarnation { beat.echo } else { 0 };
+        let answers = beat.echo_of == self.incarnation;
+        let echo = if answers { beat.echo } else { 0 };
         let expected = expected.max(echo).clamp(now.saturating_sub(self.timing.late_ms), now);
-        let peer =
-            Peer { last: beat, heard: Some(now), expected, refused: None, unanswered: 0, ..peer };
+        let peer = if answers { Peer { answered: Some(now), unanswered: 0, ..peer } } else { peer };
+        let peer = Peer { last: beat, heard: Some(now), expected, refused: None, ..peer };
         self.peers.insert(from, peer);
         self.renew(now);
     }
@@ -304,6 +312,9 @@ impl Presence {
                 peer.unanswered = peer.unanswered.saturating_add(1);
                 let offset =
                     if self.role.leader == Some(to) { self.timing.echo_offset_ms() } else { 0 };
+                // A beat that does not count against silence must not earn a lease.
+                let is_withheld = self.role.leading && peer.last.echo_of != self.incarnation;
+                let grants_ms = if is_withheld { 0 } else { grants_ms };
                 let beat = Beat {
                     incarnation: self.incarnation,
                     sent: now,
@@ -365,12 +376,11 @@ impl Presence {
             refused > seen && seen.is_some_and(|seen| now > seen)
                 || is_fenced
                     && peer.unanswered >= self.timing.unanswered_min()
-                    && now.saturating_sub(seen.unwrap_or(since).max(since)) >= self.timing.loss_ms
+                    && peer.silent_ms(now, since).min(now.saturating_sub(since))
+                        >= self.timing.loss_ms
         };
         let missed = self.peers.iter().filter(|(_, peer)| is_missed(peer));
-        missed
-            .map(|(node, peer)| (*node, now.saturating_sub(peer.seen().unwrap_or(since))))
-            .collect()
+        missed.map(|(node, peer)| (*node, peer.silent_ms(now, since))).collect()
     }
 
     /// The leader, if this node has a reason to elect another one at once: its process is gone, or it has just fallen silent.

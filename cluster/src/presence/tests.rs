@@ -184,6 +184,22 @@ fn a_leader_that_pauses_does_not_miss_a_node_whose_beats_wait_for_it() {
 }
 
 #[test]
+fn a_process_that_gets_no_beats_does_not_keep_its_node_from_being_missed() {
+    let mut three = Script::new();
+    three.runs_ms(1_000);
+    let mut clone = Presence::new(3, 999, Timing::default());
+    clone.set_members(0, &[1, 2, 3], [1, 2]);
+    clone.set_role(1, role(3, 1, 5));
+    three.nodes.insert(3, clone);
+    three.cut.extend([(1, 3), (2, 3)]);
+    assert_eq!(three.runs_ms(LOSS).missed_by(1), [3]);
+    three.cut = [(3, 1)].into();
+    assert!(!three.runs_ms(200).may_act(3), "it is still missed, so it gets no lease");
+    three.cut.clear();
+    assert!(three.runs_ms(200).may_act(3) && three.missed_by(1).is_empty());
+}
+
+#[test]
 fn promises_are_reported_as_released_builds_read_them() {
     let mut three = Script::new();
     three.runs_ms(2_000).follows(3, 2, 6);
