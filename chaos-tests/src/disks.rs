@@ -1,5 +1,5 @@
 //! The disks of the nodes: writes take time, and the power may be cut meanwhile; some are slow,
-//! full, or broken.
+//! full, or broken. Those that hang are in `hanging_disk`.
 //!
 //! While the log is written, the node's driver takes nothing in: what comes waits, as in the
 //! channel before the program's Raft thread. Beats and the servers of calls go on. A write that is
@@ -44,7 +44,7 @@ impl Node {
 
     pub(crate) fn mend_disk(&mut self) {
         self.disk.mend();
-        (self.slow, self.broken, self.full_until) = (None, None, 0);
+        (self.slow, self.broken, self.full_until, self.hangs_until) = (None, None, 0, 0);
     }
 
     pub(crate) fn is_disk_full(&self, now: Micros) -> bool {
@@ -67,6 +67,7 @@ impl World {
         }
         if !lies {
             running.writing = Some(Vec::new());
+            running.watch.begin_write(now);
         }
         let takes = if lies { TICK } else { slow.map_or(usual, |(write, _)| write) };
         self.plan_in(takes, Event::Written { node: id, start });
@@ -78,8 +79,14 @@ impl World {
         if !self.runs(id, start) {
             return Ok(());
         }
+        let now = self.now;
         let node = self.node(id);
+        if node.is_disk_hanging(now) {
+            self.plan_in(TICK, Event::Written { node: id, start });
+            return Ok(());
+        }
         node.disk.sync();
+        node.end_write(now);
         let waited = node.running.as_mut().and_then(|running| running.writing.take());
         self.perform(id)?;
         for event in waited.unwrap_or_default() {

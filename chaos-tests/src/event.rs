@@ -62,6 +62,8 @@ pub(crate) enum Event {
         id: CommandId,
         reply: Option<Result<Reply, Rejected>>,
     },
+    /// The clock of a clone, or of a node with an empty disk, ticks.
+    Impostor { at: u64, token: u64 },
     /// Somebody calls.
     Call,
     /// Something goes wrong.

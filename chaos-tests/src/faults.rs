@@ -85,9 +85,14 @@ impl World {
                 self.model.counts.full_disks += 1;
                 return self.hand_over_if_full(node);
             }
+            Fault::HangDisk { node, time } => self.hang_disk(self.whom(node), time),
             Fault::BreakDisk { node, late, left, down } => {
                 let node = self.whom(node);
                 self.node(node).break_disk(late, left, down);
+            }
+            Fault::Clone { node, time } => return self.clone_node(self.whom(node), time),
+            Fault::EmptyDisk { node, founds, time } => {
+                return self.empty_disk(self.whom(node), founds, time);
             }
             Fault::HandOver { to } => return self.hand_over(to),
             Fault::Configure => self.configured += 1,
@@ -192,7 +197,8 @@ impl World {
         });
         if is_added && taken.is_ok() && self.node(spare).is_spare {
             let node = self.node(spare);
-            (node.is_spare, node.disk, node.cache) = (false, MemoryLog::new(), None);
+            (node.is_spare, node.disk) = (false, MemoryLog::new());
+            (node.cache, node.links) = (None, None);
             self.plan_in(SECOND, Event::Start { node: spare });
         }
         self.perform(leader)
@@ -205,6 +211,7 @@ impl World {
         self.drained.clear();
         self.network.cut.clear();
         self.network.weather = Weather::FINE;
+        self.impostors.clear();
         for id in 1..=self.nodes.len() as u64 {
             self.thaw(id);
             let node = self.node(id);

@@ -138,6 +138,7 @@ impl Event {
             | Self::Wake { .. }
             | Self::Think { .. }
             | Self::Answer { .. }
+            | Self::Impostor { .. }
             | Self::Call
             | Self::Fault => None,
         }

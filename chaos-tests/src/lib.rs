@@ -22,6 +22,8 @@
 //! | one record for each call, with the times of its commits; the caller heard the answer and the end within 1 s of them, and talked for as long, where all was well at those moments | `claims::wire` |
 //! | an acknowledged command stays, a repeated one acts once | after each commit, and at the end |
 //! | no signal without a lease, by another than the owner, or of an epoch that is past | each signal: `claims::moves` |
+//! | a node whose disk hangs has no lease after 3 s, and drops the proposals that waited | `hanging_disk` |
+//! | a clone or a node with an empty disk takes no part, costs no member its lease, and is stopped; no member is | `impostors`, `links` |
 //! | nothing of a call is left 35 s after its end: no far end, server, value, busy agent | each second of the quiet time after a storm |
 //! | equal logs make equal states, at all nodes | after each commit |
 //! | CSeq, RSeq and the version of a description never go back, and no call is ended by a takeover | [`legs`], after each message |
@@ -38,7 +40,7 @@
 //!
 //! Read in this order: [`claims`] (what must be true), `ends`, `desk` (the people, and what they do), `telephony`
 //! (what version 6 adds to that), `server`
-//! (what serves a call on its node), `node`, `disks`, `network`, `presence` (who is there), `homes`
+//! (what serves a call on its node), `node`, `disks`, `network`, `links` (who is admitted), `presence` (who is there), `homes`
 //! (who is reached at which address), `turn` (a node's turn), `event` and `world` (what happens),
 //! [`schedule`], `nemesis` (what goes wrong how often) and `faults` (what that does), `story`
 //! (scripts), [`replay`] (many seeds, and one again), [`shrink`].
@@ -51,8 +53,11 @@ mod ends;
 mod event;
 mod faults;
 mod fingerprint;
+mod hanging_disk;
 mod homes;
+mod impostors;
 pub mod legs;
+mod links;
 mod mutants;
 mod nemesis;
 mod network;

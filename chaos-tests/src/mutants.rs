@@ -44,11 +44,19 @@ pub enum Mutant {
     TransfersStay,
     /// Who takes a call over hangs up on all but two.
     TakesOverTwo,
+    /// A node whose disk hangs goes on sending beats.
+    BeatsWhileTheDiskHangs,
+    /// Proposals that waited for a hanging disk are made when it answers again.
+    ProposesAfterAHang,
+    /// A clone is taken for the node that it was copied from.
+    AdmitsAClone,
+    /// A node with an empty disk is taken for the voter that it was.
+    AdmitsAnEmptyDisk,
 }
 
 impl Mutant {
     /// All of them.
-    pub const ALL: [Self; 15] = [
+    pub const ALL: [Self; 19] = [
         Self::SendsBeforeSync,
         Self::OffersTwice,
         Self::ForgetsCommands,
@@ -64,6 +72,10 @@ impl Mutant {
         Self::WhispersAloud,
         Self::TransfersStay,
         Self::TakesOverTwo,
+        Self::BeatsWhileTheDiskHangs,
+        Self::ProposesAfterAHang,
+        Self::AdmitsAClone,
+        Self::AdmitsAnEmptyDisk,
     ];
 }
 

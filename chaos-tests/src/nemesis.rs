@@ -1,6 +1,7 @@
 //! What goes wrong, and how often: faults are drawn here, and become steps of the schedule.
 
 use crate::ends::Temper;
+use crate::mutants::Mutant;
 use crate::network::{Ways, Weather};
 use crate::random::{Of, Random};
 use crate::schedule::{Ending, Fault, Whom};
@@ -36,7 +37,11 @@ impl World {
         let random = self.dice.of(Of::Faults);
         let node = victim(random, nodes);
         let down = 50 * MILLISECOND + random.about(4 * SECOND);
-        match random.below(if drains { 42 } else { 38 }) {
+        let lot = match self.plan.mutant.and_then(lot_for) {
+            Some(lot) if random.percent(30) => lot,
+            Some(_) | None => random.below(if drains { 48 } else { 38 }),
+        };
+        match lot {
             0 | 1 => Fault::End { node, how: Ending::Process, down },
             2 => Fault::End { node, how: power(random), down },
             3..=6 => {
@@ -73,12 +78,26 @@ impl World {
             34 | 35 => Fault::FullDisk { node, time: pause(random) },
             36 | 37 if drains => Fault::Drain { node },
             38 | 39 => Fault::Resume,
+            42 | 43 => Fault::HangDisk { node, time: pause(random) + 2 * SECOND },
+            44 | 45 => Fault::Clone { node, time: down + 2 * SECOND },
+            46 | 47 => Fault::EmptyDisk { node, founds: random.percent(50), time: down },
             _ => {
                 let (late, left) = (random.percent(50), random.below(3));
                 Fault::BreakDisk { node, late, left, down }
             }
         }
     }
+}
+
+/// The lot of the fault without which a mutant does no harm, if other hunts never draw it.
+fn lot_for(mutant: Mutant) -> Option<u64> {
+    let lots = [
+        (Mutant::BeatsWhileTheDiskHangs, 42),
+        (Mutant::ProposesAfterAHang, 42),
+        (Mutant::AdmitsAClone, 44),
+        (Mutant::AdmitsAnEmptyDisk, 46),
+    ];
+    lots.into_iter().find_map(|(one, lot)| (one == mutant).then_some(lot))
 }
 
 /// Any node, the leader, or the one that carries the most calls.

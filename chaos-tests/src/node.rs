@@ -15,6 +15,8 @@ use crate::disks::BrokenDisk;
 use crate::ends::EndId;
 use crate::event::Event;
 use crate::fingerprint::Fingerprint;
+use crate::hanging_disk::{Queued, Watch};
+use crate::links::Links;
 use crate::schedule::Ending;
 use crate::server::Server;
 use crate::{MILLISECOND, Micros, SECOND};
@@ -32,6 +34,8 @@ pub(crate) struct Node {
     pub(crate) disk: MemoryLog,
     /// The applied state as the disposable store has it; a crash may take it.
     pub(crate) cache: Option<Cache>,
+    /// Of its latest process, with the identity of its directory.
+    pub(crate) links: Option<Links>,
     /// How many times it was started.
     pub(crate) starts: u64,
     pub(crate) running: Option<Running>,
@@ -43,6 +47,10 @@ pub(crate) struct Node {
     pub(crate) slow: Option<(Micros, Micros)>,
     /// Its disk is full until then.
     pub(crate) full_until: Micros,
+    /// No write to its disk ends until then.
+    pub(crate) hangs_until: Micros,
+    /// Until then it had a reason to send no beats.
+    pub(crate) silent_until: Micros,
     /// The next write to its disk fails.
     pub(crate) broken: Option<BrokenDisk>,
     /// It was removed, or is not a member yet: nobody starts it.
@@ -116,7 +124,7 @@ pub(crate) struct Running {
     /// The callers whose calls are over and cleared.
     pub(crate) served_callers: BTreeSet<EndId>,
     /// To be proposed at the end of this turn.
-    pub(crate) outbox: Vec<(Waiter, Command)>,
+    pub(crate) outbox: Vec<Queued>,
     /// Proposed, and not seen committed.
     pub(crate) waiting: BTreeMap<u64, Waiting>,
     pub(crate) cleared: BTreeSet<CallId>,
@@ -149,6 +157,7 @@ pub(crate) struct Running {
     pub(crate) clock: LogClock,
     /// The log is being written; what waits for the driver meanwhile.
     pub(crate) writing: Option<Vec<Event>>,
+    pub(crate) watch: Watch,
     sequence: u64,
     calls: u16,
 }
@@ -189,12 +198,15 @@ impl Node {
             id,
             disk,
             cache: None,
+            links: None,
             starts: 0,
             running: None,
             ahead_ms: 0,
             crash_soon: None,
             slow: None,
             full_until: 0,
+            hangs_until: 0,
+            silent_until: 0,
             broken: None,
             is_spare,
             started_at: 0,
@@ -380,6 +392,7 @@ impl Running {
             homes_changed: true,
             clock: LogClock::default(),
             writing: None,
+            watch: Watch::default(),
             sequence: 0,
             calls: 0,
         }
@@ -408,10 +421,6 @@ impl Running {
     pub(crate) fn new_call(&mut self, node: u64, clock_ms: u64) -> CallId {
         self.calls = self.calls.wrapping_add(1);
         CallId::new(NodeId(node), Millis(clock_ms), self.calls)
-    }
-
-    pub(crate) fn propose(&mut self, waiter: Waiter, command: Command) {
-        self.outbox.push((waiter, command));
     }
 }
 

@@ -38,7 +38,13 @@ impl World {
         let due = running.presence.poll_beats(moment);
         let next = running.presence.poll_timeout().saturating_sub(moment).max(1);
         self.plan_in(next * MILLISECOND, Event::Beats { node: id, start });
+        if self.withholds_beats(id) {
+            return;
+        }
         for Due { to, beat } in due {
+            if !self.is_heard(id, to) {
+                continue;
+            }
             let arrivals = self.network.carry(self.dice.of(Of::Link(id, to)), now, (id, to), true);
             for at in arrivals.into_iter().flatten() {
                 self.plan_in(at - now, Event::Beat { from: id, to, beat });
@@ -57,7 +63,8 @@ impl World {
         if is_told {
             node.unaware_until = node.unaware_until.min(now);
         }
-        if let Some(running) = &mut node.running {
+        if let (Some(running), Some(links)) = (&mut node.running, &mut node.links) {
+            links.note_beat(from, &beat, running.presence.incarnation());
             running.presence.handle_beat(moment, from, beat);
             running.heard.insert(from, moment);
         }
@@ -95,6 +102,8 @@ impl World {
         }
         self.plan_in(LOOK_EVERY, Event::Look { node: id, start });
         self.dial(id, start);
+        self.connect(id);
+        self.watch_disk(id)?;
         self.note_trouble();
         if self.node(id).is_leading() && self.holds_lease(id) {
             self.calls_of_a_lost_node_get_another_owner_in_time(id)?;

@@ -105,8 +105,14 @@ pub enum Fault {
     SlowDisk { node: Whom, write: Micros, time: Micros },
     /// A node's disk is full: it proposes nothing.
     FullDisk { node: Whom, time: Micros },
+    /// No write to a node's disk ends, and none fails.
+    HangDisk { node: Whom, time: Micros },
     /// The next write to a node's disk fails and ends the process; if `late`, it may be on the disk.
     BreakDisk { node: Whom, late: bool, left: u64, down: Micros },
+    /// A copy of a node's disk is started at another address.
+    Clone { node: Whom, time: Micros },
+    /// A node is restarted with an empty disk, and `founds` a cluster or waits to join one. Then it gets its disk back.
+    EmptyDisk { node: Whom, founds: bool, time: Micros },
     /// Leadership is handed over.
     HandOver { to: u64 },
     /// There is another directory.

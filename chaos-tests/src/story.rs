@@ -229,6 +229,21 @@ impl Machine<'_> {
         self.node
     }
 
+    /// No write to its disk ends for so long.
+    pub fn has_a_hanging_disk(self, time: Micros) {
+        self.world.hang_disk(self.node, time);
+    }
+
+    /// A copy of its disk is started on another machine.
+    pub fn is_cloned(self) {
+        self.world.clone_node(self.node, PATIENCE).expect("all claims hold");
+    }
+
+    /// It is restarted without its disk, and `founds` a cluster or waits to join one. It gets the disk back when it `starts`.
+    pub fn has_an_empty_disk(self, founds: bool) {
+        self.world.empty_disk(self.node, founds, PATIENCE).expect("all claims hold");
+    }
+
     /// It goes on, and finds what came meanwhile.
     pub fn wakes(self) {
         self.world.thaw(self.node);

@@ -13,6 +13,7 @@ use crate::directory;
 use crate::ends::Where;
 use crate::event::Event;
 use crate::fingerprint::Fingerprint;
+use crate::hanging_disk::Queued;
 use crate::mutants::{self, Mutant};
 use crate::node::{CrashSoon, Node, Running, Waiter, Waiting, unseal};
 use crate::random::Of;
@@ -56,6 +57,8 @@ impl World {
         let (index, state) =
             (running.driver.applied().0, running.fingerprint.number(&running.center));
         self.model.a_state_reads_back_as_it_was(index, state)?;
+        self.impostors.remove(&id);
+        self.open_links(id);
         self.trace.note(now, "start", [id, start], || format!("node {id} at {index}"));
         self.plan_in(phase, Event::Tick { node: id, start });
         self.plan_in(phase, Event::Housekeeping { node: id, start });
@@ -101,7 +104,7 @@ impl World {
         let clock = node.log_ms(now);
         let Some(running) = &mut node.running else {
             self.snapshot_sent_if(kind, from, to, false);
-            return Ok(());
+            return self.impostor_receives(*message);
         };
         if let Err(lost) = running.driver.handle_message(clock, *message) {
             return Err(broken("no_node_forgets_what_it_acknowledged", lost.to_string()));
@@ -274,6 +277,7 @@ impl World {
                 self.trace.note(now, "members", [id, members.voters.len() as u64], || {
                     format!("node {id}: {members:?}")
                 });
+                self.update_view(id);
                 self.members_changed(id, &members);
             }
             Output::Refused { proposal, error } => {
@@ -297,7 +301,7 @@ impl World {
         let may_repeat = message.get_msg_type() != MessageType::MsgPropose;
         let random = self.dice.of(Of::Link(from, to));
         let fate = self.network.carry(random, self.now, (from, to), may_repeat);
-        match fate {
+        match if self.is_connected(from, to) { fate } else { [None, None] } {
             [None, _] if is_snapshot => {
                 let sent = Event::SnapshotSent { from, to, delivered: false };
                 self.plan_in(50 * MILLISECOND, sent);
@@ -404,12 +408,11 @@ impl World {
         let node = self.node(id);
         let (clock, starts, is_full) = (node.log_ms(now), node.starts, node.is_disk_full(now));
         let Some(running) = &mut node.running else { return false };
-        if running.writing.is_some() {
-            return false;
-        }
-        let outbox = std::mem::take(&mut running.outbox);
+        let outbox = running.due_proposals();
         let any = !outbox.is_empty();
-        for (waiter, command) in outbox {
+        for queued in outbox {
+            let is_dropped = self.drops(id, &queued);
+            let Queued { waiter, command, .. } = queued;
             let Some(running) = &mut self.node(id).running else { return false };
             let sequence = starts << 32 | running.next_sequence();
             let proposal = ProposalId { node: id, sequence };
@@ -417,7 +420,7 @@ impl World {
             let version = running.center.version();
             let data = command.encode(version).expect("only its version's commands are given");
             let waiting = Waiting { waiter, command, since: now, term };
-            if is_full {
+            if is_full || is_dropped {
                 self.resolve(id, waiting, Fate::NotTaken);
                 continue;
             }

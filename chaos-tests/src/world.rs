@@ -15,6 +15,8 @@ use crate::desk::{Desk, Habit, THINKS_EVERY};
 use crate::directory::{self, PEOPLE};
 use crate::ends::{End, EndId, Far, Temper, Where};
 use crate::event::{Event, Planned, Script};
+use crate::impostors::Impostor;
+use crate::links::Address;
 use crate::mutants::Mutant;
 use crate::nemesis::Nemesis;
 use crate::network::Network;
@@ -79,7 +81,7 @@ impl Checks {
 }
 
 impl Plan {
-    /// Three nodes, a call every other second, and a fault every three. Every third seed has the oldest version, and
+    /// Three nodes, a call every other second, and a fault every 2.6 s. Every third seed has the oldest version, and
     /// the others the newest.
     pub fn seeded(seed: u64) -> Self {
         Self {
@@ -87,7 +89,7 @@ impl Plan {
             seed,
             version: if seed.is_multiple_of(3) { OLDEST } else { NEWEST },
             callers_per_1000_s: 600,
-            fault_every: Some(3 * SECOND),
+            fault_every: Some(2_600 * MILLISECOND),
             mutant: None,
             checks: Checks::Every,
             keeps_lines: false,
@@ -116,6 +118,9 @@ pub struct World {
     pub(crate) now: Micros,
     pub(crate) dice: Dice,
     pub(crate) nodes: Vec<Node>,
+    pub(crate) impostors: BTreeMap<Address, Impostor>,
+    /// How many processes were started.
+    pub(crate) processes: u64,
     pub(crate) network: Network,
     pub(crate) ends: BTreeMap<EndId, End>,
     pub(crate) desks: Vec<Desk>,
@@ -178,6 +183,8 @@ impl World {
             now: 0,
             dice: Dice::new(plan.seed),
             nodes: Vec::new(),
+            impostors: BTreeMap::new(),
+            processes: 0,
             network: Network::new(),
             ends: BTreeMap::new(),
             desks: desks.collect(),
@@ -415,6 +422,7 @@ impl World {
                 self.plan_in(THINKS_EVERY, Event::Think { desk });
                 self.think(desk)
             }
+            Event::Impostor { at, token } => self.impostor_ticks(at, token),
             Event::Fault => self.something_goes_wrong(),
             other @ (Event::Beat { .. }
             | Event::Beats { .. }
@@ -458,6 +466,7 @@ impl World {
             | Event::Acted { .. }
             | Event::Again { .. }
             | Event::Think { .. }
+            | Event::Impostor { .. }
             | Event::Fault => (),
         }
     }

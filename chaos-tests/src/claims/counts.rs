@@ -49,8 +49,16 @@ pub struct Counts {
     pub slow_disks: u64,
     /// Disks that were full for a while.
     pub full_disks: u64,
+    /// Writes that hung for so long that their node stopped its beats.
+    pub hanging_disks: u64,
     /// Disks that failed to write, and ended their process.
     pub broken_disks: u64,
+    /// Copies of a node that were started at another address.
+    pub clones: u64,
+    /// Nodes that were started with an empty disk.
+    pub empty_disks: u64,
+    /// Of these two kinds, those that were refused for good.
+    pub stopped_impostors: u64,
     /// Service addresses that were opened at a node.
     pub moves: u64,
     /// Calls that got another owner.

@@ -177,14 +177,15 @@ impl World {
         let members = self.members().map(|node| node.id).collect::<Vec<_>>();
         let is_hindered = |node: &Node| {
             let is_slow = node.slow.is_some_and(|(_, until)| self.now < until);
-            is_slow || (node.id == leader && node.is_disk_full(self.now))
+            let is_waiting = node.is_disk_hanging(self.now) && !node.is_stuck(self.now);
+            is_slow || is_waiting || (node.id == leader && node.is_disk_full(self.now))
         };
         if self.members().any(is_hindered) {
             return None;
         }
         let is_out = |id: &u64| {
             let node = &self.nodes[*id as usize - 1];
-            !node.is_awake() || self.is_cut_off(*id, &members)
+            !node.is_awake() || node.is_stuck(self.now) || self.is_cut_off(*id, &members)
         };
         let mut out = members.iter().copied().filter(is_out);
         let (node, None) = (out.next()?, out.next()) else { return None };
@@ -214,7 +215,7 @@ impl World {
 
     pub(crate) fn nobody_is_missed_who_was_there(&self, by: u64, node: u64) -> Result<(), Broken> {
         let one = &self.nodes[node as usize - 1];
-        let since = one.there_since.max(self.network.bad_until);
+        let since = one.there_since.max(one.silent_until).max(self.network.bad_until);
         // A machine that stood still goes by what it knew before, until the first beat: it may miss
         // who came back meanwhile, and who has no lease of a leader that was not there.
         let knows = !self.nodes[by as usize - 1].is_unaware(self.now);

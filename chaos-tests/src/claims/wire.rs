@@ -109,7 +109,7 @@ impl World {
         let is_well = |id: u64| {
             let node = &self.nodes[id as usize - 1];
             let disk = node.slow.is_none_or(|(_, until)| until <= now) && !node.is_disk_full(now);
-            node.is_awake() && disk && self.may_act(id)
+            node.is_awake() && disk && !node.is_disk_hanging(now) && self.may_act(id)
         };
         let runs = self.nodes.iter().filter(|node| !node.is_spare);
         let is_calm = self.network.is_fine()

@@ -94,8 +94,13 @@ impl fmt::Display for Fault {
                 write!(f, "slow-disk node={node} write={write} time={time}")
             }
             Self::FullDisk { node, time } => write!(f, "full-disk node={node} time={time}"),
+            Self::HangDisk { node, time } => write!(f, "hang-disk node={node} time={time}"),
             Self::BreakDisk { node, late, left, down } => {
                 write!(f, "break-disk node={node} late={late} left={left} down={down}")
+            }
+            Self::Clone { node, time } => write!(f, "clone node={node} time={time}"),
+            Self::EmptyDisk { node, founds, time } => {
+                write!(f, "empty-disk node={node} founds={founds} time={time}")
             }
             Self::HandOver { to } => write!(f, "hand-over to={to}"),
             Self::Configure => f.write_str("configure"),
@@ -192,11 +197,18 @@ fn fault(words: &Words<'_>) -> Result<Fault, String> {
             time: words.get("time")?,
         },
         "full-disk" => Fault::FullDisk { node: words.get("node")?, time: words.get("time")? },
+        "hang-disk" => Fault::HangDisk { node: words.get("node")?, time: words.get("time")? },
         "break-disk" => Fault::BreakDisk {
             node: words.get("node")?,
             late: words.get("late")?,
             left: words.get("left")?,
             down: words.get("down")?,
+        },
+        "clone" => Fault::Clone { node: words.get("node")?, time: words.get("time")? },
+        "empty-disk" => Fault::EmptyDisk {
+            node: words.get("node")?,
+            founds: words.get("founds")?,
+            time: words.get("time")?,
         },
         "hand-over" => Fault::HandOver { to: words.get("to")? },
         "configure" => Fault::Configure,

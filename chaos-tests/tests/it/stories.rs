@@ -135,7 +135,7 @@ fn calls_of_a_killed_leader_are_served_by_another_when_there_is_a_successor() {
 
 /// A seed with each timing of failover, and how soon a silent node is replaced with it.
 const STANDARD_AND_FAST: [(u64, std::ops::RangeInclusive<u64>); 2] =
-    [(28, 1_000..=2_500), (29, 300..=500)];
+    [(28, 780..=950), (29, 300..=500)];
 
 #[test]
 fn calls_of_a_frozen_node_are_served_by_another_and_come_back_when_it_wakes() {
@@ -169,6 +169,89 @@ fn calls_of_a_node_that_is_cut_off_are_served_by_another_and_come_back() {
         world.call(call).is_back_at(owner);
         world.call(call).is_still_bridged();
         world.ends();
+    }
+}
+
+#[test]
+fn calls_of_a_frozen_leader_are_served_by_another_as_soon_as_those_of_a_follower() {
+    for (seed, gap_ms) in STANDARD_AND_FAST {
+        let mut world = World::of_nodes(3).seeded(seed);
+        let leader = world.leader().number();
+        let call = world.caller("alice").at_node(leader).dials("sales").is_answered_by("ana");
+        world.machine(leader).is_frozen();
+        let ms = world.call(call).is_served_by_another_ms(leader);
+        assert!(gap_ms.contains(&ms), "{ms} ms");
+        world.ends();
+    }
+}
+
+#[test]
+fn a_node_whose_disk_hangs_gives_up_its_calls_and_returns_by_itself() {
+    for leads in [false, true] {
+        let mut world = World::of_nodes(3).seeded(48);
+        let node = if leads { world.leader().number() } else { world.follower().number() };
+        let call = world.caller("alice").at_node(node).dials("sales").is_answered_by("ana");
+        world.machine(node).has_a_hanging_disk(secs(15));
+        // The others go on committing, which gives the disk something to write.
+        let second = world.caller("berta").at_node(node % 3 + 1).dials("sales").waits();
+        let ms = world.call(call).is_served_by_another_ms(node);
+        assert!((1_500..=3_100).contains(&ms), "{ms} ms");
+        world.call(second).hangs_up_at_once();
+        world.call(call).is_still_bridged();
+        world.call(call).is_back_at(node);
+        world.call(call).is_still_bridged();
+        world.ends();
+        assert_eq!([call, second].map(|call| world.cdrs_of(call)), [1, 1]);
+    }
+}
+
+#[test]
+fn a_disk_that_hangs_for_less_than_two_seconds_moves_no_call() {
+    let mut world = World::of_nodes(3).seeded(50);
+    let call = world.caller("alice").dials("sales").is_answered_by("ana");
+    let owner = world.call(call).owner();
+    world.machine(owner).has_a_hanging_disk(1_900_000);
+    world.caller("berta").at_node(owner).dials("sales").waits();
+    world.runs_for(secs(3));
+    assert_eq!(world.counts().takeovers, 0);
+    world.ends();
+}
+
+#[test]
+fn a_clone_is_stopped_and_its_original_keeps_its_calls() {
+    for (leads, seed) in [(false, 52), (true, 52), (false, 53), (true, 53)] {
+        let mut world = World::of_nodes(3).seeded(seed);
+        let node = if leads { world.leader().number() } else { world.follower().number() };
+        let call = world.caller("alice").at_node(node).dials("sales").is_answered_by("ana");
+        let elections = world.counts().elections;
+        world.machine(node).is_cloned();
+        world.caller("berta").at_node(node).dials("sales").waits();
+        world.runs_for(secs(2));
+        let counts = world.counts();
+        assert_eq!((counts.stopped_impostors, counts.takeovers), (1, 0));
+        assert_eq!(counts.elections, elections);
+        world.call(call).is_still_bridged();
+        world.ends();
+    }
+}
+
+#[test]
+fn the_cluster_goes_on_without_a_node_whose_disk_is_empty_until_it_is_mounted() {
+    for (leads, founds) in [(false, false), (false, true), (true, false), (true, true)] {
+        let mut world = World::of_nodes(3).seeded(54);
+        let node = if leads { world.leader().number() } else { world.follower().number() };
+        let call = world.caller("alice").at_node(node).dials("sales").is_answered_by("ana");
+        world.machine(node).has_an_empty_disk(founds);
+        let ms = world.call(call).is_served_by_another_ms(node);
+        assert!(ms <= 950, "{ms} ms");
+        let second = world.caller("berta").at_node(node).dials("sales").waits();
+        world.runs_for(secs(5));
+        assert_eq!(world.counts().stopped_impostors, u64::from(founds), "a second cluster stops");
+        world.machine(node).starts();
+        world.call(call).is_back_at(node);
+        world.call(call).is_still_bridged();
+        world.ends();
+        assert_eq!([call, second].map(|call| world.cdrs_of(call)), [1, 1]);
     }
 }
 
