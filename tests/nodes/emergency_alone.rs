@@ -141,10 +141,15 @@ fn phones_and_programs_get_out_and_their_calls_outlast_the_outage() {
     office.hangs_up(last);
     assert_eq!(answered(&elsewhere, 3), ["112", "911", "112"]);
     assert_eq!(office.provider.unasked(), [""; 0], "nothing was dialled late");
-    for person in [&admin, &elsewhere] {
-        let audit = person.gets("audit");
+    // The journal is compared only with calls that ended 5 s before its last line.
+    std::thread::sleep(Duration::from_secs(6));
+    ordinary.calls("alice", "echo", &offer);
+    ordinary.repeats_until(&[200], A_MINUTE);
+    wait_until("the journal has that call", A_MINUTE, || {
+        let audit = admin.gets("audit");
         assert_eq!(audit["good"], true, "{audit}");
-    }
+        !audit.to_string().contains(": 0 callers were answered")
+    });
 }
 
 #[test]

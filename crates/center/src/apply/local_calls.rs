@@ -6,10 +6,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::agent::Link;
 use crate::emergency::{Emergency, LocalCallReport, RECORDED_MAX, RECORDS_LOCAL_CALLS};
 use crate::timeline::What;
 use crate::turn::Turn;
-use crate::{Agent, AgentId, Center, Millis, Queue, Record, Reply, Session, SessionId};
+use crate::{Agent, AgentId, AgentState, Center, Millis, Queue, Record, Reply, Session, SessionId};
 
 /// What a local call's timeline says of it.
 const NOTE: &str = "the node connected this emergency call by itself, and recorded it later";
@@ -20,18 +21,17 @@ impl Center {
     pub fn for_local_call(&self, at: Millis) -> Self {
         let mut sessions: BTreeMap<SessionId, Session> = BTreeMap::new();
         let mut agents: BTreeMap<AgentId, Arc<Agent>> = BTreeMap::new();
-        for agent in self.agents.values().filter(|it| self.directory.agents.contains_key(&it.id)) {
-            let session = agent.session.and_then(|id| self.sessions.get(&id));
-            let is_free =
-                agent.state.call().is_none() && session.is_none_or(|it| it.deadline().is_none());
-            let copy = if is_free {
-                sessions.extend(session.map(|session| (session.id, session.clone())));
-                Arc::clone(agent)
-            } else {
-                let signed_out = Agent::new(agent.id.clone(), at, false);
-                Arc::new(Agent { phone: agent.phone.clone(), ..signed_out })
-            };
-            agents.insert(agent.id.clone(), copy);
+        for (id, config) in &self.directory.agents {
+            let mut copy = Agent::new(id.clone(), at, config.always_ready);
+            let agent = self.agents.get(id);
+            copy.phone = agent.and_then(|agent| agent.phone.clone());
+            // So that the call counts as theirs.
+            if let Some(session) = agent.and_then(|agent| self.sessions.get(&agent.session?)) {
+                sessions.insert(session.id, Session { link: Link::Live, ..session.clone() });
+                copy.session = Some(session.id);
+                copy.state = AgentState::Ready { since: at };
+            }
+            agents.insert(id.clone(), Arc::new(copy));
         }
         let mut local = Self {
             index: self.index,

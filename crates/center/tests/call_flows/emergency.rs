@@ -177,6 +177,7 @@ fn version_5_routes_as_it_was_released() {
 fn a_local_call_gets_out_for_a_busy_agent_and_is_recorded_once() {
     let mut cluster = Script::of_version(7, office());
     cluster.gives(routes());
+    cluster.signs_in("ana", 77);
     cluster.phone_dials("ana", "933");
     let mut local = Script::of_version(7, office());
     local.center = cluster.center.for_local_call(cluster.center.at());
@@ -190,6 +191,7 @@ fn a_local_call_gets_out_for_a_busy_agent_and_is_recorded_once() {
     let records = center.apply(center.index() + 1, center.at(), hangs_up).unwrap().records;
     let cdr =
         records.iter().find_map(|it| if let Record::Cdr(cdr) = it { Some(cdr) } else { None });
+    assert_eq!(cdr.unwrap().agent, Some(agent("ana")));
     let timeline = center.call(call).unwrap().timeline.clone();
     let end = Some((*cdr.unwrap().clone(), Ended { call, timeline, failure: None }));
     let dialled = center.emergency().calls[1].clone();

@@ -1,7 +1,7 @@
 //! Requests that were answered a moment ago, and with what: who sends one again gets it again.
 //!
 //! Owns what is left of a server transaction (RFC 3261 §17.2.2) where nothing else holds it: the
-//! BYE of a call that is forgotten, and each REGISTER of a phone that we know, and a refused INVITE. Knows nothing of
+//! BYE of a call that is forgotten, each REGISTER of a phone that we know, and a decided INVITE. Knows nothing of
 //! calls and bindings, and keeps no more than it was given room for.
 
 use std::collections::{HashMap, VecDeque};

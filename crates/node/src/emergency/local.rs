@@ -173,6 +173,7 @@ impl Node {
         given_by: Option<(AgentId, CommandId)>,
     ) -> Arc<LocalCall> {
         tracing::warn!(call = %id, "an emergency call cannot be committed, so this node connects it by itself");
+        self.journal.local(id);
         let center = self
             .replica
             .read_local(|machine| machine.center().for_local_call(Millis(self.replica.log_time())));

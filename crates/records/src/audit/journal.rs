@@ -63,6 +63,8 @@ enum Event {
     Uncommitted { call: CallId },
     /// Another actor or node answered, or was about to.
     TakenUp { call: CallId },
+    /// The node connects an emergency call by itself. This is that call, or the proposal that it replaces.
+    Local { call: CallId },
     /// A response to the caller's INVITE.
     Response { call: CallId, status: u16 },
     /// A BYE on the caller's leg.
@@ -142,6 +144,11 @@ impl Journal {
     /// An INVITE is refused that the cluster never knew.
     pub fn uncommitted(&self, call: CallId) {
         self.tell(Event::Uncommitted { call });
+    }
+
+    /// A local emergency call begins, or takes the place of this one. The log learns of it late, so the two are not compared.
+    pub fn local(&self, call: CallId) {
+        self.tell(Event::Local { call });
     }
 
     /// The caller's leg of a call is served by another actor or node than before.
@@ -284,6 +291,10 @@ impl Writer {
                 if let Some(open) = self.open.get_mut(&call) {
                     open.is_uncommitted = true;
                 }
+            }
+            Event::Local { call } => {
+                self.open.remove(&call);
+                self.files.line(&format!("{at} local {call}"))?;
             }
             Event::Response { call, status } => self.response(at, call, status)?,
             Event::Bye { call, is_ours } => {

@@ -51,6 +51,8 @@ pub struct WireCall {
     pub finals: BTreeSet<u16>,
     /// A BYE was seen or sent.
     pub has_bye: bool,
+    /// It is an emergency call that the node connected by itself, or was replaced by one.
+    is_local: bool,
     /// The number of the span with its first line, and that line's time.
     began: (usize, u64),
 }
@@ -190,6 +192,7 @@ impl Wire {
                 let call = self.call(words.next()?, at)?;
                 call.finals.insert(words.next()?.parse().ok()?);
             }
+            "local" => self.call(words.next()?, at)?.is_local = true,
             "bye" => self.call(words.next()?, at)?.has_bye = true,
             _ => return None,
         }
@@ -295,7 +298,7 @@ impl Wire {
         if was_answered && !record.answered {
             return Some("its caller got 200, its record says that nobody answered".to_owned());
         }
-        if !self.is_whole(id, record) {
+        if call.is_some_and(|call| call.is_local) || !self.is_whole(id, record) {
             return None;
         }
         let ended = record.ended;

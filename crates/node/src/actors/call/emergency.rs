@@ -141,6 +141,7 @@ impl State {
         let UrgentInvite { invite, peer, phone, .. } = *urgent;
         let call = self.node.new_call_id();
         self.node.router.refuse(self.id);
+        self.node.journal.local(self.id);
         self.node.router.bind(invite.call_id().as_bytes(), call);
         self.forsake();
         let arguments = Arguments::Arriving {

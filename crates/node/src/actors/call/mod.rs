@@ -447,9 +447,7 @@ impl State {
                 self.node.refuse_plain(&request, &peer, leg.trunk.as_deref());
             }
         } else if !leg.is_called_anew(&request) {
-            if self.local.is_none() {
-                self.node.journal.received(self.id, number, &request);
-            }
+            self.node.journal.received(self.id, number, &request);
             let before = leg.dialog.peer();
             leg.dialog.handle_request(now, &request, peer);
             // Whoever takes the call over is to find the far end where it is now.
