@@ -94,5 +94,13 @@ test("without a majority her headset dials 112, also after her node has died, an
   await ana.getByText("Emergency call to 112").waitFor();
   await ana.getByRole("button", { name: "Hang up" }).click();
   await expect.poll(() => requests).toContain("CANCEL sip:112@127.0.0.1:5090 SIP/2.0");
+
+  // A colleague signs in during the outage, and has not connected a headset.
+  const ben = await signsIn(await chromium.newContext(), one, "ben");
+  await ben.getByText("No live connection").waitFor();
+  await ben.getByRole("button", { name: "Dial" }).click();
+  await ben.getByLabel("Name or number").fill("911");
+  await ben.getByRole("button", { name: "Call", exact: true }).press("Enter");
+  await expect.poll(() => requests).toContain("INVITE sip:911@127.0.0.1:5090 SIP/2.0");
   provider.close();
 });

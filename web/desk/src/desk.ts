@@ -33,6 +33,8 @@ const LIFTS_WITHIN_MS = 5_000;
 /** The node registers the phone once its audio has connected, and a call that is dialled before that would fail. */
 const REGISTERS_WITHIN_MS = 2_000;
 
+const MAY_BE_EMERGENCY = /^\d{2,4}$/;
+
 const SESSION = "tandem.session";
 
 export const HAS_PHONE = "tandem.phone-on";
@@ -74,6 +76,8 @@ export interface Lights {
   warning?: AudioWarning | undefined;
   /** What the phone can dial without the desk's connection. */
   emergencyNumbers?: string[] | undefined;
+  /** The call that was ended at the phone while the desk had no connection. */
+  hungUp?: string;
   /** Another tab is the holder. */
   isElsewhere?: boolean;
 }
@@ -171,22 +175,26 @@ export class Desk {
   }
 
   /** Does something, once, whatever becomes of the connection. */
-  command(command: Do): Promise<ResultView> {
-    if (command.do === "dial" && this.dialsEmergency(command.to)) return Promise.resolve({ is: "done" });
-    // The command would wait for the connection, and the phone could not dial meanwhile.
-    if (command.do === "hang-up" && this.lights.get().connection === "lost" && this.lights.get().phone.is === "talking") {
-      this.operate("hangUp");
-      return Promise.resolve({ is: "done" });
-    }
+  async command(command: Do): Promise<ResultView> {
+    if (this.lights.get().connection === "lost" && (await this.doesAtPhone(command))) return { is: "done" };
     if (BEGINS_AT_PHONE.includes(command.do)) this.operate("expectCall");
     return this.client.command(command);
   }
 
-  /** Without a connection a command would wait, so the phone dials an emergency number itself. Answers whether it does. */
-  private dialsEmergency(typed: string): boolean {
-    const { connection, phone, emergencyNumbers, isElsewhere } = this.lights.get();
-    const to = typed.replace(/[^\d+]/g, "");
-    if (connection === "connected" || phone.is !== "ready" || !emergencyNumbers?.includes(to)) return false;
+  /** Without a connection a command would wait, so the phone hangs up and dials emergency numbers itself. Answers whether it has. */
+  private async doesAtPhone(command: Do): Promise<boolean> {
+    const to = ("to" in command && command.to?.replace(/[\s()#.-]/g, "")) || "";
+    // Only a connected phone knows the emergency numbers.
+    if (command.do === "dial" && MAY_BE_EMERGENCY.test(to) && !isPhoneOn(this.lights.get().phone)) await this.takePhone();
+    const { phone, emergencyNumbers, isElsewhere } = this.lights.get();
+    if (command.do === "hang-up" && phone.is === "talking") {
+      this.operate("hangUp");
+      this.light({ hungUp: command.call });
+      return true;
+    }
+    if (!emergencyNumbers?.includes(to)) return false;
+    if (phone.is === "talking") throw new Error(say(pageLanguage(), "emergencyHangUpFirst"));
+    if (command.do !== "dial" || phone.is !== "ready") return false;
     if (isElsewhere) this.tabs.post({ is: "emergency", to });
     else this.phone.dial(to);
     return true;
@@ -225,7 +233,7 @@ export class Desk {
       });
       void this.phone.start();
     });
-    if (works) await this.untilRegistered();
+    if (works && this.lights.get().connection !== "lost") await this.untilRegistered();
     return works;
   }
 

@@ -20,7 +20,7 @@ import { Supervision } from "./supervision";
 export function CurrentCall(): ReactNode {
   const hasOrders = useModule("orders");
   const floor = useFloor();
-  const { phone, connection } = useShown(useDesk().lights);
+  const { phone, connection, hungUp } = useShown(useDesk().lights);
   const call = ownCall(floor);
   const offered = floor.offer && floor.calls[floor.offer.call];
   const state = floor.agents[floor.me]?.state;
@@ -37,6 +37,7 @@ export function CurrentCall(): ReactNode {
 
   const dialled = phone.is === "talking" ? phone.dialled : undefined;
   if (dialled && !(call && connection === "connected")) return <DirectCall number={dialled} />;
+  if (connection === "lost" && call && call.id === hungUp) return null;
   if (offered || phone.is === "ringing") return <Ringing offer={offered && floor.offer} call={offered} />;
   if (call?.supervisedBy?.agent === floor.me) return <Supervision call={call} {...call.supervisedBy} />;
   if (call) return <ActiveCall key={call.id} call={call} />;

@@ -10,7 +10,7 @@ import { CustomerDrafts } from "../agent/customer-drafts";
 import { Bar, WallBar } from "../bar/bar";
 import { useBranding } from "../branding";
 import { useDesk, useText } from "../context";
-import { lacksAudio, useShown } from "../desk";
+import { isPhoneOn, lacksAudio, useShown } from "../desk";
 import { IS_EMBEDDED } from "../embed/place";
 import { Vacant } from "../parts";
 import { isAtLeast } from "../rights";
@@ -98,7 +98,7 @@ export function Frame({ leave }: { leave: () => void }) {
         <Guarded><Alerts /></Guarded>
         {desk.person.role !== "handler" && isAtLeast(desk.person, "agent", "campaigns") && <Guarded><CampaignWatcher /></Guarded>}
         {lights.connection === "lost" && <div role="alert" className="notice">{t(!lights.server ? "neverConnected" : desk.api.servers.length > 1 ? "reconnecting" : "reconnectingAlone")}</div>}
-        {lights.connection === "lost" && lights.phone.is === "ready" && Boolean(lights.emergencyNumbers?.length) && <div className="notice">{t("emergencyStillWorks")}</div>}
+        {lights.connection === "lost" && isPhoneOn(lights.phone) && Boolean(lights.emergencyNumbers?.length) && !("dialled" in lights.phone) && <div className="notice">{t(lights.phone.is === "talking" ? "emergencyHangUpFirst" : "emergencyStillWorks")}</div>}
         {lights.isSoundBlocked && (
           <div role="alert" className="notice row">
             {t(lights.isElsewhere ? "soundBlockedElsewhere" : "soundBlocked")}
