@@ -100,6 +100,32 @@ fn later_decisions_are_in_force_from_the_first_request() {
     assert_eq!(["customer", "api_key", "do_not_call"].map(|table| rows[table].len()), [4, 2, 0]);
 }
 
+#[test]
+fn an_operator_gets_in_when_all_administrators_have_left_since() {
+    let mut cluster = Cluster::alone("127.11.7.1");
+    cluster.nodes[0].wait_ready();
+    let (http, folder) = (cluster.http(1), fresh_directory("backups"));
+    let admin = Person::at(http, "admin");
+    let config = ["--create", "--config", cluster.config(1).to_str().unwrap()];
+    succeeds(&admin, "PUT", "configuration/people/ana", &json!({ "name": "Ana Berg" }));
+    back_up(&cluster.nodes[0].data, &folder, &config);
+    succeeds(&admin, "PUT", "configuration/people/sue", &json!({ "role": "administrator" }));
+    let successor = Person::at(http, "sue");
+    succeeds(&successor, "DELETE", "configuration/people/admin?detach=true", &Value::Null);
+    back_up(&cluster.nodes[0].data, &folder, &config);
+    cluster.nodes[0].end();
+
+    let (data, said) = restore(&folder, 0, &[]);
+    assert!(said.contains("`tandem reset-password`: admin"), "{said}");
+    let mut node = Node::start_in(&data.join("configuration/node.toml"), &http.to_string(), &data);
+    node.wait_ready();
+    assert_eq!(signs_in(http, ("admin", "admin")), 401);
+    let mut reset = Command::new(crate::support::program());
+    reset.args(["reset-password", "admin", "--data"]).arg(&data);
+    assert!(reset.env("TANDEM_NEW_PASSWORD", NEW_PASSWORD).status().unwrap().success());
+    assert_eq!(signs_in(http, ("admin", NEW_PASSWORD)), 200);
+}
+
 fn prepare(cluster: &Cluster, admin: &Person) -> Earlier {
     for (path, name) in [(ERASED, "Zelda Fox"), (DUPLICATE, "Zelda F."), (REUSED, "Carl")] {
         succeeds(admin, "PUT", path, &json!({ "name": name }));

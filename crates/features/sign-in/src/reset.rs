@@ -37,13 +37,14 @@ impl PasswordReset {
             format!("{login} does not sign in with a password, or has another login")
         })?;
         let id = agent.clone();
-        let from =
-            read(&*api.backend, Freshness::Linear, move |center| center.password_of(&id).cloned());
+        let from = read(&*api.backend, Freshness::Linear, move |center| {
+            Some((center.password_of(&id)?.clone(), center.own_passwords().any(|of| *of == id)))
+        });
         let from =
             from.await.map_err(ErrorBody::from).context("a reset needs a majority of the nodes")?;
-        let from = from.with_context(unknown)?;
-        // A password would still work after an identity provider has disabled the person.
-        ensure!(!from.0.is_empty(), "{login} does not sign in with a password");
+        let (from, has_own) = from.with_context(unknown)?;
+        // A password would still work after an identity provider has disabled the person. An own one is empty if a restore took it away.
+        ensure!(has_own || !from.0.is_empty(), "{login} does not sign in with a password");
 
         // The entry comes first, so that there is no reset without one.
         let (node, factor) =

@@ -86,8 +86,8 @@ export const jobs = {
   keptFreeText: ["Articles and other people's records were not searched.", "未检索知识文章和其他人的记录。"],
   keptDisk: ["Each server now removes the traces from its disk.", "各服务器正在清除磁盘上的残留数据。"],
   keptBackups: [
-    "Earlier backups and exports still have the data. Erase again after a restore.",
-    "此前的备份和导出文件仍含这些数据，恢复备份后请再次清除。",
+    "Earlier backups and exports still have the data. A restore erases it again only if a later backup exists.",
+    "此前的备份和导出文件仍含这些数据，只有存在更晚的备份时，恢复才会再次清除这些数据。",
   ],
   keptPostgresql: ["If you keep a PostgreSQL copy, it was not changed.", "如有 PostgreSQL 副本，其中的数据未被更改。"],
 } as const;
