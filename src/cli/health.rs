@@ -9,7 +9,7 @@ use serde_json::Value;
 use tandem_http::client::Server;
 use tandem_http::page::Page;
 use tandem_http::{MemberView, NodeView, Status};
-use tandem_protocol::alarm::{Alarm, Severity};
+use tandem_protocol::alarm::{Alarm, Kind, Severity};
 use tokio::time::sleep;
 
 use super::login::Login;
@@ -87,7 +87,9 @@ async fn look(server: &Server) -> anyhow::Result<Vec<String>> {
     let takes_calls = |node: &&NodeView| node.witness || node.up && !node.draining;
     let away = nodes.items.iter().filter(|node| !takes_calls(node));
     why.extend(away.map(|node| format!("node {} takes no calls", node.node)));
-    let pages = alarms.items.into_iter().filter(|alarm| alarm.severity == Severity::Page);
+    // An emergency call says nothing about the nodes.
+    let is_fault = |alarm: &Alarm| alarm.name != Kind::EmergencyCall.facts().name;
+    let pages = alarms.items.into_iter().filter(|it| it.severity == Severity::Page && is_fault(it));
     why.extend(pages.map(|alarm| format!("{}: {}", alarm.name, alarm.detail)));
     Ok(why)
 }
