@@ -28,8 +28,8 @@ tandem_protocol::errors! {
     pub(crate) files_not_checked(why): Unavailable,
         "files cannot be checked: {why}", "无法检查文件：{why}";
     pub(crate) files_not_listed(node, count): Unavailable,
-        "node {node} is still completing or copying {count} new files",
-        "节点 {node} 仍在完成或复制 {count} 个新文件";
+        "node {node} is still completing or copying {count} new files. If its data directory is empty, stop it first",
+        "节点 {node} 仍在完成或复制 {count} 个新文件。如果它的数据目录是空的，请先停止它";
     pub(crate) files_not_moved(node, count): Conflict,
         "{count} files of node {node} cannot be copied to the other members. Make room on them and start those that are down, or remove it with --accept-loss",
         "节点 {node} 的 {count} 个文件无法复制到其他成员。请腾出空间并启动已停机的成员，或使用 --accept-loss 移除";
