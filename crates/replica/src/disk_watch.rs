@@ -121,9 +121,15 @@ impl Probe {
         }
     }
 
+    /// A new file, because on a shared disk a frozen predecessor may still have the old one open.
+    fn create(&self) -> io::Result<File> {
+        let _none_yet = std::fs::remove_file(&self.path);
+        File::create_new(&self.path)
+    }
+
     /// The file keeps its size, so the sync does not wait for the file system's journal and the large writes in it.
     fn write(&mut self) -> io::Result<()> {
-        let file = self.file.take().map_or_else(|| File::create(&self.path), Ok)?;
+        let file = self.file.take().map_or_else(|| self.create(), Ok)?;
         let file = self.file.insert(file);
         file.write_all_at(b"\n", 0)?;
         file.sync_data()
