@@ -171,7 +171,10 @@ fn a_caller_whom_another_node_has_answered_is_not_refused_afterwards() {
 #[test]
 fn a_single_node_refuses_calls_and_dials_none_of_them_later() {
     let mut cluster = Cluster::alone("127.0.212.1");
-    cluster.edit(1, |text| text.replace("127.0.0.1:5090", &format!("{OFFICE}:5090")));
+    cluster.edit(1, |text| {
+        let night = format!("\n[[number]]\nnumber = 'night'\ntarget = 'sip:night@{OFFICE}:5090'\n");
+        text.replace("127.0.0.1:5090", &format!("{OFFICE}:5090")) + &night
+    });
     let disk = Disk::of(&mut cluster, 1);
     let mut service = Line::at(format!("{OFFICE}:5090").parse().unwrap(), cluster.sip(1));
     let admin = Person::at(cluster.http(1), "admin");
@@ -193,7 +196,12 @@ fn a_single_node_refuses_calls_and_dials_none_of_them_later() {
     // One of them is being written, and the other waits behind it.
     std::thread::scope(|scope| {
         for _ in 0..2 {
-            scope.spawn(|| dials("9123").repeats_until(&[503], A_MINUTE));
+            scope.spawn(|| {
+                let mut caller = Line::new(OFFICE, sip);
+                let offer = caller.sdp("sendrecv");
+                caller.calls("alice", "night", &offer);
+                caller.repeats_until(&[503], A_MINUTE);
+            });
         }
     });
     names_its_disk(&cluster, 1, &admin);

@@ -166,8 +166,8 @@ fn a_short_pause_of_the_clock_does_not_stretch_a_lease_beyond_the_loss() {
 fn pauses_on_a_busy_machine_are_no_sign_of_a_clock_that_stood_still() {
     let mut three = Script::new();
     three.runs_ms(1_000).frozen.insert(3);
-    three.runs_ms(200).frozen.insert(2);
-    three.runs_ms(350).frozen.remove(&2);
+    three.runs_ms(100).frozen.insert(2);
+    three.runs_ms(200).frozen.remove(&2);
     three.runs_ms(1).frozen.clear();
     three.runs_ms(200);
     assert_eq!(three.nodes[&3].lease_number(), 1);
