@@ -1,6 +1,8 @@
 //! A node whose disk does not answer: it says so, refuses new work, gives up its calls, and does nothing late.
 
 use std::fs;
+use std::io::{Read as _, Write as _};
+use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;
@@ -144,6 +146,34 @@ fn an_idle_node_notices_its_disk_and_an_operator_can_sign_in_to_see_why() {
     disk.recover();
     cluster.nodes[0].wait_ready();
     calls_the_echo(&cluster, 1).repeats_until(&[200], A_MINUTE);
+}
+
+#[test]
+fn a_scraper_on_another_machine_gets_the_alarm_without_a_query_of_the_records() {
+    let mut cluster = Cluster::start("127.0.212.1", 15);
+    let disk = Disk::of(&mut cluster, 1);
+    let admin = Person::at(cluster.http(1), "admin");
+    let [known, new] = ["Prometheus", "Another"].map(|name| {
+        let key = admin.posts("api-keys", &json!({ "name": name, "scopes": ["watch-system"] }));
+        key["secret"].as_str().unwrap().to_owned()
+    });
+    let scrape = |key: &str| {
+        let (mut stream, mut answer) = (TcpStream::connect(admin.at).unwrap(), String::new());
+        let head = "GET /metrics HTTP/1.1\r\nHost: calls.example.com\r\nConnection: close";
+        write!(stream, "{head}\r\nAuthorization: Bearer {key}\r\n\r\n").unwrap();
+        stream.read_to_string(&mut answer).unwrap();
+        answer
+    };
+    let of_records = "tandem_feature_items{";
+    wait_until("the scraper is served", A_MINUTE, || scrape(&known).contains(of_records));
+
+    disk.hang();
+    wait_until("the scraper gets the alarm", A_MINUTE, || {
+        scrape(&known).contains(r#"tandem_alarm{name="disk-failing"} 1"#)
+    });
+    assert!(!scrape(&known).contains(of_records));
+    assert!(scrape(&new).contains("disk-hangs"));
+    disk.recover();
 }
 
 #[test]

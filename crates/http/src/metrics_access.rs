@@ -6,16 +6,17 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use actix_web::HttpRequest;
 use actix_web::http::Version;
 use actix_web::http::header::{AUTHORIZATION, HOST};
 use actix_web::http::uri::Authority;
+use actix_web::{HttpRequest, web};
 use sha2::{Digest as _, Sha256};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::scope::Scope;
 
 use crate::endpoint::{Area, Permission};
 use crate::rights::of_request;
+use crate::shared::Api;
 
 /// Besides `X-Forwarded-…`, the headers by which a proxy shows itself.
 const PROXY_HEADERS: [&str; 3] = ["forwarded", "via", "x-real-ip"];
@@ -73,6 +74,7 @@ pub(crate) async fn admit(request: &HttpRequest) -> Result<(), ErrorBody> {
 }
 
 async fn check(request: &HttpRequest) -> Result<(), ErrorBody> {
+    request.app_data::<web::Data<Api>>().map_or(Ok(()), |api| api.require_disk())?;
     let who = of_request(request).await?.0.in_area(Area::System);
     who.require(Permission::WatchSystem)?;
     matches!(who.scope(), Scope::Everybody).then_some(()).ok_or_else(metrics_need_full_scope)

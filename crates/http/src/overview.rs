@@ -102,6 +102,7 @@ async fn waiting(api: &Api) -> Result<Vec<(&'static str, Vec<WaitingItems>)>, Un
 }
 
 async fn counted(api: &Api) -> Result<Vec<(&'static str, Totals)>, Unavailable> {
+    api.require_disk()?;
     let (features, now) = (api.config.features.0, api.backend.now().0 as i64);
     let records = api.backend.records().ok_or(Unavailable::Store)?;
     records

@@ -9,6 +9,7 @@ use std::time::Duration;
 use actix_web::web::Bytes;
 use tandem_center::Millis;
 use tandem_center::recordings::Action;
+use tandem_protocol::error::Unavailable;
 use tandem_protocol::metrics::Metrics;
 use tandem_protocol::token::TokenKey;
 use tandem_settings::config::http::{Http, Network};
@@ -115,6 +116,12 @@ impl Api {
     /// The name of the centre's time zone, if it has one.
     pub fn centre_zone(&self) -> Option<String> {
         self.backend.running()?.in_force().config.time_zone().map(str::to_owned)
+    }
+
+    /// Fails while the disk hangs. Even a query of the records may then never return.
+    pub(crate) fn require_disk(&self) -> Result<(), Unavailable> {
+        let hangs = self.backend.running().is_some_and(|node| node.replica.disk_hangs());
+        if hangs { Err(Unavailable::DiskHangs) } else { Ok(()) }
     }
 
     /// A place for one more WebSocket client, if there is one; it is free again when dropped.
