@@ -15,7 +15,7 @@ const PROCEEDING: u8 = 1;
 const ANSWERED: u8 = 2;
 const REFUSED: u8 = 4;
 
-/// What came of the calls.
+/// The results of a flood.
 pub(crate) struct Flood {
     pub(crate) per_second: f64,
     pub(crate) answered_per_second: f64,

@@ -33,7 +33,7 @@ struct Removals(BTreeMap<(CustomerId, i64), Removal>);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Outcome {
     /// They still have a record, with this id.
-    Kept(CustomerId),
+    Exists(CustomerId),
     /// They were erased under this id.
     Erased(CustomerId),
     Deleted,
@@ -59,7 +59,7 @@ impl Removals {
         let mut from = 0;
         loop {
             match self.0.range((id, from)..=(id, i64::MAX)).next() {
-                None => return Outcome::Kept(id),
+                None => return Outcome::Exists(id),
                 Some((_, Removal::Erased)) => return Outcome::Erased(id),
                 Some((_, Removal::Deleted)) => return Outcome::Deleted,
                 Some(((_, index), Removal::MergedInto(kept))) => (id, from) = (*kept, index + 1),
@@ -80,7 +80,7 @@ pub(crate) fn repeat(restore: &mut Restore<'_>) -> Result<(), Failure> {
     for id in ids {
         let Some(stored) = subject::customer(restore.db, id)? else { continue };
         match removals.outcome(id) {
-            Outcome::Kept(now) => held += usize::from(hold(restore, id, now)?),
+            Outcome::Exists(now) => held += usize::from(hold(restore, id, now)?),
             Outcome::Erased(under) => {
                 unmatched.remove(&under);
                 erased.push(stored.customer);

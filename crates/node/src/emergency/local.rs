@@ -87,7 +87,7 @@ impl LocalCall {
         locked(&self.state).end.is_some()
     }
 
-    /// Who has dialled which number.
+    /// The caller and the emergency number.
     pub(super) fn dialled(&self) -> Option<EmergencyCall> {
         let dialled = locked(&self.state).center.emergency().calls.front().cloned()?;
         Some(EmergencyCall { index: self.id.0, ..dialled })
