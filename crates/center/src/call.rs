@@ -16,12 +16,12 @@ pub use crate::ids::RecordingId;
 use crate::ids::{AgentId, CallId, HomeId, Index, LegNumber, Millis, NodeId, QueueId};
 pub use crate::in_flow::{Act, FlowKey, InFlow};
 pub use crate::leg::{Attempt, Cause, Keys, Leg, LegState, Role, Wire};
-pub use crate::meanwhile::{CallBack, Meanwhile};
 pub use crate::party::{Direction, Party, TEXT_BYTES_MAX};
 use crate::record::{CallResult, SEGMENTS_MAX, Segment, SegmentKind, Side};
 use crate::service::Given;
 use crate::supervision::{Supervision, SupervisionStage};
 use crate::timeline::Timeline;
+pub use crate::while_queued::{CallBack, Meanwhile};
 
 /// Legs of one call that are alive or being ended. Full: the oldest leg that is being ended is
 /// forgotten, which asks the node to end it too (see [`crate::Wants`]).

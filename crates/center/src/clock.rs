@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::call::{Offer, Reach};
-use crate::meanwhile::Meanwhile;
+use crate::while_queued::Meanwhile;
 use crate::{Agent, AgentState, Call, LegState, Millis, Phase, SupervisionStage};
 
 /// The longest time between two commands that is believed without confirmation. A machine may be off for a long

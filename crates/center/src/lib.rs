@@ -42,7 +42,6 @@ mod leg;
 mod legacy;
 mod mailbox;
 mod marks;
-mod meanwhile;
 mod messages;
 pub mod names;
 mod notice;
@@ -77,6 +76,7 @@ pub mod trunk_status;
 mod turn;
 pub mod version;
 mod wants;
+mod while_queued;
 
 pub use agent::{Agent, AgentState, Link, Session};
 pub use call::{Call, Cause, Direction, Leg, LegState, Party, Phase, RecordingId, Role, Wire};

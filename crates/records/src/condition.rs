@@ -16,7 +16,7 @@ use tandem_protocol::scope::Supervised;
 use tandem_protocol::words::{CallDirection, Outcome};
 
 use super::schema::direction_name;
-use super::ways;
+use super::search_plan;
 
 /// Conditions in one question, the combining ones among them.
 pub const CONDITIONS_MAX: usize = 64;
@@ -240,8 +240,8 @@ impl Condition {
             Self::TalkAtLeastMs(ms) => ("(cdr.talk_ms >= ?)", number(*ms)),
             Self::WaitAtLeastMs(ms) => ("(cdr.wait_ms >= ?)", number(*ms)),
             Self::Number(text) => {
-                let (text, is_prefix) = ways::beginning(text);
-                return ways::has_number(text, is_prefix, values);
+                let (text, is_prefix) = search_plan::beginning(text);
+                return search_plan::has_number(text, is_prefix, values);
             }
             Self::Agent(agent) => (
                 "(cdr.agent IS ? OR EXISTS (SELECT 1 FROM segment WHERE segment.call = cdr.call

@@ -19,7 +19,7 @@ pub use self::schema::{Row, Sink};
 use crate::archive::lists::Merged;
 use crate::condition::Condition;
 use crate::query::{CdrQuery, CdrRow};
-use crate::ways::Way;
+use crate::search_plan::SearchPlan;
 
 pub mod adherence;
 pub mod archive;
@@ -47,7 +47,7 @@ pub mod retention;
 pub mod revisions;
 pub mod schema;
 mod scope;
-mod ways;
+mod search_plan;
 
 /// Rows that one query returns at most; the next page begins after the last of them.
 pub const PAGE_ROWS_MAX: usize = 1_000;
@@ -140,14 +140,15 @@ fn each<T>(
     let mut one = connection.prepare_cached(&text("", &format!("AND cdr.call = ?{own}")))?;
     let rest = format!("AND arrived_ms < ?{own} ORDER BY arrived_ms DESC, cdr.call DESC");
     let mut rest = connection.prepare_cached(&text("INDEXED BY cdr_by_arrival", &rest))?;
-    let mut tagged = connection.prepare_cached(ways::TAGGED)?;
-    let (calls, before): (Box<dyn Iterator<Item = _>>, i64) = match ways::way(connection, query)? {
-        Way::All => (Box::new(std::iter::empty()), i64::MAX),
-        Way::Calls(calls) => (Box::new(calls.into_iter().map(Ok)), 0),
-        Way::Tagged(values, before) => {
-            (Box::new(tagged.query_map(values, |row| row.get::<_, String>(0))?), before)
-        }
-    };
+    let mut tagged = connection.prepare_cached(search_plan::TAGGED)?;
+    let (calls, before): (Box<dyn Iterator<Item = _>>, i64) =
+        match search_plan::choose(connection, query)? {
+            SearchPlan::All => (Box::new(std::iter::empty()), i64::MAX),
+            SearchPlan::Calls(calls) => (Box::new(calls.into_iter().map(Ok)), 0),
+            SearchPlan::Tagged(values, before) => {
+                (Box::new(tagged.query_map(values, |row| row.get::<_, String>(0))?), before)
+            }
+        };
     let values_of = |own: Value| values.iter().cloned().chain([own]);
     let rest = rest.query_map(params_from_iter(values_of(before.into())), read_row)?;
     let found = calls.filter_map(|call| {
@@ -233,7 +234,7 @@ fn conditions(
     all.add("arrived_ms >= ?", query.from.map(|at| at.0 as i64));
     all.add("arrived_ms < ?", query.to.map(|at| at.0 as i64));
     if let Some(number) = &query.number {
-        let text = ways::has_number(number, query.number_is_prefix, &mut all.values);
+        let text = search_plan::has_number(number, query.number_is_prefix, &mut all.values);
         all.texts.push(text);
     }
     all.add("cdr.agent = ?", query.agent.as_ref().map(ToString::to_string));

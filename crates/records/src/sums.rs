@@ -13,8 +13,8 @@ use tandem_store::testing::Random;
 
 use super::condition::{Annotations, Condition};
 use super::presence::{self, summed_from};
+use super::search_plan::{NUMBERED, TAGGED};
 use super::tests::{NOON, cdr, then};
-use super::ways::{NUMBERED, TAGGED};
 use super::{CdrQuery, Row, Sink, cdrs};
 
 const QUARTER: u64 = 900_000;

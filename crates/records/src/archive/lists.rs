@@ -12,7 +12,7 @@ use tandem_store::{all, json};
 use super::reading::{self, FETCHED_MAX};
 use crate::condition::Condition;
 use crate::query::{CdrQuery, CdrRow};
-use crate::ways;
+use crate::search_plan;
 
 /// Calls in a row that the archive may lack. Then the list goes on without archived calls, and is marked as incomplete anyway.
 const MISSING_MAX: usize = 5_000;
@@ -89,11 +89,11 @@ impl<'a, Local: Iterator<Item = rusqlite::Result<CdrRow>>> Merged<'a, Local> {
         let limit = if self.missing > 0 { FETCHED_MAX } else { self.query.limit.min(FETCHED_MAX) };
         let (conditions, mut values) = crate::conditions(&self.query, to_sql);
         // Of several limits of the time, SQLite might begin each page at the same one.
-        let (first, last) = ways::period(&self.query);
+        let (first, last) = search_plan::period(&self.query);
         values.extend([first, last].map(Value::from));
         let (first, last) = (values.len() - 1, values.len());
         let mut conditions = format!("+({conditions}) AND arrived_ms BETWEEN ?{first} AND ?{last}");
-        let index = match ways::known_calls(self.db, &self.query, NUMBERED)? {
+        let index = match search_plan::known_calls(self.db, &self.query, NUMBERED)? {
             Some(calls) => {
                 values.push(json(&calls).into());
                 conditions +=

@@ -1,7 +1,7 @@
-//! Where a search of calls begins: at those of a number, an agent, a disposition or a queue, which indices know.
+//! Chooses the index for a search of calls: by number, agent, disposition or queue.
 //!
-//! Owns the choice. What is found is in the order of arrival, the latest first, and has to be looked at still. Without a way, a
-//! search goes through all calls until it has enough.
+//! An index gives candidates, newest first, which must still be checked against the whole query. If no index applies, the
+//! search scans all calls until it has enough results.
 
 use rusqlite::types::Value;
 use rusqlite::{Connection, params};
@@ -26,9 +26,9 @@ pub(super) const NUMBERED: [&str; 2] = [
      AND to_number < ?2 AND arrived_ms >= ?3 AND arrived_ms <= ?4 LIMIT ?5",
 ];
 
-/// A way to calls.
+/// Where a search gets its candidates.
 #[derive(Debug)]
-pub(super) enum Way {
+pub(super) enum SearchPlan {
     /// No index helps.
     All,
     /// These, in their order.
@@ -57,10 +57,10 @@ pub(super) fn known_calls(
     Ok(None)
 }
 
-/// The best way to what is asked for.
-pub(super) fn way(of: &Connection, query: &CdrQuery) -> rusqlite::Result<Way> {
+/// The plan that reads the fewest calls.
+pub(super) fn choose(of: &Connection, query: &CdrQuery) -> rusqlite::Result<SearchPlan> {
     if let Some(calls) = known_calls(of, query, NUMBERED)? {
-        return Ok(Way::Calls(calls));
+        return Ok(SearchPlan::Calls(calls));
     }
     let all = required(query);
     let between = between(query, &all);
@@ -68,10 +68,10 @@ pub(super) fn way(of: &Connection, query: &CdrQuery) -> rusqlite::Result<Way> {
     tags.extend(query.agent.iter().map(|agent| ("agent", agent.to_string())));
     tags.extend(query.queue.iter().map(|queue| ("queue", queue.to_string())));
     // An agent has fewer calls than a result, and a result fewer than a queue: as in the alphabet.
-    let Some((what, name)) = tags.into_iter().min() else { return Ok(Way::All) };
+    let Some((what, name)) = tags.into_iter().min() else { return Ok(SearchPlan::All) };
     let (from, before) = (between.0, summed_from(of)?);
     let values = [what.to_owned().into(), name.into(), from.max(before).into(), between.1.into()];
-    Ok(Way::Tagged(values, before))
+    Ok(SearchPlan::Tagged(values, before))
 }
 
 /// The conditions that must all hold.

@@ -1,7 +1,6 @@
-//! What a caller who waits in a queue does meanwhile: hears music, goes through a flow, or is gone
-//! and waits to be called back.
+//! What a caller does while queued: listens to music, goes through a flow, or hangs up and waits for a callback.
 //!
-//! Owns no place: that is the queue's, and the same for all three.
+//! The position in the queue is the same in all three cases, and the queue keeps it.
 
 use std::sync::Arc;
 
