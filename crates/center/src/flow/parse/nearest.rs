@@ -3,6 +3,9 @@
 /// Names that are listed when none is near; more would bury the error.
 const LISTED_MAX: usize = 24;
 
+/// The rest of a longer name is ignored, because the comparison takes quadratic time.
+const COMPARED_CHARACTERS_MAX: usize = 64;
+
 /// What to add to an error about `wrong`: the nearest of `valid`, or all of them if they are
 /// few.
 pub(super) fn hint<'a>(wrong: &str, valid: impl IntoIterator<Item = &'a str>) -> String {
@@ -29,25 +32,10 @@ pub(super) fn hint<'a>(wrong: &str, valid: impl IntoIterator<Item = &'a str>) ->
     }
 }
 
-/// How many letters must be added, dropped, changed or swapped with their neighbour to get
-/// from one word to the other (optimal string alignment).
+/// The edit distance, in which a swap of two neighbouring letters counts as one edit.
 fn distance(a: &str, b: &str) -> usize {
-    let a: Vec<char> = a.chars().take(64).collect();
-    let b: Vec<char> = b.chars().take(64).collect();
-    let mut before: Vec<usize> = vec![0; b.len() + 1];
-    let mut last: Vec<usize> = (0..=b.len()).collect();
-    for i in 1..=a.len() {
-        let mut row = vec![i; b.len() + 1];
-        for j in 1..=b.len() {
-            let change = last[j - 1] + usize::from(a[i - 1] != b[j - 1]);
-            row[j] = change.min(last[j] + 1).min(row[j - 1] + 1);
-            if i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1] {
-                row[j] = row[j].min(before[j - 2] + 1);
-            }
-        }
-        (before, last) = (last, row);
-    }
-    last[b.len()]
+    let beginning = |name: &str| String::from_iter(name.chars().take(COMPARED_CHARACTERS_MAX));
+    strsim::osa_distance(&beginning(a), &beginning(b))
 }
 
 #[cfg(test)]
