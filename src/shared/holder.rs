@@ -16,15 +16,16 @@ use std::time::{Duration, Instant};
 use nix::sys::signal::{SigEvent, SigevNotify, Signal};
 use nix::sys::timer::{Expiration, Timer, TimerSetTimeFlags};
 use nix::time::ClockId;
+use tandem_cluster::shared::Moment;
 use tandem_cluster::shared::active::Active;
 use tandem_cluster::shared::directory::Held;
 use tandem_cluster::shared::lease::Lease;
-use tandem_cluster::shared::{Moment, Timing};
 use tandem_protocol::metrics::Metrics;
 use tandem_replica::directory_lease::{DirectoryLease, lock, moment};
+use tandem_timing::LeaseTiming;
 
 /// From the end of the lease until the kernel kills the process: time for the watchdog to say
-/// why. Well below [`Timing::MARGIN_MS`].
+/// why. Well below [`LeaseTiming::MARGIN_MS`].
 const KERNEL_AFTER_MS: u64 = 150;
 
 /// How often the watchdog looks at the clock.
@@ -43,7 +44,7 @@ impl Holder {
     pub(super) fn start(
         held: Held,
         block: Lease,
-        (timing, began): (Timing, Moment),
+        (timing, began): (LeaseTiming, Moment),
         metrics: Arc<Metrics>,
     ) -> io::Result<Self> {
         let active = Arc::new(Mutex::new(Active::new(timing, began)));

@@ -12,7 +12,7 @@ use anyhow::Context as _;
 use tandem_cluster::shared::Moment;
 use tandem_cluster::shared::directory::{Held, SharedDirectory, SharedError};
 use tandem_cluster::shared::lease::Lease;
-use tandem_cluster::shared::standby::{Process, Seen, Standby, Step};
+use tandem_cluster::shared::standby::{Fencing, Process, Seen, Standby, Step};
 use tandem_protocol::metrics::Metrics;
 use tandem_replica::directory_lease::moment;
 use tandem_settings::config::Config;
@@ -38,7 +38,11 @@ pub async fn take(config: &Config, metrics: &Arc<Metrics>) -> anyhow::Result<(Pa
         .with_context(|| format!("HTTP cannot listen on {listen}"))?;
     let (done, fenced) = mpsc::channel(1);
     let waiting = Waiting {
-        machine: Standby::new(&name, config.shared.timing(), config.shared.fencing()),
+        machine: Standby::new(
+            &name,
+            config.shared.timing(),
+            if config.shared.fence_waived { Fencing::Waived } else { Fencing::Command },
+        ),
         boot: boot(),
         name,
         directory,

@@ -5,16 +5,16 @@ use std::fs;
 use std::sync::{Arc, Mutex, mpsc};
 use std::time::Duration;
 
-use tandem_cluster::shared::Timing;
 use tandem_cluster::shared::active::Active;
 use tandem_replica::directory_lease::{DirectoryLease, lock, moment};
+use tandem_timing::LeaseTiming;
 
 use crate::counter::{count, start};
 
 #[test]
 fn a_replica_that_has_lost_its_lease_does_not_truncate_its_log() {
     let data = tempfile::tempdir().unwrap();
-    let timing = Timing { heartbeat_ms: 1_000, lease_ms: 600_000, takeover_ms: 700_000 };
+    let timing = LeaseTiming { heartbeat_ms: 1_000, lease_ms: 600_000, takeover_ms: 700_000 };
     let active = Arc::new(Mutex::new(Active::new(timing, moment())));
     let (sender, failures) = mpsc::channel();
     let node = start(1, data.path(), &BTreeMap::new(), |config| {

@@ -4,12 +4,14 @@
 //! longer than its lease cannot know what happened meanwhile, and must not write to find out.
 //! Owns no clock and no file.
 
-use super::{Moment, Timing};
+use tandem_timing::LeaseTiming;
+
+use super::Moment;
 
 /// The holder, since its first heartbeat.
 #[derive(Clone, Copy, Debug)]
 pub struct Active {
-    timing: Timing,
+    timing: LeaseTiming,
     until: Moment,
     is_over: bool,
 }
@@ -17,7 +19,7 @@ pub struct Active {
 impl Active {
     /// Whose first heartbeat, begun then, is on the disk.
     #[must_use]
-    pub fn new(timing: Timing, began: Moment) -> Self {
+    pub fn new(timing: LeaseTiming, began: Moment) -> Self {
         Self { timing, until: began + timing.lease_ms, is_over: false }
     }
 
@@ -50,7 +52,8 @@ impl Active {
 mod tests {
     use super::*;
 
-    const TIMING: Timing = Timing { heartbeat_ms: 200, lease_ms: 1_500, takeover_ms: 2_500 };
+    const TIMING: LeaseTiming =
+        LeaseTiming { heartbeat_ms: 200, lease_ms: 1_500, takeover_ms: 2_500 };
 
     #[test]
     fn a_heartbeat_counts_from_when_it_was_begun() {
@@ -82,7 +85,7 @@ mod tests {
     #[test]
     fn a_takeover_before_the_end_of_a_lease_is_no_timing() {
         assert!(TIMING.is_safe());
-        assert!(!Timing { takeover_ms: 1_999, ..TIMING }.is_safe());
-        assert!(!Timing { lease_ms: 599, ..TIMING }.is_safe());
+        assert!(!LeaseTiming { takeover_ms: 1_999, ..TIMING }.is_safe());
+        assert!(!LeaseTiming { lease_ms: 599, ..TIMING }.is_safe());
     }
 }

@@ -5,8 +5,10 @@
 //! as long as looks came in close succession. A standby that was frozen itself, or whose disk hung,
 //! begins to count anew. Owns no clock and no file, and does not fence: it says when to.
 
+use tandem_timing::LeaseTiming;
+
+use super::Moment;
 use super::lease::Lease;
-use super::{Moment, Timing};
 
 /// How long after a fencing that failed another one is begun.
 const FENCE_AGAIN_MS: u64 = 2_000;
@@ -88,7 +90,7 @@ pub enum Fencing {
 #[derive(Clone, Debug)]
 pub struct Standby {
     name: String,
-    timing: Timing,
+    timing: LeaseTiming,
     fencing: Fencing,
     silence: Option<Silence>,
     state: State,
@@ -97,7 +99,7 @@ pub struct Standby {
 impl Standby {
     /// A machine of this name that has seen nothing yet.
     #[must_use]
-    pub fn new(name: &str, timing: Timing, fencing: Fencing) -> Self {
+    pub fn new(name: &str, timing: LeaseTiming, fencing: Fencing) -> Self {
         let state = State::Watching { fence_at: 0 };
         Self { name: name.to_owned(), timing, fencing, silence: None, state }
     }
@@ -190,7 +192,8 @@ impl Standby {
 mod tests {
     use super::*;
 
-    const TIMING: Timing = Timing { heartbeat_ms: 200, lease_ms: 1_500, takeover_ms: 2_500 };
+    const TIMING: LeaseTiming =
+        LeaseTiming { heartbeat_ms: 200, lease_ms: 1_500, takeover_ms: 2_500 };
 
     /// A standby, looking every 200 ms at what its script says.
     struct Script {

@@ -6,12 +6,13 @@
 
 #![expect(clippy::unwrap_used, reason = "a test fails by a panic, its helpers too")]
 
+use tandem_cluster::shared::Moment;
 use tandem_cluster::shared::active::Active;
 use tandem_cluster::shared::lease::Lease;
 use tandem_cluster::shared::standby::{Fencing, Process, Seen, Standby, Step};
-use tandem_cluster::shared::{Moment, Timing};
+use tandem_timing::LeaseTiming;
 
-const TIMING: Timing = Timing { heartbeat_ms: 200, lease_ms: 1_500, takeover_ms: 2_500 };
+const TIMING: LeaseTiming = LeaseTiming { heartbeat_ms: 200, lease_ms: 1_500, takeover_ms: 2_500 };
 
 /// From the end of a lease until the kernel kills a frozen process.
 const KERNEL_AFTER_MS: u64 = 150;
@@ -35,7 +36,7 @@ fn nobody_acts_beside_another_and_nothing_acknowledged_is_lost() {
 
 #[test]
 fn a_takeover_that_does_not_wait_for_the_lease_is_found_out() {
-    let hasty = Timing { takeover_ms: 900, ..TIMING };
+    let hasty = LeaseTiming { takeover_ms: 900, ..TIMING };
     assert!(!hasty.is_safe());
     let found = (0..100).any(|seed| {
         let storm = move || World::new(seed, hasty).runs_for(MINUTE);
@@ -82,7 +83,7 @@ impl Machine {
 
 struct World {
     dice: Dice,
-    timing: Timing,
+    timing: LeaseTiming,
     now: u64,
     machines: [Machine; 2],
     generation: u64,
@@ -96,7 +97,7 @@ struct World {
 }
 
 impl World {
-    fn new(seed: u64, timing: Timing) -> Self {
+    fn new(seed: u64, timing: LeaseTiming) -> Self {
         let mut dice = Dice(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1);
         let machine = |name, rate, offset| Machine {
             name,

@@ -7,8 +7,7 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_cluster::shared::Timing;
-use tandem_cluster::shared::standby::Fencing;
+use tandem_timing::LeaseTiming;
 use thiserror::Error;
 
 use crate::config::types::{FenceTimeoutMs, HeartbeatMs, LeaseMs, Name, TakeoverMs};
@@ -76,7 +75,7 @@ pub enum SettingsError {
     #[error(
         "a takeover after {takeover} ms does not wait for a lease of {lease} ms: takeover_ms is at \
          least {} ms more, and lease_ms at least three times heartbeat_ms, {heartbeat}",
-        Timing::MARGIN_MS
+        LeaseTiming::MARGIN_MS
     )]
     Timing {
         /// See [`Shared::takeover_ms`].
@@ -112,7 +111,8 @@ impl Shared {
             (Some(_), true, false) | (Some(_), false, true) => (),
         }
         if !timing.is_safe() {
-            let Timing { heartbeat_ms: heartbeat, lease_ms: lease, takeover_ms: takeover } = timing;
+            let LeaseTiming { heartbeat_ms: heartbeat, lease_ms: lease, takeover_ms: takeover } =
+                timing;
             return Err(SettingsError::Timing { takeover, lease, heartbeat });
         }
         Ok(())
@@ -120,18 +120,12 @@ impl Shared {
 
     /// How long things take.
     #[must_use]
-    pub fn timing(&self) -> Timing {
-        Timing {
+    pub fn timing(&self) -> LeaseTiming {
+        LeaseTiming {
             heartbeat_ms: self.heartbeat_ms.get(),
             lease_ms: self.lease_ms.get(),
             takeover_ms: self.takeover_ms.get(),
         }
-    }
-
-    /// Whether a command runs before a takeover.
-    #[must_use]
-    pub fn fencing(&self) -> Fencing {
-        if self.fence_waived { Fencing::Waived } else { Fencing::Command }
     }
 
     /// How long the fencing command may take.
