@@ -3,7 +3,8 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use tandem_history::database::{self, Error, Target};
+use tandem_history::database::{self, Error};
+use tandem_postgres_address::Target;
 use tandem_records::archive::{Source, Stored};
 use tokio::runtime::Handle;
 use tokio::time::timeout;

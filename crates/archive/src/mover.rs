@@ -4,7 +4,7 @@
 
 use anyhow::ensure;
 use rusqlite::Connection;
-use tandem_history::Target;
+use tandem_postgres_address::Target;
 use tandem_records::archive::{self, ArchiveCommand, Body, Change, Position, Stored, Summary};
 use tandem_store::Reader;
 

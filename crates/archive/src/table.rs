@@ -6,7 +6,8 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-use tandem_history::database::{self, Error, Target};
+use tandem_history::database::{self, Error};
+use tandem_postgres_address::Target;
 use tandem_records::archive::{Body, Change, Stored};
 use tokio::time::timeout;
 use tokio_postgres::types::Type;

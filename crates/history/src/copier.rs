@@ -8,11 +8,12 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 use tandem_cluster::records::repaired_at;
+use tandem_postgres_address::Target;
 use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 use tokio_postgres::Client;
 
-use crate::database::{self, Error, Standing, Target};
+use crate::database::{self, Error, Standing};
 use crate::declaration::{Declaration, Removals, Table};
 use crate::erasure::{self, Erasure, Position};
 use crate::expiry::{Expiry, Retention};

@@ -9,12 +9,12 @@ use std::hash::{DefaultHasher, Hasher as _};
 use std::path::PathBuf;
 use std::time::Duration;
 
+use tandem_postgres_address::{Address, TLS_ADVICE, Target, Verify};
 use tokio_postgres::config::SslMode;
 use tokio_postgres::types::Type;
 use tokio_postgres::{Client, Transaction};
 use tokio_postgres_rustls::MakeRustlsConnect;
 
-use crate::address::{Address, TLS_ADVICE, Verify};
 use crate::declaration::{Declaration, LAYOUT, Removals, Table};
 use crate::rows::{Batch, Mark};
 use crate::tls;
@@ -86,23 +86,6 @@ impl From<tokio_postgres::Error> for Error {
             cause = why.source();
         }
         Self::Database(words)
-    }
-}
-
-/// Which database.
-#[derive(Clone)]
-pub struct Target {
-    /// `postgres://user:password@host/database`.
-    pub address: String,
-    /// The password, if it is not in the address.
-    pub password: Option<String>,
-    /// A file with the certificates of authorities who vouch for the server, beside the system's.
-    pub authority: Option<PathBuf>,
-}
-
-impl std::fmt::Debug for Target {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("Target(…)")
     }
 }
 

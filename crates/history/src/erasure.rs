@@ -5,11 +5,12 @@
 
 use std::time::Duration;
 
+use tandem_postgres_address::Target;
 use tokio::time::{Instant, sleep};
 use tokio_postgres::Client;
 use tokio_postgres::types::{ToSql, Type};
 
-use crate::database::{self, Error, Target};
+use crate::database::{self, Error};
 use crate::declaration::{Declaration, LoggedText};
 
 /// How long the first step waits for the copy to catch up. Then it fails, and the caller tries again.

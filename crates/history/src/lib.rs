@@ -10,7 +10,6 @@
 //! [`rows`] reads the records, [`database`]
 //! writes, [`erasure`] removes a person, and [`expiry`] applies retention periods. Changes nothing in the records, and no call ever waits for the copy.
 
-pub mod address;
 pub mod copier;
 pub mod database;
 pub mod declaration;
@@ -21,4 +20,3 @@ pub mod tables;
 mod tls;
 
 pub use copier::{Copier, Progress};
-pub use database::Target;

@@ -10,8 +10,8 @@ use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::{ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme};
+use tandem_postgres_address::{Address, Verify};
 
-use crate::address::{Address, Verify};
 use crate::database::Error;
 
 /// `authority` is trusted beside the address's own authorities, or else beside the system's.

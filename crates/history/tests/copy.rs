@@ -14,10 +14,11 @@ use rusqlite::types::ValueRef;
 use support::past::Past;
 use support::server::Server;
 use tandem_center::{CallId, Record};
+use tandem_history::Copier;
 use tandem_history::declaration::{Column, Declaration, Kind, Table};
 use tandem_history::erasure::Erasure;
 use tandem_history::tables::RECORDS;
-use tandem_history::{Copier, Target};
+use tandem_postgres_address::Target;
 use tokio_postgres::Client;
 
 const FEATURES: [Declaration; 5] = [

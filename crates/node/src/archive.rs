@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 use tandem_archive::{Bodies, Log, Missing, Mover, Selection};
-use tandem_history::Target;
+use tandem_postgres_address::Target;
 use tandem_protocol::alarm::Kind;
 use tandem_records::archive::{self, ArchiveCommand, ArchiveReader, ArchiveRules};
 use tandem_records::retention::bytes_used;

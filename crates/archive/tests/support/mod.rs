@@ -10,7 +10,7 @@ use tandem_center::{
     Party, QueueId, Record, RecordingId, Side,
 };
 use tandem_cluster::records::Records;
-use tandem_history::Target;
+use tandem_postgres_address::Target;
 use tandem_records::archive::{ArchiveCommand, ArchiveReader, ArchiveRules};
 use tandem_records::{Row, Sink};
 use tandem_store::{Catalog, Reader};

@@ -5,9 +5,8 @@ use mysql_async::prelude::Queryable as _;
 use mysql_async::{
     Column, Conn, DriverError, Error, Opts, OptsBuilder, ServerError, SslOpts, Value,
 };
-use tandem_history::Target;
-use tandem_history::address::TLS_ADVICE;
 use tandem_http::DatabaseQuery;
+use tandem_postgres_address::{TLS_ADVICE, Target};
 use tandem_settings::config::mysql::{MysqlAddress, MysqlTls};
 
 use crate::{CELL_CHARS_MAX, DATA_EXCEPTION, Failure, Row};

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use tandem_history::Target;
 use tandem_http::DatabaseQuery;
+use tandem_postgres_address::Target;
 use tandem_settings::config::Config;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout_at};

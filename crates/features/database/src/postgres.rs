@@ -5,8 +5,9 @@
 use std::error::Error;
 
 use bytes::BytesMut;
-use tandem_history::{Target, database};
+use tandem_history::database;
 use tandem_http::DatabaseQuery;
+use tandem_postgres_address::Target;
 use tokio_postgres::Client;
 use tokio_postgres::error::{DbError, Severity};
 use tokio_postgres::types::{Format, IsNull, ToSql, Type, to_sql_checked};

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_history::Target;
+use tandem_postgres_address::Target;
 
 use super::Config;
 use super::history::History;

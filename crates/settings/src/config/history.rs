@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_history::address::{Address, Verify};
+use tandem_postgres_address::{Address, Verify};
 
 use super::types::{KeepDays, Secret};
 

@@ -3,7 +3,7 @@
 use std::str::FromStr;
 
 use reqwest::Url;
-use tandem_history::address::is_loopback;
+use tandem_postgres_address::is_loopback;
 
 use super::types::Secret;
 

@@ -1,6 +1,6 @@
 //! What the defaults change for a centre's databases.
 
-use tandem_history::address::{Address, Verify};
+use tandem_postgres_address::{Address, Verify};
 use tandem_settings::config::Config;
 use tandem_settings::config::mysql::{MysqlAddress, MysqlTls};
 use tandem_settings::config::types::Secret;

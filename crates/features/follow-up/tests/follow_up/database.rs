@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use tandem_follow_up::command::FollowUpCommand;
 use tandem_follow_up::status::{self, SourceDuty};
-use tandem_history::Target;
+use tandem_postgres_address::Target;
 use tokio_postgres::Client;
 
 use crate::office::{MINUTE, Office};

@@ -10,7 +10,8 @@ use std::time::{Duration, Instant};
 use serde_json::json;
 use tandem_center::record::Period;
 use tandem_center::{Millis, Record};
-use tandem_history::{Copier, Target};
+use tandem_history::Copier;
+use tandem_postgres_address::Target;
 use tandem_protocol::words::word;
 use tokio_postgres::Client;
 

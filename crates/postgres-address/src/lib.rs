@@ -1,4 +1,4 @@
-//! The address of the database, in libpq's URL form.
+//! The address of a PostgreSQL database, in libpq's URL form.
 //!
 //! Owns the TLS parameters that the client library does not know. No error repeats the address, which may hold a password.
 
@@ -11,6 +11,23 @@ use tokio_postgres::Config;
 use tokio_postgres::config::{Host, SslMode, TargetSessionAttrs};
 
 const FORM: &str = "write postgres://user@host/database";
+
+/// A database as it is configured, with its credentials.
+#[derive(Clone)]
+pub struct Target {
+    /// `postgres://user:password@host/database`.
+    pub address: String,
+    /// The password, if it is not in the address.
+    pub password: Option<String>,
+    /// A file with the certificates of authorities who vouch for the server, beside the system's.
+    pub authority: Option<PathBuf>,
+}
+
+impl std::fmt::Debug for Target {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Target(…)")
+    }
+}
 
 /// What is checked of the server's certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
