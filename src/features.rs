@@ -7,7 +7,7 @@ pub const FEATURES: FeatureList = FeatureList(&[
     &tandem_calls::Calls,
     &tandem_customers::rows::Customers,
     &tandem_work_orders::Orders,
-    &tandem_conversations::Conversations,
+    &tandem_conversations::Conversations { adapters: tandem_channels::open },
     &tandem_knowledge::Knowledge,
     &tandem_training::Learning,
     &tandem_campaigns::Campaigns,

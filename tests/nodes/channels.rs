@@ -16,7 +16,7 @@ mod storm;
 use std::net::SocketAddr;
 
 use serde_json::json;
-use tandem_channels::mail::Security;
+use tandem_channel_settings::mail::Security;
 use tandem_client::protocol::Do;
 use tandem_client::{Client, Options};
 

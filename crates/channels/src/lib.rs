@@ -1,18 +1,36 @@
-//! How written messages come and go: one [`Adapter`] for each kind of service.
+//! The adapters of written channels: mail, SMS, WeChat and webhooks.
 //!
-//! An adapter knows its service's rules and keeps nothing that must last. It hands what it hears to an [`Inbox`], and
-//! answers the service only when that has it. Whether a message is sent again is not its to decide: it says
-//! truthfully what it knows, as a [`Sent`].
+//! `tandem-channel-api` says what an [`Adapter`] does, and `tandem-channel-settings` how one is configured. Only the
+//! program depends on this crate: it passes [`open`] to the feature `conversations`.
 
-mod adapter;
-pub mod hook;
-pub mod mail;
-mod redaction;
-pub mod sms;
-pub mod template;
-pub mod wechat;
+mod hook;
+mod mail;
+mod sms;
+mod wechat;
 
-pub use adapter::{
-    Adapter, Answer, Attachment, Budget, Delivery, Envelope, Heard, Inbox, Incoming, Later,
-    Outgoing, Push, SEND_TIMEOUT, Secrets, Sent,
-};
+use std::sync::Arc;
+
+use tandem_channel_api::{Adapter, Secrets};
+use tandem_channel_settings::AccountSettings;
+
+/// Makes the adapter of an account, without connecting yet. `own_key` signs the tokens of mail threads.
+///
+/// # Errors
+/// The [problems](AccountSettings::problems) of the settings.
+pub fn open(
+    account: AccountSettings<'_>,
+    secrets: &Secrets,
+    own_key: &[u8],
+) -> anyhow::Result<Arc<dyn Adapter>> {
+    let problems = account.problems(secrets);
+    anyhow::ensure!(problems.is_empty(), "{}", problems.join("; "));
+    match account {
+        AccountSettings::Mail(settings) => Ok(mail::open(settings, secrets, own_key)),
+        AccountSettings::Gateway(settings) => Ok(sms::gateway::open(settings, secrets)),
+        AccountSettings::Smpp(settings) => Ok(sms::smpp::open(settings, secrets)),
+        AccountSettings::Cmpp(settings) => Ok(sms::cmpp::open(settings, secrets)),
+        AccountSettings::WeChat(settings) => wechat::open_official(settings, secrets),
+        AccountSettings::WeCom(settings) => wechat::open_wecom(settings, secrets),
+        AccountSettings::Hook(settings) => hook::open(settings, secrets),
+    }
+}

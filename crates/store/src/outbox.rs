@@ -14,7 +14,7 @@ use std::time::Duration;
 use rusqlite::{Connection, params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_channels::Delivery;
+use tandem_channel_api::Delivery;
 use tandem_protocol::words::word;
 
 pub use self::choice::{Destination, choose};

@@ -4,7 +4,7 @@ use std::net::TcpListener;
 use std::sync::{Arc, Mutex};
 
 use serde_json::{Value, json};
-use tandem_channels::mail::{Mail, Security};
+use tandem_channel_settings::mail::{Mail, Security};
 
 use super::dovecot::Dovecot;
 use super::{PASSWORD, services, shop};

@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, OnceLock, mpsc};
 
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use serde_json::{Value, json};
-use tandem_channels::mail::{Mail, Security};
+use tandem_channel_settings::mail::{Mail, Security};
 
 use super::PASSWORD;
 use super::dovecot::Dovecot;

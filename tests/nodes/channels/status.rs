@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering::SeqCst;
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use tandem_channels::mail::Security;
+use tandem_channel_settings::mail::Security;
 
 use super::dovecot::Dovecot;
 use super::{PASSWORD, services, shop};

@@ -5,7 +5,7 @@
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use reqwest::{Client, Response, Url};
+use reqwest::{Client, Response};
 use sha2::{Digest as _, Sha256};
 
 /// Less than any request's time, so that a host which is down is known not to have a message.
@@ -30,14 +30,6 @@ impl Http {
                 .map_err(cause)
         });
         made.as_ref().map_err(Clone::clone)
-    }
-}
-
-/// The URL that a setting holds, or what is wrong with it.
-pub(crate) fn url(key: &str, text: &str) -> Result<Url, String> {
-    match Url::parse(text.trim()) {
-        Ok(url) if matches!(url.scheme(), "http" | "https") => Ok(url),
-        _ => Err(format!("`{key}` must be an address that begins with https:// or http://")),
     }
 }
 

@@ -6,9 +6,9 @@ use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, STANDARD_NO_PAD};
 use serde::Deserialize;
 use serde_json::{Value, json};
+use tandem_channel_api::{Answer, Attachment, Budget, Delivery, Heard, Incoming, Outgoing};
 
 use super::http::quoted;
-use crate::{Answer, Attachment, Budget, Delivery, Heard, Incoming, Outgoing};
 
 /// Of an id, an address, a name, a subject.
 const NAME_BYTES_MAX: usize = 1024;

@@ -10,15 +10,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use reqwest::Url;
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use tandem_channel_api::{Adapter, Answer, Inbox, Later, Outgoing, Push, Secrets, Sent};
+use tandem_channel_settings::hook::Hook;
+use tandem_channel_settings::http_url;
 use tandem_outgoing::describe;
 use tandem_outgoing::webhook::{DELIVERY, Failure, Fate, Post, SIGNATURE, is_signed};
-
-use crate::{Adapter, Answer, Inbox, Later, Outgoing, Push, Secrets, Sent};
-
-/// As for every other webhook.
-const SECRET_BYTES_MIN: usize = 16;
 
 /// How long a bridge may take to answer. Less than the 20 s after which a try is dropped.
 const ANSWERING_MAX: Duration = Duration::from_secs(18);
@@ -29,43 +25,10 @@ const ANSWER_BYTES_MAX: usize = 1 << 20;
 /// The body of a check.
 const CHECK: &str = r#"{"what":"check"}"#;
 
-/// A bridge of your own to any messenger or app. Both directions are signed with the channel's `secret`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub struct Hook {
-    /// Where our messages are posted.
-    pub url: String,
-    /// Whether the bridge passes on a repeated `Tandem-Delivery` no second time, also after its own restart. If so, a
-    /// message whose fate is unknown is sent again; else an agent decides.
-    pub recognises_repetitions: bool,
-    /// Whether the bridge answers `{"what":"check"}` without sending a message. If so, Tandem posts that to test the
-    /// channel; otherwise it only connects.
-    pub answers_checks: bool,
-}
-
-impl Hook {
-    /// What is wrong with these settings, in words for an operator.
-    pub fn problems(&self, secrets: &Secrets) -> Vec<String> {
-        let mut problems = Vec::from_iter(http::url("url", &self.url).err());
-        if secrets.secret.len() < SECRET_BYTES_MIN {
-            problems.push(format!(
-                "`secret` must have {SECRET_BYTES_MIN} bytes at least: it signs the messages of both directions"
-            ));
-        }
-        problems
-    }
-
-    /// The adapter. Reaches nobody yet.
-    ///
-    /// # Errors
-    /// The [`problems`](Self::problems).
-    pub fn open(&self, secrets: &Secrets) -> anyhow::Result<Arc<dyn Adapter>> {
-        let problems = self.problems(secrets);
-        anyhow::ensure!(problems.is_empty(), "{}", problems.join("; "));
-        let url = http::url("url", &self.url).map_err(anyhow::Error::msg)?;
-        let (secret, answers_checks) = (secrets.secret.clone(), self.answers_checks);
-        Ok(Arc::new(Bridge { url, secret, answers_checks, http: http::Http::default() }))
-    }
+pub(crate) fn open(settings: &Hook, secrets: &Secrets) -> anyhow::Result<Arc<dyn Adapter>> {
+    let url = http_url("url", &settings.url).map_err(anyhow::Error::msg)?;
+    let (secret, answers_checks) = (secrets.secret.clone(), settings.answers_checks);
+    Ok(Arc::new(Bridge { url, secret, answers_checks, http: http::Http::default() }))
 }
 
 struct Bridge {

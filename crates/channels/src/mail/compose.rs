@@ -7,10 +7,11 @@ use lettre::message::header::{
     Headers,
 };
 use lettre::message::{Body, Mailbox, Mailboxes, Message, MessageBuilder, MultiPart, SinglePart};
+use tandem_channel_api::{Attachment, Outgoing};
+use tandem_channel_settings::mail::Mail;
+use tandem_channel_settings::mail::address::on_wire;
 
-use super::address::on_wire;
-use super::{Account, FILE_BYTES_MAX, Mail, markdown, names, one_line, parts, quotes, read};
-use crate::{Attachment, Outgoing};
+use super::{Account, FILE_BYTES_MAX, markdown, names, one_line, parts, quotes, read};
 
 /// How many ids `References` names: the first of the thread and the nearest.
 const REFERENCES_MAX: usize = 20;

@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
+use tandem_channel_settings::mail::Mail;
 
-use super::Mail;
 use super::imap::Folder;
 
 const DAY_SECONDS: i64 = 86_400;

@@ -1,10 +1,11 @@
 //! Who wrote a mail and to whom, also if a group, a list or a web form passed it on. Verifies no header.
 
 use mail_parser::{HeaderForm, Message};
+use tandem_channel_api::Envelope;
+use tandem_channel_settings::mail::Mail;
+use tandem_channel_settings::mail::address::readable;
 
-use super::address::readable;
-use super::{Mail, one_line};
-use crate::Envelope;
+use super::one_line;
 
 /// For `To` and for `Cc`.
 const RECIPIENTS_MAX: usize = 100;

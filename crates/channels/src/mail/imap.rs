@@ -8,11 +8,12 @@ use std::time::Duration;
 use anyhow::{Context, Result, bail, ensure};
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, STANDARD_NO_PAD};
+use tandem_channel_settings::mail::Security;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::failures::is_temporary;
-use super::wire::{SILENCE_MAX, Wire};
-use super::{Account, Security, one_line};
+use super::wire::{SILENCE_MAX, Wire, no_greeting};
+use super::{Account, one_line};
 
 /// Of a larger mail only the beginning is read.
 pub(super) const MAIL_BYTES_MAX: usize = 64 << 20;
@@ -68,8 +69,8 @@ impl Imap {
     pub(super) async fn connect(account: &Account, greeting: Duration) -> Result<Self> {
         let server = account.settings.imap();
         let mut wire = Wire::connect(&server, &account.trust, greeting).await?;
-        let greeting = one_line(&wire.line().await.with_context(|| server.no_greeting())?, 300);
-        ensure!(greeting.starts_with("* "), "{}: it says {greeting:?}", server.no_greeting());
+        let greeting = one_line(&wire.line().await.with_context(|| no_greeting(&server))?, 300);
+        ensure!(greeting.starts_with("* "), "{}: it says {greeting:?}", no_greeting(&server));
         ensure!(starts_with(&greeting, "* OK"), "it greets with {greeting:?}");
         wire.timeout = SILENCE_MAX;
         let mut imap = Self { wire, tag: 0, can_idle: false, exists: 0, has_rung: false };

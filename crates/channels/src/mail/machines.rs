@@ -1,8 +1,8 @@
 //! Which mails no person wrote: auto-replies and lists (RFC 3834), and reports of delivery (RFC 3464). Drops none.
 
 use mail_parser::Message;
+use tandem_channel_settings::mail::address::readable;
 
-use super::address::readable;
 use super::envelope::raw_header;
 use super::token::{Ours, Tokens};
 use super::{one_line, parts, quotes};

@@ -1,9 +1,8 @@
 //! One mailbox as a channel: IMAP brings its mail, SMTP submission takes ours.
 //!
-//! Read `settings`, then `watch` (which mail is next) over `imap`, `read` (what a mail says), and `compose` and `smtp`.
+//! Read `watch` (which mail is next) over `imap`, `read` (what a mail says), and `compose` and `smtp`.
 //! Keeps nothing that must last, and deletes and moves no mail.
 
-mod address;
 mod charset;
 mod check;
 mod compose;
@@ -19,8 +18,6 @@ mod oauth;
 mod parts;
 mod quotes;
 mod read;
-mod service_account;
-mod settings;
 mod smtp;
 mod tnef;
 mod token;
@@ -36,22 +33,15 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use tandem_channel_api::{Adapter, Inbox, Later, Outgoing, Secrets, Sent};
+use tandem_channel_settings::mail::Mail;
 
-pub use self::settings::{Mail, OauthGrant, Security};
-
-use crate::{Adapter, Inbox, Later, Outgoing, Secrets, Sent};
-
-impl Mail {
-    /// The adapter for this mailbox. Connects to nothing yet. `own_key` signs the tokens of threads.
-    pub fn open(&self, secrets: &Secrets, own_key: &[u8]) -> anyhow::Result<Arc<dyn Adapter>> {
-        let problems = self.problems(secrets);
-        anyhow::ensure!(problems.is_empty(), "{}", problems.join("; "));
-        Ok(Arc::new(Mailbox {
-            account: Arc::new(Account::new(self, secrets, own_key)),
-            failures: failures::Failures::default(),
-            sender: smtp::Sender::new(),
-        }))
-    }
+pub(crate) fn open(settings: &Mail, secrets: &Secrets, own_key: &[u8]) -> Arc<dyn Adapter> {
+    Arc::new(Mailbox {
+        account: Arc::new(Account::new(settings, secrets, own_key)),
+        failures: failures::Failures::default(),
+        sender: smtp::Sender::new(),
+    })
 }
 
 /// What reading and sending both need to know.

@@ -9,14 +9,15 @@ use anyhow::{Context as _, Result, bail};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use reqwest::Url;
+use tandem_channel_api::Secrets;
+use tandem_channel_settings::mail::Mail;
+use tandem_channel_settings::mail::{Grant, TokenSource};
 use tandem_outgoing::excerpt;
 use tandem_outgoing::oauth::{self, Failure};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
-use super::service_account::ServiceAccount;
-use super::{Account, Mail, OauthGrant};
-use crate::Secrets;
+use super::Account;
 
 const TIMEOUT: Duration = Duration::from_secs(7);
 
@@ -28,38 +29,11 @@ pub(super) struct Access {
     token: Mutex<Option<(String, Instant)>>,
 }
 
-enum Grant {
-    ClientCredentials,
-    RefreshToken(String),
-    ServiceAccount(Box<ServiceAccount>),
-}
-
 impl Access {
     /// None for a mailbox with a password. The error begins with the key that is wrong.
     pub(super) fn new(settings: &Mail, secrets: &Secrets) -> Result<Option<Self>, String> {
-        let mut url = settings.oauth_url.trim().to_owned();
-        let grant = match settings.oauth_grant {
-            None if !settings.has_oauth() => return Ok(None),
-            Some(OauthGrant::ServiceAccount) => {
-                let account = ServiceAccount::parse(&secrets.secret);
-                let account = account.map_err(|problem| format!("secret: {problem}"))?;
-                if url.is_empty() {
-                    url.clone_from(&account.token_uri);
-                }
-                Grant::ServiceAccount(Box::new(account))
-            }
-            _ if settings.oauth_client.trim().is_empty() => {
-                return Err("oauth_client: the id of the application is missing".to_owned());
-            }
-            None | Some(OauthGrant::ClientCredentials) => Grant::ClientCredentials,
-            Some(OauthGrant::RefreshToken) if secrets.token.trim().is_empty() => {
-                return Err("token: the refresh token is missing".to_owned());
-            }
-            Some(OauthGrant::RefreshToken) => Grant::RefreshToken(secrets.token.trim().to_owned()),
-        };
-        let url = Url::parse(&url).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
-        let url = url.ok_or("oauth_url: it must be an address that begins with https://")?;
-        Ok(Some(Self { url, grant, token: Mutex::default() }))
+        let source = TokenSource::new(settings, secrets)?;
+        Ok(source.map(|TokenSource { url, grant }| Self { url, grant, token: Mutex::default() }))
     }
 
     fn form(&self, account: &Account) -> Result<String> {

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use mail_parser::decoders::html::html_to_text;
 use mail_parser::{Encoding, Message, MessagePart, PartId, PartKind};
+use tandem_channel_api::Attachment;
 
 use super::{FILE_BYTES_MAX, charset, html, names, one_line, tnef};
-use crate::Attachment;
 
 const FILES_MAX: usize = 100;
 const TEXT_BYTES_MAX: usize = 1 << 20;

@@ -2,11 +2,11 @@
 
 use mail_parser::{Message, MessageParser, TextList};
 use sha2::{Digest, Sha256};
+use tandem_channel_api::{Delivery, Heard, Incoming};
 
 use super::envelope::{Parties, Person, parties};
 use super::machines::{self, Report};
 use super::{Account, charset, html, one_line, parts, quotes};
-use crate::{Delivery, Heard, Incoming};
 
 /// The sender of a mail that names none (RFC 2606).
 pub(super) const NOBODY: &str = "nobody@unknown.invalid";

@@ -9,14 +9,15 @@ use std::time::Duration;
 use anyhow::{Context, Result, bail, ensure};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use tandem_channel_api::{Later, Outgoing, Sent};
+use tandem_channel_settings::mail::Security;
+use tandem_channel_settings::mail::address::readable;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout, timeout_at};
 
-use super::address::readable;
 use super::compose::{Composed, compose};
-use super::wire::{SILENCE_MAX, Wire};
-use super::{Account, Security, one_line};
-use crate::{Later, Outgoing, Sent};
+use super::wire::{SILENCE_MAX, Wire, no_greeting};
+use super::{Account, one_line};
 
 /// Providers refuse or lock an account that opens many connections.
 const CONNECTIONS_MAX: usize = 3;
@@ -248,7 +249,7 @@ impl Sender {
         let mut wire = Wire::connect(&server, &account.trust, connecting).await?;
         wire.timeout = greeting;
         match reply(&mut wire, '2').await {
-            Err(error) if !error.is::<Refusal>() => return Err(error.context(server.no_greeting())),
+            Err(error) if !error.is::<Refusal>() => return Err(error.context(no_greeting(&server))),
             greeted => greeted.context("the server refuses the connection")?,
         };
         wire.timeout = COMMAND_TIMEOUT;

@@ -8,9 +8,10 @@ mod threads;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use tandem_channel_api::{Heard, Incoming, Secrets};
+use tandem_channel_settings::mail::Mail;
 
-use super::{Account, Mail, read};
-use crate::{Heard, Incoming, Secrets};
+use super::{Account, read};
 
 const HEAD: &str = "From: Ana <ana@example.com>\nMessage-ID: <1@example.com>\n";
 

@@ -1,9 +1,9 @@
 //! The files and the text in Outlook's winmail.dat ([MS-OXTNEF]). Reads no RTF and no embedded object.
 
 use encoding_rs::{Encoding, UTF_16LE};
+use tandem_channel_api::Attachment;
 
 use super::charset;
-use crate::Attachment;
 
 const SIGNATURE: &[u8] = &[0x78, 0x9f, 0x3e, 0x22];
 const FILES_MAX: usize = 1000;

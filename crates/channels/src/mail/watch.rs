@@ -7,13 +7,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
+use tandem_channel_api::{Heard, Inbox};
 
 use super::cursor::{Cursor, RETRIES_MAX};
 use super::failures::{Failures, STRIKES_MAX};
 use super::imap::{Imap, Listed, MAIL_BYTES_MAX};
 use super::wire::SILENCE_MAX;
 use super::{Account, read};
-use crate::{Heard, Inbox};
 
 const READING_TIME_MAX: Duration = Duration::from_secs(120);
 

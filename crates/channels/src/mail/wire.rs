@@ -1,82 +1,54 @@
 //! A line to a mail server: TCP, TLS, and reads and writes that are bounded in size and time. Knows no command.
 
-use std::io::ErrorKind;
+use std::io::{self, ErrorKind};
 use std::sync::Arc;
 use std::time::Duration;
-use std::{fmt, io};
 
 use anyhow::{Context, Result, anyhow, ensure};
-use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, ServerName};
-use rustls::{CertificateError, ClientConfig, RootCertStore};
+use rustls::pki_types::ServerName;
+use rustls::{CertificateError, ClientConfig};
+use tandem_channel_settings::mail::Security;
+use tandem_channel_settings::mail::{Server, authorities};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::net::{TcpStream, lookup_host};
 use tokio::sync::OnceCell;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
-use super::Security;
-
 /// How long a server may take for a line, or for a piece of a mail, unless its protocol allows more.
 pub(super) const SILENCE_MAX: Duration = Duration::from_secs(60);
 const PIECE_BYTES: usize = 64 << 10;
 const LINE_BYTES_MAX: u64 = 1 << 20;
 
-/// Where a server is. Its security is never `Auto`.
-pub(super) struct Server<'a> {
-    /// `imap` or `smtp`, with which the keys of its settings begin.
-    pub kind: &'static str,
-    pub host: &'a str,
-    pub port: u16,
-    pub security: Security,
-}
-
-impl<'a> Server<'a> {
-    pub(super) fn new(kind: &'static str, host: &'a str, port: u16, security: Security) -> Self {
-        let security = match (security, port) {
-            (Security::Auto, 25 | 143 | 587) => Security::Starttls,
-            (Security::Auto, _) => Security::Tls,
-            (told, _) => told,
-        };
-        Self { kind, host, port, security }
-    }
-
-    /// What to check when the first line does not come, or is not this protocol's.
-    pub(super) fn no_greeting(&self) -> String {
-        let (kind, protocol) = (self.kind, self.kind.to_uppercase());
-        match self.security {
-            Security::Tls => {
-                format!("no {protocol} server greets on this port (check {kind}_port)")
-            }
-            Security::Auto | Security::Starttls | Security::Plain => format!(
-                "no {protocol} server greets on this port (check {kind}_port; it may need {kind}_security = \"tls\")"
-            ),
+/// What to check when the first line does not come, or is not this protocol's.
+pub(super) fn no_greeting(server: &Server<'_>) -> String {
+    let (kind, protocol) = (server.kind, server.kind.to_uppercase());
+    match server.security {
+        Security::Tls => {
+            format!("no {protocol} server greets on this port (check {kind}_port)")
         }
-    }
-
-    fn tls_problem(&self, error: &anyhow::Error) -> String {
-        let kind = self.kind;
-        let cause = error.downcast_ref::<io::Error>().and_then(io::Error::get_ref);
-        let Some(rustls::Error::InvalidCertificate(cause)) = cause.and_then(|it| it.downcast_ref())
-        else {
-            return format!(
-                "TLS failed on this port (check {kind}_port; it may need {kind}_security = \"starttls\")"
-            );
-        };
-        use CertificateError::{Expired, ExpiredContext, NotValidForName, NotValidForNameContext};
-        if matches!(cause, NotValidForName | NotValidForNameContext { .. }) {
-            format!("the certificate is for another host name (check {kind}_host)")
-        } else if matches!(cause, Expired | ExpiredContext { .. }) {
-            "the certificate has expired".to_owned()
-        } else {
-            "the certificate is not trusted (set ca_pem for a private authority)".to_owned()
-        }
+        Security::Auto | Security::Starttls | Security::Plain => format!(
+            "no {protocol} server greets on this port (check {kind}_port; it may need {kind}_security = \"tls\")"
+        ),
     }
 }
 
-impl fmt::Display for Server<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} at {}:{}", self.kind.to_uppercase(), self.host, self.port)
+fn tls_problem(server: &Server<'_>, error: &anyhow::Error) -> String {
+    let kind = server.kind;
+    let cause = error.downcast_ref::<io::Error>().and_then(io::Error::get_ref);
+    let Some(rustls::Error::InvalidCertificate(cause)) = cause.and_then(|it| it.downcast_ref())
+    else {
+        return format!(
+            "TLS failed on this port (check {kind}_port; it may need {kind}_security = \"starttls\")"
+        );
+    };
+    use CertificateError::{Expired, ExpiredContext, NotValidForName, NotValidForNameContext};
+    if matches!(cause, NotValidForName | NotValidForNameContext { .. }) {
+        format!("the certificate is for another host name (check {kind}_host)")
+    } else if matches!(cause, Expired | ExpiredContext { .. }) {
+        "the certificate has expired".to_owned()
+    } else {
+        "the certificate is not trusted (set ca_pem for a private authority)".to_owned()
     }
 }
 
@@ -105,18 +77,6 @@ impl Trust {
             ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions()?;
         Ok(Arc::new(builder.with_root_certificates(roots).with_no_client_auth()))
     }
-}
-
-/// The certificates of a PEM text, which may be indented.
-pub(super) fn authorities(pem: &str) -> Result<RootCertStore> {
-    let pem: String = pem.lines().flat_map(|line| [line.trim(), "\n"]).collect();
-    let mut roots = RootCertStore::empty();
-    for certificate in CertificateDer::pem_slice_iter(pem.as_bytes()) {
-        let added = certificate.ok().and_then(|certificate| roots.add(certificate).ok());
-        added.context("a certificate in it is damaged")?;
-    }
-    ensure!(!roots.is_empty(), "it must be the text from -----BEGIN CERTIFICATE----- on");
-    Ok(roots)
 }
 
 trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
@@ -166,7 +126,7 @@ impl Wire {
         let name = ServerName::try_from(server.host.to_owned())?;
         let handshake = TlsConnector::from(config).connect(name, self.stream.into_inner());
         let stream = in_time(self.timeout, handshake).await.map_err(|error| {
-            let problem = server.tls_problem(&error);
+            let problem = tls_problem(server, &error);
             error.context(problem)
         })?;
         Ok(Self::over(stream, self.timeout))

@@ -1,20 +1,20 @@
-//! CMPP 2.0 and 3.0 of China Mobile, as a service provider: its settings, and what its frames mean (CMPP 3.0 §8.4).
+//! CMPP 2.0 and 3.0 of China Mobile, as a service provider: what its frames mean (CMPP 3.0 §8.4).
 //!
 //! The connection is `session`'s. Messages are free for the customer, and go to one number each.
 
 use std::sync::Arc;
 
 use md5::{Digest, Md5};
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use tandem_channel_api::sms;
+use tandem_channel_api::{Adapter, Secrets};
+use tandem_channel_settings::sms::{Cmpp, CmppEncoding, CmppVersion};
 
 use super::joining::Piece;
-use super::session::{Session, Tuning};
+use super::number;
+use super::session::Session;
 use super::text::{self, Coding};
-use super::wire::{ANSWER, Brought, Dialect, Event, News, Part, Peer, Reply};
+use super::wire::{ANSWER, Brought, Dialect, Event, News, Part, Reply};
 use super::wire::{frame, integer, string};
-use super::{broken, fits, number};
-use crate::{Adapter, Secrets};
 
 const CONNECT: u32 = 1;
 const TERMINATE: u32 = 2;
@@ -26,110 +26,9 @@ const ASCII: u8 = 0;
 const UCS2: u8 = 8;
 const GBK: u8 = 15;
 
-/// An account at a gateway that speaks China Mobile's CMPP. Its shared secret is the channel's secret.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub struct Cmpp {
-    /// The name or IP address of the gateway (网关地址).
-    pub host: String,
-    /// Its port. Default 7890.
-    pub port: u16,
-    /// The version that the account is made for. Default 2.0.
-    pub version: CmppVersion,
-    /// The name of the account (账号, Source_Addr), up to 6 characters.
-    pub account: String,
-    /// The company's code (企业代码, Msg_src). Empty: the same as the account.
-    pub company_code: String,
-    /// The code of the service (业务代码, Service_Id), if the provider names one.
-    pub service_id: String,
-    /// The number that customers see (接入号, Src_Id), with any digits that you may add.
-    pub from: String,
-    /// How a Chinese text of one part is sent. Longer ones are always UCS-2.
-    pub encoding: CmppEncoding,
-    /// How many parts may be unanswered, 1 to 500. Default 16, as the specification advises.
-    pub window: u16,
-    /// How many parts are sent in a second (流速). Default 0: as many as the gateway takes.
-    pub parts_per_second: u16,
-    /// How often `ACTIVE_TEST` is sent. Default 30. After three times as long a silence the connection is made anew.
-    pub keep_alive_seconds: u16,
-    /// How long the rest of a customer's long message is waited for, before it is shown with a gap. Default 120.
-    pub parts_wait_seconds: u16,
-}
-
-/// A version of CMPP.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub enum CmppVersion {
-    /// 2.0, and gateways that say 2.1.
-    #[default]
-    #[serde(rename = "2.0")]
-    Two,
-    /// 3.0.
-    #[serde(rename = "3.0")]
-    Three,
-}
-
-/// How Chinese is sent.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub enum CmppEncoding {
-    /// Msg_Fmt 8.
-    #[default]
-    Ucs2,
-    /// Msg_Fmt 15, where GBK has all of the text's characters.
-    Gbk,
-}
-
-impl Default for Cmpp {
-    fn default() -> Self {
-        Self {
-            host: String::new(),
-            port: 7890,
-            version: CmppVersion::Two,
-            account: String::new(),
-            company_code: String::new(),
-            service_id: String::new(),
-            from: String::new(),
-            encoding: CmppEncoding::Ucs2,
-            window: 16,
-            parts_per_second: 0,
-            keep_alive_seconds: 30,
-            parts_wait_seconds: 120,
-        }
-    }
-}
-
-impl Cmpp {
-    /// What must be mended before it can work.
-    pub fn problems(&self, secrets: &Secrets) -> Vec<String> {
-        let is_sender = fits(&self.from, 1..=21) && self.from.bytes().all(|it| it.is_ascii_digit());
-        let own = broken([
-            (fits(&self.account, 1..=6), "account must be 1 to 6 ASCII characters"),
-            (!secrets.secret.is_empty(), "secret must be the password of the account"),
-            (fits(&self.company_code, 0..=6), "company_code must be at most 6 ASCII characters"),
-            (fits(&self.service_id, 0..=10), "service_id must be at most 10 ASCII characters"),
-            (is_sender, "from must be 1 to 21 digits"),
-        ]);
-        [self.peer().problems(), own, self.tuning().problems()].concat()
-    }
-
-    /// The adapter, which connects when it is served.
-    ///
-    /// # Errors
-    /// The [`Self::problems`].
-    pub fn open(&self, secrets: &Secrets) -> anyhow::Result<Arc<dyn Adapter>> {
-        super::without(&self.problems(secrets))?;
-        let account = Account { settings: self.clone(), secret: secrets.secret.clone() };
-        Ok(Arc::new(Session::new(account, self.peer(), self.tuning())))
-    }
-
-    fn peer(&self) -> Peer {
-        Peer { host: self.host.clone(), port: self.port, tls: None }
-    }
-
-    fn tuning(&self) -> Tuning {
-        let Self { window, parts_per_second, keep_alive_seconds, parts_wait_seconds, .. } = *self;
-        Tuning { window, parts_per_second, keep_alive_seconds, parts_wait_seconds }
-    }
+pub(crate) fn open(settings: &Cmpp, secrets: &Secrets) -> Arc<dyn Adapter> {
+    let account = Account { settings: settings.clone(), secret: secrets.secret.clone() };
+    Arc::new(Session::new(account, settings.peer(), settings.tuning()))
 }
 
 struct Account {
@@ -163,7 +62,7 @@ impl Dialect for Account {
         if words.is_ascii() && (1..160).contains(&words.len()) {
             return (ASCII, vec![words.into()]);
         }
-        let parts = text::cut(words, false);
+        let parts = sms::cut(words, false);
         if self.settings.encoding == CmppEncoding::Gbk
             && parts.len() == 1
             && let (bytes, _, false) = encoding_rs::GBK.encode(words)
@@ -226,15 +125,6 @@ impl Dialect for Account {
             }
             _ => Event::Nothing,
         })
-    }
-}
-
-impl CmppVersion {
-    fn either<T>(self, two: T, three: T) -> T {
-        match self {
-            Self::Two => two,
-            Self::Three => three,
-        }
     }
 }
 

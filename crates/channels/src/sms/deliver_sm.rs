@@ -3,12 +3,14 @@
 //! A refused frame loses a customer's SMS, so this accepts at least what Kannel does (`gw/smsc/smpp_pdu.c`): strings
 //! of any length, and optional parameters that are short, unterminated, unknown or cut off.
 
+use tandem_channel_api::{Heard, Incoming};
+use tandem_channel_settings::sms::{ReceiptIds, Smpp, SmppAlphabet};
+
 use super::joining::{GAP, Piece};
 use super::number;
-use super::smpp::{ReceiptIds, Smpp, SmppAlphabet, plain_id};
+use super::smpp::plain_id;
 use super::text::{self, Coding, Place};
 use super::wire::{News, integer, string};
-use crate::{Heard, Incoming};
 
 // Bits of `esm_class` (§5.2.12).
 pub(super) const HAS_HEADER: u8 = 0x40;
@@ -219,7 +221,7 @@ fn unsigned<T: TryFrom<u64>>(value: &[u8]) -> Option<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Delivery::{self, Delivered as Arrived, Failed};
+    use tandem_channel_api::Delivery::{self, Delivered as Arrived, Failed};
 
     const FROM: &str = "+491701234567";
     const DELIVRD: &[u8] = b"id:7 sub:001 dlvrd:001 done date:2612260700 stat:DELIVRD err:000";

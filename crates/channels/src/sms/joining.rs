@@ -9,9 +9,9 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
+use tandem_channel_api::{Heard, Incoming};
 
 use super::text::{Coding, Place};
-use crate::{Heard, Incoming};
 
 /// Parts that wait, and their bytes in Base64. Past either the oldest message is handed in.
 const WAITING_MAX: usize = 64;

@@ -1,56 +1,19 @@
-//! SMS: by any HTTP [`Gateway`], by [`Smpp`] and by [`Cmpp`].
+//! SMS by an HTTP gateway, by SMPP and by CMPP.
 //!
-//! `text` and `number` say how words and numbers are written. `session` keeps the connection of both protocols, and
-//! `joining` their unfinished messages. Opt-out, sending hours and repeating are not decided here.
+//! `text` and `number` decode texts and numbers. `session` keeps the connection of SMPP and CMPP, and `joining` collects
+//! the parts of long messages. Opt-outs, sending hours and retries are the caller's business.
 
-mod cmpp;
+pub(crate) mod cmpp;
 mod deliver_sm;
-mod gateway;
+pub(crate) mod gateway;
 mod joining;
 mod number;
 mod session;
-mod smpp;
+pub(crate) mod smpp;
 mod text;
 mod wire;
 
-pub use cmpp::{Cmpp, CmppEncoding, CmppVersion};
-pub use gateway::{Gateway, GatewayAuthentication, GatewayMethod};
-pub use smpp::{ReceiptIds, Smpp, SmppAlphabet};
-pub use text::{PARTS_MAX, parts};
 pub(crate) use wire::reach;
-
-use crate::Outgoing;
-
-/// Why no service would take this as so many parts.
-fn unfit(message: &Outgoing, parts: usize) -> Option<String> {
-    if !number::is_number(&message.to) {
-        Some("an SMS can only be sent to a telephone number".into())
-    } else if !message.files.is_empty() {
-        Some("an SMS carries no files".into())
-    } else if parts == 0 {
-        Some("the text is empty".into())
-    } else if parts > PARTS_MAX {
-        Some(format!("the text needs {parts} parts, and {PARTS_MAX} are the most"))
-    } else {
-        None
-    }
-}
-
-/// The complaints of the rules that do not hold.
-fn broken<const N: usize>(rules: [(bool, &str); N]) -> Vec<String> {
-    rules.into_iter().filter(|(holds, _)| !holds).map(|(_, why)| why.to_owned()).collect()
-}
-
-/// An error that names all problems, if there are any.
-fn without(problems: &[String]) -> anyhow::Result<()> {
-    anyhow::ensure!(problems.is_empty(), "{}", problems.join("; "));
-    Ok(())
-}
-
-/// Whether it fits a field of so many ASCII characters.
-fn fits(text: &str, length: std::ops::RangeInclusive<usize>) -> bool {
-    length.contains(&text.len()) && text.bytes().all(|byte| (b' '..=b'~').contains(&byte))
-}
 
 /// Damaged copies of `sample`, the same in every run.
 #[cfg(test)]

@@ -1,19 +1,7 @@
 //! Telephone numbers between E.164 and the form of a service. Knows no numbering plan.
 
-/// What is wrong with an `omitted_prefix` that [`is_prefix`] refuses.
-pub(super) const NO_PREFIX: &str = "omitted_prefix must be empty, \"+\", or like \"+86\"";
-
 /// Shorter numbers are short codes, which have no international form.
 const DIGITS_MIN: usize = 7;
-
-pub(super) fn is_number(text: &str) -> bool {
-    let digits = text.strip_prefix('+').unwrap_or(text);
-    (1..=20).contains(&digits.len()) && is_digits(digits)
-}
-
-pub(super) fn is_prefix(text: &str) -> bool {
-    text.is_empty() || text.strip_prefix('+').is_some_and(|code| code.len() <= 3 && is_digits(code))
-}
 
 /// In E.164, as far as can be told of a service that leaves out `prefix`.
 pub(super) fn heard(written: &str, prefix: &str) -> String {

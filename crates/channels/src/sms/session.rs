@@ -8,15 +8,16 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail};
+use tandem_channel_api::sms::why_unsendable;
+use tandem_channel_api::{Adapter, Inbox, Later, Outgoing, SEND_TIMEOUT, Sent, permitted};
+use tandem_channel_settings::sms::{Peer, Tuning};
 use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::{Instant, sleep, sleep_until, timeout, timeout_at};
 
 use super::joining::Joining;
-use super::wire::{Brought, Dialect, Event, News, Part, Peer, Reply, Stream};
-use super::wire::{CHECK_WITHIN, next_frame};
-use crate::adapter::permitted;
-use crate::{Adapter, Inbox, Later, Outgoing, SEND_TIMEOUT, Sent};
+use super::wire::{Brought, Dialect, Event, News, Part, Reply, Stream};
+use super::wire::{CHECK_WITHIN, check_connection, connect, next_frame};
 
 const LOGIN_WITHIN: Duration = Duration::from_secs(15);
 /// The node that serves an account tries to log in again within this. After that, another node may have the session.
@@ -35,26 +36,6 @@ const PAUSE_MAX: Duration = Duration::from_secs(4);
 /// Frames that wait for the inbox, or for the socket. Past the first the service has to repeat them; past the second it
 /// is not read until it reads.
 const QUEUED_MAX: usize = 1024;
-
-/// What both protocols let an operator choose.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Tuning {
-    pub(super) window: u16,
-    pub(super) parts_per_second: u16,
-    pub(super) keep_alive_seconds: u16,
-    pub(super) parts_wait_seconds: u16,
-}
-
-impl Tuning {
-    pub(super) fn problems(self) -> Vec<String> {
-        let within = |value, max| (1..=max).contains(&value);
-        super::broken([
-            (within(self.window, 500), "window must be from 1 to 500"),
-            (within(self.keep_alive_seconds, 600), "keep_alive_seconds must be from 1 to 600"),
-            (within(self.parts_wait_seconds, 3600), "parts_wait_seconds must be from 1 to 3600"),
-        ])
-    }
-}
 
 pub(super) struct Session<D> {
     dialect: D,
@@ -144,7 +125,7 @@ impl<D: Dialect> Adapter for Session<D> {
                 self.log_in().await?;
                 Ok(Some("the service accepts the login".into()))
             } else {
-                self.peer.reach().await.map(|()| None)
+                check_connection(&self.peer).await.map(|()| None)
             }
         })
     }
@@ -161,7 +142,7 @@ impl<D: Dialect> Adapter for Session<D> {
     ) -> Later<'a, Sent> {
         Box::pin(async move {
             let (coding, pieces) = self.dialect.cut(&message.text);
-            if let Some(why) = super::unfit(&message, pieces.len()) {
+            if let Some(why) = why_unsendable(&message, pieces.len()) {
                 return Sent::Refused(why);
             }
             let (total, reference) = (pieces.len() as u8, self.reference.fetch_add(1, Relaxed));
@@ -305,7 +286,7 @@ impl<D: Dialect> Session<D> {
 
     /// The inner error: another form of the login may work.
     async fn try_login(&self, mut say: Vec<u8>) -> anyhow::Result<Result<Box<dyn Stream>, String>> {
-        let mut stream = self.peer.connect().await?;
+        let mut stream = connect(&self.peer).await?;
         loop {
             stream.write_all(&say).await?;
             stream.flush().await?;

@@ -5,13 +5,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, ServerName};
+use rustls::pki_types::ServerName;
+use tandem_channel_api::{Delivery, Heard};
+use tandem_channel_settings::sms::{Peer, certificates};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite};
 use tokio::net::TcpStream;
 
 use super::joining::Piece;
-use crate::{Delivery, Heard};
 
 /// The 64 KiB of a `message_payload`, and the fields around it.
 const FRAME_BYTES_MAX: usize = 72 * 1024;
@@ -144,57 +144,33 @@ pub(super) async fn next_frame(from: &mut (impl AsyncRead + Unpin)) -> anyhow::R
 pub(super) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Stream for T {}
 
-/// Where a service listens.
-#[derive(Debug)]
-pub(super) struct Peer {
-    pub(super) host: String,
-    pub(super) port: u16,
-    /// With TLS: the certificates to trust, in PEM. Empty: those of the system.
-    pub(super) tls: Option<String>,
+/// Connects and hangs up.
+pub(super) async fn check_connection(peer: &Peer) -> anyhow::Result<()> {
+    let connected = tokio::time::timeout(CHECK_WITHIN, connect(peer)).await;
+    connected.with_context(|| format!("{}:{} does not answer", peer.host, peer.port))?.map(drop)
 }
 
-impl Peer {
-    pub(super) fn problems(&self) -> Vec<String> {
-        let is_pem = |pem: &String| pem.is_empty() || !certificates(pem).is_empty();
-        let is_host = ServerName::try_from(self.host.as_str()).is_ok();
-        super::broken([
-            (is_host, "host must be a name or an IP address, without a port"),
-            (self.port != 0, "port must not be 0"),
-            (
-                self.tls.as_ref().is_none_or(is_pem),
-                "trusted_certificates holds no certificate in PEM",
-            ),
-        ])
-    }
-
-    /// Connects and hangs up.
-    pub(super) async fn reach(&self) -> anyhow::Result<()> {
-        let connected = tokio::time::timeout(CHECK_WITHIN, self.connect()).await;
-        connected.with_context(|| format!("{}:{} does not answer", self.host, self.port))?.map(drop)
-    }
-
-    pub(super) async fn connect(&self) -> anyhow::Result<Box<dyn Stream>> {
-        let Self { host, port, tls } = self;
-        let stream = TcpStream::connect((host.as_str(), *port)).await;
-        let stream = stream.with_context(|| format!("cannot connect to {host}:{port}"))?;
-        stream.set_nodelay(true)?;
-        let Some(pem) = tls else { return Ok(Box::new(stream)) };
-        let roots = if pem.is_empty() {
-            tokio::task::spawn_blocking(|| tandem_outgoing::Network::current().roots()).await?
-        } else {
-            let mut roots = rustls::RootCertStore::empty();
-            roots.add_parsable_certificates(certificates(pem));
-            roots
-        };
-        let provider = Arc::new(tandem_tls::provider());
-        let config = rustls::ClientConfig::builder_with_provider(provider)
-            .with_safe_default_protocol_versions()?
-            .with_root_certificates(roots)
-            .with_no_client_auth();
-        let connector = tokio_rustls::TlsConnector::from(Arc::new(config));
-        let stream = connector.connect(ServerName::try_from(host.clone())?, stream).await;
-        Ok(Box::new(stream.with_context(|| format!("no TLS with {host}:{port}"))?))
-    }
+pub(super) async fn connect(peer: &Peer) -> anyhow::Result<Box<dyn Stream>> {
+    let Peer { host, port, tls } = peer;
+    let stream = TcpStream::connect((host.as_str(), *port)).await;
+    let stream = stream.with_context(|| format!("cannot connect to {host}:{port}"))?;
+    stream.set_nodelay(true)?;
+    let Some(pem) = tls else { return Ok(Box::new(stream)) };
+    let roots = if pem.is_empty() {
+        tokio::task::spawn_blocking(|| tandem_outgoing::Network::current().roots()).await?
+    } else {
+        let mut roots = rustls::RootCertStore::empty();
+        roots.add_parsable_certificates(certificates(pem));
+        roots
+    };
+    let provider = Arc::new(tandem_tls::provider());
+    let config = rustls::ClientConfig::builder_with_provider(provider)
+        .with_safe_default_protocol_versions()?
+        .with_root_certificates(roots)
+        .with_no_client_auth();
+    let connector = tokio_rustls::TlsConnector::from(Arc::new(config));
+    let stream = connector.connect(ServerName::try_from(host.clone())?, stream).await;
+    Ok(Box::new(stream.with_context(|| format!("no TLS with {host}:{port}"))?))
 }
 
 /// Connects to the host of a URL, with TLS for `https`, and hangs up without a request.
@@ -204,9 +180,4 @@ pub(crate) async fn reach(url: &reqwest::Url) -> anyhow::Result<()> {
     let reached = tokio::time::timeout(CHECK_WITHIN, tandem_outgoing::reach(url)).await;
     let reached = reached.with_context(|| format!("{server} does not answer"))?;
     reached.with_context(|| format!("cannot connect to {server}"))
-}
-
-fn certificates(pem: &str) -> Vec<CertificateDer<'static>> {
-    let lines: String = pem.lines().flat_map(|line| [line.trim(), "\n"]).collect();
-    CertificateDer::pem_slice_iter(lines.as_bytes()).flatten().collect()
 }

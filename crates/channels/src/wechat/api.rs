@@ -9,12 +9,13 @@ use std::time::Duration;
 use reqwest::header::CONTENT_DISPOSITION;
 use reqwest::{Client, RequestBuilder, Response, Url};
 use serde_json::{Value, json};
+use tandem_channel_api::Secrets;
+use tandem_channel_settings::http_url;
 use tandem_outgoing::{BodyError, Refusal};
 use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout};
 
 use super::codes::{Failure, Service};
-use crate::Secrets;
 use crate::hook::http::{self, Http};
 
 /// How long a request without a file may take.
@@ -57,7 +58,7 @@ impl Api {
     ) -> anyhow::Result<Self> {
         Ok(Self {
             service,
-            base: http::url("base_url", base).map_err(anyhow::Error::msg)?,
+            base: http_url("base_url", base).map_err(anyhow::Error::msg)?,
             id: id.into(),
             secret: secrets.secret.trim().into(),
             http: Http::default(),

@@ -5,7 +5,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use crate::Sent;
+use tandem_channel_api::Sent;
 
 /// The two use the same numbers, some of them for different things.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -10,10 +10,11 @@ use aes::cipher::{Array, BlockCipherDecrypt as _, KeyInit as _};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use sha1::{Digest as _, Sha1};
+use tandem_channel_api::{Answer, Push, Secrets};
+use tandem_channel_settings::wechat::aes_key;
 
 use super::xml::Fields;
 use crate::hook::http::is_same;
-use crate::{Answer, Push, Secrets};
 
 /// How far the time of a push may be from ours. Its repetitions come within 15 s.
 const AGE_SECONDS_MAX: u64 = 300;
@@ -75,7 +76,7 @@ impl Refusal {
 impl Envelope {
     pub(super) fn new(receiver: &str, secrets: &Secrets) -> Self {
         let keys = [&secrets.aes_key, &secrets.previous_aes_key];
-        let keys = keys.into_iter().filter_map(|text| key(text.trim())).collect();
+        let keys = keys.into_iter().filter_map(|text| aes_key(text.trim())).collect();
         Self { receiver: receiver.into(), token: secrets.token.trim().into(), keys }
     }
 
@@ -141,14 +142,6 @@ impl fmt::Debug for Envelope {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Envelope").field("receiver", &self.receiver).finish_non_exhaustive()
     }
-}
-
-/// The key that an EncodingAESKey stands for.
-pub(super) fn key(text: &str) -> Option<[u8; 32]> {
-    // Its 43 letters are drawn freely, so the two bits that are left over need not be zero, as strict Base64 wants
-    // before a `=`. One more letter makes a 33rd byte of them.
-    let bytes = STANDARD.decode(format!("{text}A")).ok().filter(|bytes| bytes.len() == 33)?;
-    bytes.first_chunk().copied()
 }
 
 /// AES-256-CBC with the key's first half as IV, over 16 random bytes, a length, the text and its receiver.

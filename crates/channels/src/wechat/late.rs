@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use tandem_channel_api::{Attachment, Heard, Inbox, Incoming};
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -16,7 +17,6 @@ use super::api::Api;
 use super::codes::Failure;
 use super::media::Stored;
 use super::voice;
-use crate::{Attachment, Heard, Inbox, Incoming};
 
 /// The services keep a file for three days.
 const KEPT_SECONDS: i64 = 3 * 86_400;

@@ -6,10 +6,10 @@ use bytes::Bytes;
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Client, Url};
 use serde::{Deserialize, Serialize};
+use tandem_channel_api::Attachment;
 
 use super::api::{Api, BODY_BYTES_MAX, Reply};
 use super::codes::{Failure, Service};
-use crate::Attachment;
 use crate::hook::http;
 
 /// What either service takes as a picture.

@@ -1,7 +1,7 @@
 //! WeChat: official accounts (`official`) and WeCom's customer service (`wecom`).
 //!
-//! Both prove their pushes alike (`envelope`, `xml`) and are asked alike (`api`, `media`, `sending`, `codes`). This file
-//! owns their settings. Nothing here counts a budget: each message says what it buys.
+//! Both authenticate their pushes in the same way (`envelope`, `xml`) and have similar APIs (`api`, `media`, `sending`,
+//! `codes`). Each incoming message says how many replies it allows, but the caller does the counting.
 
 mod api;
 mod codes;
@@ -15,160 +15,32 @@ mod wecom;
 mod words;
 mod xml;
 
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use tandem_channel_api::{Adapter, Secrets};
+use tandem_channel_settings::wechat::{WeChat, WeCom};
 
 use self::api::Api;
 use self::codes::Service;
 use self::envelope::Envelope;
 use self::late::Downloads;
-use crate::hook::http;
-use crate::{Adapter, Secrets};
 
-/// The longest text that either service takes as one message, in bytes of UTF-8.
-pub const TEXT_BYTES_MAX: usize = 2048;
-
-/// A WeChat official account (服务号). The channel's `secret` is its AppSecret; `token` and `aes_key` are the Token and
-/// the EncodingAESKey of its server configuration.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub struct WeChat {
-    /// The AppID, which begins with `wx`.
-    pub app_id: String,
-    /// Where WeChat's interfaces are. Another one for a proxy with a fixed address.
-    pub base_url: String,
-    /// The program that converts voice messages: the node's `[recording] sox`.
-    #[serde(skip)]
-    pub sox: PathBuf,
+pub(crate) fn open_official(
+    settings: &WeChat,
+    secrets: &Secrets,
+) -> anyhow::Result<Arc<dyn Adapter>> {
+    let id = settings.app_id.trim();
+    let api = Arc::new(Api::new(Service::WeChat, &settings.base_url, id, secrets)?);
+    let downloads = Downloads::new(&api, &settings.sox);
+    Ok(Arc::new(official::Official { api, downloads, envelope: Envelope::new(id, secrets) }))
 }
 
-impl Default for WeChat {
-    fn default() -> Self {
-        Self {
-            app_id: String::new(),
-            base_url: "https://api.weixin.qq.com".into(),
-            sox: "sox".into(),
-        }
-    }
-}
-
-impl WeChat {
-    /// What is wrong with these settings, in words for an operator.
-    pub fn problems(&self, secrets: &Secrets) -> Vec<String> {
-        let mut problems = common_problems(&self.base_url, secrets);
-        if !self.app_id.trim().starts_with("wx") {
-            problems.push("`app_id` must be the account's AppID, which begins with wx".into());
-        }
-        problems
-    }
-
-    /// The adapter. Reaches nobody yet.
-    ///
-    /// # Errors
-    /// The [`problems`](Self::problems).
-    pub fn open(&self, secrets: &Secrets) -> anyhow::Result<Arc<dyn Adapter>> {
-        let problems = self.problems(secrets);
-        anyhow::ensure!(problems.is_empty(), "{}", problems.join("; "));
-        let id = self.app_id.trim();
-        let api = Arc::new(Api::new(Service::WeChat, &self.base_url, id, secrets)?);
-        let downloads = Downloads::new(&api, &self.sox);
-        Ok(Arc::new(official::Official { api, downloads, envelope: Envelope::new(id, secrets) }))
-    }
-}
-
-/// An account of WeCom's customer service (微信客服). The channel's `secret` is the Secret of the app that manages it;
-/// `token` and `aes_key` are the Token and the EncodingAESKey with which that app receives messages.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub struct WeCom {
-    /// The company's id (企业ID).
-    pub corp_id: String,
-    /// The id of the customer service account, which begins with `wk`.
-    pub open_kfid: String,
-    /// How often WeCom is asked for messages whose push was lost, 1 to 3,600 seconds. WeCom limits such questions
-    /// strictly, so less than a minute is for tests.
-    #[schemars(range(min = 1, max = 3600))]
-    pub poll_seconds: u32,
-    /// Where WeCom's interfaces are. Another one for a proxy with a fixed address.
-    pub base_url: String,
-    /// The program that converts voice messages: the node's `[recording] sox`.
-    #[serde(skip)]
-    pub sox: PathBuf,
-}
-
-impl Default for WeCom {
-    fn default() -> Self {
-        Self {
-            corp_id: String::new(),
-            open_kfid: String::new(),
-            poll_seconds: 300,
-            base_url: "https://qyapi.weixin.qq.com".into(),
-            sox: "sox".into(),
-        }
-    }
-}
-
-impl WeCom {
-    /// What is wrong with these settings, in words for an operator.
-    pub fn problems(&self, secrets: &Secrets) -> Vec<String> {
-        let mut problems = common_problems(&self.base_url, secrets);
-        if secrets.aes_key.trim().is_empty() {
-            problems.push("`aes_key` is missing: WeCom encrypts every push".into());
-        }
-        if self.corp_id.trim().is_empty() {
-            problems.push("`corp_id` is missing: it is the company's id (企业ID)".into());
-        }
-        if !self.open_kfid.trim().starts_with("wk") {
-            problems.push("`open_kfid` must be the account's id, which begins with wk".into());
-        }
-        if !(1..=3600).contains(&self.poll_seconds) {
-            problems.push("`poll_seconds` must be 1 to 3600".into());
-        }
-        problems
-    }
-
-    /// The adapter. Reaches nobody yet.
-    ///
-    /// # Errors
-    /// The [`problems`](Self::problems).
-    pub fn open(&self, secrets: &Secrets) -> anyhow::Result<Arc<dyn Adapter>> {
-        let problems = self.problems(secrets);
-        anyhow::ensure!(problems.is_empty(), "{}", problems.join("; "));
-        let id = self.corp_id.trim();
-        let api = Arc::new(Api::new(Service::WeCom, &self.base_url, id, secrets)?);
-        let downloads = Downloads::new(&api, &self.sox);
-        let pause = Duration::from_secs(self.poll_seconds.into());
-        let envelope = Envelope::new(id, secrets);
-        Ok(Arc::new(wecom::CustomerService::new(
-            api,
-            downloads,
-            envelope,
-            self.open_kfid.trim(),
-            pause,
-        )))
-    }
-}
-
-fn common_problems(base_url: &str, secrets: &Secrets) -> Vec<String> {
-    let mut problems = Vec::from_iter(http::url("base_url", base_url).err());
-    if secrets.secret.trim().is_empty() {
-        problems.push("`secret` is missing: it is the secret of the app".into());
-    }
-    if secrets.token.trim().is_empty() {
-        problems.push("`token` is missing: it is the Token beside the address of the hook".into());
-    }
-    let (key, previous) = (secrets.aes_key.trim(), secrets.previous_aes_key.trim());
-    for (name, key) in [("aes_key", key), ("previous_aes_key", previous)] {
-        if !key.is_empty() && envelope::key(key).is_none() {
-            problems.push(format!("`{name}` must be an EncodingAESKey: 43 letters and digits"));
-        }
-    }
-    if key.is_empty() && !previous.is_empty() {
-        problems.push("`previous_aes_key` needs an `aes_key`".into());
-    }
-    problems
+pub(crate) fn open_wecom(settings: &WeCom, secrets: &Secrets) -> anyhow::Result<Arc<dyn Adapter>> {
+    let (id, account) = (settings.corp_id.trim(), settings.open_kfid.trim());
+    let api = Arc::new(Api::new(Service::WeCom, &settings.base_url, id, secrets)?);
+    let downloads = Downloads::new(&api, &settings.sox);
+    let pause = Duration::from_secs(settings.poll_seconds.into());
+    let envelope = Envelope::new(id, secrets);
+    Ok(Arc::new(wecom::CustomerService::new(api, downloads, envelope, account, pause)))
 }

@@ -8,6 +8,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use serde_json::{Map, json};
+use tandem_channel_api::{
+    Adapter, Answer, Delivery, Heard, Inbox, Incoming, Later, Outgoing, Push, Sent,
+};
 use tokio::time::{Instant, sleep, timeout_at};
 
 use super::api::Api;
@@ -18,7 +21,6 @@ use super::sending;
 use super::words::{budget, budget_of_click, budget_of_message, described, unreadable};
 use super::xml::Fields;
 use crate::hook::http::quoted;
-use crate::{Adapter, Answer, Delivery, Heard, Inbox, Incoming, Later, Outgoing, Push, Sent};
 
 /// The part of WeChat's five seconds that a file may take. The rest is for the commit and the way back.
 const FETCHING_MAX: Duration = Duration::from_secs(3);

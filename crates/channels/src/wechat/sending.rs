@@ -7,13 +7,12 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 use sha1::{Digest as _, Sha1};
+use tandem_channel_api::{Attachment, Outgoing, Sent, WECHAT_TEXT_BYTES_MAX};
 
-use super::TEXT_BYTES_MAX;
 use super::api::Api;
 use super::codes::Failure;
 use super::media::Upload;
 use super::words::MESSAGES_BOUGHT;
-use crate::{Attachment, Outgoing, Sent};
 
 /// Leaves time for the messages themselves before a try is dropped, and so becomes unknown.
 const UPLOADING_MAX: Duration = Duration::from_secs(12);
@@ -54,11 +53,11 @@ pub(super) async fn send(
 
 async fn parts(api: &Api, text: &str, files: Vec<Attachment>) -> Result<Vec<Value>, Sent> {
     let service = api.service;
-    if text.len() > TEXT_BYTES_MAX {
+    if text.len() > WECHAT_TEXT_BYTES_MAX {
         return Err(Sent::Refused(format!(
-            "the text has {} bytes and {service} takes {TEXT_BYTES_MAX}, which is {} Chinese characters",
+            "the text has {} bytes and {service} takes {WECHAT_TEXT_BYTES_MAX}, which is {} Chinese characters",
             text.len(),
-            TEXT_BYTES_MAX / 3
+            WECHAT_TEXT_BYTES_MAX / 3
         )));
     }
     let mut parts = Vec::new();

@@ -16,6 +16,9 @@ use std::time::Duration;
 
 use anyhow::{Context as _, bail, ensure};
 use serde_json::{Value, json};
+use tandem_channel_api::{
+    Adapter, Answer, Delivery, Heard, Inbox, Incoming, Later, Outgoing, Push, Sent,
+};
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -27,7 +30,6 @@ use super::media::Stored;
 use super::sending;
 use super::words::{budget_of_message, described, unreadable};
 use crate::hook::http::quoted;
-use crate::{Adapter, Answer, Delivery, Heard, Inbox, Incoming, Later, Outgoing, Push, Sent};
 
 /// A push is answered after so long, while the reading goes on. WeCom waits five seconds.
 const ANSWERING_MAX: Duration = Duration::from_secs(3);

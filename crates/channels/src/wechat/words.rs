@@ -2,7 +2,7 @@
 //!
 //! Words of ours stand in brackets, so that an agent does not take them for the customer's.
 
-use crate::Budget;
+use tandem_channel_api::Budget;
 
 /// What a customer's message buys, for 48 hours.
 pub(super) const MESSAGES_BOUGHT: u32 = 5;

@@ -3,6 +3,8 @@
 mod hook;
 mod mail;
 #[cfg(test)]
+mod open;
+#[cfg(test)]
 mod peers;
 mod sms;
 mod wechat;

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
-use tandem_channels::{Attachment, Heard, Inbox, Incoming, Later, Outgoing};
+use tandem_channel_api::{Attachment, Heard, Inbox, Incoming, Later, Outgoing};
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 use tokio::process::{Child, Command};
 

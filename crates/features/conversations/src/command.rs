@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::flow::{BotTurn, FlowVersion};
-use tandem_channels::{Budget, Delivery, Envelope};
+use tandem_channel_api::{Budget, Delivery, Envelope};
 use tandem_dialogue::Feedback;
 use tandem_knowledge::bot::Candidate;
 
@@ -86,7 +86,7 @@ pub enum ChannelEvent {
     Receipt { id: String, delivery: Delivery, detail: String },
 }
 
-/// A customer's message whose files are stored: see [`tandem_channels::Incoming`].
+/// A customer's message whose files are stored: see [`tandem_channel_api::Incoming`].
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Received {

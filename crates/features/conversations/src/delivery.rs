@@ -3,7 +3,7 @@
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_center::flow::{FeatureRequest, HttpRequest};
-use tandem_channels::Outgoing;
+use tandem_channel_api::Outgoing;
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::{all, of_json};
 

@@ -155,7 +155,7 @@ impl Service for Conversations {
     }
 
     fn state(&self) -> Option<Box<dyn Any + Send + Sync>> {
-        Some(Box::<State>::default())
+        Some(Box::new(State::new(self.adapters)))
     }
 
     fn workers(&self) -> Vec<Worker> {
@@ -268,7 +268,7 @@ impl Feature for Conversations {
     ) -> Option<LocalBoxFuture<'a, Vec<TestResult>>> {
         let mailbox =
             config.channel(&key.id).filter(|of| &*key.kind == "channel" && of.mail.is_some())?;
-        Some(Box::pin(crate::preview::test_mailbox(mailbox)))
+        Some(Box::pin(crate::preview::test_mailbox(mailbox, self.adapters)))
     }
 
     fn routes(&self) -> &'static [&'static [Endpoint]] {

@@ -67,6 +67,7 @@ mod workers;
 use rusqlite::Connection;
 use tandem_center::entry::Care;
 use tandem_center::task::Moved;
+use tandem_channel_settings::AdapterFactory;
 use tandem_protocol::words::word;
 use tandem_store::jobs::JobKind;
 use tandem_store::{Document, Failure, Rules, Transaction};
@@ -84,9 +85,18 @@ pub use self::retention::is_on_hold;
 pub use self::timeline::{conversations_of, unconfirmed_conversations_of};
 use self::update::ConversationUpdate;
 
-/// The subject.
+/// The feature.
 #[derive(Debug)]
-pub struct Conversations;
+pub struct Conversations {
+    /// Makes the adapters of channels. The program supplies it, so that a change in an adapter rebuilds no feature.
+    pub adapters: AdapterFactory,
+}
+
+impl Conversations {
+    /// For code that only applies commands and reads rows.
+    pub const WITHOUT_ADAPTERS: Self =
+        Self { adapters: |_, _, _| anyhow::bail!("this program has no adapters for channels") };
+}
 
 impl Rules for Conversations {
     const NAME: &str = conversation::SUBJECT;

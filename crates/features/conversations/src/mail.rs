@@ -3,7 +3,7 @@
 //! A message keeps the numbers of the messages that it quotes, not their words, so an erasure has no second copy to find.
 
 use rusqlite::Connection;
-use tandem_channels::Envelope;
+use tandem_channel_api::Envelope;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::{Failure, all};
 

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use rusqlite::Connection;
-use tandem_channels::{sms, wechat};
+use tandem_channel_api::{WECHAT_TEXT_BYTES_MAX, sms};
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::channels::{ChannelKind, Template};
 use tandem_store::contact::Contact;
@@ -136,7 +136,7 @@ impl ConversationUpdate<'_> {
             && line.files.is_empty();
         (message.text, message.article) =
             (format!("{}\n{}", message.text, line.text), message.article.or(line.article));
-        if !is_alike || self.terms.signed(&message.text).len() > wechat::TEXT_BYTES_MAX {
+        if !is_alike || self.terms.signed(&message.text).len() > WECHAT_TEXT_BYTES_MAX {
             return Ok(None);
         }
         self.tx.run(
@@ -185,8 +185,8 @@ impl ConversationUpdate<'_> {
             errors::sms_too_long(sms::PARTS_MAX, sms::parts(&text))
         } else if it.kind != ChannelKind::Chat && bytes > FILES_BYTES_MAX {
             errors::message_files_too_large(FILES_BYTES_MAX)
-        } else if cost.is_some() && text.len() > wechat::TEXT_BYTES_MAX {
-            errors::wechat_too_long(wechat::TEXT_BYTES_MAX, text.len())
+        } else if cost.is_some() && text.len() > WECHAT_TEXT_BYTES_MAX {
+            errors::wechat_too_long(WECHAT_TEXT_BYTES_MAX, text.len())
         } else if cost > Some(left) {
             errors::wechat_quota_used()
         } else if cost == Some(left) && !may_be_last {

@@ -3,6 +3,7 @@
 use rusqlite::Connection;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::objects::{ObjectKey, PERSON};
+use tandem_channel_settings::AdapterFactory;
 use tandem_http::directory::TestResult;
 use tandem_node::publishing::Proposal;
 use tandem_settings::config::channels::Channel;
@@ -76,13 +77,11 @@ pub(crate) fn uses(db: &Connection, target: &ObjectKey) -> rusqlite::Result<Vec<
 }
 
 /// Only for mail: a second login at WeChat or an SMS centre could end the live one. The adapter limits the time.
-pub(crate) async fn test_mailbox(channel: &Channel) -> Vec<TestResult> {
+pub(crate) async fn test_mailbox(channel: &Channel, open: AdapterFactory) -> Vec<TestResult> {
+    let Some(account) = channel.account() else { return Vec::new() };
     // The key only signs outgoing mail, and none is sent.
-    let Some(adapter) = channel.open(&rand::random::<[u8; 32]>()) else { return Vec::new() };
-    let checked = match adapter {
-        Ok(adapter) => adapter.check().await.map_err(|error| format!("{error:#}")),
-        Err(problem) => Err(problem),
-    };
+    let adapter = open(account, &channel.secrets(), &rand::random::<[u8; 32]>());
+    let checked = async { adapter?.check().await }.await.map_err(|error| format!("{error:#}"));
     vec![match checked {
         Ok(_) => Ok(mailbox_test_passed().into()),
         Err(problem) => Err(mailbox_test_failed(shown(channel, &problem)).into()),

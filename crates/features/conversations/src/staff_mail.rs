@@ -1,8 +1,8 @@
 //! Sends another feature's mail to the centre's own staff, from the first mailbox. It makes no conversation, where agents could
 //! read it.
 
-use tandem_channels::Sent;
-pub use tandem_channels::{Attachment, Outgoing};
+use tandem_channel_api::Sent;
+pub use tandem_channel_api::{Attachment, Outgoing};
 use tandem_node::node::Node;
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, Destination};
 

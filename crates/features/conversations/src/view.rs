@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_channels::Envelope;
+use tandem_channel_api::Envelope;
 use tandem_settings::config::channels::ChannelKind;
 
 use crate::conversation::{

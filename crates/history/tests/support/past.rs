@@ -44,7 +44,7 @@ impl Past {
                 Box::new(Sink::new(tandem_store::Catalog::of(&[
                     &Customers,
                     &Orders,
-                    &Conversations,
+                    &Conversations::WITHOUT_ADAPTERS,
                     &Campaigns,
                 ]))),
             )

@@ -79,21 +79,9 @@ fn of_channel(channel: &Channel, config: &Config) -> Vec<(&'static str, Diagnost
         return vec![("id", messages::channel_kind_unclear(kinds))];
     };
     let secrets = &channel.secrets();
-    let own = [
-        channel.mail.as_ref().map(|of| of.problems(secrets)),
-        channel.sms.as_ref().map(|of| of.problems(secrets)),
-        channel.smpp.as_ref().map(|of| of.problems(secrets)),
-        channel.cmpp.as_ref().map(|of| of.problems(secrets)),
-        channel.wechat.as_ref().map(|of| of.problems(secrets)),
-        channel.wecom.as_ref().map(|of| of.problems(secrets)),
-        channel.hook.as_ref().map(|of| of.problems(secrets)),
-    ];
-    let mut problems: Vec<_> = own
-        .into_iter()
-        .flatten()
-        .flatten()
-        .map(|what| (table, messages::of_adapter(what)))
-        .collect();
+    let own = channel.account().map(|account| account.problems(secrets)).unwrap_or_default();
+    let mut problems =
+        Vec::from_iter(own.into_iter().map(|what| (table, messages::of_adapter(what))));
     if channel.chat.is_some() && (1..16).contains(&secrets.secret.len()) {
         problems.push(("secret", messages::channel_secret_too_short(16)));
     }

@@ -5,17 +5,17 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::Arc;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::task::{self, Roster, Share};
 use tandem_center::{AgentId, QueueId};
-use tandem_channels::hook::Hook;
-use tandem_channels::mail::Mail;
-use tandem_channels::sms::{Cmpp, Gateway, Smpp};
-use tandem_channels::wechat::{WeChat, WeCom};
-use tandem_channels::{Adapter, Secrets};
+use tandem_channel_api::Secrets;
+use tandem_channel_settings::AccountSettings;
+use tandem_channel_settings::hook::Hook;
+use tandem_channel_settings::mail::Mail;
+use tandem_channel_settings::sms::{Cmpp, Gateway, Smpp};
+use tandem_channel_settings::wechat::{WeChat, WeCom};
 
 use super::Config;
 use super::types::{
@@ -301,18 +301,16 @@ impl Channel {
         Secrets { secret, token, aes_key, previous_aes_key }
     }
 
-    /// Its adapter, which signs with the centre's own key. A chat, a form and a fax number have none: nodes serve them themselves.
+    /// The settings of its adapter. A chat, a form and a fax number have none: nodes serve them themselves.
     #[must_use]
-    pub fn open(&self, own_key: &[u8]) -> Option<Result<Arc<dyn Adapter>, String>> {
-        let secrets = &self.secrets();
-        let opened = (self.mail.as_ref().map(|of| of.open(secrets, own_key)))
-            .or_else(|| self.sms.as_ref().map(|of| of.open(secrets)))
-            .or_else(|| self.smpp.as_ref().map(|of| of.open(secrets)))
-            .or_else(|| self.cmpp.as_ref().map(|of| of.open(secrets)))
-            .or_else(|| self.wechat.as_ref().map(|of| of.open(secrets)))
-            .or_else(|| self.wecom.as_ref().map(|of| of.open(secrets)))
-            .or_else(|| self.hook.as_ref().map(|of| of.open(secrets)))?;
-        Some(opened.map_err(|error| format!("{error:#}")))
+    pub fn account(&self) -> Option<AccountSettings<'_>> {
+        (self.mail.as_ref().map(AccountSettings::Mail))
+            .or_else(|| self.sms.as_ref().map(AccountSettings::Gateway))
+            .or_else(|| self.smpp.as_ref().map(AccountSettings::Smpp))
+            .or_else(|| self.cmpp.as_ref().map(AccountSettings::Cmpp))
+            .or_else(|| self.wechat.as_ref().map(AccountSettings::WeChat))
+            .or_else(|| self.wecom.as_ref().map(AccountSettings::WeCom))
+            .or_else(|| self.hook.as_ref().map(AccountSettings::Hook))
     }
 }
 

@@ -5,9 +5,9 @@
 use std::collections::BTreeMap;
 
 use tandem_center::flow::is_variable_name;
-use tandem_channels::Outgoing;
-use tandem_channels::sms::GatewayAuthentication;
-use tandem_channels::template::Provider;
+use tandem_channel_api::Outgoing;
+use tandem_channel_settings::sms::GatewayAuthentication;
+use tandem_channel_settings::template::Provider;
 
 use super::Config;
 use super::channels::{Channel, Template};

@@ -1,7 +1,8 @@
 //! Recipients, aliases, groups and international domains.
 
+use tandem_channel_api::Envelope;
+
 use super::*;
-use crate::Envelope;
 
 fn envelope(header: &str) -> Envelope {
     message(&format!("{HEAD}{header}\n\nHello")).envelope.unwrap()

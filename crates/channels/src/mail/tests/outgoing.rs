@@ -1,10 +1,10 @@
 //! What our own mails hold.
 
 use mail_parser::MessageParser;
+use tandem_channel_api::{Attachment, Outgoing};
 
 use super::*;
 use crate::mail::{compose, markdown};
-use crate::{Attachment, Outgoing};
 
 fn written(message: Outgoing) -> String {
     let (account, to) = (account(), "ana@example.com".to_owned());

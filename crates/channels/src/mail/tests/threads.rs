@@ -1,8 +1,9 @@
 //! Senders, threads, auto-replies and bounces.
 
+use tandem_channel_api::{Delivery, Envelope};
+
 use super::*;
 use crate::mail::token::Tokens;
-use crate::{Delivery, Envelope};
 
 #[test]
 fn a_plain_mail_is_heard_whole() {

@@ -2,11 +2,12 @@
 
 use reqwest::StatusCode;
 use serde_json::Value;
+use tandem_channel_api::{Secrets, Sent};
+use tandem_channel_settings::sms::Gateway;
+use tandem_channel_settings::sms::gateway::escaped;
 
-use super::Gateway;
-use super::fields::{self, escaped, is_among};
+use super::fields::{self, is_among};
 use super::provider::Provider;
-use crate::{Secrets, Sent};
 
 pub(super) fn fate(
     settings: &Gateway,

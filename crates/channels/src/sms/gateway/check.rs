@@ -3,10 +3,13 @@
 use anyhow::{anyhow, bail, ensure};
 use reqwest::{Method, Request, StatusCode, Url};
 use serde_json::Value;
+use tandem_channel_settings::sms::gateway::escaped;
+use tandem_channel_settings::sms::gateway::request;
+use tandem_channel_settings::sms::{Gateway, GatewayMethod};
 
+use super::Account;
 use super::answer::{field, reason};
 use super::provider::{ALIYUN_FORBIDDEN, Provider};
-use super::{Account, Gateway, GatewayMethod, fields, request};
 use crate::sms::reach;
 
 /// Has Twilio repeat a webhook after a 5xx or a timeout. By default it repeats only when it cannot connect.
@@ -87,8 +90,7 @@ impl Account {
     async fn verify_yunpian(&self, url: &Url) -> anyhow::Result<String> {
         let mut request = Request::new(Method::POST, url.join("../user/get.json")?);
         request.headers_mut().insert("content-type", request::FORM.parse()?);
-        *request.body_mut() =
-            Some(format!("apikey={}", fields::escaped(&self.secrets.secret)).into());
+        *request.body_mut() = Some(format!("apikey={}", escaped(&self.secrets.secret)).into());
         let request = request::authenticated(&self.settings, &self.secrets, request);
         let (status, body) = self.ask(request).await?;
         let balance = field(&body, "balance").ok_or_else(|| self.refusal(status, &body))?;

@@ -2,16 +2,6 @@
 
 use serde_json::{Map, Value};
 
-/// For a place in a URL or a form (RFC 3986 §2.3).
-pub(super) fn escaped(text: &str) -> String {
-    let one = |byte: u8| match byte {
-        b'-' | b'.' | b'_' | b'~' => char::from(byte).to_string(),
-        _ if byte.is_ascii_alphanumeric() => char::from(byte).to_string(),
-        _ => format!("%{byte:02X}"),
-    };
-    text.bytes().map(one).collect()
-}
-
 pub(super) fn unescaped(mut bytes: &[u8]) -> String {
     let digit = |byte: &u8| char::from(*byte).to_digit(16);
     let mut plain = Vec::new();

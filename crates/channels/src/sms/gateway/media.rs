@@ -10,11 +10,14 @@ use futures_util::future::join_all;
 use reqwest::header::{CONTENT_TYPE, LOCATION};
 use reqwest::{Method, Request, Response, Url};
 use serde_json::Value;
+use tandem_channel_api::{Attachment, Incoming};
+use tandem_channel_settings::sms::Gateway;
+use tandem_channel_settings::sms::gateway::media_host;
+use tandem_channel_settings::sms::gateway::request;
 use tokio::time::{Instant, sleep, timeout_at};
 
-use super::{Account, Gateway, fields, request};
+use super::{Account, fields};
 use crate::hook::http::{cause, quoted};
-use crate::{Attachment, Incoming};
 
 /// Of one message, as at Twilio. The message says how many more there are.
 const FILES_MAX: usize = 10;
@@ -36,14 +39,6 @@ pub(super) fn addresses(record: &Value, field: &str) -> Vec<String> {
     let each = values.flat_map(|it| it.as_array().map_or(std::slice::from_ref(it), Vec::as_slice));
     let texts = each.filter_map(|it| it.get("url").unwrap_or(it).as_str());
     texts.filter(|text| !text.is_empty()).map(str::to_owned).collect()
-}
-
-/// The address that an entry of `media_hosts` stands for.
-pub(super) fn host(entry: &str) -> Option<Url> {
-    let scheme = if entry.contains("://") { "" } else { "https://" };
-    let url = Url::parse(&format!("{scheme}{entry}")).ok()?;
-    let is_bare = url.as_str() == format!("{}/", url.origin().ascii_serialization());
-    (is_bare && matches!(url.scheme(), "http" | "https") && !entry.contains('*')).then_some(url)
 }
 
 /// The downloads of one push, which share their limits.
@@ -169,7 +164,8 @@ fn is_own(settings: &Gateway, url: &Url) -> Result<bool, String> {
         let sends = own.any(|it| it.path() == url.path());
         return if sends { Err("that address sends messages".into()) } else { Ok(true) };
     }
-    if settings.media_hosts.iter().filter_map(|entry| host(entry)).any(|it| is_same_host(&it)) {
+    if settings.media_hosts.iter().filter_map(|entry| media_host(entry)).any(|it| is_same_host(&it))
+    {
         return Ok(false);
     }
     Err(format!("{} is not in media_hosts", quoted(&url.origin().ascii_serialization())))

@@ -3,8 +3,7 @@
 //! A provider is recognised by its API, not by its host, so regional hosts and relays count too.
 
 use reqwest::Url;
-
-use super::{Gateway, GatewayAuthentication};
+use tandem_channel_settings::sms::{Gateway, GatewayAuthentication};
 
 /// Beginnings of Aliyun's codes for the key, the clock, the balance and rate limits. From its list of SMS API errors.
 const ALIYUN_LATER: [&str; 15] = [

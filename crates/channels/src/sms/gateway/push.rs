@@ -6,13 +6,14 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::{Map, Value};
 use sha2::{Digest, Sha256};
+use tandem_channel_api::{Answer, Delivery, Heard, Inbox, Incoming, Push};
+use tandem_channel_settings::sms::Gateway;
 
+use super::Account;
 use super::fields::{self, field, is_among};
 use super::media::{self, Downloads};
 use super::provider::Provider;
-use super::{Account, Gateway};
 use crate::sms::number;
-use crate::{Answer, Delivery, Heard, Inbox, Incoming, Push};
 
 const BYTES_MAX: usize = 1024 * 1024;
 const RECORDS_MAX: usize = 1000;

@@ -7,11 +7,12 @@ mod telegram;
 use std::sync::Arc;
 
 use serde_json::{Value, json};
-use tandem_channels::hook::Hook;
-use tandem_channels::{
+use tandem_channel_api::{
     Adapter, Answer, Budget, Delivery, Heard, Incoming, Outgoing, Push, Secrets, Sent,
 };
+use tandem_channel_settings::hook::Hook;
 
+use crate::open::Open as _;
 use crate::peers::{Kept, Program, file, outgoing};
 
 const SECRET: &str = "0123456789abcdef";

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use serde_json::json;
-use tandem_channels::{Adapter, Outgoing, Push, Sent};
+use tandem_channel_api::{Adapter, Outgoing, Push, Sent};
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 

@@ -1,10 +1,11 @@
 //! What an administrator's test of a mailbox says.
 
 use futures_util::future::join_all;
-use tandem_channels::mail::{Mail, Security};
+use tandem_channel_settings::mail::{Mail, Security};
 
 use super::dovecot::Dovecot;
 use super::{PASSWORD, open, secret};
+use crate::open::Open as _;
 
 #[tokio::test]
 async fn a_test_tells_password_host_port_and_certificate_apart_for_both_servers() {
@@ -42,7 +43,7 @@ async fn a_test_tells_password_host_port_and_certificate_apart_for_both_servers(
         ),
     ];
     join_all(cases.map(async |(settings, password, cause)| {
-        let adapter = settings.open(&secret(password), b"key").unwrap();
+        let adapter = settings.open(&secret(password)).unwrap();
         let error = adapter.check().await.unwrap_err().to_string();
         let (imap, smtp) = error.split_once(". SMTP at ").unwrap();
         for (kind, said) in [("imap", imap), ("smtp", smtp)] {

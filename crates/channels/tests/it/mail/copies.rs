@@ -1,8 +1,8 @@
 //! SMTP: copies, aliases and international domains.
 
 use mail_parser::MessageParser;
-use tandem_channels::mail::{Mail, Security};
-use tandem_channels::{Outgoing, Sent};
+use tandem_channel_api::{Outgoing, Sent};
+use tandem_channel_settings::mail::{Mail, Security};
 
 use super::dovecot::Dovecot;
 use super::open;

@@ -8,7 +8,7 @@ use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, SystemTime};
 
-use tandem_channels::mail::{Mail, Security};
+use tandem_channel_settings::mail::{Mail, Security};
 
 use super::sink::Sink;
 use super::{PASSWORD, until};

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex};
 
-use tandem_channels::{Adapter, Heard, Inbox, Incoming, Later};
+use tandem_channel_api::{Adapter, Heard, Inbox, Incoming, Later};
 
 use super::until;
 

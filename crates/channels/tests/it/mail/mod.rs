@@ -18,8 +18,10 @@ mod sink;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tandem_channels::mail::Mail;
-use tandem_channels::{Adapter, Secrets};
+use tandem_channel_api::{Adapter, Secrets};
+use tandem_channel_settings::mail::Mail;
+
+use crate::open::Open as _;
 
 const PASSWORD: &str = r#"a "pass\word"#;
 
@@ -28,7 +30,7 @@ fn secret(password: &str) -> Secrets {
 }
 
 fn open(settings: &Mail) -> Arc<dyn Adapter> {
-    settings.open(&secret(PASSWORD), b"key").unwrap()
+    settings.open(&secret(PASSWORD)).unwrap()
 }
 
 async fn until(what: &str, mut holds: impl FnMut() -> bool) {

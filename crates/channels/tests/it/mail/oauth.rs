@@ -9,14 +9,15 @@ use ring::signature::{RSA_PKCS1_2048_8192_SHA256, RsaKeyPair, UnparsedPublicKey}
 use rustls::pki_types::PrivatePkcs8KeyDer;
 use rustls::pki_types::pem::PemObject as _;
 use serde_json::{Value, json};
-use tandem_channels::mail::{Mail, OauthGrant, Security};
-use tandem_channels::{Outgoing, Secrets, Sent};
+use tandem_channel_api::{Outgoing, Secrets, Sent};
+use tandem_channel_settings::mail::{Mail, OauthGrant, Security};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpListener;
 
 use super::dovecot::Dovecot;
 use super::kept::Kept;
 use super::secret;
+use crate::open::Open as _;
 
 /// Gives these answers one after the other. Answers its address, and the forms that it gets.
 async fn issuer(answers: Vec<(u16, Value)>) -> (String, Arc<Mutex<Vec<String>>>) {
@@ -63,7 +64,7 @@ async fn a_token_serves_both_servers_and_one_that_is_refused_costs_no_mail() {
     let dovecot = Dovecot::with(ONLY_TOKENS).await;
     let settings =
         Mail { oauth_url, oauth_client: "app".into(), ..dovecot.settings(Security::Tls) };
-    let adapter = settings.open(&secret("s~1&+"), b"key").unwrap();
+    let adapter = settings.open(&secret("s~1&+")).unwrap();
     let mail =
         Outgoing { to: "ana@example.com".into(), text: "Hello".into(), ..Outgoing::default() };
 
@@ -103,7 +104,7 @@ async fn gmail_takes_a_refresh_token_or_a_service_account() {
         ..with(OauthGrant::RefreshToken)
     };
     assert_eq!(settings.problems(&secret("s3")), ["token: the refresh token is missing"]);
-    let adapter = settings.open(&Secrets { token: "1//r".into(), ..secret("s3") }, b"key").unwrap();
+    let adapter = settings.open(&Secrets { token: "1//r".into(), ..secret("s3") }).unwrap();
     let sent = adapter.send(mail.clone()).await;
     let cause = "400 Bad Request: … was revoked (the refresh token has expired";
     assert!(matches!(&sent, Sent::Later(why) if why.contains(cause)), "{sent:?}");
@@ -117,7 +118,7 @@ async fn gmail_takes_a_refresh_token_or_a_service_account() {
         settings.problems(&secret("{"))[0]
             .starts_with("secret: it must be the service account's whole")
     );
-    let adapter = settings.open(&secret(&key.to_string()), b"key").unwrap();
+    let adapter = settings.open(&secret(&key.to_string())).unwrap();
     assert!(matches!(adapter.send(mail).await, Sent::Accepted(_)));
 
     let forms = forms.lock().unwrap();

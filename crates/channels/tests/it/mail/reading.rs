@@ -6,12 +6,13 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-use tandem_channels::mail::{Mail, Security};
+use tandem_channel_settings::mail::{Mail, Security};
 
 use super::dovecot::{Dovecot, mail};
 use super::kept::Kept;
 use super::proxy::{self, Step};
 use super::{PASSWORD, open, secret, until};
+use crate::open::Open as _;
 
 pub(crate) async fn through(
     dovecot: &Dovecot,
@@ -242,7 +243,7 @@ async fn a_folder_and_a_password_may_be_chinese() {
     let (dovecot, kept) = (Dovecot::with(folder).await, Kept::new());
     let (user, folder) = ("zh".to_owned(), "客服 R&D".to_owned());
     let settings = Mail { user, folder, ..dovecot.settings(Security::Tls) };
-    let _node = kept.served_by(settings.open(&secret("密码"), b"key").unwrap());
+    let _node = kept.served_by(settings.open(&secret("密码")).unwrap());
     until("the folder is open", || kept.cursor.lock().unwrap().is_some()).await;
     assert_eq!(*kept.errors.lock().unwrap(), [""; 0]);
 }
@@ -263,7 +264,7 @@ async fn errors_name_their_cause_and_never_the_password() {
         (echo.clone(), PASSWORD, "the login is refused"),
         (Mail { imap_security: Security::Starttls, ..echo }, PASSWORD, "STARTTLS failed"),
     ] {
-        let adapter = settings.open(&secret(password), b"key").unwrap();
+        let adapter = settings.open(&secret(password)).unwrap();
         let error = format!("{:#}", adapter.serve(Kept::new()).await.unwrap_err());
         assert!(
             error.contains(cause) && !error.replace("password", "").contains("word"),

@@ -1,6 +1,6 @@
 //! What providers did to users of other help desks, replayed from their public bug reports.
 
-use tandem_channels::mail::{Mail, Security};
+use tandem_channel_settings::mail::{Mail, Security};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::TcpListener;
 

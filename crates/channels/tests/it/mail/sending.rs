@@ -6,14 +6,15 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use mail_parser::MessageParser;
-use tandem_channels::mail::{Mail, Security};
-use tandem_channels::{Attachment, Delivery, Heard, Outgoing, Sent};
+use tandem_channel_api::{Attachment, Delivery, Heard, Outgoing, Sent};
+use tandem_channel_settings::mail::{Mail, Security};
 
 use super::dovecot::Dovecot;
 use super::kept::Kept;
 use super::proxy::{self, Step};
 use super::sink::Sink;
 use super::{open, secret};
+use crate::open::Open as _;
 
 pub(crate) fn to(address: &str) -> Outgoing {
     Outgoing {
@@ -146,7 +147,7 @@ async fn mails_wait_for_the_right_password_and_do_not_each_try_the_wrong_one() {
         Step::Pass
     };
     let settings = Mail { smtp_port: proxy::before(settings.smtp_port, rule).await, ..settings };
-    let wrong = settings.open(&secret("wrong"), b"key").unwrap();
+    let wrong = settings.open(&secret("wrong")).unwrap();
     for _ in 0..3 {
         let sent = wrong.send(to("ana@example.com")).await;
         assert!(

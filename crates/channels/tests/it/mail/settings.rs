@@ -1,9 +1,10 @@
 //! What operators write, rightly and wrongly.
 
-use tandem_channels::Secrets;
-use tandem_channels::mail::{Mail, OauthGrant};
+use tandem_channel_api::Secrets;
+use tandem_channel_settings::mail::{Mail, OauthGrant};
 
 use super::secret;
+use crate::open::Open as _;
 
 #[test]
 fn the_examples_of_the_manual_have_no_problem() {
@@ -38,6 +39,6 @@ fn each_mistake_is_named_by_its_key() {
     let keys: Vec<_> = problems.iter().map(|problem| problem.split(':').next().unwrap()).collect();
     let expected = "address imap_host imap_port smtp_security name secret poll_seconds ca_pem";
     assert_eq!(keys.join(" "), expected);
-    assert!(mail.open(&secret(""), b"key").is_err());
+    assert!(mail.open(&secret("")).is_err());
     assert!(toml::from_str::<Mail>("password = \"x\"").is_err());
 }

@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 
 use md5::{Digest, Md5};
 use rand::{RngExt, SeedableRng};
-use tandem_channels::sms::{Cmpp, CmppEncoding, CmppVersion};
+use tandem_channel_settings::sms::{Cmpp, CmppEncoding, CmppVersion};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
 use super::*;
+use crate::open::Open as _;
 
 /// Offsets in the bodies, and lengths without the content.
 struct Layout {

@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 
 use reqwest::Url;
 use serde_json::{Value, json};
-use tandem_channels::sms::Gateway;
-use tandem_channels::{Answer, Push};
+use tandem_channel_api::{Answer, Push};
+use tandem_channel_settings::sms::Gateway;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpSocket};
 
 use super::*;
+use crate::open::Open as _;
 
 const TEXT: &str = "好 \"a\"&To=1+2 100% {secret}\n\\";
 const HOOK: &str = "https://tandem.example.com/api/v1/channels/sms/hook?token=0123456789abcdef";

@@ -1,12 +1,13 @@
 //! The files of an incoming MMS, from servers that redirect, stall and send too much.
 
 use serde_json::json;
-use tandem_channels::sms::Gateway;
-use tandem_channels::{Attachment, Incoming};
+use tandem_channel_api::{Attachment, Incoming};
+use tandem_channel_settings::sms::Gateway;
 
 use super::gateway::Hook;
 use super::server::{Server, answer};
 use super::*;
+use crate::open::Open as _;
 
 /// <https://github.com/zammad/zammad/issues/5289>: a picture without words.
 /// <https://github.com/chatwoot/chatwoot/issues/11295>: only the first of several is kept.

@@ -13,7 +13,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use serde::de::DeserializeOwned;
-use tandem_channels::{Adapter, Delivery, Heard, Inbox, Later, Outgoing, Secrets, Sent};
+use tandem_channel_api::{Adapter, Delivery, Heard, Inbox, Later, Outgoing, Secrets, Sent};
 use tokio::task::JoinHandle;
 
 const SECRET: &str = "p&ss w+rd";

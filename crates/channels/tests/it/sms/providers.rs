@@ -1,11 +1,12 @@
 //! What providers' error codes mean for a waiting message, and the test of an account.
 
 use serde_json::json;
-use tandem_channels::sms::Gateway;
+use tandem_channel_settings::sms::Gateway;
 
 use super::gateway::{Hook, notice};
 use super::server::{Server, answer};
 use super::*;
+use crate::open::Open as _;
 
 #[tokio::test]
 async fn a_fault_of_the_account_or_the_moment_keeps_a_message_waiting() {

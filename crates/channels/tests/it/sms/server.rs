@@ -1,6 +1,6 @@
 //! An HTTP server on loopback that plays a provider: it answers by a script, and remembers its requests.
 
-use tandem_channels::sms::Gateway;
+use tandem_channel_settings::sms::Gateway;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 

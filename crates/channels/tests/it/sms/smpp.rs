@@ -4,11 +4,12 @@ use std::process::Stdio;
 use std::time::Instant;
 
 use serde_json::{Value, json};
-use tandem_channels::sms::{ReceiptIds, Smpp, SmppAlphabet};
+use tandem_channel_settings::sms::{ReceiptIds, Smpp, SmppAlphabet};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, Lines};
 use tokio::process::{Child, ChildStdout, Command};
 
 use super::*;
+use crate::open::Open as _;
 
 #[tokio::test]
 async fn texts_arrive_in_their_alphabet_and_parts() {

@@ -1,10 +1,11 @@
 //! What an administrator's test of an account says.
 
 use serde_json::json;
-use tandem_channels::Secrets;
-use tandem_channels::wechat::{WeChat, WeCom};
+use tandem_channel_api::Secrets;
+use tandem_channel_settings::wechat::{WeChat, WeCom};
 
 use super::{lies, mock, secrets, seen};
+use crate::open::Open as _;
 
 #[tokio::test]
 async fn a_test_tells_the_secret_the_address_list_the_account_and_the_host_apart() {

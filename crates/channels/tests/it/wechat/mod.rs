@@ -7,9 +7,10 @@ mod official;
 mod wecom;
 
 use serde_json::{Value, json};
-use tandem_channels::wechat::{WeChat, WeCom};
-use tandem_channels::{Push, Secrets};
+use tandem_channel_api::{Push, Secrets};
+use tandem_channel_settings::wechat::{WeChat, WeCom};
 
+use crate::open::Open as _;
 use crate::peers::Program;
 
 /// Their last letters leave bits over, as those of most real keys do.

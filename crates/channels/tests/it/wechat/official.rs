@@ -4,12 +4,14 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
-use tandem_channels::wechat::{TEXT_BYTES_MAX, WeChat};
-use tandem_channels::{
+use tandem_channel_api::{
     Adapter, Answer, Budget, Delivery, Heard, Incoming, Outgoing, Push, Secrets, Sent,
+    WECHAT_TEXT_BYTES_MAX,
 };
+use tandem_channel_settings::wechat::WeChat;
 
 use super::{OLD_KEY, PNG, lies, merged, mock, push, secrets, seen};
+use crate::open::Open as _;
 use crate::peers::{Kept, Program, file, outgoing};
 
 const WRITTEN: i64 = 1_700_000_000;
@@ -261,7 +263,7 @@ async fn five_messages_go_out_and_the_sixth_is_refused_in_plain_words() {
         "the customer has not written for 48 hours, or has left the account (WeChat error 45015)";
     assert_eq!(it.says("early").await, Sent::Refused(closed.into()));
     it.hears(text(1, "hi")).await;
-    let longest = "x".repeat(TEXT_BYTES_MAX);
+    let longest = "x".repeat(WECHAT_TEXT_BYTES_MAX);
     assert_eq!(it.says(&longest).await, Sent::Accepted(vec!["1-1".into()]));
     let with = |files| Outgoing { files, ..outgoing("1-2", "o1", "看\"这里\"") };
     let both = with(vec![file("截图", PNG), file("a.mp3", b"ID3...")]);

@@ -3,10 +3,11 @@
 use std::sync::Arc;
 
 use serde_json::{Value, json};
-use tandem_channels::wechat::WeCom;
-use tandem_channels::{Adapter, Answer, Budget, Delivery, Heard, Incoming, Outgoing, Sent};
+use tandem_channel_api::{Adapter, Answer, Budget, Delivery, Heard, Incoming, Outgoing, Sent};
+use tandem_channel_settings::wechat::WeCom;
 
 use super::{PNG, lies, merged, mock, push, secrets, seen};
+use crate::open::Open as _;
 use crate::peers::{Kept, Program, file, outgoing};
 
 const SYNC: &str = "kf/sync_msg";

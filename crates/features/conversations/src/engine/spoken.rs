@@ -79,7 +79,7 @@ async fn recipient(
             .as_ref()
             .map_or(Ok(Some(now)), |name| setup::opens(db, name, now))?;
         let contact = Contact::Message { channel: &channel, address: &to };
-        let is_wanted = may_contact(&[&Conversations], db, contact)?;
+        let is_wanted = may_contact(&[&Conversations::WITHOUT_ADAPTERS], db, contact)?;
         Ok((opens == Some(now) && is_wanted).then_some((terms, to)))
     });
     Ok(found.await?)

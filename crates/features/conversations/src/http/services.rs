@@ -5,7 +5,7 @@ use actix_web::http::{Method, StatusCode};
 use actix_web::{HttpMessage as _, HttpRequest, HttpResponse, web};
 use schemars::JsonSchema;
 use serde_json::{Map, Value};
-use tandem_channels::Push;
+use tandem_channel_api::Push;
 use tandem_http::answer::Text;
 use tandem_http::body::{FormBody, RawBody, whole_of};
 use tandem_http::endpoint::{Endpoint, get, post};

@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use tandem_channels::Incoming;
+use tandem_channel_api::Incoming;
 use tandem_http::feature::LINK_SECRET_PREFIX;
 
 /// Hexadecimal digits of a link's secret.
@@ -89,7 +89,7 @@ fn encoded(line: &[u8]) -> &[u8] {
 
 #[cfg(test)]
 mod tests {
-    use tandem_channels::Attachment;
+    use tandem_channel_api::Attachment;
 
     use super::*;
 

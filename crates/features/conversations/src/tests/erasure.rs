@@ -146,7 +146,8 @@ fn a_merge_moves_conversations_a_few_at_a_time() {
     }
     shop.from.execute("UPDATE conversation SET customer = 'duplicate'", []).unwrap();
     let tx = transaction(&shop.from, &catalog, shop.now);
-    let is_done = [(); 2].map(|()| Conversations.merge(&tx, "duplicate", "kept").unwrap());
+    let is_done =
+        [(); 2].map(|()| Conversations::WITHOUT_ADAPTERS.merge(&tx, "duplicate", "kept").unwrap());
     assert_eq!((is_done, shop.it(25).who.customer), ([false, true], Some("kept".into())));
 }
 

@@ -1,7 +1,7 @@
 //! Copies, forwards, threads, failed answers, splitting and spam.
 
 use serde_json::{Value, json};
-use tandem_channels::Outgoing;
+use tandem_channel_api::Outgoing;
 use tandem_store::outbox::DeliveryStatus;
 
 use super::shop::{HOUR, Shop};

@@ -33,7 +33,7 @@ pub(crate) fn catalog() -> tandem_store::Catalog {
     tandem_store::Catalog::of(&[
         &tandem_customers::rows::Customers,
         &tandem_work_orders::Orders,
-        &crate::Conversations,
+        &crate::Conversations::WITHOUT_ADAPTERS,
         &tandem_knowledge::Knowledge,
     ])
 }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use tandem_center::{
     AgentCommand, AgentId, Center, Command, CommandId, Millis, NodeId, SessionId, WantedState,
 };
-use tandem_channels::Outgoing;
+use tandem_channel_api::Outgoing;
 use tandem_cluster::records::Records;
 use tandem_knowledge::bot::candidates;
 use tandem_protocol::error::{ErrorBody, ErrorCode};

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use tandem_center::flow::Limit;
-use tandem_channels::{
+use tandem_channel_api::{
     Adapter, Answer, Attachment, Envelope, Heard, Inbox, Incoming, Later, Push, Secrets,
 };
 use tandem_node::node::Node;
@@ -105,8 +105,10 @@ pub(crate) async fn adapter(node: &Node, id: &str) -> anyhow::Result<Arc<dyn Ada
     }
     let key = node.ask(setup::own_key).await?.context("the records do not know of channels yet")?;
     let mut open = open.lock().unwrap_or_else(PoisonError::into_inner);
-    let new =
-        || channel.open(key.as_bytes()).context("it has no service")?.map_err(anyhow::Error::msg);
+    let new = || {
+        let account = channel.account().context("it has no service")?;
+        (crate::workers::state(node).adapter_factory)(account, &made.1, key.as_bytes())
+    };
     let adapter = known(&open).map_or_else(new, Ok)?;
     open.retain(|id, _| in_force.config.channel(id).is_some());
     open.insert(id.to_owned(), (made, Arc::clone(&adapter)));

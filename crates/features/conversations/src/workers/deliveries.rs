@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_center::flow::IvrResult;
-use tandem_channels::{Adapter, Attachment, Outgoing, SEND_TIMEOUT, Sent};
+use tandem_channel_api::{Adapter, Attachment, Outgoing, SEND_TIMEOUT, Sent};
 use tandem_knowledge::bot::{Candidate, candidates};
 use tandem_node::attachments;
 use tandem_node::features::stored_by_version_4;

@@ -8,6 +8,7 @@ pub(crate) mod spoken_answers;
 pub(crate) mod voice_bot_version_5;
 
 use serde_json::Value;
+use tandem_channel_settings::AdapterFactory;
 use tandem_node::features::{Step, StepResult};
 use tandem_node::node::Node;
 
@@ -15,11 +16,19 @@ use crate::Conversations;
 use crate::command::{ConversationCommand, NewNotice};
 
 /// What a node keeps in memory for conversations.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(crate) struct State {
+    adapter_factory: AdapterFactory,
     adapters: channels::Adapters,
     pub(crate) bots: crate::engine::cache::Bots,
     pub(crate) model: crate::engine::model::Health,
+}
+
+impl State {
+    pub(crate) fn new(adapter_factory: AdapterFactory) -> Self {
+        let (adapters, bots, model) = Default::default();
+        Self { adapter_factory, adapters, bots, model }
+    }
 }
 
 pub(crate) fn state(node: &Node) -> &State {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_channels::{Outgoing, Sent};
+use tandem_channel_api::{Outgoing, Sent};
 use tandem_http::feature::SecretMail;
 use tandem_node::node::Node;
 

@@ -90,8 +90,15 @@ impl Office {
     }
 
     fn catalog() -> Catalog {
-        Catalog::of(&[&Customers, &Orders, &Conversations, &Campaigns, &Sales, &FollowUp])
-            .with(Handler::of::<crate::Eraser>())
+        Catalog::of(&[
+            &Customers,
+            &Orders,
+            &Conversations::WITHOUT_ADAPTERS,
+            &Campaigns,
+            &Sales,
+            &FollowUp,
+        ])
+        .with(Handler::of::<crate::Eraser>())
     }
 
     /// Says what a test has done to the campaigns' rows.

@@ -106,7 +106,14 @@ impl Centre {
     fn catalog() -> Catalog {
         let (customers, learning) =
             (&tandem_customers::rows::Customers, &tandem_training::Learning);
-        Catalog::of(&[customers, &Orders, &Conversations, learning, &Transcripts, &Quality])
+        Catalog::of(&[
+            customers,
+            &Orders,
+            &Conversations::WITHOUT_ADAPTERS,
+            learning,
+            &Transcripts,
+            &Quality,
+        ])
     }
 
     fn with(setup: Value) -> Self {

@@ -197,7 +197,7 @@ impl Centre {
         Catalog::of(&[
             &tandem_customers::rows::Customers,
             &Orders,
-            &Conversations,
+            &Conversations::WITHOUT_ADAPTERS,
             &tandem_training::Learning,
             &tandem_campaigns::Campaigns,
             &tandem_transcripts::Transcripts,

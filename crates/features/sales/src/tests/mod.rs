@@ -30,7 +30,7 @@ fn catalog() -> Catalog {
     Catalog::of(&[
         &tandem_customers::rows::Customers,
         &Orders,
-        &tandem_conversations::Conversations,
+        &tandem_conversations::Conversations::WITHOUT_ADAPTERS,
         &Sales,
     ])
 }

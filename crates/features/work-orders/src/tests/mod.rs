@@ -20,6 +20,6 @@ pub(crate) fn catalog() -> tandem_store::Catalog {
     tandem_store::Catalog::of(&[
         &tandem_customers::rows::Customers,
         &crate::Orders,
-        &tandem_conversations::Conversations,
+        &tandem_conversations::Conversations::WITHOUT_ADAPTERS,
     ])
 }

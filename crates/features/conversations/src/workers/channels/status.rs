@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
-use tandem_channels::{Answer, Push};
+use tandem_channel_api::{Answer, Push};
 use tandem_node::node::Node;
 use tandem_protocol::error::Unavailable;
 use tandem_settings::clock::unix_ms;

@@ -1,13 +1,19 @@
-//! What an operator says of a mailbox, and what is wrong with it. Holds no secret and asks no server.
+//! The settings of a mailbox, and their validation.
+
+pub mod address;
+mod oauth;
+mod server;
+mod service_account;
 
 use rustls::pki_types::ServerName;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_channel_api::Secrets;
 
-use super::address::on_wire;
-use super::oauth::Access;
-use super::wire::{self, Server};
-use crate::Secrets;
+use self::address::on_wire;
+pub use self::oauth::{Grant, TokenSource};
+pub use self::server::{Server, authorities};
+pub use self::service_account::ServiceAccount;
 
 /// A mailbox that is read by IMAP and sends by SMTP. Its password, or its OAuth client's secret, is the channel's `secret`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -151,7 +157,7 @@ impl Mail {
         if password.is_empty() && !is_key {
             problems.push("secret: the password of the mailbox is missing".to_owned());
         }
-        problems.extend(Access::new(self, secrets).err());
+        problems.extend(TokenSource::new(self, secrets).err());
         if self.folder.is_empty() {
             problems.push("folder: it is empty; mail arrives in \"INBOX\"".to_owned());
         }
@@ -159,42 +165,47 @@ impl Mail {
             problems.push(format!("poll_seconds: {} is not from 1 to 600", self.poll_seconds));
         }
         if !self.ca_pem.trim().is_empty()
-            && let Err(error) = wire::authorities(&self.ca_pem)
+            && let Err(error) = authorities(&self.ca_pem)
         {
             problems.push(format!("ca_pem: {error}"));
         }
         problems
     }
 
-    pub(super) fn imap(&self) -> Server<'_> {
+    /// The server from which mail is read.
+    pub fn imap(&self) -> Server<'_> {
         Server::new("imap", &self.imap_host, self.imap_port, self.imap_security)
     }
 
-    pub(super) fn smtp(&self) -> Server<'_> {
+    /// The server to which mail is sent.
+    pub fn smtp(&self) -> Server<'_> {
         Server::new("smtp", &self.smtp_host, self.smtp_port, self.smtp_security)
     }
 
-    pub(super) fn has_oauth(&self) -> bool {
+    /// Whether it logs in with OAuth instead of a password.
+    pub fn has_oauth(&self) -> bool {
         self.oauth_grant.is_some() || !(self.oauth_url.is_empty() && self.oauth_client.is_empty())
     }
 
-    pub(super) fn login(&self) -> &str {
+    /// The name to log in with.
+    pub fn login(&self) -> &str {
         if self.user.is_empty() { &self.address } else { &self.user }
     }
 
     /// The same settings, with the domains of the mailbox's addresses in Punycode.
-    pub(super) fn on_wire(&self) -> Self {
+    pub fn on_wire(&self) -> Self {
         let convert = |address: &String| on_wire(address).unwrap_or_else(|| address.clone());
         let aliases = self.aliases.iter().map(convert).collect();
         Self { address: convert(&self.address), aliases, ..self.clone() }
     }
 
-    pub(super) fn is_own(&self, address: &str) -> bool {
+    /// Whether this is the mailbox's address or one of its aliases.
+    pub fn is_own(&self, address: &str) -> bool {
         self.own(address).is_some()
     }
 
     /// The configured alias that this address is. None for the main address.
-    pub(super) fn alias(&self, address: &str) -> Option<&String> {
+    pub fn alias(&self, address: &str) -> Option<&String> {
         self.own(address).filter(|own| **own != self.address)
     }
 

@@ -1,7 +1,7 @@
 //! Mail addresses in their two forms: with the domain in Unicode for people, and in Punycode for servers (RFC 5890).
 
 /// The address as it stands in a header or a command. None if the text is not exactly one address.
-pub(super) fn on_wire(text: &str) -> Option<String> {
+pub fn on_wire(text: &str) -> Option<String> {
     let (user, domain) = text.rsplit_once('@').filter(|_| is_address(text))?;
     if domain.is_ascii() {
         return Some(text.to_owned());
@@ -11,7 +11,7 @@ pub(super) fn on_wire(text: &str) -> Option<String> {
 }
 
 /// The address in small letters, with its domain in Unicode.
-pub(super) fn readable(text: &str) -> Option<String> {
+pub fn readable(text: &str) -> Option<String> {
     let ascii = on_wire(text.trim())?.to_lowercase();
     let (user, domain) = ascii.rsplit_once('@')?;
     let (unicode, validity) = idna::domain_to_unicode(domain);

@@ -1,5 +1,7 @@
-//! The request for one message. Each place is filled once and escaped for where it stands, so that no text of a user
-//! becomes a field, a header or another place. Sends nothing.
+//! Builds the HTTP request for one message, but does not send it.
+//!
+//! Each placeholder is filled once and escaped for its context, so that a user's text cannot become a field, a header or
+//! another placeholder.
 
 use std::collections::BTreeMap;
 
@@ -8,17 +10,18 @@ use base64::prelude::BASE64_STANDARD;
 use reqwest::header::{AUTHORIZATION, CONTENT_TYPE, HeaderName, HeaderValue};
 use reqwest::{Method, Request, Url};
 use serde_json::{Value, json};
+use tandem_channel_api::{Outgoing, Secrets, sms};
 
-use super::fields::escaped;
-use super::{Gateway, GatewayAuthentication, GatewayMethod, aliyun};
-use crate::sms::{text, unfit};
-use crate::{Outgoing, Secrets};
+use super::{Gateway, GatewayAuthentication, GatewayMethod, aliyun, escaped};
 
-pub(super) const FORM: &str = "application/x-www-form-urlencoded; charset=utf-8";
+/// The media type of a form.
+pub const FORM: &str = "application/x-www-form-urlencoded; charset=utf-8";
 
+/// The request that sends this message.
+///
 /// # Errors
 /// Why this message cannot be sent by this gateway.
-pub(super) fn of(
+pub fn for_message(
     settings: &Gateway,
     secrets: &Secrets,
     message: &Outgoing,
@@ -26,16 +29,16 @@ pub(super) fn of(
     let places = Places { settings, secrets, message, is_trial: false };
     let (shape, parts) = match (Shape::of_template(settings), Shape::of_text(settings)) {
         (Some(shape), _) if message.template.is_some() => (shape, 1),
-        (_, Some(shape)) => (shape, text::parts(&message.text)),
+        (_, Some(shape)) => (shape, sms::parts(&message.text)),
         (_, None) => {
             return Err("this gateway sends only notices with a registered template".into());
         }
     };
-    unfit(message, parts).map_or_else(|| places.request(&shape), Err)
+    sms::why_unsendable(message, parts).map_or_else(|| places.request(&shape), Err)
 }
 
 /// The request for an empty message, without the field `to` of its query.
-pub(super) fn without_number(settings: &Gateway, secrets: &Secrets) -> Result<Request, String> {
+pub fn without_number(settings: &Gateway, secrets: &Secrets) -> Result<Request, String> {
     let shape = Shape::of_text(settings).ok_or("the request has no place {text}")?;
     let places = Places { settings, secrets, message: &Outgoing::default(), is_trial: true };
     let mut request = places.request(&shape)?;
@@ -46,7 +49,7 @@ pub(super) fn without_number(settings: &Gateway, secrets: &Secrets) -> Result<Re
 }
 
 /// Gives another request to the gateway the headers and the signature that a message would have.
-pub(super) fn authenticated(
+pub fn authenticated(
     settings: &Gateway,
     secrets: &Secrets,
     request: Request,
@@ -55,10 +58,10 @@ pub(super) fn authenticated(
     Places { settings, secrets, message: &message, is_trial: true }.authenticated(request)
 }
 
-/// Found by making the requests for a message.
+/// Finds mistakes in the settings by building the requests for an empty message.
 pub(super) fn problems(settings: &Gateway, secrets: &Secrets) -> Vec<String> {
     let (plain, template) = (Shape::of_text(settings), Shape::of_template(settings));
-    let mut problems = crate::sms::broken([
+    let mut problems = crate::sms::violations([
         (plain.is_some() || template.is_some(), "url, form or json must have the place {text}"),
         (
             template.is_some() || settings.template_url.is_empty(),
@@ -79,7 +82,7 @@ pub(super) fn problems(settings: &Gateway, secrets: &Secrets) -> Vec<String> {
     problems
 }
 
-/// A request with its places open.
+/// A request whose placeholders are not filled yet.
 struct Shape<'a> {
     /// What the names of its settings begin with.
     keys: &'static str,
@@ -244,7 +247,7 @@ impl Places<'_> {
         Ok(match place {
             "to" => to.strip_prefix(&self.settings.omitted_prefix).unwrap_or(to).to_owned(),
             "text" => text.clone(),
-            "coding" => if text::is_gsm(text) { "0" } else { "2" }.to_owned(),
+            "coding" => if sms::is_gsm(text) { "0" } else { "2" }.to_owned(),
             "delivery" => delivery.clone(),
             "secret" => given(&self.secrets.secret)?,
             "token" => given(&self.secrets.token)?,

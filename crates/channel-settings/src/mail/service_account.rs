@@ -2,6 +2,8 @@
 //!
 //! The claims are those of Google's client library (`google/oauth2/service_account.py`), with `sub` for domain-wide delegation.
 
+use std::fmt;
+
 use anyhow::{Result, anyhow};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -18,10 +20,17 @@ const SCOPE: &str = "https://mail.google.com/";
 /// Google accepts an hour at most.
 const VALID_SECONDS: i64 = 1_800;
 
-pub(super) struct ServiceAccount {
+/// The contents of a JSON key.
+pub struct ServiceAccount {
     email: String,
     key: RsaKeyPair,
     pub(super) token_uri: String,
+}
+
+impl fmt::Debug for ServiceAccount {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "ServiceAccount({})", self.email)
+    }
 }
 
 #[derive(Deserialize)]
@@ -44,7 +53,7 @@ impl ServiceAccount {
     }
 
     /// Asks the token endpoint `audience` for the mailbox of `user`.
-    pub(super) fn assertion(&self, user: &str, audience: &str) -> Result<String> {
+    pub fn assertion(&self, user: &str, audience: &str) -> Result<String> {
         let now = jiff::Timestamp::now().as_second();
         let header = json!({ "alg": "RS256", "typ": "JWT" });
         let claims = json!({

@@ -1,4 +1,4 @@
-//! What every adapter is given and what it gives. Knows no service.
+//! The trait of adapters, and the values that pass through it. Nothing here is specific to one provider.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -9,7 +9,7 @@ use std::time::Duration;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// What an adapter or an inbox will have done.
+/// The future that an adapter or an inbox returns.
 pub type Later<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// How long one try to send may take, unless the adapter asks for more.
@@ -17,7 +17,7 @@ pub const SEND_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// One account at one service. Every node has one; only one node at a time serves and sends.
 pub trait Adapter: fmt::Debug + Send + Sync {
-    /// Keeps a connection or asks for news, until the future is dropped. After an error, which operators are shown,
+    /// Keeps a connection open or polls for messages, until the future is dropped. After an error, which operators are shown,
     /// it is called again with a growing pause. A service that only pushes needs nothing.
     fn serve(&self, _inbox: Arc<dyn Inbox>) -> Later<'_, anyhow::Result<()>> {
         Box::pin(std::future::pending())
@@ -64,17 +64,17 @@ pub trait Adapter: fmt::Debug + Send + Sync {
 }
 
 /// Waits for the permit of [`Adapter::send_within`].
-pub(crate) async fn permitted(permit: Later<'_, anyhow::Result<()>>) -> Result<(), Sent> {
+pub async fn permitted(permit: Later<'_, anyhow::Result<()>>) -> Result<(), Sent> {
     let given = tokio::time::timeout(SEND_TIMEOUT, permit).await;
     let given =
         given.unwrap_or_else(|_| Err(anyhow::anyhow!("the cluster did not answer in time")));
     given.map_err(|error| Sent::Later(format!("it was not sent: {error}")))
 }
 
-/// Where an adapter leaves what it hears.
+/// Where an adapter puts incoming messages and receipts.
 pub trait Inbox: Send + Sync {
-    /// Commits these in their order, and then the cursor. What was taken before is taken no second time, so after
-    /// an error all may come again.
+    /// Commits these in their order, and then the cursor. Duplicates are ignored, so after an error the adapter may
+    /// pass them all again.
     fn take(&self, heard: Vec<Heard>, cursor: Option<String>) -> Later<'_, anyhow::Result<()>>;
 
     /// The cursor that was committed last, at any node.
@@ -103,12 +103,12 @@ impl fmt::Debug for Secrets {
     }
 }
 
-/// What a service says.
+/// A message or a receipt from a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Heard {
     /// A customer wrote.
     Message(Box<Incoming>),
-    /// What became of one of ours, named as in [`Sent::Accepted`]. It may come before that.
+    /// The delivery status of a message that we sent, by its id in [`Sent::Accepted`]. It may arrive before that id.
     Receipt { id: String, delivery: Delivery, detail: String },
 }
 
@@ -233,7 +233,7 @@ pub struct Outgoing {
     pub template: Option<(String, BTreeMap<String, String>)>,
 }
 
-/// What came of a try.
+/// The result of one attempt to send.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Sent {
     /// The service has it, and its receipts will name it by these: one id for each part.
@@ -251,8 +251,9 @@ pub enum Sent {
 }
 
 impl Sent {
-    /// With the `Retry-After` of the service's answer.
-    pub(crate) fn not_before(self, wait: Option<Duration>) -> Self {
+    /// Applies the `Retry-After` of the service's response.
+    #[must_use]
+    pub fn not_before(self, wait: Option<Duration>) -> Self {
         match (self, wait) {
             (Self::Later(why), Some(wait)) => Self::Postponed(why, wait),
             (sent, _) => sent,
@@ -273,7 +274,7 @@ pub struct Push {
     pub body: Vec<u8>,
 }
 
-/// What a service is answered.
+/// The HTTP response to a [`Push`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Answer {
     /// The HTTP status.

@@ -8,7 +8,7 @@ use reqwest::Request;
 use reqwest::header::InvalidHeaderValue;
 use sha2::{Digest, Sha256};
 
-use super::fields::escaped;
+use super::escaped;
 
 /// Adds the headers that prove it, by the id and the secret of an AccessKey.
 pub(super) fn sign(
