@@ -21,6 +21,7 @@ use object_store::client::{
 };
 use reqwest::{Body, Client, Response};
 use tandem_outgoing::{Refusal, describe};
+use tandem_timing::Backoff;
 use tokio::time::{Instant, sleep};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -109,10 +110,11 @@ impl HttpService for Transport {
             head.headers.insert("content-md5", checksum.expect("Base64 is valid in a header"));
         }
         let request = HttpRequest::from_parts(head, body.into());
-        let (deadline, mut backoff) = (Instant::now() + self.retry_for, PAUSE_MIN);
+        let deadline = Instant::now() + self.retry_for;
+        let mut backoff = Backoff::new(PAUSE_MIN, PAUSE_MAX);
         loop {
             let result = self.send(request.clone()).await;
-            let jittered = backoff.mul_f64(rand::random_range(0.5..1.0));
+            let jittered = backoff.next_pause().mul_f64(rand::random_range(0.5..1.0));
             let pause = self.pause_after(&result).map(|asked| asked.max(jittered));
             let Some(pause) = pause.filter(|pause| Instant::now() + *pause < deadline) else {
                 let response: http::Response<Body> = result?.into();
@@ -120,7 +122,6 @@ impl HttpService for Transport {
             };
             drop(result);
             sleep(pause).await;
-            backoff = PAUSE_MAX.min(backoff * 2);
         }
     }
 }

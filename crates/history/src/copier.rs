@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use serde_json::Value;
 use tandem_cluster::records::repaired_at;
 use tandem_postgres_address::Target;
+use tandem_timing::Backoff;
 use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 use tokio_postgres::Client;
@@ -152,16 +153,15 @@ impl Work {
     }
 
     async fn run(mut self) {
-        let mut pause = PAUSE;
+        let mut backoff = Backoff::new(PAUSE, PAUSE_MAX);
         loop {
             let began = Instant::now();
             let Err(error) = self.follow().await;
             self.report(&error);
             if began.elapsed() > PAUSE_MAX {
-                pause = PAUSE;
+                backoff.reset();
             }
-            sleep(pause).await;
-            pause = (pause * 2).min(PAUSE_MAX);
+            sleep(backoff.next_pause()).await;
         }
     }
 

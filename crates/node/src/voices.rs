@@ -8,6 +8,7 @@ use tandem_audio::speech::{DiskCache, Engine, Process, PromptStore, SpeechSynthe
 use tandem_center::Directory;
 use tandem_center::flow::{Flow, Prompt};
 use tandem_settings::config::Config;
+use tandem_timing::Backoff;
 use tokio::time::sleep;
 
 use crate::node::Node;
@@ -74,7 +75,7 @@ async fn keep_rendered(store: &PromptStore, directory: Arc<Directory>) {
         return;
     };
     let fails = || store.natural().is_some_and(|natural| natural.failure().is_some());
-    let mut pause = PAUSES.0;
+    let mut backoff = Backoff::new(PAUSES.0, PAUSES.1);
     loop {
         let began = Instant::now();
         match store.warm(prompts.iter().cloned()).await {
@@ -87,11 +88,10 @@ async fn keep_rendered(store: &PromptStore, directory: Arc<Directory>) {
             ),
         }
         while !fails() {
-            pause = PAUSES.0;
+            backoff.reset();
             sleep(LOOK_EVERY).await;
         }
-        sleep(pause).await;
-        pause = (pause * 2).min(PAUSES.1);
+        sleep(backoff.next_pause()).await;
     }
 }
 

@@ -7,6 +7,7 @@ use reqwest::Url;
 use tandem_media::wav;
 use tandem_outgoing::{Refusal, follow};
 use tandem_speech_text::Language;
+use tandem_timing::Backoff;
 use tokio::sync::Semaphore;
 
 use crate::transcriptions::PATH;
@@ -117,18 +118,19 @@ impl Outside {
 pub(crate) async fn retry_while_busy<T, F: Future<Output = anyhow::Result<T>>>(
     request: impl Fn() -> F,
 ) -> anyhow::Result<T> {
-    let (mut waited, mut backoff) = (Duration::ZERO, Duration::from_millis(250));
+    let mut waited = Duration::ZERO;
+    let mut backoff = Backoff::new(Duration::from_millis(250), Duration::MAX);
     loop {
         let result = request().await;
         let refusal = result.as_ref().err().and_then(anyhow::Error::downcast_ref::<Refusal>);
         // A 500 may be about this audio, and then comes every time.
         let busy = refusal.filter(|refusal| refusal.is_temporary() && refusal.status != 500);
-        let pause = busy.map(|busy| busy.retry_after.unwrap_or_default().max(backoff));
+        let pause = busy.map(|busy| busy.retry_after.unwrap_or_default().max(backoff.next_pause()));
         let Some(pause) = pause.filter(|pause| waited + *pause <= BUSY_WAIT_MAX) else {
             return result;
         };
         tokio::time::sleep(pause).await;
-        (waited, backoff) = (waited + pause, backoff * 2);
+        waited += pause;
     }
 }
 

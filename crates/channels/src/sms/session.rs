@@ -11,6 +11,7 @@ use anyhow::{Context, anyhow, bail};
 use tandem_channel_api::sms::why_unsendable;
 use tandem_channel_api::{Adapter, Inbox, Later, Outgoing, SEND_TIMEOUT, Sent, permitted};
 use tandem_channel_settings::sms::{Peer, Tuning};
+use tandem_timing::Backoff;
 use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::{Instant, sleep, sleep_until, timeout, timeout_at};
@@ -59,7 +60,7 @@ struct Shared {
     /// When the pace lets the next message begin.
     free_at: Instant,
     paused_until: Instant,
-    pause: Duration,
+    backoff: Backoff,
 }
 
 struct Line {
@@ -159,7 +160,8 @@ impl<D: Dialect> Adapter for Session<D> {
 impl<D> Session<D> {
     pub(super) fn new(dialect: D, peer: Peer, tuning: Tuning) -> Self {
         let now = Instant::now();
-        let shared = Shared { line: None, free_at: now, paused_until: now, pause: PAUSE_MIN };
+        let backoff = Backoff::new(PAUSE_MIN, PAUSE_MAX);
+        let shared = Shared { line: None, free_at: now, paused_until: now, backoff };
         Self {
             dialect,
             peer,
@@ -425,10 +427,9 @@ impl Shared {
         // What was under way before the last pause says nothing new.
         if part.since >= self.paused_until {
             if matches!(reply, Reply::Busy(_)) {
-                self.paused_until = Instant::now() + self.pause;
-                self.pause = PAUSE_MAX.min(self.pause * 2);
+                self.paused_until = Instant::now() + self.backoff.next_pause();
             } else {
-                self.pause = PAUSE_MIN;
+                self.backoff.reset();
             }
         }
         let _gone = part.reply.send(reply);

@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use tandem_channel_api::{Attachment, Heard, Inbox, Incoming};
+use tandem_timing::Backoff;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -103,10 +104,9 @@ impl Downloads {
     }
 
     async fn bring(self: Arc<Self>, late: Late, inbox: Arc<dyn Inbox>) {
-        let mut pause = PAUSE_FIRST;
+        let mut backoff = Backoff::new(PAUSE_FIRST, PAUSE_MAX);
         loop {
-            sleep(pause).await;
-            pause = PAUSE_MAX.min(2 * pause);
+            sleep(backoff.next_pause()).await;
             let _turn = self.turns.acquire().await;
             let is_last = jiff::Timestamp::now().as_second() >= late.until;
             let outcome = self.in_time(TRY_MAX, late.file.fetch(&self.api)).await;

@@ -15,6 +15,7 @@ use tandem_node::node::Node;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::Config;
 use tandem_settings::config::https::Https;
+use tandem_timing::Backoff;
 
 use super::acme;
 use super::shared::Office;
@@ -120,7 +121,7 @@ async fn follow(node: &Weak<Node>, mut files: Files) {
 
 async fn renew(node: &Weak<Node>, https: &Https, office: &Office) {
     let mut asked: Option<Instant> = None;
-    let (mut again, mut pause) = (Instant::now(), AGAIN_FIRST);
+    let (mut again, mut backoff) = (Instant::now(), Backoff::new(AGAIN_FIRST, AGAIN_MAX));
     loop {
         tokio::time::sleep(LOOK_EVERY).await;
         let Some(node) = node.upgrade() else { return };
@@ -144,14 +145,14 @@ async fn renew(node: &Weak<Node>, https: &Https, office: &Office) {
         let ordered = acme::order(https, office, &node.https).await;
         match ordered.and_then(|kept| office.take(kept).map_err(Into::into)) {
             Ok(()) => {
-                pause = AGAIN_FIRST;
+                backoff.reset();
                 taken(Ok(()), "the authority issued a certificate");
             }
             Err(error) => {
+                let pause = backoff.next_pause();
                 let seconds = pause.as_secs();
                 tracing::error!(%error, seconds, "no certificate by ACME; it is tried again");
                 again = Instant::now() + pause;
-                pause = (pause * 2).min(AGAIN_MAX);
             }
         }
     }

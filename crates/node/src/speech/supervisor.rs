@@ -12,6 +12,7 @@ use tandem_outgoing::{Network, Refusal, describe, hide_passwords};
 use tandem_settings::config::speech::Speech;
 use tandem_settings::config::types::Secret;
 use tandem_speech_api::{STATUS_PATH, Status};
+use tandem_timing::Backoff;
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 use tokio::process::Command;
 use tokio::time::{sleep, timeout};
@@ -37,7 +38,7 @@ pub(crate) async fn supervise(node: Weak<Node>) {
         .upgrade()
         .map(|node| (node.speech.clone(), node.config.speech.clone(), node.config.speech_models()));
     let Some((process, config, models)) = parts else { return };
-    let mut pause = PAUSES.0;
+    let mut backoff = Backoff::new(PAUSES.0, PAUSES.1);
     while node.strong_count() > 0 {
         let began = Instant::now();
         let Err(error) = match &config.url {
@@ -64,10 +65,9 @@ pub(crate) async fn supervise(node: Weak<Node>) {
         process.set(None);
         process.report(ENGINE, Some(format!("{error:#}")));
         if began.elapsed() > PAUSES.1 || config.url.is_some() {
-            pause = PAUSES.0;
+            backoff.reset();
         }
-        sleep(pause).await;
-        pause = (pause * 2).min(PAUSES.1);
+        sleep(backoff.next_pause()).await;
     }
 }
 

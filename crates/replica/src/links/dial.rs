@@ -2,6 +2,7 @@
 
 use tandem_cluster::NodeId;
 use tandem_cluster::wire::{Frame, Purpose, SHORT_FRAME_BYTES};
+use tandem_timing::Backoff;
 
 use super::super::presence::moment;
 use super::common::{Batch, Common, HANDSHAKE_TIMEOUT, REDIAL, WRITE_TIMEOUT, prompt};
@@ -51,7 +52,8 @@ struct Link {
 
 impl Link {
     fn run(self) {
-        let (mut pause, mut within, mut reported) = (REDIAL.0, FIRST_TRY, None);
+        let mut backoff = Backoff::new(REDIAL.0, REDIAL.1);
+        let (mut within, mut reported) = (FIRST_TRY, None);
         let mut hang_ups = 0;
         while !self.gone.load(Ordering::Relaxed) {
             let began = moment();
@@ -61,7 +63,8 @@ impl Link {
                 Ok(stream) => {
                     let tls = stream.tls().is_some();
                     tracing::info!(node = self.peer.0, address = %self.peer.1, tls, "connected");
-                    (pause, within, reported) = (REDIAL.0, FIRST_TRY, None);
+                    backoff.reset();
+                    (within, reported) = (FIRST_TRY, None);
                     let ended = self.send(stream);
                     if !self.gone.load(Ordering::Relaxed) {
                         tracing::warn!(node = self.peer.0, ?ended, "connection lost");
@@ -83,8 +86,7 @@ impl Link {
                 }
             }
             self.common.inbox.unreachable(self.peer.0);
-            std::thread::sleep(jittered(pause));
-            pause = (pause * 2).min(REDIAL.1);
+            std::thread::sleep(jittered(backoff.next_pause()));
             // What waited is out of date; Raft sends anew.
             while self.batches.try_recv().is_ok() {}
         }

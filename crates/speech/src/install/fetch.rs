@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail, ensure};
 use reqwest::StatusCode;
 use tandem_outgoing::{BodyError, FollowError, Network, Refusal, follow};
+use tandem_timing::Backoff;
 use tempfile::TempDir;
 
 use super::files::{File, Source};
@@ -104,6 +105,7 @@ impl Fetcher {
 
     async fn download(&self, url: &str, part: &Path) -> anyhow::Result<()> {
         let mut attempt = 1;
+        let mut backoff = Backoff::new(Duration::from_millis(500), PAUSE_MAX);
         loop {
             let Err(error) = self.resume(url, part).await else { return Ok(()) };
             let refusal = error.downcast_ref::<Refusal>();
@@ -117,7 +119,7 @@ impl Fetcher {
                 return Err(error.context(failed));
             }
             say(&format!("  trying again: {error:#}"));
-            tokio::time::sleep(asked.max(Duration::from_millis(250 << attempt))).await;
+            tokio::time::sleep(asked.max(backoff.next_pause())).await;
             attempt += 1;
         }
     }

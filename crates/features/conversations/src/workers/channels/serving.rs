@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use tandem_node::node::Node;
 use tandem_settings::config::channels::Channel;
+use tandem_timing::Backoff;
 use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
@@ -112,7 +113,7 @@ fn has_connection(channel: &Channel) -> bool {
 }
 
 async fn keep_connected(of: &Weak<Node>, channel: &Channel, link: &Arc<Link>) {
-    let (id, mut pause) = (channel.id.as_str(), POLL_EVERY);
+    let (id, mut backoff) = (channel.id.as_str(), Backoff::new(POLL_EVERY, PAUSE_MAX));
     loop {
         let Some(node) = of.upgrade() else { return };
         let adapter = adapter(&node, id).await;
@@ -135,8 +136,12 @@ async fn keep_connected(of: &Weak<Node>, channel: &Channel, link: &Arc<Link>) {
         };
         link.lock().ended(shown(channel, &why), Instant::now());
         breaks.inc();
-        pause = if begun.elapsed() > 2 * PAUSE_MAX { POLL_EVERY } else { PAUSE_MAX.min(2 * pause) };
-        let rest = pause.saturating_sub(begun.elapsed()).max(POLL_EVERY);
+        if begun.elapsed() > 2 * PAUSE_MAX {
+            backoff.reset();
+        } else {
+            backoff.double();
+        }
+        let rest = backoff.pause().saturating_sub(begun.elapsed()).max(POLL_EVERY);
         let _is_early = timeout(rest, link.retry.notified()).await;
     }
 }
@@ -162,7 +167,8 @@ async fn watch_connection(node: &Weak<Node>, channel: &Channel, link: &Link) {
 
 async fn keep_checking(node: &Weak<Node>, channel: &Channel, link: &Link) {
     let id = channel.id.as_str();
-    let (mut checked, mut pause, mut answered) = (None::<Instant>, CHECK_PAUSE_MIN, None);
+    let (mut checked, mut answered) = (None::<Instant>, None);
+    let mut backoff = Backoff::new(CHECK_PAUSE_MIN, PAUSE_MAX);
     loop {
         sleep(POLL_EVERY).await;
         let Some(node) = node.upgrade() else { return };
@@ -171,7 +177,7 @@ async fn keep_checking(node: &Weak<Node>, channel: &Channel, link: &Link) {
         let is_suspect = statuses(&node).suspect.contains(id);
         // While the connection fails, a check would only double the failed logins that lock accounts.
         let is_connected = link.lock().verdict(Instant::now()) == Some(Ok(()));
-        let interval = if is_suspect { pause } else { CHECK_EVERY };
+        let interval = if is_suspect { backoff.pause() } else { CHECK_EVERY };
         let is_due = is_connected && checked.is_none_or(|at| at.elapsed() >= interval);
         if request.is_none() && !is_due {
             continue;
@@ -179,7 +185,11 @@ async fn keep_checking(node: &Weak<Node>, channel: &Channel, link: &Link) {
         statuses(&node).suspect.remove(id);
         let test = check(&node, channel).await;
         let is_soon = checked.is_some_and(|at| at.elapsed() < 2 * PAUSE_MAX);
-        pause = if is_suspect && is_soon { PAUSE_MAX.min(2 * pause) } else { CHECK_PAUSE_MIN };
+        if is_suspect && is_soon {
+            backoff.double();
+        } else {
+            backoff.reset();
+        }
         checked = Some(Instant::now());
         let (state, error) = match test.result {
             ChannelTestResult::Passed => (Some(ChannelState::Working), None),
