@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
-use tandem_settings::address::{AddressBackend, Hook, Interface, Present};
+use tandem_settings::address::{AddressBackend, Hook, Interface, InterfaceAddress};
 
 use super::screen;
 use super::table::Table;
@@ -105,7 +105,7 @@ fn lifetime(milliseconds: Option<u32>) -> Option<Duration> {
     milliseconds.map(|milliseconds| Duration::from_millis(milliseconds.into()))
 }
 
-fn table(all: &[Present]) -> Table {
+fn table(all: &[InterfaceAddress]) -> Table {
     let mut table = Table::new(&["address", "stays"]);
     for present in all {
         let stays = present.left.map_or("until deleted".to_owned(), |left| {

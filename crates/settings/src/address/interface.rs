@@ -11,7 +11,7 @@ use rustix::io::Errno;
 use super::AddressError;
 use super::announcer::{Announcer, Announcing, Held};
 use super::link::Link;
-use super::netlink::{Present, host_prefix};
+use super::netlink::{InterfaceAddress, host_prefix};
 use super::route_socket::RouteSocket;
 
 /// The interface that carries the service addresses.
@@ -30,7 +30,7 @@ impl Interface {
     }
 
     /// The addresses that the interface has, whoever gave them to it.
-    pub fn show(&self) -> Result<Vec<Present>, AddressError> {
+    pub fn show(&self) -> Result<Vec<InterfaceAddress>, AddressError> {
         let link = Link::find(&self.name)?;
         let mut present = list(&mut open()?)?;
         present.retain(|present| present.interface == link.index);
@@ -146,26 +146,35 @@ fn open() -> Result<RouteSocket, AddressError> {
     RouteSocket::open().map_err(|source| AddressError::failed("opening route netlink", source))
 }
 
-fn list(kernel: &mut RouteSocket) -> Result<Vec<Present>, AddressError> {
+fn list(kernel: &mut RouteSocket) -> Result<Vec<InterfaceAddress>, AddressError> {
     kernel.list().map_err(|source| AddressError::failed("listing addresses", source))
 }
 
-fn is_ours(link: &Link, present: &Present) -> bool {
+fn is_ours(link: &Link, present: &InterfaceAddress) -> bool {
     present.interface == link.index && present.prefix == host_prefix(present.address)
 }
 
-fn ours<'a>(link: &Link, address: IpAddr, all: &'a [Present]) -> Option<&'a Present> {
+fn ours<'a>(
+    link: &Link,
+    address: IpAddr,
+    all: &'a [InterfaceAddress],
+) -> Option<&'a InterfaceAddress> {
     all.iter().find(|present| present.address == address && is_ours(link, present))
 }
 
-fn added(link: &Link, address: IpAddr, all: &[Present]) -> Option<u32> {
+fn added(link: &Link, address: IpAddr, all: &[InterfaceAddress]) -> Option<u32> {
     ours(link, address, all).map(|present| present.added)
 }
 
 /// An address that the machine has for good could not be given back, and no lifetime would take
 /// it from a frozen process.
-fn refuse_foreign(link: &Link, address: IpAddr, all: &[Present]) -> Result<(), AddressError> {
-    let is_foreign = |present: &&Present| present.address == address && !is_ours(link, present);
+fn refuse_foreign(
+    link: &Link,
+    address: IpAddr,
+    all: &[InterfaceAddress],
+) -> Result<(), AddressError> {
+    let is_foreign =
+        |present: &&InterfaceAddress| present.address == address && !is_ours(link, present);
     let Some(foreign) = all.iter().find(is_foreign) else { return Ok(()) };
     let links = Link::all().unwrap_or_default();
     let named = links.into_iter().find(|link| link.index == foreign.interface);

@@ -34,7 +34,7 @@ use std::time::Duration;
 pub use error::AddressError;
 pub use hook::Hook;
 pub use interface::Interface;
-pub use netlink::Present;
+pub use netlink::InterfaceAddress;
 
 /// How addresses are moved here.
 #[derive(Debug)]

@@ -1,78 +1,57 @@
-//! The few messages of route netlink that add, delete and list addresses (rtnetlink(7)).
+//! The route netlink messages that add, delete and list addresses (rtnetlink(7)).
 //!
-//! Owns the bytes, in the machine's byte order as the kernel wants them. Opens no socket, and
-//! reads nothing but what the kernel wrote, which it trusts no further than its lengths.
+//! `netlink-packet-route` encodes and decodes them, and [`super::route_socket`] sends them.
 
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::net::IpAddr;
 use std::time::Duration;
 
-const NEWADDR: u16 = 20;
-const DELADDR: u16 = 21;
-const GETADDR: u16 = 22;
-const ERROR: u16 = 2;
-const DONE: u16 = 3;
+use netlink_packet_core::{
+    DecodeError, Emitable as _, NLM_F_ACK, NLM_F_CREATE, NLM_F_DUMP, NLM_F_DUMP_INTR,
+    NLM_F_REPLACE, NLM_F_REQUEST, NetlinkBuffer, NetlinkDeserializable, NetlinkHeader,
+    NetlinkMessage, NetlinkPayload, NlasIterator, ParseableParametrized as _,
+};
+use netlink_packet_route::address::{
+    AddressAttribute, AddressCacheInfo, AddressFlags, AddressHeader, AddressMessage,
+};
+use netlink_packet_route::{AddressFamily, RouteNetlinkMessage};
 
-const REQUEST: u16 = 0x001;
-const ACKNOWLEDGE: u16 = 0x004;
-const REPLACE: u16 = 0x100;
-const DUMP: u16 = 0x300;
-const CREATE: u16 = 0x400;
-/// The list changed while it was read.
-const DUMP_INTERRUPTED: u16 = 0x010;
-
-const FAMILY_ANY: u8 = 0;
-const FAMILY_V4: u8 = 2;
-const FAMILY_V6: u8 = 10;
-
-const ADDRESS: u16 = 1;
-const LOCAL: u16 = 2;
-const CACHEINFO: u16 = 6;
-const FLAGS: u16 = 8;
-
-/// No duplicate address detection: it would keep the address unusable for a second, and the
-/// holder that is asked may be frozen with its kernel still answering.
-const NO_DAD: u32 = 0x02;
-/// No route for the prefix: an address that moves has no network of its own.
-const NO_PREFIX_ROUTE: u32 = 0x200;
-
-/// A lifetime without end.
+/// The kernel's value for an unlimited lifetime.
 const FOREVER: u32 = u32::MAX;
 
-const HEADER_BYTES: usize = 16;
+/// The size of `struct ifaddrmsg`, which the attributes follow.
 const ADDRESS_HEADER_BYTES: usize = 8;
-const ATTRIBUTE_HEADER_BYTES: usize = 4;
 
-/// An address of an interface, as the kernel tells it.
+/// An address of a network interface, as the kernel lists it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Present {
+pub struct InterfaceAddress {
     /// The address.
     pub address: IpAddr,
-    /// Bits of its network; an address that moves has all of them.
+    /// The length of its prefix. A service address has the full length, /32 or /128.
     pub prefix: u8,
-    /// The interface's number.
+    /// The interface's index.
     pub interface: u32,
-    /// How long the kernel will keep it; none: until somebody deletes it.
+    /// Its remaining lifetime. None if that is unlimited.
     pub left: Option<Duration>,
-    /// When it was added, in hundredths of a second since the machine started. A renewal keeps
-    /// it, so that a change tells an address that was withdrawn meanwhile.
+    /// When it was added, in hundredths of a second since boot. A renewal does not change this, so
+    /// a new value shows that the address was gone for a while.
     pub(super) added: u32,
 }
 
-/// What one datagram of the kernel says.
+/// One message from the kernel.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Said {
-    /// Part of a list.
-    Listed(Present),
-    /// The list is complete.
+pub(super) enum Reply {
+    /// An entry of the list.
+    Address(InterfaceAddress),
+    /// The end of the list.
     Done {
-        /// It changed while it was read.
+        /// The list changed while it was read.
         is_interrupted: bool,
     },
-    /// The request was carried out, or not: an error number of the system.
-    Answered(i32),
+    /// The result of a request: 0 or an `errno`.
+    Status(i32),
 }
 
-/// The bits of an address that has no network of its own.
+/// The prefix length of a single host.
 pub(super) fn host_prefix(address: IpAddr) -> u8 {
     match address {
         IpAddr::V4(_) => 32,
@@ -80,163 +59,118 @@ pub(super) fn host_prefix(address: IpAddr) -> u8 {
     }
 }
 
-/// Adds the address or renews its lifetime, which the kernel counts in whole seconds: a begun
-/// second is a whole one.
+/// Adds the address or renews its lifetime, which is rounded up to whole seconds.
 pub(super) fn put(
     sequence: u32,
     interface: u32,
     address: IpAddr,
     lifetime: Option<Duration>,
 ) -> Vec<u8> {
-    let valid = lifetime.map_or(FOREVER, |lifetime| {
+    let mut times = AddressCacheInfo::default();
+    times.ifa_valid = lifetime.map_or(FOREVER, |lifetime| {
         let seconds = lifetime.as_millis().div_ceil(1_000);
         u32::try_from(seconds).unwrap_or(FOREVER).max(1)
     });
-    let flags = REQUEST | ACKNOWLEDGE | CREATE | REPLACE;
-    let mut message = about(NEWADDR, flags, sequence, interface, address);
-    // An IPv6 address whose preferred time is over is valid, but no connection chooses it as its
-    // source (RFC 4862 §5.5.4). Else the node's own connections would move with the address.
-    let preferred = if address.is_ipv4() { valid } else { 0 };
-    let mut cacheinfo = [0; 16];
-    cacheinfo[..4].copy_from_slice(&preferred.to_ne_bytes());
-    cacheinfo[4..8].copy_from_slice(&valid.to_ne_bytes());
-    attribute(&mut message, CACHEINFO, &cacheinfo);
+    // An IPv6 address whose preferred lifetime is over is valid, but no connection chooses it as its
+    // source (RFC 4862 §5.5.4). Otherwise the node's own connections would move with the address.
+    times.ifa_preferred = if address.is_ipv4() { times.ifa_valid } else { 0 };
+    let mut message = host_address(interface, address);
+    message.attributes.push(AddressAttribute::CacheInfo(times));
     if address.is_ipv6() {
-        attribute(&mut message, FLAGS, &(NO_DAD | NO_PREFIX_ROUTE).to_ne_bytes());
+        // Duplicate address detection would take a second, and the kernel of a frozen former holder
+        // would still answer it. A single host needs no route for its prefix.
+        let flags = AddressFlags::NoDad | AddressFlags::NoPrefixRoute;
+        message.attributes.push(AddressAttribute::Flags(flags));
     }
-    finished(message)
+    let flags = NLM_F_ACK | NLM_F_CREATE | NLM_F_REPLACE;
+    request(sequence, flags, RouteNetlinkMessage::NewAddress(message))
 }
 
-/// Deletes the address, if it is there with the prefix that [`put`] gives it.
+/// Deletes the address, if it has the prefix that [`put`] gives it.
 pub(super) fn delete(sequence: u32, interface: u32, address: IpAddr) -> Vec<u8> {
-    finished(about(DELADDR, REQUEST | ACKNOWLEDGE, sequence, interface, address))
+    request(sequence, NLM_F_ACK, RouteNetlinkMessage::DelAddress(host_address(interface, address)))
 }
 
 /// Lists the addresses of all interfaces.
 pub(super) fn list(sequence: u32) -> Vec<u8> {
-    let mut message = header(GETADDR, REQUEST | DUMP, sequence);
-    message.extend_from_slice(&[FAMILY_ANY, 0, 0, 0, 0, 0, 0, 0]);
-    finished(message)
+    request(sequence, NLM_F_DUMP, RouteNetlinkMessage::GetAddress(AddressMessage::default()))
 }
 
-fn about(kind: u16, flags: u16, sequence: u32, interface: u32, address: IpAddr) -> Vec<u8> {
-    let family = if address.is_ipv4() { FAMILY_V4 } else { FAMILY_V6 };
-    let mut message = header(kind, flags, sequence);
-    message.extend_from_slice(&[family, host_prefix(address), 0, 0]);
-    message.extend_from_slice(&interface.to_ne_bytes());
-    match address {
-        IpAddr::V4(address) => {
-            attribute(&mut message, LOCAL, &address.octets());
-            attribute(&mut message, ADDRESS, &address.octets());
-        }
-        IpAddr::V6(address) => {
-            attribute(&mut message, LOCAL, &address.octets());
-            attribute(&mut message, ADDRESS, &address.octets());
-        }
-    }
+fn host_address(interface: u32, address: IpAddr) -> AddressMessage {
+    let mut message = AddressMessage::default();
+    message.header.family =
+        if address.is_ipv4() { AddressFamily::Inet } else { AddressFamily::Inet6 };
+    message.header.prefix_len = host_prefix(address);
+    message.header.index = interface;
+    message.attributes = vec![AddressAttribute::Local(address), AddressAttribute::Address(address)];
     message
 }
 
-fn header(kind: u16, flags: u16, sequence: u32) -> Vec<u8> {
-    let mut message = Vec::with_capacity(96);
-    message.extend_from_slice(&0_u32.to_ne_bytes()); // The length, once it is known.
-    message.extend_from_slice(&kind.to_ne_bytes());
-    message.extend_from_slice(&flags.to_ne_bytes());
-    message.extend_from_slice(&sequence.to_ne_bytes());
-    message.extend_from_slice(&0_u32.to_ne_bytes());
-    message
+fn request(sequence: u32, flags: u16, body: RouteNetlinkMessage) -> Vec<u8> {
+    let mut message =
+        NetlinkMessage::new(NetlinkHeader::default(), NetlinkPayload::InnerMessage(body));
+    message.header.flags = NLM_F_REQUEST | flags;
+    message.header.sequence_number = sequence;
+    let mut bytes = Vec::new();
+    message.emit(&mut bytes).expect("a request has less than a hundred bytes");
+    bytes
 }
 
-/// Appends an attribute whose length is a multiple of four, as all of ours are.
-fn attribute(message: &mut Vec<u8>, kind: u16, value: &[u8]) {
-    let length = u16::try_from(ATTRIBUTE_HEADER_BYTES + value.len()).expect("at most 20 bytes");
-    message.extend_from_slice(&length.to_ne_bytes());
-    message.extend_from_slice(&kind.to_ne_bytes());
-    message.extend_from_slice(value);
-}
-
-fn finished(mut message: Vec<u8>) -> Vec<u8> {
-    let length = u32::try_from(message.len()).expect("less than a hundred bytes");
-    message[..4].copy_from_slice(&length.to_ne_bytes());
-    message
-}
-
-/// What the kernel says about the request of this number; messages about others are passed
-/// over, and so is the rest of a datagram whose lengths do not fit.
-pub(super) fn read(mut datagram: &[u8], sequence: u32) -> Vec<Said> {
-    let mut said = Vec::new();
-    while let Some(length) = number(datagram, 0) {
-        let length = length as usize;
-        let Some(message) = datagram.get(..length).filter(|_| length >= HEADER_BYTES) else {
-            break;
-        };
-        if number(message, 8) == Some(sequence) {
-            said.extend(read_message(message));
+/// The replies in a datagram to the request with this sequence number. Reading stops at a message
+/// whose length is wrong.
+pub(super) fn read(mut datagram: &[u8], sequence: u32) -> Vec<Reply> {
+    let mut replies = Vec::new();
+    while let Ok(buffer) = NetlinkBuffer::new(datagram) {
+        if buffer.sequence_number() == sequence {
+            replies.extend(NetlinkMessage::parse_buffer(&buffer).ok().and_then(reply));
         }
-        datagram = datagram.get(aligned(length)..).unwrap_or_default();
+        let length = (buffer.length() as usize).next_multiple_of(4);
+        datagram = datagram.get(length..).unwrap_or_default();
     }
-    said
+    replies
 }
 
-fn read_message(message: &[u8]) -> Option<Said> {
-    let body = message.get(HEADER_BYTES..)?;
-    match half(message, 4)? {
-        NEWADDR => read_address(body).map(Said::Listed),
-        ERROR => Some(Said::Answered(i32::from_ne_bytes(*body.first_chunk()?).saturating_neg())),
-        DONE => {
-            let is_interrupted = half(message, 6)? & DUMP_INTERRUPTED != 0;
-            Some(Said::Done { is_interrupted })
-        }
-        _ => None,
+fn reply(message: NetlinkMessage<InterfaceAddress>) -> Option<Reply> {
+    if let NetlinkPayload::InnerMessage(address) = message.payload {
+        Some(Reply::Address(address))
+    } else if let NetlinkPayload::Error(error) = &message.payload {
+        Some(Reply::Status(error.code.saturating_neg()))
+    } else {
+        let is_interrupted = message.header.flags & NLM_F_DUMP_INTR != 0;
+        matches!(message.payload, NetlinkPayload::Done(_)).then_some(Reply::Done { is_interrupted })
     }
 }
 
-fn read_address(body: &[u8]) -> Option<Present> {
-    let (prefix, interface) = (*body.get(1)?, number(body, 4)?);
-    let mut attributes = body.get(ADDRESS_HEADER_BYTES..)?;
-    let (mut address, mut local, mut left, mut added) = (None, None, None, 0);
-    while let (Some(length), Some(kind)) = (half(attributes, 0), half(attributes, 2)) {
-        let Some(value) = attributes.get(ATTRIBUTE_HEADER_BYTES..length.into()) else { break };
-        match kind {
-            ADDRESS => address = ip(value),
-            LOCAL => local = ip(value),
-            CACHEINFO => {
-                let seconds = number(value, 4).filter(|seconds| *seconds != FOREVER);
-                left = seconds.map(|seconds| Duration::from_secs(seconds.into()));
-                added = number(value, 8).unwrap_or(0);
+/// Parses each attribute by itself. [`AddressMessage`] would refuse the whole address if the name of
+/// its interface is not UTF-8.
+impl NetlinkDeserializable for InterfaceAddress {
+    fn deserialize(_: &NetlinkHeader, payload: &[u8]) -> Result<Self, DecodeError> {
+        let header = AddressHeader::parse(payload)?;
+        let attributes = NlasIterator::new(&payload[ADDRESS_HEADER_BYTES..])?
+            .filter_map(|bytes| AddressAttribute::parse_with_param(&bytes, header.family).ok());
+        let (mut address, mut left, mut added) = (None, None, 0);
+        for attribute in attributes {
+            // On a point-to-point link, `Address` is the peer's. Other IPv6 addresses have no `Local`.
+            if let AddressAttribute::Local(local) = attribute {
+                address = Some(local);
+            } else if let AddressAttribute::Address(other) = attribute {
+                address.get_or_insert(other);
+            } else if let AddressAttribute::CacheInfo(times) = attribute {
+                let seconds = times.ifa_valid;
+                left = (seconds != FOREVER).then(|| Duration::from_secs(seconds.into()));
+                added = times.cstamp;
             }
-            _ => (),
         }
-        attributes = attributes.get(aligned(length.into())..).unwrap_or_default();
+        let address = address.ok_or_else(|| DecodeError::invalid_ip_address(0))?;
+        Ok(Self { address, prefix: header.prefix_len, interface: header.index, left, added })
     }
-    // On a link between two points ADDRESS is the far end's; an IPv6 address comes without LOCAL
-    // elsewhere.
-    Some(Present { address: local.or(address)?, prefix, interface, left, added })
-}
-
-fn ip(value: &[u8]) -> Option<IpAddr> {
-    match value.len() {
-        4 => value.first_chunk::<4>().map(|octets| Ipv4Addr::from(*octets).into()),
-        16 => value.first_chunk::<16>().map(|octets| Ipv6Addr::from(*octets).into()),
-        _ => None,
-    }
-}
-
-fn aligned(length: usize) -> usize {
-    length.next_multiple_of(4)
-}
-
-fn number(bytes: &[u8], at: usize) -> Option<u32> {
-    bytes.get(at..)?.first_chunk().map(|four| u32::from_ne_bytes(*four))
-}
-
-fn half(bytes: &[u8], at: usize) -> Option<u16> {
-    bytes.get(at..)?.first_chunk().map(|two| u16::from_ne_bytes(*two))
 }
 
 #[cfg(test)]
 #[cfg(target_endian = "little")]
 mod tests {
+    use std::net::{Ipv4Addr, Ipv6Addr};
+
     use super::*;
 
     const V4: IpAddr = IpAddr::V4(Ipv4Addr::new(10, 77, 0, 101));
@@ -286,10 +220,9 @@ mod tests {
     #[test]
     fn a_list_is_read_to_its_end() {
         let mut datagram = put(5, 3, V4, Some(Duration::from_secs(2)));
-        let mut done = header(DONE, DUMP_INTERRUPTED, 5);
-        done.extend_from_slice(&[0; 4]);
-        datagram.extend(finished(done));
-        let present = Present {
+        // NLMSG_DONE, with the flags NLM_F_MULTI and NLM_F_DUMP_INTR.
+        datagram.extend([20, 0, 0, 0, 3, 0, 0x12, 0, 5, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
+        let listed = InterfaceAddress {
             address: V4,
             prefix: 32,
             interface: 3,
@@ -298,16 +231,26 @@ mod tests {
         };
         assert_eq!(
             read(&datagram, 5),
-            [Said::Listed(present), Said::Done { is_interrupted: true }]
+            [Reply::Address(listed), Reply::Done { is_interrupted: true }]
         );
         assert_eq!(read(&datagram, 6), [], "an answer to somebody else");
     }
 
     #[test]
     fn a_refusal_carries_the_error_number() {
-        let mut refusal = header(ERROR, 0, 4);
-        refusal.extend_from_slice(&(-1_i32).to_ne_bytes());
-        assert_eq!(read(&finished(refusal), 4), [Said::Answered(1)]);
+        // NLMSG_ERROR, the negative error number, and a copy of the request.
+        let mut refusal = vec![60, 0, 0, 0, 2, 0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0];
+        refusal.extend((-1_i32).to_ne_bytes().into_iter().chain(delete(4, 3, V4)));
+        assert_eq!(read(&refusal, 4), [Reply::Status(1)]);
+    }
+
+    #[test]
+    fn an_address_is_listed_even_if_the_name_of_its_interface_is_not_utf_8() {
+        let plain = put(5, 3, V4, None);
+        let mut labelled = [&plain[..], &[8, 0, 3, 0, 0xcd, 0xf8, b'0', 0]].concat();
+        labelled[0] += 8;
+        assert_eq!(read(&plain, 5).len(), 1);
+        assert_eq!(read(&labelled, 5), read(&plain, 5));
     }
 
     #[test]
