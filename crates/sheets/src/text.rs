@@ -1,15 +1,13 @@
-//! Decodes text files. An encoding is guessed by its characters and by a detector, and the result says so.
+//! Decodes text files. An uncertain guess of the encoding is refused, because an import would store garbled names.
 
-use encoding_rs::{Encoding, GB18030, GBK, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use encoding_rs::{Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
+use tandem_charset::Guess;
 use tandem_protocol::error::ErrorBody;
 
 use crate::{errors, headings};
 
-/// Bytes that the detector looks at.
+/// How much of a file is searched for signs of UTF-16, and for headings.
 const SAMPLE_BYTES: usize = 32 << 10;
-
-/// Four Chinese characters.
-const NAME_BYTES_MAX: usize = 8;
 
 /// The text of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,60 +55,13 @@ fn guess(bytes: &[u8]) -> Option<&'static Encoding> {
     if lines().filter(is_utf_8).count() * 1_000 > lines().count() {
         return None;
     }
-    let sample: Vec<u8> = lines().flatten().copied().take(SAMPLE_BYTES).collect();
-    let mut detector = chardetng::EncodingDetector::new(chardetng::Iso2022JpDetection::Allow);
-    detector.feed(&sample, sample.len() < SAMPLE_BYTES);
-    let detected = detector.guess(None, chardetng::Utf8Detection::Deny);
-    if is_chinese(bytes) {
-        // The detector needs more than a few names, but a Chinese heading settles it.
+    let Guess { encoding, is_certain } = tandem_charset::guess(bytes);
+    // A few names are too little to be certain, but a known Chinese heading settles it.
+    let has_heading = || {
+        let sample = Vec::from_iter(lines().flatten().copied().take(SAMPLE_BYTES));
         let is_heading =
             |word: &str| word.len() > 3 && !word.is_ascii() && headings::is_known(word);
-        let has_heading = || {
-            GB18030
-                .decode(&sample)
-                .0
-                .split(|of: char| !of.is_alphabetic())
-                .take(100)
-                .any(is_heading)
-        };
-        // A single name is too short to judge, and counts as Chinese unless it is inside a Latin word.
-        let is_short = sample.iter().filter(|byte| !byte.is_ascii()).count() <= NAME_BYTES_MAX
-            && !sample
-                .windows(2)
-                .any(|pair| !pair.is_ascii() && pair.iter().any(u8::is_ascii_alphabetic));
-        return (detected == GBK || is_short || has_heading()).then_some(GB18030);
-    }
-    let agrees =
-        !detected.is_single_byte() || detected.decode(&sample).0 == WINDOWS_1252.decode(&sample).0;
-    (agrees && is_western(bytes)).then_some(WINDOWS_1252)
-}
-
-/// Whether it is GB18030 by what it says: most letters of a Chinese text are among the 3,755 that are
-/// used most, or have four bytes, which western ones never look like.
-fn is_chinese(bytes: &[u8]) -> bool {
-    let (mut common, mut rare, mut rest) = (0, 0, bytes);
-    while let [first, behind @ ..] = rest {
-        rest = behind;
-        if first.is_ascii() {
-            continue;
-        }
-        let (characters, width) = match behind {
-            [b'0'..=b'9', 0x81..=0xfe, b'0'..=b'9', ..] => (&mut common, 3),
-            [0xa1..=0xfe, ..] if matches!(first, 0xa1..=0xa3 | 0xb0..=0xd7) => (&mut common, 1),
-            [0x40..=0xfe, ..] => (&mut rare, 1),
-            _ => return false,
-        };
-        *characters += 1;
-        rest = &behind[width..];
-    }
-    common > rare
-}
-
-/// Western European words have few accented letters, and none that other encodings have in their place.
-fn is_western(bytes: &[u8]) -> bool {
-    const ACCENTED: &str = "äöüßéèêëàâçîïôùûœñáíóúãõåæøìò€£„“”‘’–—…•·´°§«»©®™½×¿¡²³µ\u{a0}";
-    let text = WINDOWS_1252.decode(bytes).0.to_lowercase();
-    let accented = || text.chars().filter(|letter| !letter.is_ascii());
-    let plain = text.chars().filter(char::is_ascii_alphabetic).count();
-    accented().count() * 2 < plain && accented().all(|letter| ACCENTED.contains(letter))
+        GB18030.decode(&sample).0.split(|c: char| !c.is_alphabetic()).take(100).any(is_heading)
+    };
+    (is_certain || encoding == GB18030 && has_heading()).then_some(encoding)
 }

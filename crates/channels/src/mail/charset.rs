@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use encoding_rs::{Encoding, GB18030, WINDOWS_1252};
+use encoding_rs::Encoding;
 use mail_parser::Encoding::{Base64, QuotedPrintable};
 
 /// Of a longer header only the beginning is read.
@@ -17,11 +17,8 @@ pub(super) fn guess(bytes: &[u8]) -> String {
     if matches!(text, std::borrow::Cow::Borrowed(_)) || is_mostly_whole(&text) {
         return text.into_owned();
     }
-    // Chinese has its high bytes in pairs; western letters with accents stand alone.
-    let high = bytes.iter().filter(|byte| !byte.is_ascii()).count();
-    let pairs = bytes.windows(2).filter(|pair| !pair[0].is_ascii() && !pair[1].is_ascii()).count();
-    let encoding = if pairs * 5 >= high * 2 { GB18030 } else { WINDOWS_1252 };
-    encoding.decode_without_bom_handling(bytes).0.into_owned()
+    // Nobody can be asked, so an uncertain guess is better than none.
+    tandem_charset::guess(bytes).encoding.decode_without_bom_handling(bytes).0.into_owned()
 }
 
 /// The text of a body, given what its declared character set has made of it.
