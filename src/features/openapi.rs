@@ -54,8 +54,8 @@ fn every_operation_has_a_name_of_its_own_and_a_tag() {
 fn no_schema_is_numbered() {
     let (frames, mut numbered) = (json!(frame::schema()), Vec::new());
     for schemas in [&DESCRIPTION["components"]["schemas"], &frames["$defs"]] {
-        for (name, schema) in schemas.as_object().unwrap() {
-            if name.ends_with(char::is_numeric) && schema["deprecated"] != true {
+        for name in schemas.as_object().unwrap().keys() {
+            if name.ends_with(char::is_numeric) {
                 numbered.push(name.as_str());
             }
         }

@@ -150,7 +150,7 @@ async fn each_server_describes_its_own_features() {
         let answer = reqwest::get(format!("{}/api/v1/openapi.json", script.base())).await.unwrap();
         let described: Value = answer.json().await.unwrap();
         assert_eq!(described["paths"]["/api/v1/orders"].is_object(), has_orders);
-        assert_eq!(described["components"]["schemas"]["Page25"].is_object(), has_orders);
+        assert_eq!(described["components"]["schemas"]["PageOfWorkOrder"].is_object(), has_orders);
     }
 }
 

@@ -57,7 +57,6 @@ fn description(features: FeatureList) -> Value {
     let mut definitions = generator.take_definitions(true);
     schemas::flatten_enums(&mut definitions);
     schemas::title_variants(&mut definitions);
-    schemas::add_aliases(&mut definitions);
     let webhooks = webhooks::describe(features, &mut definitions);
     let mut description = json!({
         "openapi": "3.1.0",

@@ -1,61 +1,15 @@
 //! What generators of clients need beyond the derived schemas: stable names, plain enums, and integers of the right size.
 
-use serde_json::{Map, Value, json};
+use serde_json::{Map, Value};
 
 use super::names::pascal;
 
 const DEFINITIONS: &str = "#/components/schemas/";
 
-/// The numbered names of version 4, and what they meant there. This list does not grow.
-const ALIASES: [(&str, &str); 28] = [
-    ("Page", "PageOfMemberView"),
-    ("Page2", "PageOfCallView"),
-    ("Page3", "PageOfAgent"),
-    ("Page4", "PageOfQueueView"),
-    ("Page5", "PageOfCdrView"),
-    ("Page6", "PageOfCallback"),
-    ("Page7", "PageOfQueueReport"),
-    ("Page8", "PageOfAgentReport"),
-    ("Page9", "PageOfNumberReport"),
-    ("Page10", "PageOfSlot"),
-    ("Page11", "PageOfAdherence"),
-    ("Page12", "PageOfMessageView"),
-    ("Page13", "PageOfKept"),
-    ("Page14", "PageOfAccessView"),
-    ("Page15", "PageOfAlarm"),
-    ("Page16", "PageOfNodeView"),
-    ("Page17", "PageOfTrunkView"),
-    ("Page18", "PageOfRegistrationView"),
-    ("Page19", "PageOfColleague"),
-    ("Page20", "PageOfNumberView"),
-    ("Page21", "PageOfPhoneView"),
-    ("Page22", "PageOfCustomerView"),
-    ("Page23", "PageOfRevisionView"),
-    ("Page24", "PageOfPromptView"),
-    ("Page25", "PageOfWorkOrder"),
-    ("Page26", "PageOfConversation"),
-    ("Page27", "PageOfArticleItem"),
-    ("Page28", "PageOfKnowledgeFeedback"),
-];
-
 /// Whether an answer of this schema is a page or an array.
 pub(super) fn is_list(schema: &Value) -> bool {
     let name = schema["$ref"].as_str().and_then(|reference| reference.strip_prefix(DEFINITIONS));
     schema["type"] == "array" || name.is_some_and(|name| name.starts_with("PageOf"))
-}
-
-/// Keeps the released names of the pages that this server has.
-pub(super) fn add_aliases(definitions: &mut Map<String, Value>) {
-    for (alias, name) in ALIASES {
-        if definitions.contains_key(name) {
-            let schema = json!({
-                "$ref": format!("{DEFINITIONS}{name}"),
-                "deprecated": true,
-                "description": format!("The old name of `{name}`."),
-            });
-            definitions.insert(alias.to_owned(), schema);
-        }
-    }
 }
 
 /// Documented words are derived as a `oneOf` of constants. A generator takes each for any string, and its client then
