@@ -1,4 +1,4 @@
-//! What was written against a released version works with this one: its configurations are accepted, and every path,
+//! What was written against release 1.0.0 or a later one works with this one: its configurations are accepted, and every path,
 //! method and field of its interfaces is still there, with a type that holds what it held.
 //!
 //! `tests/released/*/programs` has them as they were released.
@@ -12,25 +12,19 @@ use serde_json::Value;
 
 use crate::support;
 
-const RELEASED: [&str; 4] = [
-    "tests/released/3/programs",
-    "tests/released/4/programs",
-    "tests/released/5/programs",
-    "tests/released/6/programs",
-];
+const RELEASED: [&str; 1] = ["tests/released/6/programs"];
 
-/// The distinct lines of a list that every release since version 4 has.
+/// The distinct lines of a list in all releases.
 fn listed(name: &str) -> BTreeSet<String> {
-    let texts = RELEASED[1..]
-        .iter()
-        .map(|folder| fs::read_to_string(Path::new(folder).join(name)).unwrap());
+    let texts =
+        RELEASED.iter().map(|folder| fs::read_to_string(Path::new(folder).join(name)).unwrap());
     texts.flat_map(|text| text.lines().map(str::to_owned).collect::<Vec<_>>()).collect()
 }
 
 #[test]
 fn released_configurations_are_accepted() {
     let files = RELEASED.map(|folder| configurations(&Path::new(folder).join("config"))).concat();
-    assert!(files.len() >= 24, "{files:?}");
+    assert!(files.len() >= 16, "{files:?}");
     for file in files {
         let output = Command::new(support::program())
             .args(["ctl", "check-config"])
@@ -55,9 +49,9 @@ fn released_keys_of_the_configuration_are_still_there() {
 /// A line of `commands.txt` is a command, what it needs, and its flags, with `;` between them.
 #[test]
 fn released_commands_have_their_flags_and_need_nothing_more() {
-    let released = fs::read_to_string(Path::new(RELEASED[0]).join("commands.txt")).unwrap();
-    assert!(released.lines().count() > 20);
-    for line in released.lines() {
+    let released = listed("commands.txt");
+    assert!(released.len() > 80);
+    for line in released {
         let parts: Vec<Vec<_>> =
             line.split(';').map(|part| part.split_whitespace().collect()).collect();
         let [command, needed, flags] = &parts[..] else { panic!("{line}") };
@@ -98,7 +92,10 @@ fn the_typescript_client_exports_what_it_did() {
         .lines()
         .filter_map(|line| line.strip_prefix("export ")?.split([' ', '(', '<']).nth(1));
     let exported: Vec<_> = exported.collect();
-    let released = listed("typescript-exports.txt");
+    let mut released = listed("typescript-exports.txt");
+    for description in RELEASED.map(|folder| self::read(folder, "openapi.json")) {
+        released.retain(|name| !is_old_alias(&description["components"]["schemas"][name]));
+    }
     let gone: Vec<_> =
         released.iter().map(String::as_str).filter(|name| !exported.contains(name)).collect();
     assert_eq!(gone, [""; 0]);
@@ -132,7 +129,7 @@ fn requests_and_answers_are_still_there(released: &str) {
                 let new = new.pointer(&format!("/responses/200{schema}")).unwrap_or(&Value::Null);
                 judge(Way::Given, "gives", old, new);
             }
-            let was_needed = [needed(old), needed_by_query(&before, old)].concat();
+            let was_needed = needed(old);
             for name in needed(new).iter().filter(|name| !was_needed.contains(name)) {
                 judge(Way::Sent, &format!("without {name}"), old, &Value::Null);
             }
@@ -140,10 +137,6 @@ fn requests_and_answers_are_still_there(released: &str) {
                 let is_it = |new: &&Value| new["name"] == old["name"] && new["in"] == old["in"];
                 let new = new["parameters"].as_array().and_then(|all| all.iter().find(is_it));
                 let new = new.map_or(&Value::Null, |new| &new["schema"]);
-                // In a path a number is written like the text that it was described as.
-                if old["in"] == "path" && new["type"] == "integer" {
-                    continue;
-                }
                 judge(Way::Sent, &old["name"].to_string(), &old["schema"], new);
             }
         }
@@ -154,14 +147,15 @@ fn requests_and_answers_are_still_there(released: &str) {
 /// A schema is named after its Rust type. `#[schemars(rename = "…")]` keeps the name when the type gets another.
 #[test]
 fn released_schemas_keep_their_names_and_their_meaning() {
-    RELEASED[1..].iter().copied().for_each(schemas_are_kept);
+    RELEASED.into_iter().for_each(schemas_are_kept);
 }
 
 fn schemas_are_kept(released: &str) {
     let mut lost = Vec::new();
     for (file, place) in [("openapi.json", "/components/schemas"), ("cti-schema.json", "/$defs")] {
         let (before, now) = (read(released, file), read("docs", file));
-        for (name, old) in before.pointer(place).unwrap().as_object().unwrap() {
+        let schemas = before.pointer(place).unwrap().as_object().unwrap();
+        for (name, old) in schemas.iter().filter(|(_, old)| !is_old_alias(old)) {
             let new = now.pointer(&format!("{place}/{name}")).unwrap_or(&Value::Null);
             let mut judge =
                 Judge { before: &before, now: &now, way: Way::Given, under_way: Vec::new() };
@@ -207,22 +201,15 @@ fn what_is_gone_or_new_and_needed_is_noticed() {
     assert_eq!((lost(Way::Sent, &choices, a), lost(Way::Sent, a, &choices)), (1, 0));
 }
 
+/// Release 1.0.0 had 28 second names, `Page` to `Page28`, for programs that are older than it. No route used them.
+fn is_old_alias(schema: &Value) -> bool {
+    schema["description"].as_str().is_some_and(|text| text.starts_with("The old name of `PageOf"))
+}
+
 /// The parameters without which a request is refused.
 fn needed(operation: &Value) -> Vec<&Value> {
     let all = list(&operation["parameters"]).into_iter();
     all.filter(|one| one["required"] == true).map(|one| &one["name"]).collect()
-}
-
-/// Released descriptions marked no parameter of a query as required. They said it only in the schema of the query,
-/// which is the one with exactly these fields.
-fn needed_by_query<'a>(description: &'a Value, operation: &Value) -> Vec<&'a Value> {
-    let parameters = list(&operation["parameters"]).into_iter().filter(|one| one["in"] == "query");
-    let names: Vec<_> = parameters.filter_map(|one| one["name"].as_str()).collect();
-    let is_query = |schema: &&Value| {
-        schema["properties"].as_object().is_some_and(|all| all.keys().eq(names.iter().copied()))
-    };
-    let schemas = description["components"]["schemas"].as_object().unwrap().values();
-    schemas.filter(is_query).flat_map(|schema| list(&schema["required"])).collect()
 }
 
 fn read(folder: &str, name: &str) -> Value {

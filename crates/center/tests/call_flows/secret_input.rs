@@ -90,8 +90,7 @@ fn a_question_for_a_pin_is_suspected_until_it_is_marked() {
     };
     let unmarked = FLOW.replace("secret_input = true,", "");
     assert_eq!(suspected(&unmarked), ["pin"]);
-    let released =
-        include_str!("../../../../tests/released/4/programs/config/solutions/etc/flows/main.toml");
+    let released = include_str!("../../../../tests/released/4/flows/etc-main.toml");
     assert_eq!(suspected(released), ["code"]);
     for text in [FLOW, &FLOW.replace("true", "false"), &unmarked.replace("pin", "shipping")] {
         assert_eq!(suspected(text), [""; 0]);

@@ -4,16 +4,10 @@ use tandem_center::flow::{self, Context, Next};
 
 use super::*;
 
-const CAR: &str =
-    include_str!("../../../../../tests/released/5/programs/config/solutions/car/flows/main.toml");
-const CAR_ZH: &str = include_str!(
-    "../../../../../tests/released/5/programs/config/solutions/car/flows/chinese.toml"
-);
-const ETC: &str =
-    include_str!("../../../../../tests/released/5/programs/config/solutions/etc/flows/main.toml");
-const HOTLINE: &str = include_str!(
-    "../../../../../tests/released/5/programs/config/solutions/hotline/flows/main.toml"
-);
+const CAR: &str = include_str!("../../../../../tests/released/5/flows/car-main.toml");
+const CAR_ZH: &str = include_str!("../../../../../tests/released/5/flows/car-chinese.toml");
+const ETC: &str = include_str!("../../../../../tests/released/5/flows/etc-main.toml");
+const HOTLINE: &str = include_str!("../../../../../tests/released/5/flows/hotline-main.toml");
 
 /// Where a caller is who says these things from a step on, and then lets all announcements pass.
 fn after(flow: &Flow, step: &str, texts: &[&str]) -> String {

@@ -248,9 +248,7 @@ fn a_hand_over_keeps_the_question_and_not_greetings_keys_or_the_request_for_a_pe
 /// The toll service's flow, in which a few commands lead to services and all else to the bot.
 fn with_bot_first() -> Shop {
     let shop = stocked(Shop::at_version(6));
-    let flow = include_str!(
-        "../../../../../tests/released/5/programs/config/solutions/etc/flows/written.toml"
-    );
+    let flow = include_str!("../../../../../tests/released/5/flows/etc-written.toml");
     shop.publishes(flow);
     shop
 }
