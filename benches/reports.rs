@@ -21,13 +21,13 @@ use serde_json::{Value, json};
 use support::line::Line;
 use support::person::{A_MINUTE, Person};
 use support::{Node, fresh_directory, request_within};
+use tandem_api::auth::staff::Staff;
 use tandem_center::record::{Segment, SegmentKind};
 use tandem_center::{
     AgentId, CallId, CallResult, Cause, Cdr, Direction, Millis, NodeId, Party, QueueId, Record,
     Side,
 };
 use tandem_cluster::records::Records;
-use tandem_http::staff::Staff;
 use tandem_protocol::scope::Scope;
 use tandem_records::{Row, Sink};
 use tandem_reports::appraisal::AppraisalRow;

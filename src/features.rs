@@ -1,10 +1,10 @@
 //! The features of this program. A new one is a crate in `crates/features`, and a line here.
 
-use tandem_http::feature::FeatureList;
+use tandem_api::feature::FeatureList;
 
 /// All features. Nodes compare their configuration in this order, so new ones go at the end.
 pub const FEATURES: FeatureList = FeatureList(&[
-    &tandem_calls::Calls,
+    &tandem_calls::Calls { node_rules: tandem_node::rules },
     &tandem_customers::rows::Customers,
     &tandem_work_orders::Orders,
     &tandem_conversations::Conversations { adapters: tandem_channels::open },

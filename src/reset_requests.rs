@@ -15,7 +15,7 @@ use rustix::fs::{Mode, OFlags};
 use rustix::process::geteuid;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use tandem_http::shared::Api;
+use tandem_api::state::Api;
 use tandem_settings::clock::unix_ms;
 use tandem_sign_in::reset::PasswordReset;
 

@@ -8,17 +8,17 @@ use anyhow::Context as _;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::Serialize;
+use tandem_api::feature::Feature;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::Center;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_drill::solutions::{ALL, Solution};
-use tandem_http::answer::Answer;
+use tandem_host::service::Service;
 use tandem_http::client::{ClientError, Server};
-use tandem_http::endpoint::{Area, Endpoint, Permission, get, post};
-use tandem_http::feature::Feature;
-use tandem_http::json::Json;
-use tandem_http::shared::Api;
 use tandem_http::{Changes, Edition, PublishedAs, ToPublish};
-use tandem_node::features::Service;
 use tandem_node::publishing::{Draft, Judged};
 use tandem_protocol::error::{ErrorBody, ErrorCode, ErrorReason};
 use tandem_settings::config::centre::Language;
@@ -31,7 +31,7 @@ use tokio::sync::Mutex;
 
 const CONFIGURATION: &str = "/api/v1/configuration";
 
-const ROUTES: &[Endpoint] = &[
+static ROUTES: &[Endpoint] = &[
     get("/api/v1/solutions", "The ready-made call centres", &list).needs(Permission::Administer),
     post(
         "/api/v1/solutions/{id}/install",
@@ -63,8 +63,8 @@ impl Feature for Solutions {
         Area::System
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![ROUTES]
     }
 }
 

@@ -5,20 +5,19 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
+use tandem_api::backend::Backend as _;
+use tandem_api::state::ApiConfig;
 use tandem_audio::speech::{EspeakConfig, EspeakNg, NoVoice, SpeechSynthesizer};
 use tandem_cluster::shared::directory::SharedDirectory;
-use tandem_http::ApiConfig;
-use tandem_http::backend::{Backend as _, Readiness};
+use tandem_http::backend::node::NodeBackend;
+use tandem_http::backend::server_backend::{Readiness, ServerBackend as _};
 use tandem_http::https::front::Front;
 use tandem_http::https::managed::Managed;
 use tandem_http::https::renewal;
 use tandem_http::https::shared::Office;
-use tandem_http::invitation::Host;
-use tandem_http::of_node::NodeBackend;
-use tandem_node::lacks;
-use tandem_node::notify;
-use tandem_node::ports;
+use tandem_http::routes::cluster::invitation::Host;
 use tandem_node::running::Running;
+use tandem_node::{machine_requirements, notify, ports};
 use tandem_protocol::metrics::Metrics;
 use tandem_protocol::token::TokenKey;
 use tandem_replica::directory_lease::DirectoryLease;
@@ -27,8 +26,8 @@ use tandem_webrtc::BrowserPhones;
 use tokio::signal::unix::{SignalKind, signal};
 
 use crate::features::FEATURES;
-use crate::shared::Holder;
-use crate::{file_passwords, founding, shared, unmounted};
+use crate::shared::{self, Holder};
+use crate::{file_passwords, founding, unmounted};
 
 /// How long whoever started the node waits at most until it has its calls. Without a majority it has none.
 const READY_WITHIN: Duration = Duration::from_secs(30);
@@ -42,7 +41,7 @@ pub async fn run(mut config: Config) -> anyhow::Result<()> {
     // Before anything is opened: a node that finds a port taken later has its calls, and serves none.
     ports::check(&config)?;
     unmounted::check_node(&config)?;
-    let lacks = lacks::of(&config).into_iter().chain(tandem_documents::weakness());
+    let lacks = machine_requirements::of(&config).into_iter().chain(tandem_documents::weakness());
     lacks.for_each(|lack| tracing::warn!("{lack}"));
     let metrics = Arc::new(Metrics::new());
     // Before a standby is waited for: it is to take over without looking for voices.
@@ -73,7 +72,8 @@ pub async fn run(mut config: Config) -> anyhow::Result<()> {
     let key = token_key(config);
     front.host = Some(Arc::new(Host::new(Arc::clone(&running.node), key.clone())));
     let api = ApiConfig { features: FEATURES, ..ApiConfig::from(&config.http) };
-    let api = api.serve_behind(
+    let api = tandem_http::serve_behind(
+        api,
         front,
         Arc::new(NodeBackend::new(&running.node).with_browser_phones(browser_phones)),
         (*running.node.metrics).clone(),

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use actix_web::dev::ServerHandle;
 use actix_web::{App, HttpRequest, HttpResponse, HttpServer, web};
-use tandem_http::metrics_access::is_from_loopback;
+use tandem_http::server::metrics_access::is_from_loopback;
 use tandem_protocol::metrics::Metrics;
 
 /// Requests in progress are short; whoever asks again is answered by the API.

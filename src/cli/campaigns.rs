@@ -1,8 +1,8 @@
 //! `tandem ctl campaigns`: lists campaigns, each with the reason why it dials or does not.
 
 use serde_json::Value;
+use tandem_api::routing::page::Page;
 use tandem_campaigns::status::{CampaignStatus, CampaignSummary};
-use tandem_http::page::Page;
 use tandem_protocol::words::word;
 
 use super::table::{Table, ago};

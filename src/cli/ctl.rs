@@ -6,29 +6,22 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use anyhow::{Context as _, bail};
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
+use tandem_api::routing::page::Page;
 use tandem_http::client::Server;
-use tandem_http::page::Page;
 use tandem_http::{Load, MemberView, NodeView, Status, Trial, TrunkView, WayView};
 use tandem_protocol::view::{Agent, CallView, QueueView};
 use tandem_protocol::words::word;
 use tokio::time::sleep;
 
-use super::campaigns;
-use super::clock;
 use super::configuration::Publishing;
 use super::customers::Files;
-use super::end_call;
-use super::file_store;
-use super::health;
-use super::jobs;
 use super::login::{Login, on_one_thread};
 use super::members::Change;
-use super::phones;
 use super::recordings::{self, RecordingAction};
-use super::records;
-use super::screen;
-use super::sip_trace;
 use super::table::{Table, ago};
+use super::{
+    campaigns, clock, end_call, file_store, health, jobs, phones, records, screen, sip_trace,
+};
 
 /// Between two looks at a node that drains.
 const LOOK: Duration = Duration::from_millis(100);

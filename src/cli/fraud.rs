@@ -4,10 +4,10 @@ use std::net::IpAddr;
 
 use clap::Subcommand;
 use serde_json::{Value, json};
+use tandem_api::routing::page::Page;
 use tandem_center::fraud::Scope;
 use tandem_http::client::{ClientError, Server};
-use tandem_http::fraud::{BanView, CallLimitsView};
-use tandem_http::page::Page;
+use tandem_http::routes::telephony::fraud::{BanView, CallLimitsView};
 
 use super::table::{Table, ago};
 

@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::bail;
 use serde_json::Value;
+use tandem_api::routing::page::Page;
 use tandem_http::client::Server;
-use tandem_http::page::Page;
 use tandem_http::{MemberView, NodeView, Status};
 use tandem_protocol::alarm::{Alarm, Kind, Severity};
 use tokio::time::sleep;

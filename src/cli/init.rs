@@ -18,7 +18,7 @@ use std::process::Command;
 use anyhow::{Context as _, bail};
 use clap::Args;
 use tandem_cluster::shared::directory::SharedDirectory;
-use tandem_http::invitation::Invitation;
+use tandem_http::routes::cluster::invitation::Invitation;
 use tandem_node::flows;
 use tandem_settings::address::machine;
 use tandem_settings::clock::unix_ms;

@@ -2,8 +2,8 @@
 
 use clap::Subcommand;
 use serde_json::{Value, json};
+use tandem_api::routing::page::Page;
 use tandem_http::client::{ClientError, Server};
-use tandem_http::page::Page;
 use tandem_protocol::words::word;
 use tandem_store::jobs::JobView;
 

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use serde_json::json;
-use tandem_http::LoginAnswer;
+use tandem_api::auth::sign_in::LoginAnswer;
 use tandem_http::client::{ClientError, Server};
 
 use super::screen;

@@ -160,7 +160,7 @@ impl Cli {
                 // TANDEM_PASSWORD may hold the administrator's own, for `tandem ctl`.
                 hash(screen::secret("Password", "TANDEM_NEW_PASSWORD", password_file.as_deref()))
             }
-            Command::ConvertDocument => tandem_http::conversion::serve(),
+            Command::ConvertDocument => tandem_api::data::conversion::serve(),
             Command::FaxModem => tandem_modem::serve(),
             Command::Manual { folder } => manual::write(&folder),
         };

@@ -1,7 +1,7 @@
 //! `tandem ctl registrations`: which phones are registered where, and which are refused and why.
 
+use tandem_api::routing::page::Page;
 use tandem_http::RegistrationView;
-use tandem_http::page::Page;
 
 use super::table::{Table, ago};
 

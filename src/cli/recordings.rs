@@ -6,9 +6,9 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use clap::Subcommand;
 use serde_json::{Value, json};
+use tandem_api::routing::page::PartialPage;
 use tandem_http::RecordingItem;
 use tandem_http::client::Server;
-use tandem_http::page::PartialPage;
 
 use super::table::{Table, ago};
 

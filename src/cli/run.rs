@@ -5,8 +5,7 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
-use tandem_drill::demo;
-use tandem_drill::demo::DemoOptions;
+use tandem_drill::demo::{self, DemoOptions};
 use tandem_drill::solutions::{self, Solution};
 use tandem_settings::address::machine;
 use tandem_settings::config::entries::Role;
@@ -90,7 +89,7 @@ impl Arguments {
             tracing::info!(variables = ?config.variables, "the environment replaces keys of the file");
         }
         if self.staged {
-            tandem_http::demo::staged::begin(config.folder().to_owned());
+            tandem_http::routes::demo::staged::begin(config.folder().to_owned());
         }
         for line in welcome(&config) {
             screen::say(&line);

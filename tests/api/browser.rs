@@ -4,7 +4,7 @@
 use reqwest::header::{AUTHORIZATION, CONTENT_SECURITY_POLICY, COOKIE, ORIGIN, SET_COOKIE};
 use reqwest::{Client, Method, StatusCode};
 use serde_json::{Value, json};
-use tandem_http::memory::MemoryBackend;
+use tandem_http::backend::memory::MemoryBackend;
 
 use crate::script::Script;
 

@@ -339,6 +339,6 @@ async fn a_wrong_field_of_a_body_is_named() {
             wrong.push(format!("{method} {pattern} {name}: {}", answer.body));
         }
     }
-    assert!(wrong.is_empty(), "read these with `tandem_http::json`: {wrong:#?}");
+    assert!(wrong.is_empty(), "read these with `tandem_api::routing::json`: {wrong:#?}");
     assert!(named >= 40, "{named}");
 }

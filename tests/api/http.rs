@@ -4,10 +4,10 @@
 use jsonschema::Validator;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
+use tandem_api::feature::FeatureList;
 use tandem_center::{Command, Directory};
-use tandem_http::backend::Readiness;
+use tandem_http::backend::server_backend::Readiness;
 use tandem_http::client::{ClientError, Server};
-use tandem_http::feature::FeatureList;
 use tandem_media::wav;
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
@@ -150,7 +150,7 @@ async fn each_server_describes_its_own_features() {
         let answer = reqwest::get(format!("{}/api/v1/openapi.json", script.base())).await.unwrap();
         let described: Value = answer.json().await.unwrap();
         assert_eq!(described["paths"]["/api/v1/orders"].is_object(), has_orders);
-        assert_eq!(described["components"]["schemas"]["PageOfWorkOrder"].is_object(), has_orders);
+        assert_eq!(described["components"]["schemas"]["Page25"].is_object(), has_orders);
     }
 }
 

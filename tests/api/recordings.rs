@@ -5,11 +5,12 @@ use std::sync::Arc;
 
 use reqwest::StatusCode;
 use serde_json::{Value, json};
+use tandem_api::backend::Backend as _;
 use tandem_audio::media_engine::PortEvent;
 use tandem_audio::recordings::Recordings;
 use tandem_center::directory::QueueConfig;
 use tandem_center::{AgentId, CallId, Command, Directory, QueueId, RecordingId};
-use tandem_http::backend::Backend as _;
+use tandem_http::backend::server_backend::ServerBackend as _;
 use tandem_http::client::Server;
 use tandem_media::port::PortKey;
 use tandem_media::wav;

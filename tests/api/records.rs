@@ -2,10 +2,10 @@
 //! ask them.
 
 use serde_json::{Value, json};
+use tandem_api::backend::Backend as _;
 use tandem_center::directory::QueueConfig;
 use tandem_center::{AgentId, CallId, Cause, LegNumber, QueueId, Record, Seen};
 use tandem_cluster::records::Records;
-use tandem_http::backend::Backend as _;
 use tandem_http::client::Server;
 use tandem_records::query::CdrQuery;
 use tandem_records::{Row, Sink};

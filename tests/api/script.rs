@@ -9,13 +9,14 @@ use std::time::{Duration, Instant};
 use jsonschema::Validator;
 use serde_json::{Value, json};
 use tandem::features::FEATURES;
+use tandem_api::backend::Backend as _;
+use tandem_api::state::ApiConfig;
 use tandem_center::{
     Arrived, CallId, Cause, Command, Index, LegNumber, NodeId, Outcome, Party, Seen, Wire,
 };
-use tandem_http::backend::Backend as _;
+use tandem_http::backend::memory::MemoryBackend;
 use tandem_http::client::{Cti, Server};
-use tandem_http::memory::MemoryBackend;
-use tandem_http::{ApiConfig, ApiHandle, serve};
+use tandem_http::{ApiHandle, serve};
 use tandem_protocol::metrics::Metrics;
 use tandem_protocol::token::TokenKey;
 use tandem_settings::config::Config;

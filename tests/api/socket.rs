@@ -3,10 +3,11 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
+use tandem_api::backend::Backend as _;
+use tandem_api::state::Timeouts;
 use tandem_center::{AgentId, Center, Command, NodeId};
-use tandem_http::Timeouts;
-use tandem_http::backend::Backend as _;
-use tandem_http::memory::START;
+use tandem_http::backend::memory::START;
+use tandem_http::backend::server_backend::ServerBackend as _;
 
 use crate::script::Script;
 

@@ -9,8 +9,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem::start::start;
-use tandem_http::of_node::NodeBackend;
-use tandem_http::{ApiConfig, ApiHandle, serve};
+use tandem_api::state::ApiConfig;
+use tandem_http::backend::node::NodeBackend;
+use tandem_http::{ApiHandle, serve};
 use tandem_node::node::Node;
 use tandem_node::running::Running;
 use tandem_protocol::token::TokenKey;

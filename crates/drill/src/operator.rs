@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
 use rustix::process::Signal;
-use tandem_http::cdr_view::CdrView;
+use tandem_api::data::cdr_view::CdrView;
+use tandem_api::routing::page::Page;
 use tandem_http::client::Server;
-use tandem_http::page::Page;
 use tandem_records::audit::report::Report;
 use tandem_settings::config::types::Secret;
 use tokio::time::sleep;

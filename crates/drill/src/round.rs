@@ -8,10 +8,10 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail, ensure};
+use tandem_api::data::cdr_view::CdrView;
+use tandem_api::routing::page::Page;
 use tandem_center::version::NEWEST;
-use tandem_http::cdr_view::CdrView;
 use tandem_http::client::{ClientError, Server};
-use tandem_http::page::Page;
 use tandem_protocol::frame::{ClientCommand, Disposition, OfCall, Whom};
 use tandem_protocol::happened::EventView;
 use tandem_records::messages::MessageView;

@@ -13,6 +13,8 @@ use reqwest::{Method, RequestBuilder, StatusCode};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::json;
+use tandem_api::auth::sign_in::LoginAnswer;
+use tandem_api::state::Api;
 use tandem_outgoing::{Refusal, describe, follow, hide_passwords};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::frame::{ClientFrame, ServerFrame};
@@ -22,8 +24,6 @@ use tokio::time::timeout;
 use tokio_tungstenite::tungstenite::{self, Message};
 
 use self::in_process::InProcess;
-use crate::LoginAnswer;
-use crate::shared::Api;
 
 /// How long a request may take, and a connection until it is there.
 const TIMEOUT: Duration = Duration::from_secs(10);

@@ -1,120 +1,28 @@
-//! The HTTP server and the agents' WebSocket: sign-in, rights, and the routes of the node itself.
+//! The HTTP server, the agents' WebSocket, and the routes that belong to no feature.
 //!
-//! Read [`backend`] first: it is all that handlers know of the node, and [`shared`] is what else they have. Each [`feature`] adds
-//! its [`endpoint`]s to those of `table`, and [`openapi`] describes them all from their handlers' [`signature`]s.
-//! Features [`submit`] commands and read their rows.
-//! `login` and `rights` say who is there, and `access` who may have which recording. `cti` is the WebSocket, whose
-//! [`commands`] become the centre's. `pages`, `browser_session`, `origins` and `phone_socket` are for browsers. The JSON is in
-//! [`tandem_protocol`].
+//! Read [`server`] first: it admits a request and hands it to one of the [`routes`], or to a feature's. [`backend`] is all that
+//! they know of the node. `sockets` has the WebSockets of desks and browser phones, and `pages` the desk's files. [`openapi`]
+//! describes all routes. What routes are made of is in [`tandem_api`], and the JSON in [`tandem_protocol`].
 
-pub mod access;
-mod alarm_feed;
-pub mod answer;
-pub mod attachments;
-pub mod audit;
-mod authorize;
 pub mod backend;
-pub mod body;
-mod branding;
-mod browser_session;
-pub mod cdr_view;
-mod checklist;
 pub mod client;
-pub mod client_address;
-mod clock;
-pub mod commands;
-mod compression;
-mod configuration;
-mod connections;
-pub mod conversion;
-pub mod credentials;
-mod cti;
-pub mod demo;
-pub mod diagnostics;
-pub mod directory;
-mod embedding;
-pub mod endpoint;
 mod errors;
-mod event_watch;
-pub mod feature;
-mod file_store;
-mod flow_query;
-pub mod following;
-mod frames_in;
-pub mod fraud;
-mod grants;
-mod guests;
 pub mod https;
-pub mod invitation;
-pub mod jobs;
-pub mod json;
-mod login;
-mod manual;
-mod members;
-pub mod memory;
-pub mod messages;
-pub mod metrics_access;
-mod nodes;
-pub mod of_node;
 pub mod openapi;
-mod origins;
-pub mod overview;
-mod own_password;
-mod pace;
-pub mod page;
 mod pages;
-mod parameters;
-mod phone_socket;
-mod phones;
-mod plans;
-pub mod principal;
-mod prompts;
-mod proxy;
-mod recording_list;
-mod recordings;
-pub mod records;
-mod registrations;
-mod repair;
-mod request_ids;
-mod request_log;
-mod rights;
-mod roster;
-mod router;
 pub mod routes;
-mod scrape;
-mod server;
-mod session_list;
-mod sessions;
-pub mod shared;
-pub mod sign_in;
-pub mod signature;
-mod snapshot;
-mod socket;
-pub mod staff;
-mod stored_answers;
-pub mod submit;
-mod subscription;
-mod table;
-mod team;
-mod team_feed;
-pub mod time_filters;
-mod trunks;
-mod up_to_date;
-pub mod upgrade;
-pub mod visitors;
-mod warnings;
+pub mod server;
+mod sockets;
 
-pub use clock::{ClockSet, ClockView, NodeClock};
-pub use configuration::{Change, Changes, Edition, PublishedAs, ToPublish};
-pub use flow_query::DatabaseQuery;
-pub use members::MemberView;
-pub use nodes::NodeView;
-pub use phones::PhoneView;
-pub use plans::{Trial, WayView};
-pub use recording_list::{Held, RecordingItem};
-pub use recordings::{PartView, RecordingView};
-pub use registrations::RegistrationView;
-pub use routes::{LoginAnswer, Status};
-pub use server::{ApiHandle, serve};
-pub use shared::{ApiConfig, Timeouts};
-pub use trunks::{Load, TrunkError, TrunkView};
+pub use crate::routes::cluster::clock::{ClockSet, ClockView, NodeClock};
+pub use crate::routes::cluster::members::MemberView;
+pub use crate::routes::cluster::nodes::NodeView;
+pub use crate::routes::configuration::drafts::{Change, Changes, Edition, PublishedAs, ToPublish};
+pub use crate::routes::monitoring::status::Status;
+pub use crate::routes::recordings::download::{PartView, RecordingView};
+pub use crate::routes::recordings::list::RecordingItem;
+pub use crate::routes::telephony::phones::PhoneView;
+pub use crate::routes::telephony::registrations::RegistrationView;
+pub use crate::routes::telephony::route_trial::{Trial, WayView};
+pub use crate::routes::telephony::trunks::{Load, TrunkError, TrunkView};
+pub use crate::server::start::{ApiHandle, serve, serve_behind};

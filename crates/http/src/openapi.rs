@@ -10,20 +10,27 @@ mod names;
 mod schemas;
 pub mod webhooks;
 
-use actix_web::web;
+use std::sync::LazyLock;
+
+use actix_web::HttpResponse;
+use actix_web::http::header::ContentType;
+use actix_web::web::{self, Bytes};
+use schemars::SchemaGenerator;
 use schemars::generate::SchemaSettings;
-use schemars::{Schema, SchemaGenerator};
+use serde::Serialize;
 use serde_json::{Map, Value, json};
+use tandem_api::auth::cookie;
+use tandem_api::feature::FeatureList;
+use tandem_api::routing::answer::Document;
+use tandem_api::routing::endpoint::{Authorization, Endpoint};
+use tandem_api::routing::parameters::query_parameters;
+use tandem_api::routing::signature::{Body, Content};
+use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
+use tandem_protocol::frame;
 use tandem_protocol::words::word;
 
-use super::answer::Document;
-use super::endpoint::{Authorization, Endpoint};
-use super::feature::FeatureList;
-use super::routes::described;
-use super::shared::Api;
-use super::signature::{Body, Content};
-use super::{browser_session, table};
+use crate::routes::table;
 
 const JSON: &str = "application/json";
 const LICENSE: &str = "MIT OR Apache-2.0";
@@ -36,10 +43,10 @@ pub fn text(features: FeatureList) -> String {
 }
 
 pub(super) async fn served(api: web::Data<Api>) -> Document {
-    described(api.description.get_or_init(|| text(api.config.features).into()))
+    described(&text(api.config.features).into())
 }
 
-fn description(features: FeatureList) -> Value {
+pub(crate) fn description(features: FeatureList) -> Value {
     let mut settings = SchemaSettings::draft2020_12();
     settings.definitions_path = "/components/schemas".into();
     settings.meta_schema = None;
@@ -50,7 +57,7 @@ fn description(features: FeatureList) -> Value {
         let path = paths.entry(endpoint.path).or_insert_with(|| json!({}));
         path[method] = operation(endpoint, &mut generator);
         if endpoint.authorization.level().is_some() {
-            let scopes = super::credentials::scopes_of(endpoint);
+            let scopes = tandem_api::auth::credentials::scopes_of(endpoint);
             path[method]["x-scopes"] = Vec::from_iter(scopes.iter().map(word)).join(" ").into();
         }
     }
@@ -86,7 +93,7 @@ fn security_schemes() -> Value {
             "description": "A token from `login`, or an API key with one of the operation's `x-scopes`. A key \
                             acts for the person in the header `Tandem-Act-As`.",
         },
-        "cookie": key("cookie", browser_session::COOKIE, "Set by this route. It only renews a token."),
+        "cookie": key("cookie", cookie::COOKIE, "Set by this route. It only renews a token."),
         "visitor": key(
             "header",
             "Authorization",
@@ -191,28 +198,16 @@ fn path_parameters(endpoint: &Endpoint) -> impl Iterator<Item = Value> {
     })
 }
 
-/// The parameters of a route's query.
-pub(super) fn declared_query(endpoint: &Endpoint) -> Vec<Value> {
-    let Some(query) = endpoint.query else { return Vec::new() };
-    let mut generator = SchemaGenerator::default();
-    query_parameters(&query(&mut generator), &generator)
+pub(super) async fn cti_schema_json() -> Document {
+    static MADE: LazyLock<Bytes> = LazyLock::new(|| text_of(&frame::schema()));
+    described(&MADE)
 }
 
-/// A query's struct as parameters; its schema stands in the definitions.
-fn query_parameters(query: &Schema, generator: &SchemaGenerator) -> Vec<Value> {
-    let reference = query.get("$ref").and_then(Value::as_str).unwrap_or_default();
-    let name = reference.rsplit('/').next().unwrap_or_default();
-    let query = generator.definitions().get(name).unwrap_or(query.as_value());
-    let parameter = |(name, schema): (&String, &Value)| {
-        let mut parameter = json!({ "name": name, "in": "query", "schema": schema });
-        let schema = parameter["schema"].as_object_mut();
-        if let Some(description) = schema.and_then(|schema| schema.remove("description")) {
-            parameter["description"] = description;
-        }
-        if query["required"].as_array().is_some_and(|all| all.contains(&json!(name))) {
-            parameter["required"] = true.into();
-        }
-        parameter
-    };
-    query["properties"].as_object().into_iter().flatten().map(parameter).collect()
+/// What describes the interface is the same for as long as the node runs, and anybody may ask for it: it is made once.
+pub(super) fn described(made: &Bytes) -> Document {
+    Document(HttpResponse::Ok().insert_header(ContentType::json()).body(made.clone()))
+}
+
+pub(super) fn text_of(schema: &impl Serialize) -> Bytes {
+    serde_json::to_vec(schema).expect("a schema is texts and lists").into()
 }

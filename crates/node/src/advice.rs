@@ -89,7 +89,8 @@ pub fn in_force(node: &crate::node::Node) -> Vec<Diagnostic> {
     let found =
         found.map(|advice| Diagnostic { message: advice.to_string(), reason: advice.reason });
     let found = found.chain(node.version_hold_warning()).chain(node.trial_warning());
-    let found = found.chain(config.fraud_advice()).chain(crate::lacks::diagnostics(config));
+    let found =
+        found.chain(config.fraud_advice()).chain(crate::machine_requirements::diagnostics(config));
     found.map(|warning| with_names(config, warning)).collect()
 }
 

@@ -2,10 +2,10 @@
 
 use tandem_center::fraud::{FraudCommand, Limited, Scope};
 use tandem_center::{Command, Millis, Rejected};
+use tandem_host::alarms::Condition;
 use tandem_protocol::alarm::Kind;
 use tandem_settings::config::Config;
 
-use crate::alarms::Condition;
 use crate::node::Node;
 
 /// From this share of a daily limit on there is a warning, so that it can be raised before calls are cut off.

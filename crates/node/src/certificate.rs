@@ -15,9 +15,9 @@ use std::sync::{Arc, Mutex, PoisonError, RwLock};
 
 use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
+use tandem_host::alarms::Condition;
 use tandem_protocol::alarm::Kind;
 
-use crate::alarms::Condition;
 use crate::certificate::identity::Identity;
 
 /// Answers that wait for an authority: one for each name of an order, and an order at a time.

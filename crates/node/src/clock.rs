@@ -74,7 +74,7 @@ pub(crate) fn start(node: &Arc<Node>) {
 async fn watch(node: Weak<Node>) {
     let mut ticked = Instant::now();
     loop {
-        crate::workers::tick(CHECK_EVERY).await;
+        tandem_host::workers::tick(CHECK_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         if !node.replica.status().role.leading {
             continue;

@@ -131,7 +131,7 @@ fn has_successor(node: &Node) -> bool {
 pub(crate) async fn move_calls(node: Weak<Node>) {
     let mut before = BTreeSet::new();
     loop {
-        crate::workers::tick(CALLS_EVERY).await;
+        tandem_host::workers::tick(CALLS_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         let now = movable_calls(&node);
         let actors = now.intersection(&before).filter_map(|id| node.router.call(*id));

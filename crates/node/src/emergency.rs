@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 
 use tandem_center::emergency::EmergencyCall;
 use tandem_center::{AgentId, Center, Command, Millis};
+use tandem_host::alarms::Condition;
 use tandem_protocol::alarm::Kind;
 use tandem_settings::config::Config;
 use tandem_sip::wire::{Peer, Request};
@@ -17,7 +18,6 @@ use tandem_sip::wire::{Peer, Request};
 pub(crate) use self::local::{CHECK_EVERY, LocalCall, LocalCalls};
 pub(crate) use self::recording::run;
 use crate::advice::Advice;
-use crate::alarms::Condition;
 use crate::node::Node;
 use crate::trunks::Brought;
 

@@ -1,4 +1,4 @@
-//! What the fax feature gets from a node: calls to fax numbers, and a modem process on a call.
+//! Calls to fax numbers, and the modem process on a call.
 //!
 //! Owns the process and its pipes. The call's actor negotiates the transport, and the feature keeps the pages.
 
@@ -10,9 +10,9 @@ use anyhow::{Context as _, ensure};
 use ractor::ActorRef;
 use tandem_center::fax::DialFax;
 use tandem_center::{CallId, Command, Rejected};
+use tandem_host::fax::{DialError, FaxLine, Job, Transmission};
 use tandem_media::port::{FaxOutput, PortKey};
-pub use tandem_modem_api::{Event, Mode, Outcome, PAGES_MAX, Page, ROWS_MAX, WIDTH};
-use tandem_modem_api::{FromModem, MESSAGE_BYTES_MAX, ToModem, frame};
+use tandem_modem_api::{Event, FromModem, MESSAGE_BYTES_MAX, Outcome, PAGES_MAX, ToModem, frame};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::process::{self, Child, ChildStdin};
 use tokio::sync::{Semaphore, mpsc};
@@ -32,64 +32,8 @@ const PACKETS_MAX: usize = 500;
 /// How long a modem has to report its outcome once the call is over. Then it is killed.
 const END_WITHIN: Duration = Duration::from_secs(10);
 
-/// A call that has reached the step `fax`.
-#[derive(Clone, Debug)]
-pub struct FaxCall {
-    /// Its id.
-    pub call: CallId,
-    /// The fax channel.
-    pub channel: String,
-    /// The far end's number, unless it is hidden.
-    pub number: Option<String>,
-    /// Whether it was made by [`Node::dial_fax`].
-    pub is_outbound: bool,
-    pub(crate) node: Arc<Node>,
-    pub(crate) actor: ActorRef<Message>,
-    pub(crate) port: PortKey,
-}
-
-/// What a modem is to do.
-#[derive(Debug)]
-pub struct Job {
-    /// Our fax number, for the far end's display.
-    pub station_id: String,
-    /// How to try.
-    pub mode: Mode,
-    /// The pages to send. Without any, it receives.
-    pub pages: Vec<Page>,
-}
-
-/// A running modem. Dropping it ends the process.
-#[derive(Debug)]
-pub struct Transmission {
-    events: mpsc::Receiver<Event>,
-    /// Only the call's actor keeps the modem's input open.
-    modem: mpsc::WeakSender<ToModem>,
-    _pipes: JoinSet<()>,
-}
-
-/// Why a fax was not dialled.
-#[derive(Debug, thiserror::Error)]
-pub enum DialError {
-    /// The dialling rules do not allow the number.
-    #[error("no trunk may call this number")]
-    NoRoute,
-    /// A call limit forbids the call.
-    #[error("{0}")]
-    Limited(tandem_center::fraud::Limited),
-    /// It may work later. The call may also have started, so look for it before dialling again.
-    #[error("{0}")]
-    Unavailable(String),
-}
-
 impl Node {
-    /// Whether the dialling rules allow a fax to this number.
-    #[must_use]
-    pub fn can_fax_to(&self, number: &str) -> bool {
-        self.replica.read_local(|machine| machine.center().fax_destination(number).is_some())
-    }
-
-    /// Starts a call on this node. When it is answered, the feature gets its [`FaxCall`].
+    /// Starts a call on this node. When it is answered, the feature gets it as a `FaxCall`.
     pub async fn dial_fax(
         &self,
         call: CallId,
@@ -111,9 +55,16 @@ impl Node {
     }
 }
 
-impl FaxCall {
-    /// Starts the modem on this call.
-    pub fn start(&self, job: Job) -> anyhow::Result<Transmission> {
+/// The leg of a call that carries a fax.
+#[derive(Clone, Debug)]
+pub(crate) struct FaxLeg {
+    pub(crate) node: Arc<Node>,
+    pub(crate) actor: ActorRef<Message>,
+    pub(crate) port: PortKey,
+}
+
+impl FaxLine for FaxLeg {
+    fn start(&self, job: Job) -> anyhow::Result<Transmission> {
         ensure!(job.pages.len() <= PAGES_MAX, "a fax has at most {PAGES_MAX} pages");
         let permit = MODEMS
             .try_acquire()
@@ -148,9 +99,11 @@ impl FaxCall {
             call.tell(FaxMessage::Ended { failure: outcome.failure.clone() });
             drop(reports.send(Event::Ended(outcome)).await);
         });
-        Ok(Transmission { events, modem: weak, _pipes: pipes })
+        Ok(Transmission::new(events, weak, pipes))
     }
+}
 
+impl FaxLeg {
     pub(crate) fn tell(&self, message: FaxMessage) {
         drop(self.actor.send_message(Message::Fax(message)));
     }
@@ -182,16 +135,6 @@ impl FaxCall {
                 }
             }
         }
-    }
-}
-
-impl Transmission {
-    /// The next event. The modem waits after each page until this is called again, so commit the page first.
-    pub async fn next(&mut self) -> Event {
-        if let Some(modem) = self.modem.upgrade().filter(|_| self.events.is_empty()) {
-            drop(modem.send(ToModem::Committed).await);
-        }
-        self.events.recv().await.unwrap_or_else(|| Event::Ended(Outcome::failed("the fax is over")))
     }
 }
 

@@ -7,6 +7,7 @@
 mod following;
 
 use std::collections::BTreeMap;
+use std::ops::Deref;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -17,28 +18,27 @@ use tandem_audio::speech::PromptStore;
 use tandem_center::flow::{FlowName, Surroundings};
 use tandem_center::objects::Objects;
 use tandem_center::{Directory, Index};
+use tandem_dns::{Dns, Names, Wanted};
+use tandem_host::configuration;
 use tandem_protocol::metrics::Metrics;
 use tandem_settings::address::source::Source;
-use tandem_settings::config;
-use tandem_settings::config::Config;
 use tandem_settings::config::rights::Rights;
 use tandem_settings::config::types::{Secret, SipUri};
+use tandem_settings::config::{self, Config};
 use tandem_sip::auth::Credentials;
 use tandem_sip::wire::Uri;
 
 pub use self::following::file_is_overridden;
 use crate::node::Node;
-use crate::routes::{Dns, Names, Routes, Wanted};
+use crate::routes::Routes;
 use crate::services::Services;
 use crate::trunks::{Pace, Trunk};
 
 /// See the file.
 #[derive(Debug)]
 pub struct InForce {
-    /// The publication that it was made of; 0: the node's file.
-    pub revision: Index,
-    /// The node's own sections, and those of the call centre.
-    pub config: Config,
+    /// The part that features see.
+    pub(crate) shared: Arc<configuration::InForce>,
     /// The objects that those sections describe; none if they come from a text.
     pub(crate) objects: Arc<Objects>,
     /// Its directory without people.
@@ -53,6 +53,14 @@ pub struct InForce {
     ringback: OnceLock<Clip>,
     /// See [`Node::rights_under`].
     rights: OnceLock<Arc<Rights>>,
+}
+
+impl Deref for InForce {
+    type Target = configuration::InForce;
+
+    fn deref(&self) -> &Self::Target {
+        &self.shared
+    }
 }
 
 impl InForce {
@@ -90,7 +98,6 @@ impl InForce {
         }
         names.keep(hosts(&config, &trunks));
         Ok(Self {
-            revision,
             objects: Arc::default(),
             ringback: Default::default(),
             rights: OnceLock::new(),
@@ -98,7 +105,7 @@ impl InForce {
             routes: Routes::new(trunks, names, &config.sip),
             phones: phones(&config),
             services: Services::new(&config, metrics)?,
-            config,
+            shared: Arc::new(configuration::InForce { revision, config }),
         })
     }
 }

@@ -125,7 +125,7 @@ pub(crate) async fn repair(node: Weak<Node>) {
     // The fault of the last attempt that failed, the pause after it, and its end.
     let mut failed: Option<(Fault, Duration, Instant)> = None;
     loop {
-        crate::workers::tick(FAULT_POLL).await;
+        tandem_host::workers::tick(FAULT_POLL).await;
         let Some(node) = node.upgrade() else { return };
         let records = node.replica.records().clone();
         if let Some(why) = node.records.take_damage() {

@@ -16,6 +16,7 @@ use reqwest::header::{ACCEPT, CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
 use reqwest::{Client, Method, StatusCode, Url};
 use serde_json::Value;
 use tandem_center::flow::{HttpMethod, HttpRequest};
+use tandem_dns::HostNames;
 use tandem_outgoing::{Refusal, describe};
 use tandem_settings::config::credentials::Credential;
 use tokio::sync::Semaphore;
@@ -24,7 +25,6 @@ use tokio::time::{Instant, timeout_at};
 pub use self::credentials::test_credential;
 use self::credentials::{Authorization, Credentials, Secrets};
 pub(crate) use self::json::fields;
-use crate::routes::HostNames;
 
 /// Bytes of an answer. A look-up of one customer is a few hundred; past this the answer counts
 /// as an error.

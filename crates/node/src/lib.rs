@@ -11,7 +11,6 @@ mod admission;
 pub mod advice;
 pub mod alarms;
 pub mod archive;
-pub mod attachments;
 pub mod call_encryption;
 pub mod call_limits;
 pub mod certificate;
@@ -23,14 +22,16 @@ mod emergency;
 pub mod events;
 pub mod fax;
 pub mod features;
+mod file_migration;
 pub mod files;
 pub mod flows;
+mod host;
 pub mod in_force;
 mod integrity;
 pub mod ivr_http;
-pub mod lacks;
-pub mod language_model;
+mod job_leader;
 pub mod links;
+pub mod machine_requirements;
 pub mod measure;
 pub mod node;
 pub mod notify;
@@ -41,7 +42,6 @@ mod own_numbers;
 pub mod ports;
 pub mod publishing;
 mod purge;
-mod records;
 pub mod refused_phones;
 pub mod registrations;
 pub mod retention;
@@ -63,3 +63,14 @@ pub mod voicemail_audio;
 mod voices;
 pub mod webhook;
 pub mod workers;
+
+/// The rules of the rows that the node itself keeps.
+#[must_use]
+pub fn rules() -> Vec<tandem_store::Handler> {
+    use tandem_store::Handler;
+    vec![
+        Handler::of::<diagnostics::audio_quality::AudioQuality>(),
+        Handler::of::<subscriptions::StoredSubscriptions>(),
+        Handler::of::<certificate::setup::Setup>(),
+    ]
+}

@@ -14,8 +14,7 @@ use std::time::Duration;
 use tandem_audio::media_engine::{Clip, Engine, PortKey, ReserveError};
 use tandem_audio::recordings::Recordings;
 use tandem_audio::speech::PromptStore;
-use tandem_center::flow::IvrResult;
-use tandem_center::flow::{HttpRequest, Prompt};
+use tandem_center::flow::{HttpRequest, IvrResult, Prompt};
 use tandem_center::{
     CallId, Center, Command, Directory, HomeId, Millis, NodeId, Party, Rejected, Reply,
 };
@@ -174,7 +173,7 @@ pub struct Node {
     /// Their search index.
     pub search: Arc<tandem_store::search::Search>,
     /// Its features.
-    pub features: crate::features::Features,
+    pub features: tandem_host::service::Features,
     /// What the checks of the records have found.
     pub(crate) findings: Mutex<crate::integrity::Findings>,
     /// See [`Self::in_force`].

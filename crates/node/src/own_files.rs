@@ -5,11 +5,11 @@
 
 mod agreement;
 
-use crate::features::Features;
 use std::sync::Arc;
 
 use sha2::{Digest as _, Sha256};
 use tandem_center::{Directory, Files, hash};
+use tandem_host::service::Features;
 use tandem_settings::config::Config;
 use tandem_settings::config::types::Secret;
 

@@ -2,21 +2,15 @@
 //!
 //! Owns the trunks' addresses and credentials, which are secrets of this node and not replicated,
 //! and a view of the phones' registrations, which are. Waits for nobody: a name that is not known yet is
-//! looked up beside the call ([`names`]).
-
-mod dns;
-mod names;
-mod servers;
+//! looked up beside the call ([`Names`]).
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub use dns::{Dns, Nowhere, Wanted};
-pub use names::{HostNames, Names, NoAddress};
-pub use servers::Hop;
 use tandem_center::Role;
+use tandem_dns::{Hop, Names, NoAddress, Nowhere, Wanted};
 use tandem_settings::config::sip::Sip;
 use tandem_settings::config::spoken;
 use tandem_sip::auth::Credentials;

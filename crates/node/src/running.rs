@@ -19,6 +19,7 @@ use tandem_center::version::OLDEST;
 use tandem_center::{CallId, Directory, HomeId, NodeId};
 use tandem_cluster::presence::Timing;
 use tandem_history::Copier;
+use tandem_host::service::Features;
 use tandem_postgres_address::Target;
 use tandem_protocol::metrics::Metrics;
 use tandem_records::Sink;
@@ -42,21 +43,15 @@ use crate::actors::registrar::authenticator;
 use crate::actors::replica::CenterMachine;
 use crate::actors::sip_sockets::SipSockets;
 use crate::actors::supervisor::Supervisor;
-use crate::advice;
 use crate::certificate::Shown;
-use crate::drain;
 use crate::events::EventLog;
-use crate::features::Features;
-use crate::files;
-use crate::flows;
-use crate::flows::FlowFolder;
-use crate::in_force;
-use crate::in_force::{InForce, around};
+use crate::flows::{self, FlowFolder};
+use crate::in_force::{self, InForce, around};
 use crate::ivr_http::IvrHttp;
 use crate::node::Node;
 use crate::own_files::OwnFiles;
 use crate::trunks::Prober;
-use crate::voices;
+use crate::{advice, drain, files, voices};
 
 /// A node that runs.
 #[derive(Debug)]

@@ -8,37 +8,15 @@ use std::sync::Arc;
 
 use reqwest::Url;
 use tandem_center::flow::{
-    FETCHED_SECRET_BYTES_MAX, FeatureRequest, Flow, FlowName, HttpRequest, IvrResult, secret,
+    FETCHED_SECRET_BYTES_MAX, FeatureRequest, Flow, FlowName, HttpRequest, IvrResult,
 };
+use tandem_host::steps::UNUSABLE;
 use tandem_outgoing::excerpt;
 
 use crate::advice::Advice;
 use crate::node::Node;
 
-/// Why a step fails whose input cannot be decrypted or sent.
-pub const UNUSABLE: &str = "secret input cannot be used: it is not valid in this request, or [cluster] secret is missing or has changed since it was entered";
-
 impl Node {
-    /// The token that stands for this input.
-    pub fn seal_input(&self, owner: &str, input: &str) -> String {
-        secret::token(&self.sealer.seal(owner, input))
-    }
-
-    /// Puts secret input back into these values. Returns the inputs, or nothing if one cannot be decrypted.
-    pub fn reveal_inputs<'a>(
-        &self,
-        owner: &str,
-        values: impl Iterator<Item = &'a mut String>,
-    ) -> Option<Vec<String>> {
-        let mut inputs = Vec::new();
-        for value in values {
-            *value = secret::revealed(value, |sealed| {
-                self.sealer.open(owner, sealed).inspect(|input| inputs.push(input.clone()))
-            })?;
-        }
-        Some(inputs)
-    }
-
     /// Decides the cases of a `branch` that compare secret input.
     pub(crate) fn compare_inputs(&self, owner: &str, request: &FeatureRequest) -> IvrResult {
         request.compared(|sealed| self.sealer.open(owner, sealed)).unwrap_or_else(|| {
@@ -83,7 +61,7 @@ impl Node {
                 tracing::warn!(owner, "{reason}");
                 return IvrResult::Failed { reason };
             }
-            *value = self.seal_input(owner, value);
+            *value = self.as_host().seal_input(owner, value);
         }
         IvrResult::Http { ok: true, fields }
     }

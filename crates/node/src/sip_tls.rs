@@ -5,27 +5,27 @@
 
 mod verifier;
 
-use std::fs;
-use std::io;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::{fs, io};
 
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::sign::SingleCertAndKey;
 use rustls::{AlertDescription as Alert, CertificateError, ClientConfig, Error, ServerConfig};
+use tandem_dns::Hop;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::{Config, trunk};
 use tandem_sip::wire::Transport;
 use tokio::net::TcpStream;
 use tokio_rustls::{TlsAcceptor, TlsConnector, client};
+use verifier::Verifier;
 
 use crate::certificate::identity::Identity;
 use crate::node::Node;
-use crate::routes::{Hop, Routes};
+use crate::routes::Routes;
 use crate::trunks::Trunk;
-use verifier::Verifier;
 
 /// A bundle of all public authorities has a quarter of this.
 const FILE_BYTES_MAX: u64 = 1 << 20;

@@ -11,11 +11,11 @@ use std::time::Duration;
 
 use tandem_center::Command;
 use tandem_center::diagnostic::Diagnostic;
+use tandem_host::workers::POLL_EVERY;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
 use crate::node::Node;
-use crate::workers::POLL_EVERY;
 
 /// The file that the operator deletes. Release 1.0.0 has named it.
 pub const FILE: &str = "restored-apart";

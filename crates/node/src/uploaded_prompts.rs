@@ -13,11 +13,11 @@ use std::time::Duration;
 use anyhow::Context as _;
 use tandem_center::Index;
 use tandem_files::Hash;
+use tandem_host::attachments::read_prompt;
 use tandem_protocol::error::Unavailable;
 use tandem_records::prompts::{self, Content};
 use tokio::task::spawn_blocking;
 
-use crate::attachments::read_prompt;
 use crate::node::Node;
 
 /// The pause before a prompt is tried again that could not be fetched or written. Callers hear the old one meanwhile.

@@ -9,14 +9,12 @@ use anyhow::{Context as _, ensure};
 use tandem_audio::media_engine::Clip;
 use tandem_center::RecordingId;
 use tandem_center::flow::Prompt;
+use tandem_host::speech::VOICEMAIL_SECONDS_MAX;
 use tandem_media::wav;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 use crate::node::Node;
-
-/// Only so much of a voicemail is read. At 16 kHz, that still fits into a mail.
-pub const SECONDS_MAX: u64 = 480;
 
 /// How long reading may take.
 const TIMEOUT: Duration = Duration::from_secs(20);
@@ -81,7 +79,7 @@ impl Node {
             .await?)
     }
 
-    /// A voicemail as a WAV file with one channel, up to [`SECONDS_MAX`].
+    /// A voicemail as a WAV file with one channel, up to [`VOICEMAIL_SECONDS_MAX`].
     ///
     /// # Errors
     /// It is deleted or lost, or a node that has a part does not answer in time.
@@ -95,7 +93,7 @@ impl Node {
         let recording = self.recordings.get(id).await?;
         // A read ends where the header does.
         let mut at = recording.read(0, u64::MAX).await?.len() as u64;
-        let bytes_max = SECONDS_MAX * u64::from(recording.rate_hz()) * FRAME_BYTES as u64;
+        let bytes_max = VOICEMAIL_SECONDS_MAX * u64::from(recording.rate_hz()) * FRAME_BYTES as u64;
         let (end, mut samples) = (recording.bytes().min(at + bytes_max), Vec::new());
         while at < end {
             let bytes = recording.read(at, end - at).await?;

@@ -5,13 +5,12 @@
 use std::time::Duration;
 
 use reqwest::Client;
+use tandem_host::webhook::client;
 use tandem_outgoing::describe;
 use tandem_outgoing::webhook::{Failure, Fate, Post};
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::types::{HttpUrl, Secret};
 use tandem_store::outbox::DeliveryStatus;
-
-use crate::routes::HostNames;
 
 /// Who is told.
 #[derive(Clone, Debug)]
@@ -69,16 +68,6 @@ impl Receiver {
             (Fate::Unknown, _) => DeliveryStatus::Unknown(why),
         }
     }
-}
-
-/// A client that resolves names without blocking a thread.
-pub fn client(timeout: Duration) -> Result<Client, reqwest::Error> {
-    // Connecting ends first, and then we know that nothing was sent.
-    let connecting = timeout.mul_f32(0.9);
-    tandem_outgoing::client(timeout)
-        .connect_timeout(connecting)
-        .resolver(HostNames::default())
-        .build()
 }
 
 #[cfg(test)]

@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_host::workers::tick;
 use tandem_node::node::Node;
-use tandem_node::workers::tick;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::Config;
 use tandem_settings::config::object_store::BucketUrl;
@@ -109,8 +109,8 @@ pub(super) async fn watch(weak: Weak<Node>) {
         let (sender, measured) = tokio::sync::oneshot::channel();
         std::thread::spawn(move || sender.send(measure(&in_force.config, places)));
         if let (Ok((sample, places)), Some(node)) = (measured.await, weak.upgrade()) {
-            observed(&node).disk = sample;
-            observed(&node).places_on_data_disk = places;
+            observed(&*node).disk = sample;
+            observed(&*node).places_on_data_disk = places;
             if committed.elapsed() >= COMMIT_EVERY && node.version() >= 6 {
                 committed = Instant::now();
                 commit(&node).await;

@@ -1,16 +1,17 @@
 //! What the program needs of this feature. Its rows hold nothing about customers.
 
 use std::any::Any;
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex, Weak};
 
 use rusqlite::Connection;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::Center;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_node::alarms::Condition;
-use tandem_node::features::Service;
+use tandem_host::Host;
+use tandem_host::alarms::Condition;
+use tandem_host::service::Service;
+use tandem_host::workers::{Place, Worker};
 use tandem_node::node::Node;
-use tandem_node::workers::{Place, Worker};
 use tandem_protocol::alarm::Kind;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
@@ -26,8 +27,8 @@ impl Feature for Backups {
         Area::System
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[routes::ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![routes::ROUTES]
     }
 }
 
@@ -39,16 +40,23 @@ impl Service for Backups {
     fn workers(&self) -> Vec<Worker> {
         vec![
             // A restore that is being tried out must leave the real centre's backups alone.
-            Worker::new("backups", Place::Outbound, |node| Box::pin(worker::run(node))),
-            Worker::new("disk-growth", Place::Serving, |node| Box::pin(disk::watch(node))),
+            Worker::new("backups", Place::Outbound, |host| Box::pin(worker::run(node_of(&host)))),
+            Worker::new("disk-growth", Place::Serving, |host| {
+                Box::pin(disk::watch(node_of(&host)))
+            }),
         ]
     }
 
-    fn alarms(&self, node: &Node) -> Vec<Condition> {
+    fn alarms(&self, node: &dyn Host) -> Vec<Condition> {
         let failed =
             |detail| Condition { kind: Kind::BackupFailed, about: None, detail, mark: None };
         Vec::from_iter(observed(node).alarm.clone().map(failed))
     }
+}
+
+/// Backups are the program's own feature, and work on the whole node.
+fn node_of(host: &Weak<dyn Host>) -> Weak<Node> {
+    host.upgrade().and_then(Node::of_host).as_ref().map_or_else(Weak::new, Arc::downgrade)
 }
 
 impl Data for Backups {

@@ -17,6 +17,7 @@ mod worker;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use tandem_host::Host;
 use tandem_node::node::Node;
 
 const MINUTE_MS: u64 = 60_000;
@@ -37,8 +38,8 @@ struct Observed {
     started: Option<Instant>,
 }
 
-fn observed(node: &Node) -> MutexGuard<'_, Observed> {
-    node.features.state::<Mutex<Observed>>().lock().unwrap_or_else(PoisonError::into_inner)
+fn observed(node: &dyn Host) -> MutexGuard<'_, Observed> {
+    node.features().state::<Mutex<Observed>>().lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// By the monotonic clock, so that a clock that jumps starts no backup.

@@ -3,14 +3,15 @@
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::Serialize;
-use tandem_http::answer::{Answer, NoContent};
-use tandem_http::endpoint::{Endpoint, Permission, get, post};
-use tandem_http::json::Json;
-use tandem_http::principal::Principal;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, done, reader};
-use tandem_http::upgrade::require_version_6;
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::who::Who;
+use tandem_api::data::submit::{EditQuery, done, reader};
+use tandem_api::data::versions::require_version_6;
+use tandem_api::routing::answer::{Answer, NoContent};
+use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
+use tandem_node::node::Node;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_settings::config::backups::Schedule;
 
@@ -19,7 +20,7 @@ use super::job::{BackupFailure, BackupProblem, BackupTask};
 use super::rows::{self, BackupRules, Command, ListedBackup};
 use super::{due, observed, places, uptime};
 
-pub(super) const ROUTES: &[Endpoint] = &[
+pub(super) static ROUTES: &[Endpoint] = &[
     get("/api/v1/backups", "The backups, their schedule and the nodes' disks", &list)
         .named("listBackups")
         .needs(Permission::Administer),
@@ -77,13 +78,13 @@ struct BackupNode {
 }
 
 async fn list(api: web::Data<Api>) -> Answer<BackupOverview> {
-    let here = api.backend.running().ok_or(Unavailable::Store)?;
+    let here = api.backend.running().and_then(Node::of_host).ok_or(Unavailable::Store)?;
     let (reader, in_force) = (reader(&api, false).await?, here.in_force());
     let mut nodes = Vec::new();
     for member in api.backend.cluster().members.into_iter().filter(|member| !member.witness) {
         let node = member.node.0;
         let mut status = reader.ask(move |db| rows::status(db, node)).await?;
-        let sample = observed(&here).disk.filter(|_| member.node == here.id);
+        let sample = observed(&*here).disk.filter(|_| member.node == here.id);
         if let Some(sample) = sample {
             status.disk.add(sample);
         }
@@ -101,7 +102,7 @@ async fn list(api: web::Data<Api>) -> Answer<BackupOverview> {
     let items = reader.ask(|db| rows::backups(db, None)).await?;
     let mut failures = nodes.iter().filter_map(|node| node.failure.as_ref());
     let is_lost = failures.any(|failure| failure.problem == BackupProblem::Unreachable);
-    let on_data_disk = observed(&here).places_on_data_disk.clone();
+    let on_data_disk = observed(&*here).places_on_data_disk.clone();
     let place = |name: String| BackupPlace { on_data_disk: on_data_disk.contains(&name), name };
     Ok(Json(BackupOverview {
         last_verified: items.iter().filter_map(ListedBackup::verified).max().filter(|_| !is_lost),
@@ -135,7 +136,7 @@ async fn request(
     task: BackupTask,
 ) -> Result<NoContent, ErrorBody> {
     require_version_6(api).await?;
-    let here = api.backend.running().ok_or(Unavailable::Store)?;
+    let here = api.backend.running().and_then(Node::of_host).ok_or(Unavailable::Store)?;
     if here.is_trial() {
         return Err(backup_of_trial_restore());
     }

@@ -5,8 +5,8 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use anyhow::{Context as _, anyhow, ensure};
+use tandem_host::workers::tick;
 use tandem_node::node::Node;
-use tandem_node::workers::tick;
 use tandem_settings::config::Origin;
 use tokio::io::AsyncWriteExt as _;
 use tokio::time::{sleep, timeout};
@@ -46,7 +46,7 @@ async fn step(weak: &Weak<Node>, upgrade: &mut Upgrade) -> anyhow::Result<()> {
     let for_upgrade = occasion.before_upgrade && upgrade.may_try();
     // Older versions have no rows for backups.
     if node.version() < 6 {
-        observed(&node).alarm = upgrade.alarm();
+        observed(&*node).alarm = upgrade.alarm();
         if for_upgrade {
             let job = place.map(|place| job(&node, (BackupTask::BackUp, occasion), place));
             perform(node, job, (BackupTask::BackUp, occasion), upgrade).await;
@@ -58,7 +58,7 @@ async fn step(weak: &Weak<Node>, upgrade: &mut Upgrade) -> anyhow::Result<()> {
     let next = due::next(&in_force.config, id, &status, (now, uptime));
     // Without a place and a schedule, no later run could end the alarm.
     let failure = status.failures.values().next().filter(|_| place.is_some() || next.is_some());
-    observed(&node).alarm = upgrade.alarm().or(failure.map(|failure| failure.detail.clone()));
+    observed(&*node).alarm = upgrade.alarm().or(failure.map(|failure| failure.detail.clone()));
 
     let has_moved = status.attempted.as_ref().is_some_and(|(_, before)| *before != place);
     let is_due = for_upgrade || next.is_some_and(|next| has_moved || next <= now);
@@ -75,7 +75,7 @@ async fn step(weak: &Weak<Node>, upgrade: &mut Upgrade) -> anyhow::Result<()> {
     let report = perform(node, job, (task, occasion), upgrade).await;
     let node = weak.upgrade().context("the node has stopped")?;
     let finish = Command::Finish { node: id, report: Report { place, ..report } };
-    node.execute_patiently::<BackupRules>(&finish).await.map(drop)
+    node.as_host().execute_patiently::<BackupRules>(&finish).await.map(drop)
 }
 
 /// `job` is `None` without an allowed place.

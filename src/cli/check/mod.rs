@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
 use tandem_http::https::renewal;
-use tandem_node::{advice, lacks, ports};
+use tandem_node::{advice, machine_requirements, ports};
 use tandem_settings::address::machine;
 use tandem_settings::config::Config;
 
@@ -66,7 +66,7 @@ fn say_advice(of_file: &Config, in_force: &Config) -> anyhow::Result<()> {
     let machine = machine::addresses().context("the addresses of this machine are not known")?;
     let silent = advice::advice(in_force, &machine);
     let here = silent.iter().map(ToString::to_string);
-    let here = here.chain(lacks::of(in_force)).chain(ports::of_others(of_file));
+    let here = here.chain(machine_requirements::of(in_force)).chain(ports::of_others(of_file));
     let here = here.chain(super::optional::missing(in_force));
     here.for_each(|advice| screen::say(&format!("on this machine: {advice}")));
     tandem_node::in_force::file_is_overridden(of_file).into_iter().for_each(screen::say);

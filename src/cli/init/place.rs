@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anyhow::ensure;
 use clap::Args;
-use tandem_http::invitation::Welcome;
+use tandem_http::routes::cluster::invitation::Welcome;
 use tandem_settings::address::endpoint::Endpoint;
 use tandem_settings::config::sections::MemberRole;
 use tandem_settings::config::sites::WITNESS_SECTIONS;

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anyhow::Context as _;
 use rand::distr::{Alphanumeric, SampleString as _};
-use tandem_http::invitation::Welcome;
+use tandem_http::routes::cluster::invitation::Welcome;
 use tandem_settings::address::machine;
 use tandem_settings::config::sections::{Member, MemberRole};
 use tandem_settings::config::types::Secret;

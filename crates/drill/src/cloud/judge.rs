@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_http::cdr_view::CdrView;
+use tandem_api::data::cdr_view::CdrView;
 use tandem_records::messages::MessageView;
 
 use super::party::Party;

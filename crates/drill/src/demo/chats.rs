@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use serde::Deserialize;
 use serde_json::{Value, json};
+use tandem_api::routing::page::Page;
 use tandem_conversations::conversation::{ChatView, ConversationState, MessageSource};
 use tandem_conversations::view::ConversationView;
-use tandem_http::page::Page;
 use tokio::sync::watch;
 
 use super::desks::Desks;

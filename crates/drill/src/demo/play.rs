@@ -9,7 +9,7 @@ use anyhow::{Context as _, bail};
 use jiff::ZonedDateTime;
 use tandem_client::protocol::{EventView, State};
 use tandem_client::{Client, News, Options};
-use tandem_http::demo::staged;
+use tandem_http::routes::demo::staged;
 use tandem_records::has_calls;
 use tandem_store::Reader;
 use tandem_work_orders::order::Reporter;
@@ -25,8 +25,7 @@ use super::fax::FaxMachine;
 use super::nodes::Nodes;
 use super::people::Cast;
 use super::trunk::Trunk;
-use super::units;
-use super::{bot_users, campaigns, chats, crm, history, samples};
+use super::{bot_users, campaigns, chats, crm, history, samples, units};
 use crate::solutions::{SHOP, Solution};
 
 /// Between two packets of audio.

@@ -8,7 +8,7 @@ use std::time::Duration;
 use anyhow::Context as _;
 use rand::seq::IndexedRandom as _;
 use serde::Deserialize;
-use tandem_http::page::Page;
+use tandem_api::routing::page::Page;
 use tandem_settings::config::orders::Verb;
 use tandem_work_orders::command::{NewOrder, OrderAct, OrderResult};
 use tandem_work_orders::order::Reporter;

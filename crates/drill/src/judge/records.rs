@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use tandem_http::cdr_view::CdrView;
+use tandem_api::data::cdr_view::CdrView;
 use tandem_protocol::frame::ClientCommand;
 use tandem_protocol::happened::EventView;
 use tandem_protocol::words::word;

@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use tandem_http::cdr_view::CdrView;
+use tandem_api::data::cdr_view::CdrView;
+use tandem_api::routing::page::Page;
 use tandem_http::client::Server;
-use tandem_http::page::Page;
 use tandem_protocol::frame::{ClientCommand, CommandFrame, NotReady, ReplyFrame};
 use tandem_protocol::view::Agent;
 use tandem_settings::config::types::Secret;

@@ -13,7 +13,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tandem_http::page::Page;
+use tandem_api::routing::page::Page;
 use tandem_http::{NodeView, Status};
 use tandem_records::audit::report::Report;
 use tokio::time::sleep;

@@ -2,16 +2,16 @@
 
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
+use tandem_api::auth::credentials::ApiKey;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
+use tandem_api::state::Api;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::entry::Entry;
 use tandem_center::objects::PERSON;
 use tandem_center::{AgentId, Center};
-use tandem_http::credentials::ApiKey;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_http::shared::Api;
-use tandem_node::features::{Configured, Service};
-use tandem_node::publishing::Proposal;
+use tandem_host::configuration::ProposedChange;
+use tandem_host::service::{Configured, Service};
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
@@ -28,8 +28,8 @@ impl Feature for Access {
         Area::System
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[key_routes::ROUTES, log_routes::ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![key_routes::ROUTES, log_routes::ROUTES]
     }
 
     fn api_key<'a>(
@@ -57,7 +57,7 @@ impl Service for Access {
     fn consequences(
         &self,
         db: &Connection,
-        change: &Proposal,
+        change: &dyn ProposedChange,
     ) -> rusqlite::Result<Vec<Diagnostic>> {
         let (mut keys, now) = (keys::list(db)?, tandem_settings::clock::unix_ms().cast_signed());
         keys.retain(|key| !key.owner_removed && key.expires > now);

@@ -4,19 +4,18 @@ use actix_web::web;
 use rand::distr::{Alphanumeric, SampleString as _};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::credentials::{ANYBODY, ApiKey, KEY_PREFIX, SHOWN_CHARACTERS};
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::jobs::require_version_5;
+use tandem_api::data::submit::{done, reader};
+use tandem_api::routing::answer::{Answer, NoContent};
+use tandem_api::routing::body::{self, LongJson};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::Page;
+use tandem_api::state::Api;
 use tandem_center::{AgentId, Millis};
-use tandem_http::answer::{Answer, NoContent};
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body;
-use tandem_http::body::LongJson;
-use tandem_http::credentials::{ANYBODY, ApiKey, KEY_PREFIX, SHOWN_CHARACTERS};
-use tandem_http::endpoint::{Endpoint, delete, get, post};
-use tandem_http::jobs::require_version_5;
-use tandem_http::json::Json;
-use tandem_http::page::Page;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{done, reader};
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::permissions::Permission;
 
@@ -30,7 +29,7 @@ const YEARS_MAX: i64 = 10;
 /// Letters and digits, which make 238 bits.
 const SECRET_CHARACTERS: usize = 40;
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/api-keys", "The API keys, without their secrets", &list)
         .named("listApiKeys")
         .needs(Permission::Administer),
@@ -73,7 +72,7 @@ struct CreatedApiKey {
 }
 
 async fn list(api: web::Data<Api>) -> Answer<Page<ApiKeyView>> {
-    let items = tandem_http::records::reader(&api).await?.ask(keys::list).await?;
+    let items = tandem_api::data::records::reader(&api).await?.ask(keys::list).await?;
     Ok(Json(Page { items, next: None }))
 }
 
@@ -85,7 +84,7 @@ async fn create(
     require_version_5(&api).await?;
     let new = body::json(&who, payload, (BODY_BYTES_MAX, "an API key")).await?;
     if new.read_only {
-        tandem_http::upgrade::require_version_6(&api).await?;
+        tandem_api::data::versions::require_version_6(&api).await?;
     }
     let secret =
         KEY_PREFIX.to_owned() + &Alphanumeric.sample_string(&mut rand::rng(), SECRET_CHARACTERS);

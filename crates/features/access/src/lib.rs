@@ -1,6 +1,6 @@
 //! API keys and the audit log.
 //!
-//! `keys` stores the keys, which `tandem_http::credentials` checks. `log` reads the entries that all features write.
+//! `keys` stores the keys, which `tandem_api::auth::credentials` checks. `log` reads the entries that all features write.
 
 mod feature;
 mod key_routes;

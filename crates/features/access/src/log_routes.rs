@@ -4,12 +4,12 @@ use std::time::{Duration, Instant};
 
 use actix_web::web;
 use jiff::Timestamp;
-use tandem_http::answer::{Answer, Sheet};
-use tandem_http::endpoint::{Endpoint, Permission, get};
-use tandem_http::json::Json;
-use tandem_http::page::{Page, rows};
-use tandem_http::records::{FileFormat, reader};
-use tandem_http::shared::Api;
+use tandem_api::data::records::{FileFormat, reader};
+use tandem_api::routing::answer::{Answer, Sheet};
+use tandem_api::routing::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, rows};
+use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_store::QUERY_TIME_MAX;
 use tandem_store::sheets::csv;
@@ -22,7 +22,7 @@ const EXPORT_ROWS_MAX: usize = 200_000;
 const HEADINGS: [&str; 10] =
     ["id", "time", "person", "key", "address", "area", "action", "about", "result", "error"];
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/audit-log", "Who did what, and what was refused", &list)
         .named("listAuditLog")
         .needs(Permission::Administer),

@@ -1,7 +1,7 @@
 //! What the copy in PostgreSQL has of bots: the attempts at tasks, which hold no customer's words.
 
-use tandem_node::features::declaration::Kind::{Number, Text, Time};
-use tandem_node::features::declaration::{Declaration, Table, is};
+use tandem_history::declaration::Kind::{Number, Text, Time};
+use tandem_history::declaration::{Declaration, Table, is};
 
 use crate::attempts::OUTCOME;
 

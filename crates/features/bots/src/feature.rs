@@ -5,14 +5,14 @@
 use std::sync::Arc;
 
 use rusqlite::Connection;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::Center;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::flow::{Flow, StepName};
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_node::features::declaration::Declaration;
-use tandem_node::features::{Later, Service};
-use tandem_node::node::Node;
+use tandem_history::declaration::Declaration;
+use tandem_host::Host;
+use tandem_host::service::{Later, Service};
 use tandem_protocol::words::Role;
 use tandem_records::customer_links::{Selection, calls_of};
 use tandem_settings::config::Config;
@@ -136,7 +136,7 @@ impl Data for Bots {
 impl Service for Bots {
     fn check_flow<'a>(
         &self,
-        node: &'a Node,
+        node: &'a dyn Host,
         flow: &'a Arc<Flow>,
     ) -> Option<Later<'a, Vec<Diagnostic>>> {
         if flow.dialogues().is_empty() {
@@ -159,8 +159,8 @@ impl Feature for Bots {
         Area::Conversations
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[trial::ROUTES, http::ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![trial::ROUTES, http::ROUTES]
     }
 }
 

@@ -6,16 +6,16 @@ use std::time::Duration;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_http::answer::{Answer, NoContent, Sheet};
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Endpoint, Permission, get, post};
-use tandem_http::json::Json;
-use tandem_http::records::{FileFormat, beside, not_written, reader};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::done;
-use tandem_http::upgrade::require_version_6;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::records::{FileFormat, beside, not_written, reader};
+use tandem_api::data::submit::done;
+use tandem_api::data::versions::require_version_6;
+use tandem_api::routing::answer::{Answer, NoContent, Sheet};
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_store::sheets::{csv, workbook};
 
@@ -28,7 +28,7 @@ const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 
 const DISMISSAL_BYTES_MAX: usize = 16 << 10;
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/reports/bot-tasks", "Outcomes of the bots' tasks", &tasks)
         .named("getBotTaskReport")
         .needs(Permission::ReadReports),

@@ -7,9 +7,9 @@ use jiff::tz::TimeZone;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::data::records::FileFormat;
 use tandem_center::Directory;
 use tandem_center::flow::{Flow, Variables};
-use tandem_http::records::FileFormat;
 use tandem_protocol::scope::Scope;
 use tandem_store::sql::sql_time;
 

@@ -1,7 +1,7 @@
 //! What the copy in PostgreSQL has of calls' customers, and how a person is erased there.
 
-use tandem_node::features::declaration::Kind::{Text, Time};
-use tandem_node::features::declaration::{Declaration, Table, is};
+use tandem_history::declaration::Kind::{Text, Time};
+use tandem_history::declaration::{Declaration, Table, is};
 
 const CALL_CUSTOMER: Table = Table {
     name: "call_customer",

@@ -1,14 +1,11 @@
 //! What this feature answers and adds: to the store, to the node and to the server.
 
 use rusqlite::Connection;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::Center;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_node::certificate::setup::Setup as HttpsSetup;
-use tandem_node::diagnostics::audio_quality::AudioQuality;
-use tandem_node::features::Service;
-use tandem_node::features::declaration::Declaration;
-use tandem_node::subscriptions::StoredSubscriptions;
+use tandem_history::declaration::Declaration;
+use tandem_host::service::Service;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::restore::Restore;
 use tandem_store::views::{
@@ -24,11 +21,7 @@ impl Data for Calls {
     }
 
     fn rules(&self) -> Vec<Handler> {
-        vec![
-            Handler::of::<AudioQuality>(),
-            Handler::of::<StoredSubscriptions>(),
-            Handler::of::<HttpsSetup>(),
-        ]
+        (self.node_rules)()
     }
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
@@ -115,7 +108,7 @@ impl Feature for Calls {
         Area::Calls
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES, tandem_http::diagnostics::ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![http::ROUTES]
     }
 }

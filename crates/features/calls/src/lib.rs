@@ -13,4 +13,7 @@ mod timeline;
 
 /// The feature.
 #[derive(Debug)]
-pub struct Calls;
+pub struct Calls {
+    /// The rules of the rows that the node keeps about its calls and connections.
+    pub node_rules: fn() -> Vec<tandem_store::Handler>,
+}

@@ -2,8 +2,8 @@
 
 use rusqlite::Connection;
 use serde_json::Value;
+use tandem_api::data::cdr_view::CdrView;
 use tandem_center::numbering::is_number;
-use tandem_http::cdr_view::CdrView;
 use tandem_protocol::customer::LinkSource;
 use tandem_protocol::words::word;
 use tandem_records::archive::{self, Summary};

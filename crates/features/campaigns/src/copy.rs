@@ -1,7 +1,7 @@
 //! What the copy in PostgreSQL has of campaigns, and how a person is erased there.
 
-use tandem_node::features::declaration::Kind::{Json, Number, Text, Time, Truth};
-use tandem_node::features::declaration::{Declaration, Table, is};
+use tandem_history::declaration::Kind::{Json, Number, Text, Time, Truth};
+use tandem_history::declaration::{Declaration, Table, is};
 
 const CAMPAIGN_ATTEMPT: Table = Table {
     name: "campaign_attempt",

@@ -3,17 +3,17 @@
 use std::any::Any;
 
 use rusqlite::Connection;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::Center;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::objects::ObjectKey;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_node::alarms::Condition;
-use tandem_node::features::Service;
-use tandem_node::features::declaration::Declaration;
-use tandem_node::node::Node;
-use tandem_node::publishing::Proposal;
-use tandem_node::workers::{Place, Worker};
+use tandem_history::declaration::Declaration;
+use tandem_host::Host;
+use tandem_host::alarms::Condition;
+use tandem_host::configuration::ProposedChange;
+use tandem_host::service::Service;
+use tandem_host::workers::{Place, Worker};
 use tandem_settings::config::references::ObjectUse;
 use tandem_store::contact::{Contact, Refusal};
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
@@ -130,7 +130,7 @@ impl Service for Campaigns {
     fn consequences(
         &self,
         db: &Connection,
-        change: &Proposal,
+        change: &dyn ProposedChange,
     ) -> rusqlite::Result<Vec<Diagnostic>> {
         callbacks::leavers::consequences(db, change)
     }
@@ -153,7 +153,7 @@ impl Service for Campaigns {
         Some(Box::new(watch::Alarms::default()))
     }
 
-    fn alarms(&self, node: &Node) -> Vec<Condition> {
+    fn alarms(&self, node: &dyn Host) -> Vec<Condition> {
         watch::alarms(node)
     }
 
@@ -167,9 +167,9 @@ impl Feature for Campaigns {
         Area::Campaigns
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
         // Planning comes last: its `{campaign}` would take the fixed paths of the others.
-        &[
+        vec![
             opt_outs::http::ROUTES,
             callbacks::http::ROUTES,
             results::http::ROUTES,

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 use tandem_center::Millis;
-use tandem_node::alarms::Condition;
-use tandem_node::node::Node;
+use tandem_host::Host;
+use tandem_host::alarms::Condition;
 use tandem_protocol::alarm::Kind;
 
 use crate::answers;
@@ -24,12 +24,12 @@ const NAMED_MAX: usize = 5;
 #[derive(Debug, Default)]
 pub(crate) struct Alarms(Mutex<Vec<Condition>>);
 
-pub(crate) fn alarms(node: &Node) -> Vec<Condition> {
-    node.features.state::<Alarms>().0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+pub(crate) fn alarms(node: &dyn Host) -> Vec<Condition> {
+    node.features().state::<Alarms>().0.lock().unwrap_or_else(PoisonError::into_inner).clone()
 }
 
 /// Replaces the alarms, and empties the metrics.
-pub(crate) fn reset(node: &Node, stalled: &[String], abandoning: &[String]) {
+pub(crate) fn reset(node: &dyn Host, stalled: &[String], abandoning: &[String]) {
     let kinds = [(Kind::CampaignStalled, stalled), (Kind::CampaignAbandons, abandoning)];
     let conditions =
         kinds.into_iter().filter(|(_, lines)| !lines.is_empty()).map(|(kind, lines)| {
@@ -39,18 +39,18 @@ pub(crate) fn reset(node: &Node, stalled: &[String], abandoning: &[String]) {
             }
             Condition { kind, about: None, detail, mark: None }
         });
-    *node.features.state::<Alarms>().0.lock().unwrap_or_else(PoisonError::into_inner) =
+    *node.features().state::<Alarms>().0.lock().unwrap_or_else(PoisonError::into_inner) =
         conditions.collect();
-    node.metrics.campaign_calls.reset();
-    node.metrics.campaign_stalled.reset();
-    node.metrics.campaign_callbacks_late.reset();
-    node.metrics.campaign_abandoned_ratio.reset();
-    node.metrics.campaign_abandon_limit_ratio.reset();
+    node.metrics().campaign_calls.reset();
+    node.metrics().campaign_stalled.reset();
+    node.metrics().campaign_callbacks_late.reset();
+    node.metrics().campaign_abandoned_ratio.reset();
+    node.metrics().campaign_abandon_limit_ratio.reset();
 }
 
 /// Looks at every campaign that should be running. `errors` are what this node's dialer has last met, by campaign.
 pub(crate) async fn look(
-    node: &Node,
+    node: &dyn Host,
     errors: &BTreeMap<i64, String>,
     now: i64,
 ) -> anyhow::Result<()> {
@@ -99,10 +99,10 @@ pub(crate) async fn look(
     reset(node, &stalled, &abandoning);
     for (number, late) in late {
         let number = number.to_string();
-        node.metrics.campaign_callbacks_late.with_label_values(&[number.as_str()]).set(late);
+        node.metrics().campaign_callbacks_late.with_label_values(&[number.as_str()]).set(late);
     }
     for (number, lines, is_stalled, ratio, limit) in figures {
-        let (metrics, number) = (&node.metrics, number.as_str());
+        let (metrics, number) = (node.metrics(), number.as_str());
         metrics.campaign_calls.with_label_values(&[number, "ringing"]).set(lines.ringing.into());
         metrics.campaign_calls.with_label_values(&[number, "talking"]).set(lines.talking.into());
         metrics.campaign_stalled.with_label_values(&[number]).set(is_stalled.into());

@@ -10,7 +10,7 @@ use rusqlite::Connection;
 use tandem_center::dialer::{DialerCommand, Refusal};
 use tandem_center::{AgentId, Center, Command, Index, Millis, Reply};
 use tandem_dialer::Pacer;
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_settings::clock::unix_ms;
 
 use crate::callbacks::dispatch;
@@ -76,34 +76,34 @@ struct Round {
     calls_max: usize,
 }
 
-pub(crate) async fn run(node: Weak<Node>) {
+pub(crate) async fn run(node: Weak<dyn Host>) {
     let mut memory = Memory::default();
     loop {
         let Some(node) = node.upgrade() else { return };
         let is_busy = if node.version() >= crate::VERSION && node.is_job_leader() {
-            memory.tick(&node).await.unwrap_or_else(|error| {
+            memory.tick(&*node).await.unwrap_or_else(|error| {
                 tracing::warn!(%error, "campaigns could not be read");
-                watch::reset(&node, &[format!("The dialer fails: {error}.")], &[]);
+                watch::reset(&*node, &[format!("The dialer fails: {error}.")], &[]);
                 memory.watched = 0;
                 false
             })
         } else {
             memory = Memory::default();
-            watch::reset(&node, &[], &[]);
+            watch::reset(&*node, &[], &[]);
             false
         };
         drop(node);
         let pause =
-            if is_busy { tokio::time::sleep(TICK) } else { tandem_node::workers::tick(IDLE_TICK) };
+            if is_busy { tokio::time::sleep(TICK) } else { tandem_host::workers::tick(IDLE_TICK) };
         pause.await;
     }
 }
 
-pub(crate) fn read<T>(node: &Node, reader: impl FnOnce(&Center) -> T) -> T {
-    node.replica.read_local(|machine| reader(machine.center()))
+pub(crate) fn read<T>(node: &dyn Host, reader: impl FnOnce(&Center) -> T) -> T {
+    node.read(|center| reader(center))
 }
 
-async fn propose(node: &Node, command: DialerCommand) -> anyhow::Result<Reply> {
+async fn propose(node: &dyn Host, command: DialerCommand) -> anyhow::Result<Reply> {
     Ok(node.propose(&Command::Dialer(command)).await?.reply?)
 }
 
@@ -111,7 +111,7 @@ impl Round {
     /// Picks leads, without those who are talking with us or cannot be routed.
     async fn pick(
         &self,
-        node: &Node,
+        node: &dyn Host,
         pick: impl FnOnce(&Connection, &Campaign) -> rusqlite::Result<Picked> + Send + 'static,
     ) -> anyhow::Result<Picked> {
         let (campaign, busy) = (Arc::clone(&self.campaign), read(node, Busy::of));
@@ -126,7 +126,7 @@ impl Round {
     }
 
     /// Takes the leads that cannot be called out of the way.
-    async fn set_aside(&self, node: &Node, picked: Picked) -> anyhow::Result<()> {
+    async fn set_aside(&self, node: &dyn Host, picked: Picked) -> anyhow::Result<()> {
         for command in picked.into_commands(self.fingerprint) {
             node.execute::<Campaigns>(&command).await?;
         }
@@ -136,7 +136,7 @@ impl Round {
 
 impl Memory {
     /// Answers whether any campaign runs.
-    async fn tick(&mut self, node: &Node) -> anyhow::Result<bool> {
+    async fn tick(&mut self, node: &dyn Host) -> anyhow::Result<bool> {
         let now = unix_ms() as i64;
         if (now - self.watched).abs() >= WATCH_MS {
             watch::look(node, &self.errors, now).await?;
@@ -182,7 +182,7 @@ impl Memory {
 
     async fn serve(
         &mut self,
-        node: &Node,
+        node: &dyn Host,
         running: Vec<Campaign>,
         seen: Index,
         now: i64,
@@ -225,7 +225,7 @@ impl Memory {
     }
 
     /// Brings the campaign's terms and holds up to date, and finds out how many calls its trunks can take.
-    async fn prepare(&mut self, node: &Node, round: &mut Round) -> anyhow::Result<()> {
+    async fn prepare(&mut self, node: &dyn Host, round: &mut Round) -> anyhow::Result<()> {
         let (campaign, egress) = (&round.campaign, &round.egress);
         let is_current = read(node, |center| {
             dialing::has_terms(center, campaign, egress)
@@ -263,7 +263,7 @@ impl Memory {
     }
 
     /// Gives leads that need a person to idle agents, before the pacer can take those.
-    async fn offer(&mut self, node: &Node, round: &Round) -> anyhow::Result<()> {
+    async fn offer(&mut self, node: &dyn Host, round: &Round) -> anyhow::Result<()> {
         let (campaign, now) = (&round.campaign, round.now);
         let mut idle =
             read(node, |center| handover::idle(center, &campaign.settings, &self.claims));
@@ -281,7 +281,7 @@ impl Memory {
 
     async fn give(
         &mut self,
-        node: &Node,
+        node: &dyn Host,
         number: i64,
         offers: Vec<LeadOffer>,
     ) -> anyhow::Result<()> {
@@ -297,7 +297,7 @@ impl Memory {
         Ok(())
     }
 
-    async fn dial(&mut self, node: &Node, round: &Round) -> anyhow::Result<()> {
+    async fn dial(&mut self, node: &dyn Host, round: &Round) -> anyhow::Result<()> {
         if round.needs_agents {
             self.offer(node, round).await?;
         }
@@ -341,7 +341,7 @@ impl Memory {
     /// Proposes the calls. Answers how many have started, and the first refusal.
     async fn start(
         &mut self,
-        node: &Node,
+        node: &dyn Host,
         round: &Round,
         picked: &Picked,
     ) -> anyhow::Result<(u16, Option<Refusal>)> {

@@ -1,31 +1,28 @@
 //! What this feature answers and adds: to the store, to the node and to the server.
 
-use futures_util::future::LocalBoxFuture;
-use rusqlite::Connection;
 use std::any::Any;
 use std::sync::Arc;
-use tandem_center::AgentId;
-use tandem_center::Center;
+
+use futures_util::future::LocalBoxFuture;
+use rusqlite::Connection;
+use tandem_api::auth::principal::Principal;
+use tandem_api::configuration::TestResult;
+use tandem_api::feature::{Feature, Visitor};
+use tandem_api::routing::endpoint::{Area, Endpoint};
+use tandem_api::state::Api;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::entry::Entry;
 use tandem_center::flow::{BotTurn, Expected, Flow, Operation, Utterance};
 use tandem_center::objects::ObjectKey;
-use tandem_http::directory::TestResult;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_http::feature::Visitor;
-use tandem_http::principal::Principal;
-use tandem_http::shared::Api;
-use tandem_node::alarms::Condition;
-use tandem_node::fax::FaxCall;
-use tandem_node::features::Configured;
-use tandem_node::features::Service;
-use tandem_node::features::StepResult;
-use tandem_node::features::declaration::Declaration;
-use tandem_node::features::{BotCall, Later, Step};
-use tandem_node::node::Node;
-use tandem_node::publishing::Proposal;
-use tandem_node::workers::{Place, Worker};
+use tandem_center::{AgentId, Center};
+use tandem_history::declaration::Declaration;
+use tandem_host::Host;
+use tandem_host::alarms::Condition;
+use tandem_host::configuration::ProposedChange;
+use tandem_host::fax::FaxCall;
+use tandem_host::service::{Configured, Later, Service};
+use tandem_host::steps::{BotCall, Step, StepResult};
+use tandem_host::workers::{Place, Worker};
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::Config;
@@ -141,7 +138,7 @@ impl Service for Conversations {
     fn consequences(
         &self,
         db: &Connection,
-        change: &Proposal,
+        change: &dyn ProposedChange,
     ) -> rusqlite::Result<Vec<Diagnostic>> {
         crate::preview::consequences(db, change)
     }
@@ -173,11 +170,11 @@ impl Service for Conversations {
         ]
     }
 
-    fn fax(&self, node: &Arc<Node>, call: &FaxCall) -> Option<Later<'static, ()>> {
+    fn fax(&self, node: &Arc<dyn Host>, call: &FaxCall) -> Option<Later<'static, ()>> {
         Some(Box::pin(workers::fax::transmit(Arc::clone(node), call.clone())))
     }
 
-    fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, StepResult>> {
+    fn step<'a>(&self, node: &'a dyn Host, step: &'a Step) -> Option<Later<'a, StepResult>> {
         if step.request.operation == Operation::Bot {
             return Some(Box::pin(workers::voice_bot_version_5::answer(node, step)));
         }
@@ -187,7 +184,7 @@ impl Service for Conversations {
 
     fn bot_turn<'a>(
         &self,
-        node: &'a Node,
+        node: &'a dyn Host,
         call: &'a BotCall,
     ) -> Option<Later<'a, Result<BotTurn, String>>> {
         Some(Box::pin(crate::engine::spoken::turn(node, call)))
@@ -197,13 +194,13 @@ impl Service for Conversations {
         crate::engine::secrets::screen_spoken(flow, expected, said);
     }
 
-    fn destination(&self, node: &Node, partner: &str) -> Option<Destination> {
+    fn destination(&self, node: &dyn Host, partner: &str) -> Option<Destination> {
         workers::deliveries::destination(node, partner)
     }
 
     fn deliver(
         &self,
-        node: &Arc<Node>,
+        node: &Arc<dyn Host>,
         attempt: DeliveryAttempt,
         of: &OutboundDelivery,
     ) -> Option<Later<'static, DeliveryStatus>> {
@@ -233,7 +230,7 @@ impl Service for Conversations {
         Ok(Vec::from_iter(fax::receiving::stuck(db, now)?.map(|why| (Kind::ChannelFailing, why))))
     }
 
-    fn alarms(&self, node: &Node) -> Vec<Condition> {
+    fn alarms(&self, node: &dyn Host) -> Vec<Condition> {
         let failing = workers::channels::status::failing_channels(node).into_iter().map(
             |(mark, node, detail)| Condition {
                 kind: Kind::ChannelFailing,
@@ -271,8 +268,8 @@ impl Feature for Conversations {
         Some(Box::pin(crate::preview::test_mailbox(mailbox, self.adapters)))
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![
             http::ROUTES,
             http::visitors::ROUTES,
             http::fax::ROUTES,
@@ -296,7 +293,7 @@ impl Feature for Conversations {
     fn mail_secret<'a>(
         &self,
         api: &'a Api,
-        mail: &'a tandem_http::feature::SecretMail,
+        mail: &'a tandem_api::feature::SecretMail,
     ) -> Option<LocalBoxFuture<'a, Result<(), String>>> {
         Some(Box::pin(workers::secret_mail::send(api.backend.running()?, mail)?))
     }

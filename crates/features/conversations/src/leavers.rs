@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use rusqlite::Connection;
-use tandem_node::features::Configured;
+use tandem_host::service::Configured;
 use tandem_store::jobs::{self, Job, Next};
 use tandem_store::{Failure, Transaction, all, cluster_version};
 

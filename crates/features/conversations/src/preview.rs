@@ -1,11 +1,11 @@
 //! What a change of the configuration means for conversations and the inbox's rules, and the test of an unsaved mailbox.
 
 use rusqlite::Connection;
+use tandem_api::configuration::TestResult;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::objects::{ObjectKey, PERSON};
 use tandem_channel_settings::AdapterFactory;
-use tandem_http::directory::TestResult;
-use tandem_node::publishing::Proposal;
+use tandem_host::configuration::ProposedChange;
 use tandem_settings::config::channels::Channel;
 use tandem_settings::config::references::ObjectUse;
 
@@ -25,7 +25,7 @@ tandem_center::diagnostics! {
 
 pub(crate) fn consequences(
     db: &Connection,
-    change: &Proposal,
+    change: &dyn ProposedChange,
 ) -> rusqlite::Result<Vec<Diagnostic>> {
     let count = |condition: &str, id: &str| -> rusqlite::Result<i64> {
         db.query_row(&format!("SELECT count(*) FROM conversation {condition}"), [id], |row| {

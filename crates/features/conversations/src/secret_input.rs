@@ -11,7 +11,7 @@ use std::time::Duration;
 use rusqlite::Connection;
 use tandem_center::flow::secret::{CHARS_MAX, MASK};
 use tandem_center::flow::{Expected, Flow, IvrResult, Position, Step, StepName, suggests_secret};
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_protocol::error::Unavailable;
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::words::{narrow, squeezed};
@@ -133,20 +133,19 @@ pub(crate) fn owner(conversation: i64) -> String {
 }
 
 /// Whether any flow may ask for a secret, or has a bot that did before a change. Otherwise messages need no look at their conversation.
-pub(crate) fn is_in_use(node: &Node) -> bool {
-    let directory =
-        node.replica.read_local(|machine| std::sync::Arc::clone(machine.center().directory()));
+pub(crate) fn is_in_use(node: &dyn Host) -> bool {
+    let directory = node.read(|center| std::sync::Arc::clone(center.directory()));
     directory.flows.values().any(|text| text.contains("bot") || may_have_secrets(text))
 }
 
 /// Prepares a customer's message for the log, on every channel. The sender's earlier messages must have been committed. Without
 /// a node, it is not read as the answer to a flow.
 pub(crate) async fn screen(
-    node: Option<&Node>,
+    node: Option<&dyn Host>,
     channel: &str,
     message: &mut Received,
 ) -> Result<(), Unavailable> {
-    let sender = match node.filter(|node| is_in_use(node)) {
+    let sender = match node.filter(|node| is_in_use(*node)) {
         Some(node) => conceal_answer(node, channel, message).await?,
         None => Sender::default(),
     };
@@ -160,12 +159,12 @@ pub(crate) async fn screen(
 }
 
 async fn conceal_answer(
-    node: &Node,
+    node: &dyn Host,
     channel: &str,
     message: &mut Received,
 ) -> Result<Sender, Unavailable> {
     // The customer may have read the question at a node that is ahead of this one.
-    node.replica.read_linear(|_| ()).await?;
+    node.catch_up().await?;
     let until = Instant::now() + REPLY_WAIT;
     let sender = loop {
         let (channel, from, id) = (channel.to_owned(), message.from.clone(), message.id.clone());

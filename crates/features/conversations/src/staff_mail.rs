@@ -3,7 +3,7 @@
 
 use tandem_channel_api::Sent;
 pub use tandem_channel_api::{Attachment, Outgoing};
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, Destination};
 
 use crate::workers::channels::adapter;
@@ -18,7 +18,7 @@ pub fn destination() -> Destination {
 
 /// Makes one attempt at a delivery of the outbox. If `mail` fails, it is tried again later.
 pub async fn send(
-    node: &Node,
+    node: &dyn Host,
     attempt: DeliveryAttempt,
     mail: impl Future<Output = anyhow::Result<Outgoing>>,
 ) -> DeliveryStatus {
@@ -43,6 +43,6 @@ pub async fn send(
         Sent::Later(why) => ("later", DeliveryStatus::Later(why)),
         Sent::Unknown(why) => ("unknown", DeliveryStatus::Unknown(why)),
     };
-    node.metrics.channel_sends_total.with_label_values(&[channel, result]).inc();
+    node.metrics().channel_sends_total.with_label_values(&[channel, result]).inc();
     note_send(node, channel, status)
 }

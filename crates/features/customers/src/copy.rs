@@ -1,7 +1,7 @@
 //! What the copy in PostgreSQL has of customers, and how a person is erased there.
 
-use tandem_node::features::declaration::Kind::{Json, Number, Text, Time};
-use tandem_node::features::declaration::{Declaration, LoggedText, Removals, Table, is};
+use tandem_history::declaration::Kind::{Json, Number, Text, Time};
+use tandem_history::declaration::{Declaration, LoggedText, Removals, Table, is};
 
 const CUSTOMER: Table = Table {
     name: "customer",

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use anyhow::Context as _;
 use serde::{Deserialize, Serialize};
 use tandem_history::erasure::{Erasure, Position};
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_store::erasure::{Batch, EntryText, Erasable, ErasureReport, Reason};
 use tandem_store::jobs::{self, Job, Next, Step};
 use tandem_store::{Catalog, Data, DataSubject, Failure, Mentions, Transaction};
@@ -144,27 +144,27 @@ impl Job for CustomerErasure {
 }
 
 /// Runs on the job leader before each step: finds the next rows, and has the centre delete what belongs to them.
-pub(crate) async fn prepare(node: Arc<Node>, cursor: Cursor) -> anyhow::Result<Vec<u8>> {
+pub(crate) async fn prepare(node: Arc<dyn Host>, cursor: Cursor) -> anyhow::Result<Vec<u8>> {
     let Cursor { subject, stages, position, .. } = cursor;
     let (stage, catalog) =
-        (stages.into_iter().next().context("no stage is left")?, node.features.catalog.clone());
+        (stages.into_iter().next().context("no stage is left")?, node.features().catalog.clone());
     // Waits until the rows have everything that this node has applied.
     node.ask(|_| Ok(())).await?;
     let found = match stage {
         Stage::Feature(name) => {
             let feature =
                 feature(&catalog, &name).with_context(|| format!("there is no feature {name}"))?;
-            node.records
+            node.records()
                 .ask_within(SEARCH_TIMEOUT, move |db| feature.erasable(db, &subject, position.1))
                 .await?
         }
         Stage::AccessLog(text) => {
-            node.records
+            node.records()
                 .ask_within(SEARCH_TIMEOUT, move |db| text.erasable(db, &subject, position.1))
                 .await?
         }
         Stage::Copy => {
-            let prepared = erase_copy(&node, subject, position).await.map_err(|error| {
+            let prepared = erase_copy(&*node, subject, position).await.map_err(|error| {
                 anyhow::anyhow!(
                     "the erasure waits for PostgreSQL, and tries again by itself: {error:#}"
                 )
@@ -181,12 +181,12 @@ pub(crate) async fn prepare(node: Arc<Node>, cursor: Cursor) -> anyhow::Result<V
 
 /// The batch says whether there is a copy.
 async fn erase_copy(
-    node: &Node,
+    node: &dyn Host,
     subject: DataSubject,
     position: Position,
 ) -> anyhow::Result<Prepared> {
-    tandem_node::archive::finish_erasures(node).await?;
-    let Some(copy) = node.history.get() else {
+    node.erase_archived_calls().await?;
+    let Some(copy) = node.history() else {
         return Ok(Prepared { batch: Batch::of(&false), next: None });
     };
     let mentions = Mentions::of(&subject);

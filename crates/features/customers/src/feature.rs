@@ -4,16 +4,16 @@ use std::sync::Arc;
 
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
+use tandem_api::state::Api;
 use tandem_center::Center;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::entry::Entry;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_http::shared::Api;
-use tandem_node::features::declaration::Declaration;
-use tandem_node::features::{Configured, Later, Service};
-use tandem_node::node::Node;
-use tandem_node::publishing::Proposal;
+use tandem_history::declaration::Declaration;
+use tandem_host::Host;
+use tandem_host::configuration::ProposedChange;
+use tandem_host::service::{Configured, Later, Service};
 use tandem_protocol::happened::EventView;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::jobs::JobRow;
@@ -25,8 +25,8 @@ use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Tra
 
 use crate::customer_data::CustomerData;
 use crate::erasure_job::{self, CustomerErasure};
-use crate::links::CallLinks;
-use crate::links::job::{self as link_job, LinkCalls};
+use crate::links::job::LinkCalls;
+use crate::links::{CallLinks, job as link_job};
 use crate::numbering::{self, CustomerNumbering};
 use crate::rows::Customers;
 use crate::{erasure, http, overview};
@@ -134,7 +134,7 @@ impl Service for Customers {
     fn consequences(
         &self,
         db: &Connection,
-        change: &Proposal,
+        change: &dyn ProposedChange,
     ) -> rusqlite::Result<Vec<Diagnostic>> {
         let [old, new] = [change.before(), change.after()].map(|of| of.numbering().rule().country);
         if old.is_empty() || old == new {
@@ -154,7 +154,7 @@ impl Service for Customers {
 
     fn prepare_step(
         &self,
-        node: &Arc<Node>,
+        node: &Arc<dyn Host>,
         job: &JobRow,
     ) -> Option<Later<'static, anyhow::Result<Vec<u8>>>> {
         if job.cursor::<LinkCalls>().is_some() {
@@ -170,8 +170,8 @@ impl Feature for Customers {
         Area::Customers
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![
             http::ROUTES,
             http::views::ROUTES,
             http::customer_data::ROUTES,

@@ -4,8 +4,8 @@
 //! In doubt an item stays: one without a customer is held if a held customer has one of its numbers or addresses.
 
 use rusqlite::Connection;
+use tandem_api::auth::recording_access::Held;
 use tandem_center::CustomerId;
-use tandem_http::Held;
 use tandem_records::customer_links;
 use tandem_store::jobs::{self, Job as _};
 use tandem_store::{Failure, Transaction, all};

@@ -1,12 +1,12 @@
 //! Collects a person's timeline from all features, for the customer's page and for the history beside a call or conversation.
 
 use rusqlite::Connection;
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::requester::requesters;
+use tandem_api::data::records::dial_plan;
+use tandem_api::state::Api;
 use tandem_center::CustomerId;
 use tandem_center::directory::DialPlan;
-use tandem_http::overview::requesters;
-use tandem_http::principal::Principal;
-use tandem_http::records::dial_plan;
-use tandem_http::shared::Api;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::views::{Requester, TimelineItem, TimelineQuery};
 use tandem_store::{Catalog, DataSubject};

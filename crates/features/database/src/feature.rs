@@ -3,13 +3,14 @@
 use std::any::Any;
 
 use rusqlite::Connection;
+use tandem_api::database_query::DatabaseQuery;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::Center;
-use tandem_http::DatabaseQuery;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_node::alarms::Condition;
-use tandem_node::features::{Later, Service, Step, StepResult};
-use tandem_node::node::Node;
+use tandem_host::Host;
+use tandem_host::alarms::Condition;
+use tandem_host::service::{Later, Service};
+use tandem_host::steps::{Step, StepResult};
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
@@ -23,8 +24,8 @@ impl Feature for Databases {
         Area::System
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![http::ROUTES]
     }
 }
 
@@ -33,11 +34,11 @@ impl Service for Databases {
         Some(Box::<step::State>::default())
     }
 
-    fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, StepResult>> {
+    fn step<'a>(&self, node: &'a dyn Host, step: &'a Step) -> Option<Later<'a, StepResult>> {
         Some(Box::pin(step::run(node, step.owner(), DatabaseQuery::of(&step.request)?)))
     }
 
-    fn alarms(&self, node: &Node) -> Vec<Condition> {
+    fn alarms(&self, node: &dyn Host) -> Vec<Condition> {
         Vec::from_iter(step::alarm(node))
     }
 }

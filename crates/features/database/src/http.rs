@@ -3,14 +3,15 @@
 use actix_web::{HttpRequest, web};
 use schemars::JsonSchema;
 use serde::Serialize;
+use tandem_api::auth::audit;
+use tandem_api::auth::who::Who;
+use tandem_api::database_query::DatabaseQuery;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::flow::{QUERY_MS, query_problem};
-use tandem_http::answer::Answer;
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Endpoint, Permission, get, post};
-use tandem_http::json::Json;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::{DatabaseQuery, audit};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 
 use crate::Row;
@@ -18,7 +19,7 @@ use crate::step::State;
 
 const BODY: (usize, &str) = (64 << 10, "a query");
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/flows/databases", "The ids of the databases that flows can read", &list)
         .needs(Permission::Administer),
     post("/api/v1/flows/try/query", "Runs a query as the step `database` would", &tried)
@@ -41,7 +42,7 @@ struct DatabaseAnswer {
 
 async fn list(api: web::Data<Api>) -> Answer<Vec<String>> {
     let node = api.backend.running();
-    let databases = node.iter().flat_map(|node| &node.config.database);
+    let databases = node.iter().flat_map(|node| &node.config().database);
     Ok(Json(Vec::from_iter(databases.map(|database| database.id.as_str().to_owned()))))
 }
 
@@ -61,7 +62,7 @@ async fn tried(
     let node =
         api.backend.running().ok_or_else(|| ErrorBody::not_found("this node has no databases"))?;
     let about = format!("{} {:?}: {}", query.database, query.parameters, query.query);
-    let read = node.features.state::<State>().pools.read(&node.config, &query).await;
+    let read = node.features().state::<State>().pools.read(node.config(), &query).await;
     match read.map_err(|why| query_failed(&query.database, why)) {
         Ok(row) => {
             audit::done(&api, &request, None, "database-query", &about).await;

@@ -5,7 +5,7 @@ use mysql_async::prelude::Queryable as _;
 use mysql_async::{
     Column, Conn, DriverError, Error, Opts, OptsBuilder, ServerError, SslOpts, Value,
 };
-use tandem_http::DatabaseQuery;
+use tandem_api::database_query::DatabaseQuery;
 use tandem_postgres_address::{TLS_ADVICE, Target};
 use tandem_settings::config::mysql::{MysqlAddress, MysqlTls};
 

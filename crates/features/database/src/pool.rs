@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use tandem_http::DatabaseQuery;
+use tandem_api::database_query::DatabaseQuery;
 use tandem_postgres_address::Target;
 use tandem_settings::config::Config;
 use tokio::sync::Semaphore;

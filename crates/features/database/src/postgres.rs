@@ -5,8 +5,8 @@
 use std::error::Error;
 
 use bytes::BytesMut;
+use tandem_api::database_query::DatabaseQuery;
 use tandem_history::database;
-use tandem_http::DatabaseQuery;
 use tandem_postgres_address::Target;
 use tokio_postgres::Client;
 use tokio_postgres::error::{DbError, Severity};

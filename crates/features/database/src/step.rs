@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-use tandem_http::DatabaseQuery;
-use tandem_node::alarms::Condition;
-use tandem_node::features::{StepError, StepResult};
-use tandem_node::node::Node;
-use tandem_node::secret_input::UNUSABLE;
+use tandem_api::database_query::DatabaseQuery;
+use tandem_host::Host;
+use tandem_host::alarms::Condition;
+use tandem_host::steps::{StepError, StepResult, UNUSABLE};
 use tandem_protocol::alarm::Kind;
 
 use crate::pool::{Pools, locked};
@@ -30,11 +29,11 @@ pub(crate) struct State {
     failures: Mutex<BTreeMap<(String, String), (Instant, String)>>,
 }
 
-pub(crate) async fn run(node: &Node, owner: &str, mut query: DatabaseQuery) -> StepResult {
+pub(crate) async fn run(node: &dyn Host, owner: &str, mut query: DatabaseQuery) -> StepResult {
     let secrets = node.reveal_inputs(owner, query.parameters.iter_mut());
     let secrets = secrets.ok_or_else(|| StepError::Unavailable(UNUSABLE.to_owned()))?;
-    let state: &State = node.features.state();
-    let read = state.pools.read(&node.config, &query).await;
+    let state: &State = node.features().state();
+    let read = state.pools.read(node.config(), &query).await;
     let (mut failures, key) = (locked(&state.failures), (query.database, query.query));
     match read {
         Ok(row) => {
@@ -52,8 +51,8 @@ pub(crate) async fn run(node: &Node, owner: &str, mut query: DatabaseQuery) -> S
     }
 }
 
-pub(crate) fn alarm(node: &Node) -> Option<Condition> {
-    let mut failures = locked(&node.features.state::<State>().failures);
+pub(crate) fn alarm(node: &dyn Host) -> Option<Condition> {
+    let mut failures = locked(&node.features().state::<State>().failures);
     failures.retain(|_, (at, _)| at.elapsed() < SHOWN_FOR);
     let (_, latest) = failures.values().max()?;
     let detail = match failures.len() - 1 {

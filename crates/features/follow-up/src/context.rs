@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::Connection;
+use tandem_api::auth::principal::Principal;
+use tandem_api::routing::endpoint::Permission;
 use tandem_center::Direction;
 use tandem_center::numbering::Numbering;
-use tandem_http::endpoint::Permission;
-use tandem_http::principal::Principal;
-use tandem_node::features::Later;
-use tandem_node::node::Node;
+use tandem_host::Host;
+use tandem_host::service::Later;
 use tandem_postgres_address::Target;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::clock::unix_ms;
@@ -41,7 +41,7 @@ impl Records for Reader {
     }
 }
 
-impl Records for Node {
+impl Records for dyn Host {
     fn query<T: Send + 'static>(
         &self,
         query: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
@@ -50,7 +50,7 @@ impl Records for Node {
     }
 }
 
-impl Log for Node {
+impl Log for dyn Host {
     fn commit(&self, command: FollowUpCommand) -> Later<'_, Result<i64, ErrorBody>> {
         Box::pin(async move {
             self.execute::<FollowUp>(&command).await.map_err(|error| {
@@ -78,16 +78,16 @@ pub struct Context {
 
 impl Context {
     /// For the sources that exist.
-    pub(crate) fn of(node: &Node) -> Self {
+    pub(crate) fn of(node: &dyn Host) -> Self {
         Self::with_databases(node, |_| true)
     }
 
     /// For a request. It has only the databases whose accounts this person may use.
-    pub(crate) fn of_person(node: &Node, who: &Principal) -> Self {
+    pub(crate) fn of_person(node: &dyn Host, who: &Principal) -> Self {
         Self::with_databases(node, |of| of.is_open_to_planners() || who.may(Permission::Administer))
     }
 
-    fn with_databases(node: &Node, is_allowed: impl Fn(&Database) -> bool) -> Self {
+    fn with_databases(node: &dyn Host, is_allowed: impl Fn(&Database) -> bool) -> Self {
         let config = &node.in_force().config;
         let databases = config.database.iter().filter(|of| of.serves_campaigns() && is_allowed(of));
         Self {
@@ -99,10 +99,9 @@ impl Context {
     }
 
     /// Only missed calls need them.
-    pub(crate) fn add_callers(&mut self, node: &Node) {
-        node.replica.read_local(|machine| {
-            let inbound =
-                machine.center().calls().filter(|call| call.direction == Direction::Inbound);
+    pub(crate) fn add_callers(&mut self, node: &dyn Host) {
+        node.read(|center| {
+            let inbound = center.calls().filter(|call| call.direction == Direction::Inbound);
             self.callers.extend(inbound.map(|call| call.caller.number.to_string()));
         });
     }

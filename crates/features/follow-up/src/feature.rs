@@ -1,11 +1,11 @@
 //! What this feature answers and adds: to the store, to the node and to the server.
 
 use rusqlite::Connection;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::Center;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_node::features::Service;
-use tandem_node::workers::{Place, Worker};
+use tandem_host::service::Service;
+use tandem_host::workers::{Place, Worker};
 use tandem_protocol::alarm::Kind;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
@@ -118,7 +118,7 @@ impl Feature for FollowUp {
         Area::Campaigns
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![http::ROUTES]
     }
 }

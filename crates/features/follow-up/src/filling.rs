@@ -109,7 +109,11 @@ impl Pages {
         })
     }
 
-    async fn read(&mut self, records: &impl Records, cursor: Cursor) -> Result<Page, ErrorBody> {
+    async fn read(
+        &mut self,
+        records: &(impl Records + ?Sized),
+        cursor: Cursor,
+    ) -> Result<Page, ErrorBody> {
         if let Some(table) = &mut self.table {
             return table.page(&cursor, &self.context.numbering).await;
         }
@@ -208,7 +212,11 @@ impl Checker {
 }
 
 /// Reads a source from its cursor to its end, or until somebody else has changed it.
-pub async fn read(log: &impl Log, context: &Context, source: &Source) -> Result<(), ErrorBody> {
+pub async fn read(
+    log: &(impl Log + ?Sized),
+    context: &Context,
+    source: &Source,
+) -> Result<(), ErrorBody> {
     let mut pages = Pages::open(context, &source.definition).await?;
     let (list, mut turn, mut cursor) = (source.list, source.turn, source.cursor.clone());
     loop {
@@ -313,7 +321,7 @@ pub struct SourceProblem {
 
 /// Reads the first page, so that a source with a wrong name or value is refused at once.
 pub async fn try_out(
-    records: &impl Records,
+    records: &(impl Records + ?Sized),
     context: &Context,
     source: &ListSource,
 ) -> Result<(), ErrorBody> {
@@ -331,7 +339,7 @@ pub async fn try_out(
 
 /// Reads and checks the first rows of a source, and changes nothing.
 pub async fn preview(
-    records: &impl Records,
+    records: &(impl Records + ?Sized),
     context: &Context,
     campaign: &Campaign,
     source: &ListSource,

@@ -5,20 +5,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::jobs::require_version_5;
+use tandem_api::data::submit::{EditQuery, done, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, post, put};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_campaigns::campaign::Campaign;
 use tandem_campaigns::lists::{check_name_and_weight, planned};
 use tandem_conversations::conversation::{InboxChannel, InboxTemplate};
 use tandem_conversations::setup::of_inbox;
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Endpoint, Permission, delete, get, post, put};
-use tandem_http::jobs::require_version_5;
-use tandem_http::json::Json;
-use tandem_http::principal::Principal;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::scope::Scope;
 
@@ -35,7 +35,7 @@ const BODY: (usize, &str) = (32 << 10, "a request");
 
 const NOTICE_PATH: &str = "/api/v1/campaigns/{campaign}/unreached-notice";
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/campaigns/{campaign}/sources",
         "The sources of a campaign's lists, and what fails",
@@ -160,7 +160,7 @@ fn context(api: &Api, who: &Principal) -> Context {
         databases: BTreeMap::new(),
         callers: BTreeSet::new(),
     };
-    api.backend.running().map_or_else(without_node, |node| Context::of_person(&node, who))
+    api.backend.running().map_or_else(without_node, |node| Context::of_person(&*node, who))
 }
 
 /// The queues that somebody supervises, and whether there may be others.

@@ -160,7 +160,7 @@ fn due(db: &Connection) -> rusqlite::Result<Vec<i64>> {
 }
 
 /// Sends the notices that are due, and cancels those that still wait in the outbox but are forbidden by now.
-pub async fn send_due(log: &impl Log) -> Result<(), ErrorBody> {
+pub async fn send_due(log: &(impl Log + ?Sized)) -> Result<(), ErrorBody> {
     loop {
         let leads = log.query(due).await?;
         let is_last = leads.len() < LEADS_MAX;

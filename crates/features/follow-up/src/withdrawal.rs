@@ -35,7 +35,11 @@ fn got_through(db: &Connection, call: &str) -> rusqlite::Result<bool> {
 }
 
 /// Checks the open leads of a list against their source.
-pub async fn check(log: &impl Log, context: &Context, source: &Source) -> Result<(), ErrorBody> {
+pub async fn check(
+    log: &(impl Log + ?Sized),
+    context: &Context,
+    source: &Source,
+) -> Result<(), ErrorBody> {
     let (list, from, now) = (source.list, &source.definition.from, context.now);
     let is_gone: fn(&Connection, &str) -> rusqlite::Result<bool> = match from {
         SourceOrigin::Customers(_) => return Ok(()),

@@ -8,7 +8,7 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use rusqlite::Connection;
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_protocol::error::ErrorBody;
 use tokio::task::{Id, JoinSet};
 
@@ -45,7 +45,7 @@ struct Schedule {
     requests: BTreeMap<i64, i64>,
 }
 
-pub(crate) async fn run(node: Weak<Node>) {
+pub(crate) async fn run(node: Weak<dyn Host>) {
     let mut schedule = Schedule::default();
     loop {
         let Some(node) = node.upgrade() else { return };
@@ -55,7 +55,7 @@ pub(crate) async fn run(node: Weak<Node>) {
             tracing::warn!(%error, "the sources of lists could not be read");
         }
         drop(node);
-        tandem_node::workers::tick(TICK).await;
+        tandem_host::workers::tick(TICK).await;
     }
 }
 
@@ -67,7 +67,7 @@ fn active(db: &Connection) -> rusqlite::Result<Vec<Source>> {
 }
 
 impl Schedule {
-    async fn tick(&mut self, node: &Arc<Node>) -> Result<(), ErrorBody> {
+    async fn tick(&mut self, node: &Arc<dyn Host>) -> Result<(), ErrorBody> {
         while let Some(ended) = self.tasks.try_join_next_with_id() {
             let (id, wait) = ended.unwrap_or_else(|error| (error.id(), RETRY));
             let jobs = self.running.extract_if(.., |_, running| *running == id);
@@ -89,9 +89,9 @@ impl Schedule {
         };
         let mut jobs: Vec<Job> = jobs.chain([None]).filter(is_due).collect();
         jobs.sort_by_key(|job| self.due.get(job).copied());
-        let mut context = Context::of(node);
+        let mut context = Context::of(&**node);
         if sources.iter().any(|of| matches!(of.definition.from, SourceOrigin::MissedCalls(_))) {
-            context.add_callers(node);
+            context.add_callers(&**node);
         }
         let context = Arc::new(context);
         for job in jobs.into_iter().take(TASKS_MAX - self.running.len()) {
@@ -112,7 +112,7 @@ impl Schedule {
 
 /// Runs a duty, notes in the log if it has begun or ceased to fail, and gives the wait until its next run.
 pub async fn serve(
-    log: &impl Log,
+    log: &(impl Log + ?Sized),
     context: &Context,
     list: i64,
     duty: SourceDuty,

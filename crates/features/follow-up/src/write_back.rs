@@ -106,7 +106,11 @@ fn pending(db: &Connection, list: i64, now: i64) -> rusqlite::Result<Vec<Pending
 }
 
 /// Writes all rows of a list that are due.
-pub async fn write(log: &impl Log, context: &Context, source: &Source) -> Result<(), ErrorBody> {
+pub async fn write(
+    log: &(impl Log + ?Sized),
+    context: &Context,
+    source: &Source,
+) -> Result<(), ErrorBody> {
     let (list, now, mut open) = (source.list, context.now, None);
     loop {
         let due = log.query(move |db| pending(db, list, now)).await?;

@@ -2,12 +2,12 @@
 
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
+use tandem_api::auth::principal::Principal;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
+use tandem_api::state::Api;
 use tandem_center::Center;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_http::principal::Principal;
-use tandem_http::shared::Api;
-use tandem_node::features::Service;
+use tandem_host::service::Service;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
@@ -104,8 +104,8 @@ impl Feature for Knowledge {
         Area::Knowledge
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![http::ROUTES]
     }
 
     fn can_read_file<'a>(

@@ -3,8 +3,8 @@
 //! What is public is decided in [`tandem_knowledge::public`].
 
 use actix_web::http::StatusCode;
-use tandem_http::attachments::download;
-use tandem_http::submit::reader;
+use tandem_api::data::attachments::download;
+use tandem_api::data::submit::reader;
 use tandem_knowledge::public::{Heading, Public};
 use tandem_protocol::error::ErrorBody;
 

@@ -2,11 +2,11 @@
 
 use actix_web::http::{StatusCode, header};
 use actix_web::{HttpResponse, web};
+use tandem_api::data::attachments::store;
 use tandem_center::numbering::is_number;
 use tandem_conversations::command::TEXT_CHARACTERS_MAX;
 use tandem_conversations::conversation::MessageFile;
 use tandem_conversations::{FormSubmission, is_mail_address};
-use tandem_http::attachments::store;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_store::files::StoredFile;
 use tandem_store::words::narrow;

@@ -4,10 +4,10 @@ use actix_web::http::header::{CACHE_CONTROL, X_CONTENT_TYPE_OPTIONS};
 use actix_web::web::{self, Payload, ServiceConfig};
 use actix_web::{HttpRequest, HttpResponse};
 use rusqlite::Connection;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::Center;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_node::features::Service;
+use tandem_host::service::Service;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
@@ -23,8 +23,8 @@ impl Feature for Portal {
         Area::Knowledge
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![]
     }
 
     fn pages(&self, config: &mut ServiceConfig) {

@@ -4,9 +4,9 @@
 
 use actix_web::http::StatusCode;
 use actix_web::{HttpResponse, web};
-use tandem_http::body::whole_of;
-use tandem_http::records::normalise;
-use tandem_http::submit::reader;
+use tandem_api::data::records::normalise;
+use tandem_api::data::submit::reader;
+use tandem_api::routing::body::whole_of;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::words::narrow;
 use tandem_work_orders::query::{CallerStatus, for_public};

@@ -11,8 +11,8 @@ use actix_web::http::header::CONTENT_TYPE;
 use actix_web::web::{self, Bytes};
 use actix_web::{FromRequest as _, dev};
 use futures_util::{StreamExt as _, stream};
-use tandem_http::body::{Whole, whole_of};
-use tandem_http::routes::bad_request;
+use tandem_api::errors::bad_request;
+use tandem_api::routing::body::{Whole, whole_of};
 use tandem_protocol::error::ErrorBody;
 
 use crate::visit::Visit;

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use actix_web::http::{Method, StatusCode, header};
 use actix_web::{HttpRequest, HttpResponse, web};
-use tandem_http::client_address::neighbours;
-use tandem_http::shared::Api;
+use tandem_api::clients::address::neighbours;
+use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 
 use crate::html::{alert, escape};

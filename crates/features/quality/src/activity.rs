@@ -3,7 +3,7 @@
 use anyhow::{Context as _, ensure};
 use serde::{Deserialize, Serialize};
 use tandem_center::RecordingId;
-use tandem_node::node::Node;
+use tandem_host::Host;
 
 const FRAME_MS: i64 = 20;
 
@@ -79,9 +79,13 @@ impl Detector {
     }
 }
 
-pub(crate) async fn read(node: &Node, call: &str, is_outbound: bool) -> anyhow::Result<Activity> {
+pub(crate) async fn read(
+    node: &dyn Host,
+    call: &str,
+    is_outbound: bool,
+) -> anyhow::Result<Activity> {
     let recording = node
-        .recordings
+        .recordings()
         .get(&RecordingId(call.into()))
         .await
         .context("the recording cannot be read")?;

@@ -7,8 +7,8 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::time::Duration;
 
 use serde::Deserialize;
-use tandem_node::language_model::{ModelError, ModelRequest};
-use tandem_node::node::Node;
+use tandem_host::Host;
+use tandem_host::language_model::{ModelError, ModelRequest};
 use tandem_store::words::squeezed;
 use tandem_transcripts::transcript::Speaker;
 
@@ -97,7 +97,7 @@ pub(crate) fn retry_at(contact: &Contact, now: i64) -> Option<i64> {
 }
 
 pub(crate) async fn ask(
-    node: &Node,
+    node: &dyn Host,
     question: &str,
     contact: &Contact,
 ) -> Result<Verdict, ModelError> {

@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 
 use rusqlite::Connection;
+use tandem_api::auth::staff::scopes_of_holders;
+use tandem_api::routing::endpoint::Permission;
 use tandem_center::{CallId, Center};
-use tandem_http::endpoint::Permission;
-use tandem_http::staff::scopes_of_holders;
-use tandem_node::node::Node;
-use tandem_node::workers::when_due;
+use tandem_host::Host;
+use tandem_host::workers::when_due;
 use tandem_protocol::scope::Scope;
 use tandem_settings::clock::unix_ms;
 use tandem_store::all;
@@ -21,10 +21,10 @@ use crate::checks::{Examined, Prepared, Verdict};
 use crate::command::QualityCommand;
 use crate::contact::{Contact, ContactKind};
 use crate::finding::{Finding, FindingState, Inspection, RuleResult};
-use crate::model::Questions;
+use crate::model::{self, Questions};
 use crate::rule::{InspectionCheck, InspectionRule};
 use crate::setup::QualitySetup;
-use crate::{Quality, activity, model, of_word, sampling};
+use crate::{Quality, activity, of_word, sampling};
 
 /// Results of rules in one command.
 const RESULTS_MAX: usize = 500;
@@ -35,24 +35,24 @@ const BATCH_MAX: usize = 50;
 /// The recorder closes its files within this time after a call, and a speech process has claimed it.
 const SETTLE_MS: i64 = 3_000;
 
-pub(crate) async fn quick(node: Weak<Node>) {
+pub(crate) async fn quick(node: Weak<dyn Host>) {
     when_due(
         node,
         |db| next(db, false),
-        |node: Arc<Node>| async move {
+        |node: Arc<dyn Host>| async move {
             let (people, now) =
-                (scopes_of_holders(&node, Permission::ReviewQuality), unix_ms().cast_signed());
+                (scopes_of_holders(&*node, Permission::ReviewQuality), unix_ms().cast_signed());
             let due = node.ask(move |db| pending(db, false, now, BATCH_MAX)).await?;
-            let live = node.replica.read_local(|machine| live_calls(machine.center(), &due));
+            let live = node.read(|center| live_calls(center, &due));
             let done =
                 node.ask(move |db| Inspector::new(db, people, now)?.batch(db, due, &live)).await?;
-            commit(&node, done).await
+            commit(&*node, done).await
         },
     )
     .await;
 }
 
-pub(crate) async fn slow(node: Weak<Node>) {
+pub(crate) async fn slow(node: Weak<dyn Host>) {
     let questions = Mutex::default();
     when_due(node, |db| next(db, true), |node| inspect_slowly(node, &questions)).await;
 }
@@ -76,7 +76,7 @@ fn live_calls(center: &Center, due: &[Inspection]) -> LiveCalls {
     found.collect()
 }
 
-async fn commit(node: &Node, done: Vec<Inspection>) -> anyhow::Result<bool> {
+async fn commit(node: &dyn Host, done: Vec<Inspection>) -> anyhow::Result<bool> {
     if done.is_empty() {
         return Ok(false);
     }
@@ -101,9 +101,9 @@ pub(crate) fn pending(
     })
 }
 
-async fn inspect_slowly(node: Arc<Node>, questions: &Mutex<Questions>) -> anyhow::Result<bool> {
+async fn inspect_slowly(node: Arc<dyn Host>, questions: &Mutex<Questions>) -> anyhow::Result<bool> {
     let (people, now) =
-        (scopes_of_holders(&node, Permission::ReviewQuality), unix_ms().cast_signed());
+        (scopes_of_holders(&*node, Permission::ReviewQuality), unix_ms().cast_signed());
     let found = node.ask(move |db| {
         let Some(blank) = pending(db, true, now, 1)?.pop() else { return Ok(None) };
         Ok(Some((
@@ -113,10 +113,10 @@ async fn inspect_slowly(node: Arc<Node>, questions: &Mutex<Questions>) -> anyhow
         )))
     });
     let Some((inspector, contact, mut inspection)) = found.await? else { return Ok(false) };
-    let Some(mut contact) = contact else { return commit(&node, vec![inspection]).await };
+    let Some(mut contact) = contact else { return commit(&*node, vec![inspection]).await };
     let mut verdicts = BTreeMap::new();
     if inspector.needs_audio(&contact) {
-        match activity::read(&node, &contact.id, contact.call.is_outbound).await {
+        match activity::read(&*node, &contact.id, contact.call.is_outbound).await {
             Ok(activity) => {
                 (inspection.activity, contact.call.activity) =
                     (Some(activity.clone()), Some(activity));
@@ -142,14 +142,14 @@ async fn inspect_slowly(node: Arc<Node>, questions: &Mutex<Questions>) -> anyhow
         for rule in Vec::from_iter(rules) {
             let part = contact.part_in(&rule.queues);
             let part = part.as_ref().unwrap_or(&contact);
-            let asking = model::ask(&node, &rule.question, part);
+            let asking = model::ask(&*node, &rule.question, part);
             let (verdict, again) = questions.decide(&rule.question, part, now, asking).await;
             verdicts.insert(rule.id, verdict);
             inspection.again.extend(again.map(|due| (true, due)));
         }
     }
     let done = node.ask(move |db| inspector.inspect(db, &contact, inspection, verdicts)).await?;
-    commit(&node, vec![done]).await
+    commit(&*node, vec![done]).await
 }
 
 /// The settings and the people at one moment.

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use jiff::tz::TimeZone;
+use tandem_api::auth::staff::Staff;
 use tandem_center::numbering::Numbering;
-use tandem_http::staff::Staff;
 use tandem_protocol::scope::Scope;
 use tandem_settings::config::Config;
 

@@ -6,8 +6,8 @@
 use std::sync::LazyLock;
 
 use rusqlite::types::Value;
-use tandem_node::features::declaration::Kind::{Number, Text, Time};
-use tandem_node::features::declaration::{Column, Declaration, Removals, Table, is};
+use tandem_history::declaration::Kind::{Number, Text, Time};
+use tandem_history::declaration::{Column, Declaration, Removals, Table, is};
 use tandem_protocol::words::word;
 use tandem_store::interaction::Source;
 use tandem_store::{AccessLog, Transaction};

@@ -3,8 +3,8 @@
 use std::sync::{Arc, Weak};
 
 use rusqlite::Connection;
-use tandem_node::node::Node;
-use tandem_node::workers::when_due;
+use tandem_host::Host;
+use tandem_host::workers::when_due;
 use tandem_store::bus::Event;
 use tandem_store::interaction::Source;
 use tandem_store::{Migration, Transaction, all, cluster_version};
@@ -37,9 +37,9 @@ pub(crate) fn repeat_written(tx: &Transaction<'_>) -> rusqlite::Result<()> {
     tx.run(text, [NEWEST])
 }
 
-pub(crate) async fn run(node: Weak<Node>) {
+pub(crate) async fn run(node: Weak<dyn Host>) {
     let next = |db: &Connection| Ok((!is_done(db)? && cluster_version(db)? >= 5).then_some(0));
-    when_due(node, next, |node: Arc<Node>| async move {
+    when_due(node, next, |node: Arc<dyn Host>| async move {
         node.execute::<Reports>(&ReportCommand::Count).await.map(|_| true)
     })
     .await;

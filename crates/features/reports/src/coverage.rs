@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::Serialize;
-use tandem_http::staff::StaffMember;
+use tandem_api::auth::staff::StaffMember;
 use tandem_workforce::absence::Absences;
 use tandem_workforce::shift;
 

@@ -1,14 +1,14 @@
 //! What this feature answers and adds: to the store, to the node and to the server.
 
 use rusqlite::Connection;
+use tandem_api::auth::staff::Staff;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::Center;
 use tandem_center::entry::Entry;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_http::staff::Staff;
-use tandem_node::features::declaration::Declaration;
-use tandem_node::features::{Configured, Service};
-use tandem_node::workers::{Place, Worker};
+use tandem_history::declaration::Declaration;
+use tandem_host::service::{Configured, Service};
+use tandem_host::workers::{Place, Worker};
 use tandem_protocol::scope::Scope;
 use tandem_protocol::words::Role;
 use tandem_settings::config::Config;
@@ -22,10 +22,8 @@ use tandem_store::{
     Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction,
 };
 
-use crate::command::{Calendars, ReportCommand, TeamChanges};
-use crate::{
-    DAY_MS, Reports, command, counting, http, mailing, metrics, saved, targets, teams, trends,
-};
+use crate::command::{self, Calendars, ReportCommand, TeamChanges};
+use crate::{DAY_MS, Reports, counting, http, mailing, metrics, saved, targets, teams, trends};
 
 impl Data for Reports {
     fn name(&self) -> &'static str {
@@ -176,7 +174,7 @@ impl Feature for Reports {
         Area::Reports
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES, http::calls::ROUTES, http::forecast::ROUTES, http::tabs::ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![http::ROUTES, http::calls::ROUTES, http::forecast::ROUTES, http::tabs::ROUTES]
     }
 }

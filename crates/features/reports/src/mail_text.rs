@@ -5,8 +5,8 @@ use std::path::Path;
 
 use jiff::tz::TimeZone;
 use rusqlite::Connection;
-use tandem_http::staff::Staff;
-use tandem_node::in_force::InForce;
+use tandem_api::auth::staff::Staff;
+use tandem_host::configuration::InForce;
 use tandem_records::grain::Grain;
 use tandem_store::sheets::workbook::with_numbers;
 

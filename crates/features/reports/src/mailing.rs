@@ -4,12 +4,12 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use rusqlite::Connection;
+use tandem_api::auth::staff::{Staff, scopes_of_holders};
+use tandem_api::data::records::{beside, not_written, read_zone};
+use tandem_api::routing::endpoint::Permission;
 use tandem_conversations::conversation::MessageFile;
-use tandem_http::endpoint::Permission;
-use tandem_http::records::{beside, not_written, read_zone};
-use tandem_http::staff::{Staff, scopes_of_holders};
-use tandem_node::node::Node;
-use tandem_node::workers::when_due;
+use tandem_host::Host;
+use tandem_host::workers::when_due;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::scope::Scope;
 use tandem_settings::clock::unix_ms;
@@ -22,11 +22,11 @@ use crate::{Reports, errors};
 
 pub(crate) const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 
-pub(crate) async fn run(node: Weak<Node>) {
+pub(crate) async fn run(node: Weak<dyn Host>) {
     let next = |db: &Connection| {
         db.prepare_cached("SELECT min(next_ms) FROM saved_report")?.query_row([], |row| row.get(0))
     };
-    when_due(node, next, |node: Arc<Node>| async move {
+    when_due(node, next, |node: Arc<dyn Host>| async move {
         let now = unix_ms().cast_signed();
         let Some(report) =
             node.ask(move |db| saved::those(db, "next_ms <= ?1", [now])).await?.pop()
@@ -38,7 +38,7 @@ pub(crate) async fn run(node: Weak<Node>) {
             due,
             report.saved.schedule.as_ref().and_then(|schedule| schedule.next(now).ok()),
         ));
-        let mailing = Mailing { report: report.id, turn, mail: write(&node, report, due).await };
+        let mailing = Mailing { report: report.id, turn, mail: write(&*node, report, due).await };
         node.execute::<Reports>(&ReportCommand::Mail(mailing)).await.map(|_| true)
     })
     .await;
@@ -54,7 +54,7 @@ impl ReportSchedule {
 
 /// The mail of a report for the period that it has at this time.
 pub(crate) async fn write(
-    node: &Node,
+    node: &dyn Host,
     StoredReport { owner, saved, .. }: StoredReport,
     at: i64,
 ) -> Result<ReportMail, ErrorBody> {
@@ -64,11 +64,11 @@ pub(crate) async fn write(
         .ok_or_else(|| errors::report_owner_gone(&owner))?;
     let (in_force, zone) = (node.in_force(), read_zone(Some(&schedule.zone))?);
     let period = saved.period.at(at, &zone).ok_or_else(errors::report_period_invalid)?;
-    let directory = node.replica.read_local(|machine| machine.center().directory().clone());
+    let directory = node.read(|center| center.directory().clone());
     let staff = Staff::of(&directory, Some(&in_force.config), &Scope::Everybody);
     let asker = Asker::new(scope, staff, zone, unix_ms().cast_signed());
-    let (asker, folder) = (asker.supervising(&owner, &in_force.config), beside(&node.records));
-    let written = node.records.ask_within(REPORT_TIMEOUT, move |db| {
+    let (asker, folder) = (asker.supervising(&owner, &in_force.config), beside(node.records()));
+    let written = node.records().ask_within(REPORT_TIMEOUT, move |db| {
         let names = Names::read(db, &asker.staff, Some(&in_force), schedule.is_chinese)?;
         Ok(asker.run(db, &saved.report, period)?.map(|result| {
             let workbook =
@@ -78,7 +78,7 @@ pub(crate) async fn write(
     });
     let (text, workbook) = written.await??;
     let (name, content) = workbook.map_err(|error| not_written(&error))?;
-    let stored = tandem_node::attachments::store(node, content).await.map_err(|error| {
+    let stored = tandem_host::attachments::store(node, content).await.map_err(|error| {
         tracing::warn!(%error, "a report's spreadsheet cannot be stored");
         Unavailable::Store
     })?;

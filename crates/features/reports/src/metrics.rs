@@ -4,7 +4,7 @@ use std::sync::Weak;
 use std::time::Duration;
 
 use rusqlite::Connection;
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_protocol::metrics::Metrics;
 use tandem_protocol::words::word;
 
@@ -33,19 +33,19 @@ const RATIOS: &[Measure] =
     &[Measure::ServiceLevel, Measure::AbandonedShare, Measure::TransferShare];
 const SECONDS: &[Measure] = &[Measure::Wait, Measure::Talk, Measure::HandleTime];
 
-pub(crate) async fn run(node: Weak<Node>) {
+pub(crate) async fn run(node: Weak<dyn Host>) {
     loop {
         tokio::time::sleep(REFRESH_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         if node.version() < 6 {
             continue;
         }
-        let (metrics, now) = (Metrics::clone(&node.metrics), node.replica.log_time().cast_signed());
+        let (metrics, now) = (Metrics::clone(node.metrics()), node.log_time().cast_signed());
         let queues =
             Vec::from_iter(node.in_force().config.queue.iter().map(|queue| queue.id.to_string()));
         if let Err(error) = node.ask(move |db| set(db, &metrics, &queues, now)).await {
             tracing::info!(%error, "the reports' metrics are missing until the records can be read");
-            clear(&node.metrics);
+            clear(node.metrics());
         }
     }
 }

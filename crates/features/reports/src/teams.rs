@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
-use tandem_http::staff::Staff;
+use tandem_api::auth::staff::Staff;
 use tandem_store::{Transaction, all};
 
 /// Changes in one command. The job leader proposes the rest when it next looks at the configuration.

@@ -9,11 +9,11 @@ use std::time::Duration;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::staff::scopes_of_holders;
+use tandem_api::routing::endpoint::Permission;
 use tandem_center::erasure::ERASED;
 use tandem_conversations::shared::{labels_of, opening_text};
-use tandem_http::endpoint::Permission;
-use tandem_http::staff::scopes_of_holders;
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_protocol::scope::Scope;
 use tandem_settings::clock::unix_ms;
 use tandem_store::events::Audience;
@@ -261,7 +261,7 @@ pub(crate) fn alert(
 }
 
 /// The job leader's loop.
-pub(crate) async fn watch(node: Weak<Node>) {
+pub(crate) async fn watch(node: Weak<dyn Host>) {
     loop {
         tokio::time::sleep(WATCH_EVERY).await;
         let Some(node) = node.upgrade() else { return };
@@ -271,7 +271,7 @@ pub(crate) async fn watch(node: Weak<Node>) {
         let look = async {
             let trends = node.ask(|db| surges(db, unix_ms().cast_signed())).await?;
             if !trends.is_empty() {
-                let people = scopes_of_holders(&node, Permission::ReadReports).into_iter();
+                let people = scopes_of_holders(&*node, Permission::ReadReports).into_iter();
                 let asked = people
                     .filter(|(_, scope)| scope.limits().is_none())
                     .map(|(person, _)| person)

@@ -1,12 +1,13 @@
 //! What this feature answers and adds: to the store, to the node and to the server.
 
 use rusqlite::Connection;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::Center;
 use tandem_center::flow::Operation;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_node::features::{Later, Service, Step, StepResult};
-use tandem_node::node::Node;
+use tandem_host::Host;
+use tandem_host::service::{Later, Service};
+use tandem_host::steps::{Step, StepResult};
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
@@ -95,7 +96,7 @@ impl Data for Sales {
 }
 
 impl Service for Sales {
-    fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, StepResult>> {
+    fn step<'a>(&self, node: &'a dyn Host, step: &'a Step) -> Option<Later<'a, StepResult>> {
         (step.request.operation == Operation::Customer)
             .then(|| Box::pin(step::run(node, step)) as _)
     }
@@ -106,7 +107,7 @@ impl Feature for Sales {
         Area::Campaigns
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES, crate::import::ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![http::ROUTES, crate::import::ROUTES]
     }
 }

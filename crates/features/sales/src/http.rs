@@ -3,20 +3,21 @@
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::who::Who;
+use tandem_api::data::jobs::require_version_5;
+use tandem_api::data::submit::{EditQuery, done, reader, submit};
+use tandem_api::errors::bad_request;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Area, Endpoint, Permission, delete, get, post, put};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, rows};
+use tandem_api::state::Api;
 use tandem_center::{CallId, CustomerId};
 use tandem_customers::command::{Channel, Edit, Reading};
 use tandem_customers::rows::Customers;
 use tandem_customers::validation::contact;
-use tandem_http::answer::Answer;
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Area, Endpoint, Permission, delete, get, post, put};
-use tandem_http::jobs::require_version_5;
-use tandem_http::json::Json;
-use tandem_http::page::{Page, rows};
-use tandem_http::principal::Principal;
-use tandem_http::routes::{Who, bad_request};
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, done, reader, submit};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::read_only::Edited;
 use tandem_protocol::words::Role;
@@ -76,7 +77,7 @@ struct SegmentMembersQuery {
 #[derive(Debug, Serialize, JsonSchema)]
 struct SalesSaved {}
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/sales/products", "The product catalogue", &list_products)
         .named("listProducts")
         .needs(Permission::WorkInCampaigns),

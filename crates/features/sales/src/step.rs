@@ -3,13 +3,13 @@
 use rusqlite::Connection;
 use serde_json::{Value, json};
 use tandem_customers::rows::Lookup;
-use tandem_node::features::{Step, StepResult};
-use tandem_node::node::Node;
+use tandem_host::Host;
+use tandem_host::steps::{Step, StepResult};
 use tandem_settings::clock::unix_ms;
 
 use crate::{segments, value};
 
-pub(crate) async fn run(node: &Node, step: &Step) -> StepResult {
+pub(crate) async fn run(node: &dyn Host, step: &Step) -> StepResult {
     let phone = step.phone.clone().ok_or("the number is hidden")?;
     let phone = Lookup::number(&node.in_force().config.numbering().rule(), &phone);
     let now = unix_ms() as i64;

@@ -1,10 +1,10 @@
 //! What this feature keeps in a person's account in the call core.
 
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::sign_in::change_account;
+use tandem_api::state::Api;
 use tandem_center::account::Account;
 use tandem_center::{AgentId, Center, Millis};
-use tandem_http::shared::Api;
-use tandem_http::sign_in::change_account;
 use tandem_protocol::error::ErrorBody;
 
 use crate::errors;

@@ -3,14 +3,14 @@
 use actix_web::{HttpRequest, web};
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
+use tandem_api::auth::sign_in::Identified;
+use tandem_api::configuration::TestResult;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
+use tandem_api::state::Api;
 use tandem_center::Center;
 use tandem_center::objects::ObjectKey;
-use tandem_http::directory::TestResult;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_http::shared::Api;
-use tandem_http::sign_in::Identified;
-use tandem_node::features::Service;
+use tandem_host::service::Service;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::token::Claims;
 use tandem_settings::config::Config;
@@ -126,8 +126,8 @@ impl Feature for SignIn {
         Some(Box::pin(crate::provider::test(all.find(|of| of.id.as_str() == &*key.id)?)))
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES, crate::links::ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![http::ROUTES, crate::links::ROUTES]
     }
 
     fn pages(&self, config: &mut web::ServiceConfig) {

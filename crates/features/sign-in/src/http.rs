@@ -5,22 +5,21 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use futures_util::future::join_all;
 use schemars::JsonSchema;
 use serde::Serialize;
+use tandem_api::auth::audit;
+use tandem_api::auth::who::Who;
+use tandem_api::routing::answer::{Answer, NoContent, WithHeaders};
+use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, post, put};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::AgentId;
-use tandem_http::answer::{Answer, NoContent, WithHeaders};
-use tandem_http::audit;
-use tandem_http::endpoint::{Area, Endpoint, Permission, get, post, put};
-use tandem_http::json::Json;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::sign_in::IdentityProvider;
 
 use crate::account::Credentials;
 use crate::provider::Provider;
-use crate::second_factor;
-use crate::sso;
+use crate::{second_factor, sso};
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(sso::OPTIONS_PATH, "What the sign-in page offers", &options).public(),
     get("/api/v1/sign-in/providers", "Tries each identity provider from this node", &providers)
         .needs(Permission::Administer),
@@ -149,12 +148,9 @@ fn list(api: &Api, only: Option<&str>) -> Vec<SignInAccount> {
     let people = people.filter(|person| only.is_none_or(|only| only == person.id.as_str()));
     let accounts = people.filter_map(|person| {
         let id = AgentId::parse(person.id.as_str()).ok()?;
-        let (account, has_password) = api.backend.running()?.replica.read_local(|machine| {
-            let password = machine.center().password_of(&id).filter(|_| person.identity.is_none());
-            (
-                Credentials::of(machine.center(), &id),
-                password.is_some_and(|hash| !hash.0.is_empty()),
-            )
+        let (account, has_password) = api.backend.running()?.read(|center| {
+            let password = center.password_of(&id).filter(|_| person.identity.is_none());
+            (Credentials::of(center, &id), password.is_some_and(|hash| !hash.0.is_empty()))
         });
         let state = match &account {
             _ if person.suspended => AccountState::Suspended,

@@ -7,18 +7,18 @@ use actix_web::{HttpRequest, web};
 use ring::digest;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::audit;
+use tandem_api::auth::passwords::{hash_new_password, replace_password};
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::versions::require_version_6;
+use tandem_api::feature::{LINK_SECRET_PREFIX, SecretMail};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::directory::PasswordHash;
 use tandem_center::{AgentId, PasswordChange, Rejected};
-use tandem_http::answer::Answer;
-use tandem_http::audit;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::endpoint::{Endpoint, Permission, post};
-use tandem_http::feature::{LINK_SECRET_PREFIX, SecretMail};
-use tandem_http::json::Json;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::sign_in::{hash_new_password, replace_password};
-use tandem_http::upgrade::require_version_6;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::config::entries::Agent;
 use tandem_settings::config::types::Secret;
@@ -29,7 +29,7 @@ use crate::account::Credentials;
 const INVITATION_HOURS: u32 = 7 * 24;
 const RESET_HOURS: u32 = 24;
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/sign-in/accounts/{id}/link", "Creates an invitation or a password link", &create)
         .named("createPasswordLink")
         .needs(Permission::Administer)

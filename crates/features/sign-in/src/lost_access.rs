@@ -3,8 +3,8 @@
 //! Tandem learns of that only at a sign-in, and somebody who has left may never try one. So their API keys also depend
 //! on a recent sign-in.
 
+use tandem_api::state::Api;
 use tandem_center::AgentId;
-use tandem_http::shared::Api;
 use tandem_protocol::error::ErrorBody;
 
 use crate::account::Credentials;
@@ -42,7 +42,7 @@ pub(crate) fn check_api_key(api: &Api, owner: &str, person: &str) -> Result<(), 
             continue;
         }
         let id = AgentId::parse(login)?;
-        let account = node.replica.read_local(|machine| Credentials::of(machine.center(), &id))?;
+        let account = node.read(|center| Credentials::of(center, &id))?;
         if account.is_refused {
             return Err(sso_key_person_refused(login));
         }

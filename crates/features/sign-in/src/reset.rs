@@ -2,12 +2,13 @@
 
 use anyhow::{Context as _, ensure};
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::grants::id_of_login;
+use tandem_api::auth::passwords::replace_password;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::submit::submit;
+use tandem_api::state::Api;
 use tandem_center::PasswordChange;
 use tandem_center::directory::PasswordHash;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::shared::Api;
-use tandem_http::sign_in::{id_of_login, replace_password};
-use tandem_http::submit::submit;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::audit::{AuditEvent, AuditLog, Origin};
 

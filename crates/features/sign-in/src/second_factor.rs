@@ -6,13 +6,13 @@
 use actix_web::{HttpRequest, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::audit;
+use tandem_api::auth::sign_in::{Identified, LoginAnswer, audited};
+use tandem_api::backend::{Freshness, read};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::{AgentId, Center};
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::json::Json;
-use tandem_http::shared::Api;
-use tandem_http::sign_in::{Identified, audited};
-use tandem_http::{LoginAnswer, audit};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::{Role, word};
@@ -60,7 +60,7 @@ pub(crate) struct SecondFactorChanged {
 pub(crate) fn is_required(api: &Api, role: Role) -> bool {
     let Some(node) = api.backend.running() else { return false };
     let (in_force, role) = (node.in_force(), word(&role));
-    let newest = node.replica.read_local(|machine| machine.center().published().clone());
+    let newest = node.read(|center| center.published().clone());
     if newest.is_none() || newest.revision == in_force.revision {
         return in_force.config.second_factor.iter().any(|rule| word(&rule.role) == role);
     }
@@ -72,7 +72,7 @@ pub(crate) fn is_required(api: &Api, role: Role) -> bool {
 /// As far as this node knows. If it is behind, the token that it gives has an old epoch, and ends when it catches up.
 pub(crate) fn of(api: &Api, agent: &AgentId) -> Result<Option<Factor>, ErrorBody> {
     let Some(node) = api.backend.running() else { return Ok(None) };
-    Ok(node.replica.read_local(|machine| Credentials::of(machine.center(), agent))?.factor)
+    Ok(node.read(|center| Credentials::of(center, agent))?.factor)
 }
 
 pub(crate) async fn check(
@@ -108,7 +108,7 @@ pub(crate) async fn check(
 /// The way back in for the only administrator. Whoever can write to the data directory can read the secrets there anyway.
 async fn is_waived(api: &Api, agent: &AgentId) -> bool {
     let Some(node) = api.backend.running() else { return false };
-    let file = node.config.node.data.join(format!("skip-second-factor-{agent}"));
+    let file = node.config().node.data.join(format!("skip-second-factor-{agent}"));
     tokio::fs::remove_file(file).await.is_ok()
 }
 

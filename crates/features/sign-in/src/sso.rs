@@ -11,16 +11,16 @@ use actix_web::http::header::{CACHE_CONTROL, LOCATION, REFERRER_POLICY};
 use actix_web::{HttpRequest, HttpResponse, HttpResponseBuilder, web};
 use openidconnect::RedirectUrl;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::audit;
+use tandem_api::auth::cookie::session_cookie;
+use tandem_api::auth::sign_in::{Identified, LoginAnswer};
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::jobs::require_version_5;
+use tandem_api::errors::bad_request;
+use tandem_api::state::Api;
 use tandem_center::names::tidied;
 use tandem_center::{AgentId, Center};
-use tandem_http::backend::{Freshness, read};
-use tandem_http::directory::put_person;
-use tandem_http::jobs::require_version_5;
-use tandem_http::routes::bad_request;
-use tandem_http::shared::Api;
-use tandem_http::sign_in::{Identified, session_cookie};
-use tandem_http::{LoginAnswer, audit};
-use tandem_node::in_force::InForce;
+use tandem_host::configuration::InForce;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::sign_in::IdentityProvider;
@@ -199,7 +199,7 @@ async fn admit(
         let given = ["role", "custom_role", "team", "queues"]
             .map(|key| Some(format!("{key}={}", keys.get(key).filter(|value| !value.is_null())?)));
         let given = Vec::from_iter(given.into_iter().flatten()).join(" ");
-        let saved = put_person(api, "tandem:sign-in", agent.as_str(), keys).await;
+        let saved = api.server.put_person(api, "tandem:sign-in", agent.as_str(), keys).await;
         if let Some(saved) = saved.as_ref().ok().filter(|saved| saved.changed && !given.is_empty())
         {
             let about = format!("revision={} {given}", saved.revision);

@@ -1,13 +1,13 @@
 //! What this feature answers and adds: to the store, to the node and to the server.
 
-use rusqlite::Connection;
 use std::sync::Arc;
-use tandem_center::AgentId;
-use tandem_center::Center;
+
+use rusqlite::Connection;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::task::Roster;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_node::features::Service;
+use tandem_center::{AgentId, Center};
+use tandem_host::service::Service;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
@@ -100,7 +100,7 @@ impl Feature for Learning {
         Area::Training
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![http::ROUTES]
     }
 }

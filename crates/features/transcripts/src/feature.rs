@@ -5,13 +5,12 @@ use std::sync::Arc;
 
 use rusqlite::Connection;
 use serde_json::json;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::Center;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_node::features::{Later, Service};
-use tandem_node::node::Node;
-use tandem_node::speech;
-use tandem_node::workers::{Place, Worker};
+use tandem_host::service::{Later, Service};
+use tandem_host::workers::{Place, Worker};
+use tandem_host::{Host, speech};
 use tandem_protocol::alarm::Kind;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, Destination, OutboundDelivery};
@@ -154,13 +153,13 @@ impl Service for Transcripts {
         ]
     }
 
-    fn destination(&self, _: &Node, partner: &str) -> Option<Destination> {
+    fn destination(&self, _: &dyn Host, partner: &str) -> Option<Destination> {
         mail::destination(partner)
     }
 
     fn deliver(
         &self,
-        node: &Arc<Node>,
+        node: &Arc<dyn Host>,
         attempt: DeliveryAttempt,
         delivery: &OutboundDelivery,
     ) -> Option<Later<'static, DeliveryStatus>> {
@@ -171,8 +170,8 @@ impl Service for Transcripts {
         Ok(Vec::from_iter(mail::rules::failure(db, now)?.map(|why| (Kind::ChannelFailing, why))))
     }
 
-    fn transcribed(&self, node: &Arc<Node>, line: &speech::Line) {
-        live::take(node, line);
+    fn transcribed(&self, node: &Arc<dyn Host>, line: &speech::Line) {
+        live::take(&**node, line);
     }
 }
 
@@ -181,7 +180,7 @@ impl Feature for Transcripts {
         Area::Calls
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![http::ROUTES]
     }
 }

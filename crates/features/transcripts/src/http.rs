@@ -3,17 +3,18 @@
 use actix_web::{HttpRequest, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::recording_access::Viewer;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::submit::{done, reader};
+use tandem_api::errors::bad_request;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::recordings::Action;
 use tandem_center::{Center, RecordingId};
-use tandem_http::access::Viewer;
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::endpoint::{Endpoint, Permission, get, post};
-use tandem_http::json::Json;
-use tandem_http::routes::{Who, bad_request};
-use tandem_http::shared::Api;
-use tandem_http::submit::{done, reader};
-use tandem_node::language_model::ModelRequest;
+use tandem_host::language_model::ModelRequest;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
 use tandem_settings::config::types::Name;
@@ -28,7 +29,7 @@ const MODEL_TIMEOUT_MS: u32 = 30_000;
 /// Enough for a full note in either language.
 const MODEL_TOKENS: u64 = 600;
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/recordings/{id}/transcript",
         "What was said in a call or a voicemail",
@@ -103,7 +104,7 @@ async fn retry(
 ) -> Answer<Transcript> {
     let viewer = Viewer::new(&api, &who, &request);
     let id = allowed(&viewer, &id, Role::Supervisor).await?;
-    if api.backend.running().and_then(|node| second_pass::endpoint(&node)).is_none() {
+    if api.backend.running().and_then(|node| second_pass::endpoint(&*node)).is_none() {
         return Err(errors::transcript_no_recognizer());
     }
     let command = Command::Retry { recording: id.to_string() };
@@ -132,7 +133,7 @@ async fn summarize(
         name.or_else(|| Some(queue.to_string()))
     });
     let facts = summary::facts(&cdr, queue.await?.as_deref(), query.language);
-    let node = api.backend.running().filter(|node| node.config.model.url.is_some());
+    let node = api.backend.running().filter(|node| node.config().model.url.is_some());
     let (can_write_prose, mut is_partial) = (node.is_some(), transcript.has_gaps());
     let empty =
         Summary { facts, language: query.language, began: transcript.began, points: Vec::new() };

@@ -5,8 +5,7 @@ use std::sync::{PoisonError, Weak};
 use std::time::Duration;
 
 use tandem_center::CallId;
-use tandem_node::node::Node;
-use tandem_node::speech;
+use tandem_host::{Host, speech};
 use tandem_speech_text::heard::codes::CodeMasker;
 use tokio::sync::{Mutex, mpsc};
 use tokio::time::timeout;
@@ -74,17 +73,17 @@ pub(crate) fn bounded(text: &str) -> String {
     }
 }
 
-pub(crate) fn take(node: &Node, heard: &speech::Line) {
+pub(crate) fn take(node: &dyn Host, heard: &speech::Line) {
     // A cluster that is being upgraded has nodes that cannot read the command.
     if node.version() < 5 {
         return;
     }
-    let call = node.replica.read_local(|machine| machine.center().call(heard.call).cloned());
+    let call = node.read(|center| center.call(heard.call).cloned());
     let is_customer =
         call.as_ref().is_none_or(|call| customer_channel(call.direction) == heard.channel);
     let legs = call.iter().flat_map(|call| call.legs.values());
     let watchers = legs.filter_map(|leg| leg.role.agent()).map(ToString::to_string).collect();
-    let queue = node.features.state::<Queue>();
+    let queue = node.features().state::<Queue>();
     let masked = |text: &str| queue.without_codes(heard.call, text, heard.from_ms, heard.to_ms);
     let line = Line {
         from: heard.from_ms.cast_signed(),
@@ -101,15 +100,15 @@ pub(crate) fn take(node: &Node, heard: &speech::Line) {
     let live = LiveLine { recording: heard.recording.to_string(), watchers, line };
     if queue.sender.try_send(live).is_err() {
         let why = format!("{WAITING_MAX} lines wait for the log, and newer ones are dropped");
-        node.speech.report(ALARM_SOURCE, Some(why));
+        node.speech().report(ALARM_SOURCE, Some(why));
     }
 }
 
 /// The worker.
-pub(crate) async fn commit_lines(node: Weak<Node>) {
+pub(crate) async fn commit_lines(node: Weak<dyn Host>) {
     while let Some(node) = node.upgrade() {
         let (mut receiver, mut lines) =
-            (node.features.state::<Queue>().receiver.lock().await, Vec::new());
+            (node.features().state::<Queue>().receiver.lock().await, Vec::new());
         // It lets go of the node now and then, so that the node can end.
         let batch = timeout(Duration::from_secs(1), receiver.recv_many(&mut lines, BATCH_MAX));
         if batch.await.is_err() {
@@ -122,6 +121,6 @@ pub(crate) async fn commit_lines(node: Weak<Node>) {
         if let Some(failure) = &failure {
             tracing::warn!(failure, "a live transcript may have a gap");
         }
-        node.speech.report(ALARM_SOURCE, failure);
+        node.speech().report(ALARM_SOURCE, failure);
     }
 }

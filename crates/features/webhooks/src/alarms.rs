@@ -8,8 +8,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use tandem_node::node::Node;
-use tandem_node::workers::POLL_EVERY;
+use tandem_host::Host;
+use tandem_host::workers::POLL_EVERY;
 use tandem_protocol::alarm::Alarm;
 use tandem_settings::clock::unix_ms;
 use tandem_store::{all, of_json};
@@ -60,13 +60,13 @@ impl Uncommitted {
     }
 }
 
-pub(crate) fn note(node: &Node, alarm: &Alarm, is_raised: bool) {
+pub(crate) fn note(node: &dyn Host, alarm: &Alarm, is_raised: bool) {
     let (status, at) = if is_raised { ("raised", alarm.since) } else { ("cleared", unix_ms()) };
     let (id, name) = (format!("{}-{status}", alarm.id), format!("alarm.{status}"));
     let detail: String = alarm.detail.chars().take(DETAIL_CHARACTERS_MAX).collect();
     let Alarm { severity, about, since, action, .. } = alarm;
     let values = json!([alarm.id, alarm.name, severity, alarm.node, about, since, detail, action]);
-    let mut events = node.features.state::<Uncommitted>().lock();
+    let mut events = node.features().state::<Uncommitted>().lock();
     if events.iter().all(|(event, _)| event.id != id) {
         events
             .push_back((Event::new(id, &name, at.cast_signed(), given(&name, values)), Vec::new()));
@@ -74,20 +74,20 @@ pub(crate) fn note(node: &Node, alarm: &Alarm, is_raised: bool) {
     if events.len() > WAITING_MAX {
         events.pop_front();
         tracing::warn!("too many alarms wait for webhook endpoints: the oldest is dropped");
-        node.metrics.webhook_total.with_label_values(&["dropped"]).inc();
+        node.metrics().webhook_total.with_label_values(&["dropped"]).inc();
     }
 }
 
 /// A node's own alarms end with its process, which could not say so. Those that still hold are raised under new ids.
-async fn clear_earlier(node: &Node) -> Option<()> {
+async fn clear_earlier(node: &dyn Host) -> Option<()> {
     let text = "SELECT DISTINCT min(body) -> 'data' FROM outbox INDEXED BY webhook_by_item
         WHERE subject = 'webhooks' AND about IN (SELECT id FROM webhook_endpoint) AND partner BETWEEN 'alarm:' AND 'alarm;'
           AND instr(partner, ?1) GROUP BY partner HAVING min(occasion) = 'alarm.raised'";
-    let own = format!("-by-{}-", node.id.0);
+    let own = format!("-by-{}-", node.id().0);
     let raised = node.ask_promptly(move |db| all(db, text, [own], |row| of_json::<Value>(row, 0)));
     for mut data in raised.await.ok()? {
         data["id"] = data["alarm"].take();
-        let has_ended = |alarm: &Alarm| node.alarms.standing().iter().all(|of| of.id != alarm.id);
+        let has_ended = |alarm: &Alarm| node.alarms().iter().all(|of| of.id != alarm.id);
         if let Some(alarm) = serde_json::from_value(data).ok().filter(has_ended) {
             note(node, &alarm, false);
         }
@@ -95,14 +95,14 @@ async fn clear_earlier(node: &Node) -> Option<()> {
     Some(())
 }
 
-pub(crate) async fn run(node: Weak<Node>) {
+pub(crate) async fn run(node: Weak<dyn Host>) {
     let mut posting = BTreeMap::<i64, JoinHandle<()>>::new();
     let mut has_cleared = false;
     loop {
-        tandem_node::workers::tick(POLL_EVERY).await;
+        tandem_host::workers::tick(POLL_EVERY).await;
         let Some(node) = node.upgrade() else { return };
-        has_cleared = has_cleared || clear_earlier(&node).await.is_some();
-        let uncommitted = node.features.state::<Uncommitted>();
+        has_cleared = has_cleared || clear_earlier(&*node).await.is_some();
+        let uncommitted = node.features().state::<Uncommitted>();
         let events: Vec<_> = uncommitted.lock().iter().map(|(event, _)| event.clone()).collect();
         if events.is_empty() {
             continue;
@@ -111,7 +111,7 @@ pub(crate) async fn run(node: Weak<Node>) {
         let endpoints = node.ask_promptly(endpoint::list).await.ok();
         let wants = |to: &WebhookEndpoint| events.iter().any(|event| to.wants(&event.name));
         let is_wanted = endpoints.as_ref().is_none_or(|all| all.iter().any(wants));
-        if !is_wanted || node.version() < 5 || node.is_trial() || commit(&node, &events).await {
+        if !is_wanted || node.version() < 5 || node.is_trial() || commit(&*node, &events).await {
             uncommitted.lock().retain(|(event, _)| events.iter().all(|done| done.id != event.id));
             continue;
         }
@@ -126,7 +126,7 @@ pub(crate) async fn run(node: Weak<Node>) {
     }
 }
 
-async fn commit(node: &Node, events: &[Event]) -> bool {
+async fn commit(node: &dyn Host, events: &[Event]) -> bool {
     let entry = tandem_store::entry::<Webhooks>(None, &Command::Alarms(events.to_vec()));
     let command = tandem_center::Command::Entry(Box::new(entry));
     matches!(timeout(TIMEOUT, node.propose(&command)).await, Ok(Ok(answer)) if answer.reply.is_ok())

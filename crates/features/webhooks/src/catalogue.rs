@@ -6,9 +6,9 @@
 
 use schemars::JsonSchema;
 use serde::Serialize;
+use tandem_api::feature::Webhook;
 use tandem_campaigns::shared as campaigns;
 use tandem_conversations::shared as conversations;
-use tandem_http::openapi::webhooks::Webhook;
 
 /// The `data` of some types of events.
 #[derive(Clone, Copy, Debug)]

@@ -3,13 +3,12 @@
 use std::any::Any;
 
 use rusqlite::Connection;
+use tandem_api::feature::{Feature, Webhook};
+use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::Center;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_http::openapi::webhooks::Webhook;
-use tandem_node::features::Service;
-use tandem_node::node::Node;
-use tandem_node::workers::{Place, Worker};
+use tandem_host::Host;
+use tandem_host::service::Service;
+use tandem_host::workers::{Place, Worker};
 use tandem_protocol::alarm::{Alarm, Kind};
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
@@ -27,8 +26,8 @@ impl Feature for Webhooks {
         Area::System
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![http::ROUTES]
     }
 
     fn webhooks(&self) -> Vec<Webhook> {
@@ -53,7 +52,7 @@ impl Service for Webhooks {
         Ok(Vec::from_iter((!found.is_empty()).then(|| (Kind::EndpointFailing, found.join("; ")))))
     }
 
-    fn alarm_changed(&self, node: &Node, alarm: &Alarm, is_raised: bool) {
+    fn alarm_changed(&self, node: &dyn Host, alarm: &Alarm, is_raised: bool) {
         alarms::note(node, alarm, is_raised);
     }
 }

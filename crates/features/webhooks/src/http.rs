@@ -4,18 +4,18 @@ use actix_web::web::{Data, Path, Query};
 use rusqlite::{Connection, params_from_iter};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::jobs::require_version_5;
+use tandem_api::data::submit::{EditQuery, done, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, post, put};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::rows;
+use tandem_api::state::Api;
 use tandem_center::Center;
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Endpoint, Permission, delete, get, post, put};
-use tandem_http::jobs::require_version_5;
-use tandem_http::json::Json;
-use tandem_http::page::rows;
-use tandem_http::principal::Principal;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::read_only::Edited;
 use tandem_protocol::words::word;
@@ -37,7 +37,7 @@ const fn route(name: &'static str, route: Endpoint) -> Endpoint {
     route.named(name).tagged("webhooks").needs(Permission::Administer)
 }
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     route(
         "listWebhookEvents",
         get("/api/v1/webhook-events", "The event types of webhooks", &types),

@@ -9,9 +9,8 @@ use std::time::Duration;
 
 use reqwest::Client;
 use rusqlite::Connection;
-use tandem_node::node::Node;
-use tandem_node::webhook;
-use tandem_node::workers::POLL_EVERY;
+use tandem_host::workers::POLL_EVERY;
+use tandem_host::{Host, webhook};
 use tandem_outgoing::webhook::{Failure, Post};
 use tandem_outgoing::{Refusal, describe};
 use tandem_settings::clock::unix_ms;
@@ -55,12 +54,12 @@ struct Lane {
 type Lanes = BTreeMap<i64, Lane>;
 type Chains = Vec<(String, Vec<Waiting>)>;
 
-pub(crate) async fn run(node: Weak<Node>) {
-    let Some(mut entries) = node.upgrade().map(|node| node.events.entries()) else { return };
+pub(crate) async fn run(node: Weak<dyn Host>) {
+    let Some(mut entries) = node.upgrade().map(|node| node.entries()) else { return };
     let (mut lanes, mut posting) = (Lanes::new(), JoinSet::<(i64, String, Vec<Attempt>)>::new());
     let (mut is_active, mut seen, mut looked) = (false, 0, Instant::now());
     loop {
-        tandem_node::workers::tick(if is_active { BUSY_POLL_EVERY } else { POLL_EVERY }).await;
+        tandem_host::workers::tick(if is_active { BUSY_POLL_EVERY } else { POLL_EVERY }).await;
         let Some(node) = node.upgrade() else { return };
         let mut attempts = Vec::new();
         while let Some(Ok((to, item, made))) = posting.try_join_next().map(resume_panic) {
@@ -81,14 +80,14 @@ pub(crate) async fn run(node: Weak<Node>) {
             entries.mark_changed();
             continue;
         }
-        let may_be_due = is_active && (node.events.head() != seen || looked.elapsed() > POLL_EVERY);
+        let may_be_due = is_active && (node.last_event() != seen || looked.elapsed() > POLL_EVERY);
         if !may_be_due && !entries.has_changed().unwrap_or_default() {
             continue;
         }
         entries.mark_unchanged();
-        (seen, looked) = (node.events.head(), Instant::now());
-        let applied = node.replica.read_local(|machine| machine.center().at().0);
-        let (now, known) = (node.replica.log_time().max(applied).cast_signed(), lanes.clone());
+        (seen, looked) = (node.last_event(), Instant::now());
+        let applied = node.read(|center| center.at().0);
+        let (now, known) = (node.log_time().max(applied).cast_signed(), lanes.clone());
         let Ok(found) = node.ask(move |db| find(db, known, now)).await else {
             is_active = false;
             entries.mark_changed();

@@ -1,7 +1,7 @@
 //! What the copy in PostgreSQL has of work orders, and how a person is erased there.
 
-use tandem_node::features::declaration::Kind::{Json, Number, Text, Time};
-use tandem_node::features::declaration::{Declaration, Table, is};
+use tandem_history::declaration::Kind::{Json, Number, Text, Time};
+use tandem_history::declaration::{Declaration, Table, is};
 
 const WORK_ORDER: Table = Table {
     name: "work_order",

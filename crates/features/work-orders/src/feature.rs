@@ -2,22 +2,19 @@
 
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
-use tandem_center::Center;
-use tandem_center::Directory;
+use tandem_api::auth::principal::Principal;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
+use tandem_api::state::Api;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::entry::Entry;
 use tandem_center::flow::Operation;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_http::principal::Principal;
-use tandem_http::shared::Api;
-use tandem_node::features::Configured;
-use tandem_node::features::Service;
-use tandem_node::features::StepResult;
-use tandem_node::features::declaration::Declaration;
-use tandem_node::features::{Later, Step};
-use tandem_node::node::Node;
-use tandem_node::publishing::Proposal;
+use tandem_center::{Center, Directory};
+use tandem_history::declaration::Declaration;
+use tandem_host::Host;
+use tandem_host::configuration::ProposedChange;
+use tandem_host::service::{Configured, Later, Service};
+use tandem_host::steps::{Step, StepResult};
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::Config;
@@ -115,7 +112,7 @@ impl Service for Orders {
     fn consequences(
         &self,
         db: &Connection,
-        change: &Proposal,
+        change: &dyn ProposedChange,
     ) -> rusqlite::Result<Vec<Diagnostic>> {
         crate::preview::consequences(db, change)
     }
@@ -124,7 +121,7 @@ impl Service for Orders {
         Some(crate::copy::COPY)
     }
 
-    fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, StepResult>> {
+    fn step<'a>(&self, node: &'a dyn Host, step: &'a Step) -> Option<Later<'a, StepResult>> {
         matches!(
             step.request.operation,
             Operation::Find | Operation::Urge | Operation::Rate | Operation::Open
@@ -172,8 +169,8 @@ impl Feature for Orders {
         Area::WorkOrders
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::files::ROUTES, http::table::ROUTES, http::ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![http::files::ROUTES, http::table::ROUTES, http::ROUTES]
     }
 
     fn can_read_file<'a>(

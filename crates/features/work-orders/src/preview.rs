@@ -3,7 +3,7 @@
 use rusqlite::Connection;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::objects::PERSON;
-use tandem_node::publishing::Proposal;
+use tandem_host::configuration::ProposedChange;
 use tandem_settings::config::Config;
 use tandem_settings::config::orders::{OrderType, Unit};
 
@@ -19,7 +19,7 @@ tandem_center::diagnostics! {
 
 pub(crate) fn consequences(
     db: &Connection,
-    change: &Proposal,
+    change: &dyn ProposedChange,
 ) -> rusqlite::Result<Vec<Diagnostic>> {
     let count = |condition: &str, id: &str| -> rusqlite::Result<i64> {
         db.query_row(&format!("SELECT count(*) FROM work_order {condition}"), [id], |row| {

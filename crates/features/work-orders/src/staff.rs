@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use tandem_center::Directory;
 use tandem_conversations::command::NewNotice;
 use tandem_conversations::notices::{NoticeOutcome, send};
-use tandem_node::features::Configured;
+use tandem_host::service::Configured;
 use tandem_protocol::words::word;
 use tandem_settings::config::orders::{Occasion, Office, Unit};
 use tandem_store::{Failure, all, cluster_version};

@@ -4,8 +4,8 @@
 
 use serde_json::json;
 use tandem_center::flow::Operation;
-use tandem_node::features::{Step, StepResult};
-use tandem_node::node::Node;
+use tandem_host::Host;
+use tandem_host::steps::{Step, StepResult};
 use tandem_settings::config::orders::Verb;
 
 use crate::Orders;
@@ -16,7 +16,7 @@ use crate::query::{CallerStatus, for_caller};
 /// The source of the orders that flows open.
 pub(crate) const SOURCE: &str = "flow";
 
-pub(crate) async fn run(node: &Node, step: &Step) -> StepResult {
+pub(crate) async fn run(node: &dyn Host, step: &Step) -> StepResult {
     let (call, reference, phone) = (step.call, step.reference.clone(), step.phone.clone());
     let (request, operation) = (&step.request, step.request.operation);
     let typed = Some(request.argument("number")).filter(|typed| !typed.is_empty());

@@ -1,10 +1,10 @@
 //! What this feature answers and adds: to the store, to the node and to the server.
 
 use rusqlite::Connection;
+use tandem_api::feature::Feature;
+use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::Center;
-use tandem_http::endpoint::{Area, Endpoint};
-use tandem_http::feature::Feature;
-use tandem_node::features::Service;
+use tandem_host::service::Service;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     self, EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals,
@@ -97,7 +97,7 @@ impl Feature for Workforce {
         Area::Workforce
     }
 
-    fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[crate::import::ROUTES, http::ROUTES]
+    fn routes(&self) -> Vec<&'static [Endpoint]> {
+        vec![crate::import::ROUTES, http::ROUTES]
     }
 }

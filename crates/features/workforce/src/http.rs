@@ -7,18 +7,18 @@ use actix_web::web;
 use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Area, Endpoint, Permission, get, post, put};
-use tandem_http::jobs::require_version_5;
-use tandem_http::json::Json;
-use tandem_http::principal::Principal;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::staff::Staff;
-use tandem_http::submit::{EditQuery, done, reader};
-use tandem_http::upgrade::require_version_6;
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::staff::Staff;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::jobs::require_version_5;
+use tandem_api::data::submit::{EditQuery, done, reader};
+use tandem_api::data::versions::require_version_6;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, post, put};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
 
 use crate::absence::{self, Absence, AbsenceChanges};
@@ -34,7 +34,7 @@ const BODY: (usize, &str) = (512 << 10, "a request");
 const DAYS_MAX: i64 = 62;
 const ATTENDANCE_TIMEOUT: Duration = Duration::from_secs(30);
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/shifts", "The shift plan; for agents, their own shifts", &plan)
         .for_any_person(Area::Workforce),
     post("/api/v1/shifts", "Adds and removes up to 2,000 shifts", &change)

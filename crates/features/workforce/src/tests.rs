@@ -2,10 +2,10 @@
 
 use jiff::tz::TimeZone;
 use rusqlite::Connection;
+use tandem_api::auth::staff::StaffMember;
 use tandem_center::directory::Role;
 use tandem_center::{AgentId, Millis, Record};
 use tandem_cluster::records::Records;
-use tandem_http::staff::StaffMember;
 use tandem_protocol::error::ErrorBody;
 use tandem_records::{Row, Sink};
 use tandem_store::{Catalog, outcome, record};

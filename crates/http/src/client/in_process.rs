@@ -12,10 +12,10 @@ use actix_web::http::header::{
 use actix_web::web::{Bytes, Data};
 use actix_web::{App, HttpRequest};
 use reqwest::StatusCode;
+use tandem_api::state::Api;
 use tokio::sync::{mpsc, oneshot};
 
-use crate::router;
-use crate::shared::Api;
+use crate::server::router;
 
 type Answer = (StatusCode, Bytes);
 

@@ -1,4 +1,4 @@
-//! What stands before the API's routes: the door, the rules for what comes in clear, and what nodes and
+//! What stands before the API's routes: the TLS acceptor, the rules for what comes in clear, and what nodes and
 //! authorities ask.
 //!
 //! Made once when a node starts, and handed to the server as a whole.
@@ -11,17 +11,17 @@ use tandem_keyring::Keyring;
 use tandem_node::certificate::Shown;
 use tandem_settings::config::Config;
 
-use super::door::Door;
 use super::guard::Rules;
 use super::managed::Managed;
 use super::shared::{self, Office};
-use crate::invitation::Host;
+use crate::https::acceptor::TlsAcceptor;
+use crate::routes::cluster::invitation::Host;
 
 /// See the file. By default everything is in clear.
 #[derive(Clone, Debug, Default)]
 pub struct Front {
     /// Secures connections; without it none is.
-    pub door: Option<Arc<Door>>,
+    pub acceptor: Option<Arc<TlsAcceptor>>,
     /// Where plain HTTP is served too, to lead to HTTPS.
     pub redirect: Option<SocketAddr>,
     /// Answers machines that are to be further nodes.
@@ -37,10 +37,10 @@ impl Front {
     /// Until there is a certificate, only other nodes get TLS.
     #[must_use]
     pub fn new(config: &Config, shown: Arc<Shown>, office: Arc<Office>) -> Self {
-        let door = Some(Arc::new(Door::new(Arc::clone(&shown), office.keyring())));
+        let acceptor = Some(Arc::new(TlsAcceptor::new(Arc::clone(&shown), office.keyring())));
         let keyring = Some(Arc::clone(office.keyring()));
         Self {
-            door,
+            acceptor,
             keyring,
             redirect: config.https.redirect,
             host: None,

@@ -22,10 +22,10 @@ use tandem_node::certificate::Shown;
 use tandem_settings::config::http::{Http, Network};
 use tandem_settings::config::https::Https;
 
-use super::door::Security;
 use super::routes::ROOT;
 use super::shared::ANSWERS;
-use crate::invitation;
+use crate::https::acceptor::Security;
+use crate::routes::cluster::invitation;
 
 /// What needs no secret and is asked by machines.
 const FOR_MACHINES: [&str; 3] = ["/healthz", "/readyz", ROOT];

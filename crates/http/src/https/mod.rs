@@ -4,15 +4,15 @@
 //! know a second port, and whoever comes in clear is led to the same place. Owns the certificate: from
 //! files, by ACME, or of an authority of one's own. Knows nothing of what is served.
 //!
-//! [`door`] takes connections, [`guard`] decides what plain HTTP may do, and [`front`] puts both before the API.
+//! [`acceptor`] takes connections, [`guard`] decides what plain HTTP may do, and [`front`] puts both before the API.
 //! With `[https]` in the file, [`renewal`] and [`shared`] provide the certificate. Otherwise [`managed`] follows what an
 //! administrator has chosen through `routes`. Both use [`acme`] and [`authority`]. `sealing` and `upkeep` protect the stored keys.
 
+pub mod acceptor;
 pub mod acme;
 mod acme_transport;
 pub mod authority;
 mod choice;
-pub mod door;
 pub mod front;
 pub mod guard;
 pub mod managed;

@@ -52,7 +52,7 @@ pub(super) async fn run(managed: Arc<Managed>, node: Weak<Node>) {
             }
         };
         // Ordering again instead would use up the authority's limits.
-        while let Err(error) = node.execute_patiently::<Setup>(&change).await {
+        while let Err(error) = node.as_host().execute_patiently::<Setup>(&change).await {
             tracing::warn!(%error, "the outcome of the ACME order is not stored yet");
             sleep(30 * POLL_EVERY).await;
         }

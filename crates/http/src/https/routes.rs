@@ -11,6 +11,15 @@ use rustls::pki_types::pem::PemObject as _;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
+use tandem_api::auth::audit;
+use tandem_api::auth::who::Who;
+use tandem_api::data::submit;
+use tandem_api::data::versions::{require_version_6, upgrade_not_finalised};
+use tandem_api::routing::answer::{Answer, Download};
+use tandem_api::routing::body::{self, LongJson};
+use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, put};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_node::certificate::constraints::Permitted;
 use tandem_node::certificate::setup::{SEALED_FROM, Setup, SetupChange, Source};
 use tandem_node::node::Node;
@@ -19,22 +28,15 @@ use tandem_settings::clock::unix_ms;
 use tandem_store::Rules as _;
 
 use super::choice::{AcmeOrder, Checked, HttpsChoice};
-use super::door::Security;
 use super::managed::{Managed, trusted_root};
-use crate::answer::{Answer, Download};
-use crate::authorize::Who;
-use crate::body::LongJson;
-use crate::endpoint::{Endpoint, Permission, delete, get, put};
-use crate::json::Json;
-use crate::shared::Api;
-use crate::upgrade::{require_version_6, upgrade_not_finalised};
-use crate::{audit, body, submit};
+use crate::https::acceptor::Security;
+use crate::server::state::ServerApi as _;
 
 pub(super) const ROOT: &str = "/api/v1/https/root";
 const ROOT_TYPE: &str = "application/x-x509-ca-cert";
 const BODY_BYTES_MAX: usize = 128 << 10;
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/https", "How this node serves HTTPS", &status)
         .named("getHttps")
         .tagged("configuration")
@@ -154,7 +156,7 @@ async fn status(api: web::Data<Api>, request: HttpRequest) -> Json<HttpsStatus> 
         Some(managed) => managed.current().await,
         None => Default::default(),
     };
-    let node = api.backend.running();
+    let node = api.node();
     let file = node.as_ref().map(|node| node.config.https.clone()).unwrap_or_default();
     let identity = node.and_then(|node| node.https.identity());
     let (method, authority_names) = match &setup.source {
@@ -232,8 +234,7 @@ async fn prepare(
     api: &Api,
     request: &HttpRequest,
 ) -> Result<(Arc<Managed>, Arc<Node>, Setup), ErrorBody> {
-    let (managed, node) =
-        managed(request).zip(api.backend.running()).ok_or_else(https_set_in_file)?;
+    let (managed, node) = managed(request).zip(api.node()).ok_or_else(https_set_in_file)?;
     let setup = managed.secure_keys(&node).await.map_err(https_key_not_stored)?;
     Ok((Arc::clone(managed), node, setup))
 }
@@ -259,7 +260,7 @@ async fn require(
     if wanted.required && request.conn_data() != Some(&Security::Tls) {
         return Err(https_not_confirmed());
     }
-    if wanted.required && api.backend.running().is_some_and(|node| node.config.https.plain) {
+    if wanted.required && api.node().is_some_and(|node| node.config.https.plain) {
         return Err(https_set_in_file());
     }
     commit(api, request, SetupChange::Require(wanted.required)).await
@@ -271,8 +272,7 @@ async fn commit(
     request: HttpRequest,
     change: SetupChange,
 ) -> Answer<HttpsStatus> {
-    let (managed, node) =
-        managed(&request).zip(api.backend.running()).ok_or_else(https_set_in_file)?;
+    let (managed, node) = managed(&request).zip(api.node()).ok_or_else(https_set_in_file)?;
     require_version_6(&api).await?;
     audit::describe(&request, Some(Setup::describe(&change).1));
     submit::done::<Setup>(&api, None, None, &change).await?;

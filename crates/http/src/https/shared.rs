@@ -313,10 +313,11 @@ mod tests {
     use tandem_protocol::token::TokenKey;
 
     use super::*;
+    use crate::ApiHandle;
+    use crate::backend::memory::MemoryBackend;
     use crate::https::authority;
     use crate::https::front::Front;
-    use crate::memory::MemoryBackend;
-    use crate::{ApiConfig, ApiHandle};
+    use tandem_api::state::ApiConfig;
 
     /// A node of two, with its server.
     fn node(id: u8, folder: &Path) -> (Arc<Office>, ApiHandle) {
@@ -335,7 +336,7 @@ mod tests {
         let front = Front::new(&config, shown, Arc::clone(&office));
         let backend = MemoryBackend::new(Directory::default()).unwrap();
         let (metrics, key) = (Metrics::new(), TokenKey::random());
-        let api = ApiConfig::from(&config.http).serve_behind(front, backend, metrics, key);
+        let api = crate::serve_behind(ApiConfig::from(&config.http), front, backend, metrics, key);
         (office, api.unwrap())
     }
 

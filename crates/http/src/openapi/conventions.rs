@@ -1,10 +1,9 @@
 //! Describes what the router does for all routes: request ids, idempotency keys, ISO 8601 times, and 405.
 
 use serde_json::{Value, json};
-
-use crate::endpoint::Endpoint;
-use crate::request_ids::{KEY_BYTES_MAX, Repetition};
-use crate::time_filters::is_time;
+use tandem_api::routing::endpoint::Endpoint;
+use tandem_api::routing::request_ids::{KEY_BYTES_MAX, Repetition};
+use tandem_api::routing::time_filters::is_time;
 
 pub(super) const OVERVIEW: &str = "The HTTP interface of a Tandem node.\n\n\
     Times are Unix milliseconds. Time filters also take an ISO 8601 date or time. Without an offset, it is in the request's \

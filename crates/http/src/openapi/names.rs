@@ -3,7 +3,7 @@
 //! Both follow from the method and the path, unless the route gives its own. So no route can be without
 //! them, and moving code does not change them.
 
-use crate::endpoint::{Endpoint, Method};
+use tandem_api::routing::endpoint::{Endpoint, Method};
 
 /// The first word of the path, such as `orders`.
 pub(super) fn tag(endpoint: &Endpoint) -> &'static str {
@@ -69,8 +69,8 @@ pub(super) fn pascal(words: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::endpoint::{delete, get, post, put};
-    use crate::routes::healthz;
+    use crate::routes::monitoring::status::healthz;
+    use tandem_api::routing::endpoint::{delete, get, post, put};
 
     #[test]
     fn a_route_is_named_after_its_method_and_path() {

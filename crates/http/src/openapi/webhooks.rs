@@ -1,23 +1,10 @@
 //! The `webhooks` of the OpenAPI document: the requests that Tandem sends, as Standard Webhooks defines them.
 
 use serde_json::{Map, Value, json};
+use tandem_api::feature::FeatureList;
 
 use super::JSON;
 use super::names::pascal;
-use crate::feature::FeatureList;
-
-/// A type of event.
-#[derive(Debug)]
-pub struct Webhook {
-    /// Such as `call.ended`.
-    pub name: &'static str,
-    /// When it is sent.
-    pub summary: &'static str,
-    /// The name of the schema of its `data`. Several types can share one.
-    pub data_name: String,
-    /// That schema.
-    pub data: Value,
-}
 
 const HEADERS: [(&str, &str); 3] = [
     ("webhook-id", "The event's id."),

@@ -9,10 +9,10 @@ use std::time::Duration;
 
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tandem_center::QueueId;
+use tandem_host::alarms::Condition;
 use tandem_protocol::alarm::Kind;
 use tandem_settings::clock::unix_ms;
 
-use crate::alarms::Condition;
 use crate::node::Node;
 
 /// How often a busy queue is looked at. A burst of commits costs one look.

@@ -393,7 +393,7 @@ impl Actor for ReplicaActor {
         // What happened before this actor lived: its predecessor's, or while the node started.
         drop(me.send_message(Message::RoleChanged(node.replica.status().role)));
         drop(me.send_message(Message::LookAtAll));
-        let (looker, mut ticks) = (me.clone(), crate::workers::ticks(PRESENCE_EVERY));
+        let (looker, mut ticks) = (me.clone(), tandem_host::workers::ticks(PRESENCE_EVERY));
         tokio::spawn(async move {
             while looker.send_message(Message::LookAtPresence).is_ok() {
                 ticks.tick().await;

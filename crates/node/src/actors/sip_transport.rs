@@ -17,12 +17,17 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use lag::LAG_EVERY;
+pub use lag::{Lag, Leaseless};
 use ractor::{Actor, ActorProcessingErr, ActorRef, MessagingErr};
+use relay::Carried;
+pub(crate) use relay::Relays;
 use tandem_sip::leg;
 use tandem_sip::wire::{
     Abilities, HeaderName, Malformed, Message as SipMessage, Method, Peer, Request, Response,
     ResponseBuilder, Transport, validate_request,
 };
+use waiting::Waiting;
 
 use super::answered::{Answered, Asked};
 use super::sip_sockets::{Inbound, Reading};
@@ -30,11 +35,6 @@ use super::{call, registrar};
 use crate::call_encryption::Failure;
 use crate::node::{NoPlace, Node};
 use crate::sip_tls::{self, TlsClient};
-use lag::LAG_EVERY;
-pub use lag::{Lag, Leaseless};
-use relay::Carried;
-pub(crate) use relay::Relays;
-use waiting::Waiting;
 
 /// What we do with a request outside of calls: what a leg does, since a call begins there, and
 /// REGISTER and SUBSCRIBE.
@@ -134,7 +134,7 @@ impl Actor for SipTransportActor {
 /// before memory or sockets fill.
 async fn measure_lag(node: Arc<Node>) {
     loop {
-        let due = crate::workers::tick(LAG_EVERY).deadline();
+        let due = tandem_host::workers::tick(LAG_EVERY).deadline();
         tokio::time::sleep_until(due).await;
         node.lag.observe(due.elapsed());
         node.leaseless.observe(node.lease.holds());

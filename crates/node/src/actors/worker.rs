@@ -7,10 +7,11 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use ractor::{Actor, ActorProcessingErr, ActorRef};
+use tandem_host::workers::Place;
 use tokio::task::{AbortHandle, JoinError};
 
 use crate::node::Node;
-use crate::workers::{Place, Worker};
+use crate::workers::Worker;
 
 /// What a worker's actor is told.
 #[derive(Debug)]
@@ -65,7 +66,7 @@ impl Actor for WorkerActor {
             {
                 return;
             }
-            (worker.run)(node).await;
+            worker.run(node).await;
         });
         let state = State(task.abort_handle());
         tokio::spawn(async move { drop(me.send_message(Message::Ended(task.await))) });

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use tandem_host::alarms::Condition;
 use tandem_protocol::alarm::{Alarm, Kind};
 
 /// How long a condition is gone before its alarm ends, the first time and at most.
@@ -19,24 +20,10 @@ const FORGIVEN_AFTER_MS: u64 = 600_000;
 /// one is not raised.
 const KNOWN_MAX: usize = 4_096;
 
-/// Something that is so now.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Condition {
-    pub kind: Kind,
-    /// The node that it is about, if not this one.
-    pub about: Option<u64>,
-    /// In words.
-    pub detail: String,
-    /// What is the same at every node that sees this, and different the next time.
-    pub mark: Option<u64>,
-}
-
-impl Condition {
-    /// Which alarm it belongs to. Each failing channel and emergency call has its own, so that the second one is announced too.
-    fn key(&self) -> (Kind, Option<u64>) {
-        let is_each = matches!(self.kind, Kind::ChannelFailing | Kind::EmergencyCall);
-        (self.kind, if is_each { self.mark } else { self.about })
-    }
+/// Which alarm a condition belongs to. Each failing channel and emergency call has its own, so that the second one is announced too.
+fn key_of(condition: &Condition) -> (Kind, Option<u64>) {
+    let is_each = matches!(condition.kind, Kind::ChannelFailing | Kind::EmergencyCall);
+    (condition.kind, if is_each { condition.mark } else { condition.about })
 }
 
 /// What became of an alarm.
@@ -86,7 +73,7 @@ impl Board {
             changes.extend(self.holds((now, wall), condition));
         }
         for (key, known) in &mut self.known {
-            if !conditions.iter().any(|condition| condition.key() == *key) {
+            if !conditions.iter().any(|condition| key_of(condition) == *key) {
                 changes.extend(known.is_gone(now, key.0));
             }
         }
@@ -107,7 +94,7 @@ impl Board {
 
     fn holds(&mut self, (now, wall): (u64, u64), condition: &Condition) -> Option<Change> {
         let (node, facts) = (self.node, condition.kind.facts());
-        let key = condition.key();
+        let key = key_of(condition);
         if self.known.len() >= KNOWN_MAX && !self.known.contains_key(&key) {
             return None;
         }

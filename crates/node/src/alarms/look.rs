@@ -7,9 +7,9 @@ use std::time::{Duration, Instant};
 
 use tandem_center::{Center, Home, NodeId};
 use tandem_history::Copier;
+use tandem_host::alarms::Condition;
 use tandem_protocol::alarm::Kind;
 
-use super::board::Condition;
 use super::flapping::Flapping;
 use crate::node::{NoPlace, Node};
 

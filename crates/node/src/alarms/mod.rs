@@ -14,6 +14,5 @@ mod standing;
 mod watch;
 mod webhook;
 
-pub use board::Condition;
 pub use standing::Alarms;
 pub use watch::watch;

@@ -6,10 +6,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use tandem_center::QueueId;
+use tandem_host::alarms::Condition;
 use tandem_protocol::alarm::Alarm;
 use tokio::sync::watch as changes;
-
-use super::Condition;
 
 /// What stands at this node, for everybody who asks.
 #[derive(Debug)]

@@ -31,7 +31,7 @@ pub async fn watch(node: Weak<Node>) {
     };
     drop(first);
     let began = Instant::now();
-    let mut ticks = crate::workers::ticks(LOOK_EVERY);
+    let mut ticks = tandem_host::workers::ticks(LOOK_EVERY);
     loop {
         ticks.tick().await;
         let Some(node) = node.upgrade() else { return };

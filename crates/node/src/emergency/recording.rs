@@ -12,11 +12,11 @@ use std::{fs, io};
 use tandem_center::emergency::{LocalCallReport, RECORDS_LOCAL_CALLS};
 use tandem_center::{CallId, Command};
 use tandem_cluster::store::write_durably;
+use tandem_host::workers::{POLL_EVERY, tick};
 use tokio::task::spawn_blocking;
 
 use super::LocalCall;
 use crate::node::Node;
-use crate::workers::{POLL_EVERY, tick};
 
 /// In the data folder.
 const FOLDER: &str = "emergency-calls";

@@ -1,39 +1,15 @@
 //! Gives a caller's turn with the bot to the feature that runs the dialogue engine.
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_center::CallId;
-use tandem_center::flow::{
-    BotInput, BotTurn, Expected, Flow, IvrResult, StepName, Utterance, Variables,
-};
+use tandem_center::flow::{BotTurn, Expected, Flow, IvrResult, Utterance};
+use tandem_host::steps::BotCall;
 use tokio::time::timeout;
 
 use crate::node::Node;
 
 /// How long a turn may take, including a language model and a text message.
 const TURN_TIMEOUT: Duration = Duration::from_secs(10);
-
-/// One turn of a call with a bot. A node that takes the call over may ask for it again.
-#[derive(Debug)]
-pub struct BotCall {
-    /// The call.
-    pub call: CallId,
-    /// The number of the action, which is the same when the turn is repeated.
-    pub seq: u32,
-    /// The version of the flow that the call began with.
-    pub flow: Arc<Flow>,
-    /// The `bot` step.
-    pub step: StepName,
-    /// The call's variables, with the engine's state.
-    pub variables: Variables,
-    /// The flow's language tag.
-    pub language: String,
-    /// What the bot reacts to.
-    pub input: BotInput,
-    /// The caller's number, unless it is hidden.
-    pub phone: Option<String>,
-}
 
 impl Node {
     /// Runs the engine. The result is a turn that the step accepts, or a failure with its reason.

@@ -166,7 +166,7 @@ impl Publisher {
         for (name, text) in objects::flows(changed) {
             let Ok(flow) = Flow::parse(&name, &text).map(Arc::new) else { continue };
             let services = self.node.features.services.iter();
-            for check in services.filter_map(|service| service.check_flow(&self.node, &flow)) {
+            for check in services.filter_map(|service| service.check_flow(&*self.node, &flow)) {
                 // The publisher's callers run it on a blocking thread of their runtime.
                 for problem in tokio::runtime::Handle::current().block_on(check) {
                     faults.push(Fault { flow: Some(name.clone()), ..fault(problem) });

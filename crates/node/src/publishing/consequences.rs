@@ -12,6 +12,7 @@ use tandem_center::diagnostic::Diagnostic;
 use tandem_center::directory::differences;
 use tandem_center::objects::{ObjectKey, Objects, PERSON};
 use tandem_center::{AgentId, Center, QueueId};
+use tandem_host::configuration::ProposedChange;
 use tandem_settings::config::entries::Role;
 use tandem_settings::config::permissions::Permission;
 use tandem_settings::config::references::{ObjectUse, title, uses};
@@ -121,24 +122,20 @@ impl Publisher {
     }
 }
 
-impl Proposal {
-    /// The configuration in force.
-    pub fn before(&self) -> &Config {
+impl ProposedChange for Proposal {
+    fn before(&self) -> &Config {
         &self.current.in_force.config
     }
 
-    /// The configuration after the change.
-    pub fn after(&self) -> &Config {
+    fn after(&self) -> &Config {
         &self.checked.config
     }
 
-    /// An object's name for people.
-    pub fn title(&self, key: &ObjectKey) -> String {
+    fn title(&self, key: &ObjectKey) -> String {
         title(&self.checked.objects, key)
     }
 
-    /// The objects that it removes, and the people whom it suspends.
-    pub fn withdrawn(&self) -> BTreeSet<ObjectKey> {
+    fn withdrawn(&self) -> BTreeSet<ObjectKey> {
         let [before, after] = [self.before(), self.after()].map(|config| {
             let suspended = config.agent.iter().filter(|person| person.suspended);
             BTreeSet::from_iter(suspended.map(|person| ObjectKey::new(PERSON, person.id.as_str())))
@@ -149,7 +146,9 @@ impl Proposal {
             .cloned()
             .collect()
     }
+}
 
+impl Proposal {
     fn titles<'a>(&self, kind: &str, ids: impl Iterator<Item = &'a str>) -> Option<String> {
         listed(ids.map(|id| self.title(&ObjectKey::new(kind, id))))
     }

@@ -8,10 +8,10 @@ use std::time::Duration;
 
 use tandem_center::Directory;
 use tandem_center::objects::Derived;
+use tandem_host::service::Configured;
 use tandem_settings::config::Config;
 use tokio::time::timeout;
 
-use crate::features::Configured;
 use crate::node::Node;
 
 /// How long a change waits for this node's rows. An administrator must be able to change settings while they are damaged.

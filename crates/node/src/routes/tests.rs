@@ -1,5 +1,6 @@
 //! Ways by the configuration alone, and by names that a server of the test knows.
 
+use tandem_dns::Dns;
 use tandem_settings::address::source::Source;
 
 use super::*;

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use tandem_audio::speech::Process;
+use tandem_host::speech::ClipError;
 use tandem_speech_api::{Event, Heard, Listen, SAMPLE_RATE};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
@@ -14,15 +15,6 @@ const VOICE_WITHIN: Duration = Duration::from_secs(3);
 
 /// The process has its own deadline for an utterance. This one is for a process that hangs.
 const RESULT_WITHIN: Duration = Duration::from_secs(30);
-
-/// Why a recording was not recognised.
-#[derive(Debug)]
-pub enum ClipError {
-    /// No speech process with a live model runs.
-    NoProcess,
-    /// What went wrong.
-    Failed(String),
-}
 
 /// The first utterance in 8 kHz audio of less than four minutes, if it has one.
 ///

@@ -163,6 +163,6 @@ async fn watch(
                 process.report(ENGINE, Some(format!("{error:#}")));
             }
         }
-        crate::workers::tick(ASK_EVERY).await;
+        tandem_host::workers::tick(ASK_EVERY).await;
     }
 }

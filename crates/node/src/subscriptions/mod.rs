@@ -72,7 +72,7 @@ impl Subscriptions {
 /// The worker that sends NOTIFYs.
 pub(crate) async fn notify(node: Weak<Node>) {
     loop {
-        crate::workers::tick(TICK).await;
+        tandem_host::workers::tick(TICK).await;
         let Some(node) = node.upgrade() else { return };
         // Without a lease, the state may be old and another node may serve the phones.
         if node.lease.holds() {

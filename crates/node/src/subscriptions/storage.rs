@@ -78,7 +78,7 @@ impl Topology {
 pub(crate) async fn synchronise(node: Weak<Node>) {
     let mut known = None;
     loop {
-        crate::workers::tick(TICK).await;
+        tandem_host::workers::tick(TICK).await;
         let Some(node) = node.upgrade() else { return };
         if let Err(error) = step(&node, &mut known).await {
             tracing::debug!(%error, "subscriptions are not stored or adopted yet");

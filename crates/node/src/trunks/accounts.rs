@@ -13,6 +13,7 @@ use std::time::{Duration, Instant};
 use tandem_center::trunk::Registered;
 use tandem_center::trunk_status::TrunkReport;
 use tandem_center::{Center, Command, HomeId, NodeId};
+use tandem_dns::Hop;
 use tandem_settings::stations::Station;
 use tandem_sip::wire::{Peer, Response, Uri, Via};
 
@@ -21,7 +22,7 @@ use super::registration::{Account, Names, Registration, Standing};
 use super::{REPORT_AGAIN, Trunk};
 use crate::in_force::InForce;
 use crate::node::Node;
-use crate::routes::{Hop, RouteError, proxy_route};
+use crate::routes::{RouteError, proxy_route};
 
 /// How often something is sent to a provider that has nothing to say, so that a router on the way lets its
 /// calls through. Routers forget after 30 s or more (RFC 4787 §4.3 asks for two minutes).

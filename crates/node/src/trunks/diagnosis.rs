@@ -17,6 +17,7 @@ use tandem_center::diagnostic::Diagnostic;
 use tandem_center::names::tidied;
 use tandem_center::trunk::Registered;
 use tandem_center::trunk_status::TrunkReport;
+use tandem_dns::Hop;
 use tandem_protocol::error::ErrorReason;
 use tandem_settings::config::sip::Srtp;
 use tandem_settings::stations::Station;
@@ -27,7 +28,7 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::{LOOK_EVERY, Trunk, from, request};
 use crate::node::Node;
-use crate::routes::{Hop, RouteError, Routes, Way};
+use crate::routes::{RouteError, Routes, Way};
 
 /// How long a test takes at most.
 const TEST_WITHIN: Duration = Duration::from_secs(18);

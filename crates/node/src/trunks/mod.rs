@@ -6,9 +6,9 @@
 //! [`tandem_center`].
 
 mod accounts;
-mod brought;
 mod diagnosis;
 mod headers;
+mod inbound;
 mod probe;
 mod registered_route;
 mod registration;
@@ -22,23 +22,22 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
+use accounts::Accounts;
+use diagnosis::Tests;
+pub use diagnosis::{TrunkFinding, TrunkStep, TrunkTest, TrunkTestStep, TrunkTester};
+pub use inbound::Brought;
+pub use probe::{Asked, Pace, Probe};
+use reports::Reports;
 use tandem_center::Command;
+use tandem_dns::{Hop, Wanted};
 use tandem_settings::stations::Station;
 use tandem_sip::wire::{
     HeaderName, Method, NameAddr, Peer, RequestBuilder, RequestParts, Response, Uri, Via,
 };
-
-pub use brought::Brought;
-pub use diagnosis::{TrunkFinding, TrunkStep, TrunkTest, TrunkTestStep, TrunkTester};
-pub use probe::{Asked, Pace, Probe};
 pub use trunk::{CallerIdentity, Forwarding, Trunk, is_hidden};
 
-use accounts::Accounts;
-use diagnosis::Tests;
-use reports::Reports;
-
 use crate::node::Node;
-use crate::routes::{Hop, RouteError, Wanted, Way};
+use crate::routes::{RouteError, Way};
 
 /// Between two looks at what is due: a fifth of the time after which a question is repeated.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
@@ -330,7 +329,7 @@ fn request(way: &Way, station: &Station, call_id: &str) -> Option<(Peer, Vec<u8>
 
 /// Probes the trunks of a node, registers with them and keeps their names, for as long as it is there.
 pub async fn watch(node: Weak<Node>) {
-    let mut ticks = crate::workers::ticks(LOOK_EVERY);
+    let mut ticks = tandem_host::workers::ticks(LOOK_EVERY);
     let mut looks = 0;
     loop {
         ticks.tick().await;

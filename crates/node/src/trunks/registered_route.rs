@@ -6,11 +6,12 @@ use std::net::SocketAddr;
 
 use serde::{Deserialize, Serialize};
 use tandem_center::{Role, Wire};
+use tandem_dns::Hop;
 use tandem_sip::wire::{Peer, Uri};
 
 use super::Trunk;
 use crate::node::Node;
-use crate::routes::{Hop, RouteError, Way};
+use crate::routes::{RouteError, Way};
 
 /// The first byte of the encoding.
 const VERSION: u8 = 1;

@@ -10,13 +10,13 @@ mod grant;
 use std::time::{Duration, Instant};
 
 use tandem_center::names::tidied;
+use tandem_dns::Hop;
 use tandem_sip::auth::Credentials;
 use tandem_sip::transaction::{Clock, NonInviteClient, Output};
 use tandem_sip::wire::{HeaderName, Response, Uri, Via};
 
 use self::exchange::{Exchange, Purpose};
 use self::grant::Grant;
-use crate::routes::Hop;
 
 /// The first and the longest pause after a server error or a timeout. It doubles each time.
 const AFTER_FAILURE: [Duration; 2] = [Duration::from_secs(5), Duration::from_secs(300)];

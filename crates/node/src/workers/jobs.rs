@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::panic::resume_unwind;
 use std::sync::{Arc, Weak};
 
+use tandem_host::workers::{POLL_EVERY, RETRY_AFTER, wait_for_entry};
 use tandem_records::compression::Compression;
 use tandem_records::file_migration::FileMigration;
 use tandem_store::jobs::{self, Job as _, JobCommand, JobRow, JobState, Jobs};
@@ -14,8 +15,6 @@ use tokio::sync::Mutex;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
-use super::due::rest;
-use super::{POLL_EVERY, RETRY_AFTER};
 use crate::node::Node;
 
 /// Jobs whose steps are prepared or wait for their turn at the same time. Further ones wait for a place.
@@ -36,7 +35,7 @@ pub(super) async fn run(node: Weak<Node>) {
                 }
                 entries.mark_changed();
             }
-            () = rest(&mut entries, leads) => (),
+            () = wait_for_entry(&mut entries, leads) => (),
         }
         let Some(node) = node.upgrade() else { return };
         leads = node.is_job_leader();
@@ -91,12 +90,13 @@ async fn prepare(node: &Arc<Node>, job: &JobRow) -> anyhow::Result<Vec<u8>> {
         return Ok(Vec::new());
     }
     if job.view.kind == FileMigration::KIND {
-        return crate::attachments::prepare_migration(node).await;
+        return crate::file_migration::prepare_migration(node).await;
     }
     if job.view.kind == Compression::KIND {
         return crate::files::compression::prepare_step(node, job).await;
     }
-    let work = node.features.services.iter().find_map(|service| service.prepare_step(node, job));
+    let work =
+        node.features.services.iter().find_map(|service| service.prepare_step(&node.host(), job));
     match work {
         Some(work) => work.await,
         None => Ok(Vec::new()),

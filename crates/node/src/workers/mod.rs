@@ -9,60 +9,51 @@ mod outbox;
 mod places;
 mod readiness;
 mod setup;
-mod tick;
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use tandem_host::Host;
+use tandem_host::service::{Later, Preparation};
+use tandem_host::workers::{Place, when_due};
 use tandem_store::deadlines::{self, Deadlines};
 
-pub use self::due::when_due;
-pub use self::readiness::Preparation;
-pub use self::tick::tick;
-pub(crate) use self::tick::ticks;
-use crate::features::Later;
 use crate::node::Node;
 use crate::{
     alarms, clock, drain, integrity, measure, own_address, retention, running, trunks,
     uploaded_prompts,
 };
 
-/// How often the clock is looked at. The rows are read only when they have changed.
-pub const POLL_EVERY: Duration = Duration::from_millis(200);
-
-/// After a command that came to nothing: nobody leads, or the leader's clock is behind.
-const RETRY_AFTER: Duration = Duration::from_secs(1);
-
-/// A background loop. It must keep nothing that a restart would lose.
+/// A background loop of the node or of a feature.
 #[derive(Clone, Copy, Debug)]
 pub struct Worker {
     /// For logs and metrics. Different for each worker.
     pub name: &'static str,
     /// The nodes that run it.
     pub place: Place,
-    /// The loop, which may end when it has nothing more to do.
-    pub run: fn(Weak<Node>) -> Later<'static, ()>,
+    body: Body,
 }
 
-/// The nodes that run a worker.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
-    /// All, witnesses too.
-    Everywhere,
-    /// Those that take calls.
-    Serving,
-    /// The same, but only once [`Node::may_reach_outside`]: a restored centre on trial must not reach customers or partners.
-    Outbound,
+#[derive(Clone, Copy, Debug)]
+enum Body {
+    Own(fn(Weak<Node>) -> Later<'static, ()>),
+    Feature(fn(Weak<dyn Host>) -> Later<'static, ()>),
 }
 
 impl Worker {
-    /// See the fields.
-    pub const fn new(
+    const fn new(
         name: &'static str,
         place: Place,
         run: fn(Weak<Node>) -> Later<'static, ()>,
     ) -> Self {
-        Self { name, place, run }
+        Self { name, place, body: Body::Own(run) }
+    }
+
+    pub(crate) fn run(self, node: Weak<Node>) -> Later<'static, ()> {
+        match self.body {
+            Body::Own(run) => run(node),
+            Body::Feature(run) => run(node),
+        }
     }
 }
 
@@ -98,7 +89,7 @@ const OWN: &[Worker] = &[
     Worker::new("speech", Place::Serving, |node| Box::pin(crate::speech::supervise(node))),
     Worker::new("voices", Place::Serving, |node| Box::pin(crate::voices::render_published(node))),
     Worker::new("file-migration", Place::Serving, |node| {
-        Box::pin(crate::attachments::start_migrations(node))
+        Box::pin(crate::file_migration::start_migrations(node))
     }),
     Worker::new("object-store", Place::Outbound, |node| {
         Box::pin(crate::files::watch_object_store(node))
@@ -113,7 +104,7 @@ const OWN: &[Worker] = &[
     Worker::new("outbox", Place::Outbound, |node| Box::pin(outbox::run(node))),
 ];
 
-async fn fire(node: Arc<Node>) -> anyhow::Result<bool> {
+async fn fire(node: Arc<dyn Host>) -> anyhow::Result<bool> {
     Ok(node.execute::<Deadlines>(&()).await? > 0)
 }
 
@@ -124,6 +115,11 @@ pub fn all(node: &Node) -> Vec<Worker> {
         Place::Serving | Place::Outbound => !node.config.is_witness(),
     };
     let of_features = node.features.services.iter().flat_map(|service| service.workers());
+    let of_features = of_features.map(|of| Worker {
+        name: of.name,
+        place: of.place,
+        body: Body::Feature(of.run),
+    });
     OWN.iter().copied().chain(of_features).filter(runs_here).collect()
 }
 

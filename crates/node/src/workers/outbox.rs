@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use tandem_host::workers::{POLL_EVERY, RETRY_AFTER, wait_for_entry};
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::orders::Partner;
 use tandem_store::outbox::{
@@ -15,9 +16,7 @@ use tandem_store::outbox::{
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout_at};
 
-use super::due::rest;
 use super::places::Places;
-use super::{POLL_EVERY, RETRY_AFTER};
 use crate::node::Node;
 use crate::webhook::Receiver;
 
@@ -42,7 +41,7 @@ pub(super) async fn run(node: Weak<Node>) {
     let Some(mut entries) = node.upgrade().map(|node| node.events.entries()) else { return };
     let (places, mut due, mut leads) = (Places::default(), None, false);
     loop {
-        rest(&mut entries, leads).await;
+        wait_for_entry(&mut entries, leads).await;
         let Some(node) = node.upgrade() else { return };
         leads = node.is_job_leader();
         if !leads || !(is_due(due) || entries.has_changed().unwrap_or_default()) {
@@ -135,7 +134,8 @@ fn deliver(
     for (of, outbound) in deliveries {
         let place = places.occupy(destination(node, &outbound.partner).name);
         let services = &node.features.services;
-        if let Some(own) = services.iter().find_map(|service| service.deliver(node, of, &outbound))
+        if let Some(own) =
+            services.iter().find_map(|service| service.deliver(&node.host(), of, &outbound))
         {
             sending.spawn(async move {
                 let _place = place;

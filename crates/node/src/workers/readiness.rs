@@ -6,10 +6,10 @@
 use std::sync::Weak;
 use std::time::Duration;
 
+use tandem_host::service::Preparation;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::setup;
-use crate::features::Features;
 use crate::node::Node;
 
 /// How long the node waits, from when it may act for the cluster. Then it is ready without them, because
@@ -23,25 +23,6 @@ const PUBLICATION_WAIT_MAX: Duration = Duration::from_secs(5);
 /// Between two looks while the node waits, and afterwards.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 const LOOK_LATE_EVERY: Duration = Duration::from_secs(2);
-
-/// How far the channels and order types are. It never goes back, so a later change of the
-/// configuration does not take the node out of a load balancer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Preparation {
-    /// They are expected soon, and the node is not ready.
-    Waiting,
-    /// They did not come in time. The node is ready, and says that they are missing.
-    Overdue,
-    /// They are there.
-    Done,
-}
-
-impl Features {
-    /// How far the channels and order types are.
-    pub fn preparation(&self) -> Preparation {
-        *self.preparation.borrow()
-    }
-}
 
 impl Node {
     /// Waits until the next request to this node can use what was just published. Returns whether that was in time.

@@ -7,13 +7,13 @@ use rusqlite::Connection;
 use tandem_center::Command;
 use tandem_center::entry::Entry;
 use tandem_center::task::Roster;
+use tandem_host::service::Configured;
+use tandem_host::workers::{POLL_EVERY, RETRY_AFTER};
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::Unavailable;
 use tandem_store::{jobs, outbox};
 use tokio::time::{Instant, sleep};
 
-use super::{POLL_EVERY, RETRY_AFTER};
-use crate::features::Configured;
 use crate::node::Node;
 
 /// How often the rows are looked through when nothing has changed.
@@ -23,7 +23,7 @@ pub(super) async fn follow_configuration(node: Weak<Node>) {
     // What was configured when the records had it last, and when that was.
     let (mut known, mut checked) = (None, Instant::now());
     loop {
-        crate::workers::tick(POLL_EVERY).await;
+        tandem_host::workers::tick(POLL_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         if !node.is_job_leader() {
             known = None;

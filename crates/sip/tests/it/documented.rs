@@ -16,6 +16,7 @@ fn every_requirement_names_tests_that_exist_or_says_that_it_is_not_kept() {
         "crates/media/src",
         "crates/center/tests",
         "crates/settings/src",
+        "crates/dns/src",
         "crates/node/src",
         "crates/http/src",
         "tests",

@@ -6,17 +6,17 @@ use std::sync::Arc;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::who::Who;
+use tandem_api::database_query::DatabaseQuery;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::flow::{
     Action, CALLED_NUMBER, CALLER_NUMBER, Flow, IvrResult, Position, Prompt, VERSION_4_URL,
     Variables,
 };
-use tandem_http::DatabaseQuery;
-use tandem_http::answer::Answer;
-use tandem_http::body::{LongJson, json};
-use tandem_http::json::Json;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_protocol::error::ErrorBody;
 
 use super::speech::{TrialListening, typed};
@@ -141,7 +141,7 @@ pub(super) async fn tried(
 }
 
 async fn play(
-    node: Option<&Node>,
+    node: Option<&dyn Host>,
     flow: Arc<Flow>,
     trial: FlowTrial,
 ) -> Result<FlowTrialView, ErrorBody> {

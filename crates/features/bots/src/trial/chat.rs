@@ -7,6 +7,11 @@ use std::sync::Arc;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::who::Who;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::flow::{
     Action, BOT_LANGUAGE, Flow, IvrResult, OF_CONVERSATIONS, Operation, Position, Prompt,
     VARIABLES_MAX, Variables,
@@ -15,12 +20,7 @@ use tandem_center::version::NEWEST;
 use tandem_conversations::conversation::MessageChoice;
 use tandem_conversations::{menu_choices, test_input, typed_keys};
 use tandem_dialogue::{Explanation, Outcome};
-use tandem_http::answer::Answer;
-use tandem_http::body::{LongJson, json};
-use tandem_http::json::Json;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
 use tandem_store::words::{is_dense, squeezed};
@@ -123,7 +123,7 @@ pub(super) async fn tried(
 }
 
 pub(super) async fn replay(
-    node: Option<&Node>,
+    node: Option<&dyn Host>,
     flow: Arc<Flow>,
     chat: &TestChat,
 ) -> Result<TestChatView, ErrorBody> {

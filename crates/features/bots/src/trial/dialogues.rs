@@ -5,14 +5,14 @@ use std::sync::Arc;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::who::Who;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::flow::{Flow, SavedTurn};
-use tandem_http::answer::Answer;
-use tandem_http::body::{LongJson, json};
-use tandem_http::json::Json;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::views::preview;
 
@@ -87,14 +87,14 @@ pub(super) async fn tried(
 }
 
 /// Why the flow must not be published.
-pub(crate) async fn faults(node: &Node, flow: &Arc<Flow>) -> Vec<Diagnostic> {
+pub(crate) async fn faults(node: &dyn Host, flow: &Arc<Flow>) -> Vec<Diagnostic> {
     match in_time(run(Some(node), flow)).await {
         Ok(results) => results.into_iter().filter_map(fault).collect(),
         Err(error) => vec![errors::dialogue_not_run(error.message)],
     }
 }
 
-async fn run(node: Option<&Node>, flow: &Arc<Flow>) -> Result<Vec<DialogueResult>, ErrorBody> {
+async fn run(node: Option<&dyn Host>, flow: &Arc<Flow>) -> Result<Vec<DialogueResult>, ErrorBody> {
     let mut results = Vec::new();
     for dialogue in flow.dialogues() {
         let chat = TestChat {

@@ -12,9 +12,9 @@ mod walk;
 use std::sync::Arc;
 use std::time::Duration;
 
+use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::state::Api;
 use tandem_center::flow::Flow;
-use tandem_http::endpoint::{Endpoint, Permission, post};
-use tandem_http::shared::Api;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 
 use crate::errors;
@@ -25,7 +25,7 @@ const BODY_BYTES_MAX: usize = 20 << 20;
 /// How long one test, or all saved dialogues of a flow, may take.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/flows/try", "A test of a flow: what a caller would hear", &call::tried)
         .named("tryFlow")
         .needs(Permission::Administer),
@@ -50,7 +50,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
 
 /// The flow under test, or its first error.
 fn draft(api: &Api, text: &str) -> Result<Arc<Flow>, ErrorBody> {
-    let around = api.backend.publisher().map(|publisher| publisher.surroundings());
+    let around = api.backend.surroundings();
     Flow::parse_in("trial", text, &around.unwrap_or_default()).map(Arc::new).map_err(|errors| {
         let message = errors.first().map(ToString::to_string).unwrap_or_default();
         ErrorBody::new(ErrorCode::BadConfiguration, message)

@@ -3,14 +3,14 @@
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::who::Who;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{RawBody, whole};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::flow;
-use tandem_http::answer::Answer;
-use tandem_http::body::{RawBody, whole};
-use tandem_http::json::Json;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
+use tandem_host::speech::ClipError;
 use tandem_media::clip::Clip;
-use tandem_node::speech::clip::{ClipError, recognize};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_speech_api::{Expect, Listen};
 use tandem_speech_text::heard::phrases::{Found, Menu};
@@ -100,8 +100,8 @@ pub(super) async fn recognized(
         phrases: phrases.lines().map(str::to_owned).collect(),
         hints: api.backend.running().map(|node| node.speech_hints(|_| None)).unwrap_or_default(),
     };
-    let process = api.backend.running().ok_or_else(errors::speech_not_running)?.speech.clone();
-    let heard = recognize(&process, listen, clip.pcm()).await.map_err(|error| match error {
+    let node = api.backend.running().ok_or_else(errors::speech_not_running)?;
+    let heard = node.recognize(listen, clip.pcm()).await.map_err(|error| match error {
         ClipError::NoProcess => errors::speech_not_running(),
         ClipError::Failed(reason) => errors::speech_not_recognized(reason),
     })?;

@@ -12,7 +12,7 @@ use tandem_center::flow::{
 };
 use tandem_conversations::{TurnRequest, bot_turn};
 use tandem_dialogue::Outcome;
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_settings::config::destination::VOICEMAIL;
 
@@ -25,7 +25,7 @@ const MOVES_MAX: usize = 16;
 #[derive(Clone, Copy)]
 pub(super) struct Conditions<'a> {
     /// Without a node there is no bot, and no other flow.
-    pub(super) node: Option<&'a Node>,
+    pub(super) node: Option<&'a dyn Host>,
     pub(super) is_voice: bool,
     /// Whether the calendars are open.
     pub(super) is_open: bool,
@@ -238,8 +238,7 @@ impl<'a> Walk<'a> {
                 config.voicemail_flow(config.queue.iter().find(|queue| queue.id.as_str() == id)?)
             }
             None => {
-                let directory =
-                    node.replica.read_local(|machine| Arc::clone(machine.center().directory()));
+                let directory = node.read(|center| Arc::clone(center.directory()));
                 directory.flows.get(name)?.to_string()
             }
         };

@@ -6,23 +6,21 @@ use actix_web::body::SizedStream;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_http::answer::{Answer, Sheet};
-use tandem_http::json::Json;
-use tandem_protocol::error::Unavailable;
-use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_api::auth::mailbox_access::heard_by;
+use tandem_api::auth::who::Who;
+use tandem_api::data::records::{FileFormat, beside, dial_plan, not_written, reader};
+use tandem_api::routing::answer::{Answer, Sheet};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, read_condition};
+use tandem_api::state::Api;
+use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_records as records;
-use tandem_records::export::{ExportError, Form};
+use tandem_records::Callback;
+use tandem_records::export::{self, ExportError, Form};
 use tandem_records::headings::Language;
 use tandem_records::query::CdrQuery;
-use tandem_records::{Callback, export};
 use tokio::sync::Semaphore;
 use tokio_util::io::ReaderStream;
-
-use tandem_http::messages::heard_by;
-use tandem_http::page::{Page, read_condition};
-use tandem_http::records::{FileFormat, beside, dial_plan, not_written, reader};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
 
 /// How long the writing of a file may take.
 const FILE_TIMEOUT: Duration = Duration::from_secs(300);

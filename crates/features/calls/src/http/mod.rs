@@ -3,9 +3,9 @@
 mod export;
 mod reports;
 
-use tandem_http::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::endpoint::{Endpoint, Permission, get};
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/cdrs/export",
         "Call-detail records as a CSV file or an Excel workbook",

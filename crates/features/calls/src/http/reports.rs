@@ -1,14 +1,14 @@
 //! The report of adherence over HTTP. The figures are computed in [`tandem_records`].
 
 use actix_web::web;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::records::reader;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::Page;
+use tandem_api::state::Api;
 use tandem_center::Center;
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::json::Json;
-use tandem_http::page::Page;
-use tandem_http::records::reader;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_records::adherence::{self, Adherence, Schedule};
 

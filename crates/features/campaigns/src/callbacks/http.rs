@@ -3,15 +3,15 @@
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Endpoint, Permission, delete, get, put};
-use tandem_http::json::Json;
-use tandem_http::page::{Page, rows};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{done, reader};
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::submit::{done, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, put};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, rows};
+use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
 
 use super::listing::{self, CampaignCallback};
@@ -29,7 +29,7 @@ use crate::{do_not_call, ensure, errors};
 /// Numbers of one lead.
 const PHONES_MAX: usize = 10;
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/campaigns/callbacks",
         "The open callbacks of your campaigns, the earliest first",
@@ -205,7 +205,7 @@ async fn list(
             theirs.extend(campaign::get(db, number)?.filter(|of| scope.plans(&of.settings)));
         }
         listing::list(db, &theirs, (after, limit + 1), now, |campaign, agent| {
-            node.as_ref().is_some_and(|node| leavers::has_left(node, &campaign.settings, agent))
+            node.as_deref().is_some_and(|node| leavers::has_left(node, &campaign.settings, agent))
         })
     });
     let place = |last: &CampaignCallback| format!("{}-{}", last.promised_ms, last.lead);

@@ -6,8 +6,8 @@ use rusqlite::Connection;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::objects::{ObjectKey, PERSON};
 use tandem_center::{AgentId, Center};
-use tandem_node::node::Node;
-use tandem_node::publishing::Proposal;
+use tandem_host::Host;
+use tandem_host::configuration::ProposedChange;
 use tandem_settings::config::Config;
 use tandem_store::all;
 
@@ -21,7 +21,7 @@ tandem_center::diagnostics! {
 }
 
 /// Whether an agent can no longer work in a campaign. Signing out is not leaving.
-pub(crate) fn has_left(node: &Node, settings: &CampaignSettings, agent: &str) -> bool {
+pub(crate) fn has_left(node: &dyn Host, settings: &CampaignSettings, agent: &str) -> bool {
     let in_force = node.in_force();
     in_force.config.agent.iter().any(|person| person.suspended && person.id.as_str() == agent)
         || !read(node, |center| has_seat(center, settings, agent))
@@ -37,7 +37,7 @@ fn has_seat(center: &Center, settings: &CampaignSettings, agent: &str) -> bool {
 /// The personal callbacks that a change of the configuration takes from their agents.
 pub(crate) fn consequences(
     db: &Connection,
-    change: &Proposal,
+    change: &dyn ProposedChange,
 ) -> rusqlite::Result<Vec<Diagnostic>> {
     let select = "SELECT agent, coalesce(settings ->> 'queue', ''), count(*)
         FROM campaign_lead AS lead INDEXED BY campaign_lead_by_agent CROSS JOIN campaign ON campaign.number = lead.campaign

@@ -3,17 +3,17 @@
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::submit::reader;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, rows};
+use tandem_api::state::Api;
 use tandem_center::dialer::{DialerCommand, Refusal};
 use tandem_center::{Center, Command, Index, Reply};
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::endpoint::{Endpoint, Permission, delete, get, post};
-use tandem_http::json::Json;
-use tandem_http::page::{Page, rows};
-use tandem_http::principal::Principal;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::reader;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 
 use super::work_view::{CampaignWork, Shown, view};
@@ -29,7 +29,7 @@ use crate::{dialing, ensure, errors, holds, work};
 /// How often a request starts again when another agent or a change came between its reading and its writing.
 const TRIES_MAX: usize = 8;
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/campaigns/work",
         "Your present lead with its script and form, and your callbacks",

@@ -5,17 +5,17 @@ use std::time::Duration;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::submit::reader;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Endpoint, Permission, get, put};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::Page;
+use tandem_api::state::Api;
 use tandem_center::Center;
 use tandem_center::flow::VALUE_BYTES_MAX;
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Endpoint, Permission, get, put};
-use tandem_http::json::Json;
-use tandem_http::page::Page;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::reader;
 
 use super::planning::{CampaignDetails, details};
 use super::{BODY, execute, planned};
@@ -27,7 +27,7 @@ use crate::{checks, ensure, errors};
 /// How long reading a campaign's leads may take.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/campaigns/{campaign}/consent-values",
         "The unclear consent values of a campaign's open leads",

@@ -3,16 +3,16 @@
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::records::dial_plan;
+use tandem_api::data::submit::{done, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::numbering;
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Endpoint, Permission, delete, get, post};
-use tandem_http::json::Json;
-use tandem_http::records::dial_plan;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{done, reader};
 use tandem_protocol::error::ErrorBody;
 
 use super::{BODY, execute, require_version_6};
@@ -24,7 +24,7 @@ use crate::{checks, ensure, errors};
 /// Entries on a page. A number's entries stay together, so a page may have a few less.
 const PAGE: usize = 50;
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/campaigns/do-not-call", "A page of the do-not-call list", &list)
         .named("listDoNotCall")
         .needs(Permission::ManageCampaigns),

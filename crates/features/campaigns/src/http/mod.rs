@@ -7,13 +7,13 @@ pub(crate) mod planning;
 pub(crate) mod supervising;
 pub(crate) mod work_view;
 
+use tandem_api::auth::principal::Principal;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::submit::{done, reader};
+pub(crate) use tandem_api::data::versions::require_version_6;
+use tandem_api::routing::endpoint::Permission;
+use tandem_api::state::Api;
 use tandem_center::{AgentId, Center};
-use tandem_http::backend::{Freshness, read};
-use tandem_http::endpoint::Permission;
-use tandem_http::principal::Principal;
-use tandem_http::shared::Api;
-use tandem_http::submit::{done, reader};
-pub(crate) use tandem_http::upgrade::require_version_6;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
 

@@ -5,16 +5,16 @@ use std::collections::BTreeMap;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Endpoint, Permission, delete, get, post, put};
-use tandem_http::json::Json;
-use tandem_http::page::{Page, rows};
-use tandem_http::principal::Principal;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, reader};
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::submit::{EditQuery, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, post, put};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, rows};
+use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::read_only::Edited;
 
@@ -27,7 +27,7 @@ use crate::settings::{CampaignSettings, DialingMode};
 use crate::status::{self, CampaignStatus, CampaignSummary};
 use crate::{checks, ensure, errors};
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/campaigns", "Your campaigns, and why each dials or does not", &list)
         .named("listCampaigns")
         .needs(Permission::WorkInCampaigns),

@@ -5,16 +5,16 @@ use std::collections::BTreeSet;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::submit::reader;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Endpoint, Permission, get, put};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, rows};
+use tandem_api::state::Api;
 use tandem_center::AgentId;
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Endpoint, Permission, get, put};
-use tandem_http::json::Json;
-use tandem_http::page::{Page, rows};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::reader;
 
 use super::planning::{CampaignDetails, details};
 use super::{BODY, CampaignQueues, caller_ids, execute, now, planned};
@@ -23,7 +23,7 @@ use crate::leads::{self, CampaignLead};
 use crate::live::{self, CampaignLines, CampaignLive};
 use crate::{campaign, ensure, errors, status, word};
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/campaigns/live",
         "Your running campaigns, with their calls and today's figures",

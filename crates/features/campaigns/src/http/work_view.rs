@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::Serialize;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::principal::Principal;
-use tandem_http::shared::Api;
-use tandem_http::submit::reader;
+use tandem_api::auth::principal::Principal;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::submit::reader;
+use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
 
 use super::{CampaignQueues, now};

@@ -6,15 +6,14 @@ use actix_web::web;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_http::answer::MaybeJob;
-use tandem_http::body;
-use tandem_http::body::{LongJson, RawBody};
-use tandem_http::endpoint::{Endpoint, Permission, post};
-use tandem_http::jobs::{self, Upload};
-use tandem_http::principal::Principal;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::reader;
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::who::Who;
+use tandem_api::data::jobs::{self, Upload};
+use tandem_api::data::submit::reader;
+use tandem_api::routing::answer::MaybeJob;
+use tandem_api::routing::body::{self, LongJson, RawBody};
+use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_sheets::{FileOptions, Import};
 use tandem_store::Failure;
@@ -44,7 +43,7 @@ const TIMEOUT: Duration = Duration::from_secs(600);
 /// A checked file is in memory until it is in the log, so a node takes one at a time.
 static ONE_FILE: Mutex<()> = Mutex::const_new(());
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     post(
         "/api/v1/campaigns/{campaign}/lists/import",
         "Loads a CSV or XLSX file, which is the body, as a new list of a campaign",

@@ -19,8 +19,8 @@ mod table;
 mod updates;
 mod zones;
 
-use tandem_http::principal::Principal;
-use tandem_http::shared::Api;
+use tandem_api::auth::principal::Principal;
+use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
 
 pub use self::columns::field_names;

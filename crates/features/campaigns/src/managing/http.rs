@@ -7,18 +7,18 @@ use actix_web::web;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::answer::{Answer, MaybeJob, Sheet};
-use tandem_http::body::{LongJson, json, whole};
-use tandem_http::endpoint::{Endpoint, Permission, get, post, put};
-use tandem_http::jobs;
-use tandem_http::json::Json;
-use tandem_http::page::{Page, rows};
-use tandem_http::principal::Principal;
-use tandem_http::records::{FileFormat, beside, not_written, reader};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{done, submit};
-use tandem_http::time_filters;
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::who::Who;
+use tandem_api::data::jobs;
+use tandem_api::data::records::{FileFormat, beside, not_written, reader};
+use tandem_api::data::submit::{done, submit};
+use tandem_api::routing::answer::{Answer, MaybeJob, Sheet};
+use tandem_api::routing::body::{LongJson, json, whole};
+use tandem_api::routing::endpoint::{Endpoint, Permission, get, post, put};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, rows};
+use tandem_api::routing::time_filters;
+use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::Failure;
 use tandem_store::sheets::{csv, workbook};
@@ -42,7 +42,7 @@ const TIMEOUT: Duration = Duration::from_secs(120);
 /// A file is in memory, so one is made at a time.
 static ONE_FILE: Mutex<()> = Mutex::const_new(());
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/campaigns/{campaign}/leads", "The leads of a campaign that match a filter", &list)
         .named("findCampaignLeads")
         .needs(Permission::ManageCampaigns),
@@ -184,7 +184,7 @@ struct CampaignListName {
 fn parse(api: &Api, filter: Option<&str>) -> Result<LeadFilter, ErrorBody> {
     let times = ["/called_from_ms", "/called_before_ms"];
     let filter = time_filters::in_json(api, filter.unwrap_or("{}").as_bytes(), &times)?;
-    let filter: LeadFilter = tandem_http::json::parse(&filter).map_err(|error| {
+    let filter: LeadFilter = tandem_api::routing::json::parse(&filter).map_err(|error| {
         errors::lead_filter_invalid(String::from_iter(error.message.chars().take(300)))
     })?;
     filter.check().map(|()| filter)

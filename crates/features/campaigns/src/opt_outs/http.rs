@@ -7,16 +7,16 @@ use jiff::Timestamp;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::who::Who;
+use tandem_api::data::records::{FileFormat, dial_plan};
+use tandem_api::data::submit::{done, reader, submit};
+use tandem_api::routing::answer::{Answer, Sheet};
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::CallId;
 use tandem_customers::http::outside_number;
-use tandem_http::answer::{Answer, Sheet};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Endpoint, Permission, get, post};
-use tandem_http::json::Json;
-use tandem_http::records::{FileFormat, dial_plan};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{done, reader, submit};
 use tandem_protocol::error::ErrorBody;
 use tandem_store::sheets::csv;
 use tandem_store::{all, of_json};
@@ -43,7 +43,7 @@ tandem_protocol::errors! {
         "退订适用于所有团队的活动，因此只有可管理全部团队的人员才能忽略";
 }
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     post(
         "/api/v1/campaigns/calls/{id}/opt-out",
         "Puts all numbers of the person in a call on the do-not-call list",

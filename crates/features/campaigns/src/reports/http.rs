@@ -7,13 +7,13 @@ use actix_web::web;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::answer::{Answer, Sheet};
-use tandem_http::endpoint::{Endpoint, Permission, get};
-use tandem_http::json::Json;
-use tandem_http::records::{FileFormat, beside, not_written, reader};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::submit;
+use tandem_api::auth::who::Who;
+use tandem_api::data::records::{FileFormat, beside, not_written, reader};
+use tandem_api::data::submit::submit;
+use tandem_api::routing::answer::{Answer, Sheet};
+use tandem_api::routing::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_store::sheets::{csv, workbook};
 use tandem_store::sql::sql_time;
@@ -37,7 +37,7 @@ tandem_protocol::errors! {
     campaign_report_period_empty(): BadRequest, "`from` must be before `to`", "`from` 必须早于 `to`";
 }
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/reports/campaigns",
         "The results of campaigns by campaign, list, agent, time, script, outcome or result",

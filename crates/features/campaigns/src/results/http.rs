@@ -5,16 +5,16 @@ use std::collections::BTreeSet;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::submit::{EditQuery, done, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Endpoint, Permission, get, post, put};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::dialer::DialerCommand;
 use tandem_center::{CallId, Command};
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Endpoint, Permission, get, post, put};
-use tandem_http::json::Json;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::ErrorBody;
 
 use super::rows::{self, CampaignLeadCall};
@@ -32,7 +32,7 @@ use crate::{campaign, ensure, errors, leads};
 /// Calls in a lead's history.
 const CALLS_MAX: i64 = 200;
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/campaigns/calls/{id}/result", "Saves your result of a call with a lead", &save)
         .named("saveCampaignResult")
         .needs(Permission::WorkInCampaigns),

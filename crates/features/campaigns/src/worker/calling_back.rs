@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use tandem_center::AgentId;
 use tandem_center::dialer::Refusal;
-use tandem_node::node::Node;
+use tandem_host::Host;
 
 use super::{BACK_OFF_MS, Memory, Round, read};
 use crate::callbacks::dispatch::{self, DueCallback};
@@ -32,7 +32,7 @@ fn is_brief(refusal: Refusal) -> bool {
 impl Memory {
     pub(super) async fn call_back(
         &mut self,
-        node: &Node,
+        node: &dyn Host,
         rounds: &mut [Round],
         now: i64,
     ) -> anyhow::Result<()> {
@@ -90,7 +90,7 @@ impl Memory {
 
     async fn make_callback(
         &mut self,
-        node: &Node,
+        node: &dyn Host,
         round: &mut Round,
         callback: &DueCallback,
         agent: AgentId,

@@ -15,7 +15,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use tandem_center::flow::{BotInput, Flow, StepName, Variables};
 use tandem_dialogue::{Bot, Outcome, Proposal};
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_settings::clock::unix_ms;
 
 use self::library::Articles;
@@ -46,7 +46,7 @@ pub struct TurnRequest {
 ///
 /// # Errors
 /// The step is no `bot` step, or the articles cannot be read. A failure of the model is no error.
-pub async fn bot_turn(node: &Node, request: TurnRequest) -> anyhow::Result<Outcome> {
+pub async fn bot_turn(node: &dyn Host, request: TurnRequest) -> anyhow::Result<Outcome> {
     let bot = state(node).bots.get(&request.flow, &request.step).await?;
     let request = Arc::new(request);
     let began = std::time::Instant::now();
@@ -63,12 +63,12 @@ pub async fn bot_turn(node: &Node, request: TurnRequest) -> anyhow::Result<Outco
 }
 
 async fn run(
-    node: &Node,
+    node: &dyn Host,
     bot: &Arc<Bot>,
     request: &Arc<TurnRequest>,
     proposal: Option<Proposal>,
 ) -> anyhow::Result<Outcome> {
-    let (bot, request, search) = (Arc::clone(bot), Arc::clone(request), Arc::clone(&node.search));
+    let (bot, request, search) = (Arc::clone(bot), Arc::clone(request), Arc::clone(node.search()));
     let now = unix_ms() as i64;
     let zone = node.in_force().config.time_zone().and_then(|name| TimeZone::get(name).ok());
     let today =

@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 use serde_json::{Value, json};
 use tandem_center::flow::{BotInput, Slot, SlotKind, Variables, Wording};
 use tandem_dialogue::{Bot, Outcome, Proposal};
-use tandem_node::language_model::{ModelError, ModelRequest};
-use tandem_node::node::Node;
+use tandem_host::Host;
+use tandem_host::language_model::{ModelError, ModelRequest};
 use tandem_settings::clock::unix_ms;
 
 use super::TurnRequest;
@@ -82,7 +82,7 @@ impl Health {
 
 /// None if the model was not asked or has failed. `outcome` is the engine's own reading.
 pub(super) async fn propose(
-    node: &Node,
+    node: &dyn Host,
     bot: &Bot,
     request: &TurnRequest,
     outcome: &Outcome,
@@ -91,14 +91,14 @@ pub(super) async fn propose(
         return Ok(None);
     };
     let health = &state(node).model;
-    if node.config.model.url.is_none()
+    if node.config().model.url.is_none()
         || asks_for_secret(request, outcome)
         || !health.may_ask(Instant::now())
     {
         return Ok(None);
     }
     let (search, question, language) =
-        (Arc::clone(&node.search), text.clone(), outcome.turn.language.clone());
+        (Arc::clone(node.search()), text.clone(), outcome.turn.language.clone());
     let shortlist = node.ask_promptly(move |db| {
         Ok(tandem_knowledge::bot::shortlist(db, &search, (&question, &language), unix_ms() as i64))
     });

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use tandem_center::Command;
 use tandem_center::flow::{BotTurn, CALLER_VERSTAT};
-use tandem_node::features::BotCall;
-use tandem_node::node::Node;
+use tandem_host::Host;
+use tandem_host::steps::BotCall;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::contact::{Contact, may_contact};
@@ -17,11 +17,11 @@ use crate::notices::{self, NoticeOutcome};
 use crate::outgoing::SHORT_TEXT_CHARACTERS_MAX;
 use crate::setup::{self, ChannelSettings};
 
-pub(crate) async fn turn(node: &Node, call: &BotCall) -> Result<BotTurn, String> {
+pub(crate) async fn turn(node: &dyn Host, call: &BotCall) -> Result<BotTurn, String> {
     take(node, call).await.map_err(|error| format!("{error:#}"))
 }
 
-async fn take(node: &Node, call: &BotCall) -> anyhow::Result<BotTurn> {
+async fn take(node: &dyn Host, call: &BotCall) -> anyhow::Result<BotTurn> {
     let recipient = recipient(node, call).await?;
     let request = |can_sms, uses_model| TurnRequest {
         flow: Arc::clone(&call.flow),
@@ -46,18 +46,21 @@ async fn take(node: &Node, call: &BotCall) -> anyhow::Result<BotTurn> {
             None,
             &ConversationCommand::BotFeedback(outcome.feedback),
         );
-        node.propose_then(&Command::Entry(Box::new(entry)), |answer| {
-            if let Err(error) = answer {
-                tracing::warn!(%error, "a caller's question to the bot was not counted");
-            }
-        });
+        node.propose_then(
+            &Command::Entry(Box::new(entry)),
+            Box::new(|answer| {
+                if let Err(error) = answer {
+                    tracing::warn!(%error, "a caller's question to the bot was not counted");
+                }
+            }),
+        );
     }
     Ok(outcome.turn)
 }
 
 /// The channel and the number, if a text message would reach the caller now.
 async fn recipient(
-    node: &Node,
+    node: &dyn Host,
     call: &BotCall,
 ) -> anyhow::Result<Option<(ChannelSettings, String)>> {
     let is_forged = call.variables.get(CALLER_VERSTAT) == Some("failed");
@@ -99,7 +102,7 @@ fn may_be_mobile(number: &str, country: &str) -> bool {
 
 /// Sends a text once in a call, even if the caller asks again or another node repeats the turn.
 async fn send(
-    node: &Node,
+    node: &dyn Host,
     call: &BotCall,
     (terms, to): (ChannelSettings, String),
     text: String,

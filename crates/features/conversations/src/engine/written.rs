@@ -5,16 +5,16 @@ use std::sync::Arc;
 use rusqlite::Connection;
 use tandem_center::flow::{Flow, FlowVersion};
 use tandem_dialogue::Outcome;
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_protocol::error::Unavailable;
 
 use super::{TurnRequest, bot_turn};
 use crate::command::{Found, WrittenTurn};
-use crate::update::Lifecycle;
-use crate::{setup, update};
+use crate::setup;
+use crate::update::{self, Lifecycle};
 
 /// After an error the outbox tries again, perhaps on another node.
-pub(crate) async fn turn(node: &Node, number: i64, step: u32) -> Result<Found, Unavailable> {
+pub(crate) async fn turn(node: &dyn Host, number: i64, step: u32) -> Result<Found, Unavailable> {
     let Some(request) = node.ask(move |db| request(db, number, step)).await? else {
         return Ok(Found::Unavailable);
     };

@@ -8,15 +8,15 @@ use std::time::Duration;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::Serialize;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::submit::{recorded, submit};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::Page;
+use tandem_api::state::Api;
 use tandem_center::Center;
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::endpoint::{Endpoint, Permission, get, post};
-use tandem_http::json::Json;
-use tandem_http::page::Page;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{recorded, submit};
 use tandem_protocol::error::Unavailable;
 use tandem_settings::config::channels::{Channel, ChannelKind};
 use tokio::time::{Instant, sleep};
@@ -31,7 +31,7 @@ use crate::workers::channels::Channels;
 /// How often the records are asked for the result of a test.
 const POLL_EVERY: Duration = Duration::from_millis(100);
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/channels", "The channels, each with its status and last error", &list)
         .needs(Permission::ManageConversations),
     post(

@@ -3,19 +3,19 @@
 use std::sync::Arc;
 
 use actix_web::{HttpResponse, web};
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::who::Who;
+use tandem_api::data::attachments::require_attachable;
+use tandem_api::data::jobs::require_version_5;
+use tandem_api::data::submit::{EditQuery, done, reader};
+use tandem_api::routing::answer::{Answer, Download};
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_fax::{Composer, Cover, pdf};
-use tandem_http::answer::{Answer, Download};
-use tandem_http::attachments::require_attachable;
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Endpoint, Permission, post};
-use tandem_http::jobs::require_version_5;
-use tandem_http::json::Json;
-use tandem_http::principal::Principal;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, done, reader};
-use tandem_node::fax::PAGES_MAX;
-use tandem_node::node::Node;
+use tandem_host::Host;
+use tandem_modem_api::PAGES_MAX;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_settings::config::channels::FaxChannel;
 use tandem_store::files::FILE_BYTES_MAX;
@@ -33,7 +33,7 @@ use crate::workers::fax::compose;
 /// Previews that are drawn at once, each with a file in memory. The others wait.
 static PREVIEWS: Semaphore = Semaphore::const_new(2);
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/faxes", "Sends a fax", &send)
         .named("sendFax")
         .tagged("conversations")
@@ -54,7 +54,7 @@ async fn checked(
     api: &Api,
     who: &Principal,
     payload: LongJson<NewFax>,
-) -> Result<(Box<NewFax>, Arc<Node>), ErrorBody> {
+) -> Result<(Box<NewFax>, Arc<dyn Host>), ErrorBody> {
     let mut fax = Box::new(json(who, payload, BODY).await?);
     require_version_5(api).await?;
     let id = fax.channel.clone();
@@ -94,7 +94,7 @@ async fn preview(
     noted(&api, &who, "previewed", hashes.join(" ")).await?;
     let (mut fax, _turn) = (new.to_fax(), PREVIEWS.acquire().await);
     fax.message.agent = Some(who.agent);
-    let pages = compose::pages(&node, &new.channel, &new.to, &fax).await?;
+    let pages = compose::pages(&*node, &new.channel, &new.to, &fax).await?;
     Ok(Download(HttpResponse::Ok().content_type("application/pdf").body(pdf::write(pages))))
 }
 

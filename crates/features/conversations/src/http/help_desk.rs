@@ -1,16 +1,16 @@
 //! The routes of the inbox's settings, and of a person's views and canned answers.
 
 use actix_web::web;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::jobs::require_version_5;
+use tandem_api::data::submit::{done, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Endpoint, Permission, get, post, put};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::{AgentId, Center, QueueId};
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Endpoint, Permission, get, post, put};
-use tandem_http::jobs::require_version_5;
-use tandem_http::json::Json;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{done, reader};
 use tandem_protocol::error::ErrorBody;
 
 use super::{ask, noted, reach};
@@ -24,7 +24,7 @@ use crate::{Conversations, errors};
 
 const BODY: (usize, &str) = (256 << 10, "the settings");
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/inbox/settings",
         "The labels, results, rules and service levels of the inbox",

@@ -13,42 +13,40 @@ pub(crate) mod visitors;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::attachments::{download, require_attachable};
+use tandem_api::data::jobs::require_version_5;
+use tandem_api::data::records::normalise;
+use tandem_api::data::submit::{EditQuery, done, reader, recorded, submit};
+use tandem_api::routing::answer::{Answer, Download};
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, rows};
+use tandem_api::state::Api;
 use tandem_center::task::TaskId;
 use tandem_center::{AgentId, Center, QueueId};
-use tandem_http::answer::{Answer, Download};
-use tandem_http::attachments::{download, require_attachable};
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Endpoint, Permission, get, post};
-use tandem_http::jobs::require_version_5;
-use tandem_http::json::Json;
-use tandem_http::page::{Page, rows};
-use tandem_http::principal::Principal;
-use tandem_http::records::normalise;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, done, reader, recorded, submit};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_store::Reader;
-use tandem_store::Rules as _;
 use tandem_store::search::Search;
+use tandem_store::{Reader, Rules as _};
 
 use crate::command::{
     ConversationAct, ConversationCommand, ConversationResult, ConversationVerb, ConversationsQuery,
     NewConversation, NewNotice, VisibleQueues,
 };
 use crate::conversation::{CALLER, ConversationDetail, CustomerHistory, InboxSetup, Writer};
-use crate::errors;
 use crate::figures::{ChannelFiguresQuery, TopicFigures, topics};
 use crate::live::{LiveConversations, live};
 use crate::query::{Viewer, place};
 use crate::view::ConversationView;
-use crate::{Conversations, setup};
+use crate::{Conversations, errors, setup};
 
 /// Bytes of a request: the longest text in Chinese, with all its characters escaped.
 const BODY: (usize, &str) = (256 << 10, "a message");
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/conversations", "Lists and finds the conversations that you may see", &list)
         .needs(Permission::AnswerConversations),
     post("/api/v1/conversations", "Writes to a customer first", &begin)
@@ -115,7 +113,9 @@ struct LiveConversationsQuery {
 
 /// The queues that somebody serves or supervises.
 async fn reach(api: &Api, who: &Principal) -> Result<VisibleQueues, ErrorBody> {
-    Ok(tandem_http::messages::heard_by(api, who).await?.map(|queues| queues.into_iter().collect()))
+    Ok(tandem_api::auth::mailbox_access::heard_by(api, who)
+        .await?
+        .map(|queues| queues.into_iter().collect()))
 }
 
 /// Whether all nodes read the commands of version 5, as far as this node knows.

@@ -1,14 +1,14 @@
 //! The routes that opt a customer out of notices, and delete a conversation.
 
 use actix_web::web;
+use tandem_api::auth::who::Who;
+use tandem_api::data::jobs::require_version_5;
+use tandem_api::data::submit::{done, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, put};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::CustomerId;
-use tandem_http::answer::Answer;
-use tandem_http::endpoint::{Endpoint, Permission, delete, get, put};
-use tandem_http::jobs::require_version_5;
-use tandem_http::json::Json;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{done, reader};
 
 use super::{ask, missing, noted};
 use crate::command::{ConversationCommand, ConversationResult};
@@ -16,7 +16,7 @@ use crate::opt_outs::{OptOut, of_customer};
 use crate::query::with_merged;
 use crate::{Conversations, errors, update};
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/customers/{id}/opt-outs",
         "Where notices can reach a customer, and whether they have opted out",

@@ -1,17 +1,19 @@
 //! What comes to a channel from outside by HTTP: the requests of its service, which its adapter judges, and web forms.
 
+use std::borrow::Cow;
+
 use actix_web::http::header::LOCATION;
 use actix_web::http::{Method, StatusCode};
 use actix_web::{HttpMessage as _, HttpRequest, HttpResponse, web};
 use schemars::JsonSchema;
 use serde_json::{Map, Value};
+use tandem_api::data::submit::done;
+use tandem_api::errors::bad_request;
+use tandem_api::routing::answer::Text;
+use tandem_api::routing::body::{FormBody, RawBody, whole_of};
+use tandem_api::routing::endpoint::{Endpoint, get, post};
+use tandem_api::state::Api;
 use tandem_channel_api::Push;
-use tandem_http::answer::Text;
-use tandem_http::body::{FormBody, RawBody, whole_of};
-use tandem_http::endpoint::{Endpoint, get, post};
-use tandem_http::routes::bad_request;
-use tandem_http::shared::Api;
-use tandem_http::submit::done;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_store::files::StoredFile;
 
@@ -22,12 +24,10 @@ use crate::conversation::{MessageFile, Writer};
 use crate::workers::channels::Channels;
 use crate::{Conversations, check, is_mail_address};
 
-use std::borrow::Cow;
-
 /// Bytes of a service's request: the largest file in Base64.
 const PUSH_BYTES_MAX: usize = 36 << 20;
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/channels/{id}/hook", "A request of a channel's service", &pushed).public(),
     post(
         "/api/v1/channels/{id}/hook",

@@ -10,18 +10,18 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use ring::{digest, hmac};
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tandem_api::auth::credentials::in_scheme;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::clients::address::neighbours;
+use tandem_api::data::attachments::{download, store};
+use tandem_api::data::jobs::require_version_5;
+use tandem_api::data::submit::{done, reader, submit};
+use tandem_api::routing::answer::{Answer, Download, WithHeaders};
+use tandem_api::routing::body::{LongJson, RawBody, Whole, whole_of};
+use tandem_api::routing::endpoint::{Authorization, Endpoint, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::{AgentId, Center};
-use tandem_http::answer::{Answer, Download, WithHeaders};
-use tandem_http::attachments::{download, store};
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, RawBody, Whole, whole_of};
-use tandem_http::client_address::neighbours;
-use tandem_http::credentials::in_scheme;
-use tandem_http::endpoint::{Authorization, Endpoint, get, post};
-use tandem_http::jobs::require_version_5;
-use tandem_http::json::Json;
-use tandem_http::shared::Api;
-use tandem_http::submit::{done, reader, submit};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_settings::config::channels::Channel;
 use tandem_store::Rules as _;
@@ -44,7 +44,7 @@ const ID_BYTES_MAX: usize = 64;
 /// What a call costs of a network's allowance: one in five seconds, twelve at once.
 const CALL_AS_BYTES: usize = 100 << 16;
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/channels/{id}/chat",
         "What a visitor of a web chat sees: docs/administer/chat.md",

@@ -2,8 +2,8 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
+use tandem_api::feature::LINK_SECRET_PREFIX;
 use tandem_channel_api::Incoming;
-use tandem_http::feature::LINK_SECRET_PREFIX;
 
 /// Hexadecimal digits of a link's secret.
 const SECRET_DIGITS: usize = 32;

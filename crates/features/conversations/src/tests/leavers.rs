@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
-use tandem_node::features::Configured;
+use tandem_host::service::Configured;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::Config;
 

@@ -15,8 +15,8 @@ use tandem_center::flow::Limit;
 use tandem_channel_api::{
     Adapter, Answer, Attachment, Envelope, Heard, Inbox, Incoming, Later, Push, Secrets,
 };
-use tandem_node::node::Node;
-use tandem_node::workers::POLL_EVERY;
+use tandem_host::Host;
+use tandem_host::workers::POLL_EVERY;
 use tandem_protocol::error::Unavailable;
 use tandem_settings::config::channels::Channel;
 use tandem_store::files::FILE_BYTES_MAX;
@@ -26,8 +26,7 @@ use self::serving::{CHECK_TIMEOUT, Link, serve_one};
 use crate::channel_status::Health;
 use crate::command::{ChannelEvent, ConversationCommand, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
 use crate::conversation::{MessageFile, Writer};
-use crate::secret_input;
-use crate::{Conversations, setup};
+use crate::{Conversations, secret_input, setup};
 
 /// Bytes of a mail's HTML that are shown. More is attached as a file: an entry has a megabyte.
 const HTML_BYTES_MAX: usize = 200 << 10;
@@ -49,7 +48,7 @@ pub(super) struct Adapters {
 
 /// The channels of a node, for who brings their services' requests.
 #[derive(Clone, Debug)]
-pub(crate) struct Channels(pub(crate) Arc<Node>);
+pub(crate) struct Channels(pub(crate) Arc<dyn Host>);
 
 impl Channels {
     /// How long a test may take. It may have to wait for a check that is under way.
@@ -66,7 +65,7 @@ impl Channels {
     /// # Errors
     /// The records cannot be read.
     pub(crate) async fn health(&self) -> Result<BTreeMap<String, Health>, Unavailable> {
-        status::read_statuses(&self.0).await
+        status::read_statuses(&*self.0).await
     }
 
     /// A channel as it is configured.
@@ -77,20 +76,20 @@ impl Channels {
 
     /// What a service is answered that sends this.
     pub(crate) async fn pushed(&self, id: &str, push: Push) -> Answer {
-        let Ok(adapter) = adapter(&self.0, id).await else {
+        let Ok(adapter) = adapter(&*self.0, id).await else {
             return Answer::plain(503, "this channel is not ready");
         };
         let inbox = Log { node: Arc::downgrade(&self.0), channel: id.to_owned(), link: None };
         let has_content = status::has_content(&push);
         let answer = adapter.pushed(push, Arc::new(inbox)).await;
         if has_content {
-            status::note_push(&self.0, id, &answer);
+            status::note_push(&*self.0, id, &answer);
         }
         answer
     }
 }
 
-pub(crate) async fn adapter(node: &Node, id: &str) -> anyhow::Result<Arc<dyn Adapter>> {
+pub(crate) async fn adapter(node: &dyn Host, id: &str) -> anyhow::Result<Arc<dyn Adapter>> {
     let in_force = node.in_force();
     let channel = in_force.config.channel(id).context("it is configured no more")?;
     let (made, open) = (
@@ -116,11 +115,11 @@ pub(crate) async fn adapter(node: &Node, id: &str) -> anyhow::Result<Arc<dyn Ada
 }
 
 /// Serves all channels for as long as the node is in charge. One that is configured anew begins again, and no other.
-pub(crate) async fn serve(of: Weak<Node>) {
+pub(crate) async fn serve(of: Weak<dyn Host>) {
     let (mut tasks, mut served) = (JoinSet::new(), BTreeMap::new());
     let mut known = Weak::new();
     loop {
-        tandem_node::workers::tick(POLL_EVERY).await;
+        tandem_host::workers::tick(POLL_EVERY).await;
         let Some(node) = of.upgrade() else { return };
         while tasks.try_join_next().is_some() {}
         let in_force = (node.is_job_leader() && node.version() >= 4).then(|| node.in_force());
@@ -142,7 +141,7 @@ pub(crate) async fn serve(of: Weak<Node>) {
                     task.abort();
                     // When another node takes over, the status stays until that one knows better.
                     if in_force.is_some() {
-                        status::statuses(&node).reset(id);
+                        status::statuses(&*node).reset(id);
                     }
                 }
                 stays
@@ -158,7 +157,7 @@ pub(crate) async fn serve(of: Weak<Node>) {
 
 /// The inbox of one channel.
 struct Log {
-    node: Weak<Node>,
+    node: Weak<dyn Host>,
     channel: String,
     /// None for a push, which says nothing about the connection.
     link: Option<Arc<Link>>,
@@ -181,7 +180,7 @@ impl Inbox for Log {
                 cursor,
             };
             let (mut news, mut bytes) = (Vec::new(), 0);
-            let has_secrets = secret_input::is_in_use(&node);
+            let has_secrets = secret_input::is_in_use(&*node);
             for one in heard {
                 // Whether a message is secret depends on those before it.
                 let is_next_answer =
@@ -192,8 +191,8 @@ impl Inbox for Log {
                 }
                 let one = match one {
                     Heard::Message(message) => {
-                        let mut message = received(&node, *message).await?;
-                        secret_input::screen(Some(&node), &self.channel, &mut message).await?;
+                        let mut message = received(&*node, *message).await?;
+                        secret_input::screen(Some(&*node), &self.channel, &mut message).await?;
                         ChannelEvent::Message(Box::new(message))
                     }
                     Heard::Receipt { id, delivery, mut detail } => {
@@ -232,7 +231,7 @@ fn line(text: &str) -> String {
 }
 
 /// The recipients of a mail, without its sender, our mailboxes and the group that passed it on.
-fn others(node: &Node, envelope: &Envelope, sender: &str) -> Vec<String> {
+fn others(node: &dyn Host, envelope: &Envelope, sender: &str) -> Vec<String> {
     let in_force = node.in_force();
     let mailboxes = in_force.config.channel.iter().filter_map(|channel| channel.mail.as_ref());
     let own = mailboxes.flat_map(|mail| mail.aliases.iter().chain([&mail.address]));
@@ -247,7 +246,7 @@ fn others(node: &Node, envelope: &Envelope, sender: &str) -> Vec<String> {
 }
 
 /// Stores the files of a message, with whatever of it is too long for an entry among them.
-async fn received(node: &Node, mut message: Incoming) -> anyhow::Result<Received> {
+async fn received(node: &dyn Host, mut message: Incoming) -> anyhow::Result<Received> {
     secret_input::links::remove_from_message(&mut message);
     let text: String = message.text.chars().take(TEXT_CHARACTERS_MAX).collect();
     let long_text = (text.len() < message.text.len()).then_some(("message.txt", message.text));
@@ -265,7 +264,7 @@ async fn received(node: &Node, mut message: Incoming) -> anyhow::Result<Received
         .filter(|of| (1..=FILE_BYTES_MAX).contains(&of.content.len()))
         .take(FILES_MAX)
     {
-        let file = tandem_node::attachments::store(node, content).await?;
+        let file = tandem_host::attachments::store(node, content).await?;
         files.push(MessageFile { name: line(&name), hash: file.hash, ..MessageFile::default() });
     }
     let others = message.envelope.as_ref().map(|envelope| others(node, envelope, &message.from));

@@ -6,10 +6,9 @@ use std::time::Duration;
 
 use tandem_center::flow::IvrResult;
 use tandem_channel_api::{Adapter, Attachment, Outgoing, SEND_TIMEOUT, Sent};
+use tandem_host::steps::stored_by_version_4;
+use tandem_host::{Host, attachments};
 use tandem_knowledge::bot::{Candidate, candidates};
-use tandem_node::attachments;
-use tandem_node::features::stored_by_version_4;
-use tandem_node::node::Node;
 use tandem_protocol::error::ErrorCode;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::channels::ChannelKind;
@@ -46,7 +45,7 @@ const SMS_PLACES: usize = 512;
 /// For the flows' requests to web services, and as many again for the bot's turns. A conversation has one at a time.
 const FLOW_PLACES: usize = 1_024;
 
-pub(crate) fn destination(node: &Node, partner: &str) -> Option<Destination> {
+pub(crate) fn destination(node: &dyn Host, partner: &str) -> Option<Destination> {
     // The partners of flows end with the number of a step.
     if let Some(name) = [QUICK_PARTNER, OUTBOX_TASKS].into_iter().find(|of| partner.starts_with(of))
     {
@@ -61,7 +60,7 @@ pub(crate) fn destination(node: &Node, partner: &str) -> Option<Destination> {
 }
 
 pub(crate) async fn run(
-    node: Arc<Node>,
+    node: Arc<dyn Host>,
     task: OutboxTask,
     of: DeliveryAttempt,
     delivery: OutboundDelivery,
@@ -75,7 +74,7 @@ pub(crate) async fn run(
     }
     let mut failure = None;
     let (number, step, found) = match task {
-        OutboxTask::Send(message) => return send(&node, message, of, delivery).await,
+        OutboxTask::Send(message) => return send(&*node, message, of, delivery).await,
         OutboxTask::Ask { number, step, request } => {
             let result = match stored_by_version_4(&request) {
                 Some(request) => node.run_step(request, None, reference(number, step)).await,
@@ -98,13 +97,13 @@ pub(crate) async fn run(
             )
         }
         OutboxTask::Turn { number, step } => {
-            match crate::engine::written::turn(&node, number, step).await {
+            match crate::engine::written::turn(&*node, number, step).await {
                 Ok(found) => (number, step, found),
                 Err(error) => return DeliveryStatus::Later(error.to_string()),
             }
         }
         OutboxTask::Find { number, step, question, language } => {
-            match articles(&node, &question, &language).await {
+            match articles(&*node, &question, &language).await {
                 Ok(found) => (number, step, Found::Articles(found)),
                 Err(error) => {
                     tracing::warn!(%error, "the bot cannot search");
@@ -121,7 +120,7 @@ pub(crate) async fn run(
 }
 
 async fn send(
-    node: &Node,
+    node: &dyn Host,
     message: i64,
     of: DeliveryAttempt,
     outbound: OutboundDelivery,
@@ -186,13 +185,13 @@ async fn send(
         ),
         Sent::Unknown(why) => ("unknown", DeliveryStatus::Unknown(why)),
     };
-    node.metrics.channel_sends_total.with_label_values(&[&*channel, result]).inc();
+    node.metrics().channel_sends_total.with_label_values(&[&*channel, result]).inc();
     note_send(node, &channel, fate)
 }
 
 /// Gives the adapter all the time that it asks for, and keeps other nodes from repeating the message meanwhile.
 pub(crate) async fn send_leased(
-    node: &Node,
+    node: &dyn Host,
     adapter: &dyn Adapter,
     message: Outgoing,
     of: DeliveryAttempt,
@@ -210,7 +209,7 @@ pub(crate) async fn send_leased(
 }
 
 /// Renews the lease of an attempt, and returns when it is lost.
-pub(crate) async fn keep_lease(node: &Node, of: DeliveryAttempt) {
+pub(crate) async fn keep_lease(node: &dyn Host, of: DeliveryAttempt) {
     let mut pause = RENEW_EVERY;
     loop {
         sleep(pause).await;
@@ -224,12 +223,12 @@ pub(crate) async fn keep_lease(node: &Node, of: DeliveryAttempt) {
 
 /// A message is never sent without one of its files: it waits for one that is unreachable, and fails for a lost one.
 async fn read_files(
-    node: &Node,
+    node: &dyn Host,
     files: Vec<MessageFile>,
 ) -> Result<Vec<Attachment>, DeliveryStatus> {
     let mut read = Vec::new();
     for MessageFile { name, hash, .. } in files {
-        match attachments::read(&node.records, &node.file_store, &hash).await {
+        match attachments::read(node.records(), node.file_store(), &hash).await {
             Ok(content) => read.push(Attachment { name, content }),
             Err(error) => {
                 let (is_lost, why) =
@@ -255,12 +254,12 @@ fn fields(result: IvrResult) -> Option<std::collections::BTreeMap<String, String
 
 /// The articles that a question may mean, by this node's index.
 pub(super) async fn articles(
-    node: &Node,
+    node: &dyn Host,
     question: &str,
     language: &str,
 ) -> anyhow::Result<Vec<Candidate>> {
     let (search, question, language) =
-        (Arc::clone(&node.search), question.to_owned(), language.to_owned());
+        (Arc::clone(node.search()), question.to_owned(), language.to_owned());
     node.ask(move |from| Ok(candidates(from, &search, &question, &language, unix_ms() as i64)))
         .await?
 }

@@ -9,8 +9,8 @@ pub(crate) mod voice_bot_version_5;
 
 use serde_json::Value;
 use tandem_channel_settings::AdapterFactory;
-use tandem_node::features::{Step, StepResult};
-use tandem_node::node::Node;
+use tandem_host::Host;
+use tandem_host::steps::{Step, StepResult};
 
 use crate::Conversations;
 use crate::command::{ConversationCommand, NewNotice};
@@ -31,12 +31,12 @@ impl State {
     }
 }
 
-pub(crate) fn state(node: &Node) -> &State {
-    node.features.state()
+pub(crate) fn state(node: &dyn Host) -> &State {
+    node.features().state()
 }
 
 /// The step `notify` of flows.
-pub(crate) async fn notify(node: &Node, step: &Step) -> StepResult {
+pub(crate) async fn notify(node: &dyn Host, step: &Step) -> StepResult {
     let given = |key: &str| step.request.arguments.get(key).cloned();
     let notice = Box::new(NewNotice {
         channel: given("channel").unwrap_or_default(),

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use tandem_api::feature::SecretMail;
 use tandem_channel_api::{Outgoing, Sent};
-use tandem_http::feature::SecretMail;
-use tandem_node::node::Node;
+use tandem_host::Host;
 
 use super::channels::adapter;
 
@@ -14,7 +14,7 @@ const TIMEOUT: Duration = Duration::from_secs(8);
 
 /// Sends it once, from the first mailbox. None if there is no mailbox.
 pub(crate) fn send(
-    node: Arc<Node>,
+    node: Arc<dyn Host>,
     mail: &SecretMail,
 ) -> Option<impl Future<Output = Result<(), String>>> {
     let channel = node.in_force().config.channel.iter().find(|of| of.mail.is_some())?.id.clone();
@@ -27,7 +27,7 @@ pub(crate) fn send(
         ..Outgoing::default()
     };
     Some(async move {
-        let adapter = adapter(&node, channel.as_str())
+        let adapter = adapter(&*node, channel.as_str())
             .await
             .map_err(|error| format!("{channel}: {error:#}"))?;
         match adapter.send_within(message, TIMEOUT, Box::pin(async { Ok(()) })).await {

@@ -9,8 +9,8 @@ use std::time::Duration;
 use anyhow::Context as _;
 use tandem_center::flow::{Flow, FlowName};
 use tandem_dialogue::{Article, Bot, spoken_answer};
+use tandem_host::Host;
 use tandem_knowledge::bot::{BotAnswer, answer, sayable};
-use tandem_node::node::Node;
 use tandem_settings::clock::unix_ms;
 use tokio::time::sleep;
 
@@ -36,7 +36,7 @@ struct Published {
 }
 
 /// The worker.
-pub(crate) async fn render(node: Weak<Node>) {
+pub(crate) async fn render(node: Weak<dyn Host>) {
     while node.strong_count() > 0 {
         let published = look(&node).await;
         let work = async {
@@ -65,18 +65,19 @@ pub(crate) async fn render(node: Weak<Node>) {
 }
 
 /// Nothing while there is no natural voice, or the rows cannot be read. Both have their own alarms.
-async fn look(node: &Weak<Node>) -> Option<Published> {
+async fn look(node: &Weak<dyn Host>) -> Option<Published> {
     let node = node.upgrade()?;
-    let engine = node.prompts.natural()?.epoch()?;
-    let flows = node.replica.read_local(|machine| machine.center().directory().flows.clone());
+    let engine = node.prompts().natural()?.epoch()?;
+    let flows = node.read(|center| center.directory().flows.clone());
     let articles = node.ask(|db| sayable(db, unix_ms().cast_signed(), ARTICLES_MAX)).await.ok()?;
     Some(Published { engine, flows, articles })
 }
 
-async fn render_all(node: &Weak<Node>, published: &Published) -> anyhow::Result<()> {
+async fn render_all(node: &Weak<dyn Host>, published: &Published) -> anyhow::Result<()> {
     let running = || node.upgrade().context("the node has stopped");
-    let store = Arc::clone(&running()?.prompts);
-    let bytes_max = ((running()?.config.speech.cache_mb_max.get() << 20) / CACHE_DIVISOR) as usize;
+    let store = Arc::clone(running()?.prompts());
+    let bytes_max =
+        ((running()?.config().speech.cache_mb_max.get() << 20) / CACHE_DIVISOR) as usize;
     let flows = published.flows.clone();
     let lines = tokio::task::spawn_blocking(move || fixed_lines(&flows)).await?;
     let mut bytes = 0;

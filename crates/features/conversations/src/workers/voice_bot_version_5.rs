@@ -2,12 +2,12 @@
 
 use serde_json::json;
 use tandem_center::flow::VALUE_BYTES_MAX;
-use tandem_node::features::{Step, StepResult};
-use tandem_node::node::Node;
+use tandem_host::Host;
+use tandem_host::steps::{Step, StepResult};
 use tandem_settings::clock::unix_ms;
 
 /// The title comes first, so that the caller hears at once if the bot has misunderstood.
-pub(crate) async fn answer(node: &Node, step: &Step) -> StepResult {
+pub(crate) async fn answer(node: &dyn Host, step: &Step) -> StepResult {
     let question = step.request.argument("question");
     if question.is_empty() {
         return Err("the bot cannot listen: recognition is not installed, or has failed".into());

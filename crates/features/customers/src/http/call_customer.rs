@@ -3,18 +3,18 @@
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::requester::requester;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::records::reader;
+use tandem_api::data::submit::{EditQuery, done};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, put};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::record::SegmentKind;
 use tandem_center::{AgentId, CallId, Center, CustomerId};
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::endpoint::{Area, Endpoint, Permission, get, put};
-use tandem_http::json::Json;
-use tandem_http::overview::requester;
-use tandem_http::principal::Principal;
-use tandem_http::records::reader;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, done};
 use tandem_protocol::customer::{KnownCaller, LinkSource};
 use tandem_protocol::error::ErrorBody;
 use tandem_records::condition::{Annotations, Condition};
@@ -27,7 +27,7 @@ use crate::command::Reading;
 use crate::errors::call_link_not_found;
 use crate::links::{CallLinks, Choice};
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/calls/{id}/customer", "The customer of a call", &show)
         .named("getCallCustomer")
         .tagged("customers")

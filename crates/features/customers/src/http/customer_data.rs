@@ -3,16 +3,16 @@
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::jobs::{answer, are_available};
+use tandem_api::data::records::dial_plan;
+use tandem_api::data::submit::{done, reader};
+use tandem_api::routing::answer::{Answer, MaybeJob};
+use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::{Center, CustomerId};
-use tandem_http::answer::{Answer, MaybeJob};
-use tandem_http::backend::{Freshness, read};
-use tandem_http::endpoint::{Endpoint, Permission, post};
-use tandem_http::jobs::{answer, are_available};
-use tandem_http::json::Json;
-use tandem_http::records::dial_plan;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{done, reader};
 use tandem_protocol::customer::CustomerView;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_records::customer_links;
@@ -30,7 +30,7 @@ use crate::subject;
 /// Commands of one merge. After so many the request fails as busy, and a repetition continues.
 const MERGE_COMMANDS_MAX: usize = 1_000;
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/customers/{id}/merge", "Merges a duplicate into this customer", &merge)
         .stores_answer()
         .needs(Permission::ManageCustomers),

@@ -3,15 +3,15 @@
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::recording_access::Held;
+use tandem_api::auth::who::Who;
+use tandem_api::data::submit::{done, reader};
+use tandem_api::data::versions::require_version_7;
+use tandem_api::routing::answer::{Answer, NoContent};
+use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, put};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_center::CustomerId;
-use tandem_http::Held;
-use tandem_http::answer::{Answer, NoContent};
-use tandem_http::endpoint::{Endpoint, Permission, delete, get, put};
-use tandem_http::json::Json;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{done, reader};
-use tandem_http::upgrade::require_version_7;
 use tandem_protocol::error::ErrorBody;
 
 use super::views::customer_not_found;
@@ -20,7 +20,7 @@ use crate::{holds, subject};
 
 const REASON_CHARACTERS_MAX: usize = 200;
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/customers/{id}/hold", "Whether a customer is on legal hold", &read)
         .named("getCustomerHold")
         .needs(Permission::EraseData),

@@ -14,17 +14,17 @@ pub(crate) mod views;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::who::Who;
+use tandem_api::data::submit::{EditQuery, done, reader, submit};
+use tandem_api::routing::answer::{Answer, NoContent};
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{self, Endpoint, Permission, delete, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, rows};
+use tandem_api::state::Api;
 use tandem_center::CustomerId;
 use tandem_center::numbering::digits;
-use tandem_http::answer::{Answer, NoContent};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{self, Endpoint, Permission, delete, get, post};
-use tandem_http::json::Json;
-use tandem_http::page::{Page, rows};
-use tandem_http::principal::Principal;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, done, reader, submit};
 use tandem_protocol::customer::{CustomerBody, CustomerView};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::read_only::Edited;
@@ -35,10 +35,9 @@ pub(crate) use self::callers::introduce;
 pub use self::files::{FirstView, Imported};
 use crate::command::{CUSTOMER_BYTES_MAX, Edit, QUESTION_BYTES_MAX, Reading};
 use crate::json::written;
-use crate::rows;
-use crate::rows::{Customers, Lookup, SortBy, StoredCustomer};
+use crate::rows::{self, Customers, Lookup, SortBy, StoredCustomer};
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/callers/{number}",
         "The customer with this number, and the latest calls",
@@ -225,7 +224,7 @@ pub(super) async fn found(
     let page = (after, limit + 1);
     let reader = reader(&api, query.linear).await?;
     let order = SortBy::from(query.order);
-    let plan = tandem_http::records::dial_plan(&api).await?;
+    let plan = tandem_api::data::records::dial_plan(&api).await?;
     let list = move |from: &rusqlite::Connection| {
         let found = rows::list(from, &lookup, order, page)?;
         // It may be a mail address, another spelling or the value of a field.

@@ -7,12 +7,12 @@ use actix_web::web;
 use futures_util::{StreamExt as _, stream};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::answer::Answer;
-use tandem_http::json::Json;
-use tandem_http::overview::requesters;
-use tandem_http::records::dial_plan;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
+use tandem_api::auth::requester::requesters;
+use tandem_api::auth::who::Who;
+use tandem_api::data::records::dial_plan;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_records::archive::Partial;
 use tandem_store::views::{SearchHit, SearchQuery};
@@ -70,7 +70,7 @@ pub(super) async fn search(
     note(&api, &who, Reading::Search, text).await?;
     let (requesters, plan) = (requesters(&api, &who).await?, dial_plan(&api).await?);
     // A search box must not wait until the rows have the entry in the access log.
-    let records = tandem_http::submit::reader(&api, false).await?;
+    let records = tandem_api::data::submit::reader(&api, false).await?;
     let shared = Arc::new((text.to_owned(), api.following.search(&records), plan));
     let searches = api.config.features.0.iter().zip(requesters).map(|(feature, requester)| {
         let (shared, archive) = (Arc::clone(&shared), api.backend.archive());

@@ -6,15 +6,15 @@ use actix_web::http::header;
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::requester::requester;
+use tandem_api::auth::who::Who;
+use tandem_api::data::records::{dial_plan, reader};
+use tandem_api::routing::answer::{Answer, WithHeaders};
+use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, PartialPage, rows};
+use tandem_api::state::Api;
 use tandem_center::CustomerId;
-use tandem_http::answer::{Answer, WithHeaders};
-use tandem_http::endpoint::{Area, Endpoint, Permission, get};
-use tandem_http::json::Json;
-use tandem_http::overview::requester;
-use tandem_http::page::{Page, PartialPage, rows};
-use tandem_http::records::{dial_plan, reader};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::PersonalData;
 use tandem_store::views::TimelineItem;
@@ -28,7 +28,7 @@ use crate::timeline::Timelines;
 /// How long an export may take.
 const EXPORT_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(60);
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/customers/{id}/timeline",
         "A customer's calls, conversations and work orders, the newest first",

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use tandem_center::directory::DialPlan;
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_protocol::customer::LinkSource;
 use tandem_records::customer_links;
 use tandem_store::jobs::{Job, Next, Step};
@@ -58,8 +58,8 @@ impl Job for LinkCalls {
 }
 
 /// Each step carries the dial plan, because the rows get theirs only after the job has started.
-pub(crate) fn prepare(node: &Arc<Node>) -> anyhow::Result<Vec<u8>> {
+pub(crate) fn prepare(node: &Arc<dyn Host>) -> anyhow::Result<Vec<u8>> {
     let numbering = node.in_force().config.numbering().rule();
-    let plan = node.replica.read_local(|machine| machine.center().directory().dial_plan(numbering));
+    let plan = node.read(|center| center.directory().dial_plan(numbering));
     Ok(serde_json::to_vec(&plan)?)
 }

@@ -3,15 +3,15 @@
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_http::answer::Answer;
-use tandem_http::attachments::require_attachable;
-use tandem_http::body::{LongJson, json};
-use tandem_http::json::Json;
-use tandem_http::page::{Page, rows};
-use tandem_http::records::normalise;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, reader};
+use tandem_api::auth::who::Who;
+use tandem_api::data::attachments::require_attachable;
+use tandem_api::data::records::normalise;
+use tandem_api::data::submit::{EditQuery, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, rows};
+use tandem_api::state::Api;
 use tandem_protocol::words::Role;
 use tandem_store::Rules as _;
 
@@ -120,6 +120,6 @@ pub(super) async fn move_folder(
     folder: Json<LibraryMove>,
 ) -> Answer<KnowledgeResult> {
     let answer = enter(&api, &who, query, KnowledgeCommand::Move(folder.into_inner())).await?;
-    tandem_http::jobs::wait_for_earlier::<crate::jobs::FolderMove>(&api).await?;
+    tandem_api::data::jobs::wait_for_earlier::<crate::jobs::FolderMove>(&api).await?;
     Ok(answer)
 }

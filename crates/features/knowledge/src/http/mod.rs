@@ -9,23 +9,22 @@ mod files;
 mod usage;
 
 use actix_web::web;
-use tandem_http::answer::Answer;
-use tandem_http::endpoint::{Area, Endpoint, Permission, delete, get, post};
-use tandem_http::json::Json;
-use tandem_http::principal::Principal;
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, done, reader};
+use tandem_api::auth::principal::Principal;
+use tandem_api::data::submit::{EditQuery, done, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::endpoint::{Area, Endpoint, Permission, delete, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
 
-use crate::Knowledge;
 use crate::command::{KnowledgeCommand, KnowledgeResult};
-use crate::errors;
 use crate::query::Viewer;
+use crate::{Knowledge, errors};
 
 /// Bytes of a request with an article. It has to fit into one entry.
 const BODY: (usize, &str) = (1_000_000, "an article");
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/articles", "Lists and finds the articles that you may see", &articles::list)
         .for_any_person(Area::Knowledge),
     post("/api/v1/articles", "Begins an article", &articles::write).for_any_person(Area::Knowledge),

@@ -3,21 +3,20 @@
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::records::normalise;
+use tandem_api::data::submit::{EditQuery, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, rows};
+use tandem_api::state::Api;
 use tandem_center::Center;
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json};
-use tandem_http::json::Json;
-use tandem_http::page::{Page, rows};
-use tandem_http::records::normalise;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, reader};
 use tandem_protocol::error::Unavailable;
 
 use super::{ask, enter, no_article};
-use crate::bot;
-use crate::bot::{BotAnswer, Candidate};
+use crate::bot::{self, BotAnswer, Candidate};
 use crate::command::{
     BotVerdict, KnowledgeCommand, KnowledgeNote, KnowledgeResult, KnowledgeSuggestion,
 };

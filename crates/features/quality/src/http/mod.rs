@@ -7,14 +7,14 @@ use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
 use serde::Serialize;
-use tandem_http::answer::Answer;
-use tandem_http::endpoint::Permission;
-use tandem_http::jobs::require_version_5;
-use tandem_http::json::Json;
-use tandem_http::principal::Principal;
-use tandem_http::shared::Api;
-use tandem_http::staff::{self};
-use tandem_http::submit::{EditQuery, done};
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::staff;
+use tandem_api::data::jobs::require_version_5;
+use tandem_api::data::submit::{EditQuery, done};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::endpoint::Permission;
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_protocol::scope::Scope;
 
 use crate::Quality;
@@ -43,7 +43,7 @@ fn viewer(who: &Principal) -> Viewer {
 fn reviewers(api: &Api) -> BTreeMap<String, Scope> {
     api.backend
         .running()
-        .map(|node| staff::scopes_of_holders(&node, Permission::ReviewQuality))
+        .map(|node| staff::scopes_of_holders(&*node, Permission::ReviewQuality))
         .unwrap_or_default()
 }
 

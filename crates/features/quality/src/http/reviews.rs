@@ -6,15 +6,15 @@ use actix_web::web;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::answer::Answer;
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Area, Endpoint, Permission, get, post};
-use tandem_http::json::Json;
-use tandem_http::page::{Page, rows};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, reader};
-use tandem_http::upgrade::require_version_6;
+use tandem_api::auth::who::Who;
+use tandem_api::data::submit::{EditQuery, reader};
+use tandem_api::data::versions::require_version_6;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, rows};
+use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
 use tandem_transcripts::transcript::Line;
@@ -27,7 +27,7 @@ use crate::finding::{self, Finding, FindingDecision, FindingsQuery};
 use crate::review::{Review, ReviewComment, ReviewState, ReviewsQuery, Viewer};
 use crate::{ensure, errors};
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/quality/findings",
         "What rules have found; for agents, in their own work",

@@ -6,14 +6,14 @@ use std::time::Duration;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::Serialize;
-use tandem_http::answer::Answer;
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Area, Endpoint, Permission, get, post, put};
-use tandem_http::json::Json;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::staff::Staff;
-use tandem_http::submit::{EditQuery, reader};
+use tandem_api::auth::staff::Staff;
+use tandem_api::auth::who::Who;
+use tandem_api::data::submit::{EditQuery, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, post, put};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_protocol::scope::Scope;
 use tandem_training::shared::course_titles;
 
@@ -26,7 +26,7 @@ use crate::{ensure, errors, model};
 
 const TRIAL_TIMEOUT: Duration = Duration::from_secs(60);
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/quality/setup", "Score cards, inspection rules and sampling rules", &read)
         .needs(Permission::ReviewQuality),
     put("/api/v1/quality/setup", "Saves score cards and rules", &save)
@@ -58,7 +58,7 @@ struct QualityChoices {
 }
 
 fn has_model(api: &Api) -> bool {
-    api.backend.running().is_some_and(|node| node.config.model.url.is_some())
+    api.backend.running().is_some_and(|node| node.config().model.url.is_some())
 }
 
 async fn read(api: web::Data<Api>) -> Answer<QualitySetup> {
@@ -122,7 +122,7 @@ async fn try_rule(
     });
     let mut trial = InspectionTrial::default();
     for contact in contacts.await? {
-        let verdict = model::ask(&node, &question, &contact).await;
+        let verdict = model::ask(&*node, &question, &contact).await;
         trial.add(&contact, verdict.unwrap_or_else(|_| model::unclear(&contact, "model-failed")));
     }
     Ok(Json(trial))
@@ -134,9 +134,9 @@ async fn choices(api: web::Data<Api>, Who(who): Who) -> Answer<QualityChoices> {
         only.agents.extend(reviewers.iter().cloned());
     }
     let courses = reader(&api, false).await?.ask(course_titles).await?;
-    let transcribes = |node: std::sync::Arc<tandem_node::node::Node>| {
-        node.config.speech.transcribe
-            && node.speech.current().is_some_and(|of| of.status.live_model.is_some())
+    let transcribes = |node: std::sync::Arc<dyn tandem_host::Host>| {
+        node.config().speech.transcribe
+            && node.speech().current().is_some_and(|of| of.status.live_model.is_some())
     };
     Ok(Json(QualityChoices {
         staff: Staff::within(&api, &scope).await?,

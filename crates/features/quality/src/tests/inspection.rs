@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use tandem_center::{Cdr, Side};
 use tandem_conversations::Conversations;
-use tandem_node::language_model::ModelError;
+use tandem_host::language_model::ModelError;
 use tandem_protocol::scope::Scope;
 use tandem_work_orders::Orders;
 

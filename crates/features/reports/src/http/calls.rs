@@ -3,16 +3,16 @@
 use std::collections::BTreeMap;
 
 use actix_web::web;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::records::reader;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::Page;
+use tandem_api::state::Api;
 use tandem_center::record::SegmentKind;
 use tandem_center::{AgentState, Center, Millis};
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::endpoint::{Endpoint, Permission, get};
-use tandem_http::json::Json;
-use tandem_http::page::Page;
-use tandem_http::records::reader;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
 use tandem_protocol::error::ErrorBody;
 use tandem_records::grain::PARTS_MAX;
 
@@ -20,7 +20,7 @@ use crate::errors;
 use crate::mailing::REPORT_TIMEOUT;
 use crate::tabs::{self, AgentReport, Interval, QueueReport};
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/reports/queues", "The figures of queues over an interval", &queues)
         .named("getQueueReport")
         .needs(Permission::ReadReports),

@@ -4,16 +4,16 @@ use std::collections::BTreeSet;
 
 use actix_web::web;
 use jiff::tz::TimeZone;
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::endpoint::{Endpoint, Permission, get};
-use tandem_http::json::Json;
-use tandem_http::messages::heard_by;
-use tandem_http::page::Page;
-use tandem_http::records::reader;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::staff::Staff;
+use tandem_api::auth::mailbox_access::heard_by;
+use tandem_api::auth::staff::Staff;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::records::reader;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::Page;
+use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::scope::Scope;
 use tandem_workforce::ShiftsQuery;
@@ -24,7 +24,7 @@ use crate::forecast::{self, ForecastSlot};
 use crate::mailing::REPORT_TIMEOUT;
 use crate::staffing::{self, Plan, Slot, Unplanned};
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/reports/forecast",
         "Expected and actual calls and conversations in each half hour",
@@ -96,7 +96,7 @@ async fn covered(
         heard_by(&api, &who).await?.unwrap_or_else(|| everybody.queues.into_keys().collect()),
     );
     queues.retain(|queue| query.queue.as_ref().is_none_or(|only| only == queue));
-    let records = tandem_http::submit::reader(&api, true).await?;
+    let records = tandem_api::data::submit::reader(&api, true).await?;
     let slots = records
         .ask(move |db| coverage::of(db, (&everybody.people, &queues), (period, &calendars), now));
     Ok(Json(slots.await?))

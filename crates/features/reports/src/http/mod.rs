@@ -9,19 +9,19 @@ use std::collections::BTreeMap;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json, whole};
-use tandem_http::endpoint::{Area, Endpoint, Permission, delete, get, post, put};
-use tandem_http::jobs::require_version_5;
-use tandem_http::json::Json;
-use tandem_http::page::{Page, rows};
-use tandem_http::principal::Principal;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::staff::Staff;
-use tandem_http::submit::{EditQuery, done, reader};
-use tandem_http::time_filters;
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::staff::Staff;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::jobs::require_version_5;
+use tandem_api::data::submit::{EditQuery, done, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json, whole};
+use tandem_api::routing::endpoint::{Area, Endpoint, Permission, delete, get, post, put};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, rows};
+use tandem_api::routing::time_filters;
+use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::scope::Scope;
 use tandem_protocol::words::Role;
@@ -44,7 +44,7 @@ use crate::{DAY_MS, Reports, ensure, errors, months};
 const BODY: (usize, &str) = (64 << 10, "a report");
 const TREND_HOURS_MAX: i64 = 31 * 24;
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/reports/run", "Computes a report over all channels", &run)
         .named("runReport")
         .needs(Permission::ReadReports)
@@ -214,7 +214,8 @@ async fn asker_knowing(
 ) -> Result<Asker, ErrorBody> {
     let asker =
         Asker::new(who.scope(), staff, api.time_zone(zone)?, api.backend.now().0.cast_signed());
-    let asker = Asker { numbering: tandem_http::records::dial_plan(api).await?.numbering, ..asker };
+    let asker =
+        Asker { numbering: tandem_api::data::records::dial_plan(api).await?.numbering, ..asker };
     Ok(match api.backend.running().filter(|_| who.role >= Role::Supervisor) {
         Some(node) => asker.supervising(&who.agent, &node.in_force().config),
         None => asker,
@@ -378,7 +379,7 @@ async fn mail(
         .filter(|of| of.owner == who.agent || who.role == Role::Administrator)
         .ok_or_else(|| errors::report_not_found(report))?;
     let node = api.backend.running().ok_or(Unavailable::Store)?;
-    let mail = Ok(mailing::write(&node, found, api.backend.now().0.cast_signed()).await?);
+    let mail = Ok(mailing::write(&*node, found, api.backend.now().0.cast_signed()).await?);
     command(&api, &who, edit.0, ReportCommand::Mail(Mailing { report, turn: None, mail })).await
 }
 

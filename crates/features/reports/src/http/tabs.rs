@@ -3,15 +3,15 @@
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tandem_api::auth::mailbox_access::heard_by;
+use tandem_api::auth::who::Who;
+use tandem_api::data::records::reader;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::Page;
+use tandem_api::state::Api;
 use tandem_conversations::figures::{ChannelFigures, ChannelFiguresQuery};
-use tandem_http::answer::Answer;
-use tandem_http::endpoint::{Endpoint, Permission, get};
-use tandem_http::json::Json;
-use tandem_http::messages::heard_by;
-use tandem_http::page::Page;
-use tandem_http::records::reader;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
 use tandem_store::sql::sql_time;
 
 use super::asker;
@@ -19,7 +19,7 @@ use crate::channels;
 use crate::mailing::REPORT_TIMEOUT;
 use crate::numbers::{self, NumberReport, NumbersOf};
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/reports/numbers", "The figures of numbers that called or were called", &by_number)
         .named("getNumberReport")
         .needs(Permission::ReadReports),
@@ -59,7 +59,7 @@ async fn by_channel(
 ) -> Answer<Vec<ChannelFigures>> {
     let queues = heard_by(&api, &who).await?.map(|queues| queues.into_iter().collect());
     let (asker, period) = (asker(&api, &who, None).await?, (query.from, query.to));
-    let records = tandem_http::submit::reader(&api, false).await?;
+    let records = tandem_api::data::submit::reader(&api, false).await?;
     let found =
         records.ask_within(REPORT_TIMEOUT, move |db| channels::of(db, &asker, &queues, period));
     Ok(Json(found.await?))

@@ -13,6 +13,8 @@ mod sums;
 
 use rusqlite::Connection;
 use serde_json::{Value, json};
+use tandem_api::auth::staff::{Staff, StaffMember};
+use tandem_api::data::records::read_zone;
 use tandem_center::directory::Role;
 use tandem_center::record::{Disposition, Score, Segment, SegmentKind, Stint};
 use tandem_center::{
@@ -21,8 +23,6 @@ use tandem_center::{
 };
 use tandem_cluster::records::Records;
 use tandem_conversations::Conversations;
-use tandem_http::records::read_zone;
-use tandem_http::staff::{Staff, StaffMember};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::scope::{Scope, Supervised};
 use tandem_records::{Row, Sink};

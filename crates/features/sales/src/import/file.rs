@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use rusqlite::Connection;
+use tandem_api::errors::bad_request;
 use tandem_center::numbering::Numbering;
 use tandem_customers::command::Channel;
 use tandem_customers::validation::contact;
-use tandem_http::routes::bad_request;
 use tandem_protocol::error::ErrorBody;
 use tandem_sheets::cells::{check_digits, counted, is_digits, is_placeholder};
 use tandem_sheets::{Clock, Fault, Import, Layout, Meaning, Outcome, Row, Table};

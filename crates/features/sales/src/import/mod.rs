@@ -7,16 +7,16 @@ use std::time::Duration;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::who::Who;
+use tandem_api::data::jobs::{self, Upload};
+use tandem_api::data::submit::reader;
+use tandem_api::data::versions::require_version_6;
+use tandem_api::routing::answer::MaybeJob;
+use tandem_api::routing::body::{RawBody, whole};
+use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::state::Api;
 use tandem_center::CustomerId;
 use tandem_center::directory::Role;
-use tandem_http::answer::MaybeJob;
-use tandem_http::body::{RawBody, whole};
-use tandem_http::endpoint::{Endpoint, Permission, post};
-use tandem_http::jobs::{self, Upload};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::reader;
-use tandem_http::upgrade::require_version_6;
 use tandem_protocol::error::ErrorBody;
 use tandem_sheets::{Clock, FileOptions, FileReport, Import};
 use tandem_store::jobs::{Job, NewJob, Next, Step};
@@ -33,7 +33,7 @@ const TIMEOUT: Duration = Duration::from_secs(120);
 /// Orders of one step.
 const STEP_ORDERS: usize = 25;
 
-pub(crate) const ROUTES: &[Endpoint] =
+pub(crate) static ROUTES: &[Endpoint] =
     &[post("/api/v1/sales/import", "Adds the past sales orders of a spreadsheet", &import)
         .named("importSalesOrders")
         .needs(Permission::ManageCampaigns)];

@@ -3,13 +3,13 @@
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::answer::{MaybeJob, Sheet};
-use tandem_http::body::{RawBody, whole};
-use tandem_http::jobs::{self, Upload};
-use tandem_http::records::{FileFormat, beside, not_written};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{done, reader, stage};
+use tandem_api::auth::who::Who;
+use tandem_api::data::jobs::{self, Upload};
+use tandem_api::data::records::{FileFormat, beside, not_written};
+use tandem_api::data::submit::{done, reader, stage};
+use tandem_api::routing::answer::{MaybeJob, Sheet};
+use tandem_api::routing::body::{RawBody, whole};
+use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_sheets::{FileOptions, FileReport, Import};
 use tandem_store::jobs::NewJob;
@@ -18,11 +18,9 @@ use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
 
 use super::questions;
-use crate::Learning;
 use crate::command::{LearningResult, TrainingCommand};
-use crate::errors;
 use crate::import_job::{self, QuestionImport, STEP_QUESTIONS};
-use crate::sheets;
+use crate::{Learning, errors, sheets};
 
 /// Bytes of a file that comes in.
 const FILE_BYTES_MAX: usize = 16 << 20;

@@ -10,28 +10,27 @@ use std::collections::BTreeSet;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::Serialize;
-use tandem_http::answer::Answer;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Area, Endpoint, Permission, get, post};
-use tandem_http::json::Json;
-use tandem_http::principal::Principal;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, done, reader};
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::submit::{EditQuery, done, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::scope::Scope;
 
 use crate::analysis::{self, ExamAnalysis};
 use crate::command::{LearningAct, LearningResult, TrainingCommand};
-use crate::errors;
 use crate::items::{LearningThing, Stored};
 use crate::paper::{self, SittingPaper};
 use crate::question::ExamQuestion;
 use crate::samples::LearningSamples;
 use crate::setup::{self, LearningSetup};
 use crate::trainee::{Files, Trainee, TraineeFile, TraineeSummary};
-use crate::{Learning, bank};
+use crate::{Learning, bank, errors};
 
 /// Bytes of a request: the longest question in Chinese with all its characters escaped, or a plan with all its people.
 const BODY: (usize, &str) = (256 << 10, "a request");
@@ -39,7 +38,7 @@ const BODY: (usize, &str) = (256 << 10, "a request");
 /// Bytes of samples, which are one entry.
 const SAMPLES: (usize, &str) = (900 << 10, "a set of samples");
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/learning", "Sets up, reads, sits, marks or revokes", &act)
         .named("actOnLearning")
         .for_any_person(Area::Training),

@@ -13,8 +13,8 @@ use rusqlite::Connection;
 use tandem_center::recordings::{Doing, Reading, Use};
 use tandem_center::{Command, RecordingId};
 use tandem_conversations::staff_mail::{self, Attachment, Outgoing};
-use tandem_node::node::Node;
-use tandem_node::workers::when_due;
+use tandem_host::Host;
+use tandem_host::workers::when_due;
 use tandem_records::messages::owner_of;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::Config;
@@ -79,19 +79,19 @@ impl Voicemail {
 }
 
 /// The worker.
-pub(crate) async fn run(node: Weak<Node>) {
+pub(crate) async fn run(node: Weak<dyn Host>) {
     let next = |db: &Connection| {
         let text = "SELECT min(left_ms) FROM voicemail_mail WHERE left_ms IS NOT NULL";
         db.prepare_cached(text)?.query_row([], |row| row.get(0))
     };
-    when_due(node, next, |node: Arc<Node>| async move {
+    when_due(node, next, |node: Arc<dyn Host>| async move {
         let text = "SELECT recording FROM voicemail_mail WHERE left_ms IS NOT NULL ORDER BY left_ms LIMIT ?1";
         let waiting = node.ask(|db| {
             all(db, text, [AT_ONCE], |row| Voicemail::read(db, &row.get::<_, String>(0)?))
         });
         let waiting = waiting.await?;
         let (in_force, now) = (node.in_force(), unix_ms().cast_signed());
-        let can_transcribe = second_pass::endpoint(&node).is_some();
+        let can_transcribe = second_pass::endpoint(&*node).is_some();
         let due = Vec::from_iter(waiting.into_iter().flatten().filter_map(|voicemail| {
             let to = voicemail.recipients(&in_force.config);
             let is_due = to.is_empty() || voicemail.is_ready(now, can_transcribe);
@@ -112,7 +112,7 @@ pub(crate) fn destination(partner: &str) -> Option<Destination> {
 
 /// One attempt at a delivery, if it is a voicemail's.
 pub(crate) fn deliver(
-    node: &Arc<Node>,
+    node: &Arc<dyn Host>,
     attempt: DeliveryAttempt,
     of: &OutboundDelivery,
 ) -> Option<impl Future<Output = DeliveryStatus> + use<>> {
@@ -120,11 +120,11 @@ pub(crate) fn deliver(
     let recording: String = serde_json::from_str(&of.body).ok()?;
     let (node, mail) =
         (Arc::clone(node), Outgoing { to, delivery: of.delivery.clone(), ..Outgoing::default() });
-    Some(async move { staff_mail::send(&node, attempt, write(&node, recording, mail)).await })
+    Some(async move { staff_mail::send(&*node, attempt, write(&*node, recording, mail)).await })
 }
 
 /// Fills in the mail, and commits that the recording is read for it.
-async fn write(node: &Node, recording: String, mut mail: Outgoing) -> anyhow::Result<Outgoing> {
+async fn write(node: &dyn Host, recording: String, mut mail: Outgoing) -> anyhow::Result<Outgoing> {
     let id = RecordingId(recording.as_str().into());
     let voicemail = node.ask(move |db| Voicemail::read(db, &recording)).await?;
     let voicemail = voicemail.ok_or_else(|| anyhow::anyhow!("the voicemail is gone"))?;
@@ -135,7 +135,7 @@ async fn write(node: &Node, recording: String, mut mail: Outgoing) -> anyhow::Re
             tracing::warn!(recording = %id, %error, "voicemail is mailed without its audio");
         }
     }
-    let directory = node.replica.read_local(|machine| Arc::clone(machine.center().directory()));
+    let directory = node.read(|center| Arc::clone(center.directory()));
     (mail.subject, mail.text) = text::of(&voicemail, &directory, !mail.files.is_empty());
     let detail = format!("mailed to {}", mail.to).into();
     let what = Doing::Read { how: Reading::Download, recording: Some(id), detail };

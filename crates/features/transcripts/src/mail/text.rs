@@ -1,7 +1,7 @@
 //! The subject and text of a voicemail's mail, in Chinese if the centre is in China, otherwise in English.
 
 use tandem_center::{Directory, QueueId};
-use tandem_node::voicemail_audio::SECONDS_MAX;
+use tandem_host::speech::VOICEMAIL_SECONDS_MAX;
 
 use super::Voicemail;
 use crate::transcript::{TranscriptState, clock};
@@ -58,7 +58,7 @@ pub(super) fn of(
             "The audio could not be read. Try to play it at the desk.",
             "无法读取录音，请在工作台尝试播放。",
         ));
-    } else if *length_ms > SECONDS_MAX.cast_signed() * 1_000 {
+    } else if *length_ms > VOICEMAIL_SECONDS_MAX.cast_signed() * 1_000 {
         parts.push(say(
             "Only the beginning is attached. Play the rest at the desk.",
             "附件只包含开头部分，其余请在工作台播放。",

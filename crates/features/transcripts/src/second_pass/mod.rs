@@ -15,7 +15,7 @@ use tandem_audio::recordings::{Download, GapReason};
 use tandem_audio::speech::Endpoint;
 use tandem_center::record::SegmentKind;
 use tandem_center::{Cdr, Direction, RecordingId};
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_settings::clock::unix_ms;
 use tandem_store::all;
 use tokio::time::sleep;
@@ -42,17 +42,17 @@ const ENQUEUED_MAX: usize = 100;
 const SEAL_POLLS_MAX: usize = 10;
 
 /// The speech process, if this node may and can transcribe.
-pub(crate) fn endpoint(node: &Node) -> Option<Arc<Endpoint>> {
-    let is_on = node.config.speech.transcribe && node.version() >= 5;
-    node.speech.current().filter(|endpoint| is_on && endpoint.status.live_model.is_some())
+pub(crate) fn endpoint(node: &dyn Host) -> Option<Arc<Endpoint>> {
+    let is_on = node.config().speech.transcribe && node.version() >= 5;
+    node.speech().current().filter(|endpoint| is_on && endpoint.status.live_model.is_some())
 }
 
 /// The worker.
-pub(crate) async fn run(node: Weak<Node>) {
+pub(crate) async fn run(node: Weak<dyn Host>) {
     let mut looked_until = unix_ms().cast_signed() - LOOK_BACK_MS;
     while let Some(strong) = node.upgrade() {
-        let worked = match endpoint(&strong) {
-            Some(endpoint) => work(&strong, &endpoint, &mut looked_until).await,
+        let worked = match endpoint(&*strong) {
+            Some(endpoint) => work(&*strong, &endpoint, &mut looked_until).await,
             None => Ok(false),
         };
         drop(strong);
@@ -67,12 +67,12 @@ pub(crate) async fn run(node: Weak<Node>) {
 
 /// Makes one attempt, if one is due.
 async fn work(
-    node: &Node,
+    node: &dyn Host,
     endpoint: &Arc<Endpoint>,
     looked_until: &mut i64,
 ) -> anyhow::Result<bool> {
     let (now, since) = (unix_ms().cast_signed(), *looked_until);
-    let agents = node.config.speech.transcribe_agents.clone();
+    let agents = node.config().speech.transcribe_agents.clone();
     let new = node.ask(move |db| untranscribed(db, since, &agents)).await?;
     let is_all = new.len() < ENQUEUED_MAX;
     if !new.is_empty() {
@@ -86,7 +86,7 @@ async fn work(
     let Some(attempt) = node.execute::<Transcripts>(&claim).await? else { return Ok(false) };
     let result = tokio::select! {
         result = transcribe(node, endpoint, &recording) => result,
-        () = node.speech.lost(endpoint) => Err(anyhow::anyhow!("the speech process is gone")),
+        () = node.speech().lost(endpoint) => Err(anyhow::anyhow!("the speech process is gone")),
         () = hold_claim(node, &recording, attempt) => return Ok(true),
     };
     let command = match result {
@@ -102,7 +102,7 @@ async fn work(
 }
 
 /// Ends when the claim is lost: another node has taken over, or the recording is deleted.
-async fn hold_claim(node: &Node, recording: &str, attempt: u32) {
+async fn hold_claim(node: &dyn Host, recording: &str, attempt: u32) {
     let renew = Command::Renew { recording: recording.to_owned(), attempt };
     loop {
         sleep(Duration::from_millis(LEASE_MS.cast_unsigned() / 3)).await;
@@ -134,7 +134,7 @@ pub(crate) fn next_due(db: &Connection, now: i64) -> rusqlite::Result<Option<Str
 }
 
 async fn transcribe(
-    node: &Node,
+    node: &dyn Host,
     endpoint: &Endpoint,
     recording: &str,
 ) -> anyhow::Result<PassResult> {
@@ -142,10 +142,7 @@ async fn transcribe(
     let call = id.call().context("the recording is of no call")?;
     let download = sealed(node, &id).await?;
     // The call of a voicemail may still go on.
-    let ongoing = node.replica.read_local(|machine| {
-        let center = machine.center();
-        center.call(call).map(|call| call.cdr(center.at()))
-    });
+    let ongoing = node.read(|center| center.call(call).map(|call| call.cdr(center.at())));
     let name = recording.to_owned();
     let (ended, before) = node
         .ask(move |db| Ok((tandem_records::ended(db, call)?, Transcript::read(db, &name)?)))
@@ -178,10 +175,10 @@ async fn transcribe(
     })
 }
 
-async fn sealed(node: &Node, id: &RecordingId) -> anyhow::Result<Download> {
+async fn sealed(node: &dyn Host, id: &RecordingId) -> anyhow::Result<Download> {
     let mut polls = 0;
     loop {
-        let download = node.recordings.get(id).await.context("the recording cannot be read")?;
+        let download = node.recordings().get(id).await.context("the recording cannot be read")?;
         if polls == SEAL_POLLS_MAX || download.parts().iter().all(|part| part.sha256.is_some()) {
             return Ok(download);
         }

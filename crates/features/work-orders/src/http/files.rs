@@ -6,16 +6,15 @@ use std::time::Duration;
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::answer::{Download, MaybeJob, Sheet, XLSX};
-use tandem_http::attachments::download;
-use tandem_http::body::{RawBody, whole};
-use tandem_http::endpoint::{Area, Endpoint, Permission, get, post};
-use tandem_http::jobs::{self, Upload};
-use tandem_http::records::normalise;
-use tandem_http::records::{FileFormat, beside, not_written};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{done, reader, recorded, stage};
+use tandem_api::auth::who::Who;
+use tandem_api::data::attachments::download;
+use tandem_api::data::jobs::{self, Upload};
+use tandem_api::data::records::{FileFormat, beside, normalise, not_written};
+use tandem_api::data::submit::{done, reader, recorded, stage};
+use tandem_api::routing::answer::{Download, MaybeJob, Sheet, XLSX};
+use tandem_api::routing::body::{RawBody, whole};
+use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, post};
+use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
 use tandem_sheets::{Clock, FileOptions, FileReport, Import};
 use tandem_store::jobs::NewJob;
@@ -24,11 +23,10 @@ use tokio::sync::Mutex;
 
 use super::{ask, ask_all, note};
 use crate::command::{OrderCommand, OrderResult};
-use crate::errors;
 use crate::import::{self, Origin};
 use crate::jobs::{ImportCursor, OrderImport, STEP_ORDERS};
 use crate::query::OrdersQuery;
-use crate::{Orders, sheets};
+use crate::{Orders, errors, sheets};
 
 /// Bytes of a file that comes in.
 const FILE_BYTES_MAX: usize = 16 << 20;
@@ -42,7 +40,7 @@ const ROWS_MAX: usize = 100_000;
 /// The orders of a file are in memory: one at a time, in or out.
 static ONE_FILE: Mutex<()> = Mutex::const_new(());
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     post(
         "/api/v1/orders/import",
         "Takes the orders or feedback of a CSV, XLSX or JSON file",

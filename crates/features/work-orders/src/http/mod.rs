@@ -9,27 +9,27 @@ pub(crate) mod table;
 use std::collections::BTreeSet;
 
 use actix_web::{HttpRequest, web};
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::who::Who;
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::attachments::require_attachable;
+use tandem_api::data::jobs::{are_available, require_version_5};
+use tandem_api::data::records::normalise;
+use tandem_api::data::submit::{EditQuery, done, reader, recorded, submit};
+use tandem_api::errors::bad_request;
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{LongJson, json};
+use tandem_api::routing::endpoint::{Area, Authorization, Endpoint, Permission, get, post};
+use tandem_api::routing::json::Json;
+use tandem_api::routing::page::{Page, rows};
+use tandem_api::state::Api;
 use tandem_center::Center;
 use tandem_center::numbering::is_number;
-use tandem_http::answer::Answer;
-use tandem_http::attachments::require_attachable;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{LongJson, json};
-use tandem_http::endpoint::{Area, Authorization, Endpoint, Permission, get, post};
-use tandem_http::jobs::{are_available, require_version_5};
-use tandem_http::json::Json;
-use tandem_http::page::{Page, rows};
-use tandem_http::principal::Principal;
-use tandem_http::records::normalise;
-use tandem_http::routes::{Who, bad_request};
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, done, reader, recorded, submit};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::config::orders::Verb;
-use tandem_store::Reader;
-use tandem_store::Rules as _;
 use tandem_store::jobs::{Job as _, ask_between_imports};
 use tandem_store::search::Search;
+use tandem_store::{Reader, Rules as _};
 
 use crate::Orders;
 use crate::command::{NewOrder, OrderAct, OrderCommand, OrderResult, PartnerMessage};
@@ -43,7 +43,7 @@ use crate::view::OrderView;
 /// Bytes of a request: the longest text in Chinese, with all its characters escaped.
 const BODY: (usize, &str) = (256 << 10, "an order");
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/orders", "Lists and finds the work orders that you may see", &list)
         .for_any_person(Area::WorkOrders),
     post("/api/v1/orders", "Opens a work order", &open).for_any_person(Area::WorkOrders),

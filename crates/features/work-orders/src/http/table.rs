@@ -1,14 +1,14 @@
 //! The routes behind the table of orders: counts, saved views, and deleting an order.
 
 use actix_web::web;
-use tandem_http::answer::Answer;
-use tandem_http::endpoint::{Area, Endpoint, Permission, delete, get, put};
-use tandem_http::jobs::require_version_5;
-use tandem_http::json::Json;
-use tandem_http::principal::Principal;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, done, reader};
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::who::Who;
+use tandem_api::data::jobs::require_version_5;
+use tandem_api::data::submit::{EditQuery, done, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::endpoint::{Area, Endpoint, Permission, delete, get, put};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 
 use super::ask_all;
 use crate::command::{OrderCommand, OrderResult};
@@ -16,7 +16,7 @@ use crate::list::{OrdersQuery, TrayCounts};
 use crate::saved_views::{self, SavedView};
 use crate::{Orders, errors};
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/orders/counts", "How many work orders each list has with these filters", &counts)
         .for_any_person(Area::WorkOrders),
     get("/api/v1/orders/views", "Your saved views, and the shared ones", &views)

@@ -3,7 +3,7 @@
 use serde_json::json;
 use tandem_conversations::Conversations;
 use tandem_conversations::command::ConversationCommand;
-use tandem_node::features::Configured;
+use tandem_host::service::Configured;
 use tandem_protocol::error::ErrorCode;
 
 use super::hotline::{Hotline, read};

@@ -15,15 +15,15 @@ use std::collections::BTreeMap;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::answer::Answer;
-use tandem_http::body::{RawBody, whole};
-use tandem_http::endpoint::{Endpoint, Permission, post};
-use tandem_http::jobs::require_version_5;
-use tandem_http::json::Json;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::staff::Staff;
-use tandem_http::submit::{done, reader};
+use tandem_api::auth::staff::Staff;
+use tandem_api::auth::who::Who;
+use tandem_api::data::jobs::require_version_5;
+use tandem_api::data::submit::{done, reader};
+use tandem_api::routing::answer::Answer;
+use tandem_api::routing::body::{RawBody, whole};
+use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::routing::json::Json;
+use tandem_api::state::Api;
 use tandem_protocol::error::Unavailable;
 use tandem_sheets::{FileOptions, FileReport, Import};
 use tokio::sync::Mutex;
@@ -44,7 +44,7 @@ const ROWS_MAX: usize = 50_000;
 /// The cells of a file are in memory, so a node reads one at a time.
 static ONE_FILE: Mutex<()> = Mutex::const_new(());
 
-pub(crate) const ROUTES: &[Endpoint] = &[
+pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/shifts/import", "Adds the shifts and leave of a CSV or XLSX file", &import)
         .named("importShifts")
         .needs(Permission::PlanShifts)

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
-use tandem_http::staff::StaffMember;
+use tandem_api::auth::staff::StaffMember;
 use tandem_protocol::error::ErrorBody;
 use tandem_sheets::cells::{counted, is_digits};
 use tandem_sheets::{FileReport, Import, Meaning, Outcome, Row, Table};

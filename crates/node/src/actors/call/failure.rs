@@ -5,12 +5,12 @@
 
 use tandem_center::call::TEXT_BYTES_MAX;
 use tandem_center::{Command, Elsewhere, InviteFailure, Leg, LegNumber, Role, Seen};
+use tandem_dns::Hop;
 use tandem_sip::b2bua::{q850_cause, redirect_targets, relayed_status};
 use tandem_sip::leg::Refused;
 use tandem_sip::wire::{Scheme, Transport, Uri};
 
 use super::State;
-use crate::routes::Hop;
 
 impl State {
     /// A provisional response came. After 180 the phone rings; early media may be its ringback

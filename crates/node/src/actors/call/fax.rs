@@ -13,6 +13,7 @@ use std::time::{Duration, Instant};
 use tandem_center::flow::{Action, FlowName, IvrResult};
 use tandem_center::numbering::is_number;
 use tandem_center::{LegNumber, Seen, Wants};
+use tandem_host::fax::FaxCall;
 use tandem_media::fax_tone::FaxToneDetector;
 use tandem_media::port::{FaxInput, FaxTransport, PortPlan};
 use tandem_modem_api::{Mode, ToModem};
@@ -22,7 +23,7 @@ use tokio::sync::mpsc;
 use super::leg::{Here, expected};
 use super::reconcile::port_key;
 use super::{Message, State};
-use crate::fax::FaxCall;
+use crate::fax::FaxLeg;
 
 /// How long a flow listens for the tone, which comes every 3.5 s.
 const LISTEN_FOR: Duration = Duration::from_secs(30);
@@ -129,22 +130,26 @@ impl State {
         };
         let number =
             if call.served == LegNumber::FIRST { &call.caller.number } else { &call.called };
+        let leg = FaxLeg {
+            node: Arc::clone(&self.node),
+            actor: self.me.clone(),
+            port: port_key(self.id, call.served),
+        };
         let fax = FaxCall {
             call: self.id,
             channel: channel.to_owned(),
             number: is_number(number)
                 .then(|| self.node.in_force().config.numbering().rule().normal(number)),
             is_outbound: call.sends_fax(),
-            node: Arc::clone(&self.node),
-            actor: self.me.clone(),
-            port: port_key(self.id, call.served),
+            line: Arc::new(leg.clone()),
         };
-        let running = self.node.features.services.iter().find_map(|of| of.fax(&self.node, &fax));
+        let running =
+            self.node.features.services.iter().find_map(|of| of.fax(&self.node.host(), &fax));
         tokio::spawn(async move {
             if let Some(running) = running {
                 let _a_panic_ends_the_call_too = tokio::spawn(running).await;
             }
-            fax.tell(FaxMessage::Done);
+            leg.tell(FaxMessage::Done);
         });
     }
 

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use tandem_audio::media_engine::{PortKey, ReserveError};
 use tandem_center::numbering::digits;
 use tandem_center::{CallId, Direction, LegNumber, Party, Role, Seen};
+use tandem_dns::Wanted;
 use tandem_sip::b2bua::{relayed_headers, relayed_status};
 use tandem_sip::leg::{Leg, Outgoing};
 use tandem_sip::sdp::{self, Versions};
@@ -21,7 +22,7 @@ use super::{Message, State};
 use crate::actors::agent::look_for_phone;
 use crate::call_encryption::Failure;
 use crate::node::Node;
-use crate::routes::{RouteError, Wanted, Way};
+use crate::routes::{RouteError, Way};
 use crate::trunks::{CallerIdentity, Forwarding};
 
 /// What an outgoing leg is made from.

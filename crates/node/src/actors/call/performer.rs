@@ -18,10 +18,10 @@ use tandem_audio::sounds;
 use tandem_center::call::Act;
 use tandem_center::flow::{Action, IvrResult, StepName};
 use tandem_center::{LegNumber, Seen, Wants};
+use tandem_host::steps::stored_by_version_4;
 
 use super::dictation::Dictation;
 use super::{Message, State};
-use crate::features::stored_by_version_4;
 use crate::speech::bot::Bot;
 
 /// Digits kept for the next action of the flow. More are dropped: nobody types that far ahead.

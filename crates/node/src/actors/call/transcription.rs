@@ -7,11 +7,11 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_center::{LegNumber, Wants};
+use tandem_host::speech::Line;
 use tandem_settings::clock::unix_ms;
 use tandem_speech_api::{Event, Expect, Listen};
 
 use super::State;
-use crate::speech::Line;
 use crate::speech::listening::AudioStream;
 
 /// How long a leg goes without a transcript after its stream has broken.
@@ -78,9 +78,9 @@ impl State {
             .features
             .services
             .iter()
-            .for_each(|feature| feature.transcribed(&self.node, &blank));
+            .for_each(|feature| feature.transcribed(&self.node.host(), &blank));
         let node = Arc::downgrade(&self.node);
-        let hints = self.node.speech_hints(|name| call.variables.get(name));
+        let hints = self.node.as_host().speech_hints(|name| call.variables.get(name));
         let listen = Listen { expect: Expect::Transcript, language, phrases: Vec::new(), hints };
         AudioStream::listen(&self.node.speech, listen, move |event| {
             let mut line = blank.clone();
@@ -96,7 +96,10 @@ impl State {
                 Event::Refused { reason } => (unix_ms(), unix_ms(), Err(reason)),
             };
             if let Some(node) = node.upgrade() {
-                node.features.services.iter().for_each(|feature| feature.transcribed(&node, &line));
+                node.features
+                    .services
+                    .iter()
+                    .for_each(|feature| feature.transcribed(&node.host(), &line));
             }
         })
     }

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use rusqlite::Connection;
 use tandem_center::Millis;
 use tandem_center::diagnostic::Diagnostic;
+use tandem_host::configuration::ProposedChange as _;
 use tandem_records::recordings::{Stop, overdue};
 use tandem_records::retention::{bytes_used, calls_before};
 use tandem_settings::clock::unix_ms;

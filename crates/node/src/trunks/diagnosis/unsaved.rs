@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::names::tidied;
+use tandem_dns::Hop;
 use tandem_settings::config::{self, Config};
 use tandem_settings::stations::Station;
 use tandem_sip::auth;
@@ -22,7 +23,7 @@ use super::{
     trunk_server_unreachable,
 };
 use crate::node::Node;
-use crate::routes::{Hop, Routes, proxy_route};
+use crate::routes::{Routes, proxy_route};
 use crate::sip_tls::{TlsClient, explain};
 use crate::trunks::{Trunk, from};
 

@@ -5,11 +5,11 @@
 
 use std::time::Duration;
 
+use tandem_dns::Hop;
 use tandem_sip::auth::{self, Challenge, Use};
 use tandem_sip::wire::{HeaderName, Method, NameAddr, RequestBuilder, RequestParts, Response, Uri};
 
 use super::{Account, Names};
-use crate::routes::Hop;
 
 /// Servers that one attempt tries. The next attempt draws them again.
 const SERVERS_MAX: usize = 8;

@@ -6,7 +6,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_settings::config::channels::Channel;
 use tandem_timing::Backoff;
 use tokio::sync::Notify;
@@ -96,7 +96,7 @@ impl LinkState {
 }
 
 /// Runs until it is aborted or the node stops.
-pub(super) async fn serve_one(node: Weak<Node>, channel: Channel) {
+pub(super) async fn serve_one(node: Weak<dyn Host>, channel: Channel) {
     let link =
         Arc::new(Link { state: LinkState::new(Instant::now()).into(), retry: Notify::new() });
     tokio::join!(
@@ -112,15 +112,15 @@ fn has_connection(channel: &Channel) -> bool {
     mail.is_some() || smpp.is_some() || cmpp.is_some() || wecom.is_some()
 }
 
-async fn keep_connected(of: &Weak<Node>, channel: &Channel, link: &Arc<Link>) {
+async fn keep_connected(of: &Weak<dyn Host>, channel: &Channel, link: &Arc<Link>) {
     let (id, mut backoff) = (channel.id.as_str(), Backoff::new(POLL_EVERY, PAUSE_MAX));
     loop {
         let Some(node) = of.upgrade() else { return };
-        let adapter = adapter(&node, id).await;
-        let breaks = node.metrics.channel_breaks_total.with_label_values(&[id]);
+        let adapter = adapter(&*node, id).await;
+        let breaks = node.metrics().channel_breaks_total.with_label_values(&[id]);
         // A rate can only be told of a series that was there before its first event.
         for result in ["accepted", "refused", "later", "unknown"] {
-            drop(node.metrics.channel_sends_total.with_label_values(&[id, result]));
+            drop(node.metrics().channel_sends_total.with_label_values(&[id, result]));
         }
         drop(node);
         if adapter.is_ok() && !has_connection(channel) {
@@ -147,7 +147,7 @@ async fn keep_connected(of: &Weak<Node>, channel: &Channel, link: &Arc<Link>) {
 }
 
 /// Repeats its verdict, so that a late report from the previous job leader is corrected.
-async fn watch_connection(node: &Weak<Node>, channel: &Channel, link: &Link) {
+async fn watch_connection(node: &Weak<dyn Host>, channel: &Channel, link: &Link) {
     let (id, mut logged) = (channel.id.as_str(), None);
     loop {
         sleep(POLL_EVERY).await;
@@ -161,20 +161,20 @@ async fn watch_connection(node: &Weak<Node>, channel: &Channel, link: &Link) {
             tracing::warn!(channel = id, why, "a channel does not work");
         }
         logged.clone_from(&error);
-        statuses(&node).observe((id, ChannelPart::Connection), state, error);
+        statuses(&*node).observe((id, ChannelPart::Connection), state, error);
     }
 }
 
-async fn keep_checking(node: &Weak<Node>, channel: &Channel, link: &Link) {
+async fn keep_checking(node: &Weak<dyn Host>, channel: &Channel, link: &Link) {
     let id = channel.id.as_str();
     let (mut checked, mut answered) = (None::<Instant>, None);
     let mut backoff = Backoff::new(CHECK_PAUSE_MIN, PAUSE_MAX);
     loop {
         sleep(POLL_EVERY).await;
         let Some(node) = node.upgrade() else { return };
-        let health = statuses(&node).health(id);
+        let health = statuses(&*node).health(id);
         let request = health.open_test().filter(|request| Some(*request) > answered);
-        let is_suspect = statuses(&node).suspect.contains(id);
+        let is_suspect = statuses(&*node).suspect.contains(id);
         // While the connection fails, a check would only double the failed logins that lock accounts.
         let is_connected = link.lock().verdict(Instant::now()) == Some(Ok(()));
         let interval = if is_suspect { backoff.pause() } else { CHECK_EVERY };
@@ -182,8 +182,8 @@ async fn keep_checking(node: &Weak<Node>, channel: &Channel, link: &Link) {
         if request.is_none() && !is_due {
             continue;
         }
-        statuses(&node).suspect.remove(id);
-        let test = check(&node, channel).await;
+        statuses(&*node).suspect.remove(id);
+        let test = check(&*node, channel).await;
         let is_soon = checked.is_some_and(|at| at.elapsed() < 2 * PAUSE_MAX);
         if is_suspect && is_soon {
             backoff.double();
@@ -195,7 +195,7 @@ async fn keep_checking(node: &Weak<Node>, channel: &Channel, link: &Link) {
             ChannelTestResult::Passed => (Some(ChannelState::Working), None),
             ChannelTestResult::NotChecked => (None, None),
             ChannelTestResult::Failed => {
-                statuses(&node).suspect.insert(id.to_owned());
+                statuses(&*node).suspect.insert(id.to_owned());
                 (Some(ChannelState::Failing), Some(test.detail.clone()))
             }
         };
@@ -203,13 +203,13 @@ async fn keep_checking(node: &Weak<Node>, channel: &Channel, link: &Link) {
             link.retry.notify_waiters();
         }
         let Some(request) = request else {
-            statuses(&node).observe((id, ChannelPart::Check), state, error);
+            statuses(&*node).observe((id, ChannelPart::Check), state, error);
             continue;
         };
         // In one entry, so that the status agrees with the result as soon as that is shown.
         let observed = Change::Observed { part: ChannelPart::Check, state, error };
         let changes = [observed, Change::Tested { request, test }].map(|of| (id.to_owned(), of));
-        let report = Report { node: node.id.0, changes: changes.into() };
+        let report = Report { node: node.id().0, changes: changes.into() };
         answered = Some(request);
         if let Err(error) = node.execute::<ChannelStatus>(&report).await {
             tracing::warn!(channel = id, %error, "the result of a test was not recorded");
@@ -217,7 +217,7 @@ async fn keep_checking(node: &Weak<Node>, channel: &Channel, link: &Link) {
     }
 }
 
-async fn check(node: &Node, channel: &Channel) -> ChannelTest {
+async fn check(node: &dyn Host, channel: &Channel) -> ChannelTest {
     let adapter = adapter(node, channel.id.as_str()).await;
     let checking = timeout(CHECK_TIMEOUT, isolated(async move { adapter?.check().await }));
     let (result, detail) = match checking.await {

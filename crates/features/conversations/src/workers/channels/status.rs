@@ -8,7 +8,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
 use tandem_channel_api::{Answer, Push};
-use tandem_node::node::Node;
+use tandem_host::Host;
 use tandem_protocol::error::Unavailable;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::channels::Channel;
@@ -143,12 +143,12 @@ pub(super) fn has_content(push: &Push) -> bool {
     !push.query.is_empty() || !push.body.is_empty()
 }
 
-pub(super) fn statuses(node: &Node) -> MutexGuard<'_, StatusTable> {
+pub(super) fn statuses(node: &dyn Host) -> MutexGuard<'_, StatusTable> {
     crate::workers::state(node).adapters.statuses.lock()
 }
 
 /// Records the outcome of an attempt to send, and returns it without the channel's secrets.
-pub(crate) fn note_send(node: &Node, id: &str, mut fate: DeliveryStatus) -> DeliveryStatus {
+pub(crate) fn note_send(node: &dyn Host, id: &str, mut fate: DeliveryStatus) -> DeliveryStatus {
     let in_force = node.in_force();
     let Some(channel) = in_force.config.channel(id) else { return fate };
     let error = match &mut fate {
@@ -169,7 +169,7 @@ pub(crate) fn note_send(node: &Node, id: &str, mut fate: DeliveryStatus) -> Deli
 }
 
 /// Records how a push was answered.
-pub(super) fn note_push(node: &Node, id: &str, answer: &Answer) {
+pub(super) fn note_push(node: &dyn Host, id: &str, answer: &Answer) {
     let in_force = node.in_force();
     let Some(channel) = in_force.config.channel(id) else { return };
     let (state, error) = match answer.status {
@@ -185,7 +185,7 @@ pub(super) fn note_push(node: &Node, id: &str, answer: &Answer) {
 }
 
 /// For each failing channel: a number that identifies this failure at every node, the node that noticed it, and why.
-pub(crate) fn failing_channels(node: &Node) -> Vec<(u64, u64, String)> {
+pub(crate) fn failing_channels(node: &dyn Host) -> Vec<(u64, u64, String)> {
     let failure = |(id, health): (&String, &Health)| {
         let ((since, node), error) = (health.failing?, health.last_error()?);
         let mark = ((since as u64 / 1_000) << 32) | u64::from(crc32fast::hash(id.as_bytes()));
@@ -195,19 +195,19 @@ pub(crate) fn failing_channels(node: &Node) -> Vec<(u64, u64, String)> {
 }
 
 /// Reports what is pending.
-pub(super) async fn report_statuses(node: &Node) -> anyhow::Result<()> {
+pub(super) async fn report_statuses(node: &dyn Host) -> anyhow::Result<()> {
     let now = unix_ms() as i64;
     let changes = statuses(node).news(now);
     if changes.is_empty() {
         return Ok(());
     }
     if node.version() >= SINCE_VERSION {
-        let report = Report { node: node.id.0, changes: changes.clone() };
+        let report = Report { node: node.id().0, changes: changes.clone() };
         node.execute::<ChannelStatus>(&report).await?;
     } else {
         let mut known = statuses(node);
         for (id, change) in changes.clone() {
-            known.health.entry(id).or_default().apply(change, node.id.0, (now, 0));
+            known.health.entry(id).or_default().apply(change, node.id().0, (now, 0));
         }
     }
     statuses(node).reported(&changes);
@@ -215,7 +215,9 @@ pub(super) async fn report_statuses(node: &Node) -> anyhow::Result<()> {
 }
 
 /// The health of all configured channels.
-pub(super) async fn read_statuses(node: &Node) -> Result<BTreeMap<String, Health>, Unavailable> {
+pub(super) async fn read_statuses(
+    node: &dyn Host,
+) -> Result<BTreeMap<String, Health>, Unavailable> {
     let in_force = node.in_force();
     let ids: Vec<String> = in_force.config.channel.iter().map(|of| of.id.to_string()).collect();
     if node.version() < SINCE_VERSION || ids.is_empty() {
@@ -228,8 +230,8 @@ pub(super) async fn read_statuses(node: &Node) -> Result<BTreeMap<String, Health
     .await
 }
 
-fn show_statuses(node: &Node, health: BTreeMap<String, Health>) {
-    let (mut known, gauge) = (statuses(node), &node.metrics.channel_failing);
+fn show_statuses(node: &dyn Host, health: BTreeMap<String, Health>) {
+    let (mut known, gauge) = (statuses(node), &node.metrics().channel_failing);
     for gone in known.health.keys().filter(|id| !health.contains_key(*id)) {
         drop(gauge.remove_label_values(&[gone]));
     }
@@ -240,24 +242,24 @@ fn show_statuses(node: &Node, health: BTreeMap<String, Health>) {
 }
 
 /// Reports and reads statuses for as long as the node runs.
-pub(crate) async fn follow(node: Weak<Node>) {
+pub(crate) async fn follow(node: Weak<dyn Host>) {
     loop {
-        tandem_node::workers::tick(REPORT_EVERY).await;
+        tandem_host::workers::tick(REPORT_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         if node.is_job_leader() {
-            let (mut known, now) = (statuses(&node), unix_ms() as i64);
+            let (mut known, now) = (statuses(&*node), unix_ms() as i64);
             for id in Vec::from_iter(known.health.keys().cloned()) {
                 known.expire(&id, now);
             }
         } else if node.version() < SINCE_VERSION {
             // No other node could correct what this one saw while it served the channels.
-            statuses(&node).health.clear();
+            statuses(&*node).health.clear();
         }
-        if let Err(error) = report_statuses(&node).await {
+        if let Err(error) = report_statuses(&*node).await {
             tracing::debug!(%error, "the status of channels is not reported yet");
         }
-        if let Ok(health) = read_statuses(&node).await {
-            show_statuses(&node, health);
+        if let Ok(health) = read_statuses(&*node).await {
+            show_statuses(&*node, health);
         }
     }
 }

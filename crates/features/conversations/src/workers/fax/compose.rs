@@ -2,12 +2,11 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use tandem_api::data::conversion;
 use tandem_documents::Error as ConverterError;
 use tandem_fax::{Composer, Cover, Error, Page};
-use tandem_http::conversion;
-use tandem_node::attachments;
-use tandem_node::fax::PAGES_MAX;
-use tandem_node::node::Node;
+use tandem_host::{Host, attachments};
+use tandem_modem_api::PAGES_MAX;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::files::FILE_BYTES_MAX;
 
@@ -15,7 +14,7 @@ use crate::errors;
 use crate::fax::Fax;
 
 pub(crate) async fn pages(
-    node: &Node,
+    node: &dyn Host,
     channel: &str,
     to: &str,
     Fax { message, details }: &Fax,
@@ -39,7 +38,7 @@ pub(crate) async fn pages(
     });
     let mut composer = Composer::new(PAGES_MAX, FILE_BYTES_MAX).map_err(refusal)?;
     for file in &message.files {
-        let content = attachments::read(&node.records, &node.file_store, &file.hash).await?;
+        let content = attachments::read(node.records(), node.file_store(), &file.hash).await?;
         composer.attach(&file.name, &content).await.map_err(refusal)?;
     }
     composer.introduce(cover.as_ref(), &message.text).await.map_err(refusal)?;

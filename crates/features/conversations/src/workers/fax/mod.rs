@@ -12,10 +12,10 @@ use std::time::Duration;
 use anyhow::Context as _;
 use rusqlite::Connection;
 use tandem_center::{CallId, DialFailure, FailureReason};
-use tandem_node::attachments;
-use tandem_node::fax::{FaxCall, Mode, Outcome};
-use tandem_node::node::Node;
-use tandem_node::workers::when_due;
+use tandem_host::fax::FaxCall;
+use tandem_host::workers::when_due;
+use tandem_host::{Host, attachments};
+use tandem_modem_api::{Mode, Outcome};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_records::dial_failures;
 use tandem_settings::config::channels::FaxChannel;
@@ -37,7 +37,7 @@ const CALLS: &str = "SELECT call, message, channel FROM fax_outgoing WHERE call 
                      UNION ALL SELECT call, NULL, '' FROM fax_incoming WHERE ended_ms IS NULL";
 
 /// The job leader's loops. A slow conversion holds up none of the others.
-pub(crate) async fn run(node: Weak<Node>) {
+pub(crate) async fn run(node: Weak<dyn Host>) {
     const TO_CONVERT: &str = "SELECT min(next_ms) FROM fax_outgoing WHERE is_converted = 0";
     const TO_DIAL: &str = "SELECT min(next_ms) FROM fax_outgoing WHERE is_converted = 1";
     const TO_DELIVER: &str = "SELECT min(ended_ms) FROM fax_incoming";
@@ -60,10 +60,10 @@ fn due(db: &Connection, query: &str) -> rusqlite::Result<Option<i64>> {
 }
 
 /// Sends or receives the pages of a call that this node has.
-pub(crate) async fn transmit(node: Arc<Node>, call: FaxCall) {
+pub(crate) async fn transmit(node: Arc<dyn Host>, call: FaxCall) {
     let reported = match call.is_outbound {
-        true => send::transmit(&node, &call).await,
-        false => receive::transmit(&node, &call).await,
+        true => send::transmit(&*node, &call).await,
+        false => receive::transmit(&*node, &call).await,
     };
     if let Err(error) = reported {
         tracing::warn!(call = %call.call, %error, "the outcome of a fax was not committed");
@@ -72,7 +72,7 @@ pub(crate) async fn transmit(node: Arc<Node>, call: FaxCall) {
 
 /// `gone` has the time since which each call has been missing.
 async fn settle_ended_calls(
-    node: Arc<Node>,
+    node: Arc<dyn Host>,
     gone: &Mutex<BTreeMap<String, Instant>>,
 ) -> anyhow::Result<bool> {
     let calls: Vec<(String, Option<i64>, String)> =
@@ -81,10 +81,7 @@ async fn settle_ended_calls(
     let before = std::mem::take(&mut *gone);
     for (call, message, channel) in calls {
         let id = CallId::parse(&call)?;
-        if node
-            .replica
-            .read_local(|machine| machine.center().call(id).is_some_and(|call| !call.has_ended()))
-        {
+        if node.read(|center| center.call(id).is_some_and(|call| !call.has_ended())) {
             continue;
         }
         let since = before.get(&call).copied().unwrap_or_else(Instant::now);
@@ -95,8 +92,8 @@ async fn settle_ended_calls(
             None => FaxFailure::Interrupted.because("the call ended without a result"),
         };
         match message {
-            Some(message) => send::report(&node, (message, &channel), Some(call), ending).await?,
-            None => commit(&node, FaxCommand::ReceptionEnded { call, ending }).await?,
+            Some(message) => send::report(&*node, (message, &channel), Some(call), ending).await?,
+            None => commit(&*node, FaxCommand::ReceptionEnded { call, ending }).await?,
         }
     }
     Ok(false)
@@ -121,12 +118,12 @@ fn dial_failure(db: &Connection, call: CallId) -> rusqlite::Result<Option<Ending
     }))
 }
 
-async fn commit(node: &Node, command: FaxCommand) -> anyhow::Result<()> {
+async fn commit(node: &dyn Host, command: FaxCommand) -> anyhow::Result<()> {
     let committed = timeout(COMMIT_WITHIN, node.execute_patiently::<Faxes>(&command)).await;
     committed.context("the cluster has no leader")?.map(drop)
 }
 
-fn settings(node: &Node, channel: &str) -> Result<FaxChannel, ErrorBody> {
+fn settings(node: &dyn Host, channel: &str) -> Result<FaxChannel, ErrorBody> {
     let found = node.in_force().config.channel(channel).and_then(|channel| channel.fax.clone());
     found.ok_or_else(|| errors::fax_channel_not_found(channel))
 }
@@ -138,8 +135,11 @@ fn mode(settings: &FaxChannel, failures: u32) -> Mode {
 }
 
 /// The pages of a stored fax; none if the file is lost.
-async fn read_pages(node: &Node, hash: &str) -> Result<Option<Vec<tandem_fax::Page>>, ErrorBody> {
-    match attachments::read(&node.records, &node.file_store, hash).await {
+async fn read_pages(
+    node: &dyn Host,
+    hash: &str,
+) -> Result<Option<Vec<tandem_fax::Page>>, ErrorBody> {
+    match attachments::read(node.records(), node.file_store(), hash).await {
         Err(error) if error.code == ErrorCode::NotFound => Ok(None),
         read => Ok(tandem_fax::pdf::read(&read?)),
     }

@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use anyhow::{Context as _, bail, ensure};
 use tandem_fax::{Page, pdf};
-use tandem_node::attachments;
-use tandem_node::fax::{Event, FaxCall, Job, Outcome};
-use tandem_node::node::Node;
+use tandem_host::fax::{FaxCall, Job};
+use tandem_host::{Host, attachments};
+use tandem_modem_api::{Event, Outcome};
 use tandem_store::files::FILE_BYTES_MAX;
 use tandem_store::{all, of_json};
 use tokio::task::spawn_blocking;
@@ -26,7 +26,7 @@ const OCR_PAGES_MAX: usize = 10;
 const STORE_WITHIN: Duration = Duration::from_secs(5);
 const STORE_AGAIN_AFTER: Duration = Duration::from_millis(200);
 
-pub(super) async fn transmit(node: &Node, call: &FaxCall) -> anyhow::Result<()> {
+pub(super) async fn transmit(node: &dyn Host, call: &FaxCall) -> anyhow::Result<()> {
     let (id, channel, from) = (call.call.to_string(), call.channel.clone(), call.number.clone());
     commit(node, FaxCommand::Answered { call: id.clone(), channel, from }).await?;
     let ending = ending(receive_pages(node, call).await);
@@ -34,10 +34,10 @@ pub(super) async fn transmit(node: &Node, call: &FaxCall) -> anyhow::Result<()> 
 }
 
 /// The modem confirms a page when it is asked for the next event, so each is committed before that.
-async fn receive_pages(node: &Node, call: &FaxCall) -> anyhow::Result<Outcome> {
+async fn receive_pages(node: &dyn Host, call: &FaxCall) -> anyhow::Result<Outcome> {
     let settings = settings(node, &call.channel)?;
     let job = Job { mode: mode(&settings, 0), station_id: settings.number, pages: Vec::new() };
-    let (mut transmission, mut count, mut bytes) = (call.start(job)?, 0, 0);
+    let (mut transmission, mut count, mut bytes) = (call.line.start(job)?, 0, 0);
     loop {
         let (page, is_damaged) = match transmission.next().await {
             Event::Received { page, bad_rows } => (page, bad_rows > 0),
@@ -54,7 +54,7 @@ async fn receive_pages(node: &Node, call: &FaxCall) -> anyhow::Result<Outcome> {
     }
 }
 
-async fn store_page(node: &Node, file: Vec<u8>) -> anyhow::Result<String> {
+async fn store_page(node: &dyn Host, file: Vec<u8>) -> anyhow::Result<String> {
     let began = Instant::now();
     loop {
         match attachments::store(node, file.clone()).await {
@@ -65,17 +65,17 @@ async fn store_page(node: &Node, file: Vec<u8>) -> anyhow::Result<String> {
 }
 
 /// Puts the faxes whose calls are over into the inbox. One whose pages cannot be read now holds up no other.
-pub(super) async fn deliver(node: Arc<Node>) -> anyhow::Result<bool> {
+pub(super) async fn deliver(node: Arc<dyn Host>) -> anyhow::Result<bool> {
     let text = "SELECT call, body FROM fax_incoming WHERE ended_ms IS NOT NULL ORDER BY number";
     let ended = node.ask(|db| all(db, text, [], |row| Ok((row.get(0)?, of_json(row, 1)?)))).await?;
     let mut result = Ok(true);
     for (call, reception) in ended {
-        result = deliver_one(&node, call, reception).await.and(result);
+        result = deliver_one(&*node, call, reception).await.and(result);
     }
     result
 }
 
-async fn deliver_one(node: &Node, call: String, reception: Reception) -> anyhow::Result<()> {
+async fn deliver_one(node: &dyn Host, call: String, reception: Reception) -> anyhow::Result<()> {
     let mut pages = Vec::new();
     for hash in &reception.pages {
         // The rules notice a lost page by the count.
@@ -89,21 +89,21 @@ async fn deliver_one(node: &Node, call: String, reception: Reception) -> anyhow:
 }
 
 /// Recognises the text of the next fax, which is in the inbox already.
-pub(super) async fn recognise(node: Arc<Node>) -> anyhow::Result<bool> {
+pub(super) async fn recognise(node: Arc<dyn Host>) -> anyhow::Result<bool> {
     let text =
         "SELECT message, body ->> '$.fax.document' FROM fax_ocr CROSS JOIN said ON number = message
                 ORDER BY message LIMIT 1";
     let next: Option<(i64, String)> =
         node.ask(|db| all(db, text, [], |row| row.try_into())).await?.pop();
     let Some((message, hash)) = next else { return Ok(false) };
-    let (text, failure) = text_of(&node, &hash)
+    let (text, failure) = text_of(&*node, &hash)
         .await
         .unwrap_or_else(|error| (String::new(), Some(error.to_string())));
-    commit(&node, FaxCommand::Recognised { message, text, failure }).await.map(|()| true)
+    commit(&*node, FaxCommand::Recognised { message, text, failure }).await.map(|()| true)
 }
 
 /// The text, and why it is incomplete.
-async fn text_of(node: &Node, hash: &str) -> anyhow::Result<(String, Option<String>)> {
+async fn text_of(node: &dyn Host, hash: &str) -> anyhow::Result<(String, Option<String>)> {
     let pages = read_pages(node, hash).await?.context("its pages are lost")?;
     let (count, first) = (pages.len(), pdf::write(pages.into_iter().take(OCR_PAGES_MAX)));
     let whole = tandem_documents::ocr(&first).await?.join("\n\n");

@@ -5,10 +5,9 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use tandem_fax::pdf;
-use tandem_node::attachments;
-use tandem_node::do_not_call::OutsideNumber;
-use tandem_node::fax::{DialError, Event, FaxCall, Job, Outcome, Page};
-use tandem_node::node::Node;
+use tandem_host::fax::{DialError, FaxCall, Job};
+use tandem_host::{Host, attachments};
+use tandem_modem_api::{Event, Outcome, Page};
 use tandem_protocol::error::ErrorCode;
 use tandem_settings::clock::unix_ms;
 use tandem_store::{all, json};
@@ -23,34 +22,35 @@ use crate::fax::{Ending, FaxCommand, FaxFailure, Faxes, Retries};
 const CHECK_EVERY: Duration = Duration::from_secs(1);
 
 /// Converts the next fax. Its pages are stored, so that every attempt on every node counts the same ones.
-pub(super) async fn convert(node: Arc<Node>) -> anyhow::Result<bool> {
+pub(super) async fn convert(node: Arc<dyn Host>) -> anyhow::Result<bool> {
     let due = "is_converted = 0 AND next_ms <= ?1";
     let found = node.ask(|db| Pending::find(db, due, [unix_ms() as i64])).await?;
     let Some(Pending { fax, channel, recipient, .. }) = found else { return Ok(false) };
     let message = fax.message.number;
-    let ending = match compose::pages(&node, &channel, &recipient, &fax).await {
-        Ok(pages) => match (pages.len() as u32, attachments::store(&node, pdf::write(pages)).await)
-        {
-            (count, Ok(file)) => {
-                let converted = FaxCommand::Converted { message, document: (file.hash, count) };
-                return commit(&node, converted).await.map(|()| true);
+    let ending = match compose::pages(&*node, &channel, &recipient, &fax).await {
+        Ok(pages) => {
+            match (pages.len() as u32, attachments::store(&*node, pdf::write(pages)).await) {
+                (count, Ok(file)) => {
+                    let converted = FaxCommand::Converted { message, document: (file.hash, count) };
+                    return commit(&*node, converted).await.map(|()| true);
+                }
+                (_, Err(error)) => FaxFailure::Interrupted.because(error),
             }
-            (_, Err(error)) => FaxFailure::Interrupted.because(error),
-        },
+        }
         Err(error) if error.code == ErrorCode::Unavailable => {
             FaxFailure::Interrupted.because(error.message)
         }
         Err(error) => FaxFailure::Document.because(error.message),
     };
-    report(&node, (message, &channel), None, ending).await.map(|()| true)
+    report(&*node, (message, &channel), None, ending).await.map(|()| true)
 }
 
 /// Dials the next fax whose number is free and whose channel has room.
-pub(super) async fn dial(node: Arc<Node>) -> anyhow::Result<bool> {
+pub(super) async fn dial(node: Arc<dyn Host>) -> anyhow::Result<bool> {
     let text = "SELECT channel, count(*) FROM fax_outgoing WHERE call IS NOT NULL GROUP BY 1";
     let mut full: Vec<(String, u32)> =
         node.ask(|db| all(db, text, [], |row| row.try_into())).await?;
-    full.retain(|(id, calls)| settings(&node, id).is_ok_and(|of| *calls >= of.calls_max.get()));
+    full.retain(|(id, calls)| settings(&*node, id).is_ok_and(|of| *calls >= of.calls_max.get()));
     let due = format!("{IS_DUE} AND channel NOT IN (SELECT value ->> 0 FROM json_each(?2))");
     let found =
         node.ask(move |db| Pending::find(db, &due, (unix_ms() as i64, json(&full)))).await?;
@@ -60,12 +60,8 @@ pub(super) async fn dial(node: Arc<Node>) -> anyhow::Result<bool> {
     if node.execute::<Faxes>(&dial).await?.message.is_none() {
         return Ok(false);
     }
-    let number = node.replica.read_local(|machine| OutsideNumber::of(machine.center(), &recipient));
-    let may_call = match &number {
-        Some(number) => node.may_call(number).await,
-        None => Ok(true),
-    };
-    let ending = match (may_call, settings(&node, &channel)) {
+    let may_call = node.may_dial(&recipient).await;
+    let ending = match (may_call, settings(&*node, &channel)) {
         (Ok(false), _) => FaxFailure::NotAllowed.because("the number is on the do-not-call list"),
         (Err(why), _) => FaxFailure::CallFailed.because(why),
         (Ok(true), Ok(settings)) => {
@@ -81,11 +77,11 @@ pub(super) async fn dial(node: Arc<Node>) -> anyhow::Result<bool> {
         }
         (Ok(true), Err(error)) => FaxFailure::NotAllowed.because(error.message),
     };
-    report(&node, (message, &channel), Some(call.to_string()), ending).await.map(|()| true)
+    report(&*node, (message, &channel), Some(call.to_string()), ending).await.map(|()| true)
 }
 
 pub(super) async fn report(
-    node: &Node,
+    node: &dyn Host,
     (message, channel): (i64, &str),
     call: Option<String>,
     ending: Ending,
@@ -96,7 +92,7 @@ pub(super) async fn report(
     commit(node, FaxCommand::AttemptEnded { message, call, ending, retries }).await
 }
 
-pub(super) async fn transmit(node: &Node, call: &FaxCall) -> anyhow::Result<()> {
+pub(super) async fn transmit(node: &dyn Host, call: &FaxCall) -> anyhow::Result<()> {
     let id = call.call;
     let attempt = || node.ask(move |db| Pending::find(db, "call = ?1", [id.to_string()]));
     let Some(pending) = attempt().await? else { return Ok(()) };
@@ -114,7 +110,7 @@ pub(super) async fn transmit(node: &Node, call: &FaxCall) -> anyhow::Result<()> 
 }
 
 /// Begins with the first page that is not confirmed.
-async fn send_pages(node: &Node, call: &FaxCall, pending: &Pending) -> anyhow::Result<Outcome> {
+async fn send_pages(node: &dyn Host, call: &FaxCall, pending: &Pending) -> anyhow::Result<Outcome> {
     let (settings, details) = (settings(node, &pending.channel)?, &pending.fax.details);
     let stored = read_pages(node, details.document.as_deref().unwrap_or_default()).await?;
     let mut confirmed = details.confirmed;
@@ -131,7 +127,7 @@ async fn send_pages(node: &Node, call: &FaxCall, pending: &Pending) -> anyhow::R
     });
     let pages = pages.await?.context("its pages are lost")?;
     let job = Job { mode: mode(&settings, pending.mode), station_id: settings.number, pages };
-    let mut transmission = call.start(job)?;
+    let mut transmission = call.line.start(job)?;
     loop {
         match transmission.next().await {
             Event::Confirmed => confirmed += 1,

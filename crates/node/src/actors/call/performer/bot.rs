@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use tandem_center::flow::{BotInput, CALLER_NUMBER, Expected, Flow, IvrResult};
+use tandem_host::steps::BotCall;
 
 use super::Stage;
 use crate::actors::call::State;
-use crate::features::BotCall;
 
 impl State {
     /// The answer that the bot waits for, if it does.

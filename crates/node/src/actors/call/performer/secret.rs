@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use tandem_center::flow::{Flow, IvrResult, Position, StreamRequest};
+use tandem_host::steps::UNUSABLE;
 
 use super::Stage;
 use crate::actors::call::State;
-use crate::secret_input::UNUSABLE;
 use crate::speech::bot::Bot;
 
 impl State {
@@ -29,7 +29,7 @@ impl State {
     /// The result of the action, as the log may have it.
     pub(super) fn conceal(&self, mut result: IvrResult) -> IvrResult {
         let Some(SecretFlowStep { flow, position }) = &self.performer.secret else { return result };
-        let seal = |input: &str| self.node.seal_input(&self.id.to_string(), input);
+        let seal = |input: &str| self.node.as_host().seal_input(&self.id.to_string(), input);
         let is_misplaced = |digits: &str| flow.is_misplaced_secret(position, digits.len());
         if matches!(&result, IvrResult::Digits { digits } if is_misplaced(digits))
             || matches!(&result, IvrResult::Heard(said) if said.digits.as_deref().is_some_and(is_misplaced) && said.phrase.is_none())
@@ -51,7 +51,11 @@ impl State {
 
     pub(super) fn connect_bot(&mut self, seq: u32, mut request: StreamRequest, resumes: bool) {
         self.performer.typed.clear();
-        if self.node.reveal_inputs(&self.id.to_string(), request.parameters.values_mut()).is_none()
+        if self
+            .node
+            .as_host()
+            .reveal_inputs(&self.id.to_string(), request.parameters.values_mut())
+            .is_none()
         {
             return self.report(IvrResult::Failed { reason: UNUSABLE.to_owned() });
         }

@@ -126,7 +126,7 @@ impl State {
             expect,
             language: Some(turn.language.clone()),
             phrases: turn.phrases.iter().filter(can_be_said).cloned().collect(),
-            hints: self.node.speech_hints(|_| None),
+            hints: self.node.as_host().speech_hints(|_| None),
         };
         let me = self.me.clone();
         let tell =

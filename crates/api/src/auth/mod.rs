@@ -1,0 +1,17 @@
+//! Who sends a request, what they may do, and what is written down about it.
+
+pub mod audit;
+pub mod cookie;
+pub mod credentials;
+pub mod grants;
+pub mod mailbox_access;
+pub mod password_attempts;
+pub mod passwords;
+pub mod principal;
+pub mod recording_access;
+pub mod requester;
+pub mod sign_in;
+pub mod staff;
+pub mod tokens;
+pub mod up_to_date;
+pub mod who;

@@ -1,0 +1,107 @@
+//! Renewing and ending a session, and keeping it over a reload of the page.
+//!
+//! A page keeps its token in memory, and renews it long before it is over. What a reload takes from it,
+//! a cookie gives back that no script can read, that no other site can send, and that is good for nothing
+//! but this: every other request wants the token, so there is nothing to forge.
+
+use actix_web::cookie::time::Duration;
+use actix_web::{HttpRequest, HttpResponse, ResponseError as _, web};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use tandem_api::auth::audit;
+use tandem_api::auth::cookie::{COOKIE, cookie, session_cookie};
+use tandem_api::auth::credentials::Credentials;
+use tandem_api::auth::principal::Principal;
+use tandem_api::auth::sign_in::{LoginAnswer, is_signed_out, require_renewable};
+use tandem_api::auth::tokens::{Standing, holder, of_request};
+use tandem_api::backend::{Freshness, read};
+use tandem_api::data::submit::submit_patiently;
+use tandem_api::routing::answer::{NoContent, WithHeaders};
+use tandem_api::state::Api;
+use tandem_center::revocation::Revocation;
+use tandem_center::{Center, Command, Millis, Reply};
+use tandem_protocol::error::ErrorBody;
+
+const SIGN_OUT: &str = "sign-out";
+
+tandem_protocol::errors! {
+    sign_out_needs_upgrade(): WrongVersion, "the session's tokens stay valid, because not all nodes are upgraded", "尚有节点未升级，该会话的令牌仍然有效";
+}
+
+/// `GET /api/v1/session`. What has changed since the log-in holds from here on: whoever is not in the
+/// directory any more gets nothing.
+pub(crate) async fn renew(
+    api: web::Data<Api>,
+    request: HttpRequest,
+) -> Result<WithHeaders<LoginAnswer>, ErrorBody> {
+    let (Principal { claims, .. }, standing) = match of_request(&request).await {
+        Ok(holder) => holder,
+        Err(refusal) => by_cookie(&api, &request).await.ok_or(refusal)?,
+    };
+    require_renewable(&api, &claims, standing.role).await?;
+    let answer =
+        standing.granted(&api, &request, claims.agent, (claims.session, claims.session_ends)).await;
+    Ok(WithHeaders::new(
+        HttpResponse::Ok().cookie(session_cookie(&api, &request, &answer.token)),
+        &answer,
+    ))
+}
+
+/// What to end.
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct SignOutQuery {
+    /// Only deletes the browser's cookie. The session goes on.
+    cookie_only: bool,
+}
+
+/// `DELETE /api/v1/session`. The cookie is deleted even if the session cannot be ended.
+pub(crate) async fn sign_out(
+    api: web::Data<Api>,
+    request: HttpRequest,
+    query: web::Query<SignOutQuery>,
+) -> Result<NoContent, actix_web::Error> {
+    let ended = if query.cookie_only { Ok(()) } else { revoke(&api, &request).await };
+    let mut response = match ended {
+        Ok(()) => HttpResponse::NoContent().finish(),
+        Err(error) => error.error_response(),
+    };
+    response.add_cookie(&cookie(&request, "", Duration::ZERO))?;
+    Ok(NoContent(response))
+}
+
+/// Ends the session of the request's token, and that of its cookie unless it is somebody else's.
+async fn revoke(api: &Api, request: &HttpRequest) -> Result<(), ErrorBody> {
+    // An expired token counts, because a copy of it may have been renewed.
+    let verify = |token: &str| api.key.verify(token, Millis(0)).ok();
+    let bearer = verify(&Credentials::of(api, request).token);
+    let stored = request.cookie(COOKIE).and_then(|cookie| verify(cookie.value()));
+    let stored = stored.filter(|of| bearer.as_ref().is_none_or(|who| who.agent == of.agent));
+    for who in bearer.into_iter().chain(stored) {
+        if is_signed_out(api, &who).await {
+            continue;
+        }
+        let expires = api.backend.now().plus_seconds(api.config.token_seconds);
+        let command =
+            Command::Revoke(Revocation { login: who.agent_id(), session: who.session, expires });
+        if command.encode(read(&*api.backend, Freshness::Local, Center::version).await?).is_err() {
+            // Clients of version 5 expect this request to succeed.
+            audit::refused(
+                api,
+                request,
+                Some(&who.agent),
+                (SIGN_OUT, ""),
+                sign_out_needs_upgrade(),
+            )
+            .await;
+        } else if submit_patiently(api, command).await?.reply == Reply::Done {
+            audit::done(api, request, Some(&who.agent), SIGN_OUT, "").await;
+        }
+    }
+    Ok(())
+}
+
+async fn by_cookie(api: &Api, request: &HttpRequest) -> Option<(Principal, Standing)> {
+    let cookie = request.cookie(COOKIE)?;
+    holder(api, cookie.value()).await.ok()
+}
