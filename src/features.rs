@@ -1,6 +1,8 @@
 //! The features of this program. A new one is a crate in `crates/features`, and a line here.
 
 use tandem_api::feature::FeatureList;
+use tandem_api::state::ApiConfig;
+use tandem_settings::config::http::Http;
 
 /// All features. Nodes compare their configuration in this order, so new ones go at the end.
 pub const FEATURES: FeatureList = FeatureList(&[
@@ -26,6 +28,13 @@ pub const FEATURES: FeatureList = FeatureList(&[
     &crate::solutions::Solutions,
     &tandem_bots::Bots,
 ]);
+
+/// A server with all features.
+#[must_use]
+pub fn api_config(http: &Http) -> ApiConfig {
+    let description = include_str!("../docs/openapi.json");
+    ApiConfig { features: FEATURES, description, ..ApiConfig::from(http) }
+}
 
 #[cfg(test)]
 mod openapi;

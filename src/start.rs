@@ -6,7 +6,6 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
 use tandem_api::backend::Backend as _;
-use tandem_api::state::ApiConfig;
 use tandem_audio::speech::{EspeakConfig, EspeakNg, NoVoice, SpeechSynthesizer};
 use tandem_cluster::shared::directory::SharedDirectory;
 use tandem_http::backend::node::NodeBackend;
@@ -71,7 +70,7 @@ pub async fn run(mut config: Config) -> anyhow::Result<()> {
     front.managed = Managed::start(&running.node, office);
     let key = token_key(config);
     front.host = Some(Arc::new(Host::new(Arc::clone(&running.node), key.clone())));
-    let api = ApiConfig { features: FEATURES, ..ApiConfig::from(&config.http) };
+    let api = crate::features::api_config(&config.http);
     let api = tandem_http::serve_behind(
         api,
         front,

@@ -4,7 +4,6 @@
 use jsonschema::Validator;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
-use tandem_api::feature::FeatureList;
 use tandem_center::{Command, Directory};
 use tandem_http::backend::server_backend::Readiness;
 use tandem_http::client::{ClientError, Server};
@@ -144,14 +143,10 @@ async fn the_parameters_of_paths_have_the_types_that_their_handlers_read() {
 }
 
 #[tokio::test]
-async fn each_server_describes_its_own_features() {
-    let bare = Script::with(|config| config.features = FeatureList::default());
-    for (script, has_orders) in [(bare, false), (Script::new(), true)] {
-        let answer = reqwest::get(format!("{}/api/v1/openapi.json", script.base())).await.unwrap();
-        let described: Value = answer.json().await.unwrap();
-        assert_eq!(described["paths"]["/api/v1/orders"].is_object(), has_orders);
-        assert_eq!(described["components"]["schemas"]["Page25"].is_object(), has_orders);
-    }
+async fn the_server_serves_the_committed_description() {
+    let script = Script::new();
+    let answer = reqwest::get(format!("{}/api/v1/openapi.json", script.base())).await.unwrap();
+    assert_eq!(answer.text().await.unwrap(), std::fs::read_to_string("docs/openapi.json").unwrap());
 }
 
 #[tokio::test]

@@ -8,7 +8,6 @@ use std::time::{Duration, Instant};
 
 use jsonschema::Validator;
 use serde_json::{Value, json};
-use tandem::features::FEATURES;
 use tandem_api::backend::Backend as _;
 use tandem_api::state::ApiConfig;
 use tandem_center::{
@@ -123,7 +122,7 @@ impl Script {
     pub(crate) fn with_more(more: &str, change: impl FnOnce(&mut ApiConfig)) -> Self {
         let config = Config::parse(&format!("{CENTRE}{more}"), "test.toml".as_ref()).unwrap();
         let backend = MemoryBackend::new(config.directory(Default::default())).unwrap();
-        let mut api = ApiConfig { features: FEATURES, ..ApiConfig::from(&Http::default()) };
+        let mut api = tandem::features::api_config(&Http::default());
         api.listen = "127.0.0.1:0".parse().unwrap();
         api.login_failures_max = 3;
         change(&mut api);
@@ -134,7 +133,7 @@ impl Script {
 
     /// A second server over the same centre, as another node has it.
     pub(crate) fn another_server(&self) -> Self {
-        let mut api = ApiConfig { features: FEATURES, ..ApiConfig::from(&Http::default()) };
+        let mut api = tandem::features::api_config(&Http::default());
         api.listen = "127.0.0.1:0".parse().unwrap();
         let (metrics, key) = (Metrics::new(), self.key.clone());
         let handle = serve(api, self.backend.clone(), metrics.clone(), key.clone()).unwrap();

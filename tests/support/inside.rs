@@ -9,7 +9,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem::start::start;
-use tandem_api::state::ApiConfig;
 use tandem_http::backend::node::NodeBackend;
 use tandem_http::{ApiHandle, serve};
 use tandem_node::node::Node;
@@ -101,13 +100,7 @@ impl Inside {
         let _inside = self.runtime.enter();
         let (config, metrics) = (&self.node().config.http, (*self.node().metrics).clone());
         let backend = Arc::new(NodeBackend::new(&self.running.node));
-        serve(
-            ApiConfig { features: tandem::features::FEATURES, ..ApiConfig::from(config) },
-            backend,
-            metrics,
-            TokenKey::random(),
-        )
-        .unwrap()
+        serve(tandem::features::api_config(config), backend, metrics, TokenKey::random()).unwrap()
     }
 
     pub fn block_on<T>(&self, work: impl Future<Output = T>) -> T {

@@ -4,6 +4,7 @@
 //! gives it the log and the state. The server implements it over the replica, and
 //! for tests over a [`Center`] alone.
 
+use std::any::Any;
 use std::fmt;
 use std::pin::Pin;
 use std::sync::Arc;
@@ -154,10 +155,23 @@ pub async fn read<T: Send + 'static>(
     freshness: Freshness,
     reader: impl FnOnce(&Center) -> T + Send + 'static,
 ) -> Result<T, Unavailable> {
-    let (sender, receiver) = oneshot::channel();
-    let reader: Reader = Box::new(move |center| drop(sender.send(reader(center))));
-    backend.read(freshness, reader).await?;
-    receiver.await.map_err(|_| Unavailable::Stopping)
+    let value = read_any(backend, freshness, Box::new(|center| Box::new(reader(center)))).await?;
+    Ok(*value.downcast().expect("the reader returns this type"))
+}
+
+type AnyValue = Box<dyn Any + Send>;
+
+/// With the value's type erased, the channel is compiled once.
+fn read_any(
+    backend: &dyn Backend,
+    freshness: Freshness,
+    reader: Box<dyn FnOnce(&Center) -> AnyValue + Send>,
+) -> Answer<'_, Result<AnyValue, Unavailable>> {
+    Box::pin(async move {
+        let (sender, receiver) = oneshot::channel();
+        backend.read(freshness, Box::new(|center| drop(sender.send(reader(center))))).await?;
+        receiver.await.map_err(|_| Unavailable::Stopping)
+    })
 }
 
 /// How long the records may take to have what was applied: usually a tenth of a second.

@@ -47,6 +47,8 @@ pub struct ApiConfig {
     pub trusted_proxies: Vec<Network>,
     /// The features whose routes it serves.
     pub features: FeatureList,
+    /// The OpenAPI document of all routes.
+    pub description: &'static str,
 }
 
 /// How patient the server is with WebSocket clients.
@@ -85,6 +87,7 @@ impl From<&Http> for ApiConfig {
             patience: Timeouts::default(),
             trusted_proxies: http.trusted_proxies.clone(),
             features: FeatureList::default(),
+            description: "{}",
         }
     }
 }

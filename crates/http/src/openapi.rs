@@ -35,15 +35,15 @@ use crate::routes::table;
 const JSON: &str = "application/json";
 const LICENSE: &str = "MIT OR Apache-2.0";
 
-/// The description, as `docs/openapi.json` holds it.
+/// The description, as `docs/openapi.json` holds it. Only a debug build has the schemas of bodies and answers.
 #[must_use]
 pub fn text(features: FeatureList) -> String {
     let text = serde_json::to_string_pretty(&description(features));
     text.expect("a JSON value can be written") + "\n"
 }
 
-pub(super) async fn served(api: web::Data<Api>) -> Document {
-    described(&text(api.config.features).into())
+pub(crate) async fn served(api: web::Data<Api>) -> Document {
+    described(&api.config.description.into())
 }
 
 pub(crate) fn description(features: FeatureList) -> Value {

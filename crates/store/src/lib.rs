@@ -37,7 +37,7 @@ pub mod views;
 pub mod words;
 
 pub use self::data::{Audit, Catalog, Data};
-pub use self::reader::{QUERY_TIME_MAX, Reader};
+pub use self::reader::{Asking, QUERY_TIME_MAX, Reader};
 pub use self::rules::{
     AccessLog, Document, Failure, Follow, Handler, Migration, Rules, Transaction, all,
     cluster_version, entry, json, of_json, outcome, record, refusal, refuse, write,

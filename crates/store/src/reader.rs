@@ -1,7 +1,12 @@
 //! Runs queries on the rows of one node, on threads that may block and within a time limit.
 
+use std::any::Any;
+use std::fmt;
+use std::marker::PhantomData;
 use std::path::{Path, PathBuf};
+use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
+use std::task::{Context, Poll};
 use std::time::Duration;
 
 use rusqlite::{Connection, ErrorCode, InterruptHandle, OpenFlags};
@@ -26,6 +31,30 @@ pub struct Reader {
     idle: Arc<Mutex<Vec<Connection>>>,
     /// See [`Self::take_damage`].
     pub(crate) damage: Arc<Mutex<Option<String>>>,
+}
+
+// The program has hundreds of queries. With their types erased, the tasks that run them are compiled once.
+type Value = Box<dyn Any + Send>;
+type Question = Box<dyn FnOnce(&Connection) -> rusqlite::Result<Value> + Send>;
+type Running<'a> = Pin<Box<dyn Future<Output = Result<Value, Unavailable>> + Send + 'a>>;
+
+/// The result of a query, which starts when this is awaited.
+#[must_use = "a query runs only when it is awaited"]
+pub struct Asking<'a, T>(Running<'a>, PhantomData<fn() -> T>);
+
+impl<T: 'static> Future for Asking<'_, T> {
+    type Output = Result<T, Unavailable>;
+
+    fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Self::Output> {
+        let answer = self.0.as_mut().poll(context);
+        answer.map_ok(|value| *value.downcast().expect("the query returns this type"))
+    }
+}
+
+impl<T> fmt::Debug for Asking<'_, T> {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("Asking")
+    }
 }
 
 impl Reader {
@@ -68,22 +97,30 @@ impl Reader {
     ///
     /// # Errors
     /// The records cannot be read, or not in time.
-    pub async fn ask<T: Send + 'static>(
+    pub fn ask<T: Send + 'static>(
         &self,
         question: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
-    ) -> Result<T, Unavailable> {
-        self.ask_within(QUERY_TIME_MAX, question).await
+    ) -> Asking<'_, T> {
+        self.ask_within(QUERY_TIME_MAX, question)
     }
 
     /// The same, for at most `limit`.
     ///
     /// # Errors
     /// The records cannot be read, or not in time.
-    pub async fn ask_within<T: Send + 'static>(
+    pub fn ask_within<T: Send + 'static>(
         &self,
         limit: Duration,
         question: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
-    ) -> Result<T, Unavailable> {
+    ) -> Asking<'_, T> {
+        Asking(self.start(limit, Box::new(|db| Ok(Box::new(question(db)?)))), PhantomData)
+    }
+
+    fn start(&self, limit: Duration, question: Question) -> Running<'_> {
+        Box::pin(self.run(limit, question))
+    }
+
+    async fn run(&self, limit: Duration, question: Question) -> Result<Value, Unavailable> {
         if self.is_quarantined() {
             return Err(Unavailable::Quarantined);
         }

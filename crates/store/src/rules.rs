@@ -271,7 +271,8 @@ pub fn write(
 fn write_of<S: Rules>(tx: &Transaction<'_>, bytes: &[u8]) -> rusqlite::Result<bool> {
     let entry = match S::IS_BINARY {
         true => postcard::from_bytes(bytes).ok(),
-        false => serde_json::from_slice(bytes).ok(),
+        // As text, like the rows, so that one deserializer is compiled for each type.
+        false => str::from_utf8(bytes).ok().and_then(|text| serde_json::from_str(text).ok()),
     };
     let Some(entry) = entry else { return Ok(false) };
     let (verb, about) = S::describe(&entry);

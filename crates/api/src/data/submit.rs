@@ -1,11 +1,13 @@
 //! The way of an entry for any subject: into the log under the client's id, and then to the records of this node,
 //! which say what came of it.
 
+use std::any::Any;
 use std::time::Duration;
 
+use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_center::entry::Care;
+use tandem_center::entry::{Care, Entry};
 use tandem_center::{Center, Command, CommandId, Index, Reply, directory};
 use tandem_protocol::error::{ErrorBody, SubmitError, Unavailable};
 use tandem_protocol::words;
@@ -15,7 +17,7 @@ use tandem_store::{Reader, Rules};
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::auth::principal::Principal;
-use crate::backend::{Applied, Freshness, READ_TIMEOUT, read};
+use crate::backend::{Answer, Applied, Freshness, READ_TIMEOUT, read};
 use crate::errors;
 use crate::routing::request_ids::{for_feature, note_outcome, request_id_reused};
 use crate::state::Api;
@@ -55,22 +57,24 @@ pub async fn submit<S: Rules>(
     command: Option<String>,
     entry: &S::Command,
 ) -> Result<Index, ErrorBody> {
-    Ok(propose::<S>(api, who, command, entry).await?.0)
+    Ok(propose(api, who, command, tandem_store::entry::<S>(None, entry)).await?.0)
 }
 
 /// The same, with the request under which the rows remember the entry, if they do.
-async fn propose<S: Rules>(
+async fn propose(
     api: &Api,
     who: Option<&Principal>,
     command: Option<String>,
-    entry: &S::Command,
+    mut entry: Entry,
 ) -> Result<(Index, Option<Request>), ErrorBody> {
-    let id = match who.zip(command).filter(|_| S::care(entry) != Care::Repeatable) {
+    let id = match who.zip(command).filter(|_| entry.care != Care::Repeatable) {
         Some((who, id)) => for_feature(api, who, &id).await?,
         None => command_id(api, &format!("{:032x}", rand::random::<u128>()), None).await?,
     };
     let request = Request::parse(id.as_str());
-    let mut entry = tandem_store::entry::<S>(who.map(|who| (who.agent_id(), id)), entry);
+    if let Some(who) = who {
+        (entry.by, entry.id) = (Some(who.agent_id()), id);
+    }
     entry.role_max = who.filter(|who| !who.has_preset_role()).map(|who| match who.role {
         words::Role::Administrator => directory::Role::Administrator,
         words::Role::Supervisor => directory::Role::Supervisor,
@@ -93,22 +97,42 @@ pub async fn done<S: Rules + 'static>(
     command: Option<String>,
     entry: &S::Command,
 ) -> Result<S::Output, ErrorBody> {
-    let (index, request) = propose::<S>(api, who, command, entry).await?;
-    // The command is committed, so it must not look as if it had been refused.
-    let unknown = || errors::result_pending();
-    let outcome = async {
-        let reader = api.backend.recorded(index).await?;
-        let outcome = reader.ask(move |db| {
-            let first = request.map(|request| request.first(db)).transpose()?.flatten();
-            let (index, is_same) = first.unwrap_or((index, true));
-            if is_same { tandem_store::outcome::<S>(db, index) } else { Ok(None) }
-        });
-        outcome.await
-    };
-    match timeout(DONE_TIMEOUT, outcome).await {
-        Ok(Err(Unavailable::Quarantined)) | Err(_) => Err(unknown()),
-        Ok(outcome) => outcome?.ok_or_else(request_id_reused)?.inspect(note_outcome),
-    }
+    let entry = tandem_store::entry::<S>(None, entry);
+    let outcome = outcome_of(api, who, command, entry, |db, index| {
+        Ok(tandem_store::outcome::<S>(db, index)?.map(|of| Box::new(of) as Outcome))
+    });
+    let outcome: Box<Result<S::Output, ErrorBody>> =
+        outcome.await?.downcast().expect("the outcome has this type");
+    outcome.inspect(note_outcome)
+}
+
+/// The result of a command, with its type erased so that the waiting is compiled once.
+type Outcome = Box<dyn Any + Send>;
+
+fn outcome_of<'a>(
+    api: &'a Api,
+    who: Option<&'a Principal>,
+    command: Option<String>,
+    entry: Entry,
+    outcome: fn(&Connection, Index) -> rusqlite::Result<Option<Outcome>>,
+) -> Answer<'a, Result<Outcome, ErrorBody>> {
+    Box::pin(async move {
+        let (index, request) = propose(api, who, command, entry).await?;
+        let outcome = async {
+            let reader = api.backend.recorded(index).await?;
+            let outcome = reader.ask(move |db| {
+                let first = request.map(|request| request.first(db)).transpose()?.flatten();
+                let (index, is_same) = first.unwrap_or((index, true));
+                if is_same { outcome(db, index) } else { Ok(None) }
+            });
+            outcome.await
+        };
+        match timeout(DONE_TIMEOUT, outcome).await {
+            // The command is committed, so it must not look as if it had been refused.
+            Ok(Err(Unavailable::Quarantined)) | Err(_) => Err(errors::result_pending()),
+            Ok(outcome) => outcome?.ok_or_else(request_id_reused),
+        }
+    })
 }
 
 /// Puts bytes into the rows of all nodes, through the log, so that a command can read them.

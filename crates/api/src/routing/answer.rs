@@ -3,15 +3,16 @@
 use std::marker::PhantomData;
 
 use actix_web::body::BoxBody;
-use actix_web::http::header::LOCATION;
+use actix_web::error::JsonPayloadError;
+use actix_web::http::header::{ContentType, LOCATION};
 use actix_web::{HttpRequest, HttpResponse, HttpResponseBuilder, Responder};
-use schemars::{JsonSchema, SchemaGenerator};
+use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::jobs::JobView;
 
 use crate::routing::json::Json;
-use crate::routing::signature::{Content, Described};
+use crate::routing::signature::{Content, Described, documented};
 
 /// The media type of a workbook.
 pub const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
@@ -20,14 +21,21 @@ pub const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadshee
 pub type Answer<T> = Result<Json<T>, ErrorBody>;
 
 impl<T: JsonSchema> Described for Json<T> {
-    const CONTENT: Content = Content::Json(SchemaGenerator::subschema_for::<T>);
+    const CONTENT: Content = Content::Json(documented::<T>());
 }
 
 impl<T: Serialize> Responder for Json<T> {
     type Body = BoxBody;
 
     fn respond_to(self, _: &HttpRequest) -> HttpResponse {
-        HttpResponse::Ok().json(self.0)
+        json_response(serde_json::to_vec(&self.0))
+    }
+}
+
+fn json_response(body: serde_json::Result<Vec<u8>>) -> HttpResponse {
+    match body {
+        Ok(body) => HttpResponse::Ok().insert_header(ContentType::json()).body(body),
+        Err(error) => HttpResponse::from_error(JsonPayloadError::Serialize(error)),
     }
 }
 
@@ -68,10 +76,8 @@ pub enum MaybeJob<T, Started = JobView> {
 }
 
 impl<T: JsonSchema, Started: JsonSchema> Described for MaybeJob<T, Started> {
-    const CONTENT: Content = Content::Job {
-        done: SchemaGenerator::subschema_for::<T>,
-        started: SchemaGenerator::subschema_for::<Started>,
-    };
+    const CONTENT: Content =
+        Content::Job { done: documented::<T>(), started: documented::<Started>() };
 }
 
 impl<T: Serialize, Started: Serialize> Responder for MaybeJob<T, Started> {
@@ -79,7 +85,7 @@ impl<T: Serialize, Started: Serialize> Responder for MaybeJob<T, Started> {
 
     fn respond_to(self, _: &HttpRequest) -> HttpResponse {
         match self {
-            Self::Done(result) => HttpResponse::Ok().json(result),
+            Self::Done(result) => json_response(serde_json::to_vec(&result)),
             Self::Started(id, job) => {
                 let location = (LOCATION, format!("/api/v1/jobs/{id}"));
                 HttpResponse::Accepted().insert_header(location).json(job)

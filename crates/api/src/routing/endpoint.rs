@@ -4,13 +4,14 @@
 
 use std::any::Any;
 
-use actix_web::{Route, web};
+use actix_web::dev::Payload;
+use actix_web::{HttpRequest, Route, web};
 use tandem_center::recordings::Action;
 use tandem_protocol::words::Role;
 pub use tandem_settings::config::permissions::{Area, Permission};
 
 use crate::auth::staff::preset;
-use crate::routing::signature::{Body, Content, Handler, Input, SchemaOf};
+use crate::routing::signature::{Body, Content, Handler, Input, Response, SchemaOf};
 
 /// One route.
 #[derive(Debug)]
@@ -38,7 +39,7 @@ pub struct Endpoint {
     pub body: Option<Body>,
     pub answer: Content,
     handler: &'static (dyn Any + Send + Sync),
-    attach: fn(&dyn Any, Route) -> Route,
+    call: fn(&'static dyn Any, HttpRequest, Payload) -> Response,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -168,7 +169,7 @@ impl Endpoint {
             body: None,
             answer: H::CONTENT,
             handler,
-            attach: H::attach,
+            call: H::call,
         };
         let mut inputs = H::INPUTS;
         while let [input, rest @ ..] = inputs {
@@ -193,7 +194,8 @@ impl Endpoint {
             Method::Put => web::put(),
             Method::Patch => web::patch(),
         };
-        (self.attach)(self.handler, route)
+        let (handler, call) = (self.handler, self.call);
+        route.to(move |request, payload: web::Payload| call(handler, request, payload.into_inner()))
     }
 
     /// The names of its path's parameters, each with whether it is an integer.

@@ -47,17 +47,22 @@ impl<T: DeserializeOwned> FromRequest for Json<T> {
     type Future = LocalBoxFuture<'static, Result<Self, Self::Error>>;
 
     fn from_request(request: &HttpRequest, payload: &mut Payload) -> Self::Future {
-        let bytes = Rc::new(RefCell::new(Vec::new()));
-        let copy = Rc::clone(&bytes);
-        let body = payload.take().inspect_ok(move |more| copy.borrow_mut().extend_from_slice(more));
-        // actix checks the media type, the size and the syntax.
-        let mut body = Payload::Stream { payload: Box::pin(body) as _ };
-        let checked = web::Json::<IgnoredAny>::from_request(request, &mut body);
-        Box::pin(async move {
-            checked.await?;
-            Ok(Self(parse(&bytes.take())?))
-        })
+        let body = checked_body(request, payload);
+        Box::pin(async move { Ok(Self(parse(&body.await?)?)) })
     }
+}
+
+fn checked_body(
+    request: &HttpRequest,
+    payload: &mut Payload,
+) -> LocalBoxFuture<'static, Result<Vec<u8>, actix_web::Error>> {
+    let bytes = Rc::new(RefCell::new(Vec::new()));
+    let copy = Rc::clone(&bytes);
+    let body = payload.take().inspect_ok(move |more| copy.borrow_mut().extend_from_slice(more));
+    // actix checks the media type, the size and the syntax.
+    let mut body = Payload::Stream { payload: Box::pin(body) as _ };
+    let checked = web::Json::<IgnoredAny>::from_request(request, &mut body);
+    Box::pin(async move { checked.await.map(|_| bytes.take()) })
 }
 
 /// Reads a request's body.

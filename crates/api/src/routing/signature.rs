@@ -6,7 +6,9 @@
 
 use std::any::Any;
 
-use actix_web::{FromRequest, HttpRequest, Responder, Route, web};
+use actix_web::dev::Payload;
+use actix_web::{FromRequest, HttpRequest, HttpResponse, Responder, web};
+use futures_util::future::LocalBoxFuture;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 
 use crate::auth::who::Who;
@@ -14,6 +16,15 @@ use crate::routing::body::{FormBody, LongJson, RawBody};
 use crate::routing::json::Json;
 
 pub type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
+
+/// The schema of a body or an answer. It is only needed to write `docs/openapi.json`, which the server embeds, so a release
+/// build leaves its code out.
+pub(crate) const fn documented<T: JsonSchema>() -> SchemaOf {
+    #[cfg(debug_assertions)]
+    return SchemaGenerator::subschema_for::<T>;
+    #[cfg(not(debug_assertions))]
+    return |_| true.into();
+}
 
 /// The part of a request that an argument reads.
 #[derive(Clone, Copy, Debug)]
@@ -85,7 +96,7 @@ impl<T: JsonSchema> Argument for web::Query<T> {
 }
 
 impl<T: JsonSchema> Argument for Json<T> {
-    const INPUT: Input = Input::Body(Body::Json(SchemaGenerator::subschema_for::<T>));
+    const INPUT: Input = Input::Body(Body::Json(documented::<T>()));
 }
 
 impl<T: JsonSchema> Argument for LongJson<T> {
@@ -93,7 +104,7 @@ impl<T: JsonSchema> Argument for LongJson<T> {
 }
 
 impl<T: JsonSchema> Argument for FormBody<T> {
-    const INPUT: Input = Input::Body(Body::Form(SchemaGenerator::subschema_for::<T>));
+    const INPUT: Input = Input::Body(Body::Form(documented::<T>()));
 }
 
 impl Argument for RawBody {
@@ -117,21 +128,6 @@ impl PathParameter for u64 {
     const IS_INTEGER: bool = true;
 }
 
-/// All arguments of a handler.
-pub trait Arguments {
-    const INPUTS: &'static [Input];
-}
-
-macro_rules! arguments {
-    ($(($($name:ident)*))*) => {$(
-        impl<$($name: Argument),*> Arguments for ($($name,)*) {
-            const INPUTS: &'static [Input] = &[$($name::INPUT),*];
-        }
-    )*};
-}
-
-arguments! { () (A) (A B) (A B C) (A B C D) (A B C D E) (A B C D E F) }
-
 /// What a handler returns.
 pub trait Described {
     const CONTENT: Content;
@@ -146,21 +142,32 @@ pub trait Handler<A>: Any + Send + Sync {
     const INPUTS: &'static [Input];
     const CONTENT: Content;
 
-    /// Lets `handler`, which is a `Self`, serve the route. A constant table can hold its handlers only as `dyn Any`.
-    fn attach(handler: &dyn Any, route: Route) -> Route;
+    /// Lets `handler`, which is a `Self`, answer a request. A constant table can hold its handlers only as `dyn Any`.
+    fn call(handler: &'static dyn Any, request: HttpRequest, payload: Payload) -> Response;
 }
 
-impl<H, A> Handler<A> for H
-where
-    H: actix_web::Handler<A> + Send + Sync,
-    H::Output: Described + Responder + 'static,
-    A: Arguments + FromRequest + 'static,
-{
-    const INPUTS: &'static [Input] = A::INPUTS;
-    const CONTENT: Content = <H::Output as Described>::CONTENT;
+/// The answer of any handler. With its type erased, actix's services are compiled once instead of for each route.
+pub type Response = LocalBoxFuture<'static, Result<HttpResponse, actix_web::Error>>;
 
-    fn attach(handler: &dyn Any, route: Route) -> Route {
-        let handler = handler.downcast_ref::<Self>();
-        route.to(handler.expect("an endpoint keeps its handler and this function together").clone())
-    }
+macro_rules! handlers {
+    ($(($($name:ident $argument:ident)*))*) => {$(
+        impl<H, F, $($name: Argument + FromRequest + 'static),*> Handler<($($name,)*)> for H
+        where
+            H: Fn($($name),*) -> F + Send + Sync + 'static,
+            F: Future<Output: Described + Responder> + 'static,
+        {
+            const INPUTS: &'static [Input] = &[$($name::INPUT),*];
+            const CONTENT: Content = <F::Output as Described>::CONTENT;
+
+            fn call(handler: &'static dyn Any, request: HttpRequest, mut _payload: Payload) -> Response {
+                let handler: &Self = handler.downcast_ref().expect("an endpoint keeps both together");
+                Box::pin(async move {
+                    $(let $argument = $name::from_request(&request, &mut _payload).await.map_err(Into::into)?;)*
+                    Ok(handler($($argument),*).await.respond_to(&request).map_into_boxed_body())
+                })
+            }
+        }
+    )*};
 }
+
+handlers! { () (A a) (A a B b) (A a B b C c) (A a B b C c D d) (A a B b C c D d E e) (A a B b C c D d E e G g) }
