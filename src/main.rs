@@ -5,12 +5,8 @@ use std::process::ExitCode;
 use clap::Parser as _;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tandem::cli::Cli;
+use tandem_allocator as _;
 use tandem_settings::private;
-
-/// A call makes hundreds of small allocations that end on other threads than they began on. On
-/// the system's allocator they took a seventh of the node's time and left its memory in pieces.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     // With huge pages a sparsely used arena costs whole pages of 2 MiB: half of an idle node's

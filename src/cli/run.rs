@@ -7,12 +7,14 @@ use anyhow::Context as _;
 use clap::Args;
 use tandem_drill::demo::{self, DemoOptions};
 use tandem_drill::solutions::{self, Solution};
+use tandem_logging::Format;
 use tandem_settings::address::machine;
 use tandem_settings::config::entries::Role;
 use tandem_settings::config::sections::{Log, LogFormat};
 use tandem_settings::config::types::DelayMs;
 use tandem_settings::config::{Config, Origin};
 use tracing_subscriber::EnvFilter;
+use tracing_subscriber::fmt::writer::BoxMakeWriter;
 
 use super::screen;
 use crate::{log_lines, start};
@@ -145,12 +147,11 @@ fn begin_log(log: &Log) -> anyhow::Result<()> {
         }
     }
     let ansi = log.format == LogFormat::Text && screen::is_terminal();
-    let to = log_lines::Stderr { ansi };
-    let lines = tracing_subscriber::fmt().with_env_filter(filter).with_writer(to);
-    match log.format {
-        LogFormat::Text => lines.with_ansi(ansi).init(),
-        LogFormat::Json => lines.json().init(),
-    }
+    let format = match log.format {
+        LogFormat::Text => Format::Text { ansi },
+        LogFormat::Json => Format::Json,
+    };
+    tandem_logging::start(filter, format, BoxMakeWriter::new(log_lines::Stderr { ansi }));
     Ok(())
 }
 

@@ -19,7 +19,7 @@ use tandem_center::version::OLDEST;
 use tandem_center::{CallId, Directory, HomeId, NodeId};
 use tandem_cluster::presence::Timing;
 use tandem_history::Copier;
-use tandem_host::service::Features;
+use tandem_host::service::{Features, Later};
 use tandem_postgres_address::Target;
 use tandem_protocol::metrics::Metrics;
 use tandem_records::Sink;
@@ -72,8 +72,19 @@ impl Running {
     ///
     /// # Errors
     /// What stands in the way, and what to do about it.
+    pub fn start(
+        config: Config,
+        metrics: Arc<Metrics>,
+        directory_lease: DirectoryLease,
+        voice_and_https: (Arc<dyn SpeechSynthesizer>, Arc<Shown>),
+        features: Features,
+    ) -> Later<'static, anyhow::Result<Self>> {
+        // An async function is compiled in the crate that awaits it, and with this one the Raft thread and the actors would be.
+        Box::pin(Self::build(config, metrics, directory_lease, voice_and_https, features))
+    }
+
     #[expect(clippy::too_many_lines, reason = "one line for each field of the node")]
-    pub async fn start(
+    async fn build(
         config: Config,
         metrics: Arc<Metrics>,
         directory_lease: DirectoryLease,
