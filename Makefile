@@ -45,11 +45,12 @@ PYTHON := $(TARGET)/openapi
 # It is compiled only on a machine that has no cargo-nextest.
 NEXTEST_VERSION := 0.9.143
 
-.PHONY: help build run package image test test-containers test-long check test-build test-packages test-tools speech-models pipecat openapi generated \
+.PHONY: help build release run package image test test-containers test-long check test-build test-packages test-tools speech-models pipecat openapi generated \
         lint lint-web lint-rust lint-scripts screenshots bench bench-build bench-dialogues drill drill-day drill-long fuzz
 
 help:
 	@echo "make run    build and start a complete single node on loopback"
+	@echo "make release  build the fully optimised program of the package, which takes twice as long"
 	@echo "make test   every check: format, lints, unit tests, simulation, real peers"
 	@echo "make check  lint and test only what your changes touch; BASE=COMMIT says since when"
 	@echo "make test-long  make test, with the repetitions that it leaves out"
@@ -70,10 +71,13 @@ help:
 	@echo "make screenshots  pictures of the desk for docs/screens"
 	@echo "make fuzz   coverage-guided and mutation runs of the parsers, random changes of audio streams, and a million events of each strategy"
 
-build:
+release:
 	$(call install,$(RUN_PACKAGES))
 	$(MAKE) --no-print-directory $(DESK) $(MANUAL)
-	cargo build --release --locked
+	cargo build --release --locked $(BUILD_OPTIONS)
+
+build: BUILD_OPTIONS := --config .cargo/quick.toml
+build: release
 
 run: build
 	exec $${CARGO_TARGET_DIR:-target}/release/tandem run
@@ -209,7 +213,7 @@ bench-build:
 	benches/build
 
 # PROGRAM=PATH measures that program instead of a new release build.
-bench-dialogues: $(if $(PROGRAM),,build)
+bench-dialogues: $(if $(PROGRAM),,release)
 	$(call install,$(RUN_PACKAGES) python3 iproute2 uidmap)
 	tests/isolate python3 -B benches/dialogues/run.py $(or $(PROGRAM),$(TARGET)/release/tandem) $(OPTIONS)
 
