@@ -1,4 +1,4 @@
-//! Who sends a request, what they may do, and what is written down about it.
+//! Authentication, permissions and the audit log.
 
 pub mod audit;
 pub mod cookie;

@@ -1,5 +1,5 @@
-//! The way of an entry for any subject: into the log under the client's id, and then to the records of this node,
-//! which say what came of it.
+//! Commits a feature's command under the client's request id, and then reads its result from the records of
+//! this node.
 
 use std::any::Any;
 use std::time::Duration;
@@ -90,7 +90,7 @@ async fn propose(
     }
 }
 
-/// Makes an entry and learns what came of it. The records of this node have it then.
+/// Commits a command and returns its result. The records of this node then include it.
 pub async fn done<S: Rules + 'static>(
     api: &Api,
     who: Option<&Principal>,
