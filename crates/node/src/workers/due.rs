@@ -1,4 +1,4 @@
-//! The job leader's loops that wait for rows: deadlines, deliveries and routing requests.
+//! The job leader's loop that proposes the routing requests of features.
 
 use std::sync::Weak;
 
