@@ -74,7 +74,11 @@ fn a_clone_at_another_address_is_refused_and_the_real_node_is_never_missed() {
     let mut clone = Node::start_in(&config, "127.79.2.9:8080", &data);
     let why = "a second process uses a clone of its data directory";
     ends_with(&mut clone, why);
-    others(real).into_iter().for_each(|node| logs(&cluster.nodes[node - 1], why));
+    // The first refusal ends the clone, so the third node may never see it again.
+    let names_it = |node: usize| cluster.nodes[node - 1].log_text().contains(why);
+    wait_until("the refusing node names it", HALF_A_MINUTE, || {
+        others(real).into_iter().any(names_it)
+    });
     assert_eq!(missed(), before);
     assert_eq!(get(cluster.http(real), "/readyz", None).unwrap().0, 200);
 
