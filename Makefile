@@ -119,7 +119,7 @@ $(TARGET)/kubernetes/installed:
 
 # Each of these tests compares a file with the types that it is made of, or writes it.
 generated:
-	. tests/env; TANDEM_WRITE_DOCS=1 cargo test --workspace --locked --lib -- openapi:: config::tests
+	. tests/env; TANDEM_WRITE_DOCS=1 cargo test --workspace --locked --lib -- features::
 	. tests/env; TANDEM_WRITE_DOCS=1 cargo test --workspace --locked --test protocol
 	npm --prefix web/client ci --no-audit --no-fund
 	npm --prefix web/client run generate

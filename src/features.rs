@@ -37,7 +37,13 @@ pub fn api_config(http: &Http) -> ApiConfig {
 }
 
 #[cfg(test)]
+mod flows;
+#[cfg(test)]
 mod openapi;
+#[cfg(test)]
+mod permissions;
+#[cfg(test)]
+mod settings;
 
 #[cfg(test)]
 mod trigger_tests {

@@ -10,7 +10,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_api::feature::Feature;
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, post};
+use tandem_api::routing::endpoint::{Area, Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::Center;
@@ -22,6 +22,7 @@ use tandem_http::{Changes, Edition, PublishedAs, ToPublish};
 use tandem_node::publishing::{Draft, Judged};
 use tandem_protocol::error::{ErrorBody, ErrorCode, ErrorReason};
 use tandem_settings::config::centre::Language;
+use tandem_settings::config::permissions::{ADMINISTER, SYSTEM};
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
@@ -32,14 +33,14 @@ use tokio::sync::Mutex;
 const CONFIGURATION: &str = "/api/v1/configuration";
 
 static ROUTES: &[Endpoint] = &[
-    get("/api/v1/solutions", "The ready-made call centres", &list).needs(Permission::Administer),
+    get("/api/v1/solutions", "The ready-made call centres", &list).needs(ADMINISTER),
     post(
         "/api/v1/solutions/{id}/install",
         "Adds a solution to this centre; safe to repeat",
         &installed,
     )
     .named("installSolution")
-    .needs(Permission::Administer)
+    .needs(ADMINISTER)
     .stores_answer(),
 ];
 
@@ -60,7 +61,7 @@ pub(crate) struct Solutions;
 
 impl Feature for Solutions {
     fn area(&self) -> Area {
-        Area::System
+        SYSTEM
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

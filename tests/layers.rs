@@ -36,6 +36,8 @@ fn a_change_in_the_actors_or_in_a_channel_rebuilds_few_crates() {
     let workspace = Workspace::read();
     assert_eq!(workspace.rebuilt_by("node"), names(["node", "webrtc", "http", "drill", "tandem"]));
     assert_eq!(workspace.rebuilt_by("channels"), names(["channels", "tandem"]));
+    let users = &workspace.rebuilt_by("channel-settings") - &workspace.features;
+    assert_eq!(users, names(["channel-settings", "channels", "drill", "tandem"]));
 }
 
 /// Our crates, by their names without `tandem-`.

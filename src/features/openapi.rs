@@ -146,7 +146,7 @@ fn operation(name: &str) -> &'static Value {
     operations().find(|of| of["operationId"] == name).unwrap_or_else(|| panic!("{name} is gone"))
 }
 
-fn is_current(file: &str, text: &str) {
+pub(super) fn is_current(file: &str, text: &str) {
     if env::var_os("TANDEM_WRITE_DOCS").is_some() {
         fs::write(file, text).unwrap();
     }

@@ -75,16 +75,17 @@ fn a_step_tells_an_unknown_caller_from_a_cluster_that_cannot_answer() {
     let running = runtime.block_on(start(config("127.0.0.9"))).unwrap();
     let node = &running.node;
     wait_until("the node writes the newest version", PATIENCE, || node.version() >= 5);
-    let run = |operation| {
+    let run = |name: &str| {
+        let operation = Operation::all().find(|known| known.name() == name).unwrap();
         let arguments = [("caller".to_owned(), "0101".to_owned())].into();
         let request = FeatureRequest { operation, arguments, fields: None, save: [].into() };
         runtime.block_on(node.run_step(request, None, "step".to_owned()))
     };
     let refused = IvrResult::Http { ok: false, fields: [].into() };
-    assert_eq!([Operation::Customer, Operation::Notify].map(run), [refused.clone(), refused]);
+    assert_eq!(["customer", "notify"].map(run), [refused.clone(), refused]);
     node.replica.shutdown();
     wait_until("the step is unavailable", PATIENCE, || {
-        matches!(run(Operation::Notify), IvrResult::Failed { .. })
+        matches!(run("notify"), IvrResult::Failed { .. })
     });
 }
 

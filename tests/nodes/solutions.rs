@@ -86,7 +86,7 @@ fn each_serves_its_callers_and_goes_on_with_what_its_user_has_changed() {
     drop(running);
     let file = folder.join("tandem-hotline/node.toml");
     let with_mail = std::fs::read_to_string(&file).unwrap().replace("\n#:", "\n");
-    assert_eq!(Config::parse(&with_mail, &file).unwrap().channel.len(), 6);
+    assert_eq!(Config::parse(&with_mail, &file).unwrap().ids("channel").len(), 6);
 
     let (running, sue) = Solution::starts("telesales", &folder);
     has_only_drafts(&sue, "USA", &["Offer of the month", "Lost callers"]);

@@ -11,7 +11,9 @@ use std::sync::LazyLock;
 use std::sync::atomic::Ordering::Relaxed;
 
 use serde_json::{Value, json};
+use tandem_campaigns::bus::CampaignEvent;
 use tandem_cluster::records::RecordSink as _;
+use tandem_transcripts::bus::TranscriptEvent;
 
 use self::receiver::Receiver;
 use crate::support::cluster::{Cluster, others};
@@ -186,7 +188,7 @@ fn rare_events_are_queued(version: u8) {
     )
     .unwrap();
     let review = |what| Event::ChangePublished { subject: "quality", about: 5, what };
-    let finished = Event::TranscriptFinished { transcript: 1, call: None };
+    let finished = Event::Own(&TranscriptEvent::Finished { transcript: 1, call: None });
     catalog
         .emit(
             &db,
@@ -195,7 +197,7 @@ fn rare_events_are_queued(version: u8) {
                 finished,
                 review("found"),
                 review("scored"),
-                Event::AttemptResultSaved { call: "c", lead: 1 },
+                Event::Own(&CampaignEvent::AttemptResultSaved { call: "c".into(), lead: 1 }),
             ],
         )
         .unwrap();

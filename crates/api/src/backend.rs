@@ -104,11 +104,6 @@ pub trait Backend: fmt::Debug + Send + Sync + 'static {
         None
     }
 
-    /// Whether this partner has signed this body so.
-    fn is_from_partner(&self, _partner: &str, _body: &[u8], _signature: &str) -> bool {
-        false
-    }
-
     /// Whether the disk has too little room for anything large.
     fn has_no_room(&self) -> bool {
         false

@@ -28,7 +28,7 @@ impl DatabaseQuery {
     /// None if the request is of another step.
     #[must_use]
     pub fn of(request: &FeatureRequest) -> Option<Self> {
-        (request.operation == Operation::Query).then(|| Self {
+        (request.operation == Operation::QUERY).then(|| Self {
             database: request.argument("database").to_owned(),
             query: request.argument("query").to_owned(),
             parameters: request.parameters(),

@@ -6,6 +6,9 @@ use tandem_center::Index;
 use tandem_center::objects::ObjectKey;
 use tandem_settings::config::Config;
 
+/// Names in one message.
+const NAMES_MAX: usize = 10;
+
 /// The configuration that a node works by.
 #[derive(Debug)]
 pub struct InForce {
@@ -28,4 +31,13 @@ pub trait ProposedChange {
 
     /// The objects that it removes, and the people whom it suspends.
     fn withdrawn(&self) -> BTreeSet<ObjectKey>;
+}
+
+/// The first names, for a message. None if there are none.
+pub fn listed(names: impl IntoIterator<Item = impl ToString>) -> Option<String> {
+    let mut names = Vec::from_iter(names.into_iter().take(NAMES_MAX + 1).map(|of| of.to_string()));
+    if let Some(more) = names.get_mut(NAMES_MAX) {
+        *more = "…".to_owned();
+    }
+    (!names.is_empty()).then(|| names.join(", "))
 }

@@ -16,6 +16,7 @@ use tandem_history::declaration;
 use tandem_protocol::alarm::{Alarm, Kind};
 use tandem_settings::config::Config;
 use tandem_settings::config::references::ObjectUse;
+use tandem_settings::config::types::{HttpUrl, Secret};
 use tandem_store::clock::FutureRows;
 use tandem_store::jobs::JobRow;
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, Destination, OutboundDelivery};
@@ -118,6 +119,35 @@ pub trait Service: Data {
         _configured: &Configured<'_>,
     ) -> rusqlite::Result<Option<Entry>> {
         Ok(None)
+    }
+
+    /// Why a change of the configuration must not be made, although its result is valid.
+    fn check_change(&self, _before: &Config, _after: &Config) -> Vec<Diagnostic> {
+        Vec::new()
+    }
+
+    /// What a risky change of the configuration would mean, as far as the settings alone show it.
+    fn warnings(&self, _change: &dyn ProposedChange) -> Vec<Diagnostic> {
+        Vec::new()
+    }
+
+    /// The secrets in its sections that all nodes' files must agree on.
+    fn secrets<'a>(&self, _config: &'a Config) -> Vec<&'a Secret> {
+        Vec::new()
+    }
+
+    /// The address of a partner of the outbox that takes signed POSTs, and the secret to sign them with.
+    fn partner_webhook(
+        &self,
+        _config: &Config,
+        _partner: &str,
+    ) -> Option<(HttpUrl, Option<Secret>)> {
+        None
+    }
+
+    /// Whether this id is that of a web chat, for which the server has a page.
+    fn has_chat(&self, _config: &Config, _id: &str) -> bool {
+        false
     }
 
     /// What a risky change of the configuration would mean for its rows.
@@ -240,6 +270,15 @@ impl Features {
         let mut rows = FutureRows { calls, ..FutureRows::default() };
         self.services.iter().try_for_each(|service| service.count_future(db, now, &mut rows))?;
         Ok(rows)
+    }
+
+    /// The steps of a flow that name something which this configuration lacks, in the order of their names.
+    #[must_use]
+    pub fn broken_references(&self, flow: &Flow, config: &Config) -> Vec<(StepName, Diagnostic)> {
+        let services = self.services.iter();
+        let mut all = Vec::from_iter(services.flat_map(|of| of.broken_references(flow, config)));
+        all.sort_by(|(one, _), (other, _)| one.cmp(other));
+        all
     }
 
     /// What a feature's [`Service::state`] has made.

@@ -117,7 +117,7 @@ mod tests {
     fn a_request_that_version_4_has_stored_is_read_back_whole() {
         let texts = |name: &str| BTreeMap::from([(name.to_owned(), "a \"{b}\"".to_owned())]);
         let request = FeatureRequest {
-            operation: Operation::Open,
+            operation: Operation::QUERY,
             arguments: texts("text"),
             fields: Some(texts("line")),
             save: texts("order_number"),

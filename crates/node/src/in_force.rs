@@ -88,13 +88,8 @@ impl InForce {
         metrics: &Metrics,
     ) -> anyhow::Result<Self> {
         let trunks = trunks(&config)?;
-        for (channel, flow) in
-            config.channel.iter().filter_map(|of| Some((&of.id, of.flow.as_ref()?)))
-        {
-            anyhow::ensure!(
-                flows.contains_key(flow.as_str()),
-                "channel {channel} begins with flow {flow}, which is not there"
-            );
+        if let Some(problem) = config.missing_flows(&|name| flows.contains_key(name)).first() {
+            anyhow::bail!("{}", problem.message);
         }
         names.keep(hosts(&config, &trunks));
         Ok(Self {
@@ -141,7 +136,7 @@ pub fn around(config: &Config, prompts: &PromptStore) -> Surroundings {
         called: Some(config.called_flows()),
         fax_channels: Some(config.fax_channels()),
         credentials: Some(config.credential_origins()),
-        databases: Some(config.database.iter().map(|of| of.id.to_string()).collect()),
+        databases: Some(config.ids("database").into_iter().collect()),
         services: Some(config.service.iter().map(|of| of.id.as_str().to_owned()).collect()),
     }
 }

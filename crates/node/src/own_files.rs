@@ -43,7 +43,7 @@ impl OwnFiles {
         let of_features = of_features.chain(config.time_zone().unwrap_or_default().bytes());
         let marks = Files {
             directory: hash::of_value(&(shared_part(&directory).hash(), &directory.numbering)),
-            secrets: mark_of(secrets(config)),
+            secrets: mark_of(secrets(config, features)),
             records: mark_of_retention(config),
             orders: hash::of_bytes(&of_features.chain(of_sites).chain(limits).collect::<Vec<_>>()),
         };
@@ -110,17 +110,15 @@ fn mark_of_retention(config: &Config) -> u64 {
 }
 
 /// Passwords that do not follow into the directory.
-fn secrets(config: &Config) -> impl Iterator<Item = &Secret> {
+fn secrets<'a>(config: &'a Config, features: &Features) -> impl Iterator<Item = &'a Secret> {
     let phones = config.phone.iter().filter_map(|phone| phone.password.as_ref());
     let agents = config.agent.iter().filter_map(|agent| agent.phone_password.as_ref());
     let trunks = config.trunk.iter().filter_map(|trunk| trunk.password.as_ref());
     let services = config.service.iter().filter_map(|service| service.secret.as_ref());
-    let partners = config.partner.iter().filter_map(|partner| partner.secret.as_ref());
-    let channels =
-        config.channel.iter().flat_map(|of| [&of.secret, &of.token, &of.aes_key]).flatten();
+    let of_features = features.services.iter().flat_map(|service| service.secrets(config));
     let credentials = config.credential.iter().filter_map(|credential| credential.secret.as_ref());
     let of_calls = phones.chain(agents).chain(trunks).chain(services);
-    of_calls.chain(partners).chain(channels).chain(credentials)
+    of_calls.chain(of_features).chain(credentials)
 }
 
 /// Kept in the replicated state, where published passwords are as well.

@@ -3,15 +3,19 @@
 //!
 //! Below version 6 nothing is emitted, and each feature's [`crate::Rules::VERSION_5_TRIGGERS`] do the same work.
 
+use std::any::Any;
+
 use rusqlite::Connection;
-use tandem_center::flow::BotEvent;
 
 use crate::interaction::Source;
 use crate::{Catalog, Transaction};
 
-/// Something that has happened to a feature's rows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// Something that has happened to rows. An event is listed here only if the core emits it, or if a subscriber does not use
+/// the crate of its owner.
+#[derive(Clone, Copy, Debug)]
 pub enum Event<'a> {
+    /// An event of a type that a feature declares in its `bus.rs`. See [`Self::of`].
+    Own(&'a dyn Any),
     /// A call has its record.
     CallEnded { call: &'a str, recording: Option<&'a str>, has_talk: bool },
     /// An agent has saved a disposition or a note, at this log index.
@@ -22,18 +26,6 @@ pub enum Event<'a> {
     RecordingEnded { recording: &'a str },
     /// A recording was deleted. One that had not ended yet was not announced.
     RecordingDeleted { recording: &'a str, had_ended: bool },
-    /// A line was added to the transcript of a call's own recording.
-    TranscriptLineAdded { call: &'a str, is_live: bool },
-    /// A transcript is final, partial or has failed. That of a voicemail has no call.
-    TranscriptFinished { transcript: i64, call: Option<&'a str> },
-    /// A conversation was opened or reopened.
-    ConversationOpened { conversation: i64 },
-    /// A conversation has a new agent.
-    ConversationAssigned { conversation: i64 },
-    /// The customer, an agent or the bot has written.
-    MessageAdded { message: i64 },
-    /// A conversation was closed.
-    ConversationClosed { conversation: i64, was_answered: bool },
     /// A conversation's customer has asked its flow not to be called. `purpose` is the value of the flow's variable.
     CallsRefused {
         conversation: i64,
@@ -41,22 +33,6 @@ pub enum Event<'a> {
         customer: Option<&'a str>,
         purpose: &'a str,
     },
-    /// The bot of a conversation has taken a turn, or its flow has moved on. `queue` may be empty.
-    Bot { conversation: i64, channel: &'a str, queue: &'a str, event: &'a BotEvent },
-    /// An order was saved with an ending. `is_new`: it had none before.
-    OrderClosed { order: i64, is_new: bool, is_merged: bool },
-    /// A campaign has a new state.
-    CampaignStateChanged { campaign: i64 },
-    /// A call to a lead has its outcome.
-    AttemptEnded { call: &'a str, lead: i64 },
-    /// An agent has saved the result of such a call.
-    AttemptResultSaved { call: &'a str, lead: i64 },
-    /// A lead is no longer in its former state, and is not being called.
-    LeadStateChanged { lead: i64, is_exhausted: bool },
-    /// An attempt that the trunk had refused was undone, so the lead may still be reached.
-    LeadGivenBack { lead: i64 },
-    /// A lead's personal data was erased.
-    LeadErased { lead: i64 },
     /// Something has changed that may change an interaction's figures: its segments, rating, result, reviews or findings.
     InteractionChanged { source: Source, id: &'a str },
     /// An interaction's personal data was erased.
@@ -85,6 +61,14 @@ pub enum Event<'a> {
     CallLinked { call: &'a str },
     /// A request came with this API key.
     ApiKeyUsed { key: &'a str },
+}
+
+impl<'a> Event<'a> {
+    /// The event, if it is a feature's own of this type.
+    #[must_use]
+    pub fn of<T: Any>(self) -> Option<&'a T> {
+        if let Self::Own(event) = self { event.downcast_ref() } else { None }
+    }
 }
 
 /// What the owner of an item tells other programs about it: a query whose columns are the fields, by the item's key as `?1`

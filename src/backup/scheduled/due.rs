@@ -9,6 +9,7 @@ use tandem_settings::config::Config;
 
 use super::job::{BackupProblem, BackupTask};
 use super::rows::Status;
+use super::schedule::Schedule;
 use super::{HOUR_MS, MINUTE_MS};
 
 /// Between the nodes, because a commit waits for two disks.
@@ -26,7 +27,7 @@ pub(super) fn next(
     status: &Status,
     (now, uptime): (u64, Duration),
 ) -> Option<u64> {
-    let schedule = config.centre.backups.clone().unwrap_or_default();
+    let schedule = config.table::<Schedule>().cloned().unwrap_or_default();
     if schedule.every_hours == 0 {
         return None;
     }
@@ -34,7 +35,8 @@ pub(super) fn next(
     let attempted = status.attempted.as_ref().map(|(at, _)| *at).filter(|at| *at < now + HOUR_MS);
     let Some(last) = attempted else {
         // A new node is still being set up, and a short trial leaves no backup behind.
-        let seconds = config.centre.backups.is_none().then_some(config.backups.first_after_seconds);
+        let seconds =
+            config.table::<Schedule>().is_none().then_some(config.backups.first_after_seconds);
         let wait = Duration::from_secs(seconds.unwrap_or(0).into()).saturating_sub(uptime);
         return Some(now + wait.as_millis() as u64);
     };

@@ -13,6 +13,7 @@ use tandem_host::service::Service;
 use tandem_host::workers::{Place, Worker};
 use tandem_node::node::Node;
 use tandem_protocol::alarm::Kind;
+use tandem_settings::config::permissions::SYSTEM;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
@@ -24,7 +25,7 @@ use super::{Backups, Observed, disk, observed, routes, worker};
 
 impl Feature for Backups {
     fn area(&self) -> Area {
-        Area::System
+        SYSTEM
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

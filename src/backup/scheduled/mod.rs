@@ -11,6 +11,7 @@ pub(crate) mod job;
 mod places;
 mod routes;
 mod rows;
+mod schedule;
 mod upgrade;
 mod worker;
 

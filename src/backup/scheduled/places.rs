@@ -7,6 +7,7 @@ use tandem_node::node::Node;
 use tandem_settings::config::Config;
 
 use super::observed;
+use super::schedule::Schedule;
 
 /// The first is the default. There is always one.
 pub(super) fn allowed(node: &Node) -> Vec<String> {
@@ -20,7 +21,7 @@ pub(super) fn allowed(node: &Node) -> Vec<String> {
 
 /// The place that the administrators chose, if this node's own file allows it.
 pub(super) fn chosen(node: &Node, in_force: &Config) -> Option<String> {
-    let chosen = in_force.centre.backups.clone().and_then(|schedule| schedule.to);
+    let chosen = in_force.table::<Schedule>().cloned().and_then(|schedule| schedule.to);
     allowed(node).into_iter().find(|place| chosen.as_ref().is_none_or(|chosen| chosen == place))
 }
 

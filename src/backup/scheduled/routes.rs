@@ -8,28 +8,29 @@ use tandem_api::auth::who::Who;
 use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::data::versions::require_version_6;
 use tandem_api::routing::answer::{Answer, NoContent};
-use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_node::node::Node;
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_settings::config::backups::Schedule;
+use tandem_settings::config::permissions::ADMINISTER;
 
 use super::disk::DiskForecast;
 use super::job::{BackupFailure, BackupProblem, BackupTask};
 use super::rows::{self, BackupRules, Command, ListedBackup};
+use super::schedule::Schedule;
 use super::{due, observed, places, uptime};
 
 pub(super) static ROUTES: &[Endpoint] = &[
     get("/api/v1/backups", "The backups, their schedule and the nodes' disks", &list)
         .named("listBackups")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     post("/api/v1/backups", "Asks every node to take and verify a backup", &back_up)
         .named("takeBackup")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     post("/api/v1/backups/verify", "Asks every node to read all backups back", &verify)
         .named("verifyBackups")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
 ];
 
 /// The backups of the centre.
@@ -106,7 +107,7 @@ async fn list(api: web::Data<Api>) -> Answer<BackupOverview> {
     let place = |name: String| BackupPlace { on_data_disk: on_data_disk.contains(&name), name };
     Ok(Json(BackupOverview {
         last_verified: items.iter().filter_map(ListedBackup::verified).max().filter(|_| !is_lost),
-        schedule: in_force.config.centre.backups.clone(),
+        schedule: in_force.config.table::<Schedule>().cloned(),
         places: places::allowed(&here).into_iter().map(place).collect(),
         nodes,
         items,

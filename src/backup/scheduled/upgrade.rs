@@ -10,6 +10,7 @@ use tandem_node::version_hold::UpgradeBackup;
 use tandem_settings::config::Config;
 
 use super::job::BackupFailure;
+use super::schedule::Schedule;
 use super::{due, uptime};
 
 /// While an operator holds the version, the backup is renewed at this age. A daily schedule does that earlier.
@@ -56,7 +57,7 @@ impl Upgrade {
 /// Both the schedule and the alarm are switched off, so the operator protects the data in another way.
 fn is_declined(config: &Config) -> bool {
     config.alarms.backup_hours_max == Some(0)
-        && config.centre.backups.as_ref().is_some_and(|schedule| schedule.every_hours == 0)
+        && config.table::<Schedule>().is_some_and(|schedule| schedule.every_hours == 0)
 }
 
 /// An earlier backup may have been a trial, or be on a disk that is gone.

@@ -13,6 +13,7 @@ use tokio::time::{sleep, timeout};
 
 use super::job::{BackupFailure, BackupProblem, BackupTask, Job, Report};
 use super::rows::{self, BackupRules, Command};
+use super::schedule::Schedule;
 use super::upgrade::Upgrade;
 use super::{disk, due, observed, places, uptime};
 use crate::backup::Occasion;
@@ -40,7 +41,7 @@ async fn step(weak: &Weak<Node>, upgrade: &mut Upgrade) -> anyhow::Result<()> {
     // The place and the schedule must come from the same revision.
     let place = places::chosen(&node, &in_force.config);
     let occasion = Occasion {
-        by_default: in_force.config.centre.backups.is_none(),
+        by_default: in_force.config.table::<Schedule>().is_none(),
         before_upgrade: upgrade.waits(&node, &in_force.config),
     };
     let for_upgrade = occasion.before_upgrade && upgrade.may_try();
@@ -116,7 +117,13 @@ fn job(node: &Node, (task, occasion): (BackupTask, Occasion), place: String) -> 
         data: node.config.node.data.clone(),
         place,
         may_create: true,
-        keep_days: node.in_force().config.centre.backups.clone().unwrap_or_default().keep_days,
+        keep_days: node
+            .in_force()
+            .config
+            .table::<Schedule>()
+            .cloned()
+            .unwrap_or_default()
+            .keep_days,
         occasion,
         verified: None,
     }

@@ -11,6 +11,7 @@ use tandem_center::{Center, Route};
 use tandem_settings::config::Config;
 use tandem_settings::config::published::entries;
 use tandem_settings::password_rule;
+use tandem_sign_in::settings::IdentityProvider;
 
 /// Data of this format version has run with these defaults already.
 const SINCE: u8 = 7;
@@ -184,7 +185,7 @@ fn passwords(config: &Config) -> Option<Change> {
 
 fn api_keys(config: &Config) -> Option<Change> {
     let mut unset =
-        config.identity_provider.iter().filter(|of| of.api_key_days.is_none()).peekable();
+        config.all::<IdentityProvider>().iter().filter(|of| of.api_key_days.is_none()).peekable();
     let days = unset.peek()?.key_days();
     let change = format!(
         "API keys work for {days} days after their owner's last single sign-on at: {}.",

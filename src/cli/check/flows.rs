@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use tandem_audio::speech;
 use tandem_center::flow::{FlowName, Surroundings};
+use tandem_database::settings::Database;
 use tandem_media::clip::Clip;
 use tandem_node::flows::FlowFolder;
 use tandem_settings::config::Config;
@@ -40,7 +41,7 @@ pub(super) fn check_flows(config: &Config, folder: &Path) -> anyhow::Result<Vec<
         called: Some(config.called_flows()),
         fax_channels: Some(config.fax_channels()),
         credentials: Some(config.credential_origins()),
-        databases: Some(config.database.iter().map(|of| of.id.to_string()).collect()),
+        databases: Some(config.all::<Database>().iter().map(|of| of.id.to_string()).collect()),
         services: Some(config.service.iter().map(|service| service.id.to_string()).collect()),
     };
     let mut flows = FlowFolder::new(folder.to_owned());

@@ -82,8 +82,10 @@ fn every_configuration_example_has_known_keys_and_valid_values() {
     let (mut checked, mut wrong) = (0, Vec::new());
     for Code { page, language, text } in manual() {
         let error = match language.as_deref() {
-            Some("toml") => toml::from_str::<Config>(&text).err(),
-            Some("toml flow" | "toml other") => text.parse::<toml::Table>().err(),
+            Some("toml") => Config::meaning(&text).err().map(|all| all[0].to_string()),
+            Some("toml flow" | "toml other") => {
+                text.parse::<toml::Table>().err().map(|error| error.to_string())
+            }
             _ => continue,
         };
         checked += 1;

@@ -93,7 +93,7 @@ fn sessions_are_listed_and_ended_one_by_one() {
 #[test]
 fn a_read_only_key_is_refused_by_every_route_that_writes() {
     let (_node, _api, [root]) = start("127.0.56.8", "", ["root"]);
-    let scopes = tandem_settings::config::permissions::Permission::ALL;
+    let scopes = Vec::from_iter(tandem_settings::config::permissions::Permission::all());
     let reader = key(&root, &json!({ "name": "BI", "scopes": scopes, "read_only": true }));
     let (description, mut queries) = (root.gets("openapi.json"), Vec::new());
     for (path, methods) in description["paths"].as_object().unwrap() {

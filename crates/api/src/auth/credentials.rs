@@ -9,7 +9,7 @@ use tandem_center::{AgentId, Millis};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::{Role, word};
-use tandem_settings::config::permissions::{Area, Permission, Permissions};
+use tandem_settings::config::permissions::{Area, PHONE, Permission, Permissions};
 use tandem_store::audit::Origin;
 
 use crate::auth::principal::{KeyInUse, Principal};
@@ -97,11 +97,7 @@ impl Credentials {
 
     /// Of the agents' WebSocket, whose token may come later.
     pub fn of_socket(api: &Api, request: &HttpRequest) -> Self {
-        Self {
-            is_socket: true,
-            scopes: scopes_in(Area::Phone, Role::Agent),
-            ..Self::of(api, request)
-        }
+        Self { is_socket: true, scopes: scopes_in(PHONE, Role::Agent), ..Self::of(api, request) }
     }
 
     pub fn is_key(&self) -> bool {
@@ -141,7 +137,7 @@ impl Credentials {
         api: &Api,
         before: &Principal,
     ) -> Result<Principal, ErrorBody> {
-        let who = self.check(api).await?.0.in_area(Area::Phone);
+        let who = self.check(api).await?.0.in_area(PHONE);
         let changed =
             || ErrorBody::new(ErrorCode::NotLoggedIn, "the role has changed; connect again");
         Some(who).filter(|who| who.role == before.role).ok_or_else(changed)
@@ -216,7 +212,7 @@ fn scopes_in(area: Area, least: Role) -> Vec<Permission> {
     let suffices = |scope: &Permission| {
         staff::preset(Permissions::of(&[*scope]).role_in(area)) >= least.max(Role::Agent)
     };
-    Permission::ALL.into_iter().filter(suffices).collect()
+    Permission::all().filter(suffices).collect()
 }
 
 tandem_protocol::errors! {

@@ -12,7 +12,7 @@ use tandem_host::Host;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
-use tandem_settings::config::permissions::{Permission, Permissions};
+use tandem_settings::config::permissions::{ADMINISTER, Permissions};
 use tandem_settings::config::rights::{PersonRights, Rights};
 use tokio::sync::Mutex;
 
@@ -96,7 +96,7 @@ pub async fn principal(api: &Api, who: Claims) -> Result<Principal, ErrorBody> {
     let granted = api.grants.latest(node).await?;
     // The other nodes' files are unknown to a witness, but it must be possible to operate it.
     if granted.revision == 0 && !api.backend.serves_desks() {
-        let to_operate = Permissions::of(&[Permission::Administer]);
+        let to_operate = Permissions::of(&[ADMINISTER]);
         return Ok(Principal::new(who, None, &granted.directory).limited_to(to_operate));
     }
     let rights = granted.rights.people.get(&who.agent).ok_or_else(|| rights_unknown(&who.agent))?;

@@ -4,6 +4,7 @@ pub mod audit;
 pub mod cookie;
 pub mod credentials;
 pub mod grants;
+pub mod level;
 pub mod mailbox_access;
 pub mod password_attempts;
 pub mod passwords;

@@ -13,7 +13,7 @@ use tandem_protocol::token::Claims;
 use tandem_protocol::words::{Role, word};
 use tandem_records::condition::Condition;
 use tandem_settings::config::entries;
-use tandem_settings::config::permissions::{Area, Permission, Permissions};
+use tandem_settings::config::permissions::{Area, Permission, Permissions, SYSTEM};
 use tandem_settings::config::rights::PersonRights;
 
 use crate::auth::staff::preset;
@@ -86,7 +86,7 @@ impl Principal {
     #[must_use]
     pub fn in_area(&self, area: Area) -> Self {
         let role = self.role_in(area);
-        let is_scoped = self.is_limited && area != Area::System && role == Role::Administrator;
+        let is_scoped = self.is_limited && area != SYSTEM && role == Role::Administrator;
         Self { role: if is_scoped { Role::Supervisor } else { role }, ..self.clone() }
     }
 
@@ -160,7 +160,7 @@ impl Principal {
     /// Their role in each area in which they have a permission.
     pub(crate) fn areas(&self) -> BTreeMap<String, Role> {
         let areas = self.permissions.areas();
-        areas.map(|(area, role)| (area.name().to_owned(), preset(role))).collect()
+        areas.map(|(area, role)| (area.name.to_owned(), preset(role))).collect()
     }
 
     /// The preset that their permissions equal in an area, whatever their scope.
@@ -206,11 +206,34 @@ fn supervised(person: &str, members: Option<&BTreeSet<String>>, directory: &Dire
 #[cfg(test)]
 mod tests {
     use std::path::Path;
+    use tandem_settings::config::permissions::ADMINISTER;
+    use tandem_settings::config::permissions::CALLS;
+    use tandem_settings::config::permissions::READ_CALLS;
+    use tandem_settings::config::permissions::REPORTS;
 
     use tandem_settings::config::Config;
     use tandem_settings::config::rights::Rights;
 
     use super::*;
+
+    /// Like those of the feature `customers`.
+    #[allow(unreachable_pub, reason = "the macro makes public constants")]
+    mod privacy {
+        tandem_settings::permissions! {
+            /// Customers.
+            area CUSTOMERS = "customers" at 3;
+            listed {
+                /// Erase customers and calls.
+                ERASE_DATA = "erase-data" from Administrator;
+            }
+            also [(ERASE_DATA, CONVERSATIONS)]
+        }
+        tandem_settings::permissions! {
+            /// Conversations.
+            area CONVERSATIONS = "conversations" at 2;
+            listed {}
+        }
+    }
 
     const CENTRE: &str = "queue = [{ id = 'sales' }, { id = 'support' }]
         team = [{ id = 'day', lead = 'lea' }]
@@ -231,9 +254,8 @@ mod tests {
 
     #[test]
     fn a_role_and_rights_of_different_revisions_give_only_what_both_give() {
-        let roles = |id, role| {
-            [Area::System, Area::Customers].map(|area| principal(id, role).role_in(area))
-        };
+        let roles =
+            |id, role| [SYSTEM, privacy::CUSTOMERS].map(|area| principal(id, role).role_in(area));
         assert_eq!(roles("ana", Role::Administrator), [Role::Agent, Role::Agent]);
         assert_eq!(roles("eve", Role::Administrator), [Role::Agent, Role::Administrator]);
         assert_eq!(roles("eve", Role::Agent), [Role::Agent, Role::Agent]);
@@ -253,8 +275,7 @@ mod tests {
     #[test]
     fn the_scope_follows_the_permissions_in_each_area() {
         let dee = principal("dee", Role::Administrator);
-        let scopes =
-            [Area::Customers, Area::Calls, Area::Reports].map(|area| dee.in_area(area).scope());
+        let scopes = [privacy::CUSTOMERS, CALLS, REPORTS].map(|area| dee.in_area(area).scope());
         assert_eq!(scopes, [Scope::Everybody, Scope::Everybody, Scope::own("dee")]);
         assert_eq!(dee.require_unlimited(), Ok(()));
     }
@@ -262,23 +283,19 @@ mod tests {
     #[test]
     fn a_permission_to_erase_does_not_widen_a_limited_scope() {
         let eve = principal("eve", Role::Administrator);
-        let key = eve.clone().limited_to(Permissions::of(&[Permission::EraseData]));
-        for who in [eve, key].map(|who| who.in_area(Area::Conversations)) {
+        let key = eve.clone().limited_to(Permissions::of(&[privacy::ERASE_DATA]));
+        for who in [eve, key].map(|who| who.in_area(privacy::CONVERSATIONS)) {
             assert_eq!((who.role, who.scope()), (Role::Supervisor, Scope::own("eve")));
-            assert_eq!(who.require(Permission::EraseData), Ok(()));
+            assert_eq!(who.require(privacy::ERASE_DATA), Ok(()));
             assert_eq!(who.require_unlimited(), Err(scope_too_narrow("eve")));
         }
     }
 
     #[test]
     fn an_administrators_key_sees_everybody_but_has_only_its_own_permissions() {
-        let key = principal("root", Role::Administrator)
-            .limited_to(Permissions::of(&[Permission::ReadCalls]));
-        assert_eq!(key.in_area(Area::Calls).scope(), Scope::Everybody);
-        assert_eq!(key.require(Permission::ReadCalls), Ok(()));
-        assert_eq!(
-            key.require(Permission::Administer).unwrap_err().needed.as_deref(),
-            Some("administrator")
-        );
+        let key = principal("root", Role::Administrator).limited_to(Permissions::of(&[READ_CALLS]));
+        assert_eq!(key.in_area(CALLS).scope(), Scope::Everybody);
+        assert_eq!(key.require(READ_CALLS), Ok(()));
+        assert_eq!(key.require(ADMINISTER).unwrap_err().needed.as_deref(), Some("administrator"));
     }
 }

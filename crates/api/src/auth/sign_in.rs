@@ -14,6 +14,7 @@ use tandem_center::{AgentId, Center, Command, Millis, Rejected, hash};
 use tandem_protocol::error::{ErrorBody, ErrorCode, SubmitError};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
+use tandem_settings::config::permissions::PHONE;
 use tandem_settings::config::types::Secret;
 use tandem_settings::password_rule;
 
@@ -26,7 +27,6 @@ use crate::clients::address::neighbours;
 use crate::data::jobs::require_version_5;
 use crate::data::submit::submit_patiently;
 use crate::errors;
-use crate::routing::endpoint::Area;
 use crate::state::Api;
 
 /// How long a call can keep a session open after its end.
@@ -305,7 +305,7 @@ impl Standing {
         note_session(api, request, &claims, &self);
         let login = crate::auth::grants::login_of(api, &claims.agent).await;
         let name = self.name.to_string();
-        let role = who.as_ref().map_or(self.role, |who| who.in_area(Area::Phone).role);
+        let role = who.as_ref().map_or(self.role, |who| who.in_area(PHONE).role);
         let areas = who.filter(|who| !who.has_preset_role()).map(|who| who.areas());
         LoginAnswer {
             token,

@@ -10,13 +10,13 @@ use tandem_center::{AgentId, AgentState, Center, ServiceId};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
+use tandem_settings::config::permissions::PHONE;
 
 use super::credentials::Credentials;
 use super::principal::Principal;
 use crate::auth::{grants, sign_in};
 use crate::backend::{Freshness, read};
 use crate::errors;
-use crate::routing::endpoint::Area;
 use crate::state::Api;
 
 /// What the directory says of somebody.
@@ -122,7 +122,7 @@ impl From<Lost> for ErrorBody {
 pub async fn check(api: &Api, who: &Principal, before: &Standing) -> Result<Principal, Lost> {
     sign_in::require_running(api, &who.claims).await.map_err(Lost::LogIn)?;
     let renewed = grants::principal(api, Claims { role: before.role, ..who.claims.clone() }).await;
-    let (id, renewed) = (who.agent_id(), renewed.map(|renewed| renewed.in_area(Area::Phone)));
+    let (id, renewed) = (who.agent_id(), renewed.map(|renewed| renewed.in_area(PHONE)));
     let has_other_role = renewed.as_ref().is_ok_and(|renewed| renewed.role != who.role);
     let now = read(&*api.backend, Freshness::Local, move |center| Standing::of(center, &id));
     match now.await {

@@ -9,6 +9,7 @@ use actix_web::{HttpRequest, Route, web};
 use tandem_center::recordings::Action;
 use tandem_protocol::words::Role;
 pub use tandem_settings::config::permissions::{Area, Permission};
+use tandem_settings::config::permissions::{PHONE, WATCH_SYSTEM};
 
 use crate::auth::staff::preset;
 use crate::routing::signature::{Body, Content, Handler, Input, Response, SchemaOf};
@@ -95,9 +96,9 @@ impl Authorization {
                 let (area, least) = permission.level();
                 Some((area, preset(least)))
             }
-            Self::Monitoring => Self::Permission(Permission::WatchSystem).level(),
+            Self::Monitoring => Self::Permission(WATCH_SYSTEM).level(),
             Self::Person(area) => Some((area, Role::Handler)),
-            Self::PersonOrService => Some((Area::Phone, Role::Service)),
+            Self::PersonOrService => Some((PHONE, Role::Service)),
             Self::Nobody | Self::Public | Self::TokenOrCookie | Self::Visitor | Self::Partner => {
                 None
             }

@@ -44,7 +44,7 @@ pub(super) fn request(cases: &[Case], variables: &Variables) -> Option<FeatureRe
             fields.insert(at.to_string(), format!("{kind} {other}"));
         }
     }
-    let (operation, fields, save) = (Operation::Compare, Some(fields), BTreeMap::new());
+    let (operation, fields, save) = (Operation::COMPARE, Some(fields), BTreeMap::new());
     (!arguments.is_empty()).then_some(FeatureRequest { operation, arguments, fields, save })
 }
 
@@ -77,7 +77,7 @@ pub(super) fn taken<'a>(
 }
 
 impl FeatureRequest {
-    /// The result of an [`Operation::Compare`]; nothing if `open` cannot decrypt one of its secrets.
+    /// The result of an [`Operation::COMPARE`]; nothing if `open` cannot decrypt one of its secrets.
     pub fn compared(&self, open: impl Fn(&str) -> Option<String>) -> Option<IvrResult> {
         let verdicts = self.fields.iter().flatten().map(|(at, test)| {
             let (kind, other) = test.split_once(' ')?;

@@ -6,39 +6,13 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::{HttpMethod, HttpRequest, Json, StepName, Template, Variables};
+use super::{HttpMethod, HttpRequest, Json, Operation, StepName, Template, Variables};
 
 /// How long a feature may take: longer than an election, which a new work order has to wait for.
 pub const FEATURE_TIMEOUT_MS: u32 = 5_000;
 
 /// The URL under which versions 3 and 4 store these requests, as if they went to a web service.
 pub const VERSION_4_URL: &str = "tandem:records";
-
-/// What a flow asks of a feature. New ones go at the end.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Operation {
-    /// Find the customer with the caller's number.
-    Customer,
-    /// Find a work order.
-    Find,
-    /// Send a reminder about a work order.
-    Urge,
-    /// Rate a work order.
-    Rate,
-    /// Open a work order.
-    Open,
-    /// Send a notice.
-    Notify,
-    /// Ask a customer in writing, and wait for the answer.
-    Ask,
-    /// Let the bot answer in writing.
-    Bot,
-    /// Read a row of a database. Since version 5.
-    Query,
-    /// Compare secret input for a `branch`. Since version 7.
-    Compare,
-}
 
 /// The step before the variables are put in.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -66,29 +40,10 @@ pub struct FeatureRequest {
     pub save: BTreeMap<String, String>,
 }
 
-impl Operation {
-    /// Its name in flows.
-    #[must_use]
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Customer => "customer",
-            Self::Find => "find",
-            Self::Urge => "urge",
-            Self::Rate => "rate",
-            Self::Open => "open",
-            Self::Notify => "notify",
-            Self::Ask => "ask",
-            Self::Bot => "bot",
-            Self::Query => "query",
-            Self::Compare => "compare",
-        }
-    }
-}
-
 impl FeatureStep {
     /// The request, or nothing if the variables make it too large.
     pub(super) fn request(&self, variables: &Variables) -> Option<FeatureRequest> {
-        let is_query = self.operation == Operation::Query;
+        let is_query = self.operation == Operation::QUERY;
         let put_in = if is_query { Template::render_with_secrets } else { Template::render };
         let render = |texts: &BTreeMap<String, Template>| {
             texts.iter().map(|(name, text)| (name.clone(), put_in(text, variables))).collect()
@@ -143,8 +98,22 @@ impl FeatureRequest {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Action, Context, Flow, IvrResult, Next, resume, start};
+    use super::super::{Action, Context, Flow, IvrResult, Next, StepVerb, resume, start};
     use super::*;
+
+    crate::flow_step!(super::super::StepKind {
+        name: "order",
+        verbs: &[
+            StepVerb::of(Operation::new("find", 1)),
+            StepVerb {
+                required: &["type", "text"],
+                table: Some("fields"),
+                ..StepVerb::of(Operation::new("open", 4))
+            },
+        ],
+        sets: &[],
+        has_save: false,
+    });
 
     const FLOW: &str = r#"
         start = "open"

@@ -69,7 +69,7 @@ fn is_complete(flow: &Flow, ended: Option<&Step>, next: &Next) -> bool {
 
 fn asks(step: &Step) -> bool {
     matches!(step, Step::Menu(_) | Step::Collect(_))
-        || matches!(step, Step::Feature(step) if step.operation == Operation::Bot)
+        || matches!(step, Step::Feature(step) if step.operation == Operation::BOT)
 }
 
 /// Whether this step, or any that may follow it, asks something.

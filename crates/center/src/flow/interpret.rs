@@ -410,7 +410,7 @@ impl<'a> Walk<'a> {
     fn after_feature(self, step: &FeatureStep, result: IvrResult) -> Next {
         if let IvrResult::Http { ok: true, fields } = result {
             // What customers write goes into URLs, titles and messages, which have limits of their own.
-            let is_typed = step.operation == Operation::Ask;
+            let is_typed = step.operation == Operation::ASK;
             return self.save(&step.save, fields, is_typed).run(step.next.clone());
         }
         let unavailable =

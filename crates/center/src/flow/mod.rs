@@ -15,6 +15,7 @@ mod action;
 mod bot;
 mod branch;
 mod context;
+pub mod declared;
 mod fax;
 mod feature;
 pub mod hearing;
@@ -45,8 +46,9 @@ pub use bot::{
     TaskStatus, Then, Wording,
 };
 pub use context::{Context, Warnings};
+pub use declared::{Operation, StepKind, StepVerb};
 pub use fax::FaxStep;
-pub use feature::{FEATURE_TIMEOUT_MS, FeatureRequest, FeatureStep, Operation, VERSION_4_URL};
+pub use feature::{FEATURE_TIMEOUT_MS, FeatureRequest, FeatureStep, VERSION_4_URL};
 pub use interpret::{STEPS_PER_TRANSITION_MAX, action_at, go_to, resume, start, start_after};
 pub(crate) use interpret::{is_key, resume_in_version};
 pub use limit::{

@@ -83,7 +83,7 @@ impl Step {
             return Some(&collect.variable);
         }
         let Self::Feature(step) = self else { return None };
-        step.save.keys().next().map(String::as_str).filter(|_| step.operation == Operation::Ask)
+        step.save.keys().next().map(String::as_str).filter(|_| step.operation == Operation::ASK)
     }
 }
 

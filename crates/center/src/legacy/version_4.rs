@@ -24,7 +24,7 @@ pub(super) fn has(command: &Command) -> bool {
     let is_new = |flow: Flow| {
         flow.has_speech_keys()
             || flow.fax_steps().next().is_some()
-            || flow.feature_steps().any(|step| step.operation == Operation::Query)
+            || flow.feature_steps().any(|step| step.operation == Operation::QUERY)
             || flow.feature_steps().any(|step| step.on_unavailable.is_some())
     };
     if directory(command).is_some_and(|directory| flows(directory).any(is_new)) {

@@ -31,6 +31,7 @@ mod ivr;
 mod missed_calls;
 mod mobile;
 mod nodes;
+mod order_step;
 mod outbound;
 mod overflow;
 mod people;

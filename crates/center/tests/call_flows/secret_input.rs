@@ -2,8 +2,8 @@
 
 use tandem_center::flow::secret::{MASK, token};
 use tandem_center::flow::{
-    Action, Context, Flow, IvrResult, Next, Operation, Utterance, Variables, Warnings, resume,
-    start,
+    Action, Context, Flow, IvrResult, Next, Operation, StepKind, StepVerb, Utterance, Variables,
+    Warnings, resume, start,
 };
 
 const FLOW: &str = r#"
@@ -38,6 +38,20 @@ fn said(digits: &str, phrase: Option<String>) -> IvrResult {
     let (text, digits) = (format!("It is {digits}."), Some(digits.to_owned()));
     IvrResult::Heard(Box::new(Utterance { text, phrase, digits }))
 }
+
+// A stand-in for the step of the feature `conversations`, which a released flow has.
+tandem_center::flow_step!(StepKind {
+    name: "notify",
+    verbs: &[StepVerb {
+        required: &["channel"],
+        one_of: &["template", "text"],
+        optional: &["to"],
+        table: Some("values"),
+        ..StepVerb::of(Operation::new("notify", 5))
+    }],
+    sets: &[],
+    has_save: false,
+});
 
 #[test]
 fn keys_and_speech_reach_only_the_request() {
@@ -126,7 +140,7 @@ fn walked(text: &str, version: u8, keys: &str) -> (String, Next) {
                 if request.secrets.contains("known") { seal("7391") } else { "7391".into() };
             IvrResult::Http { ok: true, fields: [("known".to_owned(), known)].into() }
         } else if let Action::Feature(request) = action
-            && request.operation == Operation::Compare
+            && request.operation == Operation::COMPARE
         {
             assert_eq!(request.compared(|_| None), None, "a wrong key decides nothing");
             request.compared(|sealed| Some(reversed(sealed))).expect("the key is right")

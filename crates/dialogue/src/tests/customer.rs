@@ -3,9 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+// It brings the steps `customer`, `order` and `notify` of the solutions' flows.
 use tandem_center::flow::{
     self, Action, BotInput, Context, Flow, IvrResult, Next, Variables, secret,
 };
+use tandem_sales as _;
 
 use crate::{Article, ArticleMatch, Bot, Library, Outcome, Proposal, Situation};
 

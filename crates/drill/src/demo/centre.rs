@@ -162,6 +162,8 @@ fn colleagues(solution: Option<Solution>, phones: &[SocketAddr]) -> String {
 #[cfg(test)]
 mod tests {
     use tandem_settings::config::Config;
+    // They bring the sections, steps and permissions that the demos use.
+    use {tandem_reports as _, tandem_sales as _, tandem_sign_in as _};
 
     use super::*;
 

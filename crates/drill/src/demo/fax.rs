@@ -34,8 +34,8 @@ impl FaxMachine {
         configs: &[PathBuf],
         centre: Place,
     ) -> anyhow::Result<Option<Self>> {
-        let mut channels = Config::load(&configs[0])?.channel.into_iter();
-        let Some(to) = channels.find_map(|channel| Some(channel.fax?.number)) else {
+        let lines = Config::load(&configs[0])?.fax_lines;
+        let Some(to) = lines.into_iter().next().map(|line| line.number) else {
             return Ok(None);
         };
         let (folder, place) = (folder.join("fax"), centre.beside()?);

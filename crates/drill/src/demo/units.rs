@@ -9,10 +9,10 @@ use anyhow::Context as _;
 use rand::seq::IndexedRandom as _;
 use serde::Deserialize;
 use tandem_api::routing::page::Page;
-use tandem_settings::config::orders::Verb;
 use tandem_work_orders::command::{NewOrder, OrderAct, OrderResult};
 use tandem_work_orders::order::Reporter;
 use tandem_work_orders::query::{OrderDetail, OrderSetup};
+use tandem_work_orders::settings::Verb;
 use tandem_work_orders::view::OrderView;
 use tokio::sync::mpsc;
 

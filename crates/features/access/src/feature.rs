@@ -14,6 +14,7 @@ use tandem_host::configuration::ProposedChange;
 use tandem_host::service::{Configured, Service};
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
+use tandem_settings::config::permissions::SYSTEM;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::restore::Restore;
 use tandem_store::views::{
@@ -25,7 +26,7 @@ use crate::{Access, KeyCommand, key_routes, keys, log_routes};
 
 impl Feature for Access {
     fn area(&self) -> Area {
-        Area::System
+        SYSTEM
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

@@ -17,7 +17,7 @@ use tandem_api::routing::page::Page;
 use tandem_api::state::Api;
 use tandem_center::{AgentId, Millis};
 use tandem_protocol::error::ErrorBody;
-use tandem_settings::config::permissions::Permission;
+use tandem_settings::config::permissions::{ADMINISTER, Permission};
 
 use crate::Access;
 use crate::keys::{self, ApiKeyView, DAY_MS, KeyCommand};
@@ -32,14 +32,14 @@ const SECRET_CHARACTERS: usize = 40;
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/api-keys", "The API keys, without their secrets", &list)
         .named("listApiKeys")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     post("/api/v1/api-keys", "Creates an API key, and shows its secret once", &create)
         .named("createApiKey")
-        .needs(Permission::Administer)
+        .needs(ADMINISTER)
         .stores_answer(),
     delete("/api/v1/api-keys/{number}", "Revokes an API key", &revoke)
         .named("revokeApiKey")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
 ];
 
 /// An API key to create.

@@ -6,11 +6,12 @@ use actix_web::web;
 use jiff::Timestamp;
 use tandem_api::data::records::{FileFormat, reader};
 use tandem_api::routing::answer::{Answer, Sheet};
-use tandem_api::routing::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::endpoint::{Endpoint, get};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_settings::config::permissions::ADMINISTER;
 use tandem_store::QUERY_TIME_MAX;
 use tandem_store::sheets::csv;
 
@@ -25,10 +26,10 @@ const HEADINGS: [&str; 10] =
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/audit-log", "Who did what, and what was refused", &list)
         .named("listAuditLog")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     get("/api/v1/audit-log/export", "The audit log as a CSV file", &export)
         .named("exportAuditLog")
-        .needs(Permission::Administer)
+        .needs(ADMINISTER)
         .media_types(&["text/csv"]),
 ];
 

@@ -16,8 +16,6 @@ tandem_protocol::errors! {
 }
 
 tandem_center::diagnostics! {
-    pub(crate) step_order_type_unknown(step, id): "step {step} needs the order type {id}, which does not exist", "步骤 {step} 使用的工单类型 {id} 不存在";
-    pub(crate) step_channel_unknown(step, id): "step {step} needs the channel {id}, which does not exist", "步骤 {step} 使用的渠道 {id} 不存在";
     pub(crate) dialogue_wrong_task(dialogue, turn, expected, actual): "saved dialogue “{dialogue}”, turn {turn}: expected the task “{expected}”, but got “{actual}”", "已保存的对话“{dialogue}”第 {turn} 轮：任务应为“{expected}”，实际为“{actual}”";
     pub(crate) dialogue_wrong_slot(dialogue, turn, slot, expected, actual): "saved dialogue “{dialogue}”, turn {turn}: expected “{expected}” for {slot}, but got “{actual}”", "已保存的对话“{dialogue}”第 {turn} 轮：{slot} 应为“{expected}”，实际为“{actual}”";
     pub(crate) dialogue_wrong_reply(dialogue, turn, expected, actual): "saved dialogue “{dialogue}”, turn {turn}: expected a reply with “{expected}”, but got “{actual}”", "已保存的对话“{dialogue}”第 {turn} 轮：回复应包含“{expected}”，实际为“{actual}”";

@@ -5,17 +5,17 @@
 use std::sync::Arc;
 
 use rusqlite::Connection;
+use tandem_api::auth::level::Level as _;
 use tandem_api::feature::Feature;
 use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::Center;
 use tandem_center::diagnostic::Diagnostic;
-use tandem_center::flow::{Flow, StepName};
+use tandem_center::flow::Flow;
+use tandem_conversations::permissions::{ANSWER_CONVERSATIONS, CONVERSATIONS};
 use tandem_history::declaration::Declaration;
 use tandem_host::Host;
 use tandem_host::service::{Later, Service};
-use tandem_protocol::words::Role;
 use tandem_records::customer_links::{Selection, calls_of};
-use tandem_settings::config::Config;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::interaction::Source;
 use tandem_store::views::{
@@ -54,7 +54,7 @@ impl Data for Bots {
         query: &TimelineQuery<'_>,
     ) -> rusqlite::Result<Vec<TimelineItem>> {
         let (Requester { role, queues, .. }, mut items) = (query.requester, Vec::new());
-        if *role < Role::Agent {
+        if !role.has(ANSWER_CONVERSATIONS) {
             return Ok(items);
         }
         let before = (query.before.0.saturating_add(1), "");
@@ -145,10 +145,6 @@ impl Service for Bots {
         Some(Box::pin(trial::dialogues::faults(node, flow)))
     }
 
-    fn broken_references(&self, flow: &Flow, config: &Config) -> Vec<(StepName, Diagnostic)> {
-        crate::references::broken(flow, config)
-    }
-
     fn copied(&self) -> Option<Declaration> {
         Some(copy::COPY)
     }
@@ -156,7 +152,7 @@ impl Service for Bots {
 
 impl Feature for Bots {
     fn area(&self) -> Area {
-        Area::Conversations
+        CONVERSATIONS
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

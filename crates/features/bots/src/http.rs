@@ -13,10 +13,11 @@ use tandem_api::data::submit::done;
 use tandem_api::data::versions::require_version_6;
 use tandem_api::routing::answer::{Answer, NoContent, Sheet};
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_settings::config::permissions::{ADMINISTER, READ_REPORTS};
 use tandem_store::sheets::{csv, workbook};
 
 use crate::misunderstood::{self, LISTED_MAX, MisunderstoodSentences};
@@ -31,16 +32,16 @@ const DISMISSAL_BYTES_MAX: usize = 16 << 10;
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/reports/bot-tasks", "Outcomes of the bots' tasks", &tasks)
         .named("getBotTaskReport")
-        .needs(Permission::ReadReports),
+        .needs(READ_REPORTS),
     get("/api/v1/reports/bot-tasks/export", "The report on the bots' tasks as a file", &export)
         .named("exportBotTaskReport")
-        .needs(Permission::ReadReports),
+        .needs(READ_REPORTS),
     get("/api/v1/bots/misunderstood", "Sentences that the bots did not understand", &sentences)
         .named("listMisunderstoodSentences")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     post("/api/v1/bots/misunderstood/dismiss", "Deletes misunderstood sentences", &dismiss)
         .named("dismissMisunderstoodSentences")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
 ];
 
 /// Which sentences are listed.

@@ -9,7 +9,6 @@ mod errors;
 mod feature;
 mod http;
 mod misunderstood;
-mod references;
 mod report;
 mod rules;
 #[cfg(test)]

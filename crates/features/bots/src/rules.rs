@@ -6,6 +6,7 @@
 use serde::{Deserialize, Serialize};
 use tandem_center::CallId;
 use tandem_center::flow::{BOT_EVENTS, BotEvent};
+use tandem_conversations::bus::ConversationEvent;
 use tandem_store::bus::{Event, Subscriber};
 use tandem_store::interaction::Source;
 use tandem_store::{Failure, Rules, Transaction, json};
@@ -78,18 +79,11 @@ impl Rules for CallEvents {
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "a subscriber picks its events")]
 pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result<()> {
-    let source = Source::Conversation;
+    if let Some(event) = event.of() {
+        return follow_conversation(tx, event);
+    }
     match event {
-        Event::Bot { conversation, channel, queue, event } => {
-            record(tx, Contact { source, id: &conversation.to_string(), channel, queue }, event)
-        }
         Event::CallEnded { call, .. } => attempts::end_with_call(tx, call),
-        Event::ConversationAssigned { conversation } => {
-            attempts::end(tx, source, &conversation.to_string(), Ending::HandedOver)
-        }
-        Event::ConversationClosed { conversation, .. } => {
-            attempts::end(tx, source, &conversation.to_string(), Ending::Left)
-        }
         Event::InteractionErased { source, id } => {
             attempts::end(tx, source, id, Ending::Left)?;
             misunderstood::delete(tx, source, id)
@@ -99,6 +93,22 @@ pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result
             misunderstood::delete(tx, source, id)
         }
         _ => Ok(()),
+    }
+}
+
+fn follow_conversation(tx: &Transaction<'_>, event: &ConversationEvent) -> rusqlite::Result<()> {
+    let source = Source::Conversation;
+    match event {
+        ConversationEvent::Bot { conversation, channel, queue, event } => {
+            record(tx, Contact { source, id: &conversation.to_string(), channel, queue }, event)
+        }
+        ConversationEvent::Assigned { conversation } => {
+            attempts::end(tx, source, &conversation.to_string(), Ending::HandedOver)
+        }
+        ConversationEvent::Closed { conversation, .. } => {
+            attempts::end(tx, source, &conversation.to_string(), Ending::Left)
+        }
+        ConversationEvent::Opened { .. } | ConversationEvent::MessageAdded { .. } => Ok(()),
     }
 }
 

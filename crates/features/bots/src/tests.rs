@@ -1,8 +1,9 @@
 //! How events become outcomes and misunderstood sentences.
 
 use rusqlite::Connection;
-use tandem_center::flow::TaskStatus::{self, Completed, GivenUp, Open, Running};
-use tandem_center::flow::{BotEvent, TaskAttempt};
+use tandem_center::flow::TaskStatus::{Completed, GivenUp, Open, Running};
+use tandem_center::flow::{BotEvent, TaskAttempt, TaskStatus};
+use tandem_conversations::bus::ConversationEvent;
 use tandem_store::bus::Event;
 use tandem_store::interaction::Source;
 use tandem_store::testing::transaction;
@@ -30,7 +31,11 @@ fn an_attempt_is_settled_by_how_its_dialogue_ends() {
     ] {
         with_rows(|tx| {
             events.iter().for_each(|event| tell(tx, 1, event));
-            handle(tx, Event::ConversationClosed { conversation: 1, was_answered: false }).unwrap();
+            handle(
+                tx,
+                Event::Own(&ConversationEvent::Closed { conversation: 1, was_answered: false }),
+            )
+            .unwrap();
             // It is reopened, and the numbers begin again.
             tell(tx, 1, &turn(Open));
             let items = attempts::of(tx.db, Source::Conversation, &["1".to_owned()]).unwrap();
@@ -83,7 +88,16 @@ fn turn(status: TaskStatus) -> BotEvent {
 }
 
 fn tell(tx: &Transaction<'_>, conversation: i64, event: &BotEvent) {
-    handle(tx, Event::Bot { conversation, channel: "chat", queue: "sales", event }).unwrap();
+    handle(
+        tx,
+        Event::Own(&ConversationEvent::Bot {
+            conversation,
+            channel: "chat".into(),
+            queue: "sales".into(),
+            event: event.clone(),
+        }),
+    )
+    .unwrap();
 }
 
 fn with_rows(test: impl FnOnce(&Transaction<'_>)) {

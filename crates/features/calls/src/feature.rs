@@ -6,6 +6,7 @@ use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::Center;
 use tandem_history::declaration::Declaration;
 use tandem_host::service::Service;
+use tandem_settings::config::permissions::CALLS;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::restore::Restore;
 use tandem_store::views::{
@@ -105,7 +106,7 @@ impl Service for Calls {
 
 impl Feature for Calls {
     fn area(&self) -> Area {
-        Area::Calls
+        CALLS
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

@@ -1,18 +1,19 @@
 //! Calls in the search across features and in the live totals.
 
 use rusqlite::Connection;
+use tandem_api::auth::level::Level as _;
 use tandem_center::directory::PHONE_CODE_FLOW;
 use tandem_center::{CallId, Center, Direction, Queue};
-use tandem_protocol::words::Role;
 use tandem_records::cdrs;
 use tandem_records::condition::Condition;
 use tandem_records::query::{CdrQuery, CdrRow};
+use tandem_settings::config::permissions::READ_OWN_CALLS;
 use tandem_store::views::{self, SearchHit, SearchQuery, Totals, WaitingItems};
 
 /// Finds ended calls by their id and by a whole number, among those whose records the requester may open.
 pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
     let (call, phone) = (CallId::parse(query.text).ok(), query.phone());
-    if query.requester.role < Role::Agent || call.is_none() && phone.is_none() {
+    if !query.requester.role.has(READ_OWN_CALLS) || call.is_none() && phone.is_none() {
         return Ok(Vec::new());
     }
     let mut wanted = CdrQuery {

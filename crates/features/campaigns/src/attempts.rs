@@ -9,6 +9,7 @@ use tandem_store::bus::Event;
 use tandem_store::interaction::{Interaction, Source};
 use tandem_store::{Failure, Rules, Transaction, all, json, of_json};
 
+use crate::bus::CampaignEvent;
 use crate::flows::{ANSWER_PREFIX, OPT_OUT};
 use crate::handover::LeadHandover;
 use crate::leads::{self, CampaignLead, LeadState};
@@ -99,7 +100,8 @@ fn end(tx: &Transaction<'_>, record: &AttemptRecord) -> rusqlite::Result<()> {
     };
     let settings =
         campaign::get(tx.db, campaign)?.map(|campaign| campaign.settings).unwrap_or_default();
-    let (ended, lead) = (Event::AttemptEnded { call: &call, lead }, leads::get(tx.db, lead)?);
+    let (ended, lead) =
+        (CampaignEvent::AttemptEnded { call: call.to_string(), lead }, leads::get(tx.db, lead)?);
     let outcome =
         if is_version_6 { surveys::outcome(&settings, record) } else { record.outcome.into() };
     let mut given = flow_answers(record, &settings, lead.as_ref(), is_version_6);
@@ -118,7 +120,7 @@ fn end(tx: &Transaction<'_>, record: &AttemptRecord) -> rusqlite::Result<()> {
             &lead.phones,
         )?;
     }
-    tx.emit(ended)?;
+    tx.emit(Event::Own(&ended))?;
     tx.emit(Event::InteractionChanged { source: Source::Call, id: &call })?;
     events::work(tx, campaign, record.agent.as_ref().map(AgentId::as_str))?;
     if result.and_then(|code| settings.result_kind(&code)) == Some(CampaignResultKind::Mailbox) {

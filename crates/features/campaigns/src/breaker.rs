@@ -10,6 +10,7 @@ use tandem_store::bus::Event;
 use tandem_store::interaction::Source;
 use tandem_store::{Transaction, all};
 
+use crate::bus::CampaignEvent;
 use crate::leads::{self, LeadState};
 use crate::{DAY_MS, MINUTE_MS, events};
 
@@ -87,7 +88,7 @@ pub(crate) fn check(tx: &Transaction<'_>, campaign: i64, call: &str) -> rusqlite
     )?;
     tx.run("UPDATE campaign SET state = 'paused', error = NULL WHERE number = ?1 AND state = 'running'", [campaign])?;
     if tx.db.changes() > 0 {
-        tx.emit(Event::CampaignStateChanged { campaign })?;
+        tx.emit(Event::Own(&CampaignEvent::StateChanged { campaign }))?;
     }
     events::changed(tx, campaign)
 }
@@ -150,7 +151,7 @@ fn give_back(tx: &Transaction<'_>, call: &str) -> rusqlite::Result<()> {
         (call, is_refunded, tx.index),
     )?;
     tx.emit(Event::InteractionChanged { source: Source::Call, id: call })?;
-    tx.emit(Event::LeadGivenBack { lead })?;
+    tx.emit(Event::Own(&CampaignEvent::LeadGivenBack { lead }))?;
     let Some(mut lead) = leads::get(tx.db, lead)? else { return Ok(()) };
     lead.attempts = lead.attempts.saturating_sub(is_refunded.into());
     let is_last = "SELECT 1 FROM campaign_attempt WHERE call = ?1 AND trunk_fault";

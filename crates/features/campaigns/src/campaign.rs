@@ -9,6 +9,7 @@ use tandem_center::dialer::CAMPAIGNS_MAX;
 use tandem_store::bus::Event;
 use tandem_store::{Failure, Transaction, all, json, of_json};
 
+use crate::bus::CampaignEvent;
 use crate::leads::LeadState;
 use crate::results::retired;
 use crate::settings::{CampaignResult, CampaignSettings};
@@ -184,7 +185,7 @@ pub(crate) fn change(
             params![number, tx.index, json(settings)],
         )?;
         if campaign.state != CampaignStage::Draft {
-            tx.emit(Event::CampaignStateChanged { campaign: number })?;
+            tx.emit(Event::Own(&CampaignEvent::StateChanged { campaign: number }))?;
         }
         events::changed(tx, number)?;
     }
@@ -225,7 +226,7 @@ pub(crate) fn set_state(
         (number, word(&wanted)),
     )?;
     if is_new {
-        tx.emit(Event::CampaignStateChanged { campaign: number })?;
+        tx.emit(Event::Own(&CampaignEvent::StateChanged { campaign: number }))?;
     }
     Ok(())
 }

@@ -11,6 +11,7 @@ use tandem_store::bus::Event;
 use tandem_store::jobs::JobKind;
 use tandem_store::{Failure, Rules, Transaction};
 
+use crate::bus::CampaignEvent;
 use crate::campaign::{self, CampaignStage};
 use crate::handover::{self, LeadOffer};
 use crate::holds::{self, HeldLead};
@@ -196,7 +197,10 @@ impl CampaignCommand {
                     errors::campaign_has_no_lead(lead)
                 })?;
                 crate::managing::note_withdrawal(tx, lead)?;
-                tx.emit(Event::LeadStateChanged { lead, is_exhausted: false })?;
+                tx.emit(Event::Own(&CampaignEvent::LeadStateChanged {
+                    lead,
+                    is_exhausted: false,
+                }))?;
             }
             Self::DecideConsent { campaign, key, is_consent } => {
                 consent::decide(tx, campaign, key, is_consent)?;

@@ -24,6 +24,7 @@ use tandem_store::views::{
 use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
 use crate::attempts::Attempts;
+use crate::permissions::CAMPAIGNS;
 use crate::reports::http::Exports;
 use crate::{
     Campaigns, Guards, audit, callbacks, events, http, managing, opt_outs, overview, personal_data,
@@ -164,7 +165,7 @@ impl Service for Campaigns {
 
 impl Feature for Campaigns {
     fn area(&self) -> Area {
-        Area::Campaigns
+        CAMPAIGNS
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

@@ -13,6 +13,7 @@ use tandem_center::Center;
 use tandem_store::bus::Event;
 use tandem_store::{Transaction, json};
 
+use crate::bus::CampaignEvent;
 use crate::campaign::Campaign;
 use crate::dialing::Egresses;
 use crate::leads::{self, CampaignLead, LeadState};
@@ -135,7 +136,7 @@ pub(crate) fn release(tx: &Transaction<'_>, campaign: i64, under: i64) -> rusqli
          WHERE number IN ({OUTDATED} LIMIT {RELEASES_MAX}) RETURNING number"
     );
     for lead in tandem_store::all(tx.db, &update, [campaign, under], |row| row.get(0))? {
-        tx.emit(Event::LeadStateChanged { lead, is_exhausted: false })?;
+        tx.emit(Event::Own(&CampaignEvent::LeadStateChanged { lead, is_exhausted: false }))?;
     }
     events::progress(tx, campaign)
 }

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use tandem_store::bus::Event;
 use tandem_store::{Transaction, all, json, of_json};
 
+use crate::bus::CampaignEvent;
 use crate::handover::LeadHandover;
 use crate::holds::LeadHold;
 use crate::{events, managing, of_word, word};
@@ -185,7 +186,7 @@ pub fn of_list(
 /// A lead needs no call any more.
 pub fn withdraw(tx: &Transaction<'_>, lead: i64) -> rusqlite::Result<()> {
     tx.run("UPDATE campaign_lead SET state = 'done', agent = NULL, claimed_until_ms = NULL WHERE number = ?1", [lead])?;
-    tx.emit(Event::LeadStateChanged { lead, is_exhausted: false })
+    tx.emit(Event::Own(&CampaignEvent::LeadStateChanged { lead, is_exhausted: false }))
 }
 
 /// The campaign of a lead who was called but never reached.
@@ -222,10 +223,10 @@ pub(crate) fn update(tx: &Transaction<'_>, lead: &CampaignLead) -> rusqlite::Res
         ],
     )?;
     if tx.db.changes() > 0 && word(&lead.state) != state && lead.state != LeadState::Calling {
-        tx.emit(Event::LeadStateChanged {
+        tx.emit(Event::Own(&CampaignEvent::LeadStateChanged {
             lead: lead.number,
             is_exhausted: lead.state == LeadState::Exhausted,
-        })?;
+        }))?;
     }
     if lead.state == LeadState::Callback {
         events::remind_of_callback(tx, lead)?;

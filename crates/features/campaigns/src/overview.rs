@@ -1,16 +1,17 @@
 //! Campaigns in the search across features and in the live totals.
 
 use rusqlite::Connection;
-use tandem_protocol::words::Role;
+use tandem_api::auth::level::Level as _;
 use tandem_store::views::{self, SearchHit, SearchQuery, Totals};
 use tandem_store::{all, json, matching, words};
 
+use crate::permissions::MANAGE_CAMPAIGNS;
 use crate::reports::ANSWERED;
 
 /// Campaigns by parts of their names, the newest first, and leads by their numbers. Only for those who supervise them.
 pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
     let asked = words::asked(query.text);
-    if query.requester.role < Role::Supervisor || asked.is_empty() {
+    if !query.requester.role.has(MANAGE_CAMPAIGNS) || asked.is_empty() {
         return Ok(Vec::new());
     }
     let sql = "SELECT number, settings ->> 'name', state, settings ->> 'queue' FROM campaign ORDER BY number DESC";

@@ -16,6 +16,7 @@ use tandem_store::interaction::Source;
 use tandem_store::views::{TimelineItem, TimelineQuery, preview};
 use tandem_store::{DataSubject, Failure, PersonalData, Transaction, all, json, of_json};
 
+use crate::bus::CampaignEvent;
 use crate::reports::OUTCOME;
 use crate::results::{self, saving};
 use crate::{callbacks, do_not_call, has_version_6, leads, opt_outs};
@@ -313,7 +314,7 @@ fn erase_leads(
         )?;
         callbacks::erase_lead(tx, number)?;
         opt_outs::erase_lead(tx, number)?;
-        tx.emit(Event::LeadErased { lead: number })?;
+        tx.emit(Event::Own(&CampaignEvent::LeadErased { lead: number }))?;
         report.count("campaign-leads", 1);
     }
     Ok(())

@@ -3,11 +3,10 @@
 //! Agents see what is in their queues, and what they have or follow. What a colleague has is theirs to answer; a
 //! supervisor may do everything with what they see.
 
-use tandem_center::directory::Role;
+use tandem_api::auth::level::Level as _;
 use tandem_center::task::Medium;
 use tandem_knowledge::bot::{self, BotOutcome};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::{Failure, all, refuse};
 
 use super::command::{
@@ -20,6 +19,8 @@ use super::mail::MailOptions;
 use super::outgoing::{SendOptions, check};
 use super::query::last_of;
 use super::update::{ConversationUpdate, Step, TYPING_MS, missing};
+use crate::permissions::MANAGE_CONVERSATIONS;
+use crate::settings::ChannelKind;
 
 /// People who follow one conversation.
 pub(super) const COLLEAGUES_MAX: usize = 50;
@@ -190,7 +191,7 @@ impl ConversationUpdate<'_> {
     }
 
     fn leads(&self) -> bool {
-        self.tx.by.is_some_and(|(_, role)| role >= Role::Supervisor)
+        self.tx.by.is_some_and(|(_, role)| role.has(MANAGE_CONVERSATIONS))
     }
 
     /// Who has it now, so that it takes their room.

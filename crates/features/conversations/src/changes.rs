@@ -4,6 +4,7 @@ use tandem_center::flow::BotEvent;
 use tandem_store::bus::Event;
 use tandem_store::interaction::Source;
 
+use crate::bus::ConversationEvent;
 use crate::conversation::{Conversation, ConversationState as State};
 use crate::update::ConversationUpdate;
 
@@ -32,8 +33,9 @@ impl Before {
 
 impl ConversationUpdate<'_> {
     pub(super) fn emit_bot(&self, event: &BotEvent) -> rusqlite::Result<()> {
-        let (conversation, channel) = (self.it.number, &*self.it.channel);
-        self.tx.emit(Event::Bot { conversation, channel, queue: self.queue(), event })
+        let (conversation, channel) = (self.it.number, self.it.channel.clone());
+        let (queue, event) = (self.queue().to_owned(), event.clone());
+        self.tx.emit(Event::Own(&ConversationEvent::Bot { conversation, channel, queue, event }))
     }
 
     pub(super) fn emit_events(&self) -> rusqlite::Result<()> {
@@ -43,14 +45,17 @@ impl ConversationUpdate<'_> {
             self.emit_bot(&BotEvent::HandedOver)?;
         }
         let events = [
-            (self.was.is_closed && !is_closed, Event::ConversationOpened { conversation }),
+            (
+                self.was.is_closed && !is_closed,
+                Event::Own(&ConversationEvent::Opened { conversation }),
+            ),
             (
                 it.agent.is_some() && it.agent != self.was.agent,
-                Event::ConversationAssigned { conversation },
+                Event::Own(&ConversationEvent::Assigned { conversation }),
             ),
             (
                 !self.was.is_closed && is_closed,
-                Event::ConversationClosed { conversation, was_answered },
+                Event::Own(&ConversationEvent::Closed { conversation, was_answered }),
             ),
             (true, Event::InteractionChanged { source: Source::Conversation, id: &id }),
         ];

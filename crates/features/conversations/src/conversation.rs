@@ -6,8 +6,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_channel_api::Envelope;
 use tandem_protocol::dial_failure::DialFailure;
-use tandem_settings::config::channels::ChannelKind;
 
+use crate::settings::ChannelKind;
 use crate::view::{ConversationView, MessageView};
 
 /// The name of the subject, in the log and in news.

@@ -4,13 +4,14 @@ use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_center::flow::{FeatureRequest, HttpRequest};
 use tandem_channel_api::Outgoing;
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::{all, of_json};
 
 use super::conversation::{Message, MessageFile, MessageSource};
+use super::outgoing::filled;
 use super::sealed::{self, Sealed};
 use super::setup::ChannelSettings;
-use super::{mail, outgoing::filled, presence, update};
+use super::{mail, presence, update};
+use crate::settings::ChannelKind;
 
 /// The partner of what flows want found out. No configured one can be called so.
 pub(super) const OUTBOX_TASKS: &str = "flows:";

@@ -12,7 +12,7 @@ use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_api::state::Api;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::entry::Entry;
-use tandem_center::flow::{BotTurn, Expected, Flow, Operation, Utterance};
+use tandem_center::flow::{BotTurn, Expected, Flow, Operation, StepName, Utterance};
 use tandem_center::objects::ObjectKey;
 use tandem_center::{AgentId, Center};
 use tandem_history::declaration::Declaration;
@@ -27,6 +27,7 @@ use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::Config;
 use tandem_settings::config::references::ObjectUse;
+use tandem_settings::config::types::Secret;
 use tandem_store::contact::{Contact, Refusal};
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, Destination, OutboundDelivery};
@@ -39,6 +40,8 @@ use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Tra
 use crate::channel_status::ChannelStatus;
 use crate::command::ConversationCommand;
 use crate::fax::{self, Faxes};
+use crate::permissions::CONVERSATIONS;
+use crate::settings::{Channel, Template};
 use crate::setup::Setup;
 use crate::workers::{self, State};
 use crate::{Conversations, delivery, erasure, events, http, overview, timeline};
@@ -175,10 +178,10 @@ impl Service for Conversations {
     }
 
     fn step<'a>(&self, node: &'a dyn Host, step: &'a Step) -> Option<Later<'a, StepResult>> {
-        if step.request.operation == Operation::Bot {
+        if step.request.operation == Operation::BOT {
             return Some(Box::pin(workers::voice_bot_version_5::answer(node, step)));
         }
-        (step.request.operation == Operation::Notify)
+        (step.request.operation == crate::step::NOTIFY)
             .then(|| Box::pin(workers::notify(node, step)) as _)
     }
 
@@ -220,9 +223,26 @@ impl Service for Conversations {
         Ok(command.map(|command| tandem_store::entry::<Self>(None, &command)))
     }
 
+    fn broken_references(&self, flow: &Flow, config: &Config) -> Vec<(StepName, Diagnostic)> {
+        crate::step::broken_references(flow, config)
+    }
+
+    fn secrets<'a>(&self, config: &'a Config) -> Vec<&'a Secret> {
+        let channels = config.all::<Channel>().iter();
+        channels.flat_map(|of| [&of.secret, &of.token, &of.aes_key]).flatten().collect()
+    }
+
+    fn has_chat(&self, config: &Config, id: &str) -> bool {
+        config.find::<Channel>(id).is_some_and(|channel| channel.chat.is_some())
+    }
+
     fn fingerprint(&self, config: &Config) -> Vec<u8> {
-        let sections =
-            (&config.channel, &config.template, config.roster().during_calls, &config.capacity);
+        let sections = (
+            config.all::<Channel>(),
+            config.all::<Template>(),
+            config.roster().during_calls,
+            &config.capacity,
+        );
         postcard::to_vec(&serde_json::to_string(&sections).ok()).expect("text has a postcard form")
     }
 
@@ -255,7 +275,7 @@ impl Service for Conversations {
 
 impl Feature for Conversations {
     fn area(&self) -> Area {
-        Area::Conversations
+        CONVERSATIONS
     }
 
     fn test_object<'a>(
@@ -263,8 +283,9 @@ impl Feature for Conversations {
         config: &'a Config,
         key: &ObjectKey,
     ) -> Option<LocalBoxFuture<'a, Vec<TestResult>>> {
-        let mailbox =
-            config.channel(&key.id).filter(|of| &*key.kind == "channel" && of.mail.is_some())?;
+        let mailbox = config
+            .find::<Channel>(&key.id)
+            .filter(|of| &*key.kind == "channel" && of.mail.is_some())?;
         Some(Box::pin(crate::preview::test_mailbox(mailbox, self.adapters)))
     }
 

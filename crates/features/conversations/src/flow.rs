@@ -12,7 +12,6 @@ use tandem_center::flow::{
     self, Action, BotEvent, CALLER_NAME, CALLER_NUMBER, Context, Flow, HangUpCause, IvrResult,
     Next, Operation, Position,
 };
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::words::squeezed;
 use tandem_store::{Failure, Transaction};
 
@@ -25,6 +24,7 @@ use super::conversation::{ConversationState as State, Message, Writer};
 use super::delivery::OutboxTask;
 use super::setup;
 use super::update::{ConversationUpdate, Step};
+use crate::settings::ChannelKind;
 
 /// Steps that wait for nothing, between two that do: announcements that go round would never end in writing.
 const STEPS_MAX: usize = 32;
@@ -361,7 +361,7 @@ impl<'a, 'b> FlowRun<'a, 'b> {
                 self.is_puzzled |= matches!(next, Next::HangUp { .. }) && position.attempt > 0;
                 self.follow(flow, next)
             }
-            Some(Action::Feature(request)) if request.operation == Operation::Ask => {
+            Some(Action::Feature(request)) if request.operation == Operation::ASK => {
                 self.work.lifecycle.question = None;
                 self.goes_on(
                     flow,
@@ -369,7 +369,7 @@ impl<'a, 'b> FlowRun<'a, 'b> {
                     Some(request.save.into_keys().map(|name| (name, text.to_owned())).collect()),
                 )
             }
-            Some(Action::Feature(request)) if request.operation == Operation::Bot => {
+            Some(Action::Feature(request)) if request.operation == Operation::BOT => {
                 let ended = self.bot_hears(text)?;
                 self.after_bot(flow, position, ended)
             }
@@ -399,7 +399,7 @@ impl<'a, 'b> FlowRun<'a, 'b> {
     fn steers(&mut self, flow: &Flow, action: &Action, text: &str) -> Result<bool, Failure> {
         let word = squeezed(text);
         let (is_menu, is_bot) =
-            (matches!(action, Action::Collect { .. }), is(action, Operation::Bot));
+            (matches!(action, Action::Collect { .. }), is(action, Operation::BOT));
         let is_choice = if let Action::Collect { prompts, .. } = action {
             choices(&written(prompts)).iter().any(|of| squeezed(&of.label) == word)
         } else {
@@ -410,7 +410,7 @@ impl<'a, 'b> FlowRun<'a, 'b> {
             return Ok(false);
         }
         // Any text may answer an `ask`, so there it is no command.
-        let (is_ask, takes_commands) = (is(action, Operation::Ask), is_menu || is_bot);
+        let (is_ask, takes_commands) = (is(action, Operation::ASK), is_menu || is_bot);
         let may_be_command = matches!(self.intent, None | Some(Intent::Greeting | Intent::Restart));
         let command =
             (takes_commands && may_be_command).then(|| self.command(flow, text)).flatten();
@@ -461,7 +461,7 @@ impl<'a, 'b> FlowRun<'a, 'b> {
                 return self.enter_bot(flow, position, input);
             }
             let is_self_service =
-                matches!(action, Action::Collect { .. }) || is(&action, Operation::Bot);
+                matches!(action, Action::Collect { .. }) || is(&action, Operation::BOT);
             let result = match action {
                 // The answer would stay in the mailbox, and later mails would quote it.
                 _ if flow.secrets.contains(&position.step) && self.work.is_mail() => break,

@@ -7,7 +7,6 @@ use std::collections::BTreeSet;
 
 use tandem_center::numbering::is_number;
 use tandem_customers::timeline::Timelines;
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::views::TimelineItem;
 use tandem_store::{DataSubject, all, json, of_json};
 
@@ -18,6 +17,7 @@ use super::identity::{confirmed, contacts, is_about_sender, name_of, owners};
 use super::query::Viewer;
 use super::timeline::theirs;
 use super::update::{self, Lifecycle};
+use crate::settings::ChannelKind;
 
 const CONTACTS_MAX: usize = 100;
 

@@ -9,7 +9,6 @@ use rusqlite::Connection;
 use tandem_customers::holds::require_still_covered;
 pub use tandem_customers::shared::owners;
 pub(crate) use tandem_customers::shared::{contacts, name_of};
-use tandem_settings::config::channels::ChannelKind;
 
 pub(crate) use self::links::{CONFIRMED_LINKS, confirmed};
 use super::command::Received;
@@ -17,6 +16,7 @@ use super::conversation::{ContactDetail, Conversation, Message, MessageSource, W
 use super::retention::is_covered;
 use super::update::{self, ConversationUpdate, Lifecycle, Step, cut};
 use super::{errors, fax, is_mail_address};
+use crate::settings::ChannelKind;
 
 /// The first word of the event that records a new recipient.
 pub(crate) const REDIRECTED: &str = "redirected";

@@ -3,7 +3,6 @@
 //! Nothing that a service brings is refused for what it is, or it would come again for ever: what is too long is cut.
 
 use tandem_customers::shared::by_account;
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::{Failure, Transaction, all};
 
 use super::command::{ChannelEvent, ConversationResult, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
@@ -14,6 +13,7 @@ use super::setup::ChannelSettings;
 use super::update::{self, ConversationUpdate, Step, TYPING_MS, cut};
 use super::{threads, triage};
 use crate::errors;
+use crate::settings::ChannelKind;
 
 /// Characters of a name or a subject.
 pub(super) const LINE_CHARACTERS_MAX: usize = 300;

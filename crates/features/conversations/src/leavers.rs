@@ -17,6 +17,7 @@ use super::errors;
 use super::help_desk::HelpDesk;
 use super::setup::state;
 use super::update::{ConversationUpdate, Step};
+use crate::settings::Channel;
 
 /// The first version of the cluster whose rows name leavers.
 const KNOWS_LEAVERS: u8 = 7;
@@ -44,7 +45,7 @@ pub(super) fn command(
     for rule in HelpDesk::read(db)?.rules {
         people.extend(rule.agent.into_iter().chain(rule.notify));
     }
-    if !of.config.channel.is_empty() {
+    if !of.config.all::<Channel>().is_empty() {
         let configured =
             of.config.agent.iter().map(|person| &**person).chain(&of.config.archive.agent);
         people.extend(configured.map(|person| person.id.to_string()));

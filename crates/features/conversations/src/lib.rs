@@ -8,6 +8,7 @@
 mod actions;
 pub mod audit;
 mod bot;
+pub mod bus;
 mod changes;
 pub mod channel_status;
 pub mod command;
@@ -38,6 +39,8 @@ pub mod notices;
 mod opt_outs;
 mod outgoing;
 mod overview;
+#[cfg(not(test))]
+pub mod permissions;
 pub mod preferences;
 pub mod presence;
 mod preview;
@@ -50,9 +53,12 @@ pub mod rules;
 pub mod sealed;
 mod secret_input;
 pub mod service_level;
+#[cfg(not(test))]
+pub mod settings;
 pub mod setup;
 pub mod shared;
 pub mod staff_mail;
+mod step;
 mod subscriber;
 #[cfg(test)]
 mod tests;
@@ -68,6 +74,9 @@ use rusqlite::Connection;
 use tandem_center::entry::Care;
 use tandem_center::task::Moved;
 use tandem_channel_settings::AdapterFactory;
+// The tests link this crate a second time, through `work-orders`. What the linker collects must exist only once.
+#[cfg(test)]
+pub use tandem_conversations::{permissions, settings};
 use tandem_protocol::words::word;
 use tandem_store::jobs::JobKind;
 use tandem_store::{Document, Failure, Rules, Transaction};

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use rusqlite::Connection;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_settings::config::channels::{ChannelKind, Template};
 use tandem_store::{Rules as _, Transaction};
 
 use crate::command::NewNotice;
 use crate::conversation::MessageFile;
+use crate::settings::{ChannelKind, Template};
 use crate::update::ConversationUpdate;
 use crate::{Conversations, errors, outgoing, setup};
 

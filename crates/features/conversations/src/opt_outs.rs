@@ -5,7 +5,6 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::dialer::OPT_OUT;
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::bus::Event;
 use tandem_store::contact::{Contact, Refusal};
 use tandem_store::restore::Restore;
@@ -15,6 +14,7 @@ use tandem_store::{Failure, Rules as _, Transaction, all};
 use crate::conversation::{ConversationState as State, Message};
 use crate::flow::FlowRun;
 use crate::identity::contacts;
+use crate::settings::ChannelKind;
 use crate::setup::{self, ChannelSettings};
 use crate::update::{ConversationUpdate, cut};
 

@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 use rusqlite::Connection;
 use tandem_channel_api::{WECHAT_TEXT_BYTES_MAX, sms};
 use tandem_protocol::error::ErrorBody;
-use tandem_settings::config::channels::{ChannelKind, Template};
 use tandem_store::contact::Contact;
 use tandem_store::outbox::BEFORE_ALL;
 use tandem_store::{Failure, Transaction, all, json, of_json};
@@ -24,6 +23,7 @@ use super::query::Viewer;
 use super::setup::{self, ChannelSettings};
 use super::update::{self, ConversationUpdate, Step, cut};
 use crate::errors;
+use crate::settings::{ChannelKind, Template};
 
 /// How long an agent's line waits for the next one, where each message counts.
 const JOINED_WITHIN_MS: i64 = 3_000;

@@ -1,18 +1,19 @@
 //! Conversations in the search across features and in the live totals.
 
 use rusqlite::Connection;
+use tandem_api::auth::level::Level as _;
 use tandem_center::Center;
 use tandem_center::task::Medium;
-use tandem_protocol::words::Role;
 use tandem_store::views::{self, SearchHit, SearchQuery, Totals, WaitingItems};
 
 use crate::command::ConversationsQuery;
 use crate::conversation::{Conversation, SUBJECT};
+use crate::permissions::ANSWER_CONVERSATIONS;
 use crate::query::Viewer;
 use crate::timeline::title;
 
 pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
-    if query.requester.role < Role::Agent {
+    if !query.requester.role.has(ANSWER_CONVERSATIONS) {
         return Ok(Vec::new());
     }
     let viewer = Viewer { from: db, person: &query.requester.user, reach: &query.requester.queues };

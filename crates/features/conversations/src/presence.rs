@@ -5,7 +5,6 @@
 
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::outbox::BEFORE_ALL;
 use tandem_store::{Failure, Transaction, all, json, of_json};
 
@@ -16,6 +15,7 @@ use super::query::messages;
 use super::setup::ChannelSettings;
 use super::update::{self, ConversationUpdate, Step, cut};
 use super::{errors, is_mail_address};
+use crate::settings::ChannelKind;
 
 /// How long a visitor counts as there. Browsers let a hidden tab ask only once a minute.
 const PRESENT_MS: i64 = 100_000;

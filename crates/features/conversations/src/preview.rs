@@ -6,11 +6,11 @@ use tandem_center::diagnostic::Diagnostic;
 use tandem_center::objects::{ObjectKey, PERSON};
 use tandem_channel_settings::AdapterFactory;
 use tandem_host::configuration::ProposedChange;
-use tandem_settings::config::channels::Channel;
 use tandem_settings::config::references::ObjectUse;
 
 use crate::help_desk::HelpDesk;
 use crate::rules::condition::Field;
+use crate::settings::Channel;
 use crate::workers::channels::status::shown;
 
 tandem_center::diagnostics! {
@@ -42,9 +42,9 @@ pub(crate) fn consequences(
         }
     }
     let days = |channel: &Channel| channel.keep_days.map_or(u32::MAX, |days| days.get());
-    for channel in &change.after().channel {
+    for channel in change.after().all::<Channel>() {
         let id = channel.id.as_str();
-        if change.before().channel(id).is_some_and(|old| days(channel) < days(old)) {
+        if change.before().find::<Channel>(id).is_some_and(|old| days(channel) < days(old)) {
             let closed = count("WHERE channel = ?1 AND state = 'closed'", id)?;
             let name = channel.name.as_deref().unwrap_or(id);
             found.push(will_expire_conversations(name, days(channel), closed));

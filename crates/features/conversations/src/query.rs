@@ -1,7 +1,6 @@
 //! Questions about conversations, with the rights of who asks inside them. Only reads.
 
 use rusqlite::{Connection, Params, named_params};
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::files::{self, StoredFile};
 use tandem_store::search::{Question, Search};
 use tandem_store::views::preview;
@@ -13,6 +12,7 @@ use super::conversation::{
 };
 use super::setup::ChannelSettings;
 use super::{presence, update};
+use crate::settings::ChannelKind;
 
 /// Messages that a desk gets at a time; a visitor gets half.
 const MESSAGES_MAX: usize = 200;

@@ -13,7 +13,6 @@ use tandem_center::flow::secret::{CHARS_MAX, MASK};
 use tandem_center::flow::{Expected, Flow, IvrResult, Position, Step, StepName, suggests_secret};
 use tandem_host::Host;
 use tandem_protocol::error::Unavailable;
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::words::{narrow, squeezed};
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep};
@@ -23,6 +22,7 @@ use crate::command::{Received, SecretAnswer};
 use crate::emergency;
 use crate::engine::secrets;
 use crate::flow::typed_keys;
+use crate::settings::ChannelKind;
 use crate::setup::{self, ChannelSettings};
 use crate::update::{self, Lifecycle};
 

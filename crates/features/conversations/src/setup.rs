@@ -11,12 +11,12 @@ use tandem_center::numbering::{Numbering, is_number};
 use tandem_center::task::Medium;
 use tandem_center::{Directory, Millis};
 use tandem_settings::config::Config;
-use tandem_settings::config::channels::{Channel, ChannelKind, Template};
 use tandem_store::words::narrow;
 use tandem_store::{Transaction, all, json, of_json};
 
 use super::conversation::{InboxChannel, InboxSetup, InboxTemplate};
 use super::help_desk::HelpDesk;
+use crate::settings::{Channel, ChannelKind, Template};
 
 const HOUR_MS: i64 = 3_600_000;
 
@@ -123,7 +123,9 @@ impl Setup {
     #[must_use]
     pub fn of(config: &Config, directory: &Directory) -> Self {
         let mut rows = BTreeMap::new();
-        for terms in config.channel.iter().map(|channel| ChannelSettings::of(channel, config)) {
+        for terms in
+            config.all::<Channel>().iter().map(|channel| ChannelSettings::of(channel, config))
+        {
             if let Some((name, text)) =
                 terms.flow.as_deref().and_then(|name| directory.flows.get_key_value(name))
             {
@@ -136,7 +138,7 @@ impl Setup {
         }
         rows.extend(
             config
-                .template
+                .all::<Template>()
                 .iter()
                 .map(|of| (format!("template {}", of.id), json(&of.for_records()))),
         );

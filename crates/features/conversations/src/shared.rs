@@ -3,12 +3,12 @@
 use rusqlite::Connection;
 use tandem_center::erasure::ERASED;
 use tandem_protocol::scope::Scope;
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::bus::Payload;
 use tandem_store::{all, cluster_version, json};
 
 use crate::conversation::Writer;
 use crate::identity::{CONFIRMED_LINKS, confirmed};
+use crate::settings::ChannelKind;
 use crate::update;
 
 /// A conversation as webhooks describe it.

@@ -6,6 +6,7 @@ pub use tandem_channel_api::{Attachment, Outgoing};
 use tandem_host::Host;
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, Destination};
 
+use crate::settings::Channel;
 use crate::workers::channels::adapter;
 use crate::workers::channels::status::note_send;
 use crate::workers::deliveries::{MAIL_PLACES, keep_lease, send_leased};
@@ -23,7 +24,7 @@ pub async fn send(
     mail: impl Future<Output = anyhow::Result<Outgoing>>,
 ) -> DeliveryStatus {
     let in_force = node.in_force();
-    let Some(channel) = in_force.config.channel.iter().find(|of| of.mail.is_some()) else {
+    let Some(channel) = in_force.config.all::<Channel>().iter().find(|of| of.mail.is_some()) else {
         return DeliveryStatus::Refused("there is no mail channel to send it".to_owned());
     };
     let channel = channel.id.as_str();

@@ -4,7 +4,6 @@
 //! continues the sender's latest conversation.
 
 use tandem_center::erasure::ERASED;
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::{Transaction, all, json};
 
 use super::command::Received;
@@ -14,6 +13,7 @@ use super::incoming::taken;
 use super::rating;
 use super::setup::ChannelSettings;
 use super::update::{self, Lifecycle};
+use crate::settings::ChannelKind;
 
 /// Earlier mails that are looked for.
 const REFERENCES_MAX: usize = 50;

@@ -1,7 +1,6 @@
 //! Sorting conversations: labels, results, spam and splitting.
 
 use rusqlite::Connection;
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::{Failure, all, json};
 
 use super::command::{ConversationAct, ConversationResult};
@@ -11,6 +10,7 @@ use super::help_desk::{HelpDesk, NAME_CHARACTERS_MAX};
 use super::identity::CONFIRMED_LINKS;
 use super::query::messages;
 use super::update::{ConversationUpdate, PREVIEW_CHARACTERS, Step, cut};
+use crate::settings::ChannelKind;
 
 /// Labels of one conversation.
 pub(super) const LABELS_MAX: usize = 20;

@@ -13,7 +13,6 @@ use tandem_center::task::{Ask, Medium, Moved, TaskId, Whom};
 use tandem_center::{AgentId, Millis, QueueId};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::bus::Event;
 use tandem_store::events::{Audience, Work};
 use tandem_store::{Failure, Transaction, all, files, json, of_json};
@@ -30,7 +29,9 @@ use super::interaction::{self, Turn};
 use super::rules::{Route, Waited};
 use super::service_level::Clock;
 use super::setup::ChannelSettings;
+use crate::bus::ConversationEvent;
 use crate::errors;
+use crate::settings::ChannelKind;
 
 /// How long an answered chat still takes its agent's room: the next line usually comes within it.
 const LINGERS_MS: i64 = 120_000;
@@ -458,7 +459,7 @@ impl<'a> ConversationUpdate<'a> {
         count(tx, "said", 1)?;
         if matches!(message.by, MessageSource::Customer | MessageSource::Agent | MessageSource::Bot)
         {
-            tx.emit(Event::MessageAdded { message: added })?;
+            tx.emit(Event::Own(&ConversationEvent::MessageAdded { message: added }))?;
         }
         if let Some(agent) = message.agent.as_ref().filter(|_| message.by == MessageSource::Agent)
             && tx.version()? >= 6

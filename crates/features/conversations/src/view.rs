@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_channel_api::Envelope;
-use tandem_settings::config::channels::ChannelKind;
 
 use crate::conversation::{
     ContactDetail, Conversation, ConversationBudget, ConversationState, Message, MessageChoice,
     MessageFile, MessageSource, ServiceStatus, Writer,
 };
+use crate::settings::ChannelKind;
 
 tandem_store::api_view! {
     /// What a customer and the centre write to each other about one matter, on one channel.

@@ -2,7 +2,7 @@
 //! Since version 5.
 
 use serde::{Deserialize, Serialize};
-use tandem_center::directory::Role;
+use tandem_api::auth::level::Level as _;
 use tandem_center::entry::Care;
 use tandem_center::{CustomerId, Index};
 use tandem_protocol::error::ErrorBody;
@@ -13,6 +13,7 @@ use crate::changes::Removal;
 use crate::command::Customer;
 use crate::erasure_job::{self, CustomerErasure};
 use crate::links::handover;
+use crate::permissions::MANAGE_CUSTOMERS;
 use crate::rows::{self, Refusal, StoredCustomer};
 use crate::{aliases, erasure, holds, subject};
 
@@ -117,7 +118,7 @@ fn merge(
     customer: &Customer,
     version: Index,
 ) -> Result<Outcome, Failure> {
-    if tx.by.is_none_or(|(_, role)| role < Role::Supervisor) {
+    if tx.by.is_none_or(|(_, role)| !role.has(MANAGE_CUSTOMERS)) {
         return Err(merge_not_allowed().into());
     }
     customer.check().map_err(ErrorBody::from)?;

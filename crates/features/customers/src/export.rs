@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use tandem_settings::config::customer_fields::CustomerField;
 use tandem_sheets::{Layout as _, Meaning, headings};
 use tandem_store::sheets::workbook::{self, Cell, XlsxError};
 
@@ -12,6 +11,7 @@ use super::command::Channel;
 use super::fields::name_of;
 use super::layout::CustomerLayout;
 use super::rows::StoredCustomer;
+use crate::settings::CustomerField;
 
 /// Columns before those of contacts and fields.
 const COLUMNS: [&str; 6] = ["id", "account", "name", "address", "class", "note"];

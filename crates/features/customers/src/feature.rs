@@ -28,6 +28,7 @@ use crate::erasure_job::{self, CustomerErasure};
 use crate::links::job::LinkCalls;
 use crate::links::{CallLinks, job as link_job};
 use crate::numbering::{self, CustomerNumbering};
+use crate::permissions::CUSTOMERS;
 use crate::rows::Customers;
 use crate::{erasure, http, overview};
 
@@ -167,7 +168,7 @@ impl Service for Customers {
 
 impl Feature for Customers {
     fn area(&self) -> Area {
-        Area::Customers
+        CUSTOMERS
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

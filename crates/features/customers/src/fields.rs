@@ -3,7 +3,6 @@
 //! Callers check only values that change, so a value from before its field had this type stays as it is.
 
 use tandem_protocol::error::ErrorBody;
-use tandem_settings::config::customer_fields::{CustomerField, CustomerFieldType};
 use tandem_sheets::Table;
 use tandem_sheets::cells::{is_among, is_digits, is_placeholder};
 use tandem_store::matching::composed;
@@ -11,6 +10,7 @@ use tandem_store::words::folded;
 
 use crate::command::Customer;
 use crate::errors;
+use crate::settings::{CustomerField, CustomerFieldType};
 
 const YES: &str = "yes y true 1 1.0 ✓ ✔ √ 是 有 对 ja wahr oui vrai sí";
 const NO: &str = "no n false 0 0.0 ✗ × 否 不是 无 没有 nein falsch non faux";

@@ -7,7 +7,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::numbering::Numbering;
 use tandem_center::{CustomerId, Index};
-use tandem_settings::config::customer_fields::CustomerField;
 use tandem_sheets::{Import, Outcome, Rejects};
 use tandem_store::Failure;
 
@@ -15,6 +14,7 @@ use super::command::Customer;
 use super::errors;
 use super::layout::{Becomes, CustomerLayout};
 use super::matching::{Match, Matcher};
+use crate::settings::CustomerField;
 
 /// Customers of one file. They are in memory while they are compared.
 pub const CUSTOMERS_MAX: usize = 100_000;

@@ -4,10 +4,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::CustomerId;
 use tandem_protocol::error::ErrorBody;
-use tandem_settings::config::customer_fields::CustomerField;
 use tandem_sheets::{Layout, Meaning, Row, Table, headings};
 
 use crate::import::CUSTOMERS_MAX;
+use crate::settings::CustomerField;
 use crate::vcard;
 
 /// A row without headings needs so many cells to pass for one of VICIdial's leads.

@@ -8,14 +8,13 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use rusqlite::Connection;
 use tandem_center::CustomerId;
 use tandem_center::numbering::Numbering;
-use tandem_settings::config::customer_fields::CustomerField;
 use tandem_sheets::{Fault, Row, Table};
 
-use crate::aliases;
 use crate::command::{Channel, Contact, Customer};
-use crate::errors;
 use crate::row::RowValues;
 use crate::rows::{self, Lookup, Refusal, StoredCustomer};
+use crate::settings::CustomerField;
+use crate::{aliases, errors};
 
 /// Customers with one number among whom a name is looked for.
 const CANDIDATES_MAX: usize = 50;

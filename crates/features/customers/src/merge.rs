@@ -1,9 +1,8 @@
 //! What two records of the same person become. No value is lost: what does not fit is added to the note.
 
-use tandem_settings::config::customer_fields::CustomerField;
-
 use crate::command::Customer;
 use crate::fields::name_of;
+use crate::settings::CustomerField;
 
 /// The customer who stays, with everything of the duplicate.
 pub(crate) fn merged(

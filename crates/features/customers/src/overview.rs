@@ -1,13 +1,14 @@
 //! Customers in the search across features and in the live totals.
 
 use rusqlite::Connection;
-use tandem_protocol::words::Role;
+use tandem_api::auth::level::Level as _;
 use tandem_store::views::{self, SearchHit, SearchQuery, Totals};
 
+use crate::permissions::EDIT_CUSTOMERS;
 use crate::rows::{self, Lookup, StoredCustomer};
 
 pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
-    if query.requester.role < Role::Agent {
+    if !query.requester.role.has(EDIT_CUSTOMERS) {
         return Ok(Vec::new());
     }
     let numbers = crate::search::matches(db, query.plan, query.text, query.limit)?;

@@ -5,15 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use tandem_center::CustomerId;
 use tandem_center::numbering::Numbering;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_settings::config::customer_fields::CustomerField;
 use tandem_sheets::cells::counted;
 use tandem_sheets::{Fault, Meaning, Row, Table, headings};
 
 use super::command::{Channel, Contact, Customer};
 use super::layout::NAME_PARTS;
-use super::validation;
 use super::vcard::joined_name;
-use super::{cells, errors, fields};
+use super::{cells, errors, fields, validation};
+use crate::settings::CustomerField;
 
 /// The field of what is dialled when a number has answered.
 const EXTENSION: &str = "extension";

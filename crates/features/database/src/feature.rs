@@ -11,6 +11,7 @@ use tandem_host::Host;
 use tandem_host::alarms::Condition;
 use tandem_host::service::{Later, Service};
 use tandem_host::steps::{Step, StepResult};
+use tandem_settings::config::permissions::SYSTEM;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
@@ -21,7 +22,7 @@ use crate::{Databases, http, step};
 
 impl Feature for Databases {
     fn area(&self) -> Area {
-        Area::System
+        SYSTEM
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

@@ -8,23 +8,25 @@ use tandem_api::auth::who::Who;
 use tandem_api::database_query::DatabaseQuery;
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::flow::{QUERY_MS, query_problem};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_settings::config::permissions::ADMINISTER;
 
 use crate::Row;
+use crate::settings::Database;
 use crate::step::State;
 
 const BODY: (usize, &str) = (64 << 10, "a query");
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/flows/databases", "The ids of the databases that flows can read", &list)
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     post("/api/v1/flows/try/query", "Runs a query as the step `database` would", &tried)
         .named("tryFlowQuery")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
 ];
 
 tandem_protocol::errors! {
@@ -42,7 +44,7 @@ struct DatabaseAnswer {
 
 async fn list(api: web::Data<Api>) -> Answer<Vec<String>> {
     let node = api.backend.running();
-    let databases = node.iter().flat_map(|node| &node.config().database);
+    let databases = node.iter().flat_map(|node| node.config().all::<Database>());
     Ok(Json(Vec::from_iter(databases.map(|database| database.id.as_str().to_owned()))))
 }
 

@@ -9,6 +9,7 @@ mod http;
 mod mysql;
 mod pool;
 mod postgres;
+pub mod settings;
 mod step;
 
 use std::collections::BTreeMap;

@@ -7,8 +7,8 @@ use mysql_async::{
 };
 use tandem_api::database_query::DatabaseQuery;
 use tandem_postgres_address::{TLS_ADVICE, Target};
-use tandem_settings::config::mysql::{MysqlAddress, MysqlTls};
 
+use crate::settings::mysql::{MysqlAddress, MysqlTls};
 use crate::{CELL_CHARS_MAX, DATA_EXCEPTION, Failure, Row};
 
 /// A larger row fails the query.

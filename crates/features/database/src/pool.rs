@@ -10,6 +10,7 @@ use tandem_settings::config::Config;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout_at};
 
+use crate::settings::Database;
 use crate::{Failure, Row, mysql, postgres};
 
 /// Connections to one database. Further queries wait, within their own time.
@@ -45,7 +46,7 @@ impl Pools {
         config: &Config,
         query: &DatabaseQuery,
     ) -> Result<Option<Row>, String> {
-        let database = config.database.iter().find(|of| of.id.as_str() == query.database);
+        let database = config.all::<Database>().iter().find(|of| of.id.as_str() == query.database);
         let database = database.ok_or("this node's file has no such [[database]]")?;
         let pool = Arc::clone(locked(&self.0).entry(query.database.clone()).or_insert_with(|| {
             Arc::new(Pool {

@@ -1,10 +1,11 @@
 //! The commands of this feature. Planners give the first four; the job leader gives the others, and may repeat them.
 
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::level::Level as _;
 use tandem_campaigns::events;
 use tandem_campaigns::lists::job::require_open;
+use tandem_campaigns::permissions::MANAGE_CAMPAIGNS;
 use tandem_campaigns::shared::{add_list, resume_checked, suspend_unchecked};
-use tandem_center::directory::Role;
 use tandem_center::entry::Care;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
@@ -99,7 +100,7 @@ impl Rules for FollowUp {
 
     fn apply(tx: &Transaction<'_>, command: FollowUpCommand) -> Result<i64, Failure> {
         let is_allowed = match tx.by {
-            Some((_, role)) => command.is_of_planner() && role >= Role::Supervisor,
+            Some((_, role)) => command.is_of_planner() && role.has(MANAGE_CAMPAIGNS),
             None => !command.is_of_planner(),
         };
         if !is_allowed || tx.version()? < VERSION {

@@ -4,15 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::Connection;
 use tandem_api::auth::principal::Principal;
-use tandem_api::routing::endpoint::Permission;
 use tandem_center::Direction;
 use tandem_center::numbering::Numbering;
+use tandem_database::settings::Database;
 use tandem_host::Host;
 use tandem_host::service::Later;
 use tandem_postgres_address::Target;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::clock::unix_ms;
-use tandem_settings::config::databases::Database;
+use tandem_settings::config::permissions::ADMINISTER;
 use tandem_store::Reader;
 
 use crate::command::{FollowUp, FollowUpCommand};
@@ -84,12 +84,13 @@ impl Context {
 
     /// For a request. It has only the databases whose accounts this person may use.
     pub(crate) fn of_person(node: &dyn Host, who: &Principal) -> Self {
-        Self::with_databases(node, |of| of.is_open_to_planners() || who.may(Permission::Administer))
+        Self::with_databases(node, |of| of.is_open_to_planners() || who.may(ADMINISTER))
     }
 
     fn with_databases(node: &dyn Host, is_allowed: impl Fn(&Database) -> bool) -> Self {
         let config = &node.in_force().config;
-        let databases = config.database.iter().filter(|of| of.serves_campaigns() && is_allowed(of));
+        let databases =
+            config.all::<Database>().iter().filter(|of| of.serves_campaigns() && is_allowed(of));
         Self {
             now: unix_ms() as i64,
             numbering: config.numbering().rule(),

@@ -3,6 +3,7 @@
 use rusqlite::Connection;
 use tandem_api::feature::Feature;
 use tandem_api::routing::endpoint::{Area, Endpoint};
+use tandem_campaigns::permissions::CAMPAIGNS;
 use tandem_center::Center;
 use tandem_host::service::Service;
 use tandem_host::workers::{Place, Worker};
@@ -115,7 +116,7 @@ impl Service for FollowUp {
 
 impl Feature for FollowUp {
     fn area(&self) -> Area {
-        Area::Campaigns
+        CAMPAIGNS
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

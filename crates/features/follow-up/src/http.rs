@@ -12,11 +12,12 @@ use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, post, put};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, post, put};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_campaigns::campaign::Campaign;
 use tandem_campaigns::lists::{check_name_and_weight, planned};
+use tandem_campaigns::permissions::MANAGE_CAMPAIGNS;
 use tandem_conversations::conversation::{InboxChannel, InboxTemplate};
 use tandem_conversations::setup::of_inbox;
 use tandem_protocol::error::ErrorBody;
@@ -42,47 +43,47 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &list,
     )
     .named("listCampaignSources")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     post("/api/v1/campaigns/{campaign}/sources", "Adds a list that is filled from a source", &add)
         .named("addCampaignSource")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     post(
         "/api/v1/campaigns/{campaign}/sources/preview",
         "What a source would add to a campaign",
         &preview,
     )
     .named("previewCampaignSource")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     put(
         "/api/v1/campaigns/{campaign}/sources/{list}",
         "Stops a source, or resumes it and tries again what has failed",
         &change,
     )
     .named("changeCampaignSource")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     get(
         NOTICE_PATH,
         "The message for people who were not reached, and how many got it",
         &show_notice,
     )
     .named("getUnreachedNotice")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     put(NOTICE_PATH, "Sets the message for people who are not reached from now on", &put_notice)
         .named("setUnreachedNotice")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     delete(NOTICE_PATH, "Stops writing to people who are not reached", &delete_notice)
         .named("deleteUnreachedNotice")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     get("/api/v1/follow-up/choices", "What sources and notices can name", &choices)
         .named("getFollowUpChoices")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     get(
         "/api/v1/follow-up/databases/{database}/tables",
         "The tables and views of a configured database",
         &tables,
     )
     .named("listDatabaseTables")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
 ];
 
 /// A list that is filled from a source.

@@ -12,12 +12,12 @@ use tandem_campaigns::leads::{self, CampaignLead, LeadState};
 use tandem_campaigns::{campaign, do_not_call, shared};
 use tandem_conversations::command::NewNotice;
 use tandem_conversations::notices::{self, NoticeOutcome};
+use tandem_conversations::settings::ChannelKind;
 use tandem_conversations::setup::of_inbox;
 use tandem_customers::command::Channel;
 use tandem_customers::rows::{self, Lookup};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::{Failure, Transaction, all, json, of_json};
 
 use crate::command::FollowUpCommand;

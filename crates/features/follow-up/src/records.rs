@@ -10,9 +10,9 @@ use tandem_campaigns::lists::plan::LeadBody;
 use tandem_customers::command::{Channel, Customer};
 use tandem_customers::rows::{self, Lookup};
 use tandem_protocol::error::ErrorBody;
-use tandem_settings::config::orders::OrderType;
 use tandem_store::{Failure, all, json};
 use tandem_work_orders::order::WorkOrder;
+use tandem_work_orders::settings::OrderType;
 use tandem_work_orders::setup::Setup;
 use tandem_work_orders::{sales, satisfaction};
 

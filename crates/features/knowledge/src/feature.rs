@@ -15,6 +15,7 @@ use tandem_store::views::{
 };
 use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
+use crate::permissions::KNOWLEDGE;
 use crate::{Knowledge, erasure, events, http, overview};
 
 impl Data for Knowledge {
@@ -101,7 +102,7 @@ impl Service for Knowledge {}
 
 impl Feature for Knowledge {
     fn area(&self) -> Area {
-        Area::Knowledge
+        KNOWLEDGE
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

@@ -18,6 +18,7 @@ pub mod library;
 mod lifecycle;
 mod notes;
 mod overview;
+pub mod permissions;
 pub mod public;
 pub mod query;
 pub mod reports;

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::level::Level as _;
 use tandem_protocol::error::ErrorCode;
 use tandem_protocol::words::{Role, word};
 use tandem_store::events::Audience;
@@ -19,6 +20,7 @@ use super::lifecycle::seen;
 use super::rights::Person;
 use super::terms;
 use crate::errors;
+use crate::permissions::PUBLISH_KNOWLEDGE;
 
 pub(super) const DAY_MS: i64 = 86_400_000;
 
@@ -262,7 +264,7 @@ pub(super) fn answer(
         return Err(errors::suggestion_not_found(number).into());
     };
     let article = feedback.suggestion.article.map(|of| seen(tx, who, of)).transpose()?;
-    let leads = who.role >= Role::Supervisor;
+    let leads = who.role.has(PUBLISH_KNOWLEDGE);
     if !article.map_or(leads, |(library, article)| who.works_on(&library, &article)) {
         return Err(errors::suggestion_forbidden().into());
     }

@@ -4,6 +4,7 @@ use rusqlite::types::Value;
 use rusqlite::{Connection, params_from_iter};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::level::Level as _;
 use tandem_protocol::words::{Role, word};
 use tandem_store::files::{self, StoredFile};
 use tandem_store::search::Search;
@@ -19,6 +20,7 @@ use super::library::{self, Library, LibraryCircle};
 use super::notes::contexts;
 use super::rights::{Person, fits, needs_lock};
 use super::search::{SearchContext, SearchScope, words_of};
+use crate::permissions::ADMINISTER_KNOWLEDGE;
 
 /// Characters of an excerpt, and how many of them stand before what was found.
 const EXCERPT: (usize, usize) = (140, 24);
@@ -220,7 +222,7 @@ impl<'a> Viewer<'a> {
                 Ok(LibraryFolder { folder, kind, language, articles })
             })?;
             let mut library = of.clone();
-            if self.who.role < Role::Administrator {
+            if !self.who.role.has(ADMINISTER_KNOWLEDGE) {
                 let Library { readers, writers, reviewers, approvers, publishers, .. } =
                     &mut library;
                 for circle in [readers, writers, reviewers, approvers, publishers] {

@@ -6,12 +6,14 @@ use std::collections::BTreeMap;
 use rusqlite::params_from_iter;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::level::Level as _;
 use tandem_protocol::words::Role;
 use tandem_store::{all, of_json};
 
 pub use super::notes::KnowledgeFeedback;
 use super::notes::{COUNTED_DAYS, DAY_MS};
 use super::query::{ArticleTray, ArticlesQuery, CONFIRMED, Viewer};
+use crate::permissions::PUBLISH_KNOWLEDGE;
 
 /// Rows of each list of the figures.
 const ROWS: usize = 50;
@@ -112,7 +114,7 @@ impl Viewer<'_> {
     /// Here and below: the file cannot be read.
     pub fn figures(&self, days: i64) -> rusqlite::Result<KnowledgeFigures> {
         let since = self.now / DAY_MS - days.clamp(1, COUNTED_DAYS);
-        let asked_since = if self.who.role >= Role::Supervisor { since } else { i64::MAX };
+        let asked_since = if self.who.role.has(PUBLISH_KNOWLEDGE) { since } else { i64::MAX };
         let questions = |by: &str| {
             let text = format!(
                 "SELECT text, sum(asked), sum(asked * of_bot), sum(missed) FROM article_question WHERE day > ?1
@@ -206,8 +208,12 @@ impl Viewer<'_> {
             self.within(|_| true),
             self.within(|of| self.who.looks_after(of)),
         );
-        let values =
-            (self.who.id, self.who.role >= Role::Supervisor, only_open, after.unwrap_or(i64::MAX));
+        let values = (
+            self.who.id,
+            self.who.role.has(PUBLISH_KNOWLEDGE),
+            only_open,
+            after.unwrap_or(i64::MAX),
+        );
         all(self.from, &text, values, |row| of_json(row, 0))
     }
 

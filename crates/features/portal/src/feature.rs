@@ -8,6 +8,7 @@ use tandem_api::feature::Feature;
 use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_center::Center;
 use tandem_host::service::Service;
+use tandem_knowledge::permissions::KNOWLEDGE;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
@@ -20,7 +21,7 @@ use crate::{Portal, articles, contact, order};
 
 impl Feature for Portal {
     fn area(&self) -> Area {
-        Area::Knowledge
+        KNOWLEDGE
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

@@ -6,6 +6,7 @@ use actix_web::http::{Method, StatusCode, header};
 use actix_web::{HttpRequest, HttpResponse, web};
 use tandem_api::clients::address::neighbours;
 use tandem_api::state::Api;
+use tandem_conversations::settings::Channel;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 
 use crate::html::{alert, escape};
@@ -41,7 +42,8 @@ impl Visit {
         let api =
             request.app_data::<web::Data<Api>>().expect("the server has it").clone().into_inner();
         let node = api.backend.running().ok_or(Unavailable::Witness)?;
-        let channel = node.in_force().config.channel(request.match_info().query("id")).cloned();
+        let channel =
+            node.in_force().config.find::<Channel>(request.match_info().query("id")).cloned();
         let channel = channel
             .filter(|channel| channel.form.as_ref().is_some_and(|form| form.help_page))
             .ok_or_else(|| ErrorBody::not_found("there is no such help page"))?;

@@ -3,17 +3,19 @@
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
-use tandem_center::directory::Role;
+use tandem_api::auth::level::Level as _;
 use tandem_center::entry::Care;
 use tandem_store::bus::Subscriber;
 use tandem_store::{Failure, Rules, Transaction};
 
+pub use crate::activity::Activity;
 use crate::finding::{self, FindingDecision, Inspection};
+use crate::permissions::REVIEW_QUALITY;
 use crate::review::Review;
 pub use crate::reviewing::ReviewStep;
+pub use crate::sampling::Sample;
 use crate::setup::QualitySetup;
 use crate::{Quality, ensure, errors, reviewing};
-pub use crate::{activity::Activity, sampling::Sample};
 
 pub(crate) const EVENTS: &[(&str, &str)] = &[
     ("set-up", "The score cards or rules have changed."),
@@ -76,7 +78,7 @@ impl Rules for Quality {
             | QualityCommand::Decide { .. }
             | QualityCommand::Begin { .. }
             | QualityCommand::Step { .. } => {
-                tx.by.is_some_and(|(_, role)| role >= Role::Supervisor)
+                tx.by.is_some_and(|(_, role)| role.has(REVIEW_QUALITY))
             }
         };
         ensure(is_allowed, errors::quality_review_not_yours)?;

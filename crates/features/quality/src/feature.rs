@@ -15,6 +15,7 @@ use tandem_store::{
     Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction,
 };
 
+use crate::permissions::QUALITY;
 use crate::{Quality, command, http, personal_data, worker};
 
 impl Data for Quality {
@@ -109,7 +110,7 @@ impl Service for Quality {
 
 impl Feature for Quality {
     fn area(&self) -> Area {
-        Area::Quality
+        QUALITY
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

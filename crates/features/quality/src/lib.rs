@@ -15,6 +15,7 @@ mod feature;
 pub mod finding;
 mod http;
 mod model;
+pub mod permissions;
 mod personal_data;
 mod phrases;
 pub mod review;

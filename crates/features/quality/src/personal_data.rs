@@ -2,12 +2,14 @@
 
 use rusqlite::Connection;
 use serde_json::json;
-use tandem_protocol::words::{Role, word};
+use tandem_api::auth::level::Level as _;
+use tandem_protocol::words::word;
 use tandem_store::views::{
     Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, preview,
 };
 use tandem_store::{DataSubject, PersonalData, all, matching};
 
+use crate::permissions::REVIEW_QUALITY;
 use crate::review::{Review, Viewer};
 
 /// The latest comments that the search reads.
@@ -17,7 +19,7 @@ impl Viewer {
     fn of(requester: &Requester) -> Self {
         Self {
             person: requester.user.clone(),
-            is_supervisor: requester.role >= Role::Supervisor,
+            is_supervisor: requester.role.has(REVIEW_QUALITY),
             scope: requester.scope.clone(),
         }
     }
@@ -53,7 +55,7 @@ pub(crate) fn timeline(
     db: &Connection,
     query: &TimelineQuery<'_>,
 ) -> rusqlite::Result<Vec<TimelineItem>> {
-    if query.requester.role < Role::Supervisor {
+    if !query.requester.role.has(REVIEW_QUALITY) {
         return Ok(Vec::new());
     }
     let items =

@@ -1,28 +1,38 @@
 //! Marks contacts for inspection when they end, and follows their erasure and deletion.
 
 use tandem_center::erasure::ERASED;
+use tandem_conversations::bus::ConversationEvent;
 use tandem_store::Transaction;
 use tandem_store::bus::Event;
 use tandem_store::interaction::Source;
+use tandem_transcripts::bus::TranscriptEvent;
+use tandem_work_orders::bus::OrderEvent;
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "a subscriber picks its events")]
 pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result<()> {
+    match event.of() {
+        Some(TranscriptEvent::Finished { call: Some(call), .. }) => {
+            return inspect(tx, Source::Call, call, "inspects");
+        }
+        Some(TranscriptEvent::LineAdded { call, is_live }) => {
+            return inspect(
+                tx,
+                Source::Call,
+                call,
+                if *is_live { "inspects AND alerts" } else { "inspects" },
+            );
+        }
+        Some(TranscriptEvent::Finished { .. }) | None => (),
+    }
+    if let Some(ConversationEvent::Closed { conversation, was_answered: true }) = event.of() {
+        return inspect(tx, Source::Conversation, &conversation.to_string(), "inspects");
+    }
+    if let Some(OrderEvent::Closed { order, is_merged: false, .. }) = event.of() {
+        return inspect(tx, Source::Order, &order.to_string(), "inspects");
+    }
     match event {
-        Event::CallEnded { call, has_talk: true, .. }
-        | Event::TranscriptFinished { call: Some(call), .. } => {
+        Event::CallEnded { call, has_talk: true, .. } => {
             inspect(tx, Source::Call, call, "inspects")
-        }
-        Event::TranscriptLineAdded { call, is_live } => inspect(
-            tx,
-            Source::Call,
-            call,
-            if is_live { "inspects AND alerts" } else { "inspects" },
-        ),
-        Event::ConversationClosed { conversation, was_answered: true } => {
-            inspect(tx, Source::Conversation, &conversation.to_string(), "inspects")
-        }
-        Event::OrderClosed { order, is_merged: false, .. } => {
-            inspect(tx, Source::Order, &order.to_string(), "inspects")
         }
         Event::InteractionErased { source, id } => forget_words(tx, source, id),
         Event::InteractionExpiring { source, id, .. } => {

@@ -8,7 +8,6 @@ use std::sync::{Arc, Weak};
 
 use rusqlite::Connection;
 use tandem_api::auth::staff::scopes_of_holders;
-use tandem_api::routing::endpoint::Permission;
 use tandem_center::{CallId, Center};
 use tandem_host::Host;
 use tandem_host::workers::when_due;
@@ -22,6 +21,7 @@ use crate::command::QualityCommand;
 use crate::contact::{Contact, ContactKind};
 use crate::finding::{Finding, FindingState, Inspection, RuleResult};
 use crate::model::{self, Questions};
+use crate::permissions::REVIEW_QUALITY;
 use crate::rule::{InspectionCheck, InspectionRule};
 use crate::setup::QualitySetup;
 use crate::{Quality, activity, of_word, sampling};
@@ -41,7 +41,7 @@ pub(crate) async fn quick(node: Weak<dyn Host>) {
         |db| next(db, false),
         |node: Arc<dyn Host>| async move {
             let (people, now) =
-                (scopes_of_holders(&*node, Permission::ReviewQuality), unix_ms().cast_signed());
+                (scopes_of_holders(&*node, REVIEW_QUALITY), unix_ms().cast_signed());
             let due = node.ask(move |db| pending(db, false, now, BATCH_MAX)).await?;
             let live = node.read(|center| live_calls(center, &due));
             let done =
@@ -102,8 +102,7 @@ pub(crate) fn pending(
 }
 
 async fn inspect_slowly(node: Arc<dyn Host>, questions: &Mutex<Questions>) -> anyhow::Result<bool> {
-    let (people, now) =
-        (scopes_of_holders(&*node, Permission::ReviewQuality), unix_ms().cast_signed());
+    let (people, now) = (scopes_of_holders(&*node, REVIEW_QUALITY), unix_ms().cast_signed());
     let found = node.ask(move |db| {
         let Some(blank) = pending(db, true, now, 1)?.pop() else { return Ok(None) };
         Ok(Some((

@@ -7,6 +7,7 @@ use tandem_api::auth::staff::Staff;
 use tandem_center::numbering::Numbering;
 use tandem_protocol::scope::Scope;
 use tandem_settings::config::Config;
+use tandem_work_orders::settings::OrderType;
 
 /// Who asks, and where and when.
 #[derive(Clone, Debug)]
@@ -50,7 +51,7 @@ impl Asker {
 
     /// The same for a supervisor. Their teams take the place of today's members.
     pub(crate) fn supervising(mut self, person: &str, config: &Config) -> Self {
-        let fields = config.order_type.iter().flat_map(|of| &of.field);
+        let fields = config.all::<OrderType>().iter().flat_map(|of| &of.field);
         self.choices = fields.flat_map(|field| field.values.clone()).collect();
         let Scope::Only(only) = &mut self.scope else { return self };
         let led = config

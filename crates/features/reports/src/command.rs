@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
-use tandem_center::directory::Role;
+use tandem_api::auth::level::Level as _;
 use tandem_center::entry::Care;
+use tandem_settings::config::permissions::READ_REPORTS;
 use tandem_store::bus::Subscriber;
 use tandem_store::events::Audience;
 use tandem_store::{Failure, Migration, Rules, Transaction, json};
@@ -104,7 +105,7 @@ impl Rules for Reports {
     }
 
     fn apply(tx: &Transaction<'_>, command: ReportCommand) -> Result<i64, Failure> {
-        ensure(tx.by.is_none_or(|(_, role)| role >= Role::Supervisor), errors::report_forbidden)?;
+        ensure(tx.by.is_none_or(|(_, role)| role.has(READ_REPORTS)), errors::report_forbidden)?;
         match command {
             ReportCommand::Count => counting::step(tx)?,
             ReportCommand::SetTeams(changes) => changes.apply(tx)?,

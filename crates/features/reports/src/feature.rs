@@ -1,6 +1,7 @@
 //! What this feature answers and adds: to the store, to the node and to the server.
 
 use rusqlite::Connection;
+use tandem_api::auth::level::Level as _;
 use tandem_api::auth::staff::Staff;
 use tandem_api::feature::Feature;
 use tandem_api::routing::endpoint::{Area, Endpoint};
@@ -10,8 +11,8 @@ use tandem_history::declaration::Declaration;
 use tandem_host::service::{Configured, Service};
 use tandem_host::workers::{Place, Worker};
 use tandem_protocol::scope::Scope;
-use tandem_protocol::words::Role;
 use tandem_settings::config::Config;
+use tandem_settings::config::permissions::{READ_REPORTS, REPORTS};
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::matching::is_in_title;
 use tandem_store::views::{
@@ -66,7 +67,7 @@ impl Data for Reports {
     }
 
     fn search(&self, db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
-        if query.requester.role < Role::Supervisor {
+        if !query.requester.role.has(READ_REPORTS) {
             return Ok(Vec::new());
         }
         let found = saved::seen_by(db, &query.requester.user, false)?
@@ -171,7 +172,7 @@ impl Service for Reports {
 
 impl Feature for Reports {
     fn area(&self) -> Area {
-        Area::Reports
+        REPORTS
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

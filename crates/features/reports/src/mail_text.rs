@@ -6,9 +6,11 @@ use std::path::Path;
 use jiff::tz::TimeZone;
 use rusqlite::Connection;
 use tandem_api::auth::staff::Staff;
+use tandem_conversations::settings::Channel;
 use tandem_host::configuration::InForce;
 use tandem_records::grain::Grain;
 use tandem_store::sheets::workbook::with_numbers;
+use tandem_work_orders::settings::OrderType;
 
 use crate::definition::{CONFIDENTIAL, ReportDefinition};
 use crate::measure::Measure;
@@ -82,17 +84,17 @@ impl Names {
             zh.clone().filter(|_| is_chinese).or(en.clone()).unwrap_or_else(|| id.to_string())
         };
         if let Some(InForce { config, .. }) = in_force {
-            config.channel.iter().for_each(|of| {
+            config.all::<Channel>().iter().for_each(|of| {
                 add("channel", format!("conversation:{}", of.id), pick(&of.id, &of.name, &None));
             });
-            config.order_type.iter().for_each(|of| {
+            config.all::<OrderType>().iter().for_each(|of| {
                 add("channel", format!("order:{}", of.id), pick(&of.id, &of.name, &of.name_zh));
             });
             config
-                .unit
+                .all::<tandem_work_orders::settings::Unit>()
                 .iter()
                 .for_each(|of| add("unit", of.id.to_string(), pick(&of.id, &of.name, &of.name_zh)));
-            let fields = config.order_type.iter().flat_map(|of| &of.field);
+            let fields = config.all::<OrderType>().iter().flat_map(|of| &of.field);
             fields.for_each(|of| {
                 add("field", of.id.to_string(), pick(&of.id, &of.name, &of.name_zh));
             });

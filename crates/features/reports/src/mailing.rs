@@ -6,13 +6,13 @@ use std::time::Duration;
 use rusqlite::Connection;
 use tandem_api::auth::staff::{Staff, scopes_of_holders};
 use tandem_api::data::records::{beside, not_written, read_zone};
-use tandem_api::routing::endpoint::Permission;
 use tandem_conversations::conversation::MessageFile;
 use tandem_host::Host;
 use tandem_host::workers::when_due;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::scope::Scope;
 use tandem_settings::clock::unix_ms;
+use tandem_settings::config::permissions::READ_REPORTS;
 
 use crate::asker::Asker;
 use crate::command::ReportCommand;
@@ -59,7 +59,7 @@ pub(crate) async fn write(
     at: i64,
 ) -> Result<ReportMail, ErrorBody> {
     let schedule = saved.schedule.clone().ok_or_else(errors::report_not_scheduled)?;
-    let scope = scopes_of_holders(node, Permission::ReadReports)
+    let scope = scopes_of_holders(node, READ_REPORTS)
         .remove(&owner)
         .ok_or_else(|| errors::report_owner_gone(&owner))?;
     let (in_force, zone) = (node.in_force(), read_zone(Some(&schedule.zone))?);

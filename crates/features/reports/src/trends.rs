@@ -10,12 +10,12 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_api::auth::staff::scopes_of_holders;
-use tandem_api::routing::endpoint::Permission;
 use tandem_center::erasure::ERASED;
 use tandem_conversations::shared::{labels_of, opening_text};
 use tandem_host::Host;
 use tandem_protocol::scope::Scope;
 use tandem_settings::clock::unix_ms;
+use tandem_settings::config::permissions::READ_REPORTS;
 use tandem_store::events::Audience;
 use tandem_store::{Transaction, all, json, of_json};
 use tandem_transcripts::shared::customer_text;
@@ -271,7 +271,7 @@ pub(crate) async fn watch(node: Weak<dyn Host>) {
         let look = async {
             let trends = node.ask(|db| surges(db, unix_ms().cast_signed())).await?;
             if !trends.is_empty() {
-                let people = scopes_of_holders(&*node, Permission::ReadReports).into_iter();
+                let people = scopes_of_holders(&*node, READ_REPORTS).into_iter();
                 let asked = people
                     .filter(|(_, scope)| scope.limits().is_none())
                     .map(|(person, _)| person)

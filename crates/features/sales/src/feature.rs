@@ -3,8 +3,8 @@
 use rusqlite::Connection;
 use tandem_api::feature::Feature;
 use tandem_api::routing::endpoint::{Area, Endpoint};
+use tandem_campaigns::permissions::CAMPAIGNS;
 use tandem_center::Center;
-use tandem_center::flow::Operation;
 use tandem_host::Host;
 use tandem_host::service::{Later, Service};
 use tandem_host::steps::{Step, StepResult};
@@ -97,14 +97,13 @@ impl Data for Sales {
 
 impl Service for Sales {
     fn step<'a>(&self, node: &'a dyn Host, step: &'a Step) -> Option<Later<'a, StepResult>> {
-        (step.request.operation == Operation::Customer)
-            .then(|| Box::pin(step::run(node, step)) as _)
+        (step.request.operation == step::CUSTOMER).then(|| Box::pin(step::run(node, step)) as _)
     }
 }
 
 impl Feature for Sales {
     fn area(&self) -> Area {
-        Area::Campaigns
+        CAMPAIGNS
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

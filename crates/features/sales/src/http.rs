@@ -3,6 +3,7 @@
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::level::Level as _;
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
 use tandem_api::data::jobs::require_version_5;
@@ -10,17 +11,17 @@ use tandem_api::data::submit::{EditQuery, done, reader, submit};
 use tandem_api::errors::bad_request;
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Area, Endpoint, Permission, delete, get, post, put};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, post, put};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
+use tandem_campaigns::permissions::{CAMPAIGNS, MANAGE_CAMPAIGNS, WORK_IN_CAMPAIGNS};
 use tandem_center::{CallId, CustomerId};
 use tandem_customers::command::{Channel, Edit, Reading};
 use tandem_customers::rows::Customers;
 use tandem_customers::validation::contact;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::read_only::Edited;
-use tandem_protocol::words::Role;
 use tandem_work_orders::sales::is_visible;
 
 use crate::command::{NewSalesOrder, SalesAction, SalesCommand, check_id, given};
@@ -80,40 +81,40 @@ struct SalesSaved {}
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/sales/products", "The product catalogue", &list_products)
         .named("listProducts")
-        .needs(Permission::WorkInCampaigns),
+        .needs(WORK_IN_CAMPAIGNS),
     put("/api/v1/sales/products/{id}", "Adds or changes a product", &put_product)
         .named("putProduct")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     get("/api/v1/sales/orders", "Lists sales orders", &list_orders)
         .named("listSalesOrders")
-        .needs(Permission::WorkInCampaigns),
+        .needs(WORK_IN_CAMPAIGNS),
     post("/api/v1/sales/orders", "Places a sales order", &place)
         .named("placeSalesOrder")
-        .needs(Permission::WorkInCampaigns),
+        .needs(WORK_IN_CAMPAIGNS),
     get("/api/v1/sales/orders/{order}", "A sales order", &get_order)
         .named("getSalesOrder")
-        .for_any_person(Area::Campaigns),
+        .for_any_person(CAMPAIGNS),
     post("/api/v1/sales/orders/{order}", "Records a payment, a delivery or a return", &act)
         .named("updateSalesOrder")
-        .for_any_person(Area::Campaigns),
+        .for_any_person(CAMPAIGNS),
     get("/api/v1/sales/customers/{id}", "A customer's value, segments and items", &profile)
         .named("getCustomerValue")
-        .needs(Permission::WorkInCampaigns),
+        .needs(WORK_IN_CAMPAIGNS),
     get("/api/v1/sales/segments", "The segments of customers, with their sizes", &list_segments)
         .named("listSegments")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     put("/api/v1/sales/segments/{id}", "Adds or changes a custom segment", &put_segment)
         .named("putSegment")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     delete("/api/v1/sales/segments/{id}", "Deletes a custom segment", &delete_segment)
         .named("deleteSegment")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     get("/api/v1/sales/segments/{id}/members", "The customers of a segment", &list_members)
         .named("listSegmentMembers")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     put("/api/v1/sales/thresholds", "Changes what the scores of customers need", &put_thresholds)
         .named("putValueThresholds")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
 ];
 
 async fn execute(
@@ -194,7 +195,7 @@ async fn get_order(
 }
 
 async fn show(api: &Api, who: Principal, number: i64) -> Answer<SalesOrder> {
-    let is_handler = who.role < Role::Agent;
+    let is_handler = !who.role.has(WORK_IN_CAMPAIGNS);
     let found = reader(api, false).await?;
     let found = found.ask(move |db| {
         let is_visible = is_visible(db, number, (&who.agent, who.role))?;

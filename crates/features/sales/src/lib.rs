@@ -21,7 +21,8 @@ mod step;
 mod tests;
 pub mod value;
 
-use tandem_center::directory::Role;
+use tandem_api::auth::level::Level as _;
+use tandem_campaigns::permissions::MANAGE_CAMPAIGNS;
 use tandem_center::entry::Care;
 use tandem_store::jobs::JobKind;
 use tandem_store::{Failure, Rules, Transaction};
@@ -58,7 +59,7 @@ impl Rules for Sales {
 
     fn apply(tx: &Transaction<'_>, command: SalesCommand) -> Result<Option<i64>, Failure> {
         if let Some(what) = command.supervisors_only()
-            && tx.by.is_none_or(|(_, role)| role < Role::Supervisor)
+            && tx.by.is_none_or(|(_, role)| !role.has(MANAGE_CAMPAIGNS))
         {
             return Err(errors::sales_needs_supervisor(what).into());
         }

@@ -2,12 +2,23 @@
 
 use rusqlite::Connection;
 use serde_json::{Value, json};
+use tandem_center::flow::{Operation, StepKind, StepVerb};
 use tandem_customers::rows::Lookup;
 use tandem_host::Host;
 use tandem_host::steps::{Step, StepResult};
 use tandem_settings::clock::unix_ms;
 
 use crate::{segments, value};
+
+/// Finds the customer with the caller's number.
+pub(crate) const CUSTOMER: Operation = Operation::new("customer", 0);
+
+tandem_center::flow_step!(StepKind {
+    name: "customer",
+    verbs: &[StepVerb::of(CUSTOMER)],
+    sets: &["customer_name", "customer_account", "customer_class"],
+    has_save: true,
+});
 
 pub(crate) async fn run(node: &dyn Host, step: &Step) -> StepResult {
     let phone = step.phone.clone().ok_or("the number is hidden")?;

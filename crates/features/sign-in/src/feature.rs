@@ -9,17 +9,21 @@ use tandem_api::feature::Feature;
 use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_api::state::Api;
 use tandem_center::Center;
+use tandem_center::diagnostic::Diagnostic;
 use tandem_center::objects::ObjectKey;
+use tandem_host::configuration::ProposedChange;
 use tandem_host::service::Service;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::token::Claims;
 use tandem_settings::config::Config;
+use tandem_settings::config::permissions::SYSTEM;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
 };
 use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
+use crate::settings::{IdentityProvider, SecondFactorRule};
 use crate::{SignIn, http, lost_access, second_factor, sso};
 
 impl Data for SignIn {
@@ -92,10 +96,14 @@ impl Data for SignIn {
 }
 
 impl Service for SignIn {
+    fn warnings(&self, change: &dyn ProposedChange) -> Vec<Diagnostic> {
+        crate::preview::warnings(change)
+    }
+
     fn fingerprint(&self, config: &Config) -> Vec<u8> {
         // Empty without these settings, as it is in releases that lack them.
         let providers = config
-            .identity_provider
+            .all::<IdentityProvider>()
             .iter()
             .map(|of| tandem_store::json(&(&of.id, &of.issuer, &of.group)));
         let people = config
@@ -106,7 +114,7 @@ impl Service for SignIn {
             .chain(
                 people.map(|of| tandem_store::json(&(&of.id, &of.login, &of.email, of.suspended))),
             )
-            .chain(config.second_factor.iter().map(tandem_store::json))
+            .chain(config.all::<SecondFactorRule>().iter().map(tandem_store::json))
             .collect::<String>()
             .into_bytes()
     }
@@ -114,7 +122,7 @@ impl Service for SignIn {
 
 impl Feature for SignIn {
     fn area(&self) -> Area {
-        Area::System
+        SYSTEM
     }
 
     fn test_object<'a>(
@@ -122,7 +130,8 @@ impl Feature for SignIn {
         config: &'a Config,
         key: &ObjectKey,
     ) -> Option<LocalBoxFuture<'a, Vec<TestResult>>> {
-        let mut all = config.identity_provider.iter().filter(|_| &*key.kind == "identity_provider");
+        let mut all =
+            config.all::<IdentityProvider>().iter().filter(|_| &*key.kind == "identity_provider");
         Some(Box::pin(crate::provider::test(all.find(|of| of.id.as_str() == &*key.id)?)))
     }
 

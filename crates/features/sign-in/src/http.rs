@@ -8,38 +8,38 @@ use serde::Serialize;
 use tandem_api::auth::audit;
 use tandem_api::auth::who::Who;
 use tandem_api::routing::answer::{Answer, NoContent, WithHeaders};
-use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, post, put};
+use tandem_api::routing::endpoint::{Endpoint, get, post, put};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::AgentId;
 use tandem_protocol::error::ErrorBody;
-use tandem_settings::config::sign_in::IdentityProvider;
+use tandem_settings::config::permissions::{ADMINISTER, SYSTEM};
 
 use crate::account::Credentials;
 use crate::provider::Provider;
+use crate::settings::IdentityProvider;
 use crate::{second_factor, sso};
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get(sso::OPTIONS_PATH, "What the sign-in page offers", &options).public(),
     get("/api/v1/sign-in/providers", "Tries each identity provider from this node", &providers)
-        .needs(Permission::Administer),
-    get("/api/v1/sign-in/accounts", "How each person signs in", &accounts)
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
+    get("/api/v1/sign-in/accounts", "How each person signs in", &accounts).needs(ADMINISTER),
     post(
         "/api/v1/sign-in/accounts/{id}/reset",
         "Removes a person's second factor and ends their sessions",
         &reset,
     )
     .named("resetSignIn")
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     post(
         "/api/v1/sign-in/accounts/{id}/end-sessions",
         "Signs a person out everywhere",
         &end_sessions,
     )
     .named("endSessions")
-    .needs(Permission::Administer),
-    get("/api/v1/sign-in/me", "How you sign in", &own).for_any_person(Area::System),
+    .needs(ADMINISTER),
+    get("/api/v1/sign-in/me", "How you sign in", &own).for_any_person(SYSTEM),
     put(
         "/api/v1/second-factor",
         "Sets, replaces or removes your second factor",
@@ -115,7 +115,7 @@ enum AccountState {
 fn configured(api: &Api) -> Vec<IdentityProvider> {
     api.backend
         .running()
-        .map(|node| node.in_force().config.identity_provider.clone())
+        .map(|node| node.in_force().config.all::<IdentityProvider>().to_vec())
         .unwrap_or_default()
 }
 

@@ -8,7 +8,8 @@ use openidconnect::core::{CoreJsonWebKey, CoreJsonWebKeySet, CoreJwsSigningAlgor
 use openidconnect::{JsonWebKey as _, JwsSigningAlgorithm as _};
 use serde::Deserialize;
 use serde_json::{Map, Value};
-use tandem_settings::config::sign_in::IdentityProvider;
+
+use crate::settings::IdentityProvider;
 
 pub(crate) type Claims = Map<String, Value>;
 

@@ -14,9 +14,11 @@ mod linking;
 mod links;
 mod lost_access;
 mod mapping;
+mod preview;
 mod provider;
 pub mod reset;
 mod second_factor;
+pub mod settings;
 mod sso;
 
 /// The feature.

@@ -8,11 +8,11 @@ use tandem_center::names::tidied;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::Config;
 use tandem_settings::config::entries::Agent;
-use tandem_settings::config::permissions::Permission;
-use tandem_settings::config::sign_in::IdentityProvider;
+use tandem_settings::config::permissions::ADMINISTER;
 
 use crate::id_token::GOOGLE;
 use crate::mapping::Profile;
+use crate::settings::IdentityProvider;
 
 tandem_protocol::errors! {
     pub(crate) sso_address_unverified(address): WrongRole, "the identity provider has not verified that {address} is yours: ask an administrator", "身份提供方未验证 {address} 属于您，请联系管理员";
@@ -51,7 +51,7 @@ impl Profile {
             |of: &&Agent| of.email.as_ref().is_some_and(|of| of.eq_ignore_ascii_case(address));
         match config.agent.iter().map(AsRef::as_ref).find(has_it) {
             Some(person) if person.identity.is_some() => Err(sso_link_taken(shown)),
-            Some(person) if person.suspended || config.allows(person, Permission::Administer) => {
+            Some(person) if person.suspended || config.allows(person, ADMINISTER) => {
                 Err(sso_link_refused(shown))
             }
             person => Ok(person),
@@ -102,7 +102,7 @@ mod tests {
         let config = Config::parse(&text, Path::new("test.toml")).unwrap();
         let claims = serde_json::from_value(claims).unwrap();
         let profile = Profile { identity: format!("{issuer}#7"), claims, userinfo_failure: None };
-        profile.login(&config.identity_provider[0], &config)
+        profile.login(&config.all::<IdentityProvider>()[0], &config)
     }
 
     #[test]

@@ -14,13 +14,14 @@ use tandem_api::backend::{Freshness, read};
 use tandem_api::data::versions::require_version_6;
 use tandem_api::feature::{LINK_SECRET_PREFIX, SecretMail};
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::routing::endpoint::{Endpoint, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::directory::PasswordHash;
 use tandem_center::{AgentId, PasswordChange, Rejected};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::config::entries::Agent;
+use tandem_settings::config::permissions::ADMINISTER;
 use tandem_settings::config::types::Secret;
 
 use crate::account::Credentials;
@@ -32,7 +33,7 @@ const RESET_HOURS: u32 = 24;
 pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/sign-in/accounts/{id}/link", "Creates an invitation or a password link", &create)
         .named("createPasswordLink")
-        .needs(Permission::Administer)
+        .needs(ADMINISTER)
         .stores_answer(),
     post("/api/v1/sign-in/link", "Checks a link, or uses it to set a password", &redeem)
         .named("usePasswordLink")

@@ -8,6 +8,7 @@ use tandem_center::AgentId;
 use tandem_protocol::error::ErrorBody;
 
 use crate::account::Credentials;
+use crate::settings::IdentityProvider;
 
 tandem_protocol::errors! {
     sso_key_person_refused(person): WrongRole, "the last single sign-on of {person} was refused, so no API key works in their name", "{person} 最近一次单点登录被拒绝，API 密钥不能再以其名义使用";
@@ -48,7 +49,7 @@ pub(crate) fn check_api_key(api: &Api, owner: &str, person: &str) -> Result<(), 
         }
         let issuer = entry.and_then(|entry| entry.identity.as_ref()?.split('#').next());
         let providers =
-            config.identity_provider.iter().filter(|of| Some(of.issuer.as_str()) == issuer);
+            config.all::<IdentityProvider>().iter().filter(|of| Some(of.issuer.as_str()) == issuer);
         if let Some(days) = providers.map(|of| of.key_days()).min()
             && login == owner
             && !account.has_signed_on_within(days, api.backend.now())

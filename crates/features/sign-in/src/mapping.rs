@@ -9,11 +9,11 @@ use tandem_center::names::tidied;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::Config;
 use tandem_settings::config::entries::Agent;
-use tandem_settings::config::permissions::{Permission, Permissions};
-use tandem_settings::config::sign_in::IdentityProvider;
+use tandem_settings::config::permissions::{Permissions, USE_PHONE};
 use unicode_normalization::UnicodeNormalization as _;
 
 use crate::id_token::Claims;
+use crate::settings::IdentityProvider;
 use crate::{errors, linking};
 
 /// Characters of a login before its suffix.
@@ -180,7 +180,7 @@ impl Profile {
             config.custom_role.iter().find(|role| first.custom_role.as_ref() == Some(&role.id));
         let of_custom = custom.map(|role| Permissions::of(&role.permissions));
         let permissions = of_custom.or(first.role.map(Permissions::of_preset));
-        if !permissions.is_some_and(|of| of.has(Permission::UsePhone)) {
+        if !permissions.is_some_and(|of| of.has(USE_PHONE)) {
             keys["queues"] = json!([]);
         } else if provider.group.iter().any(|rule| !rule.queues.is_empty()) {
             keys["queues"] = json!(rules().flat_map(|rule| &rule.queues).collect::<BTreeSet<_>>());
@@ -214,7 +214,7 @@ mod tests {
 
     fn given(claim: &str, claims: Value) -> Result<Value, ErrorBody> {
         let config = config(&format!("groups_claim = '{claim}'"));
-        let keys = profile(claims).keys(&config.identity_provider[0], &config, "new")?;
+        let keys = profile(claims).keys(&config.all::<IdentityProvider>()[0], &config, "new")?;
         Ok(json!(["role", "custom_role", "team", "queues"].map(|key| &keys[key])))
     }
 
@@ -252,7 +252,7 @@ mod tests {
         let (config, failure) = (config(""), errors::sso_provider_failed("401"));
         let keys = |claims: Value| {
             let profile = Profile { userinfo_failure: Some(failure.clone()), ..profile(claims) };
-            profile.keys(&config.identity_provider[0], &config, "new")
+            profile.keys(&config.all::<IdentityProvider>()[0], &config, "new")
         };
         let given = keys(json!({ "groups": "/staff", "upn": "eva@example.com" })).unwrap();
         assert_eq!([&given["role"], &given["name"]], ["agent", "eva@example.com"]);
@@ -279,7 +279,7 @@ mod tests {
         let login = |name: &str, more: &str| {
             let config = config(more);
             profile(json!({ "preferred_username": name }))
-                .login(&config.identity_provider[0], &config)
+                .login(&config.all::<IdentityProvider>()[0], &config)
         };
         for (name, start) in
             [("José.Ruiz@example.com", "jose.ruiz"), ("吕伟", "lvwei"), ("Юля", "user")]

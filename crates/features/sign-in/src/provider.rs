@@ -16,12 +16,12 @@ use tandem_api::configuration::TestResult;
 use tandem_center::names::tidied;
 use tandem_outgoing::{Refusal, describe, hide_passwords};
 use tandem_protocol::error::ErrorBody;
-use tandem_settings::config::sign_in::{IdentityProvider, is_confidential};
 use tokio::sync::Semaphore;
 
 use crate::errors;
 use crate::id_token::{Claims, GOOGLE, Verifier};
 use crate::mapping::Profile;
+use crate::settings::{IdentityProvider, is_confidential};
 
 /// For one request, with its wait for a turn.
 const TIMEOUT: Duration = Duration::from_secs(5);

@@ -22,6 +22,7 @@ use tandem_settings::config::types::Secret;
 use crate::account::Credentials;
 use crate::errors;
 use crate::factor::{Factor, Proof};
+use crate::settings::SecondFactorRule;
 
 /// A change of one's own second factor. It needs no token, because some roles get none without a second factor.
 #[derive(Deserialize, JsonSchema)]
@@ -62,7 +63,11 @@ pub(crate) fn is_required(api: &Api, role: Role) -> bool {
     let (in_force, role) = (node.in_force(), word(&role));
     let newest = node.read(|center| center.published().clone());
     if newest.is_none() || newest.revision == in_force.revision {
-        return in_force.config.second_factor.iter().any(|rule| word(&rule.role) == role);
+        return in_force
+            .config
+            .all::<SecondFactorRule>()
+            .iter()
+            .any(|rule| word(&rule.role) == role);
     }
     // A node that has just started has not put the publication in force yet.
     let sections = published::entries(&published::text_of(&newest));

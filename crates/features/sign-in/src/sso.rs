@@ -23,11 +23,11 @@ use tandem_center::{AgentId, Center};
 use tandem_host::configuration::InForce;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_settings::clock::unix_ms;
-use tandem_settings::config::sign_in::IdentityProvider;
 
 use crate::account::Credentials;
 use crate::mapping::Profile;
 use crate::provider::{Challenge, Provider};
+use crate::settings::IdentityProvider;
 use crate::{errors, lost_access};
 
 const ACTION: &str = "single-sign-on";
@@ -250,7 +250,7 @@ pub(crate) async fn newest(api: &Api) -> Result<Arc<InForce>, ErrorBody> {
 }
 
 fn configured<'a>(in_force: &'a InForce, id: &str) -> Result<&'a IdentityProvider, ErrorBody> {
-    let mut all = in_force.config.identity_provider.iter();
+    let mut all = in_force.config.all::<IdentityProvider>().iter();
     all.find(|provider| provider.id.as_str() == id).ok_or_else(errors::sso_provider_unknown)
 }
 

@@ -14,6 +14,7 @@ use tandem_store::views::{
 };
 use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
+use crate::permissions::TRAINING;
 use crate::{Learning, certified, events, http, overview};
 
 impl Data for Learning {
@@ -97,7 +98,7 @@ impl Service for Learning {
 
 impl Feature for Learning {
     fn area(&self) -> Area {
-        Area::Training
+        TRAINING
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

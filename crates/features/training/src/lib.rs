@@ -18,6 +18,7 @@ mod import_job;
 pub mod items;
 mod overview;
 pub mod paper;
+pub mod permissions;
 pub mod question;
 pub mod samples;
 pub mod scores;

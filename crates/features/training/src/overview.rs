@@ -1,11 +1,12 @@
 //! Courses and exams in the search across features, and training in the live totals.
 
 use rusqlite::Connection;
-use tandem_protocol::words::Role;
+use tandem_api::auth::level::Level as _;
 use tandem_store::matching::is_in_title;
 use tandem_store::views::{self, SearchHit, SearchQuery, Totals};
 
 use crate::items::{Course, Exam, LearningPlan};
+use crate::permissions::MANAGE_TRAINING;
 use crate::setup::every;
 
 /// By parts of their titles. Everybody may read any course. Only trainers see exams that are not for them.
@@ -16,7 +17,7 @@ pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Resu
     let mut exams = every::<Exam>(db)?;
     exams.retain(|exam| {
         let is_planned = plans.iter().any(|plan| plan.it.exams.contains(&exam.number));
-        who.role >= Role::Supervisor || exam.it.for_all || is_planned
+        who.role.has(MANAGE_TRAINING) || exam.it.for_all || is_planned
     });
     let courses = every::<Course>(db)?.into_iter().map(|of| ("course", of.number, of.it.title));
     let all = courses.chain(exams.into_iter().map(|of| ("exam", of.number, of.it.title)));

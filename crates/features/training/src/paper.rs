@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use rusqlite::{Connection, params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::level::Level as _;
 use tandem_protocol::words::Role;
 use tandem_store::{Transaction, all, json, of_json};
 
@@ -17,6 +18,7 @@ use super::command::SittingAnswer;
 use super::items::{CourseStep, Exam};
 use super::question::{ExamQuestion, ExamQuestionKind};
 use super::{articles, bank};
+use crate::permissions::MANAGE_TRAINING;
 
 /// A sitting with its paper.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
@@ -114,7 +116,7 @@ pub fn read(
     number: i64,
 ) -> rusqlite::Result<Option<SittingPaper>> {
     let found = attempt::those(from, "number = ?1", [number])?.pop();
-    let Some(sitting) = found.filter(|of| of.person == person || role >= Role::Supervisor) else {
+    let Some(sitting) = found.filter(|of| of.person == person || role.has(MANAGE_TRAINING)) else {
         return Ok(None);
     };
     let places = places(from, number, None)?;

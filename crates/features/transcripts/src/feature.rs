@@ -12,6 +12,7 @@ use tandem_host::service::{Later, Service};
 use tandem_host::workers::{Place, Worker};
 use tandem_host::{Host, speech};
 use tandem_protocol::alarm::Kind;
+use tandem_settings::config::permissions::CALLS;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, Destination, OutboundDelivery};
 use tandem_store::views::{
@@ -177,7 +178,7 @@ impl Service for Transcripts {
 
 impl Feature for Transcripts {
     fn area(&self) -> Area {
-        Area::Calls
+        CALLS
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

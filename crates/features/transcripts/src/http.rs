@@ -9,7 +9,7 @@ use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::{done, reader};
 use tandem_api::errors::bad_request;
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::recordings::Action;
@@ -17,6 +17,7 @@ use tandem_center::{Center, RecordingId};
 use tandem_host::language_model::ModelRequest;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
+use tandem_settings::config::permissions::{READ_CALLS, READ_OWN_CALLS};
 use tandem_settings::config::types::Name;
 
 use crate::rules::Command;
@@ -36,13 +37,13 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &transcript,
     )
     .named("getTranscript")
-    .needs(Permission::ReadOwnCalls),
+    .needs(READ_OWN_CALLS),
     post("/api/v1/recordings/{id}/transcript", "Has a recording transcribed again", &retry)
         .named("transcribeRecording")
-        .needs(Permission::ReadCalls),
+        .needs(READ_CALLS),
     get("/api/v1/recordings/{id}/summary", "A summary of a call, for its note", &summarize)
         .named("getCallSummary")
-        .needs(Permission::ReadOwnCalls),
+        .needs(READ_OWN_CALLS),
 ];
 
 /// Which summary.

@@ -5,6 +5,7 @@
 //! them. A transcript has no rights and no lifetime of its own: both are those of its recording (see `schema.sql`).
 //! `mail` sends voicemail with its transcript to those who want it.
 
+pub mod bus;
 mod errors;
 mod feature;
 mod http;

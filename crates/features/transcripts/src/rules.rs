@@ -10,6 +10,7 @@ use tandem_store::bus::{Event, Subscriber};
 use tandem_store::events::{Audience, Work};
 use tandem_store::{Document, Failure, Rules, Transaction, all, json};
 
+use crate::bus::TranscriptEvent;
 use crate::transcript::{Line, Speaker};
 use crate::{Transcripts, errors, search};
 
@@ -175,7 +176,7 @@ fn add(tx: &Transaction<'_>, live: LiveLine) -> rusqlite::Result<()> {
     }
     tx.run("UPDATE transcript SET live_lines = live_lines + 1 WHERE number = ?1", [number])?;
     if let Some(call) = own_call(tx, number)? {
-        tx.emit(Event::TranscriptLineAdded { call: &call, is_live: !has_ended })?;
+        tx.emit(Event::Own(&TranscriptEvent::LineAdded { call, is_live: !has_ended }))?;
     }
     // A call in progress is not indexed: that would index it again for every line.
     if has_ended {
@@ -269,7 +270,7 @@ fn own_call(tx: &Transaction<'_>, number: i64) -> rusqlite::Result<Option<String
 }
 
 fn announce_finished(tx: &Transaction<'_>, transcript: i64) -> rusqlite::Result<()> {
-    tx.emit(Event::TranscriptFinished { transcript, call: own_call(tx, transcript)?.as_deref() })
+    tx.emit(Event::Own(&TranscriptEvent::Finished { transcript, call: own_call(tx, transcript)? }))
 }
 
 /// Tells these agents, those who talked in the call if it has ended, and their supervisors. An event holds no words.

@@ -1,8 +1,10 @@
 //! Transcripts in the global search. The marks of a document say who may hear its recording.
 
 use rusqlite::Connection;
+use tandem_api::auth::level::Level as _;
 use tandem_protocol::scope::Supervised;
 use tandem_protocol::words::Role;
+use tandem_settings::config::permissions::{READ_CALLS, READ_OWN_CALLS};
 use tandem_store::matching::Typed;
 use tandem_store::search::Question;
 use tandem_store::views::{Requester, SearchHit, SearchQuery, preview};
@@ -35,7 +37,7 @@ pub(crate) fn document(db: &Connection, number: i64) -> rusqlite::Result<Option<
 /// The marks of what somebody may hear.
 fn audible(who: &Requester) -> Vec<String> {
     let mut marks = match who.scope.limits() {
-        _ if who.role < Role::Supervisor => vec![format!("agent {}", who.user)],
+        _ if !who.role.has(READ_CALLS) => vec![format!("agent {}", who.user)],
         Some(Supervised { queues, agents, .. }) => {
             let queues = queues.iter().map(|queue| format!("queue {queue}"));
             queues.chain(agents.iter().map(|agent| format!("agent {agent}"))).collect()
@@ -54,7 +56,7 @@ fn audible(who: &Requester) -> Vec<String> {
 }
 
 pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
-    if query.requester.role < Role::Agent {
+    if !query.requester.role.has(READ_OWN_CALLS) {
         return Ok(Vec::new());
     }
     let question = Question {

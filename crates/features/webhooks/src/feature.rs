@@ -10,6 +10,7 @@ use tandem_host::Host;
 use tandem_host::service::Service;
 use tandem_host::workers::{Place, Worker};
 use tandem_protocol::alarm::{Alarm, Kind};
+use tandem_settings::config::permissions::SYSTEM;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     self, EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals,
@@ -23,7 +24,7 @@ use crate::{Webhooks, alarms, catalogue, endpoint, erasure, http, sender};
 
 impl Feature for Webhooks {
     fn area(&self) -> Area {
-        Area::System
+        SYSTEM
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

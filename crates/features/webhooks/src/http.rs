@@ -11,7 +11,7 @@ use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, post, put};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, post, put};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::rows;
 use tandem_api::state::Api;
@@ -19,6 +19,7 @@ use tandem_center::Center;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::read_only::Edited;
 use tandem_protocol::words::word;
+use tandem_settings::config::permissions::ADMINISTER;
 use tandem_store::jobs::errors::jobs_need_upgrade;
 use tandem_store::sql::Conditions;
 use tandem_store::{all, of_json};
@@ -34,7 +35,7 @@ const PAGE_ROWS: usize = 50;
 type SettingsBody = LongJson<Edited<WebhookSettings, WebhookEndpoint>>;
 
 const fn route(name: &'static str, route: Endpoint) -> Endpoint {
-    route.named(name).tagged("webhooks").needs(Permission::Administer)
+    route.named(name).tagged("webhooks").needs(ADMINISTER)
 }
 
 pub(crate) static ROUTES: &[Endpoint] = &[

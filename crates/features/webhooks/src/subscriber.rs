@@ -2,8 +2,12 @@
 
 use rusqlite::types::Value;
 use serde_json::json;
+use tandem_campaigns::bus::CampaignEvent;
+use tandem_conversations::bus::ConversationEvent;
 use tandem_store::Transaction;
 use tandem_store::bus::Event;
+use tandem_transcripts::bus::TranscriptEvent;
+use tandem_work_orders::bus::OrderEvent;
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "a subscriber picks its events")]
 pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result<()> {
@@ -34,25 +38,10 @@ pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result
         Event::RecordingDeleted { recording, had_ended: true } => {
             ("recording.deleted", text(recording), None)
         }
-        Event::TranscriptFinished { transcript, .. } => {
-            ("transcript.finished", transcript.into(), None)
-        }
-        Event::ConversationOpened { conversation } => {
-            ("conversation.opened", conversation.into(), None)
-        }
-        Event::ConversationAssigned { conversation } => {
-            ("conversation.assigned", conversation.into(), None)
-        }
-        Event::ConversationClosed { conversation, .. } => {
-            ("conversation.closed", conversation.into(), None)
-        }
-        Event::MessageAdded { message } => ("conversation.message", message.into(), None),
-        Event::OrderClosed { order, is_new: true, .. } => ("order.closed", order.into(), None),
-        Event::CampaignStateChanged { campaign } => {
-            ("campaign.state_changed", campaign.into(), None)
-        }
-        Event::AttemptEnded { call, .. } => ("campaign.attempt_ended", text(call), None),
-        Event::AttemptResultSaved { call, .. } => ("campaign.result_saved", text(call), None),
+        Event::Own(_) => match of_feature(event) {
+            Some((name, key)) => (name, key, None),
+            None => return Ok(()),
+        },
         Event::ChangePublished { subject, about, what } => match (subject, what) {
             ("orders", "open") => ("order.opened", about.into(), None),
             ("orders", action) => ("order.updated", about.into(), Some(action)),
@@ -69,4 +58,43 @@ pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result
         "INSERT INTO webhook_pending SELECT NULL, ?1, ?2, ?3 FROM webhook_endpoint LIMIT 1",
         (name, key, action),
     )
+}
+
+/// The name of a feature's own event in webhooks, and the key of its item.
+fn of_feature(event: Event<'_>) -> Option<(&'static str, Value)> {
+    if let Some(&TranscriptEvent::Finished { transcript, .. }) = event.of() {
+        return Some(("transcript.finished", transcript.into()));
+    }
+    if let Some(&OrderEvent::Closed { order, is_new: true, .. }) = event.of() {
+        return Some(("order.closed", order.into()));
+    }
+    if let Some(event) = event.of::<ConversationEvent>() {
+        return Some(match *event {
+            ConversationEvent::Opened { conversation } => {
+                ("conversation.opened", conversation.into())
+            }
+            ConversationEvent::Assigned { conversation } => {
+                ("conversation.assigned", conversation.into())
+            }
+            ConversationEvent::Closed { conversation, .. } => {
+                ("conversation.closed", conversation.into())
+            }
+            ConversationEvent::MessageAdded { message } => ("conversation.message", message.into()),
+            ConversationEvent::Bot { .. } => return None,
+        });
+    }
+    match event.of::<CampaignEvent>()? {
+        CampaignEvent::StateChanged { campaign } => {
+            Some(("campaign.state_changed", (*campaign).into()))
+        }
+        CampaignEvent::AttemptEnded { call, .. } => {
+            Some(("campaign.attempt_ended", call.clone().into()))
+        }
+        CampaignEvent::AttemptResultSaved { call, .. } => {
+            Some(("campaign.result_saved", call.clone().into()))
+        }
+        CampaignEvent::LeadStateChanged { .. }
+        | CampaignEvent::LeadGivenBack { .. }
+        | CampaignEvent::LeadErased { .. } => None,
+    }
 }

@@ -2,7 +2,6 @@
 
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
-use tandem_settings::config::orders::{Occasion, Verb};
 use tandem_store::Failure;
 
 use super::command::{OrderAct, OrderResult};
@@ -11,6 +10,7 @@ use super::order::{self, DISSATISFIED, Ending, Extension, OrderState, WorkOrder}
 use super::rights::{fits, next_stages};
 use super::update::{OrderUpdate, Step, missing};
 use crate::errors;
+use crate::settings::{Occasion, Verb};
 
 /// Verbs that only add to the history: they need no version, and spoil nobody's.
 const ADDING: [Verb; 3] = [Verb::Note, Verb::Urge, Verb::Call];

@@ -1,6 +1,5 @@
 //! What happens to orders without anybody's verb: a deadline comes, a calendar is published, a unit is removed.
 
-use tandem_settings::config::orders::Occasion;
 use tandem_store::bus::Event;
 use tandem_store::events::Audience;
 use tandem_store::interaction::Source;
@@ -9,10 +8,10 @@ use tandem_store::{Failure, Transaction, all, json};
 
 use super::command::OrderResult;
 use super::jobs::{OrderImport, OrderRecount, RecountCursor, STEP_ORDERS};
-use super::order;
-use super::sales;
 use super::setup::Setup;
 use super::update::{FORGET, OrderUpdate, Step};
+use super::{order, sales};
+use crate::settings::Occasion;
 
 /// The parts of an order, and the orders that were merged into it.
 const BELOW: &str =

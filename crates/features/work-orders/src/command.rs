@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_settings::config::orders::Verb;
 
 use super::order::{Attachment, Reporter};
 use super::saved_views::SavedView;
 use super::setup::Setup;
+use crate::settings::Verb;
 
 /// An entry.
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -4,12 +4,12 @@
 //! still get it: what somebody has seen before dispatch cannot be taken back.
 
 use rusqlite::Connection;
-use tandem_settings::config::orders::{Office, Unit};
 use tandem_store::{all, of_json};
 
 use super::order::{Reporter, WorkOrder};
 use super::rights::Person;
 use super::setup::duties_met;
+use crate::settings::{Office, Unit};
 
 /// The table `related`: order `?1`, the orders that it is a part of or was merged into, the parts of those, and all that
 /// was merged into it.

@@ -7,7 +7,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::Millis;
 use tandem_center::calendar::{Calendar, Date, Day, Hours, Wall, Zone};
-use tandem_settings::config::orders::CountedIn;
+
+use crate::settings::CountedIn;
 
 /// Days that are looked through: a thousand working days, of which each week has one.
 const DAYS_MAX: i64 = 7_500;

@@ -8,7 +8,7 @@ use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_api::state::Api;
 use tandem_center::diagnostic::Diagnostic;
 use tandem_center::entry::Entry;
-use tandem_center::flow::Operation;
+use tandem_center::flow::{Flow, StepName};
 use tandem_center::{Center, Directory};
 use tandem_history::declaration::Declaration;
 use tandem_host::Host;
@@ -18,6 +18,7 @@ use tandem_host::steps::{Step, StepResult};
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::Config;
+use tandem_settings::config::types::{HttpUrl, Secret};
 use tandem_store::clock::FutureRows;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
@@ -26,6 +27,8 @@ use tandem_store::views::{
 use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
 use crate::command::OrderCommand;
+use crate::permissions::WORK_ORDERS;
+use crate::settings::Partner;
 use crate::setup::Setup;
 use crate::{Orders, erasure, events, http, overview, query, step, timeline};
 
@@ -122,11 +125,8 @@ impl Service for Orders {
     }
 
     fn step<'a>(&self, node: &'a dyn Host, step: &'a Step) -> Option<Later<'a, StepResult>> {
-        matches!(
-            step.request.operation,
-            Operation::Find | Operation::Urge | Operation::Rate | Operation::Open
-        )
-        .then(|| Box::pin(step::run(node, step)) as _)
+        let is_own = step::ORDER.verbs.iter().any(|verb| verb.operation == step.request.operation);
+        is_own.then(|| Box::pin(step::run(node, step)) as _)
     }
 
     fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {
@@ -136,6 +136,23 @@ impl Service for Orders {
         Ok(differs.then(|| {
             tandem_store::entry::<Self>(None, &OrderCommand::SetUp { setup, seen: of.seen })
         }))
+    }
+
+    fn broken_references(&self, flow: &Flow, config: &Config) -> Vec<(StepName, Diagnostic)> {
+        step::broken_references(flow, config)
+    }
+
+    fn check_change(&self, before: &Config, after: &Config) -> Vec<Diagnostic> {
+        crate::settings::widened_units(before, after)
+    }
+
+    fn secrets<'a>(&self, config: &'a Config) -> Vec<&'a Secret> {
+        config.all::<Partner>().iter().filter_map(|partner| partner.secret.as_ref()).collect()
+    }
+
+    fn partner_webhook(&self, config: &Config, id: &str) -> Option<(HttpUrl, Option<Secret>)> {
+        let partner = config.find::<Partner>(id)?;
+        Some((partner.webhook.clone()?, partner.secret.clone()))
     }
 
     fn fingerprint(&self, config: &Config) -> Vec<u8> {
@@ -166,7 +183,7 @@ impl Service for Orders {
 
 impl Feature for Orders {
     fn area(&self) -> Area {
-        Area::WorkOrders
+        WORK_ORDERS
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

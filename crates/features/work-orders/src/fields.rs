@@ -2,11 +2,11 @@
 
 use tandem_center::calendar::Date;
 use tandem_protocol::error::ErrorBody;
-use tandem_settings::config::orders::{Holds, OrderField};
 use tandem_store::words::narrow;
 
 use super::setup::squeezed;
 use crate::errors;
+use crate::settings::{Holds, OrderField};
 
 /// Characters of what a caller wants, a reply or a note.
 pub(super) const TEXT_CHARACTERS_MAX: usize = 20_000;

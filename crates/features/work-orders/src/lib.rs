@@ -9,6 +9,7 @@
 
 mod actions;
 pub mod audit;
+pub mod bus;
 mod clock;
 pub mod command;
 mod confidential;
@@ -34,6 +35,7 @@ pub mod order;
 mod overview;
 mod partners;
 mod past;
+pub mod permissions;
 mod preview;
 pub mod query;
 pub mod replies;
@@ -43,6 +45,7 @@ mod routing;
 pub mod sales;
 pub mod satisfaction;
 pub mod saved_views;
+pub mod settings;
 pub mod setup;
 pub mod shared;
 pub mod sheets;

@@ -3,7 +3,6 @@
 //! Asks nobody's rights. What is moved here is saved by whoever moved it, with [`OrderUpdate::commit`].
 
 use tandem_center::erasure::ERASED;
-use tandem_settings::config::orders::{Occasion, Office, OrderCheck, Unit};
 use tandem_store::Failure;
 
 use super::command::{NewOrder, OrderResult, PartnerMessage};
@@ -11,6 +10,7 @@ use super::confidential::{Mask, revealed_to};
 use super::errors;
 use super::order::{self, Ending, Extension, OrderState, Reporter, WorkOrder};
 use super::update::{OrderUpdate, Step};
+use crate::settings::{Occasion, Office, OrderCheck, Unit};
 
 impl OrderUpdate<'_> {
     /// Saves an order in a new version and tells the desks. The last part that closes wakes its parent.

@@ -7,13 +7,13 @@ use rusqlite::types::Value;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::words::word;
-use tandem_settings::config::orders::Office;
 use tandem_store::matching::Typed;
 use tandem_store::search::{Question, Search};
 use tandem_store::{all, json, of_json, words};
 
 use super::order::{OrderState, SUBJECT, WorkOrder};
 use super::query::Viewer;
+use crate::settings::Office;
 
 /// Counting stops here, and so does `offset`.
 pub(crate) const COUNTED_MAX: usize = 100_000;

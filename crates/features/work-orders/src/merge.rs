@@ -3,12 +3,11 @@
 //! A merge is an edge and copies nothing, so it can be undone. It always leads to an order that is open, and a merged
 //! one is closed, so there is no circle. Parts are not merged away: their parent waits for their answers.
 
-use tandem_settings::config::orders::Occasion;
-
 use super::fields::{TEXT_CHARACTERS_MAX, tidy};
 use super::order::{self, Ending, MERGED, OrderState, WorkOrder};
 use super::update::{OrderUpdate, Step, missing};
 use crate::errors;
+use crate::settings::Occasion;
 
 /// Orders that are merged into one: a district without water. Each is written to when it is answered.
 const MERGED_MAX: i64 = 2_000;

@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 use tandem_conversations::sealed::writer_of;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
-use tandem_settings::config::orders::{Holds, Occasion, OrderCheck, OrderField, OrderType, Verb};
 use tandem_store::{Failure, refuse};
 
 use super::command::{NewOrder, OrderResult};
@@ -22,6 +21,7 @@ use super::rights::offices;
 use super::setup::is_called;
 use super::update::{OrderUpdate, Step};
 use crate::errors;
+use crate::settings::{Holds, Occasion, OrderCheck, OrderField, OrderType, Verb};
 
 /// Numbers begin behind it: callers type them, and none is taken for a key of a menu.
 const FIRST: i64 = 1_000;

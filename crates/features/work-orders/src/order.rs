@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_settings::config::orders::Office;
 use tandem_store::{Document, all, of_json};
 
 use super::confidential::Mask;
 use super::due::Due;
+use crate::settings::Office;
 
 pub(super) const SUBJECT: &str = "orders";
 

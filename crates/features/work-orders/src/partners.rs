@@ -4,7 +4,6 @@
 
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_settings::config::orders::Office;
 use tandem_store::{Failure, files, refuse};
 
 use super::command::{Line, NewOrder, OrderResult, PartnerMessage};
@@ -12,6 +11,7 @@ use super::fields::{TEXT_CHARACTERS_MAX, tidy};
 use super::order::{self, Ending, OrderState};
 use super::update::{OrderUpdate, Step};
 use crate::errors;
+use crate::settings::Office;
 
 /// Wrong lines of a file that are named.
 const NAMED_MAX: usize = 20;

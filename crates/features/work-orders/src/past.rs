@@ -4,11 +4,11 @@
 
 use rusqlite::{Connection, OptionalExtension as _};
 use serde::{Deserialize, Serialize};
-use tandem_settings::config::orders::Verb;
 use tandem_store::{Failure, Transaction};
 
 use crate::command::{NewOrder, OrderResult};
 use crate::order::{Ending, WorkOrder};
+use crate::settings::Verb;
 use crate::update::OrderUpdate;
 
 /// What a file says about an order's past. Times are Unix milliseconds.

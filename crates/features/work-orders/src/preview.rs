@@ -5,7 +5,8 @@ use tandem_center::diagnostic::Diagnostic;
 use tandem_center::objects::PERSON;
 use tandem_host::configuration::ProposedChange;
 use tandem_settings::config::Config;
-use tandem_settings::config::orders::{OrderType, Unit};
+
+use crate::settings::{OrderType, Unit};
 
 tandem_center::diagnostics! {
     will_leave_orders(name, count): "Open work orders of {name}: {count}.", "{name} 还有 {count} 个工单未办结。";
@@ -38,17 +39,22 @@ pub(crate) fn consequences(
         let open = count(&open, &key.id)?;
         found.extend((open > 0).then(|| will_leave_orders(change.title(&key), open)));
     }
-    for unit in change.after().unit.iter().filter(|unit| !is_staffed(change.after(), unit)) {
+    for unit in change.after().all::<Unit>().iter().filter(|unit| !is_staffed(change.after(), unit))
+    {
         let before = change.before();
-        if before.unit.iter().any(|old| old.id == unit.id && is_staffed(before, old)) {
+        if before.all::<Unit>().iter().any(|old| old.id == unit.id && is_staffed(before, old)) {
             let id = unit.id.as_str();
             let open = count("INDEXED BY order_open WHERE holder IS NOT NULL AND unit = ?1", id)?;
             found.push(will_empty_unit(unit.name.as_deref().unwrap_or(id), open));
         }
     }
     let days = |kind: &OrderType| kind.keep_days.map_or(u32::MAX, |days| days.get());
-    for kind in &change.after().order_type {
-        if change.before().order_type.iter().any(|old| old.id == kind.id && days(kind) < days(old))
+    for kind in change.after().all::<OrderType>() {
+        if change
+            .before()
+            .all::<OrderType>()
+            .iter()
+            .any(|old| old.id == kind.id && days(kind) < days(old))
         {
             let id = kind.id.as_str();
             let name = kind.name.as_deref().unwrap_or(id);

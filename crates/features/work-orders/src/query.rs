@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::level::Level as _;
 use tandem_protocol::words::Role;
-use tandem_settings::config::orders::{Holds, Office, OrderType, Unit, Verb};
 use tandem_store::files::{self, StoredFile};
 use tandem_store::outbox::{self, DeliveryView};
 use tandem_store::search::{Question, Search};
@@ -20,6 +20,8 @@ use super::replies::{self, OrderReply};
 use super::rights::{Person, fits, next_stages};
 use super::setup::Setup;
 use super::view::OrderView;
+use crate::permissions::OPEN_ORDERS;
+use crate::settings::{Holds, Office, OrderType, Unit, Verb};
 
 /// Steps of a history that are shown: the latest.
 const STEPS_MAX: i64 = 1_000;
@@ -242,8 +244,8 @@ impl<'a> Viewer<'a> {
 
     fn customer_of(&self, order: &WorkOrder) -> rusqlite::Result<Option<String>> {
         let reporter = &order.reporter;
-        if self.role < Role::Agent || order.is_unclaimed || reporter.customer.is_some() {
-            return Ok(reporter.customer.clone().filter(|_| self.role >= Role::Agent));
+        if !self.role.has(OPEN_ORDERS) || order.is_unclaimed || reporter.customer.is_some() {
+            return Ok(reporter.customer.clone().filter(|_| self.role.has(OPEN_ORDERS)));
         }
         let addresses = crate::timeline::confirmed_contacts(self.from, order)?;
         let mut owners = tandem_conversations::owners(self.from, &Vec::from_iter(&addresses))?;

@@ -1,11 +1,11 @@
 //! Who may do what with an order, and when. One table serves the entries and the buttons of the page.
 
 use tandem_protocol::words::Role;
-use tandem_settings::config::orders::{Office, OrderStage, OrderType, Unit, Verb};
 
 use super::order::{Ending, Extension, OrderState, WorkOrder};
 use super::sales;
 use super::setup::Setup;
+use crate::settings::{Office, OrderStage, OrderType, Unit, Verb};
 
 /// Somebody, with the units that they belong to now.
 #[derive(Clone, Debug)]

@@ -4,12 +4,12 @@
 
 use tandem_center::task::{Ask, Medium, Moved, TaskId, Whom};
 use tandem_center::{AgentId, Millis, QueueId};
-use tandem_settings::config::orders::{Office, OrderType};
 use tandem_store::events::Audience;
 use tandem_store::{Transaction, tasks};
 
 use super::order::WorkOrder;
 use super::update::Step;
+use crate::settings::{Office, OrderType};
 
 /// Asks for a person, or for none any more, if an order has come to another office.
 pub(super) fn follow(

@@ -9,7 +9,6 @@ use std::sync::LazyLock;
 use rusqlite::Connection;
 use serde_json::json;
 use tandem_protocol::words::Role;
-use tandem_settings::config::orders::{Occasion, OrderCheck, OrderType, Verb};
 use tandem_store::{Failure, Transaction};
 
 use crate::command::OrderResult;
@@ -17,6 +16,7 @@ use crate::fields::{TEXT_CHARACTERS_MAX, VALUE_CHARACTERS_MAX, tidy};
 use crate::opening::{reporter, short};
 use crate::order::{self, Ending, Reporter, SUBJECT, WorkOrder};
 use crate::rights::Person;
+use crate::settings::{Occasion, OrderCheck, OrderType, Verb};
 use crate::setup::Setup;
 use crate::update::{OrderUpdate, Step, missing};
 

@@ -1,12 +1,12 @@
 //! What satisfaction calls need: the closed orders that have no rating yet, and a way to store one.
 
 use rusqlite::Connection;
-use tandem_settings::config::orders::Verb;
 use tandem_store::{Failure, Transaction, all, of_json};
 
 use crate::command::OrderAct;
 use crate::order::{self, SUBJECT, WorkOrder};
 use crate::rights::fits;
+use crate::settings::Verb;
 use crate::update::OrderUpdate;
 
 /// Orders that were answered and closed here, and whose reporter has a number and has not rated them.

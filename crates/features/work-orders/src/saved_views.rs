@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::directory::Role;
+use tandem_api::auth::level::Level as _;
 use tandem_store::{Failure, Transaction, all, json, of_json};
 
 use crate::errors;
+use crate::permissions::MANAGE_ORDERS;
 
 const NAME_CHARACTERS_MAX: usize = 60;
 const FILTERS_BYTES_MAX: usize = 2_000;
@@ -34,7 +35,7 @@ pub(crate) fn save(tx: &Transaction<'_>, view: &SavedView, deletes: bool) -> Res
     let (name, filters) = (view.name.trim(), json(&view.filters));
     let owner = match tx.by {
         Some((person, _)) if !view.shared => person,
-        Some((_, role)) if role >= Role::Supervisor => "",
+        Some((_, role)) if role.has(MANAGE_ORDERS) => "",
         _ => return Err(errors::order_view_not_shareable().into()),
     };
     tx.run("DELETE FROM order_view WHERE owner = ?1 AND name = ?2", [owner, name])?;

@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 use tandem_center::Directory;
 use tandem_settings::config::Config;
 use tandem_settings::config::calendar::zones;
-use tandem_settings::config::orders::{OrderType, Partner, Unit, covers};
 pub(super) use tandem_store::words::squeezed;
 use tandem_store::{all, of_json};
 
@@ -15,6 +14,7 @@ use super::due::Workdays;
 use super::order::WorkOrder;
 use super::sales;
 use super::staff::Addresses;
+use crate::settings::{OrderType, Partner, Unit, covers};
 
 /// The key of the centre's time zone among the calendars, none of which has an empty name.
 const CENTRE: &str = "";
@@ -54,15 +54,20 @@ impl Setup {
             hands_in: of.hands_in.clone().map(String::from),
         };
         // All of them: an open order may go by one that no type names any more.
-        let calendars = directory.calendars.iter().filter(|_| !config.order_type.is_empty());
+        let calendars =
+            directory.calendars.iter().filter(|_| !config.all::<OrderType>().is_empty());
         let calendars = calendars.map(|(name, calendar)| {
             let zone = directory.zones.get(&calendar.zone).cloned().unwrap_or_default();
             (name.to_string(), Workdays::of(calendar, zone))
         });
         Self {
-            types: config.order_type.clone(),
-            units: config.unit.clone(),
-            partners: config.partner.iter().map(|of| (of.id.to_string(), terms(of))).collect(),
+            types: config.all::<OrderType>().to_vec(),
+            units: config.all::<Unit>().to_vec(),
+            partners: config
+                .all::<Partner>()
+                .iter()
+                .map(|of| (of.id.to_string(), terms(of)))
+                .collect(),
             calendars: calendars.collect(),
             ..Self::default()
         }

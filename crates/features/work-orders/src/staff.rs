@@ -9,12 +9,12 @@ use tandem_conversations::command::NewNotice;
 use tandem_conversations::notices::{NoticeOutcome, send};
 use tandem_host::service::Configured;
 use tandem_protocol::words::word;
-use tandem_settings::config::orders::{Occasion, Office, Unit};
 use tandem_store::{Failure, all, cluster_version};
 
 use super::order::{OrderState, WorkOrder};
 use super::setup::Setup;
 use super::update::{OrderUpdate, Step};
+use crate::settings::{Occasion, Office, Unit};
 
 /// The first version of the cluster whose setup has addresses and leavers.
 pub(super) const KNOWS_STAFF: u8 = 7;

@@ -3,18 +3,71 @@
 //! Anybody who types an order's number learns its state. Only its reporter hears the answer, and may send a reminder or rate it.
 
 use serde_json::json;
-use tandem_center::flow::Operation;
+use tandem_center::diagnostic::Diagnostic;
+use tandem_center::flow::{self, Flow, Operation, StepKind, StepName, StepVerb};
 use tandem_host::Host;
 use tandem_host::steps::{Step, StepResult};
-use tandem_settings::config::orders::Verb;
+use tandem_settings::config::Config;
+use tandem_store::words::squeezed;
 
 use crate::Orders;
 use crate::command::{NewOrder, OrderAct, OrderCommand};
 use crate::order::Reporter;
 use crate::query::{CallerStatus, for_caller};
+use crate::settings::{OrderType, Verb};
 
 /// The source of the orders that flows open.
 pub(crate) const SOURCE: &str = "flow";
+
+const FIND: Operation = Operation::new("find", 1);
+const URGE: Operation = Operation::new("urge", 2);
+const RATE: Operation = Operation::new("rate", 3);
+const OPEN: Operation = Operation::new("open", 4);
+
+pub(crate) const ORDER: StepKind = StepKind {
+    name: "order",
+    verbs: &[
+        StepVerb { optional: &["number"], ..StepVerb::of(FIND) },
+        StepVerb { optional: &["number"], changes_something: true, ..StepVerb::of(URGE) },
+        StepVerb {
+            required: &["value"],
+            optional: &["number"],
+            changes_something: true,
+            ..StepVerb::of(RATE)
+        },
+        StepVerb {
+            required: &["type", "text"],
+            optional: &["phone"],
+            table: Some("fields"),
+            changes_something: true,
+            ..StepVerb::of(OPEN)
+        },
+    ],
+    sets: &["order_number", "order_state", "order_due", "order_answer"],
+    has_save: false,
+};
+
+tandem_center::flow_step!(ORDER);
+
+tandem_center::diagnostics! {
+    step_order_type_unknown(step, id): "step {step} needs the order type {id}, which does not exist", "步骤 {step} 使用的工单类型 {id} 不存在";
+}
+
+/// The steps that open an order of a type which does not exist. A step may give a type's id or one of its names. Names
+/// that come from variables are not checked.
+pub(crate) fn broken_references(flow: &Flow, config: &Config) -> Vec<(StepName, Diagnostic)> {
+    let types = config.all::<OrderType>().iter();
+    let names =
+        types.flat_map(|of| [Some(of.id.as_str()), of.name.as_deref(), of.name_zh.as_deref()]);
+    let names = Vec::from_iter(names.flatten().map(squeezed));
+    let problems = flow.steps.iter().filter_map(|(name, step)| {
+        let flow::Step::Feature(step) = step else { return None };
+        let kind = step.arguments.get("type").filter(|_| step.operation == OPEN)?.as_fixed()?;
+        (!names.contains(&squeezed(kind)))
+            .then(|| (name.clone(), step_order_type_unknown(name, kind)))
+    });
+    problems.collect()
+}
 
 pub(crate) async fn run(node: &dyn Host, step: &Step) -> StepResult {
     let (call, reference, phone) = (step.call, step.reference.clone(), step.phone.clone());
@@ -22,7 +75,7 @@ pub(crate) async fn run(node: &dyn Host, step: &Step) -> StepResult {
     let typed = Some(request.argument("number")).filter(|typed| !typed.is_empty());
     let mut number =
         typed.map(str::parse).transpose().map_err(|_| "that is no number of an order")?;
-    if operation == Operation::Open {
+    if operation == OPEN {
         // A number that the customer gives is not verified, so it only says whom to call back.
         let given = Some(request.argument("phone"))
             .filter(|given| !given.is_empty() && *given != request.argument("caller"));
@@ -60,10 +113,8 @@ pub(crate) async fn run(node: &dyn Host, step: &Step) -> StepResult {
     let CallerStatus { order, state, due } = told.ok_or("there is no such order")?;
     let is_own =
         phone.is_some() && order.reporter.phone == phone || opened_here.contains(&order.number);
-    if let Some(verb) = [(Operation::Urge, Verb::Urge), (Operation::Rate, Verb::Rate)]
-        .iter()
-        .find(|of| of.0 == operation)
-        .map(|of| of.1)
+    if let Some(verb) =
+        [(URGE, Verb::Urge), (RATE, Verb::Rate)].iter().find(|of| of.0 == operation).map(|of| of.1)
     {
         if !is_own {
             return Err("the order is of another number".into());

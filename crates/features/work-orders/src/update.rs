@@ -13,7 +13,6 @@ use tandem_conversations::command::NewNotice;
 use tandem_conversations::replies;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
-use tandem_settings::config::orders::{Holds, Occasion, Office, OrderNotice, OrderType};
 use tandem_settings::config::types::Count;
 use tandem_store::bus::Event;
 use tandem_store::events::Audience;
@@ -26,7 +25,9 @@ use super::order::{self, Extension, MERGED, OrderState, WorkOrder};
 use super::rights::Person;
 use super::setup::Setup;
 use super::staff::KNOWS_STAFF;
+use crate::bus::OrderEvent;
 use crate::errors;
+use crate::settings::{Holds, Occasion, Office, OrderNotice, OrderType};
 
 /// The deadline at which a closed order is deleted.
 pub(super) const FORGET: &str = "forget";
@@ -165,11 +166,11 @@ impl<'a> OrderUpdate<'a> {
         }
         self.write(order, &terms.kind)?;
         if let Some(ending) = order.ending.filter(|_| !self.is_quiet.get()) {
-            tx.emit(Event::OrderClosed {
+            tx.emit(Event::Own(&OrderEvent::Closed {
                 order: number,
                 is_new: was_open,
                 is_merged: ending == order::Ending::Merged,
-            })?;
+            }))?;
         }
         tx.emit(Event::InteractionChanged { source: Source::Order, id: &number.to_string() })?;
         Ok(OrderResult { number, version: order.version, taken: 1 })

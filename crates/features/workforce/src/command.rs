@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
-use tandem_center::directory::Role;
+use tandem_api::auth::level::Level as _;
 use tandem_center::entry::Care;
 use tandem_store::bus::Subscriber;
 use tandem_store::events::Audience;
@@ -11,6 +11,7 @@ use tandem_store::{Failure, Rules, Transaction};
 
 use crate::absence::{self, AbsenceChanges};
 use crate::codes::{self, ShiftCode};
+use crate::permissions::PLAN_SHIFTS;
 use crate::shift::{self, ShiftChanges, ShiftsChanged};
 use crate::{Workforce, errors};
 
@@ -60,7 +61,7 @@ impl Rules for Workforce {
 
     fn apply(tx: &Transaction<'_>, command: WorkforceCommand) -> Result<ShiftsChanged, Failure> {
         match command {
-            _ if tx.by.is_none_or(|(_, role)| role < Role::Supervisor) => {
+            _ if tx.by.is_none_or(|(_, role)| !role.has(PLAN_SHIFTS)) => {
                 Err(errors::shifts_forbidden().into())
             }
             WorkforceCommand::Plan(changes) => shift::change(tx, &changes),

@@ -15,6 +15,7 @@ use tandem_store::{
 };
 
 use crate::absence::Absences;
+use crate::permissions::WORKFORCE;
 use crate::{Workforce, command, http, shift};
 
 impl Data for Workforce {
@@ -94,7 +95,7 @@ impl Service for Workforce {}
 
 impl Feature for Workforce {
     fn area(&self) -> Area {
-        Area::Workforce
+        WORKFORCE
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {

@@ -16,7 +16,7 @@ use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::data::versions::require_version_6;
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, post, put};
+use tandem_api::routing::endpoint::{Endpoint, get, post, put};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
@@ -25,6 +25,7 @@ use crate::absence::{self, Absence, AbsenceChanges};
 use crate::attendance::{self, Attendance, Present};
 use crate::codes::{self, ShiftCode, ShiftCodeChanges};
 use crate::command::WorkforceCommand;
+use crate::permissions::{PLAN_SHIFTS, WORKFORCE};
 use crate::shift::{self, Shift, ShiftChanges, ShiftsChanged, TIME_MAX};
 use crate::{DAY_MS, Workforce, errors};
 
@@ -36,28 +37,27 @@ const ATTENDANCE_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/shifts", "The shift plan; for agents, their own shifts", &plan)
-        .for_any_person(Area::Workforce),
+        .for_any_person(WORKFORCE),
     post("/api/v1/shifts", "Adds and removes up to 2,000 shifts", &change)
         .named("changeShifts")
-        .needs(Permission::PlanShifts),
+        .needs(PLAN_SHIFTS),
     post(
         "/api/v1/shifts/absences",
         "Adds and removes up to 2,000 days of leave or excused absence",
         &change_absences,
     )
     .named("changeAbsences")
-    .needs(Permission::PlanShifts),
+    .needs(PLAN_SHIFTS),
     post(
         "/api/v1/shifts/codes",
         "Adds and removes named shifts and other words of rosters",
         &change_codes,
     )
     .named("changeShiftCodes")
-    .needs(Permission::PlanShifts),
-    put("/api/v1/shifts/grace", "Sets the tolerance for lateness", &set_grace)
-        .needs(Permission::PlanShifts),
+    .needs(PLAN_SHIFTS),
+    put("/api/v1/shifts/grace", "Sets the tolerance for lateness", &set_grace).needs(PLAN_SHIFTS),
     get("/api/v1/attendance", "Sign-ins, breaks and lateness; for agents, their own", &attended)
-        .for_any_person(Area::Workforce),
+        .for_any_person(WORKFORCE),
 ];
 
 /// A period of 62 days at most.

@@ -11,6 +11,7 @@ mod errors;
 mod feature;
 mod http;
 mod import;
+pub mod permissions;
 pub mod shift;
 #[cfg(test)]
 mod tests;

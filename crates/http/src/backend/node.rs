@@ -207,10 +207,6 @@ impl Backend for NodeBackend {
         })
     }
 
-    fn is_from_partner(&self, partner: &str, body: &[u8], signature: &str) -> bool {
-        self.node.is_from_partner(partner, body, signature)
-    }
-
     fn has_no_room(&self) -> bool {
         self.node.has_no_room()
     }

@@ -17,7 +17,7 @@ use tandem_api::data::submit;
 use tandem_api::data::versions::{require_version_6, upgrade_not_finalised};
 use tandem_api::routing::answer::{Answer, Download};
 use tandem_api::routing::body::{self, LongJson};
-use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, put};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, put};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_node::certificate::constraints::Permitted;
@@ -25,6 +25,7 @@ use tandem_node::certificate::setup::{SEALED_FROM, Setup, SetupChange, Source};
 use tandem_node::node::Node;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::clock::unix_ms;
+use tandem_settings::config::permissions::ADMINISTER;
 use tandem_store::Rules as _;
 
 use super::choice::{AcmeOrder, Checked, HttpsChoice};
@@ -40,19 +41,19 @@ pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/https", "How this node serves HTTPS", &status)
         .named("getHttps")
         .tagged("configuration")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     put("/api/v1/https", "Chooses the certificate of all nodes", &choose)
         .named("setUpHttps")
         .tagged("configuration")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     delete("/api/v1/https", "Turns HTTPS off, and deletes the centre's own authority", &turn_off)
         .named("turnOffHttps")
         .tagged("configuration")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     put("/api/v1/https/required", "Closes or opens plain HTTP", &require)
         .named("requireHttps")
         .tagged("configuration")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     delete(
         "/api/v1/https/former-root",
         "Confirms that no computer trusts the former root",
@@ -60,7 +61,7 @@ pub(crate) static ROUTES: &[Endpoint] = &[
     )
     .named("forgetFormerHttpsRoot")
     .tagged("configuration")
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     get(ROOT, "The root certificate of the centre's own authority", &root)
         .named("downloadHttpsRoot")
         .tagged("configuration")

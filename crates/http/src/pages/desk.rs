@@ -114,11 +114,12 @@ async fn chat(
     request: HttpRequest,
     id: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let channel = api
-        .node()
-        .and_then(|node| node.in_force().config.channel(&id).cloned())
-        .filter(|of| of.chat.is_some());
-    let id = channel.ok_or_else(|| ErrorBody::not_found("there is no such chat"))?.id;
+    let has_chat = api.node().is_some_and(|node| {
+        node.features.services.iter().any(|service| service.has_chat(&node.in_force().config, &id))
+    });
+    if !has_chat {
+        return Err(ErrorBody::not_found("there is no such chat"));
+    }
     let page = format!(
         "<!doctype html><html lang=en><meta charset=utf-8><meta name=viewport content='width=device-width,initial-scale=1'>\
          <title>Chat</title><body><script src=../chat.js data-channel='{id}' data-page></script>"

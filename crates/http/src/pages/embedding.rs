@@ -7,12 +7,13 @@ use actix_web::http::header::{CACHE_CONTROL, HeaderValue};
 use actix_web::{HttpRequest, HttpResponse, web};
 use serde::Deserialize;
 use serde_json::json;
-use tandem_api::routing::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::endpoint::{Endpoint, get};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::Page;
 use tandem_api::state::Api;
 use tandem_center::hash;
 use tandem_protocol::error::ErrorBody;
+use tandem_settings::config::permissions::LIST_COLLEAGUES;
 use tandem_settings::config::web::CallPage;
 
 use crate::pages::desk;
@@ -25,7 +26,7 @@ pub(crate) static ROUTES: &[Endpoint] =
     &[get("/api/v1/call-pages", "The pages that the desk shows beside a call", &list_call_pages)
         .named("listCallPages")
         .tagged("calls")
-        .needs(Permission::ListColleagues)];
+        .needs(LIST_COLLEAGUES)];
 
 #[derive(Debug, Deserialize)]
 pub(crate) struct Embedder {

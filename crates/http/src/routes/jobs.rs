@@ -8,19 +8,19 @@ use tandem_api::backend::catch_up;
 use tandem_api::data::jobs::{are_available, view};
 use tandem_api::data::submit::{done, reader, submit};
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Area, Endpoint, get, post};
+use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
 use tandem_protocol::words::Role;
+use tandem_settings::config::permissions::SYSTEM;
 use tandem_store::jobs::{self, JobCommand, JobView, Jobs, errors};
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/jobs", "Your jobs, the newest first; for administrators all jobs", &list)
-        .for_any_person(Area::System),
-    get("/api/v1/jobs/{job}", "A job with its progress and result", &one)
-        .for_any_person(Area::System),
-    post("/api/v1/jobs/{job}/cancel", "Cancels a job", &cancel).for_any_person(Area::System),
+        .for_any_person(SYSTEM),
+    get("/api/v1/jobs/{job}", "A job with its progress and result", &one).for_any_person(SYSTEM),
+    post("/api/v1/jobs/{job}/cancel", "Cancels a job", &cancel).for_any_person(SYSTEM),
 ];
 
 /// Which page of jobs.

@@ -3,10 +3,12 @@
 //! [`openapi`] describes exactly what stands here.
 
 use tandem_api::feature::FeatureList;
-use tandem_api::routing::endpoint::{
-    Area, Authorization, Endpoint, Permission, delete, get, post, put,
-};
+use tandem_api::routing::endpoint::{Authorization, Endpoint, delete, get, post, put};
 use tandem_center::recordings::Action;
+use tandem_settings::config::permissions::{
+    ADMINISTER, DELETE_RECORDINGS, LIST_COLLEAGUES, READ_CALLS, READ_OWN_CALLS, SUPERVISE_CALLS,
+    SYSTEM, WATCH_SYSTEM,
+};
 
 use super::demo;
 use crate::openapi;
@@ -103,7 +105,7 @@ static TABLE: &[Endpoint] = &[
     .named("changePassword")
     .never_stores_answer()
     .tagged("session")
-    .for_any_person(Area::System),
+    .for_any_person(SYSTEM),
     get(
         "/api/v1/demo",
         "Whether this is a demonstration, in which all callers are simulated",
@@ -116,14 +118,14 @@ static TABLE: &[Endpoint] = &[
         &demo::begin,
     )
     .named("startDemo")
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     post(
         "/api/v1/demo/lost-node",
         "In a demonstration of three nodes: ends the node that has your call",
         &demo::lose_node,
     )
     .named("loseDemoNode")
-    .needs(Permission::ListColleagues),
+    .needs(LIST_COLLEAGUES),
     post(
         "/api/v1/commands",
         "Sends a command, such as dial, hang-up or transfer",
@@ -134,101 +136,101 @@ static TABLE: &[Endpoint] = &[
     get("/api/v1/status", "The node and its cluster in a few numbers", &status::status)
         .describes_node()
         .tagged("monitoring")
-        .needs(Permission::ListColleagues),
+        .needs(LIST_COLLEAGUES),
     get("/api/v1/members", "The nodes of the cluster", &members::members)
         .describes_node()
-        .needs(Permission::ListColleagues),
+        .needs(LIST_COLLEAGUES),
     post(
         "/api/v1/members",
         "Adds a node, which gets the state and does not vote yet; only the leader accepts this",
         &members::add,
     )
     .named("addMember")
-    .needs(Permission::Administer)
+    .needs(ADMINISTER)
     .stores_answer(),
     post(
         "/api/v1/members/{node}/promote",
         "Lets an added node vote when it has caught up; only the leader accepts this",
         &members::promote,
     )
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     delete(
         "/api/v1/members/{node}",
         "Moves the files of a node that is drained or lost, and removes it; only the leader accepts this",
         &members::remove,
     )
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     post(
         "/api/v1/file-store/check",
         "Counts the copies of all files, and makes missing ones",
         &file_store::check,
     )
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     post(
         "/api/v1/file-store/accept-loss",
         "Accepts that lost files are gone for good",
         &file_store::accept_loss,
     )
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     get("/api/v1/calls", "Calls in progress, the oldest first", &calls::calls)
-        .needs(Permission::SuperviseCalls),
+        .needs(SUPERVISE_CALLS),
     get("/api/v1/calls/{id}", "A call with its timeline", &calls::call)
-        .needs(Permission::SuperviseCalls),
+        .needs(SUPERVISE_CALLS),
     get(
         "/api/v1/calls/{id}/story",
         "What happened to a call, live or ended, and why",
         &calls::story,
     )
-    .needs(Permission::ReadCalls),
+    .needs(READ_CALLS),
     get("/api/v1/audit", "Checks calls, database pages and the rows of all nodes", &status::audit)
         .tagged("monitoring")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     post(
         "/api/v1/records/replace",
         "Replaces one node's records by those of another",
         &crate::routes::cluster::repair::replace,
     )
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     get("/api/v1/agents", "Agents and their states", &calls::agents)
-        .needs(Permission::SuperviseCalls),
-    get("/api/v1/queues", "The queues", &calls::queues).needs(Permission::ListColleagues),
+        .needs(SUPERVISE_CALLS),
+    get("/api/v1/queues", "The queues", &calls::queues).needs(LIST_COLLEAGUES),
     get(
         "/api/v1/cdrs",
         "Call-detail records, the newest first; agents see their own",
         &calls::cdrs,
     )
-    .needs(Permission::ReadOwnCalls),
+    .needs(READ_OWN_CALLS),
     get("/api/v1/messages", "Voicemail and calls to return, the newest first", &voicemail::list)
         .named("listVoicemails")
-        .needs(Permission::ReadOwnCalls),
+        .needs(READ_OWN_CALLS),
     get(
         "/api/v1/recordings",
         "The recordings with the records of their calls, the newest first; agents see their own, \
          supervisors those of their queues and agents",
         &list::list,
     )
-    .needs(Permission::ReadOwnCalls),
+    .needs(READ_OWN_CALLS),
     get(
         "/api/v1/recordings/{id}",
         "A recording, in one of several formats; ranges are served. Agents get their own and the \
          messages of their queues, supervisors those of their queues and agents",
         &download::recording,
     )
-    .needs(Permission::ReadOwnCalls)
+    .needs(READ_OWN_CALLS)
     .media_types(&["audio/wav", "audio/ogg", "audio/mpeg"]),
     get(
         "/api/v1/recordings/{id}/parts",
         "The files of a recording, the nodes that have them, and the gaps between them",
         &download::parts,
     )
-    .needs(Permission::ReadOwnCalls),
+    .needs(READ_OWN_CALLS),
     delete(
         "/api/v1/recordings/{id}",
         "Deletes a recording on every node, unless it is protected or its call is still in \
          progress",
         &list::delete,
     )
-    .needs(Permission::DeleteRecordings)
+    .needs(DELETE_RECORDINGS)
     .acts_on_recording(Action::Delete),
     post(
         "/api/v1/recordings/{id}/hold",
@@ -236,7 +238,7 @@ static TABLE: &[Endpoint] = &[
         &list::hold,
     )
     .named("holdRecording")
-    .needs(Permission::ReadCalls)
+    .needs(READ_CALLS)
     .stores_answer()
     .acts_on_recording(Action::Hold),
     delete(
@@ -244,95 +246,95 @@ static TABLE: &[Endpoint] = &[
         "Ends the protection of a recording from deletion",
         &list::release,
     )
-    .needs(Permission::ReadCalls)
+    .needs(READ_CALLS)
     .acts_on_recording(Action::Release),
     get("/api/v1/access", "Every access to recordings, refused ones included", &access_log::list)
         .named("listRecordingAccesses")
         .tagged("recordings")
-        .needs(Permission::DeleteRecordings),
+        .needs(DELETE_RECORDINGS),
     get("/api/v1/alarms", "The active alarms, as this node sees them", &status::alarms)
         .describes_node()
         .tagged("monitoring")
-        .needs(Permission::WatchSystem),
+        .needs(WATCH_SYSTEM),
     post("/api/v1/leader", "Hands the leadership to a node", &members::transfer)
         .named("transferLeadership")
         .tagged("members")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     get("/api/v1/nodes", "The nodes and their load", &nodes::nodes)
         .describes_node()
-        .needs(Permission::ListColleagues),
+        .needs(LIST_COLLEAGUES),
     get("/api/v1/trunks", "The trunks, their load, and which nodes reach them", &trunks::trunks)
-        .needs(Permission::WatchSystem),
+        .needs(WATCH_SYSTEM),
     post(
         "/api/v1/trunks/{name}/test",
         "Tests a trunk's name, servers and registration",
         &trunks::test,
     )
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     get(
         "/api/v1/registrations",
         "The phones that have registered, and those that are refused",
         &registrations::registrations,
     )
-    .needs(Permission::WatchSystem),
+    .needs(WATCH_SYSTEM),
     get("/api/v1/team", "Colleagues, and whether they are free", &team::team)
         .named("listColleagues")
-        .needs(Permission::ListColleagues),
+        .needs(LIST_COLLEAGUES),
     get("/api/v1/names", "The names of some people, queues and numbers", &team::names)
         .named("getNames")
         .tagged("team")
-        .needs(Permission::ListColleagues),
+        .needs(LIST_COLLEAGUES),
     get("/api/v1/team/former", "The names of former colleagues and queues", &team::former)
         .named("getFormerNames")
-        .needs(Permission::ListColleagues),
+        .needs(LIST_COLLEAGUES),
     get("/api/v1/numbers", "Internal numbers, and whether somebody is free there", &team::numbers)
-        .needs(Permission::ListColleagues),
-    get("/api/v1/phones", "The shared phones", &phones::phones).needs(Permission::ListColleagues),
+        .needs(LIST_COLLEAGUES),
+    get("/api/v1/phones", "The shared phones", &phones::phones).needs(LIST_COLLEAGUES),
     post("/api/v1/route", "Where a call would go, and why; no call is made", &route_trial::try_route)
         .named("tryRoute")
-        .needs(Permission::WatchSystem)
+        .needs(WATCH_SYSTEM)
         .only_reads(),
     post(
         "/api/v1/nodes/{node}/drain",
         "Moves a node's calls to other nodes, so that it can be stopped; /api/v1/nodes shows when",
         &nodes::drain,
     )
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     post("/api/v1/nodes/{node}/resume", "Lets a node that drains take calls again", &nodes::resume)
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     get(
         "/api/v1/configuration",
         "The configuration in force, without passwords",
         &drafts::present,
     )
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     put(
         "/api/v1/configuration",
         "Publishes a configuration for all nodes, or withdraws it",
         &drafts::publish,
     )
     .named("publishConfiguration")
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     post(
         "/api/v1/configuration/draft",
         "Edits a draft, which the client keeps, and returns all errors in it",
         &drafts::judge,
     )
     .named("editConfigurationDraft")
-    .needs(Permission::Administer)
+    .needs(ADMINISTER)
     .only_reads(),
     get(
         "/api/v1/configuration/revisions",
         "The published revisions, the newest first",
         &drafts::history,
     )
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     get(
         "/api/v1/configuration/revisions/{id}",
         "The texts of a revision",
         &drafts::revision,
     )
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     get(
         "/api/v1/configuration/schema",
         "The schema of the configuration, in JSON Schema",
@@ -340,25 +342,25 @@ static TABLE: &[Endpoint] = &[
     )
     .public(),
     get("/api/v1/prompts", "Recorded prompts that were uploaded for all nodes", &prompts::list)
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     get("/api/v1/prompts/{id}", "An uploaded prompt", &prompts::file)
-        .needs(Permission::Administer)
+        .needs(ADMINISTER)
         .media_types(&["audio/wav"]),
     put(
         "/api/v1/prompts/{id}",
         "Uploads a recorded prompt, a WAV file of a minute at most, under the name that flows use",
         &prompts::put,
     )
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     delete("/api/v1/prompts/{id}", "Deletes an uploaded prompt", &prompts::remove)
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     post(
         "/api/v1/files",
         "Uploads a file of 25 MiB at most, to be attached within a day",
         &crate::routes::uploads::upload,
     )
     .named("uploadFile")
-    .for_any_person(Area::System)
+    .for_any_person(SYSTEM)
     .stores_answer(),
     get("/api/v1/openapi.json", "This description", &openapi::served)
         .named("getOpenApi")

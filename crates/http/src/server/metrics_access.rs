@@ -12,10 +12,10 @@ use actix_web::http::uri::Authority;
 use actix_web::{HttpRequest, web};
 use sha2::{Digest as _, Sha256};
 use tandem_api::auth::tokens::of_request;
-use tandem_api::routing::endpoint::{Area, Permission};
 use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::scope::Scope;
+use tandem_settings::config::permissions::{SYSTEM, WATCH_SYSTEM};
 
 /// Besides `X-Forwarded-…`, the headers by which a proxy shows itself.
 const PROXY_HEADERS: [&str; 3] = ["forwarded", "via", "x-real-ip"];
@@ -74,8 +74,8 @@ pub(crate) async fn admit(request: &HttpRequest) -> Result<(), ErrorBody> {
 
 async fn check(request: &HttpRequest) -> Result<(), ErrorBody> {
     request.app_data::<web::Data<Api>>().map_or(Ok(()), |api| api.require_disk())?;
-    let who = of_request(request).await?.0.in_area(Area::System);
-    who.require(Permission::WatchSystem)?;
+    let who = of_request(request).await?.0.in_area(SYSTEM);
+    who.require(WATCH_SYSTEM)?;
     matches!(who.scope(), Scope::Everybody).then_some(()).ok_or_else(metrics_need_full_scope)
 }
 

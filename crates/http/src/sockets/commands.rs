@@ -7,7 +7,6 @@ use tandem_api::auth::mailbox_access::{heard_by, may_open_mailbox_of};
 use tandem_api::auth::principal::Principal;
 use tandem_api::backend::{Applied, Freshness, read};
 use tandem_api::data::submit::command_id;
-use tandem_api::routing::endpoint::{Area, Permission};
 use tandem_api::routing::request_ids::for_center;
 use tandem_api::state::Api;
 use tandem_center::{
@@ -19,6 +18,7 @@ use tandem_protocol::frame::{ClientCommand, CommandFrame, NotReady, ReplyFrame, 
 use tandem_protocol::instructions;
 use tandem_protocol::view::StateChange;
 use tandem_protocol::words::{Role, word};
+use tandem_settings::config::permissions::{CALLS, SUPERVISE_CALLS, USE_PHONE};
 
 use super::snapshot::concerns;
 use super::subscription::Wanted;
@@ -90,7 +90,7 @@ async fn try_run(
             instructions::command(who.service_id(), &frame.command, id)?
         }
         Role::Handler | Role::Agent | Role::Supervisor | Role::Administrator => {
-            who.require(Permission::UsePhone)?;
+            who.require(USE_PHONE)?;
             let id = for_center(api, who, (&frame.id, frame.after), &frame.command).await?;
             order(api, who, &frame.command).await?.by(who.agent_id(), id)
         }
@@ -226,7 +226,7 @@ fn is_checked_by_center(who: &Principal, center: &Center) -> bool {
 /// Checks every command that can touch somebody else's work.
 async fn authorize(api: &Api, who: &Principal, effect: &ClientCommand) -> Result<(), ErrorBody> {
     if let Some(target) = supervised(who, effect) {
-        who.require(Permission::SuperviseCalls)?;
+        who.require(SUPERVISE_CALLS)?;
         return require_in_scope(api, who, target).await;
     }
     if let ClientCommand::LeaveNote(of) = effect {
@@ -234,7 +234,7 @@ async fn authorize(api: &Api, who: &Principal, effect: &ClientCommand) -> Result
     }
     let ClientCommand::HandleMessage(of) = effect else { return Ok(()) };
     // Voicemail is listed in the area of calls, and handled in that of the phone.
-    let who = std::cmp::max_by_key(who.clone(), who.in_area(Area::Calls), |who| who.role);
+    let who = std::cmp::max_by_key(who.clone(), who.in_area(CALLS), |who| who.role);
     let queues = heard_by(api, &who).await?;
     let message = RecordingId(of.message.as_str().into());
     let refusal = read(&*api.backend, Freshness::Local, move |center| {

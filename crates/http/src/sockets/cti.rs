@@ -19,7 +19,6 @@ use tandem_api::backend::{Freshness, read};
 use tandem_api::data::change_feed::Feed;
 use tandem_api::routing::answer::WebSocket;
 use tandem_api::routing::body::RawBody;
-use tandem_api::routing::endpoint::Area;
 use tandem_api::state::Api;
 use tandem_center::{Happened, Index};
 use tandem_node::actors::agent::{Desk, DeskId, Notice};
@@ -31,6 +30,7 @@ use tandem_protocol::frame::{
 };
 use tandem_protocol::happened::EventView;
 use tandem_protocol::words::{Role, SessionEnded, word};
+use tandem_settings::config::permissions::PHONE;
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
@@ -221,7 +221,7 @@ impl Conversation {
         let directories = api.state().backend.events().directories();
         let directory = *directories.borrow();
         let (who, standing) = credentials.authenticate(api).await?;
-        let who = who.in_area(Area::Phone);
+        let who = who.in_area(PHONE);
         guest.is(&who.agent)?;
         let wanted = resolve(api, &who, hello.subscribe.unwrap_or_default()).await?;
         let changes = hello.changes_from.map(|from| api.following.feed(from, &who));

@@ -12,9 +12,9 @@ use tandem_api::auth::tokens::{self, Standing, holder};
 use tandem_api::feature::Visitor;
 use tandem_api::routing::answer::WebSocket;
 use tandem_api::routing::body::RawBody;
-use tandem_api::routing::endpoint::{Area, Permission};
 use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_settings::config::permissions::{PHONE, USE_PHONE};
 use tandem_webrtc::frames::{FRAME_BYTES_MAX, PageSays, PhoneSays};
 use tandem_webrtc::{BrowserPhones, Hello, Opened};
 use tokio::time::{Instant, interval, timeout};
@@ -114,9 +114,9 @@ async fn open(
     } else {
         origins::require_known(api, request).await?;
         let (who, standing) = holder(api, &token).await?;
-        who.require(Permission::UsePhone)?;
+        who.require(USE_PHONE)?;
         guest.is(&who.agent)?;
-        (Some((who.in_area(Area::Phone), standing)), (who.agent_id(), None))
+        (Some((who.in_area(PHONE), standing)), (who.agent_id(), None))
     };
     // In the query, because a node of an earlier version refuses a `hello` with an unknown field.
     let asks = |wish| request.query_string().split('&').any(|it| it == wish);

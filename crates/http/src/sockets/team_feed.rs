@@ -13,7 +13,7 @@ use tandem_center::{AgentId, Center};
 use tandem_protocol::frame::ServerFrame;
 use tandem_protocol::team::{QueueLoad, TeamFrame};
 use tandem_protocol::words::Role;
-use tandem_settings::config::permissions::Permission;
+use tandem_settings::config::permissions::LIST_COLLEAGUES;
 use tokio::time::Instant;
 
 use super::roster::COLLEAGUES_SHOWN;
@@ -40,7 +40,7 @@ impl TeamFeed {
         who: &Principal,
         wanted: Option<&Wanted>,
     ) -> Option<ServerFrame> {
-        if !who.may(Permission::ListColleagues) {
+        if !who.may(LIST_COLLEAGUES) {
             return None;
         }
         let is_due = self.next_at.is_none_or(|at| at <= Instant::now());

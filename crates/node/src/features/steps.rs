@@ -42,7 +42,7 @@ impl Node {
     ) -> IvrResult {
         let phone = self.phone_of(request.argument("caller"));
         let step = Step { call, reference, phone, request };
-        if step.request.operation == Operation::Compare {
+        if step.request.operation == Operation::COMPARE {
             return self.compare_inputs(step.owner(), &step.request);
         }
         let result = match self.features.services.iter().find_map(|of| of.step(self, &step)) {

@@ -10,9 +10,9 @@ use tandem_center::publication::PUBLISHED_BYTES_MAX;
 use tandem_center::{AgentId, Directory};
 use tandem_settings::config::entries::{Agent, Role};
 use tandem_settings::config::objects::{self, FLOW, tidy_body};
-use tandem_settings::config::permissions::Permission;
+use tandem_settings::config::permissions::ADMINISTER;
 use tandem_settings::config::published::weak_passwords;
-use tandem_settings::config::rights::{Rights, SupervisorScope, widened_unit, with_scope};
+use tandem_settings::config::rights::{Rights, SupervisorScope, with_scope};
 use tandem_settings::config::types::Name;
 use tandem_settings::config::{Config, destination, messages};
 
@@ -27,9 +27,6 @@ tandem_center::diagnostics! {
     pub(super) scope_would_widen(name):
         "{name} would see everybody's work: leave them a team or a queue, or change their role, until all nodes are upgraded",
         "{name} 将能看到所有人的工作：所有节点升级完成前，请为其保留一个班组或队列，或更改其角色";
-    unit_would_widen(unit):
-        "without its last order type, unit {unit} would see all orders: give it another type, or remove its roles",
-        "删除最后一个工单类型后，单位 {unit} 将能看到所有工单：请为其指定其他类型，或取消其岗位";
     config_music_unknown(file): "there is no prompt file {file} for the queue's music: upload it first", "没有用作队列音乐的提示音文件 {file}：请先上传";
     config_too_large(bytes, max): "the text has {bytes} bytes, at most {max} are published", "文本有 {bytes} 字节，最多 {max} 字节";
     config_person_left(id):
@@ -41,7 +38,6 @@ tandem_center::diagnostics! {
     config_queue_has_work(queue, count):
         "queue {queue} still has {count} open conversations or work orders: move or close them first",
         "队列 {queue} 仍有 {count} 个未处理的会话或工单：请先转移或关闭";
-    config_channel_flow_unknown(channel, flow): "channel {channel} begins with flow {flow}, which does not exist", "渠道 {channel} 使用的流程 {flow} 不存在";
 }
 
 /// Objects that have passed all checks. Their new passwords are not hashed yet.
@@ -98,7 +94,10 @@ impl Publisher {
         if has_older_nodes(tandem_center::version::NEWEST) {
             refuse(legacy::unknown_keys(current, &objects))?;
         }
-        refuse(widened_unit(&current.in_force.config, &config).map(unit_would_widen))?;
+        let services = self.node.features.services.iter();
+        refuse(
+            services.flat_map(|service| service.check_change(&current.in_force.config, &config)),
+        )?;
         let (rights, changed) =
             (self.node.rights_under(&current.stored), changed(&current.objects, &objects));
         if has_older_nodes(6) {
@@ -141,8 +140,7 @@ impl Publisher {
         let broken = |name: &str, directory: &Directory, config: &Config| {
             let flow = directory.flows.get(name).and_then(|text| Flow::parse(name, text).ok());
             let Some(flow) = flow else { return Vec::new() };
-            let services = self.node.features.services.iter();
-            Vec::from_iter(services.flat_map(|service| service.broken_references(&flow, config)))
+            self.node.features.broken_references(&flow, config)
         };
         let mut faults = Vec::new();
         for name in directory.flows.keys() {
@@ -271,7 +269,7 @@ fn keeps_an_administrator(current: &Current, config: &Config) -> Result<(), Vec<
                 && AgentId::parse(person.id.as_str()).is_ok_and(has_accepted_invitation)
     };
     let mut administrators =
-        config.agent.iter().filter(|of| !of.suspended && config.allows(of, Permission::Administer));
+        config.agent.iter().filter(|of| !of.suspended && config.allows(of, ADMINISTER));
     refuse((!administrators.any(|of| has_password(of))).then(config_locks_out))
 }
 
@@ -279,10 +277,7 @@ fn checked_directory(objects: &Objects, config: &Config) -> Result<Directory, Ve
     let flows = flow_texts(objects);
     let mut limited = crate::call_limits::limited_flows(config);
     refuse(limited.find(|name| !flows.contains_key(*name)).map(call_limit_flow_unknown))?;
-    refuse(config.channel.iter().filter_map(|channel| {
-        let flow = channel.flow.as_ref().filter(|flow| !flows.contains_key(flow.as_str()))?;
-        Some(config_channel_flow_unknown(&channel.id, flow))
-    }))?;
+    refuse(config.missing_flows(&|name| flows.contains_key(name)))?;
     let directory = config.directory_before_hashing(flows);
     refuse(directory.check().err().map(|error| messages::of_directory(&error)))?;
     let faults = Vec::from_iter(destination::flow_problems(&directory).into_iter().map(

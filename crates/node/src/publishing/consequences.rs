@@ -12,24 +12,19 @@ use tandem_center::diagnostic::Diagnostic;
 use tandem_center::directory::differences;
 use tandem_center::objects::{ObjectKey, Objects, PERSON};
 use tandem_center::{AgentId, Center, QueueId};
-use tandem_host::configuration::ProposedChange;
+use tandem_host::configuration::{ProposedChange, listed};
 use tandem_settings::config::entries::Role;
-use tandem_settings::config::permissions::Permission;
+use tandem_settings::config::permissions::ADMINISTER;
 use tandem_settings::config::references::{ObjectUse, title, uses};
 use tandem_settings::config::rights::Rights;
 use tandem_settings::config::{Config, objects};
 
 use super::{Checked, Current, Draft, Fault, Publisher};
 
-/// Names in one message.
-const NAMES_MAX: usize = 10;
-
 tandem_center::diagnostics! {
     will_lose_own_rights(): "You will no longer be an administrator.", "您将不再是管理员。";
     will_administer(people): "{people} will have an administrator's rights, and can change everything.", "{people} 将成为管理员，可以修改所有设置。";
-    will_administer_by_group(group, provider): "Everybody in the group {group} at {provider} can sign in as an administrator.", "{provider} 中用户组 {group} 的所有成员都能以管理员身份登录。";
     will_see_all_queues(people): "{people} will see all queues and everybody's work.", "{people} 将能看到所有队列和所有人的工作。";
-    will_need_second_factor(count, people): "A second factor will be required of {people} ({count} in all).", "{people}（共 {count} 人）登录时必须使用两步验证。";
     will_lose_emergency_route(numbers): "Emergency calls to {numbers} will have no route.", "紧急号码 {numbers} 将无法拨出。";
     will_guess_emergency_route(): "No trunk will list emergency numbers, so their route will be guessed.", "将没有任何中继设置紧急号码，紧急呼叫的路由只能靠推测。";
     will_stop_answering(numbers): "Calls to {numbers} will no longer be answered.", "号码 {numbers} 将不再接听来电。";
@@ -77,7 +72,9 @@ impl Publisher {
     /// The consequences for rights, routing and calls, if `author` makes the change.
     pub fn consequences(&self, change: &Proposal, author: &str) -> Vec<Diagnostic> {
         let mut found = change.of_rights(&self.node.rights_under(&change.current.stored), author);
-        found.extend(change.of_signing_in());
+        found.extend(
+            self.node.features.services.iter().flat_map(|service| service.warnings(change)),
+        );
         found.extend(change.of_routing());
         let mut keys = change.withdrawn();
         let changed = differences(&*change.current.objects, &change.checked.objects);
@@ -169,25 +166,6 @@ impl Proposal {
         found.into_iter().flatten().collect()
     }
 
-    fn of_signing_in(&self) -> Vec<Diagnostic> {
-        let (before, after) = (self.before(), self.after());
-        let [old, new] = [before, after].map(administrator_groups);
-        let mut found = Vec::from_iter(new.difference(&old).map(|(provider, group)| {
-            let provider = self.title(&ObjectKey::new("identity_provider", provider));
-            will_administer_by_group(group, provider)
-        }));
-        let requires =
-            |config: &Config, role: Role| config.second_factor.iter().any(|rule| rule.role == role);
-        let people = Vec::from_iter(after.agent.iter().filter(|person| {
-            let role = after.role_of(person);
-            let uses_password = !person.suspended && person.identity.is_none();
-            uses_password && requires(after, role) && !requires(before, role)
-        }));
-        let names = self.titles(PERSON, people.iter().map(|person| person.id.as_str()));
-        found.extend(names.map(|names| will_need_second_factor(people.len(), names)));
-        found
-    }
-
     fn of_routing(&self) -> Vec<Diagnostic> {
         let (before, after, mut found) = (self.before(), self.after(), Vec::new());
         let [old, new] = [before, after].map(Config::unrouted_emergency_numbers);
@@ -245,7 +223,7 @@ fn reach(rights: &Rights, id: &str) -> Reach {
     let Some(person) = rights.people.get(id).filter(|of| !of.is_suspended) else {
         return Reach::Limited;
     };
-    if person.permissions.has(Permission::Administer) {
+    if person.permissions.has(ADMINISTER) {
         Reach::Administrator
     } else if rights.sees_everybody(id)
         || person.permissions.highest_role() == Role::Administrator && !rights.is_limited(id)
@@ -254,21 +232,6 @@ fn reach(rights: &Rights, id: &str) -> Reach {
     } else {
         Reach::Limited
     }
-}
-
-/// Each with its identity provider.
-fn administrator_groups(config: &Config) -> BTreeSet<(&str, &str)> {
-    let roles =
-        config.custom_role.iter().filter(|of| of.permissions.contains(&Permission::Administer));
-    let roles = Vec::from_iter(roles.map(|role| Some(role.id.clone())));
-    let mut found = BTreeSet::new();
-    for provider in &config.identity_provider {
-        let groups = provider.group.iter().filter(|group| {
-            group.role == Some(Role::Administrator) || roles.contains(&group.custom_role)
-        });
-        found.extend(groups.map(|group| (provider.id.as_str(), group.name.as_str())));
-    }
-    found
 }
 
 /// What is going on at a withdrawn queue or person, or on a changed trunk.
@@ -296,13 +259,4 @@ fn of_calls(center: &Center, key: &ObjectKey, name: &str) -> Vec<Diagnostic> {
         _ => (),
     }
     found
-}
-
-/// None if there are none.
-fn listed(names: impl IntoIterator<Item = impl ToString>) -> Option<String> {
-    let mut names = Vec::from_iter(names.into_iter().take(NAMES_MAX + 1).map(|of| of.to_string()));
-    if let Some(more) = names.get_mut(NAMES_MAX) {
-        *more = "…".to_owned();
-    }
-    (!names.is_empty()).then(|| names.join(", "))
 }

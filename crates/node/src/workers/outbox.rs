@@ -1,4 +1,4 @@
-//! Sends the letters of the outbox to partners, and knows the partners' own by their signatures.
+//! Sends the letters of the outbox to partners.
 //!
 //! The outbox decides when a delivery is tried again or given up. Each destination has its own places for deliveries that are
 //! under way, so a slow one delays no other.
@@ -9,7 +9,6 @@ use std::time::Duration;
 
 use tandem_host::workers::{POLL_EVERY, RETRY_AFTER, wait_for_entry};
 use tandem_settings::clock::unix_ms;
-use tandem_settings::config::orders::Partner;
 use tandem_store::outbox::{
     self, DeliveryAttempt, DeliveryStatus, Destination, OutboundDelivery, Outbox, OutboxCommand,
 };
@@ -145,8 +144,10 @@ fn deliver(
         }
         let OutboundDelivery { delivery, partner, body, needs_hand_over } = outbound;
         let receiver = receivers.entry(partner).or_insert_with_key(|id| {
-            let partner = node.partner(id)?;
-            Receiver::new(&partner.webhook?, partner.secret, TIMEOUT).ok()
+            let config = &node.in_force().config;
+            let (url, secret) =
+                services.iter().find_map(|service| service.partner_webhook(config, id))?;
+            Receiver::new(&url, secret, TIMEOUT).ok()
         });
         let (receiver, node) = (receiver.clone(), Arc::clone(node));
         sending.spawn(async move {
@@ -169,16 +170,5 @@ impl Node {
         let held = self.execute::<Outbox>(&OutboxCommand::HandOver(of)).await?;
         anyhow::ensure!(!held.is_empty(), "its lease has ended");
         Ok(())
-    }
-
-    fn partner(&self, id: &str) -> Option<Partner> {
-        self.in_force().config.partner.iter().find(|partner| partner.id.as_str() == id).cloned()
-    }
-
-    /// Whether this partner has signed this body so.
-    pub fn is_from_partner(&self, id: &str, body: &[u8], signature: &str) -> bool {
-        self.partner(id).and_then(|partner| partner.secret).is_some_and(|secret| {
-            tandem_outgoing::webhook::is_signed(secret.reveal(), body, signature)
-        })
     }
 }

@@ -1,16 +1,13 @@
-//! `[backups]` and `[centre.backups]`: the operator says where backups may go, and administrators say when.
-//!
-//! The chosen place is compared with the allowed ones at each run, not here. Otherwise a node whose file lacks it would
-//! refuse all published settings.
+//! `[backups]`: the operator says where backups may go.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_center::diagnostic::Diagnostic;
 
 use super::Config;
-use super::check::Whole;
+use super::check::Checker;
 use super::object_store::BucketUrl;
 
-const KEEP_DAYS_MAX: u16 = 3_650;
 const PLACE_BYTES_MAX: usize = 1_024;
 
 /// Where administrators may have this node write backups: docs/operate/backup.md.
@@ -35,28 +32,6 @@ impl Default for Backups {
     }
 }
 
-/// When the nodes take backups, and how long they keep them. Without this section, its defaults apply.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-#[schemars(rename = "BackupSchedule")]
-pub struct Schedule {
-    /// One of the places that `[backups] folders` allows. Without it, each node uses its first.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub to: Option<String>,
-    /// Hours between backups: 1, 2, 3, 4, 6, 8, 12 or 24. With 0, they are taken only on request.
-    pub every_hours: u8,
-    /// The hour of one of the day's backups, from 0 to 23, in the centre's time zone or else in UTC.
-    pub hour: u8,
-    /// One backup a day is kept for so many days, from 1 to 3650. All of the last 24 hours are kept too.
-    pub keep_days: u16,
-}
-
-impl Default for Schedule {
-    fn default() -> Self {
-        Self { to: None, every_hours: 24, hour: 2, keep_days: 30 }
-    }
-}
-
 impl Config {
     /// The places that this node's file names for backups.
     #[must_use]
@@ -69,53 +44,22 @@ impl Config {
 
 tandem_center::diagnostics! {
     backup_place_invalid(max): "a place for backups is a folder or s3://bucket/prefix, of 1 to {max} bytes", "备份位置须为文件夹或 s3://bucket/prefix，长度为 1 到 {max} 字节";
-    backup_interval_invalid(): "backups are taken every 1, 2, 3, 4, 6, 8, 12 or 24 hours, or with 0 only on request", "备份间隔须为 1、2、3、4、6、8、12 或 24 小时；0 表示仅手动备份";
-    backup_hour_invalid(): "the hour of a backup is from 0 to 23", "备份时间须在 0 到 23 点之间";
-    backup_days_invalid(max): "backups are kept for 1 to {max} days", "备份保留天数须在 1 到 {max} 之间";
 }
 
-impl Whole<'_> {
+impl Checker<'_> {
     pub(super) fn check_backups(&mut self, config: &Config) {
-        if !config.backups.folders.iter().all(|folder| is_place(folder)) {
-            self.note(("backups", None, "folders"), backup_place_invalid(PLACE_BYTES_MAX));
-        }
-        let Some(Schedule { to, every_hours, hour, keep_days }) = &config.centre.backups else {
-            return;
-        };
-        let checks = [
-            (to.as_deref().is_none_or(is_place), backup_place_invalid(PLACE_BYTES_MAX)),
-            (matches!(every_hours, 0..=4 | 6 | 8 | 12 | 24), backup_interval_invalid()),
-            (*hour < 24, backup_hour_invalid()),
-            ((1..=KEEP_DAYS_MAX).contains(keep_days), backup_days_invalid(KEEP_DAYS_MAX)),
-        ];
-        for (_, problem) in checks.into_iter().filter(|(holds, _)| !holds) {
-            self.note(("centre", None, "backups"), problem);
+        if let Some(problem) =
+            config.backups.folders.iter().find_map(|folder| place_problem(folder))
+        {
+            self.note(("backups", None, "folders"), problem);
         }
     }
 }
 
-fn is_place(text: &str) -> bool {
-    (1..=PLACE_BYTES_MAX).contains(&text.len())
-        && (!text.starts_with(BucketUrl::SCHEME) || BucketUrl::try_from(text.to_owned()).is_ok())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_schedule_is_checked_and_administrators_cannot_allow_a_folder() {
-        let is_accepted = |lines: &str| {
-            Config::built_in().with_published(&format!("[centre.backups]\n{lines}")).is_ok()
-        };
-        assert_eq!(["", "every_hours = 0", "hour = 23"].map(is_accepted), [true; 3]);
-        let wrong = [
-            "every_hours = 5",
-            "hour = 24",
-            "keep_days = 0",
-            "to = ''",
-            "[backups]\nfolders = ['a']",
-        ];
-        assert_eq!(wrong.map(is_accepted), [false; 5]);
-    }
+/// The problem, if this names no folder or bucket.
+#[must_use]
+pub fn place_problem(text: &str) -> Option<Diagnostic> {
+    let is_place = (1..=PLACE_BYTES_MAX).contains(&text.len())
+        && (!text.starts_with(BucketUrl::SCHEME) || BucketUrl::try_from(text.to_owned()).is_ok());
+    (!is_place).then(|| backup_place_invalid(PLACE_BYTES_MAX))
 }

@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Config;
-use super::check::Whole;
+use super::check::Checker;
 use super::numbering::Numbering;
 use super::sections::Records;
 use super::types::ZoneName;
@@ -31,10 +31,6 @@ pub struct Centre {
     pub hidden_modules: Vec<Module>,
     /// Whether administrators land on the first-run setup and its checklist. `tandem init` sets it.
     pub setting_up: bool,
-    /// Scheduled backups.
-    pub backups: Option<super::backups::Schedule>,
-    /// The centre's own fields of customers.
-    pub customer_fields: Vec<super::customer_fields::CustomerField>,
     /// Names and terms that speech recognition should know, the most important first. At most 200.
     pub vocabulary: Vec<VocabularyTerm>,
 }
@@ -119,7 +115,7 @@ tandem_center::diagnostics! {
     country_code_invalid(): "no country has this calling code; write one such as 86 or 1, without a leading 0", "没有国家或地区使用此代码；请填写 86 这样的代码，开头不加 0";
 }
 
-impl Whole<'_> {
+impl Checker<'_> {
     /// A wrong code would be stored in every customer's number, and an empty one would hide the country in the nodes' files.
     pub(super) fn check_centre(&mut self, config: &Config) {
         let code = config.centre.numbering.as_ref().map(|numbering| numbering.rule().country);
@@ -128,7 +124,6 @@ impl Whole<'_> {
         }
         self.check_branding(&config.centre);
         self.check_backups(config);
-        self.check_customer_fields(config);
         self.check_vocabulary(&config.centre.vocabulary);
     }
 

@@ -1,8 +1,7 @@
 //! Reads a configuration and says everything that is wrong with it, each with its line.
 //!
-//! Three passes: unknown keys (against the schema of the structs, so that the nearest valid key
-//! can be named and several are found at once), values (serde), and what only the whole file
-//! shows (references, duplicates, contradictions). [`super::secret_files`] reads the secrets in it.
+//! [`super::values`] checks keys and values. The third pass, here, finds what only the whole file shows: references,
+//! duplicates and contradictions. [`super::secret_files`] reads the secrets.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::fmt;
@@ -10,19 +9,18 @@ use std::hash::Hash;
 use std::ops::Range;
 use std::path::Path;
 
-use serde::Deserialize;
-use serde_json::Value;
 use tandem_center::diagnostic::{Diagnostic, Reason};
 use tandem_center::names::NAME_CHARACTERS_MAX;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 use super::document::SCHEMA;
-use super::entries::AgentRange;
+use super::entries::{AgentRange, Role};
 use super::environment::{self, Variable};
 use super::objects::is_published;
 use super::sections::MemberRole;
 use super::types::{Name, SipUri};
+use super::values::{Places, parsed, values};
 use super::{Config, messages, spoken};
 use crate::address::settings::TakeoverMode;
 use crate::config::shared::SettingsError;
@@ -31,8 +29,6 @@ use crate::config::shared::SettingsError;
 pub(super) const OF_A_WITNESS: [&str; 6] = ["node", "http", "https", "cluster", "limits", "log"];
 /// With one there is nobody to take its calls over, and the witness is of no use.
 const NODES_BESIDE_WITNESS_MIN: usize = 2;
-/// How far a key may be from a valid one to be taken for a slip (Jaro-Winkler, 1 is equal).
-const NEAR: f64 = 0.7;
 
 /// One thing that is wrong.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -74,11 +70,11 @@ pub(super) fn read(
     let mut table = parsed(text)?;
     environment::apply(variables, table.get_mut(), text.len())?;
     let mut config = values(text, &table)?;
-    let mut whole = Whole::of(text, &table);
-    whole.read_secrets(&mut config, Some(file.parent().unwrap_or(Path::new(""))));
-    whole.check_uris(&config);
-    whole.check_names(&config);
-    let config = whole.verdict(config)?;
+    let mut checker = Checker::of(text, &table);
+    checker.read_secrets(&mut config, Some(file.parent().unwrap_or(Path::new(""))));
+    checker.check_uris(&config);
+    checker.check_names(&config);
+    let config = checker.verdict(config)?;
     let size = config.directory_before_hashing(BTreeMap::new()).check_size();
     size.map(|()| config).map_err(|error| vec![Problem::of_file(error.to_string())])
 }
@@ -91,153 +87,43 @@ pub(super) fn read_sections(
     complete: impl FnOnce(Config) -> Config,
 ) -> Result<Config, Vec<Problem>> {
     let table = parsed(text)?;
-    let mut whole = Whole::of(text, &table);
+    let mut checker = Checker::of(text, &table);
     for (key, _) in table.get_ref() {
         let name = key.get_ref().as_ref();
         if !is_published(name) && SCHEMA["properties"].get(name).is_some() {
             let message = messages::config_section_of_node(name);
-            let at = Some(whole.places.at(key.span().start));
-            whole.problems.push(Problem::new(at, message));
+            let at = Some(checker.places.at(key.span().start));
+            checker.problems.push(Problem::new(at, message));
         }
     }
-    if !whole.problems.is_empty() {
-        return Err(whole.problems);
+    if !checker.problems.is_empty() {
+        return Err(checker.problems);
     }
     let mut config = values(text, &table)?;
-    whole.read_secrets(&mut config, None);
+    checker.read_secrets(&mut config, None);
     let config = complete(config);
     if is_new {
-        whole.check_uris(&config);
-        whole.check_names(&config);
+        checker.check_uris(&config);
+        checker.check_names(&config);
     }
-    whole.verdict(config)
-}
-
-fn parsed(text: &str) -> Result<Spanned<DeTable<'_>>, Vec<Problem>> {
-    DeTable::parse(text).map_err(|error| vec![of_toml(text, &error)])
-}
-
-/// The first two passes.
-fn values(text: &str, table: &Spanned<DeTable<'_>>) -> Result<Config, Vec<Problem>> {
-    let mut keys = Keys { places: Places::of(text), problems: Vec::new() };
-    keys.table(table.get_ref(), &SCHEMA, "");
-    if !keys.problems.is_empty() {
-        keys.problems.sort_by_key(|problem| problem.at);
-        return Err(keys.problems);
-    }
-    let deserializer = toml::Deserializer::from(table.clone());
-    Config::deserialize(deserializer).map_err(|error| vec![of_toml(text, &error)])
-}
-
-fn of_toml(text: &str, error: &toml::de::Error) -> Problem {
-    let at = error.span().map(|span| Places::of(text).at(span.start));
-    let message = match error.message().trim() {
-        // The parser takes every bare word that begins with f or t for a misspelled boolean.
-        said if said.starts_with("invalid boolean") => "expected true, false or a word in quotes",
-        "wanted string or table" => "expected a word in quotes",
-        said => said,
-    };
-    Problem::new(at, messages::of_deserializer(message))
-}
-
-/// Where the lines of a text begin, so that each of many problems is found at once.
-struct Places<'a> {
-    text: &'a str,
-    lines: Vec<usize>,
-}
-
-impl<'a> Places<'a> {
-    fn of(text: &'a str) -> Self {
-        let ends = text.match_indices('\n').map(|(newline, _)| newline + 1);
-        Self { text, lines: std::iter::once(0).chain(ends).collect() }
-    }
-
-    /// Line and column of a byte, from 1; the column counts characters. Line 0 has the environment's variables.
-    fn at(&self, byte: usize) -> (usize, usize) {
-        if let Some(variable) = byte.checked_sub(self.text.len() + 1) {
-            return (0, variable);
-        }
-        let line = self.lines.partition_point(|begins| *begins <= byte);
-        let before = self.lines.get(line - 1).and_then(|begins| self.text.get(*begins..byte));
-        (line, before.map_or(0, |before| before.chars().count()) + 1)
-    }
-}
-
-/// The first pass: keys that no struct has.
-struct Keys<'a> {
-    places: Places<'a>,
-    problems: Vec<Problem>,
-}
-
-impl Keys<'_> {
-    fn table(&mut self, table: &DeTable<'_>, schema: &Value, section: &str) {
-        let Some(properties) = schema.get("properties").and_then(Value::as_object) else {
-            return; // A map with free keys, or a value of the wrong kind, which serde names.
-        };
-        for (key, value) in table {
-            let name = key.get_ref().as_ref();
-            match properties.get(name) {
-                Some(schema) => {
-                    let inner = if section.is_empty() {
-                        name.to_owned()
-                    } else {
-                        format!("{section}.{name}")
-                    };
-                    self.value(value, schema, &inner);
-                }
-                None => {
-                    let message = unknown(name, section, properties.keys());
-                    let at = Some(self.places.at(key.span().start));
-                    self.problems.push(Problem::new(at, message));
-                }
-            }
-        }
-    }
-
-    fn value(&mut self, value: &Spanned<DeValue<'_>>, schema: &Value, section: &str) {
-        match value.get_ref() {
-            DeValue::Table(table) => self.table(table, schema, section),
-            DeValue::Array(items) => {
-                for item in items {
-                    self.value(item, schema.get("items").unwrap_or(&Value::Null), section);
-                }
-            }
-            DeValue::String(_)
-            | DeValue::Integer(_)
-            | DeValue::Float(_)
-            | DeValue::Boolean(_)
-            | DeValue::Datetime(_) => (),
-        }
-    }
-}
-
-fn unknown<'a>(key: &str, section: &str, valid: impl Iterator<Item = &'a String>) -> Diagnostic {
-    let place = if section.is_empty() { "the file".to_owned() } else { format!("[{section}]") };
-    let nearest = valid
-        .map(|name| (strsim::jaro_winkler(key, name), name))
-        .max_by(|(left, _), (right, _)| left.total_cmp(right));
-    match nearest {
-        Some((likeness, name)) if likeness >= NEAR => {
-            messages::config_key_misspelled(key, place, name)
-        }
-        Some(_) | None => messages::config_key_unknown(key, place),
-    }
+    checker.verdict(config)
 }
 
 /// The third pass: what only the whole file shows.
-pub(super) struct Whole<'a> {
+#[derive(Debug)]
+pub struct Checker<'a> {
     places: Places<'a>,
     table: &'a DeTable<'a>,
     problems: Vec<Problem>,
 }
 
-impl<'a> Whole<'a> {
+impl<'a> Checker<'a> {
     fn of(text: &'a str, table: &'a Spanned<DeTable<'a>>) -> Self {
         Self { places: Places::of(text), table: table.get_ref(), problems: Vec::new() }
     }
 
     fn verdict(mut self, mut config: Config) -> Result<Config, Vec<Problem>> {
-        config.share_sox();
+        config.complete_declared();
         self.check(&config);
         if self.problems.is_empty() {
             return Ok(config);
@@ -248,7 +134,7 @@ impl<'a> Whole<'a> {
 
     /// Notes a problem at `section`'s entry number `index`, at its key `key` if it is there. A key
     /// of an inner list is written as `when.0.queue`.
-    pub(super) fn note(
+    pub fn note(
         &mut self,
         (section, index, key): (&str, Option<usize>, &str),
         message: impl Into<Diagnostic>,
@@ -298,11 +184,6 @@ impl<'a> Whole<'a> {
         for (key, message) in config.history.problems() {
             self.note(("history", None, key), message);
         }
-        for (index, database) in config.database.iter().enumerate() {
-            for (key, message) in database.problems() {
-                self.note(("database", Some(index), key), message);
-            }
-        }
         for (key, message) in config.object_store.problems() {
             self.note(("object_store", None, key), message.to_owned());
         }
@@ -315,12 +196,12 @@ impl<'a> Whole<'a> {
         self.check_staff(config);
         self.check_logins(config);
         self.check_centre(config);
-        self.check_sign_in(config);
+        self.check_identities(config);
         self.check_call_limits(config);
         self.check_web(config);
         self.check_credentials(config);
-        self.check_orders(config);
-        self.check_channels(config);
+        config.declared.check(config, self);
+        self.check_capacities(config);
         for (index, key, message) in config.trunk_problems() {
             self.note(("trunk", Some(index), key), message);
         }
@@ -483,7 +364,6 @@ impl<'a> Whole<'a> {
         self.unique("calendar", "name", calendars);
         self.unique("queue", "id", config.queue.iter().map(|queue| queue.id.to_string()));
         self.unique("service", "id", config.service.iter().map(|of| of.id.to_string()));
-        self.unique("database", "id", config.database.iter().map(|of| of.id.to_string()));
         self.unique("trunk", "name", config.trunk.iter().map(|trunk| trunk.name.to_string()));
         self.unique("agent", "id", config.agent.iter().map(|agent| agent.id.as_str()));
         self.unique("phone", "name", config.phone.iter().map(|phone| phone.name.to_string()));
@@ -537,6 +417,12 @@ impl<'a> Whole<'a> {
             for queue in &agent.queues {
                 self.queue_exists(("agent", Some(index), "queues"), queue, config);
             }
+            if agent.role == Role::Handler
+                && agent.custom_role.is_none()
+                && !agent.queues.is_empty()
+            {
+                self.note(("agent", Some(index), "queues"), messages::handler_with_queues());
+            }
             for queue in &agent.supervises {
                 self.queue_exists(("agent", Some(index), "supervises"), queue, config);
             }
@@ -574,7 +460,8 @@ impl<'a> Whole<'a> {
         }
     }
 
-    pub(super) fn queue_exists(
+    /// Notes a problem at `place` unless the queue exists.
+    pub fn queue_exists(
         &mut self,
         place: (&str, Option<usize>, &str),
         queue: &Name,

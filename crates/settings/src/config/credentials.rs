@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tandem_center::diagnostic::Diagnostic;
 
-use super::check::Whole;
+use super::check::Checker;
 use super::types::{HttpUrl, Name, Secret};
 use super::{Config, messages};
 
@@ -195,7 +195,7 @@ impl Config {
     }
 }
 
-impl Whole<'_> {
+impl Checker<'_> {
     pub(super) fn check_credentials(&mut self, config: &Config) {
         self.unique(CREDENTIAL, "id", config.credential.iter().map(|entry| entry.id.to_string()));
         if config.credential.len() > ENTRIES_MAX {

@@ -17,7 +17,7 @@ use tandem_center::ids::NAME_BYTES_MAX;
 use tandem_center::{AgentId, Directory, Route, fax};
 
 use super::centre::Language;
-use super::check::Whole;
+use super::check::Checker;
 use super::entries::Agent;
 use super::entries::Queue;
 use super::types::{Dialled, Name};
@@ -214,11 +214,8 @@ impl Config {
         if let Some(id) = person.and_then(|person| AgentId::parse(person.id.as_str()).ok()) {
             return Ok(Route::Agent(id));
         }
-        let channel = self.channel.iter().find(|channel| {
-            channel.fax.as_ref().is_some_and(|line| line.number.as_str() == number)
-        });
-        if let Some(channel) = channel {
-            return Ok(Route::Flow(fax::flow_name(channel.id.as_str())));
+        if let Some(line) = self.fax_lines.iter().find(|line| line.number == number) {
+            return Ok(Route::Flow(fax::flow_name(&line.id)));
         }
         if number.bytes().filter(u8::is_ascii_digit).count() < OUTSIDE_DIGITS_MIN {
             return Err(messages::config_number_unknown(number));
@@ -271,7 +268,7 @@ impl Config {
     }
 }
 
-impl Whole<'_> {
+impl Checker<'_> {
     /// Flows are not known here: the directory's check and [`flow_problems`] find missing ones.
     pub(super) fn check_destinations(&mut self, config: &Config) {
         let people = config.known_people();

@@ -79,8 +79,8 @@ impl Config {
         numbers.extend(self.agent.iter().filter_map(|person| {
             Some((text_of(person.extension.as_ref()?), Route::Agent(agent_id(&person.id))))
         }));
-        for channel in &self.channel {
-            let (id, Some(line)) = (channel.id.as_str(), &channel.fax) else { continue };
+        for line in &self.fax_lines {
+            let id = line.id.as_str();
             flows.insert(fax::flow_name(id), fax::flow_text(id));
             // A `[[number]]` comes first, so that voice and fax can share one.
             numbers.entry(line.number.as_str().into()).or_insert(Route::Flow(fax::flow_name(id)));
@@ -140,8 +140,7 @@ impl Config {
     /// The ids of the fax channels.
     #[must_use]
     pub fn fax_channels(&self) -> BTreeSet<String> {
-        let channels = self.channel.iter().filter(|channel| channel.fax.is_some());
-        channels.map(|channel| channel.id.to_string()).collect()
+        self.fax_lines.iter().map(|line| line.id.clone()).collect()
     }
 
     /// The flows to which numbers and other destinations lead.
@@ -441,19 +440,6 @@ mod tests {
     fn parse(text: &str) -> Directory {
         let config = Config::parse(text, Path::new("test.toml")).unwrap();
         config.directory(BTreeMap::new())
-    }
-
-    #[test]
-    fn the_shipped_files_make_valid_directories() {
-        for file in
-            ["../../config/node.toml", "../../config/bench.toml", "../../config/cluster/node1.toml"]
-        {
-            let config = Config::load(Path::new(file)).unwrap();
-            let flows = config.number.iter().filter_map(|entry| entry.flow.as_ref());
-            let flows = flows.chain(config.queue.iter().filter_map(|q| q.waiting_flow.as_ref()));
-            let flows = flows.map(|name| (text(name), "".into())).collect();
-            assert_eq!(config.directory(flows).check(), Ok(()), "{file}");
-        }
     }
 
     #[test]

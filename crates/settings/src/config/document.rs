@@ -15,12 +15,15 @@ use super::Config;
 pub(super) static SCHEMA: LazyLock<Value> = LazyLock::new(|| {
     let mut settings = SchemaSettings::draft2020_12();
     settings.inline_subschemas = true;
-    settings.into_generator().into_root_schema_for::<Config>().to_value()
+    let mut generator = settings.into_generator();
+    let mut schema = generator.root_schema_for::<Config>().to_value();
+    super::declared::Declared::describe(&mut schema, &mut generator);
+    schema
 });
 
 const HEAD: &str = "# Configuration
 
-Made from the doc comments in `crates/settings/src/config/`; do not edit by hand. Run
+Made from the doc comments in `crates/settings/src/config/` and in the features' settings; do not edit by hand. Run
 `make generated` after a change there.
 
 `tandem run --config FILE` reads one TOML file. Without one, the call centre of

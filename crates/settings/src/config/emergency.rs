@@ -212,9 +212,8 @@ impl Config {
     }
 
     fn is_extension(&self, dialled: &str, people: &BTreeSet<String>) -> bool {
-        let mut faxes = self.channel.iter().filter_map(|channel| channel.fax.as_ref());
         people.contains(dialled)
-            || faxes.any(|line| line.number.as_str() == dialled)
+            || self.fax_lines.iter().any(|line| line.number == dialled)
             || self.number.iter().any(|entry| {
                 let rest = dialled.strip_prefix(entry.number.as_str());
                 rest.is_some_and(|rest| rest.is_empty() || entry.prefix)

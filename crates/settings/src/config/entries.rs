@@ -197,7 +197,7 @@ pub struct Queue {
     pub overflow: Option<Destination>,
     /// What its agents are also given while they are in a call, as far as their points go.
     #[serde(default)]
-    pub during_calls: Vec<super::channels::Medium>,
+    pub during_calls: Vec<super::capacity::Medium>,
     /// The dispositions that an agent can give a call: codes with their names for people. Empty:
     /// anything.
     #[serde(default)]

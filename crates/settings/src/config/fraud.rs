@@ -10,7 +10,7 @@ use tandem_center::fraud::{
     Account, LIMITS_BYTES_MAX, Limit, Limits, Scope, encoded_bytes, knows_premium_numbers,
 };
 
-use super::check::Whole;
+use super::check::Checker;
 use super::distribution::pattern;
 use super::http::Network;
 use super::types::{BanMinutes, DailyAmount, Pattern};
@@ -209,7 +209,7 @@ impl Config {
     }
 }
 
-impl Whole<'_> {
+impl Checker<'_> {
     pub(super) fn check_call_limits(&mut self, config: &Config) {
         let accounts = config.call_limit.iter().map(|entry| entry.account().to_string());
         self.unique("call_limit", "per", accounts.map(|name| name.trim_end().to_owned()));

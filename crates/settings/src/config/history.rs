@@ -45,7 +45,8 @@ const ARCHIVE_DAYS_MIN: u32 = 30;
 impl History {
     /// What is wrong with the section: the key, and why. Never says the address, which may have a
     /// password.
-    pub(super) fn problems(&self) -> Vec<(&'static str, String)> {
+    #[must_use]
+    pub fn problems(&self) -> Vec<(&'static str, String)> {
         let Some(address) = &self.address else {
             let others = [
                 ("password", self.password.is_some() && self.password_file.is_none()),

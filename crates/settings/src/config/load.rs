@@ -38,10 +38,13 @@ impl fmt::Display for ConfigError {
 impl std::error::Error for ConfigError {}
 
 impl Config {
-    /// The configuration that is compiled in: a complete call centre on loopback.
+    /// The configuration that is compiled in: a complete call centre on loopback. It leaves out the sections of features
+    /// that are not linked, as in the tests of most crates.
     #[must_use]
     pub fn built_in() -> Self {
-        Self::parse(BUILT_IN, Path::new(BUILT_IN_FILE))
+        let mut text: toml_edit::DocumentMut = BUILT_IN.parse().expect("it is TOML");
+        text.retain(|section, _| super::document::SCHEMA["properties"].get(section).is_some());
+        Self::parse(&text.to_string(), Path::new(BUILT_IN_FILE))
             .map(|config| Self { origin: Origin::BuiltIn, ..config })
             .expect("a test parses the shipped configuration")
     }

@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use tandem_center::names::{NAME_CHARACTERS_MAX, tidied};
 
 use super::Config;
-use super::check::Whole;
+use super::check::Checker;
 use super::entries::Agent;
 
 tandem_center::diagnostics! {
@@ -35,7 +35,7 @@ impl Agent {
     }
 }
 
-impl Whole<'_> {
+impl Checker<'_> {
     pub(super) fn check_logins(&mut self, config: &Config) {
         let has_own =
             |of: &Agent| of.login.is_some() || of.email.is_some() || of.extension.is_some();
@@ -49,7 +49,7 @@ impl Whole<'_> {
         let mut owners = HashMap::<_, _>::from_iter(
             by_id.chain(services).map(|of| (of.0.as_str().to_lowercase(), of)),
         );
-        let faxes = config.channel.iter().filter_map(|of| Some(of.fax.as_ref()?.number.as_str()));
+        let faxes = config.fax_lines.iter().map(|line| line.number.as_str());
         let mut numbers =
             HashSet::<_>::from_iter(config.number.iter().map(|of| of.number.as_str()).chain(faxes));
         for (at, person) in config.agent.iter().enumerate() {

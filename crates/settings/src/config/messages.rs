@@ -21,8 +21,8 @@ tandem_center::diagnostics! {
         "unknown key `{key}` in {place}; the nearest valid key is `{nearest}`", "{place} 中没有 {key}，是否指 {nearest}？";
     pub(super) config_section_of_node(section):
         "[{section}] is set for each node separately, in its own file", "[{section}] 属于各节点自己的文件";
-    pub(super) config_duplicate(key, value): "{key} {value:?} exists already", "{value} 已存在";
-    pub(super) config_listed_twice(value): "{value} exists already", "{value} 已存在";
+    pub config_duplicate(key, value): "{key} {value:?} exists already", "{value} 已存在";
+    pub config_listed_twice(value): "{value} exists already", "{value} 已存在";
     pub(super) config_name_too_long(length, max):
         "a name has at most {max} characters, this one {length}", "名称最多 {max} 个字符，现有 {length} 个";
     pub(super) config_secret_unquoted(): "a password or secret must be text in quotes", "密码或密钥必须写在引号中";
@@ -35,13 +35,12 @@ tandem_center::diagnostics! {
         "{url} 中的密码已隐藏，仅在用户名和服务器不变时保留：请重新填写";
     pub(super) config_secret_too_short(min): "a secret of at least {min} bytes is needed", "密钥至少需要 {min} 个字符";
 
-    pub(super) config_agent_unknown(name): "there is no agent {name}", "没有坐席 {name}";
-    pub(super) config_calendar_unknown(name):
+    pub config_agent_unknown(name): "there is no agent {name}", "没有坐席 {name}";
+    pub config_calendar_unknown(name):
         "there is no calendar {name}", "没有营业时间 {name}", "there are no opening hours {name}";
-    pub(super) config_channel_unknown(name): "there is no channel {name}", "没有渠道 {name}";
-    pub(super) config_mailbox_unknown(name): "there is no channel {name} that is a mailbox", "没有邮箱渠道 {name}";
-    pub(super) config_number_unknown(number): "there is no number {number}", "没有号码 {number}";
-    pub(super) config_queue_unknown(name): "there is no queue {name}", "没有队列 {name}";
+    pub config_channel_unknown(name): "there is no channel {name}", "没有渠道 {name}";
+    pub config_number_unknown(number): "there is no number {number}", "没有号码 {number}";
+    pub config_queue_unknown(name): "there is no queue {name}", "没有队列 {name}";
     pub(super) config_service_unknown(name): "there is no service {name}", "没有外部服务 {name}";
     pub(super) config_site_unknown(name): "no member of the cluster is at site {name}", "站点 {name} 没有节点";
     pub(super) web_entries_too_many(max): "this section can have at most {max} entries", "此部分最多 {max} 项";
@@ -55,8 +54,8 @@ tandem_center::diagnostics! {
     pub(super) call_limit_trunk_unknown(name): "there is no trunk {name}", "没有中继 {name}";
     pub(super) call_limits_too_large(max):
         "the call limits take more than {max} bytes: use fewer entries or numbers", "呼出限额超过 {max} 字节，请减少条目或号码";
-    pub(super) config_team_unknown(name): "there is no team {name}", "没有班组 {name}";
-    pub(super) config_role_unknown(name): "there is no custom role {name}", "没有自定义角色 {name}";
+    pub config_team_unknown(name): "there is no team {name}", "没有班组 {name}";
+    pub config_role_unknown(name): "there is no custom role {name}", "没有自定义角色 {name}";
 
     pub(super) team_lead_not_supervisor(name): "{name} is no supervisor, and cannot lead a team", "{name} 不是班长，不能担任组长";
     pub(super) scope_contradicts_queues(name):
@@ -115,50 +114,10 @@ tandem_center::diagnostics! {
     pub(super) trunk_header_twice(key, header):
         "`{key}` already writes {header}: remove one of the two", "{key} 已经会发送 {header}：请去掉其中一个";
 
-    pub(super) channel_setting_missing(key, problem): "{key}: {problem}", "缺少必填项：{key}", "{key} is needed";
-    /// `problem` is in English.
-    pub(super) channel_setting_invalid(key, problem): "{key}: {problem}", "{key}：{problem}";
-    pub(super) channel_kind_unclear(kinds):
-        "a channel has exactly one of the tables {kinds}, such as [channel.chat]", "每个渠道必须且只能选择一种类型";
-    pub(super) channel_secret_too_short(min): "the secret is shorter than {min} bytes", "密钥至少需要 {min} 个字符";
-    pub(super) fax_channel_number_invalid(number):
-        "{number} is no fax number: write 2 to 20 digits, with or without a +", "{number} 不是传真号码：请填写 2 至 20 位数字，可带 +";
-    pub(super) fax_channel_header_invalid():
-        "a fax header has at most 50 Latin-1 or 25 Chinese characters", "传真页眉最多 50 个西文字符或 25 个汉字";
-    pub(super) fax_channel_key_unused(key): "a fax channel has no `{key}`", "传真渠道不支持 {key}";
     pub(super) capacity_default_twice():
         "another capacity names nobody already, and is that of all others", "已有一项未指定人员的容量，适用于其他所有人";
     pub(super) capacity_person_twice(name): "{name} has another capacity already", "{name} 已有另一项容量";
     pub(super) capacity_points_too_high(): "a person has 100 points", "每人最多 100 点";
-
-    pub(super) config_order_type_unknown(name): "there is no type of order {name}", "没有工单类型 {name}";
-    pub(super) config_partner_unknown(name): "there is no partner {name}", "没有对接单位 {name}";
-    pub(super) partner_without_secret(): "a webhook needs a secret", "填写接收地址时还需要密钥";
-    pub(super) order_type_without_hours():
-        "working days need a calendar with opening hours", "按工作日计时需要选择带营业时间的日历";
-    pub(super) order_types_too_large(bytes, max):
-        "types and units have {bytes} bytes, at most {max} are kept", "工单类型和部门共 {bytes} 字节，最多 {max} 字节";
-    pub(super) order_rule_blocks(): "no order gets through without this verb", "没有此操作，工单无法办结";
-    pub(super) order_fields_too_many(max): "a type has at most {max} fields", "每种类型最多 {max} 个字段";
-    pub(super) order_field_twice(name): "every order of this type has a field {name} already", "字段 {name} 已存在";
-    pub(super) order_field_values_wrong():
-        "a choice or a tree needs values, and other fields have none", "单选和多级选项需要填写选项，其他字段不需要";
-    pub(super) order_field_translations_wrong():
-        "each value needs its Chinese name, or none", "中文选项的数量必须与选项相同";
-    pub(super) order_stage_unknown(name): "there is no stage {name}", "没有环节 {name}";
-    pub(super) order_stage_unreached(name): "no order reaches stage {name}", "工单无法到达环节 {name}";
-    pub(super) order_stage_dead_end(name): "no order leaves stage {name}", "工单无法离开环节 {name}";
-    pub(super) notice_partner_unknown(name):
-        "there is no partner {name} with a webhook", "没有带接收地址的对接单位 {name}";
-    pub(super) notice_for_staff():
-        "this occasion is for staff, whom only a partner reaches", "此类通知发给工作人员，只能通过对接单位发送";
-    pub(super) notice_recipient_unclear(): "a notice has either a partner or a channel", "请在对接单位和渠道中选择一个";
-    pub(super) notice_template_unknown(name): "this needs a channel, and a template {name}", "需要选择渠道，并且有模板 {name}";
-    pub(super) notice_without_text(): "a notice needs a text or a template", "通知需要填写内容或选择模板";
-    pub(super) notice_placeholder_unknown(name):
-        "a notice knows number, due and answer, not {name}", "通知中只能使用 number、due 和 answer，不能使用 {name}";
-    pub(super) unit_duty_unknown(name): "no type and no value of a field is called {name}", "没有名为 {name} 的类型或选项";
-    pub(super) unit_office_invalid(): "a unit has this office for its own orders only", "部门只对自己的工单拥有此职责";
 }
 
 // What the deserializer reports. Parameters are in the order of their places in the message.
@@ -233,19 +192,6 @@ pub fn of_directory(error: &DirectoryError) -> Diagnostic {
         };
     }
     error.to_string().into()
-}
-
-/// A channel's adapter reports a problem of one setting as `key: problem`.
-pub(super) fn of_adapter(message: String) -> Diagnostic {
-    let is_key = |key: &str| key.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
-    if let Some((key, problem)) = message.split_once(": ").filter(|(key, _)| is_key(key)) {
-        let is_missing = problem.starts_with("\"\" ") || problem.ends_with("is missing");
-        return match is_missing {
-            true => channel_setting_missing(key, problem),
-            false => channel_setting_invalid(key, problem),
-        };
-    }
-    message.into()
 }
 
 #[cfg(test)]

@@ -5,18 +5,16 @@
 //! [`types`] for the limits. `load` reads a file, `check` and `problems` judge it, `directory` makes
 //! what is replicated of it. A file that says something unknown, impossible or contradictory is
 //! refused with the line of every problem; there is no partly used configuration. Without a
-//! file, `config/node.toml`, which is compiled in, is used.
+//! file, `config/node.toml`, which is compiled in, is used. Features add their sections through [`declared`].
 
 pub mod backups;
 pub mod calendar;
+pub mod capacity;
 pub mod centre;
-mod channel_problems;
-pub mod channels;
 mod check;
 pub mod credentials;
-pub mod customer_fields;
-pub mod databases;
 mod days;
+pub mod declared;
 pub mod destination;
 mod directory;
 pub mod distribution;
@@ -34,13 +32,11 @@ mod load;
 mod logins;
 pub mod media;
 pub mod messages;
-pub mod mysql;
+pub mod model;
 pub mod new_keys;
 pub mod numbering;
 pub mod object_store;
 pub mod objects;
-mod order_problems;
-pub mod orders;
 pub mod outgoing;
 pub mod permissions;
 pub mod plan;
@@ -54,18 +50,17 @@ pub mod secrets;
 pub mod sections;
 pub mod services;
 pub mod shared;
-pub mod sign_in;
 pub mod sip;
 pub mod sites;
 pub mod speech;
 pub mod spoken;
 pub mod staff;
-mod templates;
 pub mod trunk;
 pub mod trunk_headers;
 pub mod turn;
 pub mod types;
 pub mod url_passwords;
+mod values;
 pub mod web;
 
 use std::borrow::Cow;
@@ -78,9 +73,8 @@ use serde::{Deserialize, Serialize};
 use tandem_center::publication::Written;
 
 use calendar::Calendar;
-use channels::{Capacity, Channel, Model, Template};
-pub use check::Problem;
-use databases::Database;
+use capacity::Capacity;
+pub use check::{Checker, Problem};
 use distribution::Class;
 pub use document::markdown;
 use encryption::Encryption;
@@ -90,8 +84,8 @@ use http::Http;
 use https::Https;
 pub use load::ConfigError;
 use media::{BrowserPhone, Media};
+use model::Model;
 use object_store::ObjectStore;
-use orders::{OrderType, Partner, Unit};
 use sections::{
     Alarms, Cluster, Flows, Limits, Log, MemberRole, Node, Prompts, Recording, Records,
 };
@@ -157,8 +151,6 @@ pub struct Config {
     pub node_records: Records,
     /// A copy of the records in a database.
     pub history: History,
-    /// Databases that flows read, and from which campaigns take their lists.
-    pub database: Vec<Database>,
     /// An S3-compatible store for files and backups.
     pub object_store: ObjectStore,
     /// Where scheduled backups may be written.
@@ -186,10 +178,6 @@ pub struct Config {
     pub team: Vec<Team>,
     /// Roles besides the four presets.
     pub custom_role: Vec<CustomRole>,
-    /// Providers of single sign-on.
-    pub identity_provider: Vec<sign_in::IdentityProvider>,
-    /// Roles that need a second factor.
-    pub second_factor: Vec<sign_in::SecondFactorRule>,
     /// Providers and gateways.
     pub trunk: Vec<Trunk>,
     /// Limits on outgoing calls.
@@ -210,20 +198,16 @@ pub struct Config {
     pub phone: Vec<Phone>,
     /// How long recordings are kept.
     pub retention: Vec<Retention>,
-    /// Types of work orders.
-    pub order_type: Vec<OrderType>,
-    /// Who works on orders.
-    pub unit: Vec<Unit>,
-    /// Other organisations, and gateways for notices.
-    pub partner: Vec<Partner>,
-    /// Where customers write.
-    pub channel: Vec<Channel>,
-    /// Canned answers, and notices.
-    pub template: Vec<Template>,
     /// How much people take at a time.
     pub capacity: Vec<Capacity>,
     /// Why an agent can be not ready: codes with their names for people. Empty: any reason.
     pub reasons: BTreeMap<Name, String>,
+    /// The sections that features declare. See [`Self::all`].
+    #[serde(skip)]
+    pub declared: declared::Declared,
+    /// Those of their entries that receive faxes.
+    #[serde(skip)]
+    pub fax_lines: Vec<declared::FaxLine>,
     /// The archived people and queues; not a part of the file.
     #[serde(skip)]
     pub archive: std::sync::Arc<objects::Archive>,
@@ -278,7 +262,8 @@ impl Config {
     }
 
     /// The id of every person. They are collected at the first question, because most checks have none.
-    fn known_people(&self) -> LazyCell<BTreeSet<Name>, impl FnOnce() -> BTreeSet<Name>> {
+    #[must_use]
+    pub fn known_people(&self) -> LazyCell<BTreeSet<Name>, impl FnOnce() -> BTreeSet<Name>> {
         LazyCell::new(|| self.people().map(|person| person.id.clone()).collect())
     }
 

@@ -4,7 +4,7 @@
 
 mod transfer;
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -12,6 +12,7 @@ use tandem_center::directory::differences;
 use tandem_center::objects::{Object, ObjectKey, Objects, PERSON};
 
 pub use self::transfer::{flows, imported, next_position, text, text_of, tidy_body};
+use super::declared::{Form, Section};
 use super::entries::{Agent, Queue};
 use super::{Config, Problem, check, published, redaction};
 
@@ -30,27 +31,30 @@ pub struct Kind {
     pub id_key: Option<&'static str>,
 }
 
-/// Declares the published sections, in the order of an export.
+/// Declares the core's published sections, in the order of an export. Those of features come between the two groups.
 macro_rules! sections {
     (entries { $($section:ident by $id:ident),* } whole { $($whole:ident),* }) => {
-        const SECTIONS: &[Kind] = &[
-            $(Kind { name: stringify!($section), id_key: Some(stringify!($id)) },)*
-            $(Kind { name: stringify!($whole), id_key: None },)*
-        ];
+        static SECTIONS: LazyLock<Vec<Kind>> = LazyLock::new(|| {
+            let entries = [$(Kind { name: stringify!($section), id_key: Some(stringify!($id)) }),*];
+            let whole = [$(Kind { name: stringify!($whole), id_key: None }),*];
+            entries.into_iter().chain(Section::all().filter_map(Kind::declared)).chain(whole).collect()
+        });
 
         impl Config {
             pub(super) fn with_sections_of(&self, read: Self) -> Self {
-                Self { $($section: read.$section,)* $($whole: read.$whole,)* ..self.clone() }
+                let mut config = Self { $($section: read.$section,)* $($whole: read.$whole,)* ..self.clone() };
+                config.declared.merge(read.declared, None);
+                config
             }
 
             /// `read` has the entries of `after` that are not in `before`.
             fn merged(&self, before: &Objects, after: &Objects, read: Self) -> Self {
                 let mut config = self.clone();
                 $(config.$section = splice(stringify!($section), (before, config.$section), (after, read.$section));)*
-                $(let key = ObjectKey::new(stringify!($whole), WHOLE);
-                if !after.get(&key).is_some_and(|object| is_unchanged(before, &key, object)) {
+                $(if has_changed(stringify!($whole), (before, after)) {
                     config.$whole = read.$whole;
                 })*
+                config.declared.merge(read.declared, Some((before, after)));
                 config
             }
         }
@@ -59,11 +63,10 @@ macro_rules! sections {
 
 sections! {
     entries {
-        number by number, queue by id, agent by id, team by id, custom_role by id, identity_provider by id,
-        trunk by name, service by id, calendar by name, phone by name, order_type by id, unit by id, partner by id,
-        channel by id, template by id, capacity by id, credential by id
+        number by number, queue by id, agent by id, team by id, custom_role by id, trunk by name,
+        service by id, calendar by name, phone by name, capacity by id, credential by id
     }
-    whole { screen, agent_range, second_factor, call_limit, class, retention, reasons, web_origin, call_page, centre }
+    whole { screen, agent_range, call_limit, class, retention, reasons, web_origin, call_page, centre }
 }
 
 /// Archived objects that old records still name.
@@ -77,6 +80,13 @@ pub struct Archive {
 }
 
 impl Kind {
+    /// None if the section belongs to each node, or is a part of another.
+    fn declared(section: &Section) -> Option<Self> {
+        let id_key = (section.form == Form::Objects).then_some("id");
+        (section.form != Form::NodeList && !section.path.contains('.'))
+            .then_some(Self { name: section.path, id_key })
+    }
+
     /// Every kind.
     pub fn all() -> impl Iterator<Item = &'static Self> {
         SECTIONS.iter().chain([&Self { name: FLOW, id_key: None }])
@@ -92,6 +102,12 @@ impl Kind {
     #[must_use]
     pub fn is_whole(&self) -> bool {
         self.id_key.is_none() && self.name != FLOW
+    }
+
+    /// Whether its entries can have this key.
+    #[must_use]
+    pub fn has_key(&self, key: &str) -> bool {
+        super::document::SCHEMA["properties"][self.name]["items"]["properties"].get(key).is_some()
     }
 
     /// A body as JSON: an entry's keys, the `text` of a flow, or the `entries` of a whole section.
@@ -159,6 +175,12 @@ fn in_order<'a>(
     all.into_iter()
 }
 
+/// Whether a section that is one object differs between the two sets.
+pub(super) fn has_changed(section: &str, (before, after): (&Objects, &Objects)) -> bool {
+    let key = ObjectKey::new(section, WHOLE);
+    !after.get(&key).is_some_and(|object| is_unchanged(before, &key, object))
+}
+
 fn is_unchanged(before: &Objects, key: &ObjectKey, object: &Object) -> bool {
     !object.is_archived && before.get(key).is_some_and(|old| is_same_entry(old, object))
 }
@@ -168,7 +190,7 @@ fn is_same_entry(old: &Object, new: &Object) -> bool {
 }
 
 /// The entries of `after`: the unchanged ones from `old`, and the others from `read`. Both sets are in the same order.
-fn splice<T>(
+pub(super) fn splice<T>(
     kind: &str,
     (before, old): (&Objects, Vec<T>),
     (after, read): (&Objects, Vec<T>),

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use tandem_outgoing::{Network, Settings};
 
 use super::Config;
-use super::check::Whole;
+use super::check::Checker;
 use super::types::Secret;
 
 /// The proxy and the certificate authorities for outgoing HTTP and WebSockets: docs/operate/outgoing.md.
@@ -35,7 +35,7 @@ impl Outgoing {
     }
 }
 
-impl Whole<'_> {
+impl Checker<'_> {
     /// The file of authorities is read only when the section is applied.
     pub(super) fn check_outgoing(&mut self, config: &Config) {
         if let Err(problem) = Network::new(config.outgoing.settings()) {

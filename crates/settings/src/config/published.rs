@@ -9,6 +9,7 @@ use tandem_center::diagnostic::Diagnostic;
 use toml_edit::{DocumentMut, Item, TableLike};
 
 use super::credentials::{CREDENTIAL, credential_secret_needed, is_redirected};
+use super::declared::{Form, Section};
 use super::objects::is_published;
 use super::types::Secret;
 use super::{Config, Problem, check, messages, redaction, url_passwords};
@@ -18,16 +19,22 @@ use crate::password_rule;
 pub const UNCHANGED: &str = "(unchanged)";
 
 /// Sections whose entries have secrets: by what they are known, and the keys of their secrets.
-pub(super) const SECRETS: [(&str, &str, &[&str]); 8] = [
-    ("agent", "id", &["password", "password_hash", "phone_password"]),
-    ("phone", "name", &["password"]),
-    ("trunk", "name", &["password"]),
-    ("service", "id", &["secret"]),
-    ("identity_provider", "id", &["secret"]),
-    ("partner", "id", &["secret"]),
-    (CREDENTIAL, "id", &["secret"]),
-    ("channel", "id", &["secret", "token", "aes_key", "previous_aes_key"]),
-];
+pub(super) fn with_secrets()
+-> impl Iterator<Item = (&'static str, &'static str, &'static [&'static str])> {
+    let own: [(_, _, &[_]); 5] = [
+        ("agent", "id", &["password", "password_hash", "phone_password"]),
+        ("phone", "name", &["password"]),
+        ("trunk", "name", &["password"]),
+        ("service", "id", &["secret"]),
+        (CREDENTIAL, "id", &["secret"]),
+    ];
+    own.into_iter()
+        .chain(declared_with_secrets().map(|section| (section.path, "id", section.secrets)))
+}
+
+fn declared_with_secrets() -> impl Iterator<Item = &'static Section> {
+    Section::all().filter(|section| section.form != Form::NodeList && !section.secrets.is_empty())
+}
 
 /// By section, entry and key.
 type Known = BTreeMap<(&'static str, String, &'static str), String>;
@@ -43,18 +50,19 @@ impl Config {
         let phones: Vec<_> = self.phone.iter().map(|of| secrets(&of.password)).collect();
         let trunks: Vec<_> = self.trunk.iter().map(|of| secrets(&of.password)).collect();
         let services: Vec<_> = self.service.iter().map(|of| secrets(&of.secret)).collect();
-        let clients = self.identity_provider.iter().map(|of| secrets(&of.secret)).collect();
-        for (section, key, known) in [
+        let declared = declared_with_secrets().map(|section| {
+            let known = self.declared.secrets(section.path);
+            (section.path, section.secrets[0], known.iter().map(secrets).collect())
+        });
+        let own = [
             ("agent", "password", self.agent.iter().map(|of| secrets(&of.password)).collect()),
             ("agent", "phone_password", agents),
             ("phone", "password", phones),
             ("trunk", "password", trunks),
             ("service", "secret", services),
-            ("identity_provider", "secret", clients),
             (CREDENTIAL, "secret", self.credential.iter().map(|of| secrets(&of.secret)).collect()),
-            ("partner", "secret", self.partner.iter().map(|of| secrets(&of.secret)).collect()),
-            ("channel", "secret", self.channel.iter().map(|of| secrets(&of.secret)).collect()),
-        ] {
+        ];
+        for (section, key, known) in own.into_iter().chain(declared) {
             let mut known = known.into_iter();
             each(&mut document, section, |entry| {
                 let secret = known.next().flatten();
@@ -91,14 +99,14 @@ pub fn text_of(published: &tandem_center::publication::Published) -> String {
 /// The keys of a section's entries that hold secrets.
 #[must_use]
 pub fn secret_keys(section: &str) -> &'static [&'static str] {
-    SECRETS.iter().find(|(of, ..)| *of == section).map_or(&[], |(.., keys)| keys)
+    with_secrets().find(|(of, ..)| *of == section).map_or(&[], |(.., keys)| keys)
 }
 
 /// The text without its secrets, to be looked at and edited.
 #[must_use]
 pub fn shown(text: &str) -> String {
     let Ok(mut document) = text.parse::<DocumentMut>() else { return String::new() };
-    for (section, _, keys) in SECRETS {
+    for (section, _, keys) in with_secrets() {
         each(&mut document, section, |entry| {
             for key in keys {
                 if entry.contains_key(key) {
@@ -123,7 +131,7 @@ pub fn completed(text: &str, before: &str) -> Result<String, Vec<Problem>> {
     if document.contains_key(CREDENTIAL) {
         problems.extend(redirected_credentials(&text, before));
     }
-    for (section, name, keys) in SECRETS {
+    for (section, name, keys) in with_secrets() {
         each(&mut document, section, |entry| {
             let id = entry.get(name).and_then(Item::as_str).unwrap_or_default().to_owned();
             for key in keys {
@@ -186,7 +194,7 @@ pub fn weak_passwords(text: &str, before: &str) -> Vec<Diagnostic> {
 fn known(text: &str) -> Known {
     let mut known = Known::new();
     let Ok(mut document) = text.parse::<DocumentMut>() else { return known };
-    for (section, name, keys) in SECRETS {
+    for (section, name, keys) in with_secrets() {
         each(&mut document, section, |entry| {
             let text = |key: &str| entry.get(key).and_then(Item::as_str).map(str::to_owned);
             let id = text(name).unwrap_or_default();

@@ -55,9 +55,7 @@ fn without_credentials(word: &str) -> String {
 mod tests {
     use std::path::Path;
 
-    use serde_json::Value;
-
-    use super::super::{Config, published};
+    use super::super::Config;
 
     #[test]
     fn no_error_quotes_a_secret() {
@@ -78,27 +76,6 @@ mod tests {
             let of_draft = format!("{:?}", Config::built_in().with_published(&text).unwrap_err());
             assert!(of_file.contains(said), "{of_file}");
             assert!(!of_file.contains("47") && !of_draft.contains("47"), "{of_file} {of_draft}");
-        }
-    }
-
-    /// The dotted keys of all passwords below a schema.
-    fn passwords(schema: &Value) -> Vec<String> {
-        let properties = schema.get("items").unwrap_or(schema)["properties"].as_object();
-        let below = |(key, inner): (&String, &Value)| match inner["format"] == "password" {
-            true => vec![key.clone()],
-            false => passwords(inner).iter().map(|rest| format!("{key}.{rest}")).collect(),
-        };
-        properties.into_iter().flatten().flat_map(below).collect()
-    }
-
-    #[test]
-    fn the_history_and_the_editor_get_no_key_that_the_schema_calls_a_password() {
-        let keys = passwords(&published::schema());
-        assert!(keys.contains(&"channel.aes_key".to_owned()), "{keys:?}");
-        for key in keys {
-            let (section, key) = key.split_once('.').unwrap();
-            let shown = published::shown(&format!("[[{section}]]\n{key} = 'hunter2'"));
-            assert!(shown.contains(published::UNCHANGED), "{section} {key}: {shown}");
         }
     }
 }

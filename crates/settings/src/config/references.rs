@@ -9,6 +9,7 @@ use serde_json::Value;
 use tandem_center::objects::{ObjectKey, Objects, PERSON};
 
 use super::Config;
+use super::declared::Section;
 use super::objects::FLOW;
 use super::published::entries;
 
@@ -34,23 +35,7 @@ const REFERENCES: &[(&str, &str, &str)] = &[
     (PERSON, "custom_role", "custom_role"),
     ("agent_range", "queue", "queues"),
     ("team", PERSON, "lead"),
-    ("identity_provider", "custom_role", "group.custom_role"),
-    ("identity_provider", "team", "group.team"),
-    ("identity_provider", "queue", "group.queues"),
     ("service", DESTINATION, "fallback"),
-    ("order_type", "calendar", "calendar"),
-    ("order_type", "queue", "review_queue call_back_queue"),
-    ("order_type", "partner", "notice.partner"),
-    ("order_type", "channel", "notice.channel"),
-    ("order_type", "template", "notice.template"),
-    ("unit", PERSON, "people leaders"),
-    ("unit", "order_type", "types"),
-    ("unit", "partner", "partner"),
-    ("partner", "order_type", "hands_in"),
-    ("channel", "queue", "queue"),
-    ("channel", FLOW, "flow"),
-    ("channel", "calendar", "sending_hours"),
-    ("channel", "channel", "form.answers_by"),
     ("capacity", PERSON, "people"),
     ("retention", "queue", "queue"),
     ("call_page", "queue", "queues"),
@@ -60,12 +45,22 @@ const REFERENCES: &[(&str, &str, &str)] = &[
     (FLOW, "queue", "queue"),
     (FLOW, "calendar", "cases.calendar"),
     (FLOW, "service", "service"),
-    (FLOW, "channel", "channel sms"),
-    (FLOW, "template", "template"),
     (FLOW, "credential", "credential"),
-    (FLOW, "order_type", "type"),
     (FLOW, DESTINATION, "number"),
 ];
+
+/// [`REFERENCES`], and the same for the sections of features.
+fn references() -> impl Iterator<Item = (&'static str, &'static str, &'static str)> {
+    let declared = Section::all().flat_map(|section| {
+        let own = section.references.iter().map(|&(to, keys)| (section.path, to, keys));
+        own.chain((!section.step_keys.is_empty()).then_some((
+            FLOW,
+            section.path,
+            section.step_keys,
+        )))
+    });
+    REFERENCES.iter().copied().chain(declared)
+}
 
 /// Something that refers to an object.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
@@ -170,7 +165,7 @@ fn name_in(kind: &str, body: &Value) -> Option<String> {
 /// The keys of an entry or a step that refer to `target`.
 fn keys_to(target: &ObjectKey, kind: &str, entry: &Value) -> Vec<&'static str> {
     let mut found = Vec::new();
-    for &(_, to, paths) in REFERENCES.iter().filter(|(from, ..)| *from == kind) {
+    for (_, to, paths) in references().filter(|(from, ..)| *from == kind) {
         let applies = match (kind, to) {
             ("call_limit", _) => entry["per"] == to,
             (FLOW, DESTINATION) => entry["do"] == "transfer",

@@ -189,14 +189,3 @@ pub fn with_scope(entry: &str, scope: Option<SupervisorScope>) -> String {
     });
     document.to_string()
 }
-
-/// A unit that would get its roles for all orders, because its last order type is deleted.
-#[must_use]
-pub fn widened_unit<'a>(before: &Config, after: &'a Config) -> Option<&'a str> {
-    let mut of_all = after.unit.iter().filter(|of| of.types.is_empty() && !of.offices.is_empty());
-    let widened = of_all.find(|unit| {
-        let old = before.unit.iter().find(|old| old.id == unit.id && !old.types.is_empty());
-        old.is_some_and(|old| after.order_type.iter().all(|kind| !old.types.contains(&kind.id)))
-    });
-    widened.map(|unit| unit.id.as_str())
-}

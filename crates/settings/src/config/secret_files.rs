@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use argon2::PasswordHash;
 
 use super::Config;
-use super::check::Whole;
+use super::check::Checker;
 use super::sections::Cluster;
 use super::speech::Speech;
 use super::turn::Turn;
@@ -23,7 +23,7 @@ const SECRET_FILE_BYTES_MAX: usize = 4096;
 /// Where a secret may stand: in the configuration, or in a file.
 type Given<'a> = (&'a mut Option<Secret>, &'a Option<PathBuf>);
 
-impl Whole<'_> {
+impl Checker<'_> {
     /// Without a folder, no secret may stand in a file.
     pub(super) fn read_secrets(&mut self, config: &mut Config, folder: Option<&Path>) {
         self.read_secrets_of_cluster(&mut config.cluster, folder);
@@ -39,10 +39,6 @@ impl Whole<'_> {
         let history = &mut config.history;
         let file = history.password_file.as_deref();
         self.secret(("history", None, "password_file"), folder, file, &mut history.password);
-        for (index, database) in config.database.iter_mut().enumerate() {
-            let place = ("database", Some(index), "password_file");
-            self.secret(place, folder, database.password_file.as_deref(), &mut database.password);
-        }
         let (store, place) = (&mut config.object_store, ("object_store", None, "secret_key_file"));
         self.secret(place, folder, store.secret_key_file.as_deref(), &mut store.secret_key);
         for (index, agent) in config.agent.iter_mut().map(std::sync::Arc::make_mut).enumerate() {
@@ -77,15 +73,7 @@ impl Whole<'_> {
             let place = ("service", Some(index), "secret_file");
             self.secret(place, folder, service.secret_file.as_deref(), &mut service.secret);
         }
-        for (index, partner) in config.partner.iter_mut().enumerate() {
-            let place = ("partner", Some(index), "secret_file");
-            self.secret(place, folder, partner.secret_file.as_deref(), &mut partner.secret);
-            self.check_secret(("partner", Some(index), "secret"), partner.secret.as_ref());
-        }
-        for (index, channel) in config.channel.iter_mut().enumerate() {
-            let place = ("channel", Some(index), "secret_file");
-            self.secret(place, folder, channel.secret_file.as_deref(), &mut channel.secret);
-        }
+        config.declared.read_secrets(self, folder);
         let (model, place) = (&mut config.model, ("model", None, "secret_file"));
         self.secret(place, folder, model.secret_file.as_deref(), &mut model.secret);
         self.read_secrets_of_speech(&mut config.speech, folder);
@@ -101,10 +89,6 @@ impl Whole<'_> {
         for (index, entry) in config.credential.iter_mut().enumerate() {
             let place = ("credential", Some(index), "secret_file");
             self.secret(place, folder, entry.secret_file.as_deref(), &mut entry.secret);
-        }
-        for (index, provider) in config.identity_provider.iter_mut().enumerate() {
-            let place = ("identity_provider", Some(index), "secret_file");
-            self.secret(place, folder, provider.secret_file.as_deref(), &mut provider.secret);
         }
     }
 
@@ -134,7 +118,7 @@ impl Whole<'_> {
         }
     }
 
-    fn secret(
+    pub(super) fn secret(
         &mut self,
         place: (&str, Option<usize>, &str),
         folder: Option<&Path>,
@@ -195,7 +179,8 @@ impl Whole<'_> {
         }
     }
 
-    fn check_secret(&mut self, place: (&str, Option<usize>, &str), secret: Option<&Secret>) {
+    /// Notes a secret that is short enough to be guessed.
+    pub fn check_secret(&mut self, place: (&str, Option<usize>, &str), secret: Option<&Secret>) {
         if secret.is_some_and(|secret| secret.reveal().len() < SECRET_BYTES_MIN) {
             let message = format!("the secret is shorter than {SECRET_BYTES_MIN} bytes");
             self.note(place, message);

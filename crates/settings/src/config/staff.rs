@@ -3,12 +3,13 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::check::Whole;
+use super::check::Checker;
 use super::entries::{Agent, Role};
 use super::permissions::{Permission, Permissions};
 use super::rights::SupervisorScope;
 use super::types::Name;
 use super::{Config, messages};
+use crate::config::permissions::USE_PHONE;
 
 /// People who work together. A person names their team in `team`.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
@@ -59,7 +60,31 @@ impl Config {
     }
 }
 
-impl Whole<'_> {
+tandem_center::diagnostics! {
+    sso_identity_invalid(): "write an identity as ISSUER#SUBJECT", "单点登录身份的格式为 颁发者#主体标识";
+    sso_identity_taken(name): "{name} already has this identity", "{name} 已使用此身份";
+    sso_identity_with_password(): "a person with a single sign-on identity cannot have a password", "使用单点登录的人员不能设置密码";
+}
+
+impl Checker<'_> {
+    pub(super) fn check_identities(&mut self, config: &Config) {
+        let mut owners = std::collections::BTreeMap::new();
+        for (at, person) in config.agent.iter().enumerate() {
+            let Some(identity) = &person.identity else { continue };
+            let problem = if !identity.starts_with("http") || !identity.contains('#') {
+                sso_identity_invalid()
+            } else if person.password.is_some() || person.password_hash.is_some() {
+                // The password would still work after the provider has disabled the person.
+                sso_identity_with_password()
+            } else if let Some(owner) = owners.insert(identity, &person.id) {
+                sso_identity_taken(owner)
+            } else {
+                continue;
+            };
+            self.note(("agent", Some(at), "identity"), problem);
+        }
+    }
+
     pub(super) fn check_staff(&mut self, config: &Config) {
         self.unique("team", "id", config.team.iter().map(|team| team.id.to_string()));
         self.unique("custom_role", "id", config.custom_role.iter().map(|role| role.id.to_string()));
@@ -86,7 +111,7 @@ impl Whole<'_> {
             let Some(role) = &person.custom_role else { continue };
             if config.custom_role.iter().all(|known| known.id != *role) {
                 self.note(("agent", Some(at), "custom_role"), messages::config_role_unknown(role));
-            } else if !person.queues.is_empty() && !config.allows(person, Permission::UsePhone) {
+            } else if !person.queues.is_empty() && !config.allows(person, USE_PHONE) {
                 self.note(("agent", Some(at), "queues"), messages::role_takes_no_calls(role));
             }
         }
@@ -99,26 +124,7 @@ mod tests {
 
     use super::*;
 
-    const ROLE: &str =
-        "[[custom_role]]\nid = 'qa'\npermissions = ['review-quality', 'open-orders']\n";
-
-    #[test]
-    fn a_custom_role_has_a_preset_in_each_area_and_the_highest_for_the_call_core() {
-        let text =
-            format!("{ROLE}[[agent]]\nid = 'quinn'\nrole = 'administrator'\ncustom_role = 'qa'\n");
-        let config = Config::parse(&text, Path::new("test.toml")).unwrap();
-        let granted = config.agent[0].permissions(&config.custom_role);
-        let presets = Vec::from_iter(granted.areas().map(|(area, role)| (area.name(), role)));
-        let (agent, supervisor) = (Role::Agent, Role::Supervisor);
-        let expected = [
-            ("calls", supervisor),
-            ("work-orders", agent),
-            ("quality", supervisor),
-            ("system", agent),
-        ];
-        assert_eq!(presets, expected);
-        assert_eq!(config.role_of(&config.agent[0]), supervisor);
-    }
+    const ROLE: &str = "[[custom_role]]\nid = 'qa'\npermissions = ['read-calls', 'read-reports']\n";
 
     #[test]
     fn what_teams_and_roles_name_must_exist_and_fit() {

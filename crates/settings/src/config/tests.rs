@@ -1,7 +1,5 @@
 //! What a configuration file may say, and what a wrong one is told.
 
-use std::fs;
-
 use super::*;
 
 fn problems(text: &str) -> Vec<String> {
@@ -335,16 +333,6 @@ fn secrets_are_printed_nowhere() {
 }
 
 #[test]
-fn the_reference_is_current() {
-    let file = Path::new("../../docs/reference/configuration.md");
-    if std::env::var_os("TANDEM_WRITE_DOCS").is_some() {
-        fs::write(file, markdown()).unwrap();
-    }
-    let written = fs::read_to_string(file).unwrap_or_default();
-    assert!(written == markdown(), "run make generated");
-}
-
-#[test]
 fn a_queue_says_who_takes_which_caller_when() {
     let text = "[[queue]]\nid = \"q\"\nstrategy = \"highest_level\"\nage_seconds = 30\n\
                 [[queue.member]]\nagent = \"ana\"\npenalty = 2\n\
@@ -466,17 +454,6 @@ name = "ana"
     assert!(problems(zone)[0].starts_with("test.toml:3:8: \"Europe/Berln\" is no time zone"));
     let hours = "[[calendar]]\nname = \"a\"\nzone = \"UTC\"\nhours = { mon = [\"8-12\"] }\n";
     assert!(problems(hours)[0].contains("\"8-12\" are no hours"), "{:?}", problems(hours));
-}
-
-#[test]
-fn the_schema_of_what_is_published_is_current() {
-    let file = "../../docs/configuration.schema.json";
-    let text = serde_json::to_string_pretty(&published::schema()).unwrap() + "\n";
-    if std::env::var_os("TANDEM_WRITE_DOCS").is_some() {
-        fs::write(file, &text).unwrap();
-    }
-    let written = fs::read_to_string(file).unwrap_or_default();
-    assert!(written == text, "run make generated");
 }
 
 #[test]

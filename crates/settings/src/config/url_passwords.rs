@@ -14,7 +14,7 @@ use toml_edit::{DocumentMut, Formatted, Item};
 use super::Problem;
 use super::messages::config_url_password_hidden;
 use super::objects::FLOW;
-use super::published::{SECRETS, each, entries, secret_keys};
+use super::published::{each, entries, secret_keys, with_secrets};
 
 /// A text of published sections without the passwords in its URLs.
 #[must_use]
@@ -112,7 +112,7 @@ fn rewritten(text: &str, rewrite: impl Fn((&str, &str, &str), &str) -> String) -
     }
 
     let Ok(mut document) = text.parse::<DocumentMut>() else { return text.to_owned() };
-    for (section, id_key, _) in SECRETS {
+    for (section, id_key, _) in with_secrets() {
         each(&mut document, section, |entry| {
             let id = entry.get(id_key).and_then(Item::as_str).unwrap_or_default().to_owned();
             Texts(|value: &str| rewrite((section, id_key, &id), value)).visit_table_like_mut(entry);
@@ -151,7 +151,7 @@ webhook = \"https://ana:first@crm/in\" # Theirs.
 id = \"two\"
 webhook = \"https://ana:second@crm/in\"
 
-[[channel]]
+[[partner]]
 id = \"app\"
 hook = { url = \"https://token@bridge:8443/\" }
 ";

@@ -4,7 +4,7 @@ use reqwest::Url;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::check::Whole;
+use super::check::Checker;
 use super::types::Name;
 use super::{Config, messages};
 
@@ -59,7 +59,7 @@ fn unknown_placeholder(url: &str) -> Option<&str> {
     })
 }
 
-impl Whole<'_> {
+impl Checker<'_> {
     pub(super) fn check_web(&mut self, config: &Config) {
         self.unique("web_origin", "name", config.web_origin.iter().map(|it| it.name.clone()));
         self.unique("call_page", "name", config.call_page.iter().map(|it| it.name.clone()));

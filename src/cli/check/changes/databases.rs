@@ -1,8 +1,9 @@
 //! What the defaults change for a centre's databases.
 
+use tandem_database::settings::Database;
+use tandem_database::settings::mysql::{MysqlAddress, MysqlTls};
 use tandem_postgres_address::{Address, Verify};
 use tandem_settings::config::Config;
-use tandem_settings::config::mysql::{MysqlAddress, MysqlTls};
 use tandem_settings::config::types::Secret;
 
 use super::{Change, named};
@@ -25,7 +26,8 @@ fn is_checked_by_default(address: Option<&Secret>) -> bool {
 
 fn certificates(config: &Config) -> Option<Change> {
     let history = ("[history]", &config.history.address, &config.history.authority);
-    let others = config.database.iter().map(|of| (of.id.as_str(), &of.address, &of.authority));
+    let others =
+        config.all::<Database>().iter().map(|of| (of.id.as_str(), &of.address, &of.authority));
     let checked = others.chain([history]).filter(|(_, address, authority)| {
         authority.is_none() && is_checked_by_default(address.as_ref())
     });
@@ -37,8 +39,10 @@ fn certificates(config: &Config) -> Option<Change> {
 }
 
 fn planners(config: &Config) -> Option<Change> {
-    let closed =
-        config.database.iter().filter(|of| of.serves_campaigns() && !of.is_open_to_planners());
+    let closed = config
+        .all::<Database>()
+        .iter()
+        .filter(|of| of.serves_campaigns() && !of.is_open_to_planners());
     let names = named(closed.map(|of| of.id.to_string()))?;
     let change = format!(
         "Only administrators can add these databases to campaigns: {names}. Existing sources and flows go on."

@@ -17,7 +17,7 @@ pub use self::task::{
 pub use self::turn::{
     BOT_LANGUAGE, BOT_STATE_BYTES_MAX, BotInput, BotTurn, Expected, TaskAttempt, TaskStatus, Then,
 };
-use super::{Flow, HttpMethod, Operation, Step, StepName, Variables};
+use super::{Flow, HttpMethod, Step, StepName, Variables};
 
 /// The subject of the entries that carry a `Vec<(CallId, BotEvent)>` to the records.
 pub const BOT_EVENTS: &str = "bot-events";
@@ -114,8 +114,7 @@ impl Step {
     /// Whether it does something that the flow cannot undo.
     #[must_use]
     pub fn changes_something(&self) -> bool {
-        use Operation::{Notify, Open, Rate, Urge};
         matches!(self, Self::Http(http) if http.method != HttpMethod::Get)
-            || matches!(self, Self::Feature(step) if matches!(step.operation, Open | Urge | Rate | Notify))
+            || matches!(self, Self::Feature(step) if step.operation.changes_something())
     }
 }

@@ -163,7 +163,7 @@ impl<'a> Top<'a> {
 fn check_failure(step: &ReadStep<'_>, steps: &check::Steps<'_, '_>, notes: &Notes<'_>) {
     let exits = match &step.step {
         Some(Step::Http(http)) => vec![&http.on_error],
-        Some(Step::Feature(own)) if !matches!(own.operation, Operation::Ask | Operation::Bot) => {
+        Some(Step::Feature(own)) if !matches!(own.operation, Operation::ASK | Operation::BOT) => {
             [&own.on_failure].into_iter().chain(&own.on_unavailable).collect()
         }
         Some(_) | None => return,
@@ -185,5 +185,5 @@ fn looked_up(step: &Step) -> Option<&BTreeMap<String, String>> {
         return Some(save);
     }
     let Step::Feature(step) = step else { return None };
-    (step.operation != Operation::Ask).then_some(&step.save)
+    (step.operation != Operation::ASK).then_some(&step.save)
 }

@@ -31,7 +31,7 @@ pub(super) fn step(
     }
     let ((next, on_failure), on_unavailable) = targets?;
     Some(Step::Feature(FeatureStep {
-        operation: Operation::Query,
+        operation: Operation::QUERY,
         arguments,
         save: columns.as_ref()?.keys().map(|name| (name.clone(), format!("/{name}"))).collect(),
         fields: columns,

@@ -1,6 +1,6 @@
 //! The kinds of steps, each read from its table.
 
-use std::{cell::RefCell, ops::RangeInclusive};
+use std::{cell::RefCell, ops::RangeInclusive, sync::LazyLock};
 
 use toml::de::{DeTable, DeValue};
 
@@ -9,7 +9,8 @@ use super::reader::{Fields, Notes, Value};
 use super::{bot, feature, http, query, secret, speech};
 use crate::flow::{
     BotStep, Case, Collect, DIGITS_MAX, Digits, FaxStep, HangUpCause, Listen, Menu, MessageStep,
-    Rate, SCORE_MAX, Say, Scale, Spoken, Step, StepName, Template, Test, When, interpret::is_key,
+    Rate, SCORE_MAX, Say, Scale, Spoken, Step, StepKind, StepName, Template, Test, When,
+    interpret::is_key,
 };
 use crate::ids::ServiceId;
 
@@ -53,7 +54,7 @@ const SILENCE_SECONDS_DEFAULT: u32 = 5;
 /// Bytes of a step's name.
 const STEP_NAME_BYTES_MAX: usize = 64;
 
-const KINDS: [(&str, Kind); 24] = [
+const KINDS: [(&str, Kind); 21] = [
     ("answer", Kind::Answer),
     ("play", Kind::Play),
     ("menu", Kind::Menu),
@@ -69,16 +70,21 @@ const KINDS: [(&str, Kind); 24] = [
     ("music", Kind::Music),
     ("call_back", Kind::CallBack),
     ("service", Kind::Service),
-    ("customer", Kind::Customer),
-    ("order", Kind::Order),
     ("ask", Kind::Ask),
     ("bot", Kind::Bot),
-    ("notify", Kind::Notify),
     ("stream", Kind::Stream),
     ("fax", Kind::Fax),
     ("database", Kind::Database),
     ("reply", Kind::Reply),
 ];
+
+/// The declared ones are sorted, so that the hint for a misspelled kind does not depend on the linker.
+static ALL_KINDS: LazyLock<Vec<(&str, Kind)>> = LazyLock::new(|| {
+    let mut declared =
+        Vec::from_iter(StepKind::all().map(|kind| (kind.name, Kind::Declared(kind))));
+    declared.sort_by_key(|(name, _)| *name);
+    [KINDS.as_slice(), &declared].concat()
+});
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
@@ -97,15 +103,13 @@ pub(super) enum Kind {
     Music,
     CallBack,
     Service,
-    Customer,
-    Order,
     Ask,
     Bot,
-    Notify,
     Stream,
     Fax,
     Database,
     Reply,
+    Declared(&'static StepKind),
 }
 
 /// A step as far as it could be read.
@@ -146,7 +150,7 @@ pub(super) fn read<'a>(
         notes.error(at, messages::step_name_invalid(name));
     }
     let fields = Fields::new(notes, table, at, format!("step `{name}`"));
-    let kind = fields.required("do").and_then(|kind| kind.one_of(&KINDS));
+    let kind = fields.required("do").and_then(|kind| kind.one_of(&ALL_KINDS));
     let Some(kind) = kind else {
         return ReadStep::unreadable(name, at); // Its keys cannot be judged.
     };
@@ -219,12 +223,7 @@ impl<'a> Reading<'a> {
             Kind::Stream => {
                 speech::stream(&self.fields, [self.target("next"), self.target("on_error")])
             }
-            Kind::Customer
-            | Kind::Order
-            | Kind::Ask
-            | Kind::Bot
-            | Kind::Notify
-            | Kind::Database => {
+            Kind::Declared(_) | Kind::Ask | Kind::Bot | Kind::Database => {
                 let targets = self.target("next").zip(self.target("on_failure"));
                 let may_be_unavailable = kind != Kind::Ask;
                 let unavailable =

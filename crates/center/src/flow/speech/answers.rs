@@ -37,7 +37,7 @@ impl Speech {
         let words = words::of(&self.language.render(variables));
         let spoken = self.steps.get(&position.step);
         let bot = if let Step::Feature(step) = step {
-            Some(step).filter(|step| step.operation == Operation::Bot)
+            Some(step).filter(|step| step.operation == Operation::BOT)
         } else {
             None
         };

@@ -42,7 +42,7 @@ impl Speech {
                 phrases: spoken.phrases.iter().map(|(phrase, _)| phrase.clone()).collect(),
                 fallback: keys,
             },
-            (Step::Feature(FeatureStep { operation: Operation::Bot, .. }), _, again) => {
+            (Step::Feature(FeatureStep { operation: Operation::BOT, .. }), _, again) => {
                 if let Again::Spoken(Stage::Searching { question, .. }) = again {
                     return bot_version_5::searching(keys, question, language);
                 }

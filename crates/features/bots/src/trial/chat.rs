@@ -29,7 +29,7 @@ use super::skipped::{FAILING_STEPS, SkippedStep};
 use super::speech::typed;
 use super::walk::{Conditions, Stop, TrialEnd, Walk};
 use super::{BODY_BYTES_MAX, draft, in_time};
-use crate::{errors, references};
+use crate::errors;
 
 const LINES_MAX: usize = 50;
 const LINE_CHARACTERS_MAX: usize = 1_000;
@@ -112,8 +112,9 @@ pub(super) async fn tried(
     let (flow, node) = (draft(&api, &chat.text)?, api.backend.running());
     let view = in_time(replay(node.as_deref(), Arc::clone(&flow), &chat)).await?;
     // Not in `replay`: saved dialogues also run for a change that adds what their flow needs.
-    for (step, problem) in
-        node.iter().flat_map(|node| references::broken(&flow, &node.in_force().config))
+    for (step, problem) in node
+        .iter()
+        .flat_map(|node| node.features().broken_references(&flow, &node.in_force().config))
     {
         if view.turns.iter().flat_map(|turn| &turn.skipped).any(|skipped| *skipped.step == *step) {
             return Err(ErrorBody::of(ErrorCode::BadConfiguration, problem));
@@ -202,7 +203,7 @@ impl TestTurn {
             let texts = texts(if is_voice { action } else { &by_keys }, is_voice);
             self.replies.extend_from_slice(&texts);
             let is_ask =
-                matches!(&by_keys, Action::Feature(request) if request.operation == Operation::Ask);
+                matches!(&by_keys, Action::Feature(request) if request.operation == Operation::ASK);
             if matches!(by_keys, Action::Collect { .. }) || is_ask && !is_voice {
                 let button = |(key, label)| MessageChoice { key, label };
                 self.buttons = match position.bot_expects() {
@@ -244,7 +245,7 @@ fn texts(action: &Action, is_voice: bool) -> Vec<String> {
     let prompts = match action {
         Action::Listen(turn) => &turn.prompts,
         Action::Play { prompts, .. } | Action::Collect { prompts, .. } => prompts,
-        Action::Feature(request) if request.operation == Operation::Ask && !is_voice => {
+        Action::Feature(request) if request.operation == Operation::ASK && !is_voice => {
             return vec![request.argument("text").to_owned()];
         }
         Action::Feature(_)

@@ -12,10 +12,11 @@ mod walk;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::routing::endpoint::{Endpoint, post};
 use tandem_api::state::Api;
 use tandem_center::flow::Flow;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_settings::config::permissions::ADMINISTER;
 
 use crate::errors;
 
@@ -28,24 +29,24 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/flows/try", "A test of a flow: what a caller would hear", &call::tried)
         .named("tryFlow")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     post(
         "/api/v1/flows/try/speech",
         "Recognises a WAV file of at most 20 seconds and 2 MiB, for a test of a flow",
         &speech::recognized,
     )
     .named("tryFlowSpeech")
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     post(
         "/api/v1/flows/try/chat",
         "A test chat with a flow: its replies, and their reasons",
         &chat::tried,
     )
     .named("tryFlowChat")
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     post("/api/v1/flows/try/dialogues", "Runs the saved dialogues of a flow", &dialogues::tried)
         .named("tryFlowDialogues")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
 ];
 
 /// The flow under test, or its first error.

@@ -1,6 +1,8 @@
 //! The spoken menus of the released solutions, with typed text in place of recognition.
 
+// It brings the steps `customer`, `order` and `notify` of the solutions' flows.
 use tandem_center::flow::{self, Context, Next};
+use tandem_sales as _;
 
 use super::*;
 

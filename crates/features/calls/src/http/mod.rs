@@ -3,7 +3,8 @@
 mod export;
 mod reports;
 
-use tandem_api::routing::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::endpoint::{Endpoint, get};
+use tandem_settings::config::permissions::{READ_CALLS, READ_OWN_CALLS, READ_REPORTS};
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get(
@@ -11,19 +12,19 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         "Call-detail records as a CSV file or an Excel workbook",
         &export::exported,
     )
-    .needs(Permission::ReadCalls),
+    .needs(READ_CALLS),
     get(
         "/api/v1/callbacks",
         "Callers who left a queue unserved and have not been reached since, the newest first, \
          1,000 at most",
         &export::callbacks,
     )
-    .needs(Permission::ReadOwnCalls),
+    .needs(READ_OWN_CALLS),
     get(
         "/api/v1/reports/adherence",
         "How far agents worked in their planned hours, which a calendar gives",
         &reports::adherence,
     )
     .named("getAdherenceReport")
-    .needs(Permission::ReadReports),
+    .needs(READ_REPORTS),
 ];

@@ -8,7 +8,7 @@ use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::{done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, put};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, put};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
@@ -23,6 +23,7 @@ use crate::campaign::{self, Campaign};
 use crate::http::{BODY, CampaignQueues, caller_ids, find, now, planned, require_version_6};
 use crate::leads::{self, CampaignLead};
 use crate::numbers::Numbers;
+use crate::permissions::{MANAGE_CAMPAIGNS, WORK_IN_CAMPAIGNS};
 use crate::work::CampaignCallResult;
 use crate::{do_not_call, ensure, errors};
 
@@ -36,28 +37,28 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &list,
     )
     .named("listCampaignCallbacks")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     get(
         "/api/v1/campaigns/{campaign}/leads/{lead}/callback-check",
         "Whether a callback can be promised for this time",
         &check,
     )
     .named("checkCampaignCallback")
-    .needs(Permission::WorkInCampaigns),
+    .needs(WORK_IN_CAMPAIGNS),
     put(
         "/api/v1/campaigns/{campaign}/leads/{lead}/callback",
         "Gives a callback another time",
         &reschedule,
     )
     .named("rescheduleCampaignCallback")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     delete(
         "/api/v1/campaigns/{campaign}/leads/{lead}/callback",
         "Cancels a callback, and closes its lead",
         &cancel,
     )
     .named("cancelCampaignCallback")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
 ];
 
 tandem_protocol::errors! {

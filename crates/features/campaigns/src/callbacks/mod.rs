@@ -11,7 +11,7 @@ pub mod listing;
 mod promises;
 
 use serde::{Deserialize, Serialize};
-use tandem_center::directory::Role;
+use tandem_api::auth::level::Level as _;
 use tandem_center::entry::Care;
 use tandem_store::bus::Subscriber;
 use tandem_store::{Failure, Migration, Rules, Transaction};
@@ -23,6 +23,7 @@ pub(crate) use self::promises::{
     book, cancel, drop_added_phone, ended, erase_lead, export_lead, mark_broken, started,
 };
 use crate::leads::{self, LeadState};
+use crate::permissions::MANAGE_CAMPAIGNS;
 use crate::{DAY_MS, ensure, errors, events};
 
 /// For so long after it is due, a personal callback waits for its agent. Then any agent gets it.
@@ -86,7 +87,7 @@ impl Rules for Callbacks {
     }
 
     fn apply(tx: &Transaction<'_>, command: CallbackCommand) -> Result<(), Failure> {
-        let is_manager = tx.by.is_some_and(|(_, role)| role >= Role::Supervisor);
+        let is_manager = tx.by.is_some_and(|(_, role)| role.has(MANAGE_CAMPAIGNS));
         ensure(is_manager, errors::campaign_forbidden)?;
         let (CallbackCommand::Reschedule { campaign, lead, .. }
         | CallbackCommand::Cancel { campaign, lead }) = command;

@@ -10,6 +10,7 @@ use tandem_store::{Transaction, all, json, of_json};
 
 use super::GRACE_MINUTES;
 use crate::MINUTE_MS;
+use crate::bus::CampaignEvent;
 use crate::leads::{self, CampaignLead, LeadState};
 use crate::work::CampaignCallResult;
 
@@ -129,11 +130,11 @@ pub(crate) fn ended(
 
 /// A closed lead needs no callback, and one that the breaker gives back has not had it.
 pub(super) fn follow(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result<()> {
-    if let Event::LeadStateChanged { lead, .. } = event {
+    if let Some(&CampaignEvent::LeadStateChanged { lead, .. }) = event.of() {
         let delete = "DELETE FROM campaign_callback WHERE lead = ?1 AND broken_by IS NULL
             AND (SELECT state FROM campaign_lead WHERE number = ?1) IN ('done', 'exhausted', 'blocked')";
         tx.run(delete, [lead])?;
-    } else if let Event::LeadGivenBack { lead } = event {
+    } else if let Some(&CampaignEvent::LeadGivenBack { lead }) = event.of() {
         let condition = "number = ?1 AND state IN ('waiting', 'needs-agent', 'callback', 'exhausted')
             AND phones != '[]' AND (SELECT trunk_fault FROM campaign_attempt WHERE call = last_call)";
         for lead in leads::select(tx.db, condition, [lead])? {

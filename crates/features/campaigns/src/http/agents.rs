@@ -8,7 +8,7 @@ use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::reader;
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, post};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
@@ -21,6 +21,7 @@ use super::{CampaignQueues, caller_ids, execute, find, now};
 use crate::campaign::Campaign;
 use crate::command::CampaignCommand;
 use crate::leads::{self, CampaignLead};
+use crate::permissions::WORK_IN_CAMPAIGNS;
 use crate::picking::{self, Picked};
 use crate::results::Busy;
 use crate::settings::DialingMode;
@@ -36,31 +37,31 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &current,
     )
     .named("getCampaignWork")
-    .needs(Permission::WorkInCampaigns),
+    .needs(WORK_IN_CAMPAIGNS),
     post("/api/v1/campaigns/{campaign}/next", "Takes your next lead, for ten minutes", &next)
         .named("takeNextLead")
-        .needs(Permission::WorkInCampaigns),
+        .needs(WORK_IN_CAMPAIGNS),
     get(
         "/api/v1/campaigns/{campaign}/choices",
         "The due leads that you can choose from in manual mode",
         &choices,
     )
     .named("listLeadChoices")
-    .needs(Permission::WorkInCampaigns),
+    .needs(WORK_IN_CAMPAIGNS),
     delete(
         "/api/v1/campaigns/{campaign}/leads/{lead}/claim",
         "Gives back a lead that you have taken or been given",
         &give_back,
     )
     .named("giveLeadBack")
-    .needs(Permission::WorkInCampaigns),
+    .needs(WORK_IN_CAMPAIGNS),
     post(
         "/api/v1/campaigns/{campaign}/leads/{lead}/dial",
         "Connects your phone, then dials the lead",
         &dial,
     )
     .named("dialLead")
-    .needs(Permission::WorkInCampaigns)
+    .needs(WORK_IN_CAMPAIGNS)
     .stores_answer(),
 ];
 

@@ -10,7 +10,7 @@ use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::reader;
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, get, put};
+use tandem_api::routing::endpoint::{Endpoint, get, put};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::Page;
 use tandem_api::state::Api;
@@ -22,6 +22,7 @@ use super::{BODY, execute, planned};
 use crate::command::CampaignCommand;
 use crate::consent::words::{self, Reading};
 use crate::consent::{self, ConsentValue};
+use crate::permissions::MANAGE_CAMPAIGNS;
 use crate::{checks, ensure, errors};
 
 /// How long reading a campaign's leads may take.
@@ -34,14 +35,14 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &list,
     )
     .named("listConsentValues")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     put(
         "/api/v1/campaigns/{campaign}/consent-values",
         "Says whether an unclear value means consent, in all lists of a campaign",
         &decide,
     )
     .named("decideConsentValue")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
 ];
 
 /// What an unclear value means.

@@ -9,7 +9,7 @@ use tandem_api::data::records::dial_plan;
 use tandem_api::data::submit::{done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, post};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::numbering;
@@ -19,6 +19,7 @@ use super::{BODY, execute, require_version_6};
 use crate::command::CampaignCommand;
 use crate::do_not_call::{self, BETWEEN, DoNotCallEntry, is_e164, scope};
 use crate::opt_outs::{CallPurpose, OptOutCommand, OptOuts};
+use crate::permissions::{ADMINISTER_CAMPAIGNS, MANAGE_CAMPAIGNS, WORK_IN_CAMPAIGNS};
 use crate::{checks, ensure, errors};
 
 /// Entries on a page. A number's entries stay together, so a page may have a few less.
@@ -27,10 +28,10 @@ const PAGE: usize = 50;
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/campaigns/do-not-call", "A page of the do-not-call list", &list)
         .named("listDoNotCall")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     post("/api/v1/campaigns/do-not-call", "Puts a number on the do-not-call list", &add)
         .named("addDoNotCall")
-        .needs(Permission::WorkInCampaigns)
+        .needs(WORK_IN_CAMPAIGNS)
         .stores_answer(),
     get(
         "/api/v1/campaigns/do-not-call/{phone}",
@@ -38,14 +39,14 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &look_up,
     )
     .named("getDoNotCall")
-    .needs(Permission::WorkInCampaigns),
+    .needs(WORK_IN_CAMPAIGNS),
     delete(
         "/api/v1/campaigns/do-not-call/{phone}",
         "Takes a number off the do-not-call list",
         &remove,
     )
     .named("removeDoNotCall")
-    .needs(Permission::AdministerCampaigns),
+    .needs(ADMINISTER_CAMPAIGNS),
 ];
 
 /// A request not to be called.

@@ -7,19 +7,19 @@ pub(crate) mod planning;
 pub(crate) mod supervising;
 pub(crate) mod work_view;
 
+use tandem_api::auth::level::Level as _;
 use tandem_api::auth::principal::Principal;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::{done, reader};
 pub(crate) use tandem_api::data::versions::require_version_6;
-use tandem_api::routing::endpoint::Permission;
 use tandem_api::state::Api;
 use tandem_center::{AgentId, Center};
 use tandem_protocol::error::ErrorBody;
-use tandem_protocol::words::Role;
 
 use crate::campaign::{self, Campaign};
 use crate::command::{CampaignCommand, Campaigns, Guards};
 use crate::dialing::CallerIds;
+use crate::permissions::MANAGE_CAMPAIGNS;
 use crate::settings::CampaignSettings;
 use crate::{VERSION, ensure, errors};
 
@@ -37,7 +37,7 @@ pub(crate) struct CampaignQueues {
 impl CampaignQueues {
     pub(crate) async fn of(api: &Api, who: &Principal) -> Result<Self, ErrorBody> {
         let serves = Self::of_agent(api, who.agent_id()).await?;
-        if who.role < Role::Supervisor {
+        if !who.role.has(MANAGE_CAMPAIGNS) {
             return Ok(serves);
         }
         let scope = who.scope();
@@ -80,7 +80,7 @@ pub(crate) async fn planned(
     who: &Principal,
     number: i64,
 ) -> Result<Campaign, ErrorBody> {
-    who.require(Permission::ManageCampaigns)?;
+    who.require(MANAGE_CAMPAIGNS)?;
     let campaign = find(api, number).await?;
     ensure(
         CampaignQueues::of(api, who).await?.plans(&campaign.settings),

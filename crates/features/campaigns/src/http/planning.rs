@@ -11,7 +11,7 @@ use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::{EditQuery, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, post, put};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, post, put};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
@@ -23,6 +23,7 @@ use crate::calling_rules::{self, CallingRules};
 use crate::campaign::{self, Campaign, CampaignListProgress, CampaignStage};
 use crate::command::CampaignCommand;
 use crate::leads::{self, CampaignLead};
+use crate::permissions::{MANAGE_CAMPAIGNS, WORK_IN_CAMPAIGNS};
 use crate::settings::{CampaignSettings, DialingMode};
 use crate::status::{self, CampaignStatus, CampaignSummary};
 use crate::{checks, ensure, errors};
@@ -30,23 +31,23 @@ use crate::{checks, ensure, errors};
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/campaigns", "Your campaigns, and why each dials or does not", &list)
         .named("listCampaigns")
-        .needs(Permission::WorkInCampaigns),
+        .needs(WORK_IN_CAMPAIGNS),
     post("/api/v1/campaigns", "Makes a campaign, as a draft", &create)
         .named("createCampaign")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     get("/api/v1/campaigns/rule-sets", "Example calling rules of some countries", &rule_sets)
         .named("listCallingRules")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     get("/api/v1/campaigns/{campaign}", "A campaign with its settings and lists", &show)
         .named("getCampaign")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     put(
         "/api/v1/campaigns/{campaign}",
         "Replaces a campaign's settings, which then need approval",
         &change,
     )
     .named("changeCampaign")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     post(
         "/api/v1/campaigns/{campaign}/state",
         "Approves, starts, pauses or finishes a campaign",
@@ -54,28 +55,28 @@ pub(crate) static ROUTES: &[Endpoint] = &[
     )
     .named("setCampaignState")
     .stores_answer()
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     put(
         "/api/v1/campaigns/{campaign}/lists/{list}/dialing",
         "Pauses, resumes or weights a list",
         &change_list,
     )
     .named("changeCampaignList")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     get(
         "/api/v1/campaigns/{campaign}/lists/{list}/leads",
         "A list's leads; for agents only in manual mode",
         &list_leads,
     )
     .named("listCampaignLeads")
-    .needs(Permission::WorkInCampaigns),
+    .needs(WORK_IN_CAMPAIGNS),
     delete(
         "/api/v1/campaigns/{campaign}/leads/{lead}/consent",
         "Withdraws a lead's consent, and blocks it",
         &withdraw_consent,
     )
     .named("withdrawLeadConsent")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
 ];
 
 /// Which page.

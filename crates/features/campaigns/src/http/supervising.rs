@@ -10,17 +10,19 @@ use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::reader;
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, get, put};
+use tandem_api::routing::endpoint::{Endpoint, get, put};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
 use tandem_center::AgentId;
+use tandem_settings::config::permissions::SUPERVISE_CALLS;
 
 use super::planning::{CampaignDetails, details};
 use super::{BODY, CampaignQueues, caller_ids, execute, now, planned};
 use crate::command::CampaignCommand;
 use crate::leads::{self, CampaignLead};
 use crate::live::{self, CampaignLines, CampaignLive};
+use crate::permissions::MANAGE_CAMPAIGNS;
 use crate::{campaign, ensure, errors, status, word};
 
 pub(crate) static ROUTES: &[Endpoint] = &[
@@ -30,28 +32,28 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &live,
     )
     .named("listLiveCampaigns")
-    .needs(Permission::SuperviseCalls),
+    .needs(SUPERVISE_CALLS),
     get(
         "/api/v1/campaigns/choices",
         "The queues, flows and caller IDs that your campaigns can use",
         &choices,
     )
     .named("getCampaignChoices")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     get(
         "/api/v1/campaigns/{campaign}/open-leads",
         "The leads of all lists that need an agent, are personal callbacks, or are on hold",
         &open_leads,
     )
     .named("listOpenLeads")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     put(
         "/api/v1/campaigns/{campaign}/leads/{lead}/agent",
         "Gives a personal callback to another agent, or releases it",
         &reassign,
     )
     .named("reassignCampaignCallback")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
 ];
 
 /// What a campaign's settings can name.

@@ -12,7 +12,7 @@ use tandem_api::data::jobs::{self, Upload};
 use tandem_api::data::submit::reader;
 use tandem_api::routing::answer::MaybeJob;
 use tandem_api::routing::body::{self, LongJson, RawBody};
-use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::routing::endpoint::{Endpoint, post};
 use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_sheets::{FileOptions, Import};
@@ -28,6 +28,7 @@ use super::report::ListReport;
 use super::{ExistingLeads, errors};
 use crate::http::{planned, require_version_6};
 use crate::opt_outs::CallPurpose;
+use crate::permissions::MANAGE_CAMPAIGNS;
 use crate::settings::CampaignSettings;
 
 /// Bytes of a file, and of leads as JSON. A larger body is refused.
@@ -50,21 +51,21 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &from_file,
     )
     .named("importCampaignList")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     post(
         "/api/v1/campaigns/{campaign}/lists",
         "Loads leads as a new list of a campaign",
         &from_json,
     )
     .named("createCampaignList")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     post(
         "/api/v1/campaigns/do-not-call/import",
         "Adds the numbers of a CSV or XLSX file, which is the body, to the do-not-call list",
         &import_do_not_call,
     )
     .named("importDoNotCall")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
 ];
 
 /// How to load a list.

@@ -8,6 +8,7 @@ use tandem_store::{Transaction, all, json};
 
 use super::guards::{can_reset, has_bought, has_source, is_erased, is_withdrawn};
 use super::{REMOVED, note_withdrawal};
+use crate::bus::CampaignEvent;
 use crate::leads::{self, CampaignLead, LeadState, NewLead};
 use crate::{MINUTE_MS, callbacks, regions};
 
@@ -85,7 +86,7 @@ pub(super) fn restart(tx: &Transaction<'_>, lead: &mut CampaignLead) -> rusqlite
     (lead.agent, lead.handover) = (None, None);
     lead.wait_until(if has_source(tx.db, lead.list)? { tx.at + SOURCE_CHECK_MS } else { 0 });
     tx.run("INSERT OR REPLACE INTO campaign_lead_pass VALUES (?1, ?2)", [lead.number, tx.at])?;
-    tx.emit(Event::LeadGivenBack { lead: lead.number })?;
+    tx.emit(Event::Own(&CampaignEvent::LeadGivenBack { lead: lead.number }))?;
     leads::update(tx, lead)
 }
 
@@ -121,7 +122,7 @@ pub(super) fn remove(tx: &Transaction<'_>, mut lead: CampaignLead) -> rusqlite::
         lead.close(LeadState::Done);
         leads::update(tx, &lead)?;
     }
-    tx.emit(Event::LeadGivenBack { lead: lead.number })?;
+    tx.emit(Event::Own(&CampaignEvent::LeadGivenBack { lead: lead.number }))?;
     if lead.last_call.is_none() {
         tx.run("INSERT INTO campaign_lead_removal VALUES (?1, ?2)", [tx.at, lead.number])?;
     }
@@ -183,7 +184,7 @@ pub(super) fn delete_removed(tx: &Transaction<'_>) -> rusqlite::Result<()> {
         if tx.db.prepare_cached(delete)?.execute([lead])? > 0 {
             tx.run("DELETE FROM campaign_lead_departure WHERE lead = ?1", [lead])?;
             tx.run("DELETE FROM campaign_lead_pass WHERE lead = ?1", [lead])?;
-            tx.emit(Event::LeadErased { lead })?;
+            tx.emit(Event::Own(&CampaignEvent::LeadErased { lead }))?;
         }
     }
     schedule_deletion(tx)

@@ -14,11 +14,12 @@ use tandem_api::data::records::{FileFormat, beside, not_written, reader};
 use tandem_api::data::submit::{done, submit};
 use tandem_api::routing::answer::{Answer, MaybeJob, Sheet};
 use tandem_api::routing::body::{LongJson, json, whole};
-use tandem_api::routing::endpoint::{Endpoint, Permission, get, post, put};
+use tandem_api::routing::endpoint::{Endpoint, get, post, put};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::routing::time_filters;
 use tandem_api::state::Api;
+use tandem_customers::permissions::EDIT_CUSTOMERS;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::Failure;
 use tandem_store::sheets::{csv, workbook};
@@ -34,6 +35,7 @@ use crate::http::{BODY, CampaignQueues, now, planned, require_version_6};
 use crate::leads::{self, LeadState};
 use crate::lists::check_name_and_weight;
 use crate::lists::plan::{self, LeadBody, Target};
+use crate::permissions::MANAGE_CAMPAIGNS;
 use crate::reports::http::Exports;
 
 /// How long a query may take.
@@ -45,51 +47,51 @@ static ONE_FILE: Mutex<()> = Mutex::const_new(());
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/campaigns/{campaign}/leads", "The leads of a campaign that match a filter", &list)
         .named("findCampaignLeads")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     get("/api/v1/campaigns/{campaign}/lead-count", "How many leads match a filter", &count)
         .named("countCampaignLeads")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     get(
         "/api/v1/campaigns/{campaign}/lead-export",
         "The leads that match a filter, as a file that can be corrected and loaded again",
         &download,
     )
     .named("exportCampaignLeads")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     post(
         "/api/v1/campaigns/{campaign}/lead-changes",
         "Resets, moves or removes the leads that match a filter",
         &change,
     )
     .named("changeCampaignLeads")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     get("/api/v1/campaigns/{campaign}/leads/{lead}", "A lead with its customer", &one)
         .named("getCampaignLead")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     put(
         "/api/v1/campaigns/{campaign}/leads/{lead}",
         "Replaces a lead's name, numbers and fields",
         &edit,
     )
     .named("editCampaignLead")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     put("/api/v1/campaigns/{campaign}/lists/{list}/name", "Renames a list", &rename_list)
         .named("renameCampaignList")
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
     post(
         "/api/v1/campaigns/{campaign}/lists/{list}/removal",
         "Removes a list with its leads. It stays if a lead is in a call or has a callback",
         &remove_list,
     )
     .named("removeCampaignList")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     get(
         "/api/v1/campaigns/customer-leads",
         "A customer's 100 newest leads in your campaigns",
         &of_customer,
     )
     .named("listCustomerLeads")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
 ];
 
 /// Which page of leads.
@@ -321,7 +323,7 @@ async fn details(
     who: &Principal,
     (campaign, lead): (i64, i64),
 ) -> Result<LeadDetails, ErrorBody> {
-    let (reads_customers, now) = (who.may(Permission::EditCustomers), now(api));
+    let (reads_customers, now) = (who.may(EDIT_CUSTOMERS), now(api));
     ask(api, move |db| {
         let view = LeadViews::new(db, &campaign::require(db, campaign)?, now).get(lead)?;
         let view = view.ok_or_else(|| campaign_has_no_lead(lead))?;
@@ -406,7 +408,7 @@ async fn of_customer(
     Who(who): Who,
     query: web::Query<CustomerLeadsQuery>,
 ) -> Answer<Page<CustomerLead>> {
-    who.require(Permission::EditCustomers)?;
+    who.require(EDIT_CUSTOMERS)?;
     let (scope, customer) = (CampaignQueues::of(&api, &who).await?, query.into_inner().customer);
     let page = ask(&api, move |db| {
         let mut items = Vec::new();

@@ -18,7 +18,7 @@ pub mod view;
 
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
-use tandem_center::directory::Role;
+use tandem_api::auth::level::Level as _;
 use tandem_center::entry::Care;
 use tandem_store::jobs::JobKind;
 use tandem_store::{Failure, Rules, Transaction, all};
@@ -31,6 +31,7 @@ use crate::errors::{
     campaign_forbidden, campaign_has_no_list, campaign_list_still_loading, campaigns_need_upgrade,
 };
 use crate::leads::NewLead;
+use crate::permissions::MANAGE_CAMPAIGNS;
 use crate::{ensure, events, has_version_6, word};
 
 /// The campaign and the list of a removed lead.
@@ -81,7 +82,7 @@ impl Rules for Managing {
 
     fn apply(tx: &Transaction<'_>, command: LeadCommand) -> Result<i64, Failure> {
         ensure(has_version_6(tx.db)?, campaigns_need_upgrade)?;
-        ensure(tx.by.is_some_and(|(_, role)| role >= Role::Supervisor), campaign_forbidden)?;
+        ensure(tx.by.is_some_and(|(_, role)| role.has(MANAGE_CAMPAIGNS)), campaign_forbidden)?;
         match command {
             LeadCommand::Edit { campaign, lead, data } => {
                 guards::check_edit(tx.db, (campaign, lead), &data)?;

@@ -12,7 +12,7 @@ use tandem_api::data::records::{FileFormat, dial_plan};
 use tandem_api::data::submit::{done, reader, submit};
 use tandem_api::routing::answer::{Answer, Sheet};
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::CallId;
@@ -28,6 +28,7 @@ use crate::do_not_call::{self, BETWEEN, DoNotCallEntry, is_e164, scope};
 use crate::http::do_not_call::{normal, range};
 use crate::http::{BODY, require_version_6};
 use crate::numbers::Numbers;
+use crate::permissions::{MANAGE_CAMPAIGNS, WORK_IN_CAMPAIGNS};
 use crate::reports::http::Exports;
 
 /// Entries in one file. It is made in memory, one at a time.
@@ -50,7 +51,7 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &opt_out,
     )
     .named("optOutInCall")
-    .needs(Permission::WorkInCampaigns)
+    .needs(WORK_IN_CAMPAIGNS)
     .stores_answer(),
     get(
         "/api/v1/campaigns/opt-outs",
@@ -58,19 +59,19 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &unmatched,
     )
     .named("listUnmatchedOptOuts")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     post(
         "/api/v1/campaigns/opt-outs/{id}",
         "Gives the opt-out of a call its number, or dismisses it",
         &resolve,
     )
     .named("resolveOptOut")
-    .needs(Permission::ManageCampaigns)
+    .needs(MANAGE_CAMPAIGNS)
     .stores_answer(),
     get("/api/v1/campaigns/do-not-call/export", "The do-not-call list as a CSV file", &export)
         .named("exportDoNotCall")
         .media_types(&["text/csv"])
-        .needs(Permission::ManageCampaigns),
+        .needs(MANAGE_CAMPAIGNS),
 ];
 
 /// A request not to be called, made in a call.

@@ -11,7 +11,7 @@ use tandem_api::auth::who::Who;
 use tandem_api::data::records::{FileFormat, beside, not_written, reader};
 use tandem_api::data::submit::submit;
 use tandem_api::routing::answer::{Answer, Sheet};
-use tandem_api::routing::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::endpoint::{Endpoint, get};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, Unavailable};
@@ -25,6 +25,7 @@ use super::results::{CampaignAnswers, CampaignGrouping, CampaignReport, answers,
 use super::sheets::{CampaignSheet, table};
 use super::{Period, Reported, calls, reported};
 use crate::http::CampaignQueues;
+use crate::permissions::MANAGE_CAMPAIGNS;
 
 /// How long a report may take. After that it is stopped and refused.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
@@ -44,28 +45,28 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &get_results,
     )
     .named("getCampaignReport")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     get(
         "/api/v1/reports/campaigns/answers",
         "What people answered in campaigns, by question",
         &get_answers,
     )
     .named("getCampaignAnswerReport")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     get(
         "/api/v1/reports/campaigns/compliance",
         "For regulators: abandoned calls by day, the rules in force, and refusals to dial",
         &get_compliance,
     )
     .named("getCampaignComplianceReport")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
     get(
         "/api/v1/reports/campaigns/export",
         "A table of these reports, or every attempt, as a CSV file or an Excel workbook",
         &export,
     )
     .named("exportCampaignReport")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
 ];
 
 /// The campaigns that are asked for, or none for all, and the period.

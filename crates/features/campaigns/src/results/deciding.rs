@@ -10,6 +10,7 @@ use tandem_store::{Transaction, all, json};
 
 use super::CALLS;
 use super::rows::{self, CampaignLeadCall, CampaignSavedResult};
+use crate::bus::CampaignEvent;
 use crate::leads::{self, CampaignLead, LeadState};
 use crate::outcome::CampaignOutcome;
 use crate::settings::CampaignResultKind::{
@@ -44,7 +45,10 @@ pub(crate) fn settle(tx: &Transaction<'_>, id: &str) -> rusqlite::Result<()> {
             "UPDATE campaign_result SET decides = number IS ?2, log_index = ?3 WHERE call = ?1",
             (id, new.and_then(|result| result.number), tx.index),
         )?;
-        tx.emit(Event::AttemptResultSaved { call: id, lead: call.lead })?;
+        tx.emit(Event::Own(&CampaignEvent::AttemptResultSaved {
+            call: id.to_owned(),
+            lead: call.lead,
+        }))?;
         let mut new = new.cloned();
         // A closer outside the centre saves no result.
         if let Some(result) =

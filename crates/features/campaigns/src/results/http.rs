@@ -10,7 +10,7 @@ use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, get, post, put};
+use tandem_api::routing::endpoint::{Endpoint, get, post, put};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::dialer::DialerCommand;
@@ -25,6 +25,7 @@ use crate::callbacks::http::{prepare, saved};
 use crate::command::CampaignCommand;
 use crate::http::work_view::{CampaignWork, Shown, agent_calls, view};
 use crate::http::{BODY, CampaignQueues, execute, find, now, planned, require_version_6};
+use crate::permissions::{MANAGE_CAMPAIGNS, WORK_IN_CAMPAIGNS};
 use crate::settings::CampaignResultKind;
 use crate::work::CampaignCallResult;
 use crate::{campaign, ensure, errors, leads};
@@ -35,28 +36,28 @@ const CALLS_MAX: i64 = 200;
 pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/campaigns/calls/{id}/result", "Saves your result of a call with a lead", &save)
         .named("saveCampaignResult")
-        .needs(Permission::WorkInCampaigns),
+        .needs(WORK_IN_CAMPAIGNS),
     put(
         "/api/v1/campaigns/calls/{id}/result",
         "Corrects your result within 24 hours, or any result of a campaign that you manage",
         &correct,
     )
     .named("correctCampaignResult")
-    .needs(Permission::WorkInCampaigns),
+    .needs(WORK_IN_CAMPAIGNS),
     post(
         "/api/v1/campaigns/calls/{id}/message",
         "Leaves the campaign's message on the mailbox that you have reached, and frees you",
         &leave_message,
     )
     .named("leaveCampaignMessage")
-    .needs(Permission::WorkInCampaigns),
+    .needs(WORK_IN_CAMPAIGNS),
     get(
         "/api/v1/campaigns/{campaign}/leads/{lead}/calls",
         "A lead's calls with their results and corrections",
         &history,
     )
     .named("listLeadCalls")
-    .needs(Permission::ManageCampaigns),
+    .needs(MANAGE_CAMPAIGNS),
 ];
 
 /// Which result to correct.
@@ -137,7 +138,7 @@ async fn correct(
     let CampaignCorrectionQuery { agent, command } = query.0;
     let (id, agent) = (call.into_inner(), agent.unwrap_or_else(|| who.agent.clone()));
     if agent != who.agent {
-        who.require(Permission::ManageCampaigns)?;
+        who.require(MANAGE_CAMPAIGNS)?;
     }
     let call = reader(&api, true).await?.ask(move |db| rows::get(db, &id)).await?;
     let call = call.ok_or_else(campaign_result_not_found)?;

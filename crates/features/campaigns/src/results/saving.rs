@@ -1,7 +1,7 @@
 //! Checks an agent's result or a correction, and stores it.
 
 use rusqlite::params;
-use tandem_center::directory::Role;
+use tandem_api::auth::level::Level as _;
 use tandem_center::erasure::PSEUDONYM_PREFIX;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::bus::Event;
@@ -11,6 +11,7 @@ use tandem_store::{Failure, Transaction, json};
 use super::rows::{self, CampaignLeadCall, CampaignSavedResult};
 use super::{CORRECTABLE_MS, Correction, ReturnedCall, deciding, transfers};
 use crate::leads::{self, LeadState};
+use crate::permissions::{MANAGE_CAMPAIGNS, WORK_IN_CAMPAIGNS};
 use crate::settings::{CampaignResultKind, CampaignSettings};
 use crate::work::CampaignCallResult;
 use crate::{attempts, campaign, do_not_call, ensure, errors, events, opt_outs, word};
@@ -99,8 +100,8 @@ pub(super) fn correct(tx: &Transaction<'_>, correction: &Correction) -> Result<(
     ensure(tx.version()? >= 6, errors::campaigns_need_upgrade)?;
     let (person, role) = tx.by.ok_or_else(errors::campaign_forbidden)?;
     let call = rows::get(tx.db, call)?.ok_or_else(super::campaign_result_not_found)?;
-    if role < Role::Supervisor {
-        ensure(role >= Role::Agent && person == agent, errors::campaign_forbidden)?;
+    if !role.has(MANAGE_CAMPAIGNS) {
+        ensure(role.has(WORK_IN_CAMPAIGNS) && person == agent, errors::campaign_forbidden)?;
         check_own(&call, agent, tx.at)?;
     }
     let campaign = campaign::require(tx.db, call.campaign)?;

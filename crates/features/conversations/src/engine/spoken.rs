@@ -7,7 +7,6 @@ use tandem_center::flow::{BotTurn, CALLER_VERSTAT};
 use tandem_host::Host;
 use tandem_host::steps::BotCall;
 use tandem_settings::clock::unix_ms;
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::contact::{Contact, may_contact};
 
 use super::{TurnRequest, bot_turn};
@@ -15,6 +14,7 @@ use crate::Conversations;
 use crate::command::{ConversationCommand, NewNotice};
 use crate::notices::{self, NoticeOutcome};
 use crate::outgoing::SHORT_TEXT_CHARACTERS_MAX;
+use crate::settings::ChannelKind;
 use crate::setup::{self, ChannelSettings};
 
 pub(crate) async fn turn(node: &dyn Host, call: &BotCall) -> Result<BotTurn, String> {

@@ -5,7 +5,6 @@
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::ErrorCode;
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::files::{self, Files};
 use tandem_store::{Failure, Rules as _, Transaction, all, json, of_json, refuse};
 
@@ -13,6 +12,7 @@ use super::{Document, Ending, Fax, FaxDetails, FaxFailure, Faxes, HIDDEN, forget
 use crate::command::ConversationResult;
 use crate::conversation::{Message, MessageFile, Writer};
 use crate::rules::Trigger;
+use crate::settings::ChannelKind;
 use crate::setup::ChannelSettings;
 use crate::triage::blocked_in;
 use crate::update::{ConversationUpdate, Step};

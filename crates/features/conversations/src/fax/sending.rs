@@ -2,7 +2,6 @@
 
 use rusqlite::{Connection, Params};
 use tandem_protocol::error::ErrorBody;
-use tandem_settings::config::channels::{ChannelKind, FaxChannel};
 use tandem_store::{Failure, Transaction, all};
 
 use super::{Document, Ending, Fax, FaxDetails, FaxFailure, NewFax, Retries, forget};
@@ -10,6 +9,7 @@ use crate::command::{ConversationResult, VisibleQueues};
 use crate::conversation::{Message, MessageSource};
 use crate::errors;
 use crate::outgoing::{SendOptions, check};
+use crate::settings::{ChannelKind, FaxChannel};
 use crate::setup::ChannelSettings;
 use crate::update::{ConversationUpdate, Step, cut, missing};
 

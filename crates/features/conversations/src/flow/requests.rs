@@ -12,17 +12,10 @@ impl FlowRun<'_, '_> {
     pub(super) fn asks_feature(&mut self, request: FeatureRequest) -> Step {
         let is_version_4 = !self.has_intents;
         match request.operation {
-            Operation::Ask | Operation::Bot if !self.may_speak => return self.enqueue(),
-            Operation::Ask => self.line(request.argument("text")),
-            Operation::Bot => self.bot_begins(request.argument("text"))?,
-            Operation::Customer
-            | Operation::Find
-            | Operation::Urge
-            | Operation::Rate
-            | Operation::Open
-            | Operation::Query
-            | Operation::Compare
-            | Operation::Notify => {
+            Operation::ASK | Operation::BOT if !self.may_speak => return self.enqueue(),
+            Operation::ASK => self.line(request.argument("text")),
+            Operation::BOT => self.bot_begins(request.argument("text"))?,
+            _ => {
                 self.sends_for(true, |number, step| match is_version_4 {
                     true => OutboxTask::Ask { number, step, request: request.for_version_4() },
                     false => OutboxTask::Feature { number, step, request },

@@ -12,13 +12,13 @@ use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::{recorded, submit};
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::Page;
 use tandem_api::state::Api;
 use tandem_center::Center;
+use tandem_customers::permissions::ERASE_DATA;
 use tandem_protocol::error::Unavailable;
-use tandem_settings::config::channels::{Channel, ChannelKind};
 use tokio::time::{Instant, sleep};
 
 use crate::channel_status::{
@@ -26,6 +26,8 @@ use crate::channel_status::{
     Report, SINCE_VERSION,
 };
 use crate::errors;
+use crate::permissions::MANAGE_CONVERSATIONS;
+use crate::settings::{Channel, ChannelKind};
 use crate::workers::channels::Channels;
 
 /// How often the records are asked for the result of a test.
@@ -33,13 +35,13 @@ const POLL_EVERY: Duration = Duration::from_millis(100);
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/channels", "The channels, each with its status and last error", &list)
-        .needs(Permission::ManageConversations),
+        .needs(MANAGE_CONVERSATIONS),
     post(
         "/api/v1/channels/{id}/test",
         "Checks a channel's account without sending a message",
         &test,
     )
-    .needs(Permission::EraseData),
+    .needs(ERASE_DATA),
 ];
 
 /// A channel and its status. A form has the status of the mailbox that answers it.

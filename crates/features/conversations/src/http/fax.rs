@@ -10,14 +10,13 @@ use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::routing::answer::{Answer, Download};
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::routing::endpoint::{Endpoint, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_fax::{Composer, Cover, pdf};
 use tandem_host::Host;
 use tandem_modem_api::PAGES_MAX;
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_settings::config::channels::FaxChannel;
 use tandem_store::files::FILE_BYTES_MAX;
 use tokio::sync::Semaphore;
 
@@ -27,6 +26,8 @@ use crate::command::ConversationResult;
 use crate::conversation::SUBJECT;
 use crate::errors;
 use crate::fax::{ERASED_WHOLE, FaxCommand, Faxes, NewFax};
+use crate::permissions::ANSWER_CONVERSATIONS;
+use crate::settings::FaxChannel;
 use crate::setup::ChannelSettings;
 use crate::workers::fax::compose;
 
@@ -37,16 +38,16 @@ pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/faxes", "Sends a fax", &send)
         .named("sendFax")
         .tagged("conversations")
-        .needs(Permission::AnswerConversations),
+        .needs(ANSWER_CONVERSATIONS),
     post("/api/v1/faxes/preview", "The pages that a fax would have", &preview)
         .named("previewFax")
         .tagged("conversations")
-        .needs(Permission::AnswerConversations)
+        .needs(ANSWER_CONVERSATIONS)
         .media_types(&["application/pdf"]),
     post("/api/v1/faxes/{message}/cancel", "Stops a fax that is queued or being sent", &cancel)
         .named("cancelFax")
         .tagged("conversations")
-        .needs(Permission::AnswerConversations),
+        .needs(ANSWER_CONVERSATIONS),
 ];
 
 /// Reads a fax that this person may send, and puts its number into the normal form.

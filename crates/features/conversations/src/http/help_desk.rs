@@ -7,7 +7,7 @@ use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, get, post, put};
+use tandem_api::routing::endpoint::{Endpoint, get, post, put};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::{AgentId, Center, QueueId};
@@ -16,6 +16,7 @@ use tandem_protocol::error::ErrorBody;
 use super::{ask, noted, reach};
 use crate::command::ConversationCommand;
 use crate::help_desk::HelpDesk;
+use crate::permissions::{ANSWER_CONVERSATIONS, MANAGE_CONVERSATIONS};
 use crate::preferences::Preferences;
 use crate::rules::Rule;
 use crate::rules::condition::Field;
@@ -32,11 +33,11 @@ pub(crate) static ROUTES: &[Endpoint] = &[
     )
     .named("getInboxSettings")
     .tagged("conversations")
-    .needs(Permission::ManageConversations),
+    .needs(MANAGE_CONVERSATIONS),
     put("/api/v1/inbox/settings", "Replaces the inbox's settings", &configure)
         .named("putInboxSettings")
         .tagged("conversations")
-        .needs(Permission::ManageConversations),
+        .needs(MANAGE_CONVERSATIONS),
     post(
         "/api/v1/inbox/rule-trials",
         "Which past conversations a rule applies to; changes nothing",
@@ -44,15 +45,15 @@ pub(crate) static ROUTES: &[Endpoint] = &[
     )
     .named("tryInboxRule")
     .tagged("conversations")
-    .needs(Permission::ManageConversations),
+    .needs(MANAGE_CONVERSATIONS),
     get("/api/v1/inbox/preferences", "Your saved views and canned answers", &preferences)
         .named("getInboxPreferences")
         .tagged("conversations")
-        .needs(Permission::AnswerConversations),
+        .needs(ANSWER_CONVERSATIONS),
     put("/api/v1/inbox/preferences", "Replaces your saved views and canned answers", &prefer)
         .named("putInboxPreferences")
         .tagged("conversations")
-        .needs(Permission::AnswerConversations),
+        .needs(ANSWER_CONVERSATIONS),
 ];
 
 async fn settings(api: web::Data<Api>) -> Answer<HelpDesk> {

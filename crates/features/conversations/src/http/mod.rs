@@ -22,13 +22,15 @@ use tandem_api::data::records::normalise;
 use tandem_api::data::submit::{EditQuery, done, reader, recorded, submit};
 use tandem_api::routing::answer::{Answer, Download};
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
 use tandem_center::task::TaskId;
 use tandem_center::{AgentId, Center, QueueId};
+use tandem_customers::permissions::EDIT_CUSTOMERS;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_settings::config::permissions::{READ_REPORTS, SUPERVISE_CALLS};
 use tandem_store::search::Search;
 use tandem_store::{Reader, Rules as _};
 
@@ -39,6 +41,7 @@ use crate::command::{
 use crate::conversation::{CALLER, ConversationDetail, CustomerHistory, InboxSetup, Writer};
 use crate::figures::{ChannelFiguresQuery, TopicFigures, topics};
 use crate::live::{LiveConversations, live};
+use crate::permissions::{ANSWER_CONVERSATIONS, MANAGE_CONVERSATIONS};
 use crate::query::{Viewer, place};
 use crate::view::ConversationView;
 use crate::{Conversations, errors, setup};
@@ -48,39 +51,38 @@ const BODY: (usize, &str) = (256 << 10, "a message");
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/conversations", "Lists and finds the conversations that you may see", &list)
-        .needs(Permission::AnswerConversations),
-    post("/api/v1/conversations", "Writes to a customer first", &begin)
-        .needs(Permission::AnswerConversations),
+        .needs(ANSWER_CONVERSATIONS),
+    post("/api/v1/conversations", "Writes to a customer first", &begin).needs(ANSWER_CONVERSATIONS),
     get("/api/v1/conversations/setup", "The channels, and the canned answers", &of_inbox)
-        .needs(Permission::AnswerConversations),
+        .needs(ANSWER_CONVERSATIONS),
     get(
         "/api/v1/conversations/live",
         "The service level of conversations, and which each agent has",
         &on_floor,
     )
     .named("getLiveConversations")
-    .needs(Permission::SuperviseCalls),
+    .needs(SUPERVISE_CALLS),
     get("/api/v1/conversations/{conversation}", "A conversation with its messages", &detail)
-        .needs(Permission::AnswerConversations),
+        .needs(ANSWER_CONVERSATIONS),
     post("/api/v1/conversations/{conversation}", "Does something with a conversation", &act)
-        .needs(Permission::AnswerConversations),
+        .needs(ANSWER_CONVERSATIONS),
     get("/api/v1/conversations/{conversation}/files/{hash}", "A file of a conversation", &file)
-        .needs(Permission::AnswerConversations),
+        .needs(ANSWER_CONVERSATIONS),
     post("/api/v1/notices", "Sends a notice", &notify)
         .named("sendNotice")
         .tagged("conversations")
-        .needs(Permission::ManageConversations),
+        .needs(MANAGE_CONVERSATIONS),
     get("/api/v1/history", "The calls, conversations and work orders of a customer", &history)
         .named("getCustomerHistory")
         .tagged("customers")
-        .needs(Permission::AnswerConversations),
+        .needs(ANSWER_CONVERSATIONS),
     get(
         "/api/v1/reports/conversation-topics",
         "How many conversations have each label and result",
         &topic_report,
     )
     .named("getConversationTopics")
-    .needs(Permission::ReadReports),
+    .needs(READ_REPORTS),
 ];
 
 /// Which messages.
@@ -228,7 +230,7 @@ pub(crate) async fn can_read_file(
     number: i64,
     hash: String,
 ) -> Result<bool, ErrorBody> {
-    if !who.may(Permission::AnswerConversations) {
+    if !who.may(ANSWER_CONVERSATIONS) {
         return Ok(false);
     }
     let records = reader(api, false).await?;
@@ -367,7 +369,7 @@ async fn history(
         }))
     });
     let mut history = found.await?.ok_or_else(|| missing(conversation.unwrap_or_default()))?;
-    if !who.may(Permission::EditCustomers) {
+    if !who.may(EDIT_CUSTOMERS) {
         history.hide_details();
     }
     Ok(Json(history))

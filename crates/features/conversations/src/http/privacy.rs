@@ -5,14 +5,16 @@ use tandem_api::auth::who::Who;
 use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{done, reader};
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, put};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, put};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::CustomerId;
+use tandem_customers::permissions::ERASE_DATA;
 
 use super::{ask, missing, noted};
 use crate::command::{ConversationCommand, ConversationResult};
 use crate::opt_outs::{OptOut, of_customer};
+use crate::permissions::ANSWER_CONVERSATIONS;
 use crate::query::with_merged;
 use crate::{Conversations, errors, update};
 
@@ -22,15 +24,15 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         "Where notices can reach a customer, and whether they have opted out",
         &opt_outs,
     )
-    .needs(Permission::AnswerConversations),
+    .needs(ANSWER_CONVERSATIONS),
     put("/api/v1/customers/{id}/opt-outs", "Opts a customer out of notices, or in again", &opt_out)
-        .needs(Permission::AnswerConversations),
+        .needs(ANSWER_CONVERSATIONS),
     delete(
         "/api/v1/conversations/{conversation}",
         "Deletes the content of a conversation and of those merged into it, and closes it",
         &delete_conversation,
     )
-    .needs(Permission::EraseData),
+    .needs(ERASE_DATA),
 ];
 
 async fn opt_outs(

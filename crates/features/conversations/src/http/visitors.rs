@@ -23,7 +23,6 @@ use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::{AgentId, Center};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
-use tandem_settings::config::channels::Channel;
 use tandem_store::Rules as _;
 use tandem_store::files::{self, FILE_BYTES_MAX, StoredFile};
 use tokio::time::sleep;
@@ -34,6 +33,7 @@ use crate::command::{ChannelEvent, ChatPost, ConversationCommand, ConversationRe
 use crate::conversation::{CALLER, ChatView, ConversationState, MessageFile};
 use crate::presence::{Presence, needs_renewal};
 use crate::query::{file_of_visitor, of_visitor, version};
+use crate::settings::Channel;
 use crate::workers::channels::Channels;
 
 /// How long a request waits for news: less than proxies let one rest.

@@ -6,11 +6,11 @@
 
 use rusqlite::Connection;
 use tandem_customers::shared::{by_account, name_of, owners};
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::{all, cluster_version};
 
 use crate::conversation::{ContactDetail, Conversation, Writer};
 use crate::incoming::LINE_CHARACTERS_MAX;
+use crate::settings::ChannelKind;
 use crate::update::{self, ConversationUpdate, Lifecycle, Step, cut};
 
 /// The format version from which typed details link nothing. Below it, all details count as confirmed.

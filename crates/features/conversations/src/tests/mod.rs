@@ -17,6 +17,7 @@ mod retention;
 mod secret_input;
 mod shop;
 mod stress;
+mod templates;
 
 use tandem_customers::timeline::Timelines;
 use tandem_protocol::words::Role;

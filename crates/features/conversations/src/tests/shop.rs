@@ -405,7 +405,7 @@ impl Shop {
                     continue;
                 }
                 OutboxTask::Feature { number, step, request }
-                    if request.operation == tandem_center::flow::Operation::Compare =>
+                    if request.operation == tandem_center::flow::Operation::COMPARE =>
                 {
                     let compared = request.compared(|sealed| Some(sealed.to_owned()));
                     let Some(tandem_center::flow::IvrResult::Http { fields, .. }) = compared else {

@@ -18,7 +18,6 @@ use tandem_channel_api::{
 use tandem_host::Host;
 use tandem_host::workers::POLL_EVERY;
 use tandem_protocol::error::Unavailable;
-use tandem_settings::config::channels::Channel;
 use tandem_store::files::FILE_BYTES_MAX;
 use tokio::task::JoinSet;
 
@@ -26,6 +25,7 @@ use self::serving::{CHECK_TIMEOUT, Link, serve_one};
 use crate::channel_status::Health;
 use crate::command::{ChannelEvent, ConversationCommand, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
 use crate::conversation::{MessageFile, Writer};
+use crate::settings::Channel;
 use crate::{Conversations, secret_input, setup};
 
 /// Bytes of a mail's HTML that are shown. More is attached as a file: an entry has a megabyte.
@@ -57,7 +57,7 @@ impl Channels {
     /// All configured channels.
     #[must_use]
     pub(crate) fn all(&self) -> Vec<Channel> {
-        self.0.in_force().config.channel.clone()
+        self.0.in_force().config.all::<Channel>().to_vec()
     }
 
     /// The health of each channel, by its id.
@@ -71,7 +71,7 @@ impl Channels {
     /// A channel as it is configured.
     #[must_use]
     pub(crate) fn configured(&self, id: &str) -> Option<Channel> {
-        self.0.in_force().config.channel(id).cloned()
+        self.0.in_force().config.find::<Channel>(id).cloned()
     }
 
     /// What a service is answered that sends this.
@@ -91,7 +91,7 @@ impl Channels {
 
 pub(crate) async fn adapter(node: &dyn Host, id: &str) -> anyhow::Result<Arc<dyn Adapter>> {
     let in_force = node.in_force();
-    let channel = in_force.config.channel(id).context("it is configured no more")?;
+    let channel = in_force.config.find::<Channel>(id).context("it is configured no more")?;
     let (made, open) = (
         (serde_json::to_string(channel)?, channel.secrets()),
         &crate::workers::state(node).adapters.open,
@@ -109,7 +109,7 @@ pub(crate) async fn adapter(node: &dyn Host, id: &str) -> anyhow::Result<Arc<dyn
         (crate::workers::state(node).adapter_factory)(account, &made.1, key.as_bytes())
     };
     let adapter = known(&open).map_or_else(new, Ok)?;
-    open.retain(|id, _| in_force.config.channel(id).is_some());
+    open.retain(|id, _| in_force.config.find::<Channel>(id).is_some());
     open.insert(id.to_owned(), (made, Arc::clone(&adapter)));
     Ok(adapter)
 }
@@ -129,7 +129,7 @@ pub(crate) async fn serve(of: Weak<dyn Host>) {
         }
         let channels = in_force
             .iter()
-            .flat_map(|of| &of.config.channel)
+            .flat_map(|of| of.config.all::<Channel>())
             .filter(|of| of.chat.is_none() && of.form.is_none() && of.fax.is_none());
         let made = |of: &Channel| (serde_json::to_string(of).unwrap_or_default(), of.secrets());
         let wanted: BTreeMap<String, (AdapterSource, &Channel)> =
@@ -233,7 +233,8 @@ fn line(text: &str) -> String {
 /// The recipients of a mail, without its sender, our mailboxes and the group that passed it on.
 fn others(node: &dyn Host, envelope: &Envelope, sender: &str) -> Vec<String> {
     let in_force = node.in_force();
-    let mailboxes = in_force.config.channel.iter().filter_map(|channel| channel.mail.as_ref());
+    let mailboxes =
+        in_force.config.all::<Channel>().iter().filter_map(|channel| channel.mail.as_ref());
     let own = mailboxes.flat_map(|mail| mail.aliases.iter().chain([&mail.address]));
     let mut seen: BTreeSet<String> = own
         .chain(&envelope.via)

@@ -11,7 +11,6 @@ use tandem_host::{Host, attachments};
 use tandem_knowledge::bot::{Candidate, candidates};
 use tandem_protocol::error::ErrorCode;
 use tandem_settings::clock::unix_ms;
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::outbox::{
     DeliveryAttempt, DeliveryStatus, Destination, LEASE_MS, OutboundDelivery, Outbox,
     OutboxCommand, QUICK_PARTNER,
@@ -23,6 +22,7 @@ use crate::command::{ConversationCommand, Found};
 use crate::conversation::MessageFile;
 use crate::delivery::{CHANNEL_PARTNER, OUTBOX_TASKS, OutboxTask, outgoing};
 use crate::secret_input::owner;
+use crate::settings::{Channel, ChannelKind};
 use crate::workers::channels::adapter;
 use crate::workers::channels::status::note_send;
 
@@ -52,7 +52,7 @@ pub(crate) fn destination(node: &dyn Host, partner: &str) -> Option<Destination>
         return Some(Destination { name: name.to_owned(), places: FLOW_PLACES });
     }
     let in_force = node.in_force();
-    let channel = in_force.config.channel(partner.strip_prefix(CHANNEL_PARTNER)?)?;
+    let channel = in_force.config.find::<Channel>(partner.strip_prefix(CHANNEL_PARTNER)?)?;
     let (_, places) = [(ChannelKind::Mail, MAIL_PLACES), (ChannelKind::Sms, SMS_PLACES)]
         .into_iter()
         .find(|(kind, _)| *kind == channel.kind())?;
@@ -132,7 +132,8 @@ async fn send(
     };
     let in_force = node.in_force();
     let mailbox_of = move |id: &str| {
-        let channel = in_force.config.channel.iter().find(|channel| channel.id.as_str() == id)?;
+        let channel =
+            in_force.config.all::<Channel>().iter().find(|channel| channel.id.as_str() == id)?;
         Some(channel.mail.as_ref()?.name.clone())
     };
     let (channel, mut message, files) =
@@ -157,14 +158,15 @@ async fn send(
         Err(error) => return DeliveryStatus::Later(format!("channel {channel}: {error:#}")),
     };
     let in_force = node.in_force();
-    let shortened = match in_force.config.fill_template(&channel, &mut message) {
-        Ok(shortened) => shortened,
-        Err(why) => return DeliveryStatus::Refused(why),
-    };
+    let shortened =
+        match crate::settings::templates::fill_template(&in_force.config, &channel, &mut message) {
+            Ok(shortened) => shortened,
+            Err(why) => return DeliveryStatus::Refused(why),
+        };
     // Nodes of version 4 cannot read the outbox's entries that renew a lease, count copies or name shortened fields.
     let is_upgraded = node.version() >= 5;
     let is_mail =
-        in_force.config.channel(&channel).is_some_and(|it| it.kind() == ChannelKind::Mail);
+        in_force.config.find::<Channel>(&channel).is_some_and(|it| it.kind() == ChannelKind::Mail);
     let sent = match is_upgraded {
         true => send_leased(node, &*adapter, message, of, needs_hand_over || is_mail).await,
         false => adapter.send_within(message, SEND_TIMEOUT, Box::pin(async { Ok(()) })).await,

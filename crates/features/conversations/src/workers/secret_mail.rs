@@ -8,6 +8,7 @@ use tandem_channel_api::{Outgoing, Sent};
 use tandem_host::Host;
 
 use super::channels::adapter;
+use crate::settings::Channel;
 
 /// An administrator waits for the result.
 const TIMEOUT: Duration = Duration::from_secs(8);
@@ -17,7 +18,8 @@ pub(crate) fn send(
     node: Arc<dyn Host>,
     mail: &SecretMail,
 ) -> Option<impl Future<Output = Result<(), String>>> {
-    let channel = node.in_force().config.channel.iter().find(|of| of.mail.is_some())?.id.clone();
+    let channel =
+        node.in_force().config.all::<Channel>().iter().find(|of| of.mail.is_some())?.id.clone();
     let message = Outgoing {
         delivery: format!("0-{}", rand::random::<u64>()),
         to: mail.to.clone(),

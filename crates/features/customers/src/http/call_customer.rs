@@ -10,7 +10,7 @@ use tandem_api::backend::{Freshness, read};
 use tandem_api::data::records::reader;
 use tandem_api::data::submit::{EditQuery, done};
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, put};
+use tandem_api::routing::endpoint::{Endpoint, get, put};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::record::SegmentKind;
@@ -19,6 +19,7 @@ use tandem_protocol::customer::{KnownCaller, LinkSource};
 use tandem_protocol::error::ErrorBody;
 use tandem_records::condition::{Annotations, Condition};
 use tandem_records::customer_links;
+use tandem_settings::config::permissions::CALLS;
 use tandem_store::jobs::errors::jobs_need_upgrade;
 
 use super::callers::{LATEST, Party, known};
@@ -26,16 +27,17 @@ use super::note;
 use crate::command::Reading;
 use crate::errors::call_link_not_found;
 use crate::links::{CallLinks, Choice};
+use crate::permissions::EDIT_CUSTOMERS;
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/calls/{id}/customer", "The customer of a call", &show)
         .named("getCallCustomer")
         .tagged("customers")
-        .needs(Permission::EditCustomers),
+        .needs(EDIT_CUSTOMERS),
     put("/api/v1/calls/{id}/customer", "Links a call to a customer, or to none", &choose)
         .named("setCallCustomer")
         .tagged("customers")
-        .needs(Permission::EditCustomers),
+        .needs(EDIT_CUSTOMERS),
 ];
 
 /// Whose call it is.
@@ -103,7 +105,7 @@ pub async fn outside_number(api: &Api, who: &Principal, id: CallId) -> Result<St
 
 /// The outside party of a call that this user takes part in or may open, and whether the call has ended without a link.
 async fn party(api: &Api, who: &Principal, id: CallId) -> Result<(Party, bool), ErrorBody> {
-    let user = requester(api, &who.in_area(Area::Calls)).await?;
+    let user = requester(api, &who.in_area(CALLS)).await?;
     let (readable, agent) = (Condition::readable_by(&user), AgentId::parse(&user.user).ok());
     let sees_all = readable.is_none();
     let live = move |center: &Center| {

@@ -9,7 +9,7 @@ use tandem_api::data::jobs::{answer, are_available};
 use tandem_api::data::records::dial_plan;
 use tandem_api::data::submit::{done, reader};
 use tandem_api::routing::answer::{Answer, MaybeJob};
-use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::routing::endpoint::{Endpoint, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::{Center, CustomerId};
@@ -25,6 +25,7 @@ use super::views::customer_not_found;
 use crate::customer_data::{CustomerData, CustomerDataCommand, Outcome};
 use crate::erasure_job::CustomerErasure;
 use crate::merge::merged;
+use crate::permissions::{ERASE_DATA, MANAGE_CUSTOMERS};
 use crate::subject;
 
 /// Commands of one merge. After so many the request fails as busy, and a repetition continues.
@@ -33,9 +34,9 @@ const MERGE_COMMANDS_MAX: usize = 1_000;
 pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/customers/{id}/merge", "Merges a duplicate into this customer", &merge)
         .stores_answer()
-        .needs(Permission::ManageCustomers),
+        .needs(MANAGE_CUSTOMERS),
     post("/api/v1/customers/{id}/erase", "Erases a customer in all features, as a job", &erase)
-        .needs(Permission::EraseData),
+        .needs(ERASE_DATA),
 ];
 
 tandem_protocol::errors! {

@@ -8,7 +8,7 @@ use tandem_api::auth::who::Who;
 use tandem_api::data::submit::{done, reader};
 use tandem_api::data::versions::require_version_7;
 use tandem_api::routing::answer::{Answer, NoContent};
-use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, put};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, put};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::CustomerId;
@@ -16,6 +16,7 @@ use tandem_protocol::error::ErrorBody;
 
 use super::views::customer_not_found;
 use crate::customer_data::{CustomerData, CustomerDataCommand};
+use crate::permissions::ERASE_DATA;
 use crate::{holds, subject};
 
 const REASON_CHARACTERS_MAX: usize = 200;
@@ -23,17 +24,17 @@ const REASON_CHARACTERS_MAX: usize = 200;
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/customers/{id}/hold", "Whether a customer is on legal hold", &read)
         .named("getCustomerHold")
-        .needs(Permission::EraseData),
+        .needs(ERASE_DATA),
     put(
         "/api/v1/customers/{id}/hold",
         "Keeps a customer's recordings, conversations and work orders, later ones included",
         &place,
     )
     .named("holdCustomer")
-    .needs(Permission::EraseData),
+    .needs(ERASE_DATA),
     delete("/api/v1/customers/{id}/hold", "Ends the legal hold on a customer", &release)
         .named("releaseCustomer")
-        .needs(Permission::EraseData),
+        .needs(ERASE_DATA),
 ];
 
 tandem_protocol::errors! {

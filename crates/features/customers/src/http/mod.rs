@@ -19,7 +19,7 @@ use tandem_api::auth::who::Who;
 use tandem_api::data::submit::{EditQuery, done, reader, submit};
 use tandem_api::routing::answer::{Answer, NoContent};
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{self, Endpoint, Permission, delete, get, post};
+use tandem_api::routing::endpoint::{self, Endpoint, delete, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
@@ -28,14 +28,15 @@ use tandem_center::numbering::digits;
 use tandem_protocol::customer::{CustomerBody, CustomerView};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::read_only::Edited;
-use tandem_settings::config::customer_fields::CustomerField;
 
 pub use self::call_customer::outside_number;
 pub(crate) use self::callers::introduce;
 pub use self::files::{FirstView, Imported};
 use crate::command::{CUSTOMER_BYTES_MAX, Edit, QUESTION_BYTES_MAX, Reading};
 use crate::json::written;
+use crate::permissions::{EDIT_CUSTOMERS, ERASE_DATA, MANAGE_CUSTOMERS};
 use crate::rows::{self, Customers, Lookup, SortBy, StoredCustomer};
+use crate::settings::CustomerField;
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get(
@@ -44,43 +45,43 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &callers::caller,
     )
     .tagged("customers")
-    .needs(Permission::EditCustomers),
+    .needs(EDIT_CUSTOMERS),
     get(
         "/api/v1/customer-fields",
         "The centre's own fields of customers, with their types",
         &list_fields,
     )
     .tagged("customers")
-    .needs(Permission::EditCustomers),
+    .needs(EDIT_CUSTOMERS),
     get("/api/v1/customers", "Finds customers by number, account number or parts of words", &found)
-        .needs(Permission::EditCustomers),
+        .needs(EDIT_CUSTOMERS),
     post(
         "/api/v1/customers/import",
         "Adds and changes the customers of a CSV, XLSX or vCard file, which is the body",
         &files::imported,
     )
-    .needs(Permission::ManageCustomers),
+    .needs(MANAGE_CUSTOMERS),
     get("/api/v1/customers/export", "All customers as a file", &files::exported)
-        .needs(Permission::ManageCustomers),
+        .needs(MANAGE_CUSTOMERS),
     get(
         "/api/v1/customers/changes",
         "The customers who were added, edited, merged, deleted or erased since a cursor or a time",
         &sync::list_changes,
     )
     .named("listCustomerChanges")
-    .needs(Permission::ManageCustomers),
-    get("/api/v1/customers/{id}", "A customer", &customer).needs(Permission::EditCustomers),
+    .needs(MANAGE_CUSTOMERS),
+    get("/api/v1/customers/{id}", "A customer", &customer).needs(EDIT_CUSTOMERS),
     endpoint::put(
         "/api/v1/customers/{id}",
         "Adds a customer with a new id of 16 random hexadecimal digits, or edits the one with this \
          id",
         &put,
     )
-    .needs(Permission::EditCustomers),
+    .needs(EDIT_CUSTOMERS),
     endpoint::patch("/api/v1/customers/{id}", "Changes some values of a customer", &sync::patch)
-        .needs(Permission::EditCustomers),
+        .needs(EDIT_CUSTOMERS),
     delete("/api/v1/customers/{id}", "Removes a customer; the records of calls stay", &remove)
-        .needs(Permission::EraseData),
+        .needs(ERASE_DATA),
 ];
 
 /// Room for the largest customer, even if every character is escaped.
@@ -167,7 +168,7 @@ struct CustomerFields {
 fn defined_fields(api: &Api) -> Vec<CustomerField> {
     api.backend
         .running()
-        .map(|node| node.in_force().config.centre.customer_fields.clone())
+        .map(|node| node.in_force().config.all::<CustomerField>().to_vec())
         .unwrap_or_default()
 }
 
@@ -214,7 +215,7 @@ pub(super) async fn found(
             (lookup, text)
         }
         (None, None, None) => {
-            who.0.require(Permission::ManageCustomers)?;
+            who.0.require(MANAGE_CUSTOMERS)?;
             (Lookup::All, String::new())
         }
     };

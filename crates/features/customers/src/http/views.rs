@@ -10,7 +10,7 @@ use tandem_api::auth::requester::requester;
 use tandem_api::auth::who::Who;
 use tandem_api::data::records::{dial_plan, reader};
 use tandem_api::routing::answer::{Answer, WithHeaders};
-use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get};
+use tandem_api::routing::endpoint::{Endpoint, get};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, PartialPage, rows};
 use tandem_api::state::Api;
@@ -22,6 +22,7 @@ use tandem_store::views::TimelineItem;
 use super::note;
 use super::search::search;
 use crate::command::Reading;
+use crate::permissions::{CUSTOMERS, EDIT_CUSTOMERS, ERASE_DATA};
 use crate::subject;
 use crate::timeline::Timelines;
 
@@ -34,16 +35,16 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         "A customer's calls, conversations and work orders, the newest first",
         &timeline,
     )
-    .needs(Permission::EditCustomers),
+    .needs(EDIT_CUSTOMERS),
     get(
         "/api/v1/customers/{id}/personal-data",
         "Everything that is stored about a customer",
         &export,
     )
-    .needs(Permission::EraseData),
+    .needs(ERASE_DATA),
     get("/api/v1/search", "Searches all features", &search)
         .named("searchEverything")
-        .for_any_person(Area::Customers),
+        .for_any_person(CUSTOMERS),
 ];
 
 tandem_protocol::errors! {

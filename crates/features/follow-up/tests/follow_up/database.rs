@@ -1,6 +1,7 @@
 //! A source in a real PostgreSQL: reading, checking and writing back.
 
 use serde_json::{Value, json};
+use tandem_campaigns::bus::CampaignEvent;
 use tandem_follow_up::command::FollowUpCommand;
 use tandem_follow_up::status::{self, SourceDuty};
 use tandem_postgres_address::Target;
@@ -116,7 +117,7 @@ async fn outlasts_a_crash(mut server: Server, mut office: Office, list: i64) {
     // An erased person is still in the table, but is not added again.
     let lead = office.lead("Bo");
     office.run("UPDATE campaign_lead SET phone = 'erased-1', phones = '[]', name = '', reference = NULL, state = 'blocked' WHERE name = 'Bo'");
-    office.emits(tandem_store::bus::Event::LeadErased { lead });
+    office.emits(tandem_store::bus::Event::Own(&CampaignEvent::LeadErased { lead }));
     assert_eq!((office.serves(list).await.writes.unwrap().pending, office.leads().len()), (0, 5));
 
     // Somebody who has paid and owes again is called.

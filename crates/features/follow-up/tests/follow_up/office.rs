@@ -5,6 +5,7 @@ use std::sync::Mutex;
 
 use rusqlite::Connection;
 use serde_json::{Value, json};
+use tandem_campaigns::bus::CampaignEvent;
 use tandem_campaigns::command::CampaignCommand;
 use tandem_campaigns::{Campaigns, campaign};
 use tandem_center::directory::Role;
@@ -237,8 +238,11 @@ impl Office {
              UPDATE campaign_attempt SET outcome = '{outcome}', answers = '{answers}' WHERE outcome IS NULL;
              UPDATE campaign_lead SET state = '{state}' WHERE number = {lead}"
         ));
-        self.emits(Event::AttemptEnded { call: "", lead });
-        self.emits(Event::LeadStateChanged { lead, is_exhausted: state == "exhausted" });
+        self.emits(Event::Own(&CampaignEvent::AttemptEnded { call: String::new(), lead }));
+        self.emits(Event::Own(&CampaignEvent::LeadStateChanged {
+            lead,
+            is_exhausted: state == "exhausted",
+        }));
     }
 }
 

@@ -3,6 +3,7 @@
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tandem_api::auth::level::Level as _;
 use tandem_api::auth::who::Who;
 use tandem_api::data::attachments::require_attachable;
 use tandem_api::data::records::normalise;
@@ -12,13 +13,13 @@ use tandem_api::routing::body::{LongJson, json};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
-use tandem_protocol::words::Role;
 use tandem_store::Rules as _;
 
 use super::{BODY, ask, enter, no_article};
 use crate::Knowledge;
 use crate::command::{ArticleAct, ArticleDraft, KnowledgeCommand, KnowledgeResult, LibraryMove};
 use crate::library::Library;
+use crate::permissions::WRITE_KNOWLEDGE;
 use crate::query::{ArticleDetail, ArticleItem, ArticlesQuery, LibraryView};
 
 /// Results of a search when nothing is said.
@@ -39,7 +40,7 @@ pub(super) async fn list(
 ) -> Answer<Page<ArticleItem>> {
     let mut query = query.into_inner();
     // What was looked up for a caller is for those who talk to callers.
-    query.caller.take_if(|_| who.role < Role::Agent);
+    query.caller.take_if(|_| !who.role.has(WRITE_KNOWLEDGE));
     normalise(&api, &mut query.caller);
     let mut topics = String::new();
     if let Some(phone) = &query.caller {

@@ -12,13 +12,13 @@ use tandem_api::auth::staff;
 use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{EditQuery, done};
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::Permission;
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_protocol::scope::Scope;
 
 use crate::Quality;
 use crate::command::QualityCommand;
+use crate::permissions::REVIEW_QUALITY;
 use crate::review::Viewer;
 
 /// Bytes of a request, which is one command.
@@ -32,18 +32,14 @@ struct QualityResult {
 }
 
 fn viewer(who: &Principal) -> Viewer {
-    Viewer {
-        person: who.agent.clone(),
-        is_supervisor: who.may(Permission::ReviewQuality),
-        scope: who.scope(),
-    }
+    Viewer { person: who.agent.clone(), is_supervisor: who.may(REVIEW_QUALITY), scope: who.scope() }
 }
 
 /// Everybody who may review, with their scope.
 fn reviewers(api: &Api) -> BTreeMap<String, Scope> {
     api.backend
         .running()
-        .map(|node| staff::scopes_of_holders(&*node, Permission::ReviewQuality))
+        .map(|node| staff::scopes_of_holders(&*node, REVIEW_QUALITY))
         .unwrap_or_default()
 }
 

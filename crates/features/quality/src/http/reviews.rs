@@ -11,7 +11,7 @@ use tandem_api::data::submit::{EditQuery, reader};
 use tandem_api::data::versions::require_version_6;
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, post};
+use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
@@ -24,6 +24,7 @@ use crate::card::ScoreCard;
 use crate::command::{QualityCommand, ReviewStep};
 use crate::contact::{Contact, ContactKind};
 use crate::finding::{self, Finding, FindingDecision, FindingsQuery};
+use crate::permissions::{QUALITY, REVIEW_QUALITY};
 use crate::review::{Review, ReviewComment, ReviewState, ReviewsQuery, Viewer};
 use crate::{ensure, errors};
 
@@ -33,35 +34,35 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         "What rules have found; for agents, in their own work",
         &findings,
     )
-    .for_any_person(Area::Quality),
+    .for_any_person(QUALITY),
     get("/api/v1/quality/findings/{finding}", "A finding", &one_finding)
         .named("getFinding")
-        .for_any_person(Area::Quality),
+        .for_any_person(QUALITY),
     post("/api/v1/quality/findings/{finding}", "Confirms or overrules a finding", &decide)
         .named("decideFinding")
-        .needs(Permission::ReviewQuality),
+        .needs(REVIEW_QUALITY),
     get("/api/v1/quality/reviews", "Reviews; for agents, their own results", &reviews)
-        .for_any_person(Area::Quality),
+        .for_any_person(QUALITY),
     post("/api/v1/quality/reviews", "Begins a review or a calibration", &begin)
         .named("createReview")
-        .needs(Permission::ReviewQuality),
+        .needs(REVIEW_QUALITY),
     get("/api/v1/quality/reviews/{review}", "A review with its score card and comments", &review)
         .named("getReview")
-        .for_any_person(Area::Quality),
+        .for_any_person(QUALITY),
     post(
         "/api/v1/quality/reviews/{review}",
         "Scores, comments, appeals, decides, corrects or withdraws",
         &step,
     )
     .named("actOnReview")
-    .for_any_person(Area::Quality),
+    .for_any_person(QUALITY),
     get(
         "/api/v1/quality/contacts/{kind}/{id}",
         "A call, conversation or order with its findings and reviews",
         &contact,
     )
     .named("getInspectedContact")
-    .for_any_person(Area::Quality),
+    .for_any_person(QUALITY),
 ];
 
 /// A review to begin.

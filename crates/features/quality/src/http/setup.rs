@@ -11,7 +11,7 @@ use tandem_api::auth::who::Who;
 use tandem_api::data::submit::{EditQuery, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, post, put};
+use tandem_api::routing::endpoint::{Endpoint, get, post, put};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_protocol::scope::Scope;
@@ -19,6 +19,7 @@ use tandem_training::shared::course_titles;
 
 use super::{BODY, QualityResult, reviewers, run};
 use crate::command::QualityCommand;
+use crate::permissions::{QUALITY, REVIEW_QUALITY};
 use crate::rule::{InspectionCheck, InspectionRule};
 use crate::setup::QualitySetup;
 use crate::trial::{self, ASKED_MAX, InspectionTrial};
@@ -28,18 +29,17 @@ const TRIAL_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/quality/setup", "Score cards, inspection rules and sampling rules", &read)
-        .needs(Permission::ReviewQuality),
-    put("/api/v1/quality/setup", "Saves score cards and rules", &save)
-        .needs(Permission::ReviewQuality),
+        .needs(REVIEW_QUALITY),
+    put("/api/v1/quality/setup", "Saves score cards and rules", &save).needs(REVIEW_QUALITY),
     post(
         "/api/v1/quality/trials",
         "Tries a rule on the latest 10,000 contacts of each kind, or a question on 3",
         &try_rule,
     )
     .named("tryInspectionRule")
-    .needs(Permission::ReviewQuality),
+    .needs(REVIEW_QUALITY),
     get("/api/v1/quality/choices", "The names of people, queues and courses", &choices)
-        .for_any_person(Area::Quality),
+        .for_any_person(QUALITY),
 ];
 
 /// What the pages of quality inspection offer and name.

@@ -7,7 +7,7 @@ use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::data::records::reader;
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::endpoint::{Endpoint, get};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::Page;
 use tandem_api::state::Api;
@@ -15,6 +15,7 @@ use tandem_center::record::SegmentKind;
 use tandem_center::{AgentState, Center, Millis};
 use tandem_protocol::error::ErrorBody;
 use tandem_records::grain::PARTS_MAX;
+use tandem_settings::config::permissions::READ_REPORTS;
 
 use crate::errors;
 use crate::mailing::REPORT_TIMEOUT;
@@ -23,10 +24,10 @@ use crate::tabs::{self, AgentReport, Interval, QueueReport};
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/reports/queues", "The figures of queues over an interval", &queues)
         .named("getQueueReport")
-        .needs(Permission::ReadReports),
+        .needs(READ_REPORTS),
     get("/api/v1/reports/agents", "The figures of agents over an interval", &agents)
         .named("getAgentReport")
-        .needs(Permission::ReadReports),
+        .needs(READ_REPORTS),
 ];
 
 /// The parts of an interval for which figures are asked.

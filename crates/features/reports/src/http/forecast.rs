@@ -10,13 +10,15 @@ use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::data::records::reader;
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::endpoint::{Endpoint, get};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::Page;
 use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::scope::Scope;
+use tandem_settings::config::permissions::READ_REPORTS;
 use tandem_workforce::ShiftsQuery;
+use tandem_workforce::permissions::PLAN_SHIFTS;
 
 use crate::coverage::{self, ShiftCoverage};
 use crate::demand::Calendars;
@@ -31,16 +33,16 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &compared,
     )
     .named("getForecast")
-    .needs(Permission::ReadReports),
+    .needs(READ_REPORTS),
     get(
         "/api/v1/reports/staffing",
         "How many agents queues need in each half hour of a week",
         &staffing,
     )
     .named("getStaffingReport")
-    .needs(Permission::ReadReports),
+    .needs(READ_REPORTS),
     get("/api/v1/shifts/coverage", "Planned and needed agents in each half hour", &covered)
-        .needs(Permission::PlanShifts),
+        .needs(PLAN_SHIFTS),
 ];
 
 async fn calendars(api: &Api, zone: TimeZone) -> Result<Calendars, ErrorBody> {

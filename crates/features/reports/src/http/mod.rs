@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::level::Level as _;
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::staff::Staff;
 use tandem_api::auth::who::Who;
@@ -17,15 +18,16 @@ use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json, whole};
-use tandem_api::routing::endpoint::{Area, Endpoint, Permission, delete, get, post, put};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, post, put};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::routing::time_filters;
 use tandem_api::state::Api;
+use tandem_conversations::settings::{Channel, ChannelKind};
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::scope::Scope;
 use tandem_protocol::words::Role;
-use tandem_settings::config::channels::ChannelKind;
+use tandem_settings::config::permissions::{ADMINISTER, READ_REPORTS, REPORTS};
 use tandem_workforce::attendance::Present;
 
 use crate::appraisal::{self, Appraisal, AppraisalFormula};
@@ -47,7 +49,7 @@ const TREND_HOURS_MAX: i64 = 31 * 24;
 pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/reports/run", "Computes a report over all channels", &run)
         .named("runReport")
-        .needs(Permission::ReadReports)
+        .needs(READ_REPORTS)
         .only_reads(),
     post(
         "/api/v1/reports/contacts",
@@ -55,56 +57,56 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &contacts,
     )
     .named("listReportContacts")
-    .needs(Permission::ReadReports)
+    .needs(READ_REPORTS)
     .only_reads(),
     get("/api/v1/reports/choices", "The names of the values of dimensions", &choices)
-        .needs(Permission::ReadReports),
+        .needs(READ_REPORTS),
     get(
         "/api/v1/reports/saved",
         "Your saved reports and the shared ones; for administrators, also all that are mailed",
         &list,
     )
     .named("listSavedReports")
-    .needs(Permission::ReadReports),
+    .needs(READ_REPORTS),
     post("/api/v1/reports/saved", "Saves a new report", &create)
         .named("createSavedReport")
-        .needs(Permission::ReadReports),
+        .needs(READ_REPORTS),
     put("/api/v1/reports/saved/{report}", "Changes a saved report", &change)
         .named("changeSavedReport")
-        .needs(Permission::ReadReports),
+        .needs(READ_REPORTS),
     delete("/api/v1/reports/saved/{report}", "Deletes a saved report", &remove)
         .named("deleteSavedReport")
-        .needs(Permission::ReadReports),
+        .needs(READ_REPORTS),
     post("/api/v1/reports/saved/{report}/mail", "Mails a saved report now", &mail)
         .named("mailSavedReport")
-        .needs(Permission::ReadReports),
+        .needs(READ_REPORTS),
     get(
         "/api/v1/reports/appraisal",
         "The appraisal of people and teams; for agents, their own",
         &appraise,
     )
     .named("getAppraisal")
-    .for_any_person(Area::Reports),
+    .for_any_person(REPORTS),
     put("/api/v1/reports/appraisal", "Changes the weights of the appraisal", &set_formula)
         .named("setAppraisalFormula")
-        .needs(Permission::ReadReports),
+        .needs(READ_REPORTS),
     post(
         "/api/v1/reports/appraisal/close",
         "Makes the appraisal of a past month final",
         &close_month,
     )
     .named("closeAppraisalMonth")
-    .needs(Permission::ReadReports),
+    .needs(READ_REPORTS),
     post(
         "/api/v1/reports/appraisal/reopen",
         "Lets a closed month follow the records again",
         &reopen_month,
     )
     .named("reopenAppraisalMonth")
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     get("/api/v1/reports/trends", "Topics, places and words that are rising", &rising)
         .named("getTrends")
-        .needs(Permission::ReadReports),
+        .needs(READ_REPORTS),
 ];
 
 /// A report with its period.
@@ -216,7 +218,7 @@ async fn asker_knowing(
         Asker::new(who.scope(), staff, api.time_zone(zone)?, api.backend.now().0.cast_signed());
     let asker =
         Asker { numbering: tandem_api::data::records::dial_plan(api).await?.numbering, ..asker };
-    Ok(match api.backend.running().filter(|_| who.role >= Role::Supervisor) {
+    Ok(match api.backend.running().filter(|_| who.role.has(READ_REPORTS)) {
         Some(node) => asker.supervising(&who.agent, &node.in_force().config),
         None => asker,
     })
@@ -234,7 +236,7 @@ async fn command(
 
 fn mailboxes(api: &Api) -> Vec<String> {
     let in_force = api.backend.running().map(|node| node.in_force());
-    let channels = in_force.iter().flat_map(|of| &of.config.channel);
+    let channels = in_force.iter().flat_map(|of| of.config.all::<Channel>());
     channels
         .filter(|channel| channel.kind() == ChannelKind::Mail)
         .map(|channel| channel.id.to_string())
@@ -397,7 +399,7 @@ async fn appraise(
     let mut found = records
         .ask_within(REPORT_TIMEOUT, move |db| appraisal::of(db, &asker, period, &present))
         .await??;
-    if who.role < Role::Supervisor {
+    if !who.role.has(READ_REPORTS) {
         found.teams.clear();
     }
     Ok(Json(found))

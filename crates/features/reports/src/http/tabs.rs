@@ -7,11 +7,12 @@ use tandem_api::auth::mailbox_access::heard_by;
 use tandem_api::auth::who::Who;
 use tandem_api::data::records::reader;
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::endpoint::{Endpoint, get};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::Page;
 use tandem_api::state::Api;
 use tandem_conversations::figures::{ChannelFigures, ChannelFiguresQuery};
+use tandem_settings::config::permissions::READ_REPORTS;
 use tandem_store::sql::sql_time;
 
 use super::asker;
@@ -22,10 +23,10 @@ use crate::numbers::{self, NumberReport, NumbersOf};
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/reports/numbers", "The figures of numbers that called or were called", &by_number)
         .named("getNumberReport")
-        .needs(Permission::ReadReports),
+        .needs(READ_REPORTS),
     get("/api/v1/reports/conversations", "The figures of each channel", &by_channel)
         .named("getConversationReport")
-        .needs(Permission::ReadReports),
+        .needs(READ_REPORTS),
 ];
 
 /// Which numbers, between which times.

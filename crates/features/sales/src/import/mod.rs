@@ -13,8 +13,9 @@ use tandem_api::data::submit::reader;
 use tandem_api::data::versions::require_version_6;
 use tandem_api::routing::answer::MaybeJob;
 use tandem_api::routing::body::{RawBody, whole};
-use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::routing::endpoint::{Endpoint, post};
 use tandem_api::state::Api;
+use tandem_campaigns::permissions::MANAGE_CAMPAIGNS;
 use tandem_center::CustomerId;
 use tandem_center::directory::Role;
 use tandem_protocol::error::ErrorBody;
@@ -36,7 +37,7 @@ const STEP_ORDERS: usize = 25;
 pub(crate) static ROUTES: &[Endpoint] =
     &[post("/api/v1/sales/import", "Adds the past sales orders of a spreadsheet", &import)
         .named("importSalesOrders")
-        .needs(Permission::ManageCampaigns)];
+        .needs(MANAGE_CAMPAIGNS)];
 
 /// How to import a file of past sales orders. An order that comes again is skipped.
 #[derive(Debug, Default, Deserialize, JsonSchema)]

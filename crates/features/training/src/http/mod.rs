@@ -16,7 +16,7 @@ use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, post};
+use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
@@ -26,6 +26,7 @@ use crate::analysis::{self, ExamAnalysis};
 use crate::command::{LearningAct, LearningResult, TrainingCommand};
 use crate::items::{LearningThing, Stored};
 use crate::paper::{self, SittingPaper};
+use crate::permissions::{ADMINISTER_TRAINING, MANAGE_TRAINING, TRAINING};
 use crate::question::ExamQuestion;
 use crate::samples::LearningSamples;
 use crate::setup::{self, LearningSetup};
@@ -41,40 +42,39 @@ const SAMPLES: (usize, &str) = (900 << 10, "a set of samples");
 pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/learning", "Sets up, reads, sits, marks or revokes", &act)
         .named("actOnLearning")
-        .for_any_person(Area::Training),
+        .for_any_person(TRAINING),
     get("/api/v1/learning", "Banks, courses, exams, plans, and what waits for marks", &set_up)
         .named("getLearningSetup")
-        .needs(Permission::ManageTraining),
+        .needs(MANAGE_TRAINING),
     post("/api/v1/learning/samples", "Makes a first bank, course, exam and plan, once", &samples)
         .named("createLearningSamples")
-        .needs(Permission::AdministerTraining)
+        .needs(ADMINISTER_TRAINING)
         .stores_answer(),
-    get("/api/v1/learning/banks/{bank}", "The questions of a bank", &bank)
-        .needs(Permission::ManageTraining),
+    get("/api/v1/learning/banks/{bank}", "The questions of a bank", &bank).needs(MANAGE_TRAINING),
     post(
         "/api/v1/learning/banks/{bank}/import",
         "Takes the questions of a CSV or XLSX file",
         &files::import,
     )
     .named("importQuestions")
-    .needs(Permission::ManageTraining),
+    .needs(MANAGE_TRAINING),
     get(
         "/api/v1/learning/banks/{bank}/export.{format}",
         "A bank as a file: csv or xlsx",
         &files::export,
     )
     .named("exportQuestions")
-    .needs(Permission::ManageTraining),
+    .needs(MANAGE_TRAINING),
     get("/api/v1/learning/exams/{exam}", "An exam's results by person and by question", &results)
-        .needs(Permission::ManageTraining),
+        .needs(MANAGE_TRAINING),
     get("/api/v1/learning/sittings/{sitting}", "Your paper; for trainers, anybody's", &sitting)
-        .for_any_person(Area::Training),
+        .for_any_person(TRAINING),
     get("/api/v1/learning/trainees", "How far everybody is", &trainees)
         .named("listTrainees")
-        .needs(Permission::ManageTraining),
+        .needs(MANAGE_TRAINING),
     get("/api/v1/learning/trainees/{id}", "Your file; for trainers, anybody's", &file)
         .named("getTrainee")
-        .for_any_person(Area::Training),
+        .for_any_person(TRAINING),
 ];
 
 /// The questions of a bank.
@@ -124,7 +124,7 @@ async fn act(
 ) -> Answer<LearningResult> {
     let act = json(&who, payload, BODY).await?;
     if act.is_of_trainers() {
-        who.require(Permission::ManageTraining)?;
+        who.require(MANAGE_TRAINING)?;
     }
     if let LearningAct::Save { thing: LearningThing::Plan(plan), .. } = &act {
         let known: BTreeSet<String> =
@@ -204,7 +204,7 @@ async fn trainees(api: web::Data<Api>, Who(who): Who) -> Answer<TraineeList> {
 async fn file(api: web::Data<Api>, Who(who): Who, id: web::Path<String>) -> Answer<TraineeFile> {
     let (id, now) = (id.into_inner(), api.backend.now().0 as i64);
     if id != who.agent {
-        who.require(Permission::ManageTraining)?;
+        who.require(MANAGE_TRAINING)?;
     }
     let missing = ErrorBody::not_found(format!("nobody has the id {id:.64}"));
     let is_within = who.scope().has_person(&id);

@@ -13,7 +13,7 @@ use tandem_api::data::records::{FileFormat, beside, normalise, not_written};
 use tandem_api::data::submit::{done, reader, recorded, stage};
 use tandem_api::routing::answer::{Download, MaybeJob, Sheet, XLSX};
 use tandem_api::routing::body::{RawBody, whole};
-use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get, post};
+use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
 use tandem_sheets::{Clock, FileOptions, FileReport, Import};
@@ -25,6 +25,7 @@ use super::{ask, ask_all, note};
 use crate::command::{OrderCommand, OrderResult};
 use crate::import::{self, Origin};
 use crate::jobs::{ImportCursor, OrderImport, STEP_ORDERS};
+use crate::permissions::{MANAGE_ORDERS, WORK_ORDERS};
 use crate::query::OrdersQuery;
 use crate::{Orders, errors, sheets};
 
@@ -46,12 +47,12 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         "Takes the orders or feedback of a CSV, XLSX or JSON file",
         &import,
     )
-    .needs(Permission::ManageOrders),
+    .needs(MANAGE_ORDERS),
     get("/api/v1/orders/export.{format}", "Work orders as a file: csv, xlsx or json", &export)
         .media_types(&["text/csv", XLSX, "application/json"])
-        .needs(Permission::ManageOrders),
+        .needs(MANAGE_ORDERS),
     get("/api/v1/orders/{order}/files/{hash}", "A file of a work order", &file)
-        .for_any_person(Area::WorkOrders),
+        .for_any_person(WORK_ORDERS),
 ];
 
 /// How to import a file of work orders. A row that comes again is passed over.

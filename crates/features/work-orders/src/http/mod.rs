@@ -19,14 +19,15 @@ use tandem_api::data::submit::{EditQuery, done, reader, recorded, submit};
 use tandem_api::errors::bad_request;
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Area, Authorization, Endpoint, Permission, get, post};
+use tandem_api::routing::endpoint::{Authorization, Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
 use tandem_center::Center;
 use tandem_center::numbering::is_number;
+use tandem_outgoing::webhook::is_signed;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_settings::config::orders::Verb;
+use tandem_settings::config::permissions::READ_REPORTS;
 use tandem_store::jobs::{Job as _, ask_between_imports};
 use tandem_store::search::Search;
 use tandem_store::{Reader, Rules as _};
@@ -36,8 +37,10 @@ use crate::command::{NewOrder, OrderAct, OrderCommand, OrderResult, PartnerMessa
 use crate::jobs::OrderImport;
 use crate::list::COUNTED_MAX;
 use crate::order::Reporter;
+use crate::permissions::WORK_ORDERS;
 use crate::query::{OrderDetail, OrderSetup, OrdersQuery, Tray, Viewer, listed, place};
 use crate::reports::{FiguresQuery, OrderFigures, figures};
+use crate::settings::{Partner, Verb};
 use crate::view::OrderView;
 
 /// Bytes of a request: the longest text in Chinese, with all its characters escaped.
@@ -45,17 +48,17 @@ const BODY: (usize, &str) = (256 << 10, "an order");
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/orders", "Lists and finds the work orders that you may see", &list)
-        .for_any_person(Area::WorkOrders),
-    post("/api/v1/orders", "Opens a work order", &open).for_any_person(Area::WorkOrders),
+        .for_any_person(WORK_ORDERS),
+    post("/api/v1/orders", "Opens a work order", &open).for_any_person(WORK_ORDERS),
     get("/api/v1/orders/setup", "The types of work orders, and the units", &setup)
-        .for_any_person(Area::WorkOrders),
+        .for_any_person(WORK_ORDERS),
     get("/api/v1/orders/{order}", "A work order, its history, and what you can do", &detail)
-        .for_any_person(Area::WorkOrders),
+        .for_any_person(WORK_ORDERS),
     post("/api/v1/orders/{order}", "Does something with a work order", &act)
-        .for_any_person(Area::WorkOrders),
+        .for_any_person(WORK_ORDERS),
     get("/api/v1/reports/orders", "The figures of work orders", &report)
         .named("getOrderReport")
-        .needs(Permission::ReadReports),
+        .needs(READ_REPORTS),
     post("/api/v1/partners/{id}", "A partner's message, signed in Tandem-Signature", &receive)
         .named("receivePartnerMessage")
         .authorized_by(Authorization::Partner),
@@ -276,7 +279,13 @@ async fn receive(
         .map_err(too_large)?
         .map_err(|error| bad_request(&error))?;
     let signature = request.headers().get("Tandem-Signature").and_then(|of| of.to_str().ok());
-    if !api.backend.is_from_partner(&partner, &body, signature.unwrap_or_default()) {
+    let secret = api
+        .backend
+        .running()
+        .and_then(|node| node.in_force().config.find::<Partner>(&partner)?.secret.clone());
+    if !secret
+        .is_some_and(|secret| is_signed(secret.reveal(), &body, signature.unwrap_or_default()))
+    {
         return Err(ErrorBody::new(
             ErrorCode::NotLoggedIn,
             "Tandem-Signature is not that of this partner",

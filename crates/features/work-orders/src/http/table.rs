@@ -6,29 +6,31 @@ use tandem_api::auth::who::Who;
 use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Area, Endpoint, Permission, delete, get, put};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, put};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
+use tandem_customers::permissions::ERASE_DATA;
 
 use super::ask_all;
 use crate::command::{OrderCommand, OrderResult};
 use crate::list::{OrdersQuery, TrayCounts};
+use crate::permissions::WORK_ORDERS;
 use crate::saved_views::{self, SavedView};
 use crate::{Orders, errors};
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/orders/counts", "How many work orders each list has with these filters", &counts)
-        .for_any_person(Area::WorkOrders),
+        .for_any_person(WORK_ORDERS),
     get("/api/v1/orders/views", "Your saved views, and the shared ones", &views)
-        .for_any_person(Area::WorkOrders),
-    put("/api/v1/orders/views", "Saves a view", &save_view).for_any_person(Area::WorkOrders),
-    delete("/api/v1/orders/views", "Deletes a view", &delete_view).for_any_person(Area::WorkOrders),
+        .for_any_person(WORK_ORDERS),
+    put("/api/v1/orders/views", "Saves a view", &save_view).for_any_person(WORK_ORDERS),
+    delete("/api/v1/orders/views", "Deletes a view", &delete_view).for_any_person(WORK_ORDERS),
     delete(
         "/api/v1/orders/{order}",
         "Deletes the content of a work order, and closes it",
         &delete_order,
     )
-    .needs(Permission::EraseData),
+    .needs(ERASE_DATA),
 ];
 
 /// Which view.

@@ -10,7 +10,6 @@ use std::collections::BTreeMap;
 use rusqlite::Connection;
 use tandem_center::numbering::Numbering;
 use tandem_protocol::error::ErrorBody;
-use tandem_settings::config::orders::{Holds, OrderField};
 use tandem_sheets::cells::{is_digits, is_placeholder, whole_number};
 use tandem_sheets::{Clock, Fault, Import, Meaning, Outcome, Row, Table};
 use tandem_store::files::StoredFile;
@@ -23,6 +22,7 @@ use crate::fields::{self, TEXT_CHARACTERS_MAX};
 use crate::opening::{self, named};
 use crate::order::{self, WorkOrder};
 use crate::past::Past;
+use crate::settings::{Holds, OrderField};
 use crate::setup::Setup;
 use crate::{errors, sheets};
 

@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use jiff::tz::TimeZone;
 use serde_json::json;
 use tandem_center::calendar::{Date, Wall};
-use tandem_settings::config::orders::CountedIn;
 use tandem_store::testing::Random;
 
 use super::hotline::{Hotline, at, read, shipped};
 use crate::due::Workdays;
 use crate::query::{for_caller, provisional};
+use crate::settings::CountedIn;
 
 const MINUTE: i64 = 60_000;
 

@@ -10,7 +10,6 @@ use serde_json::json;
 use tandem_cluster::records::Records;
 use tandem_protocol::words::word;
 use tandem_records::Sink;
-use tandem_settings::config::orders::Verb;
 use tandem_store::outbox::{self, DeliveryStatus, Outbox, OutboxCommand};
 use tandem_store::testing::Random;
 use tandem_store::{all, events};
@@ -19,6 +18,7 @@ use super::hotline::{DAY, Hotline, shipped};
 use crate::audit::audit;
 use crate::order::{self, WorkOrder};
 use crate::rights::fits;
+use crate::settings::Verb;
 use crate::setup::Setup;
 
 const KEPT: i64 = 20 * DAY;

@@ -21,10 +21,11 @@ use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{RawBody, whole};
-use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::routing::endpoint::{Endpoint, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_protocol::error::Unavailable;
+use tandem_settings::config::permissions::ADMINISTER;
 use tandem_sheets::{FileOptions, FileReport, Import};
 use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
@@ -33,6 +34,7 @@ use self::people::PeopleFile;
 use self::shifts::{Context, Roster};
 use crate::absence::AbsenceChanges;
 use crate::command::WorkforceCommand;
+use crate::permissions::PLAN_SHIFTS;
 use crate::shift::{CHANGES_MAX, ShiftChanges};
 use crate::{Workforce, codes};
 
@@ -47,7 +49,7 @@ static ONE_FILE: Mutex<()> = Mutex::const_new(());
 pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/shifts/import", "Adds the shifts and leave of a CSV or XLSX file", &import)
         .named("importShifts")
-        .needs(Permission::PlanShifts)
+        .needs(PLAN_SHIFTS)
         .stores_answer(),
     post(
         "/api/v1/configuration/people",
@@ -55,7 +57,7 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &people,
     )
     .named("readPeopleFile")
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
 ];
 
 /// How a file of shifts is read.

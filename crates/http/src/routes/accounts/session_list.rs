@@ -11,7 +11,7 @@ use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::submit_patiently;
 use tandem_api::data::versions::require_version_6;
 use tandem_api::routing::answer::{Answer, NoContent};
-use tandem_api::routing::endpoint::{Area, Endpoint, Permission, delete, get};
+use tandem_api::routing::endpoint::{Endpoint, delete, get};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::Page;
 use tandem_api::state::Api;
@@ -19,20 +19,21 @@ use tandem_center::revocation::Revocation;
 use tandem_center::sign_ins::SignIn;
 use tandem_center::{AgentId, Command, Rejected, hash};
 use tandem_protocol::error::ErrorBody;
+use tandem_settings::config::permissions::{ADMINISTER, SYSTEM};
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/sign-in/me/sessions", "Your sessions", &list)
         .named("listOwnSessions")
-        .for_any_person(Area::System),
+        .for_any_person(SYSTEM),
     delete("/api/v1/sign-in/me/sessions/{session}", "Ends one of your sessions", &end)
         .named("endOwnSession")
-        .for_any_person(Area::System),
+        .for_any_person(SYSTEM),
     get("/api/v1/sign-in/accounts/{id}/sessions", "A person's sessions", &list)
         .named("listSessions")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     delete("/api/v1/sign-in/accounts/{id}/sessions/{session}", "Ends a person's session", &end)
         .named("endOneSession")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
 ];
 
 tandem_protocol::errors! {

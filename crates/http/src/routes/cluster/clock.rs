@@ -7,12 +7,13 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_api::auth::who::Who;
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_node::clock::SetClockError;
 use tandem_node::node::Node;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_settings::config::permissions::ADMINISTER;
 use tandem_store::clock::FutureRows;
 
 use crate::backend::node::unavailable;
@@ -21,10 +22,10 @@ use crate::server::state::ServerApi as _;
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/clock", "The cluster's time, and the clocks of its voters", &show)
         .describes_node()
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     post("/api/v1/clock", "Sets the cluster's time to that of the nodes' clocks", &set)
         .named("setClock")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
 ];
 
 /// The cluster's time. All times are Unix milliseconds.

@@ -8,12 +8,13 @@ use serde::Serialize;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::submit_patiently;
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::routing::endpoint::{Endpoint, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::Center;
 use tandem_center::version::NEWEST;
 use tandem_node::version_hold::{FINALISE, LIFTED_FOR};
+use tandem_settings::config::permissions::ADMINISTER;
 use tokio::time::{Instant, sleep};
 
 const POLL_EVERY: Duration = Duration::from_millis(50);
@@ -22,7 +23,7 @@ pub(crate) static ROUTES: &[Endpoint] =
     &[post("/api/v1/upgrade/finalise", "Ends the hold on the format version, for good", &finalise)
         .named("finaliseUpgrade")
         .tagged("members")
-        .needs(Permission::Administer)];
+        .needs(ADMINISTER)];
 
 tandem_protocol::errors! {
     upgrade_nodes_missing(nodes): WrongState, "the version has not risen; these nodes are down or not upgraded: {nodes}. An upgraded node counts once its backup has succeeded", "版本未提升，以下节点未运行或未升级：{nodes}。已升级的节点须备份成功后才计入";

@@ -8,7 +8,7 @@ use serde::Serialize;
 use tandem_api::configuration::Explanation;
 use tandem_api::data::submit::reader;
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::endpoint::{Endpoint, get};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::Page;
 use tandem_api::state::Api;
@@ -18,13 +18,14 @@ use tandem_node::diagnostics::audio_quality::had_two_way_audio;
 use tandem_node::node::Node;
 use tandem_protocol::error::Unavailable;
 use tandem_settings::config::Config;
+use tandem_settings::config::permissions::ADMINISTER;
 
 use crate::server::state::ServerApi as _;
 
 pub(crate) static ROUTES: &[Endpoint] =
     &[get("/api/v1/checklist", "What is done and missing before going live", &list)
         .named("getChecklist")
-        .needs(Permission::Administer)];
+        .needs(ADMINISTER)];
 
 tandem_center::diagnostics! {
     checklist_nobody_signs_in(): "Nobody who serves a queue can sign in yet. Invite them.", "队列中的坐席都还无法登录，请向他们发送邀请。";

@@ -8,11 +8,12 @@ use serde::Serialize;
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Area, Endpoint, Permission, get};
+use tandem_api::routing::endpoint::{Endpoint, get};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::Center;
 use tandem_protocol::error::Unavailable;
+use tandem_settings::config::permissions::{SUPERVISE_CALLS, SYSTEM};
 use tandem_store::Rules as _;
 use tandem_store::jobs::Jobs;
 use tandem_store::views::{EventKind, Totals, WaitingItems};
@@ -20,9 +21,9 @@ use tokio::time::timeout;
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/event-kinds", "The events that each feature publishes", &events)
-        .for_any_person(Area::System),
+        .for_any_person(SYSTEM),
     get("/api/v1/totals", "What waits now in each feature, and its totals", &totals)
-        .needs(Permission::SuperviseCalls),
+        .needs(SUPERVISE_CALLS),
 ];
 
 /// Jobs belong to the store, and to no feature.

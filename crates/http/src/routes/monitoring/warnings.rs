@@ -4,10 +4,11 @@ use actix_web::web;
 use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::endpoint::{Endpoint, get};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorReason, Unavailable};
+use tandem_settings::config::permissions::ADMINISTER;
 
 use crate::server::state::ServerApi as _;
 
@@ -17,7 +18,7 @@ pub(crate) static ROUTES: &[Endpoint] = &[get(
     &list,
 )
 .named("getConfigurationWarnings")
-.needs(Permission::Administer)];
+.needs(ADMINISTER)];
 
 /// Warnings about the configuration in force.
 #[derive(Debug, Serialize, JsonSchema)]

@@ -7,10 +7,11 @@ use tandem_api::auth::who::Who;
 use tandem_api::data::jobs::{Upload, view};
 use tandem_api::data::submit::{EditQuery, reader};
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Endpoint, Permission, post};
+use tandem_api::routing::endpoint::{Endpoint, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_records::compression::{self, Compression, Cursor};
+use tandem_settings::config::permissions::DELETE_RECORDINGS;
 use tandem_store::jobs::errors::jobs_need_upgrade;
 use tandem_store::jobs::{JobView, NewJob};
 
@@ -22,7 +23,7 @@ pub(crate) static ROUTES: &[Endpoint] = &[post(
 )
 .named("compressRecordings")
 .tagged("recordings")
-.needs(Permission::DeleteRecordings)];
+.needs(DELETE_RECORDINGS)];
 
 /// Which recordings are compressed.
 #[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]

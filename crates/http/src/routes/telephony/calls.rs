@@ -8,7 +8,6 @@ use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::data::cdr_view::CdrView;
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::Permission;
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{CdrsQuery, Page, PartialPage, ReadQuery, rows};
 use tandem_api::state::Api;
@@ -18,6 +17,7 @@ use tandem_protocol::frame::{CommandFrame, ReplyFrame};
 use tandem_protocol::view::{Agent, CallDetail, CallView, QueueView};
 use tandem_records::audit::story::Story;
 use tandem_records::query::CdrQuery;
+use tandem_settings::config::permissions::READ_CALLS;
 
 use crate::errors;
 use crate::server::state::ServerApi as _;
@@ -127,7 +127,7 @@ pub(crate) async fn cdrs(
 ) -> Answer<PartialPage<CdrView>> {
     let mut wanted = query.to_query(&tandem_api::data::records::dial_plan(&api).await?)?;
     if wanted.agent.as_ref().is_some_and(|agent| *agent != who.0.agent_id()) {
-        who.0.require(Permission::ReadCalls)?;
+        who.0.require(READ_CALLS)?;
     }
     wanted.only(who.0.visible_calls());
     let limit = wanted.limit;

@@ -8,7 +8,7 @@ use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::data::records::reader;
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::{Endpoint, Permission, get};
+use tandem_api::routing::endpoint::{Endpoint, get};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::Page;
 use tandem_api::state::Api;
@@ -19,6 +19,7 @@ use tandem_node::diagnostics::trace::SipTrace;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::scope::Scope;
 use tandem_records::query::CdrQuery;
+use tandem_settings::config::permissions::{ADMINISTER, READ_OWN_CALLS, READ_REPORTS};
 use tandem_store::sql::sql_time;
 
 use crate::errors;
@@ -38,21 +39,21 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &sip_trace,
     )
     .named("getSipTrace")
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
     get(
         "/api/v1/calls/{id}/audio-quality",
         "Loss, jitter and MOS of an ended call; agents see their own",
         &of_call,
     )
     .named("getAudioQuality")
-    .needs(Permission::ReadOwnCalls),
+    .needs(READ_OWN_CALLS),
     get(
         "/api/v1/reports/audio-quality",
         "The audio quality of trunks and agents, the worst first",
         &report,
     )
     .named("getAudioQualityReport")
-    .needs(Permission::ReadReports),
+    .needs(READ_REPORTS),
 ];
 
 /// The audio quality of a call.

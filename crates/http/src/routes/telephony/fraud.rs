@@ -10,7 +10,7 @@ use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{self, LongJson};
-use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, post};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::Page;
 use tandem_api::state::Api;
@@ -18,6 +18,7 @@ use tandem_center::fraud::{Account, FraudCommand, Offence, Scope, day_ends};
 use tandem_center::{Center, Command, Millis, Reply};
 use tandem_node::scanners::source_of;
 use tandem_settings::config::fraud::LimitScope;
+use tandem_settings::config::permissions::ADMINISTER;
 
 use crate::server::state::ServerApi as _;
 
@@ -26,16 +27,14 @@ const RAISE_BYTES_MAX: usize = 1_024;
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/call-limits", "Today's outgoing calls and minutes, with their limits", &usage)
         .named("getCallLimits")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     post("/api/v1/call-limits/raise", "Grants the daily amounts once more, for today", &raise)
         .named("raiseCallLimit")
-        .needs(Permission::Administer),
-    get("/api/v1/bans", "The banned SIP scanners", &bans)
-        .named("listBans")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
+    get("/api/v1/bans", "The banned SIP scanners", &bans).named("listBans").needs(ADMINISTER),
     delete("/api/v1/bans/{address}", "Lifts a ban, and lists the others", &lift)
         .named("liftBan")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
 ];
 
 tandem_protocol::errors! {

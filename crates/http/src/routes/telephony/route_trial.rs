@@ -15,13 +15,13 @@ use serde::{Deserialize, Serialize};
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::routing::answer::Answer;
-use tandem_api::routing::endpoint::Permission;
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_center::calendar::Zone;
 use tandem_center::directory::Asked;
 use tandem_center::{Center, Millis};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_settings::config::permissions::ADMINISTER;
 
 use crate::server::state::ServerApi as _;
 
@@ -83,7 +83,7 @@ pub(crate) async fn try_route(
         None => api.backend.now(),
     };
     let in_force = api.node().map(|node| node.in_force());
-    let is_detailed = who.may(Permission::Administer);
+    let is_detailed = who.may(ADMINISTER);
     let [caller, called] = [from, to].map(|number| directory.tidied(&number.into()));
     let follow = move |center: &Center| {
         let asked = Asked { caller: &caller, site: site.as_deref(), at };

@@ -6,7 +6,7 @@
 
 use tandem_center::AgentId;
 use tandem_center::directory::Destination;
-use tandem_settings::config::permissions::Permission;
+use tandem_settings::config::permissions::TAKE_CALLS;
 use tandem_sip::wire::{Peer, Request, Response};
 
 use super::State;
@@ -53,7 +53,7 @@ impl State {
             self.node.replica.read_local(|machine| machine.center().published().clone());
         let rights = self.node.rights_under(&published);
         let own = rights.people.get(agent.as_str());
-        own.is_some_and(|own| !own.is_suspended && own.permissions.has(Permission::TakeCalls))
+        own.is_some_and(|own| !own.is_suspended && own.permissions.has(TAKE_CALLS))
     }
 
     fn is_phone_code(&self, called: &str) -> bool {

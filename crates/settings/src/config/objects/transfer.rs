@@ -44,7 +44,7 @@ pub fn imported(before: &Objects, text: &str, flows: &BTreeMap<String, String>) 
         let version = before.get(&key).map_or(0, |old| old.version);
         after.insert(key, Object { version, position, is_archived: false, body });
     };
-    for kind in SECTIONS {
+    for kind in &*SECTIONS {
         let Some(section) = document.remove(kind.name) else { continue };
         let active = of_kind(before, kind.name).filter(|(_, of)| !of.is_archived);
         let (end, mut last) = (active.map(|(_, of)| of.position).max().unwrap_or(0), 0);

@@ -2,7 +2,6 @@
 //! one that version 6 stored, before and after the upgrade's job.
 
 use serde_json::{Value, json};
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::bus::Event;
 use tandem_store::jobs::{self, Jobs};
 use tandem_store::testing::{erase, transaction};
@@ -11,6 +10,7 @@ use tandem_work_orders::{Orders, reported_by};
 
 use super::{PHONE, Shop};
 use crate::conversation::ContactDetail;
+use crate::settings::ChannelKind;
 use crate::tests::{catalog, timelines};
 use crate::timeline::{conversations_of, export};
 

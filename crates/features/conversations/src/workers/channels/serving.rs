@@ -7,7 +7,6 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
 use tandem_host::Host;
-use tandem_settings::config::channels::Channel;
 use tandem_timing::Backoff;
 use tokio::sync::Notify;
 use tokio::task::JoinSet;
@@ -18,6 +17,7 @@ use super::{Log, POLL_EVERY};
 use crate::channel_status::{
     Change, ChannelPart, ChannelState, ChannelStatus, ChannelTest, ChannelTestResult, Report,
 };
+use crate::settings::Channel;
 use crate::workers::channels::adapter;
 use crate::workers::channels::status::statuses;
 

@@ -11,13 +11,13 @@ use tandem_channel_api::{Answer, Push};
 use tandem_host::Host;
 use tandem_protocol::error::Unavailable;
 use tandem_settings::clock::unix_ms;
-use tandem_settings::config::channels::Channel;
 use tandem_store::outbox::DeliveryStatus;
 use tokio::time::Instant;
 
 use crate::channel_status::{
     self, Change, ChannelPart, ChannelState, ChannelStatus, Health, Report, SINCE_VERSION,
 };
+use crate::settings::Channel;
 
 /// How often observations are reported and the records are read. A node makes at most one entry in this time.
 const REPORT_EVERY: Duration = Duration::from_millis(500);
@@ -150,7 +150,7 @@ pub(super) fn statuses(node: &dyn Host) -> MutexGuard<'_, StatusTable> {
 /// Records the outcome of an attempt to send, and returns it without the channel's secrets.
 pub(crate) fn note_send(node: &dyn Host, id: &str, mut fate: DeliveryStatus) -> DeliveryStatus {
     let in_force = node.in_force();
-    let Some(channel) = in_force.config.channel(id) else { return fate };
+    let Some(channel) = in_force.config.find::<Channel>(id) else { return fate };
     let error = match &mut fate {
         DeliveryStatus::Accepted
         | DeliveryStatus::Named(_)
@@ -171,7 +171,7 @@ pub(crate) fn note_send(node: &dyn Host, id: &str, mut fate: DeliveryStatus) -> 
 /// Records how a push was answered.
 pub(super) fn note_push(node: &dyn Host, id: &str, answer: &Answer) {
     let in_force = node.in_force();
-    let Some(channel) = in_force.config.channel(id) else { return };
+    let Some(channel) = in_force.config.find::<Channel>(id) else { return };
     let (state, error) = match answer.status {
         200..=299 => (ChannelState::Working, None),
         // The channel takes no such requests, so this was not its provider.
@@ -219,7 +219,8 @@ pub(super) async fn read_statuses(
     node: &dyn Host,
 ) -> Result<BTreeMap<String, Health>, Unavailable> {
     let in_force = node.in_force();
-    let ids: Vec<String> = in_force.config.channel.iter().map(|of| of.id.to_string()).collect();
+    let ids: Vec<String> =
+        in_force.config.all::<Channel>().iter().map(|of| of.id.to_string()).collect();
     if node.version() < SINCE_VERSION || ids.is_empty() {
         let known = statuses(node);
         return Ok(ids.iter().map(|id| (id.clone(), known.health(id))).collect());

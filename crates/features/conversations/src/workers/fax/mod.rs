@@ -18,13 +18,13 @@ use tandem_host::{Host, attachments};
 use tandem_modem_api::{Mode, Outcome};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_records::dial_failures;
-use tandem_settings::config::channels::FaxChannel;
 use tandem_store::all;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout};
 
 use crate::errors;
 use crate::fax::{Ending, FaxCommand, FaxFailure, FaxOutcome, Faxes};
+use crate::settings::{Channel, FaxChannel};
 
 /// How long the job leader waits for a report about a call that is gone, or has not appeared yet.
 const REPORT_WITHIN: Duration = Duration::from_secs(10);
@@ -124,7 +124,8 @@ async fn commit(node: &dyn Host, command: FaxCommand) -> anyhow::Result<()> {
 }
 
 fn settings(node: &dyn Host, channel: &str) -> Result<FaxChannel, ErrorBody> {
-    let found = node.in_force().config.channel(channel).and_then(|channel| channel.fax.clone());
+    let found =
+        node.in_force().config.find::<Channel>(channel).and_then(|channel| channel.fax.clone());
     found.ok_or_else(|| errors::fax_channel_not_found(channel))
 }
 

@@ -311,12 +311,8 @@ pub(super) fn differs(key: &ObjectKey, before: &Objects, after: &Objects) -> boo
         let secrets = Vec::from_iter(
             secret_keys(&key.kind).iter().map(|name| written[&*key.kind][0][name].clone()),
         );
-        let read = serde_json::from_value::<Config>(written).ok().filter(|_| &*key.kind != FLOW);
-        (
-            object.is_archived,
-            secrets,
-            read.map(|config| json!(config)).ok_or_else(|| object.body.clone()),
-        )
+        let read = Config::meaning(&object.body.0).ok().filter(|_| &*key.kind != FLOW);
+        (object.is_archived, secrets, read.ok_or_else(|| object.body.clone()))
     };
     before.get(key).map(meaning) != after.get(key).map(meaning)
 }
@@ -356,11 +352,7 @@ fn check_id(kind: &Kind, id: &str) -> Result<(), ErrorBody> {
 fn check_keys(kind: &Kind, keys: &Map<String, Value>) -> Result<(), ErrorBody> {
     // These would vanish before the configuration's check sees them.
     let is_unknown = |key: &str, value: &Value| match kind.id_key {
-        Some(_) => {
-            value.is_null()
-                && serde_json::from_value::<Config>(json!({ kind.name: [{ key: null }] }))
-                    .is_err_and(|error| error.to_string().starts_with("unknown field"))
-        }
+        Some(_) => value.is_null() && !kind.has_key(key),
         None if kind.name == FLOW && key == "flow" => false,
         None => kind.value_of("").get(key).is_none(),
     };

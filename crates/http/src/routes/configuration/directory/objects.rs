@@ -14,7 +14,7 @@ use tandem_api::data::submit::reader;
 use tandem_api::data::versions::require_version_6;
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, post, put};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, post, put};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
@@ -24,6 +24,7 @@ use tandem_protocol::error::ErrorBody;
 use tandem_protocol::read_only::Edited;
 use tandem_records::revisions;
 use tandem_settings::config::objects::{FLOW, Kind, of_kind};
+use tandem_settings::config::permissions::ADMINISTER;
 use tandem_settings::config::published::{entries, secret_keys};
 use tandem_settings::config::url_passwords;
 
@@ -45,31 +46,29 @@ const ONE: &str = "/api/v1/configuration/objects/{kind}/{id}";
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/configuration/objects", "All objects, archived ones included", &all)
         .named("listAllObjects")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     get("/api/v1/configuration/objects/{kind}", "The objects of one kind, by id", &list)
         .named("listObjects")
-        .needs(Permission::Administer),
-    get(ONE, "An object, even an archived one", &one)
-        .named("getObject")
-        .needs(Permission::Administer),
-    put(ONE, "Creates or changes an object", &set).named("putObject").needs(Permission::Administer),
+        .needs(ADMINISTER),
+    get(ONE, "An object, even an archived one", &one).named("getObject").needs(ADMINISTER),
+    put(ONE, "Creates or changes an object", &set).named("putObject").needs(ADMINISTER),
     delete(ONE, "Archives an object that nothing uses", &archive)
         .named("archiveObject")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     post(
         "/api/v1/configuration/objects/{kind}/{id}/restore",
         "Restores an archived object",
         &restore,
     )
     .named("restoreObject")
-    .needs(Permission::Administer)
+    .needs(ADMINISTER)
     .stores_answer(),
     get("/api/v1/configuration/objects/{kind}/{id}/versions", "An object's history", &versions)
         .named("listObjectVersions")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     post("/api/v1/configuration/changes", "Changes several objects, all or none", &change_all)
         .named("changeObjects")
-        .needs(Permission::Administer)
+        .needs(ADMINISTER)
         .stores_answer(),
 ];
 

@@ -13,7 +13,7 @@ use tandem_api::configuration::{Explanation, TestResult};
 use tandem_api::data::submit::reader;
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, get, post};
+use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::Page;
 use tandem_api::state::Api;
@@ -23,6 +23,7 @@ use tandem_node::publishing::{Draft, Fault, Proposal, Publisher, will_have_unkno
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::Config;
 use tandem_settings::config::objects::{self, FLOW};
+use tandem_settings::config::permissions::ADMINISTER;
 use tandem_settings::config::published::entries;
 use tandem_settings::config::references::{self, ObjectUse};
 
@@ -40,17 +41,17 @@ pub(crate) static ROUTES: &[Endpoint] = &[
     // Not for read-only keys: with a stale version, the answer shows whether a guessed secret is the stored one.
     post("/api/v1/configuration/preview", "The faults and consequences of a change", &preview)
         .named("previewChanges")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     get("/api/v1/configuration/objects/{kind}/{id}/uses", "What refers to an object", &uses)
         .named("listObjectUses")
-        .needs(Permission::Administer),
+        .needs(ADMINISTER),
     post(
         "/api/v1/configuration/test",
         "Tests an unsaved trunk, mailbox, identity provider or OAuth credential",
         &test,
     )
     .named("testObject")
-    .needs(Permission::Administer),
+    .needs(ADMINISTER),
 ];
 
 tandem_protocol::errors! {

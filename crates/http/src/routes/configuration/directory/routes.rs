@@ -10,13 +10,14 @@ use tandem_api::auth::who::Who;
 use tandem_api::configuration::EntryChanged;
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
-use tandem_api::routing::endpoint::{Endpoint, Permission, delete, get, put};
+use tandem_api::routing::endpoint::{Endpoint, delete, get, put};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
 use tandem_center::objects::{Object, ObjectKey};
 use tandem_settings::config::entries::{Agent, Queue};
 use tandem_settings::config::objects::of_kind;
+use tandem_settings::config::permissions::ADMINISTER;
 use tandem_settings::config::published::entries;
 use tandem_settings::config::staff::Team;
 
@@ -50,19 +51,19 @@ pub(crate) static ROUTES: &[Endpoint] = &[
 ];
 
 const fn lists<T: Section>(path: &'static str, summary: &'static str) -> Endpoint {
-    get(path, summary, &list::<T>).needs(Permission::Administer)
+    get(path, summary, &list::<T>).needs(ADMINISTER)
 }
 
 const fn reads<T: Section>(path: &'static str, summary: &'static str) -> Endpoint {
-    get(path, summary, &one::<T>).needs(Permission::Administer)
+    get(path, summary, &one::<T>).needs(ADMINISTER)
 }
 
 const fn sets<T: Section>(path: &'static str, summary: &'static str) -> Endpoint {
-    put(path, summary, &set::<T>).needs(Permission::Administer)
+    put(path, summary, &set::<T>).needs(ADMINISTER)
 }
 
 const fn removes<T: Section>(path: &'static str, summary: &'static str) -> Endpoint {
-    delete(path, summary, &remove::<T>).needs(Permission::Administer)
+    delete(path, summary, &remove::<T>).needs(ADMINISTER)
 }
 
 /// Which entries.

@@ -4,8 +4,7 @@ use std::str::FromStr;
 
 use reqwest::Url;
 use tandem_postgres_address::is_loopback;
-
-use super::types::Secret;
+use tandem_settings::config::types::Secret;
 
 const FORM: &str = "write mysql://user@host/database";
 

@@ -1,24 +1,23 @@
-//! The entries of written channels, their templates, and how much people take at a time.
+//! The entries of written channels and their templates.
 //!
 //! What a service needs to be reached is its adapter's own table. What is wrong between entries is found in
-//! `channel_problems`.
+//! `checks`.
+
+mod checks;
+pub mod templates;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::task::{self, Roster, Share};
-use tandem_center::{AgentId, QueueId};
 use tandem_channel_api::Secrets;
 use tandem_channel_settings::AccountSettings;
 use tandem_channel_settings::hook::Hook;
 use tandem_channel_settings::mail::Mail;
 use tandem_channel_settings::sms::{Cmpp, Gateway, Smpp};
 use tandem_channel_settings::wechat::{WeChat, WeCom};
-
-use super::Config;
-use super::types::{
+use tandem_settings::config::types::{
     Count, Dialled, FaxAttempts, FaxCallsMax, FaxRetrySeconds, HttpUrl, KeepDays, Name, Secret,
     WaitMinutes,
 };
@@ -204,73 +203,9 @@ pub struct Template {
     pub lengths: BTreeMap<Name, Count>,
 }
 
-/// How much some people take at a time. They have 100 points.
-#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct Capacity {
-    /// Its name.
-    pub id: Name,
-    /// Whose it is. Empty: of all who are in no other one.
-    #[serde(default)]
-    pub people: Vec<Name>,
-    /// The points that must be free for a call.
-    #[serde(default = "count::<100>")]
-    pub call_points: Count,
-    /// The points of a conversation by web chat, SMS, WeChat or webhook.
-    #[serde(default = "count::<30>")]
-    pub chat_points: Count,
-    /// How many of these at a time.
-    #[serde(default = "count::<3>")]
-    pub chats: Count,
-    /// The points of a mail, a form or a fax.
-    #[serde(default = "count::<50>")]
-    pub mail_points: Count,
-    /// How many of these at a time.
-    #[serde(default = "count::<2>")]
-    pub mails: Count,
-    /// The points of a work order.
-    #[serde(default = "count::<50>")]
-    pub order_points: Count,
-    /// How many of these at a time.
-    #[serde(default = "count::<2>")]
-    pub orders: Count,
-}
-
-/// What is not a call.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-#[schemars(rename = "QueueMedium")]
-pub enum Medium {
-    /// Web chat, SMS, WeChat, webhooks.
-    Chat,
-    /// Mails, forms and faxes.
-    Mail,
-    /// Work orders.
-    Order,
-}
-
-/// A language model that proposes tasks and articles when the bot is unsure. It is sent the last turns, and never answers itself.
-/// It is also sent a call's transcript when an agent asks for a summary in prose.
-#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub struct Model {
-    /// The address of its chat completions in OpenAI's form, which ends in `/chat/completions`. Without it there is none.
-    pub url: Option<HttpUrl>,
-    /// What the service calls it.
-    pub name: String,
-    /// More fields for each request, such as `{ enable_thinking = false, max_tokens = 60 }`. `model`, `messages` and
-    /// `stream` are always Tandem's own.
-    pub parameters: serde_json::Map<String, serde_json::Value>,
-    /// The key at the service. Prefer `secret_file`.
-    #[serde(skip_serializing)]
-    pub secret: Option<Secret>,
-    /// A file that holds it in its first line.
-    pub secret_file: Option<PathBuf>,
-}
-
 impl Channel {
     /// The tables that it has, with their kinds.
-    pub(super) fn tables(&self) -> impl Iterator<Item = (&'static str, ChannelKind)> {
+    fn tables(&self) -> impl Iterator<Item = (&'static str, ChannelKind)> {
         let all = [
             (self.chat.is_some(), "chat", ChannelKind::Chat),
             (self.form.is_some(), "form", ChannelKind::Form),
@@ -311,56 +246,5 @@ impl Channel {
             .or_else(|| self.wechat.as_ref().map(AccountSettings::WeChat))
             .or_else(|| self.wecom.as_ref().map(AccountSettings::WeCom))
             .or_else(|| self.hook.as_ref().map(AccountSettings::Hook))
-    }
-}
-
-impl Config {
-    /// Tells the channels that convert voice messages where this node has `sox`.
-    pub(super) fn share_sox(&mut self) {
-        for channel in &mut self.channel {
-            let of_wechat = channel.wechat.iter_mut().map(|it| &mut it.sox);
-            for sox in of_wechat.chain(channel.wecom.iter_mut().map(|it| &mut it.sox)) {
-                sox.clone_from(&self.recording.sox);
-            }
-        }
-    }
-
-    /// The channel of this id.
-    #[must_use]
-    pub fn channel(&self, id: &str) -> Option<&Channel> {
-        self.channel.iter().find(|channel| channel.id.as_str() == id)
-    }
-
-    /// How much people take. What they have passed is for the records to say.
-    #[must_use]
-    pub fn roster(&self) -> Roster {
-        let mut roster = Roster::default();
-        let usual = roster.usual;
-        for of in &self.capacity {
-            let given = [
-                (of.chat_points, of.chats),
-                (of.mail_points, of.mails),
-                (of.order_points, of.orders),
-            ];
-            let shares = [0, 1, 2].map(|at| Share {
-                points: given[at].0.get(),
-                most: given[at].1.get(),
-                ..usual.shares[at]
-            });
-            let capacity = task::Capacity { call: of.call_points.get(), shares, ..usual };
-            let people = of.people.iter().filter_map(|name| AgentId::parse(name.as_str()).ok());
-            roster.people.extend(people.map(|person| (person, capacity)));
-            if of.people.is_empty() {
-                roster.usual = capacity;
-            }
-        }
-        let queues = self.queue.iter().filter(|queue| !queue.during_calls.is_empty());
-        roster.during_calls = queues
-            .filter_map(|queue| {
-                let media = queue.during_calls.iter().map(|of| task::Medium::ALL[*of as usize]);
-                Some((QueueId::parse(queue.id.as_str()).ok()?, media.collect()))
-            })
-            .collect();
-        roster
     }
 }

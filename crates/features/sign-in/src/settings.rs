@@ -1,16 +1,15 @@
 //! `[[identity_provider]]` and `[[second_factor]]`: single sign-on, and who needs more than a password.
 
 use std::net::IpAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use reqwest::Url;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-
-use super::check::Whole;
-use super::entries::Role;
-use super::types::{HttpUrl, KeepDays, Name, Secret, WaitMinutes};
-use super::{Config, messages};
+use tandem_settings::config::declared::{Form, Section, Setting};
+use tandem_settings::config::entries::Role;
+use tandem_settings::config::types::{HttpUrl, KeepDays, Name, Secret, WaitMinutes};
+use tandem_settings::config::{Checker, Config, messages};
 
 tandem_center::diagnostics! {
     sso_issuer_invalid(): "an issuer begins with https://, unless it is on this machine, and has no ? or #",
@@ -19,9 +18,6 @@ tandem_center::diagnostics! {
         "没有人能登录：请添加带角色的用户组，或不设用户组而填写关联域名";
     sso_domain_invalid(domain): "{domain} is not a domain like example.com", "{domain} 不是有效的域名";
     sso_two_roles(): "give either a role or a custom role", "角色和自定义角色只能选一个";
-    sso_identity_invalid(): "write an identity as ISSUER#SUBJECT", "单点登录身份的格式为 颁发者#主体标识";
-    sso_identity_taken(name): "{name} already has this identity", "{name} 已使用此身份";
-    sso_identity_with_password(): "a person with a single sign-on identity cannot have a password", "使用单点登录的人员不能设置密码";
 }
 
 /// An OpenID Connect provider through which people sign in.
@@ -126,68 +122,81 @@ pub fn is_confidential(url: &Url) -> bool {
     url.scheme() == "https" || url.scheme() == "http" && is_local
 }
 
-impl Whole<'_> {
-    pub(super) fn check_sign_in(&mut self, config: &Config) {
-        let providers = &config.identity_provider;
-        self.unique("identity_provider", "id", providers.iter().map(|of| of.id.to_string()));
-        for (at, provider) in providers.iter().enumerate() {
-            self.check_identity_provider(config, at, provider);
-        }
-        let mut owners = std::collections::BTreeMap::new();
-        for (at, person) in config.agent.iter().enumerate() {
-            let Some(identity) = &person.identity else { continue };
-            let problem = if !identity.starts_with("http") || !identity.contains('#') {
-                sso_identity_invalid()
-            } else if person.password.is_some() || person.password_hash.is_some() {
-                // The password would still work after the provider has disabled the person.
-                sso_identity_with_password()
-            } else if let Some(owner) = owners.insert(identity, &person.id) {
-                sso_identity_taken(owner)
-            } else {
-                continue;
-            };
-            self.note(("agent", Some(at), "identity"), problem);
+tandem_settings::settings!(IdentityProvider, SecondFactorRule);
+
+impl Setting for IdentityProvider {
+    const SECTION: Section = Section {
+        secrets: &["secret"],
+        references: &[
+            ("custom_role", "group.custom_role"),
+            ("team", "group.team"),
+            ("queue", "group.queues"),
+        ],
+        ..Section::new("identity_provider", Form::Objects, "Providers of single sign-on.")
+    };
+
+    fn check(all: &[Self], config: &Config, checker: &mut Checker<'_>) {
+        for (at, provider) in all.iter().enumerate() {
+            check_provider(provider, at, config, checker);
         }
     }
 
-    fn check_identity_provider(&mut self, config: &Config, at: usize, provider: &IdentityProvider) {
-        let mut note =
-            |key: &str, problem| self.note(("identity_provider", Some(at), key), problem);
-        let issuer = provider.issuer.as_str();
-        if issuer.contains(['?', '#']) || !Url::parse(issuer).is_ok_and(|url| is_confidential(&url))
+    fn id(&self) -> Option<&str> {
+        Some(self.id.as_str())
+    }
+
+    fn secret(&mut self) -> Option<(&mut Option<Secret>, Option<&Path>)> {
+        Some((&mut self.secret, self.secret_file.as_deref()))
+    }
+}
+
+impl Setting for SecondFactorRule {
+    const SECTION: Section =
+        Section::new("second_factor", Form::List, "Roles that need a second factor.");
+
+    fn check(_all: &[Self], _config: &Config, _checker: &mut Checker<'_>) {}
+}
+
+fn check_provider(
+    provider: &IdentityProvider,
+    at: usize,
+    config: &Config,
+    checker: &mut Checker<'_>,
+) {
+    let mut note = |key: &str, problem| checker.note(("identity_provider", Some(at), key), problem);
+    let issuer = provider.issuer.as_str();
+    if issuer.contains(['?', '#']) || !Url::parse(issuer).is_ok_and(|url| is_confidential(&url)) {
+        note("issuer", sso_issuer_invalid());
+    }
+    let only_links = provider.group.is_empty() && !provider.link_domains.is_empty();
+    if !only_links && !provider.group.iter().any(ProviderGroup::gives_role) {
+        note("group", sso_gives_no_role());
+    }
+    for domain in &provider.link_domains {
+        let is_label = |label: &str| {
+            !label.is_empty() && label.chars().all(|of| of.is_alphanumeric() || of == '-')
+        };
+        if !domain.split('.').all(is_label) {
+            note("link_domains", sso_domain_invalid(domain));
+        }
+    }
+    for (number, group) in provider.group.iter().enumerate() {
+        let mut note = |key: &str, problem| note(&format!("group.{number}.{key}"), problem);
+        if let Some(role) = &group.custom_role {
+            if group.role.is_some() {
+                note("role", sso_two_roles());
+            } else if config.custom_role.iter().all(|known| known.id != *role) {
+                note("custom_role", messages::config_role_unknown(role));
+            }
+        }
+        if let Some(team) = &group.team
+            && config.team.iter().all(|known| known.id != *team)
         {
-            note("issuer", sso_issuer_invalid());
+            note("team", messages::config_team_unknown(team));
         }
-        let only_links = provider.group.is_empty() && !provider.link_domains.is_empty();
-        if !only_links && !provider.group.iter().any(ProviderGroup::gives_role) {
-            note("group", sso_gives_no_role());
-        }
-        for domain in &provider.link_domains {
-            let is_label = |label: &str| {
-                !label.is_empty() && label.chars().all(|of| of.is_alphanumeric() || of == '-')
-            };
-            if !domain.split('.').all(is_label) {
-                note("link_domains", sso_domain_invalid(domain));
-            }
-        }
-        for (number, group) in provider.group.iter().enumerate() {
-            let mut note = |key: &str, problem| note(&format!("group.{number}.{key}"), problem);
-            if let Some(role) = &group.custom_role {
-                if group.role.is_some() {
-                    note("role", sso_two_roles());
-                } else if config.custom_role.iter().all(|known| known.id != *role) {
-                    note("custom_role", messages::config_role_unknown(role));
-                }
-            }
-            if let Some(team) = &group.team
-                && config.team.iter().all(|known| known.id != *team)
-            {
-                note("team", messages::config_team_unknown(team));
-            }
-            for queue in &group.queues {
-                if config.queue.iter().all(|known| known.id != *queue) {
-                    note("queues", messages::config_queue_unknown(queue));
-                }
+        for queue in &group.queues {
+            if config.queue.iter().all(|known| known.id != *queue) {
+                note("queues", messages::config_queue_unknown(queue));
             }
         }
     }

@@ -2,16 +2,19 @@
 //!
 //! Connects to nothing.
 
-use std::path::PathBuf;
+pub mod mysql;
+
+use std::path::{Path, PathBuf};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_postgres_address::Target;
+use tandem_settings::config::declared::{Form, Section, Setting};
+use tandem_settings::config::history::History;
+use tandem_settings::config::types::{Name, Secret};
+use tandem_settings::config::{Checker, Config};
 
-use super::Config;
-use super::history::History;
-use super::mysql::{MysqlAddress, MysqlTls};
-use super::types::{Name, Secret};
+use self::mysql::{MysqlAddress, MysqlTls};
 
 /// A PostgreSQL, MySQL or MariaDB database that flows read: docs/integrate/databases.md. Campaigns can also take lists
 /// from PostgreSQL and write results to it: docs/administer/follow-up.md. The same on every node.
@@ -66,7 +69,7 @@ impl Database {
     }
 
     /// The keys that are wrong, and why. Never repeats the address, which may have a password.
-    pub(super) fn problems(&self) -> Vec<(&'static str, String)> {
+    fn problems(&self) -> Vec<(&'static str, String)> {
         let Self { address, password, password_file, authority, .. } = self.clone();
         let Some(url) = &self.address else {
             return vec![("id", "the database needs an address".into())];
@@ -90,18 +93,47 @@ impl Database {
     }
 }
 
+tandem_settings::settings!(Database);
+
+impl Setting for Database {
+    const SECTION: Section = Section {
+        secrets: &["password"],
+        ..Section::new(
+            "database",
+            Form::NodeList,
+            "Databases that flows read, and from which campaigns take their lists.",
+        )
+    };
+
+    fn check(all: &[Self], _config: &Config, checker: &mut Checker<'_>) {
+        for (at, database) in all.iter().enumerate() {
+            for (key, message) in database.problems() {
+                checker.note(("database", Some(at), key), message);
+            }
+        }
+    }
+
+    fn id(&self) -> Option<&str> {
+        Some(self.id.as_str())
+    }
+
+    fn secret(&mut self) -> Option<(&mut Option<Secret>, Option<&Path>)> {
+        Some((&mut self.password, self.password_file.as_deref()))
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use std::path::Path;
-
-    use super::super::Config;
+    use super::*;
 
     #[test]
     fn what_is_wrong_with_a_database_is_named_without_its_password() {
         let entry = "[[database]]\nid = 'billing'\n";
         let whole = format!("{entry}address = 'postgres://u:hidden@db/x'\n");
         let config = Config::parse(&whole, Path::new("node.toml")).unwrap();
-        assert!(!format!("{:?} {}", config.database, config.to_publish()).contains("hidden"));
+        assert!(
+            !format!("{:?} {}", config.all::<Database>(), config.to_publish()).contains("hidden")
+        );
         for (text, said) in [
             (entry.to_owned(), "needs an address"),
             (format!("{entry}address = 'oracle://u:hidden@db/x'"), "postgres:// or mysql://"),

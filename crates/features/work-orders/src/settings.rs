@@ -1,14 +1,17 @@
 //! The entries of work orders: their types, the units that work on them, and partners outside.
 //!
 //! Types and units are kept in the records in this form, where an order goes on by the version that it began with.
-//! What is wrong between them is found in `order_problems`.
+//! What is wrong between them is found in `checks`.
+
+mod checks;
 
 use std::path::PathBuf;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-
-use super::types::{Count, HttpUrl, KeepDays, Name, Secret};
+use tandem_center::diagnostic::Diagnostic;
+use tandem_settings::config::Config;
+use tandem_settings::config::types::{Count, HttpUrl, KeepDays, Name, Secret};
 
 /// Declares a choice of words.
 macro_rules! choice {
@@ -396,4 +399,23 @@ impl Unit {
 #[must_use]
 pub fn covers(duty: &str, value: &str) -> bool {
     value.strip_prefix(duty).is_some_and(|rest| rest.is_empty() || rest.starts_with(" / "))
+}
+
+/// The units that would get their roles for all orders, because their last order type is deleted.
+pub(crate) fn widened_units(before: &Config, after: &Config) -> Vec<Diagnostic> {
+    let of_all =
+        after.all::<Unit>().iter().filter(|of| of.types.is_empty() && !of.offices.is_empty());
+    let widened = of_all.filter(|unit| {
+        let old = before.find::<Unit>(unit.id.as_str()).filter(|old| !old.types.is_empty());
+        old.is_some_and(|old| {
+            after.all::<OrderType>().iter().all(|kind| !old.types.contains(&kind.id))
+        })
+    });
+    widened.map(|unit| unit_would_widen(&unit.id)).collect()
+}
+
+tandem_center::diagnostics! {
+    unit_would_widen(unit):
+        "without its last order type, unit {unit} would see all orders: give it another type, or remove its roles",
+        "删除最后一个工单类型后，单位 {unit} 将能看到所有工单：请为其指定其他类型，或取消其岗位";
 }

@@ -4,9 +4,8 @@ use std::collections::BTreeSet;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-
-use super::Config;
-use super::check::Whole;
+use tandem_settings::config::declared::{Form, Section, Setting};
+use tandem_settings::config::{Checker, Config};
 
 /// As many as one customer can have.
 const FIELDS_MAX: usize = 32;
@@ -83,11 +82,16 @@ tandem_center::diagnostics! {
     customer_field_choices_invalid(name, max, length): "customer field {name:?}: a choice needs 1 to {max} different options of at most {length} characters, and other types have none", "客户字段“{name}”：单选须有 1 到 {max} 个互不相同的选项，每项最多 {length} 个字符；其他类型不能有选项";
 }
 
-impl Whole<'_> {
-    pub(super) fn check_customer_fields(&mut self, config: &Config) {
-        let (fields, place) = (&config.centre.customer_fields, ("centre", None, "customer_fields"));
+tandem_settings::settings!(CustomerField);
+
+impl Setting for CustomerField {
+    const SECTION: Section =
+        Section::new("centre.customer_fields", Form::List, "The centre's own fields of customers.");
+
+    fn check(fields: &[Self], _config: &Config, checker: &mut Checker<'_>) {
+        let place = ("centre", None, "customer_fields");
         if fields.len() > FIELDS_MAX {
-            self.note(place, customer_fields_too_many(FIELDS_MAX));
+            checker.note(place, customer_fields_too_many(FIELDS_MAX));
             return;
         }
         for (at, field) in fields.iter().enumerate() {
@@ -95,11 +99,11 @@ impl Whole<'_> {
             let namesake =
                 fields[..at].iter().find(|other| other.is_called(name) || other.is_called(key));
             if !is_name(name) || !is_name(key) {
-                self.note(place, customer_field_name_invalid(NAME_CHARACTERS_MAX));
+                checker.note(place, customer_field_name_invalid(NAME_CHARACTERS_MAX));
             } else if let Some(other) = namesake {
-                self.note(place, customer_field_name_taken(name, &other.name));
+                checker.note(place, customer_field_name_taken(name, &other.name));
             } else if !field.has_valid_choices() {
-                self.note(
+                checker.note(
                     place,
                     customer_field_choices_invalid(name, CHOICES_MAX, NAME_CHARACTERS_MAX),
                 );
