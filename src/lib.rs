@@ -6,6 +6,7 @@ pub mod features;
 mod file_passwords;
 mod founding;
 pub mod log_lines;
+mod migration;
 mod reset_requests;
 pub mod shared;
 mod solutions;

@@ -15,10 +15,13 @@ use tandem_http::https::managed::Managed;
 use tandem_http::https::renewal;
 use tandem_http::https::shared::Office;
 use tandem_http::routes::cluster::invitation::Host;
+use tandem_node::actors::replica::CenterMachine;
+use tandem_node::certificate::Shown;
 use tandem_node::running::Running;
 use tandem_node::{machine_requirements, notify, ports};
 use tandem_protocol::metrics::Metrics;
 use tandem_protocol::token::TokenKey;
+use tandem_replica::ReplicaHandle;
 use tandem_replica::directory_lease::DirectoryLease;
 use tandem_settings::config::Config;
 use tandem_webrtc::BrowserPhones;
@@ -26,7 +29,7 @@ use tokio::signal::unix::{SignalKind, signal};
 
 use crate::features::FEATURES;
 use crate::shared::{self, Holder};
-use crate::{file_passwords, founding, unmounted};
+use crate::{file_passwords, founding, migration, unmounted};
 
 /// How long whoever started the node waits at most until it has its calls. Without a majority it has none.
 const READY_WITHIN: Duration = Duration::from_secs(30);
@@ -53,8 +56,10 @@ pub async fn run(mut config: Config) -> anyhow::Result<()> {
     let Some((config, holder)) = hold(config, &metrics).await? else { return Ok(()) };
     let lease = holder.as_ref().map_or_else(DirectoryLease::alone, Holder::lease);
     let (https, passwords) = (renewal::at_start(&config)?, file_passwords::check(&config)?);
-    let running =
-        Running::start(config, metrics, lease, (voice, https), FEATURES.for_node()).await?;
+    let running = tokio::select! {
+        running = start_node(config, metrics, lease, (voice, https)) => running?,
+        told = told_to_end() => return Ok(told?),
+    };
     passwords.save();
     let config = &running.node.config;
     let listen = config.http.listen;
@@ -177,14 +182,20 @@ async fn told_to_end() -> std::io::Result<()> {
 /// What stands in the way, and what to do about it.
 pub async fn start(config: Config) -> anyhow::Result<Running> {
     let (voice, https) = (voice(&config).await, renewal::at_start(&config)?);
-    Running::start(
-        config,
-        Arc::new(Metrics::new()),
-        DirectoryLease::alone(),
-        (voice, https),
-        FEATURES.for_node(),
-    )
-    .await
+    start_node(config, Arc::new(Metrics::new()), DirectoryLease::alone(), (voice, https)).await
+}
+
+async fn start_node(
+    config: Config,
+    metrics: Arc<Metrics>,
+    lease: DirectoryLease,
+    (voice, https): (Arc<dyn SpeechSynthesizer>, Arc<Shown>),
+) -> anyhow::Result<Running> {
+    let shown = Arc::clone(&metrics);
+    let migrate = async |config: &Config, replica: &ReplicaHandle<CenterMachine>| {
+        migration::run(config, replica, shown).await
+    };
+    Running::start(config, metrics, lease, (voice, https), (FEATURES.for_node(), migrate)).await
 }
 
 /// The engine for prompts that are text. A node without it runs all the same; what it cannot say is

@@ -1,6 +1,6 @@
 //! What a process answers over HTTP before it runs a node: that it is alive, why it is not ready, and its metrics.
 //!
-//! A standby waits for the shared directory, and a node with an empty disk for the other members.
+//! A standby waits for the shared directory, a node with an empty disk for the other members, and old data for its conversion.
 
 use std::io;
 use std::net::SocketAddr;
@@ -27,7 +27,7 @@ impl Says {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) = text;
     }
 
-    fn get(&self) -> String {
+    pub(crate) fn get(&self) -> String {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 }

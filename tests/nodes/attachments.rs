@@ -1,4 +1,4 @@
-//! Attachments and prompts on real nodes: whose an upload is, before and after an upgrade, and where its bytes are.
+//! Attachments and prompts on real nodes: whose an upload is, and where its bytes are after an upgrade.
 
 mod channels;
 mod encryption;
@@ -11,10 +11,11 @@ use std::process::Command;
 
 use rusqlite::Connection;
 use serde_json::{Value, json};
+use tandem_store::files::StoredFile;
 
 use crate::support::person::{A_MINUTE, Person};
 use crate::support::visitor::to_channel;
-use crate::support::{Node, fresh_directory, program, wait_until};
+use crate::support::{Node, fresh_directory, program, wait_until, with_clock};
 
 /// Ana reads the chats, and Ben does not. Both can read work orders.
 const CENTRE: &str = r#"
@@ -186,11 +187,26 @@ fn only_owners_and_readers_attach([there, here]: [SocketAddr; 2], content: &str)
 
 fn released(version: u8, archive: &str) -> PathBuf {
     let folder = fresh_directory("released");
+    unpack(version, archive, &folder);
+    folder
+}
+
+fn unpack(version: u8, archive: &str, folder: &Path) {
     let stored = format!("{}/tests/released/{version}/{archive}", env!("CARGO_MANIFEST_DIR"));
     assert!(
-        Command::new("tar").args(["xJf", &stored, "-C"]).arg(&folder).status().unwrap().success()
+        Command::new("tar").args(["xJf", &stored, "-C"]).arg(folder).status().unwrap().success()
     );
-    folder
+}
+
+/// Starts the three nodes of a released cluster.
+fn started(folder: &Path, under: &[String]) -> Vec<Node> {
+    let mut nodes = Vec::from_iter((1..=3).map(|node| {
+        let config = folder.join(format!("node{node}.toml"));
+        let data = folder.join(format!("data{node}"));
+        Node::start_under(under, &config, &format!("127.0.0.3{node}:8080"), &data)
+    }));
+    nodes.iter_mut().for_each(Node::wait_ready);
+    nodes
 }
 
 /// Adds [`CENTRE`] to the configuration of the released cluster, which is that of a drill.
@@ -216,33 +232,23 @@ fn publish_centre(at: SocketAddr) {
     });
 }
 
-/// The cluster stays at version 4 until its third node has been started with this program.
+/// The third node was down while the files came, so it also applies entries of version 4 that it has never seen.
 #[test]
-fn a_hash_gives_no_right_to_a_file_and_an_upgrade_moves_the_bytes_out_of_the_rows() {
+fn an_upgrade_moves_the_bytes_out_of_the_rows() {
+    let then = with_clock(1_799_425_150 - jiff::Timestamp::now().as_second());
     let folder = released(4, "cluster.tar.xz");
-    let start = |node: u8| {
-        let config = folder.join(format!("node{node}.toml"));
-        let data = folder.join(format!("data{node}"));
-        Node::start_in(&config, &format!("127.0.0.3{node}:8080"), &data)
-    };
-    let mut nodes = vec![start(1), start(2)];
-    nodes.iter_mut().for_each(Node::wait_ready);
-    let two = [nodes[0].http, nodes[1].http];
-    publish_centre(two[1]);
+    unpack(4, "attachments.tar.xz", &folder);
+    let nodes = started(&folder, &then);
+    let two = [nodes[0].http, nodes[2].http];
     let admin = Person::at(two[1], "boss");
-    let old = only_owners_and_readers_attach(two, "a passport");
-    let pending = Visitor(two[0], 'c').uploads("not sent yet");
-    let old_prompt = put_prompt(two[0], "old.wav");
-    assert_eq!(count(&nodes[0].data, "agreed WHERE version > 4"), 0);
-    assert_eq!(count(&nodes[0].data, "file_stored"), 0);
-    assert_eq!(holders(&nodes, &old), [0; 0]);
-
-    nodes.push(start(3));
+    let [old, pending] =
+        ["a passport", "not sent yet"].map(|text| StoredFile::of(text.as_bytes()).hash);
+    let old_prompt = prompt("old.wav");
     let is_moved = |node: &Node, left: i64| {
         count(&node.data, "file_part") == left && count(&node.data, "prompt WHERE file <> x''") == 0
     };
     wait_until("all attached files are moved", A_MINUTE, || {
-        let are_moved = nodes[..2].iter().all(|node| is_moved(node, 1));
+        let are_moved = nodes.iter().all(|node| is_moved(node, 1));
         assert_eq!(Visitor(two[1], 'a').downloads(&old), (200, "a passport".to_owned()));
         assert_eq!(admin.gets("prompts/old.wav"), old_prompt);
         are_moved
@@ -251,16 +257,26 @@ fn a_hash_gives_no_right_to_a_file_and_an_upgrade_moves_the_bytes_out_of_the_row
     assert_eq!(Visitor(two[1], 'c').sends(&pending).0, 200);
     wait_until("the late one is moved", A_MINUTE, || nodes.iter().all(|node| is_moved(node, 0)));
     assert_eq!(Visitor(two[0], 'c').downloads(&pending).1, "not sent yet");
+    can_play(&nodes, "old.wav");
+}
 
-    // New files never enter the log or the rows.
+fn can_play(nodes: &[Node], name: &str) {
+    wait_until("each node can play the prompt", A_MINUTE, || {
+        let file = |node: &Node| fs::read_to_string(node.data.join("prompts").join(name));
+        nodes.iter().all(|node| file(node).is_ok_and(|file| file == prompt(name)))
+    });
+}
+
+#[test]
+fn a_hash_gives_no_right_to_a_file_and_new_files_never_enter_the_log_or_the_rows() {
+    let folder = released(4, "cluster.tar.xz");
+    let mut nodes = started(&folder, &[]);
+    let two = [nodes[0].http, nodes[1].http];
+    publish_centre(two[1]);
+    let admin = Person::at(two[1], "boss");
     let new = only_owners_and_readers_attach(two, "a payslip");
     let new_prompt = put_prompt(two[0], "new.wav");
-    for (name, sound) in [("old.wav", &old_prompt), ("new.wav", &new_prompt)] {
-        wait_until("each node can play the prompt", A_MINUTE, || {
-            let file = |node: &Node| fs::read_to_string(node.data.join("prompts").join(name));
-            nodes.iter().all(|node| file(node).is_ok_and(|file| file == *sound))
-        });
-    }
+    can_play(&nodes, "new.wav");
     assert_eq!(admin.gets("prompts")["items"][0]["bytes"], new_prompt.len());
     for node in &nodes {
         let grep = Command::new("grep")
@@ -282,10 +298,15 @@ fn holders(nodes: &[Node], hash: &str) -> Vec<usize> {
     (0..nodes.len()).filter(|at| stored(&nodes[*at].data, hash).exists()).collect()
 }
 
-/// Uploads a WAV file that is also a valid text, and returns it.
-pub(crate) fn put_prompt(at: SocketAddr, name: &str) -> String {
+/// A WAV file that is also a valid text.
+fn prompt(name: &str) -> String {
     let format = "fmt \x10\0\0\0\x01\0\x01\0\x40\x1f\0\0\x40\x1f\0\0\x01\0\x08\0";
-    let sound = format!("RIFF\x24\x07\0\0WAVE{format}data\0\x07\0\0{}", name.repeat(256));
+    format!("RIFF\x24\x07\0\0WAVE{format}data\0\x07\0\0{}", name.repeat(256))
+}
+
+/// Uploads such a file, and returns it.
+pub(crate) fn put_prompt(at: SocketAddr, name: &str) -> String {
+    let sound = prompt(name);
     let (status, answer) = Person::at(at, "boss").tries("PUT", &format!("prompts/{name}"), &sound);
     assert_eq!(status, 204, "{answer}");
     sound

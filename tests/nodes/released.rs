@@ -184,6 +184,13 @@ fn node_goes_on(version: u8, killed_at: i64, live: [&str; 2]) {
     for call in live {
         assert!(calls.contains(call), "the call goes on: {calls}");
     }
+    if version < 6 {
+        let status = get(node.http, "/api/v1/status", Some(token)).unwrap().1;
+        assert!(
+            status.contains(&format!("\"agreed\":{NEWEST}")),
+            "it was ready too early: {status}"
+        );
+    }
     wait_until("the newest version is written", HALF_A_MINUTE, || {
         let status = get(node.http, "/api/v1/status", Some(token)).unwrap().1;
         serde_json::from_str::<serde_json::Value>(&status).unwrap()["agreed"] == NEWEST
@@ -227,15 +234,9 @@ fn a_cluster_of_each_version_starts_and_has_all_its_records() {
 
 #[test]
 fn one_node_holds_the_version_until_the_upgrade_is_finalised() {
-    let folder = unpacked(5, "cluster.tar.xz");
-    let data = |node: u8| folder.join(format!("data{node}"));
-    let start = |node: u8| {
-        Node::start_in(
-            &folder.join(format!("node{node}.toml")),
-            &format!("127.0.0.3{node}:8080"),
-            &data(node),
-        )
-    };
+    let folder = unpacked(6, "cluster.tar.xz");
+    let (data, start) =
+        (|node: u8| folder.join(format!("data{node}")), |node| member(&folder, node));
     let hold = data(2).join("hold-version");
     std::fs::write(&hold, "").unwrap();
     let mut nodes = [1, 2, 3].map(start);
@@ -247,9 +248,9 @@ fn one_node_holds_the_version_until_the_upgrade_is_finalised() {
     let puts = |keys: &str| admin.tries("PUT", "configuration/people/eva", keys).0;
     let agreed = || admin.gets("status?linear=true")["agreed"].clone();
     offers(1, NEWEST);
-    offers(2, 5);
+    offers(2, 6);
     offers(3, NEWEST);
-    assert_eq!([r#"{"password": "eva"}"#, r#"{"email": "eva@example.com"}"#].map(puts), [200, 422]);
+    assert_eq!(puts(r#"{"password": "eva"}"#), 200);
     assert!(get(nodes[1].http, "/readyz", None).unwrap().1.contains("finalise-upgrade"));
 
     nodes[2].kill();
@@ -259,23 +260,60 @@ fn one_node_holds_the_version_until_the_upgrade_is_finalised() {
         support::request_within(HALF_A_MINUTE, admin.at, route, Some(&admin.token), "").unwrap().1
     };
     assert!(finalise().contains("down or not upgraded: 3"));
-    offers(2, 5);
+    offers(2, 6);
     nodes[2] = start(3);
     nodes[2].wait_ready();
     offers(3, NEWEST);
-    assert_eq!(agreed(), 5);
-    let path = "customers/00000000000000e1";
-    let customer = admin.tries("PUT", path, r#"{"name": "Erased"}"#).1;
-    let version = format!("{{\"version\":{}}}", customer["version"]);
-    let job = admin.tries("POST", &format!("{path}/erase?background=true"), &version).1;
-    assert_eq!(job["total"], 21, "an erasure has the released build's stages: {job}");
-    admin.sees(&format!("jobs/{}", job["id"]), "/state", "done");
+    assert_eq!(agreed(), 6);
 
     assert_eq!(finalise(), format!("{{\"version\":{NEWEST}}}"));
     wait_until("the hold is gone", HALF_A_MINUTE, || !hold.exists());
-    // The text that version 5 published becomes objects.
     assert_eq!(puts(r#"{"email": "eva@example.com"}"#), 200);
     assert_eq!(Person::at(nodes[2].http, "eva").tries("GET", "sign-in/me", "").0, 200);
+}
+
+#[test]
+fn an_old_cluster_takes_no_work_and_keeps_its_version_until_every_voter_agrees() {
+    let folder = unpacked(5, "cluster.tar.xz");
+    let says = |node: &Node, words: &str| {
+        wait_until(words, HALF_A_MINUTE, || {
+            get(node.http, "/readyz", None)
+                .is_ok_and(|(status, why)| status == 503 && why.contains(words))
+        });
+    };
+    let hold = folder.join("data2/hold-version");
+    std::fs::write(&hold, "").unwrap();
+    let mut nodes = vec![member(&folder, 1)];
+    says(&nodes[0], "no leader: start all nodes");
+    nodes.push(member(&folder, 2));
+    says(&nodes[0], "Still missing: 2, 3");
+    says(&nodes[1], "hold-version keeps the data");
+    std::fs::remove_file(hold).unwrap();
+    says(&nodes[0], "Still missing: 3");
+    let login = r#"{"user": "admin", "password": "admin"}"#;
+    assert_eq!(request(nodes[0].http, "POST", "/api/v1/login", None, login).unwrap().0, 503);
+    assert!(std::net::TcpStream::connect("127.0.0.31:5060").is_err(), "it takes calls");
+    nodes[1].end();
+    let rows = Connection::open(folder.join("data2/replica/records.sqlite")).unwrap();
+    assert_eq!(tandem_store::cluster_version(&rows).unwrap(), 5);
+    drop(rows);
+
+    nodes[1] = member(&folder, 2);
+    nodes.push(member(&folder, 3));
+    nodes.iter_mut().for_each(Node::wait_ready);
+    let admin = Person::at(nodes[0].http, "admin");
+    assert_eq!(admin.gets("status")["agreed"], NEWEST);
+    // What version 5 had in force becomes objects.
+    let eva = r#"{"password": "eva", "email": "eva@example.com"}"#;
+    assert_eq!(admin.tries("PUT", "configuration/people/eva", eva).0, 200);
+    assert_eq!(Person::at(nodes[2].http, "eva").tries("GET", "sign-in/me", "").0, 200);
+}
+
+/// Starts a node of `cluster.tar.xz`.
+fn member(folder: &Path, node: u8) -> Node {
+    let (config, data) =
+        (folder.join(format!("node{node}.toml")), folder.join(format!("data{node}")));
+    Node::start_in(&config, &format!("127.0.0.3{node}:8080"), &data)
 }
 
 fn cluster_starts(version: u8) {
@@ -283,11 +321,7 @@ fn cluster_starts(version: u8) {
     let data = |node: u8| folder.join(format!("data{node}"));
     let before: Vec<_> = (1..=3).map(|node| as_stored(&data(node))).collect();
     let parts: BTreeSet<String> = (1..=3).flat_map(|node| recording_parts(&data(node))).collect();
-    let start = |node: u8| {
-        let config = folder.join(format!("node{node}.toml"));
-        Node::start_in(&config, &format!("127.0.0.3{node}:8080"), &data(node))
-    };
-    let mut nodes: Vec<_> = (1..=3).map(start).collect();
+    let mut nodes = [1, 2, 3].map(|node| member(&folder, node));
     nodes.iter_mut().for_each(Node::wait_ready);
     for (node, before) in (1..=3).zip(&before) {
         assert_eq!(before.0["cdr"].len(), 40, "the archive is what it is said to be");

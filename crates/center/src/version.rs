@@ -18,6 +18,9 @@ pub const NEWEST: u8 = if cfg!(feature = "next-version") { 8 } else { 7 };
 /// The oldest version that was released. What it stored opens in every later build.
 pub const OLDEST: u8 = 3;
 
+/// The oldest version in which a node takes work. An older cluster is converted before its nodes start.
+pub const OLDEST_SERVED: u8 = 6;
+
 /// The versions that a build reads.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reads {

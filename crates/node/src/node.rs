@@ -521,7 +521,7 @@ impl Node {
         self.config.is_witness()
     }
 
-    /// The version in which this node writes what is replicated.
+    /// The version in which this node writes what is replicated. It is below 6 only while a new member catches up.
     pub fn version(&self) -> u8 {
         self.writes.load(Ordering::Relaxed)
     }
@@ -559,6 +559,7 @@ impl Node {
             if node.replica.read_linear(|_| ()).await.is_err() {
                 return then(false);
             }
+            node.require_served_version();
             if !node.caught_up.swap(true, Ordering::AcqRel) {
                 node.actors.tell_replica(ReplicaMessage::LookAtAll);
             }

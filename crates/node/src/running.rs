@@ -25,7 +25,7 @@ use tandem_protocol::metrics::Metrics;
 use tandem_records::Sink;
 use tandem_records::audit::journal::Journal;
 use tandem_replica::directory_lease::DirectoryLease;
-use tandem_replica::{Lease, Replica, ReplicaConfig};
+use tandem_replica::{Lease, Replica, ReplicaConfig, ReplicaHandle};
 use tandem_settings::address::names::Names;
 use tandem_settings::address::settings::TakeoverMode;
 use tandem_settings::address::{AddressBackend, machine};
@@ -70,6 +70,9 @@ const DISK_LOOKED_AT_EVERY: Duration = Duration::from_secs(1);
 impl Running {
     /// Starts it, in a data directory that is held for as long as the lease.
     ///
+    /// `migrate` runs while only the replica does. It must return only when the data has a version that a node serves, or
+    /// when there is no data yet.
+    ///
     /// # Errors
     /// What stands in the way, and what to do about it.
     pub fn start(
@@ -89,17 +92,21 @@ impl Running {
         metrics: Arc<Metrics>,
         directory_lease: DirectoryLease,
         (voice, https): (Arc<dyn SpeechSynthesizer>, Arc<Shown>),
-        features: Features,
+        (features, migrate): (
+            Features,
+            impl AsyncFnOnce(&Config, &ReplicaHandle<CenterMachine>) -> anyhow::Result<()>,
+        ),
     ) -> anyhow::Result<Self> {
         let (data, id) = (data_directory(&config)?, NodeId(config.node.id.get().into()));
         let (outlet, events) = (Arc::new(OnceLock::new()), Arc::new(EventLog::default()));
-        let Place { backend, sockets, home, own } = place(&config, id)?;
         let version_hold = crate::version_hold::VersionHold::of(&config);
         let mut raft = replica_config(&config, &metrics, &directory_lease, &features)?;
         // Before anything is recorded: what lies there is what a former life left.
         let (file_store, recordings, object_store) = files::open(&config, &outlet, raft.keyring())?;
         let machine = CenterMachine::new(id, Arc::clone(&events), Arc::clone(&outlet));
         let (handle, replica) = Replica::start(raft, machine)?;
+        migrate(&config, &handle).await?;
+        let Place { backend, sockets, home, own } = place(&config, id)?;
         let leases = (handle.lease(), directory_lease.clone());
         let engine = start_engine(&config, leases, Arc::clone(&outlet), Arc::clone(&recordings))?;
         let (prompts, speech) = voices::prompt_store(&config, voice)?;

@@ -10,7 +10,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use tandem_center::diagnostic::Diagnostic;
-use tandem_center::version::{NEWEST, OLDEST, Reads};
+use tandem_center::version::{NEWEST, OLDEST_SERVED, Reads};
 use tandem_center::{Command, Millis};
 use tandem_settings::config::Config;
 
@@ -24,6 +24,12 @@ pub const LIFTED_FOR: Duration = Duration::from_secs(5);
 
 /// Asks all nodes to lift their holds. Every build reads it, and it changes no state, because it names no nodes.
 pub const FINALISE: Command = Command::Agree { version: NEWEST, nodes: Vec::new() };
+
+/// The file with which an operator holds the version.
+#[must_use]
+pub fn file(config: &Config) -> PathBuf {
+    config.node.data.join(FILE)
+}
 
 /// How far this node's backup before an upgrade is.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,19 +48,14 @@ pub(crate) struct VersionHold {
     file: PathBuf,
     /// In the log's time, so that replaying an old request lifts nothing.
     lifted_until: AtomicU64,
-    /// A new cluster also begins at the oldest version, and has nothing to back up.
-    had_records: bool,
     backup: Mutex<UpgradeBackup>,
 }
 
 impl VersionHold {
-    /// Must be called before the records are opened.
     pub(crate) fn of(config: &Config) -> Self {
-        let data = &config.node.data;
         Self {
-            file: data.join(FILE),
+            file: file(config),
             lifted_until: AtomicU64::new(0),
-            had_records: tandem_store::Reader::of_node(data).file().exists(),
             backup: Mutex::new(if config.is_witness() {
                 UpgradeBackup::Done
             } else {
@@ -90,8 +91,19 @@ impl Node {
     }
 
     fn has_older_data(&self) -> bool {
+        (OLDEST_SERVED..NEWEST).contains(&self.version())
+    }
+
+    /// Ends the process if the node, which has just caught up, was added to a cluster that it cannot serve.
+    pub(crate) fn require_served_version(&self) {
         let version = self.version();
-        version < NEWEST && (version > OLDEST || self.version_hold.had_records)
+        if version < OLDEST_SERVED {
+            tracing::error!(
+                version,
+                "this release cannot join a cluster of this format version: stop all nodes, upgrade them all, and then start them"
+            );
+            std::process::exit(3);
+        }
     }
 
     /// The worker that takes backups reports here.

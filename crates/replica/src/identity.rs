@@ -49,6 +49,15 @@ impl<M: Machine> ReplicaHandle<M> {
         self.records.common.admission.refusals().into_iter().map(|(_, why)| why).collect()
     }
 
+    /// A node that is heard now, and runs release 1.0 or an earlier one. Those present no card.
+    pub fn peer_of_earlier_release(&self) -> Option<NodeId> {
+        let admitted = lock(&self.records.common.admission.gate).admitted();
+        admitted
+            .into_iter()
+            .find(|(node, run)| run.is_none() && self.hears(*node))
+            .map(|(node, _)| node)
+    }
+
     /// Ends, with the cause, when the cluster has refused this node's data directory for good. The node must then stop.
     pub async fn refused(&self) -> String {
         let mut given_up = self.records.common.admission.given_up.subscribe();

@@ -111,7 +111,7 @@ pub(super) async fn watch(weak: Weak<Node>) {
         if let (Ok((sample, places)), Some(node)) = (measured.await, weak.upgrade()) {
             observed(&*node).disk = sample;
             observed(&*node).places_on_data_disk = places;
-            if committed.elapsed() >= COMMIT_EVERY && node.version() >= 6 {
+            if committed.elapsed() >= COMMIT_EVERY {
                 committed = Instant::now();
                 commit(&node).await;
             }

@@ -21,6 +21,8 @@ use std::time::{Duration, Instant};
 use tandem_host::Host;
 use tandem_node::node::Node;
 
+pub(crate) use self::upgrade::BackupBeforeMigration;
+
 const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 60 * MINUTE_MS;
 const DAY_MS: u64 = 24 * HOUR_MS;

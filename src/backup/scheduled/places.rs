@@ -21,8 +21,21 @@ pub(super) fn allowed(node: &Node) -> Vec<String> {
 
 /// The place that the administrators chose, if this node's own file allows it.
 pub(super) fn chosen(node: &Node, in_force: &Config) -> Option<String> {
+    choose(allowed(node), in_force)
+}
+
+/// The same before the node runs, by its file alone.
+pub(super) fn chosen_in_file(config: &Config) -> Option<String> {
+    let mut allowed = config.backup_places();
+    if allowed.is_empty() {
+        allowed.push(default_folder(config).display().to_string());
+    }
+    choose(allowed, config)
+}
+
+fn choose(allowed: Vec<String>, in_force: &Config) -> Option<String> {
     let chosen = in_force.table::<Schedule>().cloned().and_then(|schedule| schedule.to);
-    allowed(node).into_iter().find(|place| chosen.as_ref().is_none_or(|chosen| chosen == place))
+    allowed.into_iter().find(|place| chosen.as_ref().is_none_or(|chosen| chosen == place))
 }
 
 fn default_folder(config: &Config) -> PathBuf {

@@ -6,12 +6,14 @@ use std::time::{Duration, Instant};
 
 use tandem_node::files::backup_age;
 use tandem_node::node::Node;
+use tandem_node::trial;
 use tandem_node::version_hold::UpgradeBackup;
 use tandem_settings::config::Config;
 
-use super::job::BackupFailure;
+use super::job::{BackupFailure, BackupTask};
 use super::schedule::Schedule;
-use super::{due, uptime};
+use super::{due, uptime, places, worker};
+use crate::backup::Occasion;
 
 /// While an operator holds the version, the backup is renewed at this age. A daily schedule does that earlier.
 const AGE_MAX: Duration = Duration::from_secs(26 * 3_600);
@@ -51,6 +53,46 @@ impl Upgrade {
         self.0
             .as_ref()
             .map(|(why, _)| format!("the upgrade waits for a backup, which failed: {why}"))
+    }
+}
+
+/// The same backup for data of versions 3 to 5, which is converted before the node runs. Those versions cannot publish a
+/// schedule, so the node's file decides.
+#[derive(Debug)]
+pub(crate) struct BackupBeforeMigration {
+    started: Instant,
+    upgrade: Upgrade,
+}
+
+impl BackupBeforeMigration {
+    pub(crate) fn new() -> Self {
+        Self { started: Instant::now(), upgrade: Upgrade::default() }
+    }
+
+    /// Takes the backup unless none is needed, and calls `begins` before it does. The error says why there is none.
+    pub(crate) async fn take(
+        &mut self,
+        config: &Config,
+        begins: impl FnOnce(),
+    ) -> Result<(), String> {
+        let data = &config.node.data;
+        // A restored centre that is being tried out still has the backup that it came from.
+        let is_needless = config.is_witness() || is_declined(config) || trial::is_marked(data);
+        if is_needless || is_recent(backup_age(data), self.started.elapsed()) {
+            return Ok(());
+        }
+        if self.upgrade.may_try() {
+            begins();
+            let by_default = config.table::<Schedule>().is_none();
+            let run = (BackupTask::BackUp, Occasion { by_default, before_upgrade: true });
+            let job = places::chosen_in_file(config)
+                .map(|place| worker::job((config, config), run, place));
+            self.upgrade = Upgrade::default();
+            worker::perform(job, run, &mut self.upgrade).await;
+        }
+        self.upgrade.alarm().map_or(Ok(()), |why| {
+            Err(format!("{why}. Remove the cause, or take a backup elsewhere with `tandem backup`"))
+        })
     }
 }
 

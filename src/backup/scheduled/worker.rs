@@ -1,13 +1,13 @@
 //! Starts this node's backups, one at a time, and commits their results.
 
 use std::process::Stdio;
-use std::sync::{Arc, Weak};
+use std::sync::Weak;
 use std::time::Duration;
 
 use anyhow::{Context as _, anyhow, ensure};
 use tandem_host::workers::tick;
 use tandem_node::node::Node;
-use tandem_settings::config::Origin;
+use tandem_settings::config::{Config, Origin};
 use tokio::io::AsyncWriteExt as _;
 use tokio::time::{sleep, timeout};
 
@@ -45,15 +45,6 @@ async fn step(weak: &Weak<Node>, upgrade: &mut Upgrade) -> anyhow::Result<()> {
         before_upgrade: upgrade.waits(&node, &in_force.config),
     };
     let for_upgrade = occasion.before_upgrade && upgrade.may_try();
-    // Older versions have no rows for backups.
-    if node.version() < 6 {
-        observed(&*node).alarm = upgrade.alarm();
-        if for_upgrade {
-            let job = place.map(|place| job(&node, (BackupTask::BackUp, occasion), place));
-            perform(node, job, (BackupTask::BackUp, occasion), upgrade).await;
-        }
-        return Ok(());
-    }
     let status = node.ask(move |db| rows::status(db, id)).await?;
     let now = node.replica.log_time();
     let next = due::next(&in_force.config, id, &status, (now, uptime));
@@ -73,21 +64,20 @@ async fn step(weak: &Weak<Node>, upgrade: &mut Upgrade) -> anyhow::Result<()> {
         return Ok(());
     }
     disk::commit(&node).await;
-    let report = perform(node, job, (task, occasion), upgrade).await;
+    // A long run must not keep a stopping node alive.
+    drop(node);
+    let report = perform(job, (task, occasion), upgrade).await;
     let node = weak.upgrade().context("the node has stopped")?;
     let finish = Command::Finish { node: id, report: Report { place, ..report } };
     node.as_host().execute_patiently::<BackupRules>(&finish).await.map(drop)
 }
 
 /// `job` is `None` without an allowed place.
-async fn perform(
-    node: Arc<Node>,
+pub(super) async fn perform(
     job: Option<Job>,
     (task, occasion): (BackupTask, Occasion),
     upgrade: &mut Upgrade,
 ) -> Report {
-    // A long run must not keep a stopping node alive.
-    drop(node);
     let done = match job {
         Some(job) => run_child(&job).await.map_err(BackupFailure::from),
         None => Err(BackupProblem::NotAllowed
@@ -107,23 +97,21 @@ async fn perform(
 }
 
 /// A run at a place of which nothing is known.
-fn job(node: &Node, (task, occasion): (BackupTask, Occasion), place: String) -> Job {
+pub(super) fn job(
+    (own, in_force): (&Config, &Config),
+    (task, occasion): (BackupTask, Occasion),
+    place: String,
+) -> Job {
     Job {
         task,
-        config: match &node.config.origin {
+        config: match &own.origin {
             Origin::File(file) => Some(file.clone()),
             Origin::BuiltIn => None,
         },
-        data: node.config.node.data.clone(),
+        data: own.node.data.clone(),
         place,
         may_create: true,
-        keep_days: node
-            .in_force()
-            .config
-            .table::<Schedule>()
-            .cloned()
-            .unwrap_or_default()
-            .keep_days,
+        keep_days: in_force.table::<Schedule>().cloned().unwrap_or_default().keep_days,
         occasion,
         verified: None,
     }
@@ -145,7 +133,7 @@ async fn prepare(
         // A place that has lost its backups is probably a disk that is not mounted.
         may_create: is_requested || own.is_empty(),
         verified: verified.map(|backup| (backup.node, backup.made)),
-        ..job(node, run, place)
+        ..job((&node.config, &node.in_force().config), run, place)
     }))
 }
 

@@ -106,19 +106,36 @@ fn an_upgrade_leaves_a_backup_of_the_old_version() {
 
 #[test]
 fn a_failed_backup_holds_the_version_and_says_why_until_there_is_one() {
-    for version in [5, 6] {
-        let folder = released(version);
-        fs::create_dir_all(folder.join("data-backups/holiday pictures")).unwrap();
-        let (node, admin) = started(&folder, "127.0.5.1:8080");
-        has_alarm(&admin, "the upgrade waits for a backup");
-        assert!(get(node.http, "/readyz", None).unwrap().1.contains("has other things in it"));
-        let route = ("POST", "/api/v1/upgrade/finalise");
-        let refusal =
-            crate::support::request_within(HALF_A_MINUTE, node.http, route, Some(&admin.token), "");
-        assert!(refusal.unwrap().1.contains("once its backup has succeeded"));
-        assert_eq!(admin.gets("status?linear=true")["agreed"], version);
+    let folder = released(6);
+    fs::create_dir_all(folder.join("data-backups/holiday pictures")).unwrap();
+    let (node, admin) = started(&folder, "127.0.5.1:8080");
+    has_alarm(&admin, "the upgrade waits for a backup");
+    assert!(get(node.http, "/readyz", None).unwrap().1.contains("has other things in it"));
+    let route = ("POST", "/api/v1/upgrade/finalise");
+    let refusal =
+        crate::support::request_within(HALF_A_MINUTE, node.http, route, Some(&admin.token), "");
+    assert!(refusal.unwrap().1.contains("once its backup has succeeded"));
+    assert_eq!(admin.gets("status?linear=true")["agreed"], 6);
 
-        back_up(&folder.join("data"), &folder.join("elsewhere"), &["--create"]);
-        admin.sees("status", "/agreed", NEWEST);
-    }
+    back_up(&folder.join("data"), &folder.join("elsewhere"), &["--create"]);
+    admin.sees("status", "/agreed", NEWEST);
+}
+
+#[test]
+fn older_data_is_not_converted_or_served_without_a_backup() {
+    let folder = released(5);
+    fs::create_dir_all(folder.join("data-backups/holiday pictures")).unwrap();
+    let mut node =
+        Node::start_in(&folder.join("node.toml"), "127.0.5.1:8080", &folder.join("data"));
+    wait_until("the node says why it waits", HALF_A_MINUTE, || {
+        get(node.http, "/readyz", None)
+            .is_ok_and(|(status, why)| status == 503 && why.contains("has other things in it"))
+    });
+    let rows = tandem_store::Reader::of_node(&folder.join("data")).connect().unwrap();
+    assert_eq!(tandem_store::cluster_version(&rows).unwrap(), 5);
+    drop(rows);
+
+    back_up(&folder.join("data"), &folder.join("elsewhere"), &["--create"]);
+    node.wait_ready();
+    assert_eq!(Person::at(node.http, "admin").gets("status")["agreed"], NEWEST);
 }

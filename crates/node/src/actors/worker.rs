@@ -7,11 +7,15 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use ractor::{Actor, ActorProcessingErr, ActorRef};
+use tandem_center::version::OLDEST_SERVED;
 use tandem_host::workers::Place;
 use tokio::task::{AbortHandle, JoinError};
 
 use crate::node::Node;
 use crate::workers::Worker;
+
+/// How often a new member's workers look whether it has caught up.
+const CATCH_UP_POLL_EVERY: Duration = Duration::from_millis(50);
 
 /// What a worker's actor is told.
 #[derive(Debug)]
@@ -61,6 +65,12 @@ impl Actor for WorkerActor {
         let node: Weak<Node> = Arc::downgrade(&node);
         let task = tokio::spawn(async move {
             tokio::time::sleep(pause).await;
+            // A new member reads the log from its beginning, where the tables still have an old form.
+            while worker.place != Place::Everywhere
+                && node.upgrade().is_some_and(|node| node.version() < OLDEST_SERVED)
+            {
+                tokio::time::sleep(CATCH_UP_POLL_EVERY).await;
+            }
             if let Some(live) = live
                 && !live.await
             {
