@@ -66,9 +66,6 @@ fn main() {
         }
         tandem.stop();
     }
-    if only("encryption") {
-        ours::encryption(&folder, 8 * rounds, &mut report);
-    }
     if only("failover") {
         let mut tandem = ours::Cluster::start(&folder);
         let times: Vec<_> = (0..kills).map(|_| tandem.failover()).collect();

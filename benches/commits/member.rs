@@ -2,9 +2,7 @@
 //! what to do.
 
 use tandem_cluster::{Committed, NodeId};
-use tandem_replica::{
-    Applied, Keyring, Machine, Replica, ReplicaConfig, ReplicaHandle, RestoreError,
-};
+use tandem_replica::{Applied, Machine, Replica, ReplicaConfig, ReplicaHandle, RestoreError};
 
 use crate::BYTES;
 use crate::report::Load;
@@ -65,10 +63,10 @@ impl Machine for Map {
     }
 }
 
-/// `member NODE DATA tls|plain [NODE=ADDRESS …]`
+/// `member NODE DATA [NODE=ADDRESS …]`
 pub(crate) fn run(arguments: &[String]) {
     let node: NodeId = arguments[0].parse().unwrap();
-    let members: BTreeMap<NodeId, SocketAddr> = arguments[3..]
+    let members: BTreeMap<NodeId, SocketAddr> = arguments[2..]
         .iter()
         .map(|member| member.split_once('=').unwrap())
         .map(|(node, address)| (node.parse().unwrap(), address.parse().unwrap()))
@@ -77,7 +75,6 @@ pub(crate) fn run(arguments: &[String]) {
     config.listen = members.get(&node).copied();
     config.members = members.into_iter().map(|(node, at)| (node, at.into())).collect();
     config.secret = b"bench".to_vec();
-    config.keyring = (arguments[2] == "plain").then(|| Arc::new(Keyring::of_version_4()));
     // Why a member ends is said there before it does.
     config.fatal = Arc::new(|why| {
         eprintln!("the replica cannot go on: {why}");

@@ -19,12 +19,11 @@ struct Member {
 }
 
 impl Member {
-    fn start(node: usize, data: &Path, links: &str, members: &[String]) -> Self {
+    fn start(node: usize, data: &Path, members: &[String]) -> Self {
         let mut child = Command::new(std::env::current_exe().unwrap())
             .arg("member")
             .arg(node.to_string())
             .arg(data)
-            .arg(links)
             .args(members)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -66,21 +65,16 @@ impl Member {
 /// Three members.
 pub(crate) struct Cluster {
     folder: PathBuf,
-    links: &'static str,
     addresses: Vec<String>,
     members: Vec<Option<Member>>,
 }
 
 impl Cluster {
     pub(crate) fn start(folder: &Path) -> Self {
-        Self::start_with(folder, "tls", 17700)
-    }
-
-    fn start_with(folder: &Path, links: &'static str, port: u16) -> Self {
         let folder = folder.join(format!("tandem-{}", micros()));
         let addresses: Vec<_> =
-            (1..=3).map(|node| format!("{node}=127.0.0.{}:{port}", node + 20)).collect();
-        let mut cluster = Self { folder, links, addresses, members: Vec::new() };
+            (1..=3).map(|node| format!("{node}=127.0.0.{}:17700", node + 20)).collect();
+        let mut cluster = Self { folder, addresses, members: Vec::new() };
         for node in 1..=3 {
             let member = cluster.member(node);
             cluster.members.push(Some(member));
@@ -90,7 +84,7 @@ impl Cluster {
     }
 
     fn member(&self, node: usize) -> Member {
-        Member::start(node, &self.folder.join(node.to_string()), self.links, &self.addresses)
+        Member::start(node, &self.folder.join(node.to_string()), &self.addresses)
     }
 
     fn leader(&mut self) -> usize {
@@ -180,29 +174,9 @@ impl Cluster {
     }
 }
 
-/// Commits with encrypted links against plain ones. Two clusters take short turns, so that both meet the same disk and machine.
-pub(crate) fn encryption(folder: &Path, turns: usize, report: &mut Report) {
-    let mut clusters = [Cluster::start(folder), Cluster::start_with(folder, "plain", 17701)];
-    for proposers in [1, 100, 1_000] {
-        let (mut rates, mut cpu_us) = ([0.0; 2], [0.0; 2]);
-        for at in (0..turns).flat_map(|turn| [turn % 2, 1 - turn % 2]) {
-            let load = clusters[at].load(proposers, Duration::from_millis(500));
-            rates[at] += load.per_second / turns as f64;
-            cpu_us[at] += load.cpu_us_per_commit / turns as f64;
-        }
-        let percent = 100.0 * rates[0] / rates[1];
-        println!(
-            "{proposers:>5} proposers  encrypted, plain: {rates:.0?}/s  {cpu_us:.1?} µs CPU a commit   → {percent:.0} %"
-        );
-        let name = format!("commits three nodes, {proposers} proposers, encrypted against plain");
-        report.value(&name, percent, "%", Some(90.0), None);
-    }
-    clusters.into_iter().for_each(Cluster::stop);
-}
-
 /// A node alone: one proposer, many, and a steady 1,000 commits/s whose CPU is counted.
 pub(crate) fn single(folder: &Path, time: Duration, report: &mut Report) {
-    let mut member = Member::start(1, &folder.join("single"), "tls", &[]);
+    let mut member = Member::start(1, &folder.join("single"), &[]);
     let until = Instant::now() + PATIENCE;
     while !member.leads() && Instant::now() < until {
         std::thread::sleep(Duration::from_millis(10));

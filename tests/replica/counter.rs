@@ -12,9 +12,6 @@ use tandem_replica::{
     Applied, Machine, Replica, ReplicaConfig, ReplicaHandle, RestoreError, StartError,
 };
 
-/// The entry after which links must be encrypted.
-pub(crate) const UPGRADED: &str = "upgraded";
-
 /// Separates an entry's name from its serial number, and is the key whose `at` holds the highest number so far.
 const SERIAL: &str = "#";
 
@@ -58,10 +55,6 @@ impl Machine for Counters {
 
     fn role_changed(&mut self, role: Role) {
         self.role = Some(role);
-    }
-
-    fn requires_encryption(&self) -> bool {
-        self.counts.contains_key(UPGRADED)
     }
 
     fn next_deadline(&self) -> Option<Millis> {

@@ -1,41 +1,33 @@
-//! The move from plain links to TLS, and what an operator is told when a handshake fails.
+//! What an operator is told when a handshake fails.
 
-use std::sync::Arc;
+use std::io::{Read as _, Write as _};
+use std::net::{TcpListener, TcpStream};
 
-use tandem_replica::{Keyring, LinkFailure, ReplicaConfig};
+use tandem_cluster::wire::{Dialing, Purpose, Secret};
+use tandem_replica::LinkFailure;
 
-use crate::counter::{Node, UPGRADED, addresses, count, counted, start, stop, wait_for};
-
-fn old_release(config: &mut ReplicaConfig) {
-    config.keyring = Some(Arc::new(Keyring::of_version_4()));
-}
+use crate::counter::{Node, addresses, start, stop, wait_for};
 
 fn fails(node: &Node, peer: u64, why: &LinkFailure) {
     wait_for(&why.to_string(), || node.0.link_failures().get(&peer) == Some(why));
 }
 
 #[test]
-fn an_older_node_is_served_until_the_upgrade_ends_and_never_again() {
+fn a_release_without_tls_gets_no_answer_and_is_named() {
     let (data, members) = (tempfile::tempdir().unwrap(), addresses(2));
-    let starts = |node, release: fn(&mut ReplicaConfig)| {
-        start(node, data.path(), &members, release).unwrap()
-    };
-    let mut first = starts(1, |_| ());
-    for (is_old, step) in [(true, "old"), (false, "new"), (true, "back"), (false, UPGRADED)] {
-        let second = starts(2, if is_old { old_release } else { |_| () });
-        count(&second, step);
-        wait_for("beats pass", || second.0.lease_number() > 0 && counted(&first, step) > 0);
-        assert_eq!(first.0.keyring().is_plain(2), is_old, "{step}");
-        stop(second);
-    }
-    wait_for("encryption is required", || first.0.keyring().is_required());
-    let second = starts(2, old_release);
+    // It hangs up on a TLS handshake.
+    let older = TcpListener::bind(members[&2]).unwrap();
+    std::thread::spawn(move || {
+        older.incoming().for_each(|socket| drop(socket.unwrap().read(&mut [0; 57])));
+    });
+    let first = start(1, data.path(), &members, |it| it.secret = b"secret".to_vec()).unwrap();
     fails(&first, 2, &LinkFailure::NotEncrypted);
+
+    let dialing = Dialing::new(Secret::new(b"secret".to_vec()), 2, 1, Purpose::Messages).unwrap();
+    let mut socket = TcpStream::connect(members[&1]).unwrap();
+    socket.write_all(dialing.hello()).unwrap();
+    assert!(socket.read_exact(&mut [0]).is_err());
     stop(first);
-    first = starts(1, |_| ());
-    fails(&first, 2, &LinkFailure::NotEncrypted);
-    assert_eq!((second.0.status().role.leader, second.0.lease_number()), (None, 0));
-    [first, second].into_iter().for_each(stop);
 }
 
 #[test]

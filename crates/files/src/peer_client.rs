@@ -48,11 +48,7 @@ impl PeerClient {
         (node, address): (u64, SocketAddr),
         target: &str,
     ) -> reqwest::Result<RequestBuilder> {
-        let url = if self.keyring.is_plain(node) {
-            format!("http://{address}{target}")
-        } else {
-            format!("https://{}:{}{target}", node_name(node), address.port())
-        };
+        let url = format!("https://{}:{}{target}", node_name(node), address.port());
         let mut clients = lock(&self.clients);
         if clients.get(&node).is_none_or(|(known, _)| *known != address) {
             let client = tandem_outgoing::client(TIMEOUT)

@@ -87,20 +87,8 @@ fn datagrams_may_overtake_each_other_and_a_new_connection() {
 }
 
 #[test]
-fn only_an_older_peer_gets_clear_text_and_only_until_the_upgrade_ends() {
-    let [one, two] = connected();
-    let in_clear = || (one.seal(2, b"x").unwrap() == b"x", one.open(b"x").is_some());
-    one.note_plain(2);
-    assert_eq!(in_clear(), (false, false), "before the version is known");
-    one.set_required(false);
-    assert_eq!(in_clear(), (false, true));
-    one.note_plain(2);
-    assert_eq!(in_clear(), (true, true));
-    connect(&one, &two).unwrap();
-    assert_eq!(in_clear(), (false, true), "the peer was upgraded");
-    for is_required in [true, false] {
-        one.set_required(is_required);
-        one.note_plain(2);
-        assert_eq!(in_clear(), (false, false));
-    }
+fn nothing_is_sent_or_accepted_in_clear() {
+    let [one, _two] = connected();
+    assert_ne!(one.seal(2, b"x").unwrap(), b"x");
+    assert_eq!((one.seal(3, b"x"), one.open(b"x")), (None, None));
 }

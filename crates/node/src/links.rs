@@ -6,9 +6,6 @@ use tandem_settings::config::Config;
 use crate::advice::Advice;
 use crate::node::Node;
 
-/// The first version that requires encryption between nodes.
-pub const ENCRYPTED_FROM: u8 = 5;
-
 /// A shorter secret was probably chosen by a person. 32 hexadecimal digits are 128 bits.
 const STRONG_SECRET_BYTES: usize = 32;
 

@@ -88,7 +88,7 @@ impl Founding {
     /// Begins to answer other nodes, or says at once how to start if there is nothing to find out.
     pub fn begin(config: &mut ReplicaConfig) -> Result<Result<Self, Step>, StartError> {
         let keyring = config.keyring();
-        let asks = !config.join && keyring.has_tls() && config.members.contains_key(&config.node);
+        let asks = !config.join && config.members.contains_key(&config.node);
         let Some(listen) = config.listen.filter(|_| asks) else { return Ok(Err(Step::Start)) };
         let file = config.data.join(FILE);
         let disk = |error| StoreError::Disk { path: file.clone(), error };

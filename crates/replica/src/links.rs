@@ -157,12 +157,6 @@ impl Links {
         self.common.present.machine().lease_until() == Moment::MAX
     }
 
-    /// Refuses plain links as soon as the state says that every member can encrypt.
-    pub(super) fn follow_version<M: Machine>(&self, shared: &Shared<M>) {
-        let machine = shared.machine.read().unwrap_or_else(PoisonError::into_inner);
-        self.common.keyring.set_required(machine.requires_encryption());
-    }
-
     /// Where a peer is.
     pub(super) fn address(&self, node: NodeId) -> Option<SocketAddr> {
         self.peers.get(&node).map(|peer| peer.address)

@@ -24,11 +24,6 @@ pub trait Machine: Send + Sync + 'static {
     /// This leader has just found a node to be lost: see [`ReplicaHandle::missed`](super::ReplicaHandle::missed).
     fn node_missed(&self) {}
 
-    /// False while a member may run a release that cannot encrypt its links.
-    fn requires_encryption(&self) -> bool {
-        true
-    }
-
     /// When the state next wants to know that time has passed; the leader then proposes
     /// [`Machine::tick_command`].
     fn next_deadline(&self) -> Option<Millis> {

@@ -219,7 +219,6 @@ impl<M: Machine> RaftThread<M> {
                 self.driver.hand_over(&self.config.witnesses);
             }
             // The first tick comes after the log was replayed, so a restart allows no plain link.
-            self.links.follow_version(&self.shared);
             self.follow_addresses();
             for waiter in self.pending.expire(now) {
                 self.shared.answered(1, Proposed::Unknown);

@@ -7,7 +7,6 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use tandem_center::{AgentId, Command, Millis};
-use tandem_node::links::ENCRYPTED_FROM;
 use tandem_node::node::Node;
 use tandem_node::registrations;
 use tandem_settings::clock::unix_ms;
@@ -28,8 +27,7 @@ const MARK: &str = "browser";
 
 /// How a phone and its calls reach each other. In a cluster they may be on different nodes.
 pub(crate) fn transport(node: &Node) -> Transport {
-    let is_sealed = node.config.cluster_secret().is_some() && node.version() >= ENCRYPTED_FROM;
-    if is_sealed { Transport::Sealed } else { Transport::Udp }
+    if node.config.cluster_secret().is_some() { Transport::Sealed } else { Transport::Udp }
 }
 
 /// What becomes of a phone's binding.

@@ -82,7 +82,6 @@ pub(super) async fn play(
     settle(&traffic).await?;
     // Not at once: an older build is ready a moment before it has risen to its own version.
     let before = agreed(&cluster, 0).await?;
-    let plain_before = plain_links::accepted(addresses).await?;
     let leader = cluster.leader().await?;
     let mut took = Vec::new();
     fs::write(cluster.data(leader).join("hold-version"), "")?;
@@ -119,8 +118,7 @@ pub(super) async fn play(
     judged.claims.extend(of_traffic);
     judged.claims.extend([migrations, rows::claim(&cluster).await?]);
     upgrade(&mut cluster, leader, new).await?;
-    let plain_after = plain_links::accepted(addresses).await?;
-    judged.claims.push(plain_links::claim(before, &plain_before, plain_after));
+    judged.claims.push(plain_links::claim(plain_links::accepted(addresses).await?));
     Ok(judged)
 }
 

@@ -1,4 +1,4 @@
-//! Several stores in one process, each behind a minimal HTTP server, with rows in memory.
+//! Several stores in one process, each behind a minimal HTTPS server, with rows in memory.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -7,6 +7,7 @@ use std::time::SystemTime;
 
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
+use tokio_rustls::{Accept, TlsAcceptor};
 
 use crate::*;
 
@@ -50,11 +51,10 @@ impl Site {
     }
 
     pub(super) async fn add(&mut self, node: u64) {
-        let cluster = Cluster {
-            members: Vec::new(),
-            key: PeerKey::from_secret(b"secret"),
-            keyring: Arc::new(tandem_keyring::Keyring::of_version_4()),
-        };
+        let keyring = Arc::new(tandem_keyring::Keyring::new(node, &[b"secret"], None));
+        let tls = TlsAcceptor::from(keyring.server());
+        let cluster =
+            Cluster { members: Vec::new(), key: PeerKey::from_secret(b"secret"), keyring };
         let files = Files::new(node, &self.data(node), Peers::new(node, cluster));
         let files = Arc::new(Files { timing: self.timing, ..files });
         let rows = Arc::new(Rows::default());
@@ -68,7 +68,7 @@ impl Site {
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
                 if !down.load(Ordering::Relaxed) {
-                    tokio::spawn(serve(stream, Arc::clone(&served)));
+                    tokio::spawn(serve(tls.accept(stream), Arc::clone(&served)));
                 }
             }
         });
@@ -143,8 +143,8 @@ impl Site {
     }
 }
 
-async fn serve(stream: TcpStream, files: Arc<Files>) -> io::Result<()> {
-    let mut stream = BufReader::new(stream);
+async fn serve(stream: Accept<TcpStream>, files: Arc<Files>) -> io::Result<()> {
+    let mut stream = BufReader::new(stream.await?);
     let (mut line, mut headers) = (String::new(), BTreeMap::new());
     while stream.read_line(&mut line).await? > 2 {
         if let Some((name, value)) = line.trim().split_once(": ") {
@@ -160,7 +160,8 @@ async fn serve(stream: TcpStream, files: Arc<Files>) -> io::Result<()> {
     let length = body.len();
     let head =
         format!("HTTP/1.1 {status} -\r\nconnection: close\r\ncontent-length: {length}\r\n\r\n");
-    stream.write_all(&[head.as_bytes(), &body[..]].concat()).await
+    stream.write_all(&[head.as_bytes(), &body[..]].concat()).await?;
+    stream.shutdown().await
 }
 
 impl Needs for Rows {

@@ -118,7 +118,7 @@ fn lacks_certificate(request: &ServiceRequest) -> bool {
     request.headers().get(AUTHORIZATION).is_some_and(|it| it.as_bytes().starts_with(b"Node "))
         && request.path() != invitation::TARGET
         && request.conn_data() != Some(&Security::Node)
-        && request.app_data::<Arc<Keyring>>().is_some_and(|keyring| !keyring.accepts_plain())
+        && request.app_data::<Arc<Keyring>>().is_some()
 }
 
 /// Stands before all routes.

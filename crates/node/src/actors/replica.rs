@@ -194,10 +194,6 @@ impl Machine for CenterMachine {
         self.actors().inspect(|node| node.actors.tell_replica(Message::LookAtPresence));
     }
 
-    fn requires_encryption(&self) -> bool {
-        self.center.version() >= crate::links::ENCRYPTED_FROM
-    }
-
     fn next_deadline(&self) -> Option<tandem_cluster::Millis> {
         self.center.next_deadline().map(|at| at.0)
     }

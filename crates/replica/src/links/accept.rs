@@ -83,9 +83,6 @@ fn receive(common: &Common, node: NodeId, mut stream: Stream) -> Result<(), Wire
     let mut buffer = Vec::new();
     loop {
         let frame = Frame::read(&mut stream, &mut buffer)?;
-        if stream.tls().is_none() && !common.keyring.accepts_plain() {
-            return Err(WireError::Malformed("an unencrypted frame after the upgrade"));
-        }
         common.check_admitted(node, &stream)?;
         match frame {
             Frame::Messages(messages) => {

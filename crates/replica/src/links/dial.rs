@@ -6,7 +6,7 @@ use tandem_timing::Backoff;
 
 use super::super::presence::moment;
 use super::common::{Batch, Common, HANDSHAKE_TIMEOUT, REDIAL, WRITE_TIMEOUT, prompt};
-use super::handshake::{LinkFailure, dial_plain, dial_tls};
+use super::handshake::{LinkFailure, dial_tls};
 use super::stream::Stream;
 use std::io::{ErrorKind, Write};
 use std::net::{SocketAddr, TcpStream};
@@ -61,8 +61,7 @@ impl Link {
             let failure = self.note_failure(dialed.as_ref().err(), &mut hang_ups);
             match dialed {
                 Ok(stream) => {
-                    let tls = stream.tls().is_some();
-                    tracing::info!(node = self.peer.0, address = %self.peer.1, tls, "connected");
+                    tracing::info!(node = self.peer.0, address = %self.peer.1, "connected");
                     backoff.reset();
                     (within, reported) = (FIRST_TRY, None);
                     let ended = self.send(stream);
@@ -100,7 +99,7 @@ impl Link {
         hang_ups: &mut usize,
     ) -> Option<LinkFailure> {
         *hang_ups = if error.is_some_and(is_hang_up) { *hang_ups + 1 } else { 0 };
-        let is_old = *hang_ups >= HANG_UPS_MAX && self.common.keyring.is_required();
+        let is_old = *hang_ups >= HANG_UPS_MAX;
         let failure =
             error.and_then(LinkFailure::of).or(is_old.then_some(LinkFailure::NotEncrypted));
         let mut failures = self.common.failures();
@@ -113,9 +112,6 @@ impl Link {
         let mut bytes = Vec::new();
         loop {
             let first = self.batches.recv_timeout(IDLE);
-            if stream.tls().is_none() && !self.common.keyring.is_plain(self.peer.0) {
-                return Err(std::io::Error::other("the link moves to TLS"));
-            }
             self.common.check_admitted(self.peer.0, &stream)?;
             let first = match first {
                 Ok(first) => first,
@@ -178,20 +174,11 @@ pub(crate) fn dial(
     purpose: Purpose,
     within: Duration,
 ) -> std::io::Result<Stream> {
-    let connect = || {
-        let socket = TcpStream::connect_timeout(&address, within)?;
-        prompt(&socket)?;
-        socket.set_write_timeout(Some(WRITE_TIMEOUT))?;
-        socket.set_read_timeout(Some(HANDSHAKE_TIMEOUT)).map(|()| socket)
-    };
-    // TLS comes first even for an older peer, which may have been upgraded since.
-    if common.keyring.has_tls() {
-        match dial_tls(common, connect()?, node, purpose) {
-            Err(error) if is_hang_up(&error) && common.keyring.is_plain(node) => (),
-            result => return result,
-        }
-    }
-    dial_plain(common, connect()?, node, purpose)
+    let socket = TcpStream::connect_timeout(&address, within)?;
+    prompt(&socket)?;
+    socket.set_write_timeout(Some(WRITE_TIMEOUT))?;
+    socket.set_read_timeout(Some(HANDSHAKE_TIMEOUT))?;
+    dial_tls(common, socket, node, purpose)
 }
 
 /// This is how a release of version 4 answers TLS.

@@ -9,7 +9,7 @@
 //! ```
 //!
 //! Each side accepts the connection's datagram keys before it writes, and sends with them once it has read. So a new connection
-//! loses no beat. Releases of version 4 use the handshake of [`tandem_cluster::wire`] instead, in clear.
+//! loses no beat.
 
 use std::io::{self, Error, Read as _, Write as _};
 use std::net::TcpStream;
@@ -19,7 +19,7 @@ use rustls::{
     AlertDescription, CertificateError, ClientConfig, ClientConnection, ServerConnection,
 };
 use tandem_cluster::NodeId;
-use tandem_cluster::wire::{Accepting, Dialing, HandshakeError, Purpose};
+use tandem_cluster::wire::{HandshakeError, Purpose};
 use tandem_keyring::{Keyring, Session, is_certificate_of, node_name};
 
 use super::common::Common;
@@ -28,6 +28,9 @@ use super::stream::Stream;
 
 /// The first byte of a TLS connection (RFC 8446 §5.1).
 const TLS_HANDSHAKE: u8 = 22;
+
+/// The first byte that a release of version 3 or 4 sends.
+const UNENCRYPTED_HELLO: u8 = b't';
 
 /// A purpose is sent as its index.
 const PURPOSES: [Purpose; 3] = [Purpose::Messages, Purpose::Snapshot, Purpose::Records];
@@ -50,8 +53,10 @@ pub enum LinkFailure {
     /// The certificate names another node.
     #[error("the address belongs to another node: check the addresses in [[cluster.member]]")]
     WrongNode,
-    /// An older release, after the upgrade has ended.
-    #[error("it does not use TLS, which this cluster requires: upgrade it, or stop it")]
+    /// A release of format version 3 or 4.
+    #[error(
+        "it does not use TLS, so its release is too old to run beside this one: stop all nodes, and upgrade them together"
+    )]
     NotEncrypted,
     /// See [`crate::founding`].
     #[error("its data directory is empty, and its /readyz says what it waits for")]
@@ -131,7 +136,7 @@ pub(crate) fn read_hello(stream: &mut Stream) -> io::Result<(NodeId, u8)> {
 }
 
 pub(super) fn check_certificate(stream: &Stream, node: NodeId) -> io::Result<()> {
-    let certificate = stream.tls().and_then(|tls| tls.peer_certificates()?.first());
+    let certificate = stream.tls().peer_certificates().and_then(<[_]>::first);
     let is_its = certificate.is_some_and(|certificate| is_certificate_of(certificate, node));
     is_its.then_some(()).ok_or_else(|| Error::other(HandshakeError::NotTandem))
 }
@@ -160,30 +165,17 @@ pub(super) fn dial_tls(
     Ok(stream)
 }
 
-pub(super) fn dial_plain(
-    common: &Common,
-    mut socket: TcpStream,
-    node: NodeId,
-    purpose: Purpose,
-) -> io::Result<Stream> {
-    let dialing =
-        Dialing::new(common.secret.clone(), common.node, node, purpose).map_err(Error::other)?;
-    socket.write_all(dialing.hello())?;
-    let mut answer = [0; Dialing::ANSWER_BYTES];
-    socket.read_exact(&mut answer)?;
-    socket.write_all(&dialing.prove(&answer).map_err(Error::other)?)?;
-    Ok(Stream::plain(socket))
-}
-
 /// Finds out which node has connected, and what it wants. `None` if it has only asked about the cluster.
 pub(super) fn accept(
     common: &Common,
     socket: TcpStream,
 ) -> io::Result<Option<(Stream, NodeId, Purpose)>> {
     let mut first = [0];
-    socket.peek(&mut first)?;
-    if first != [TLS_HANDSHAKE] || !common.keyring.has_tls() {
-        return accept_plain(common, socket).map(Some);
+    match (socket.peek(&mut first)?, first) {
+        (0, _) => return Err(io::ErrorKind::UnexpectedEof.into()),
+        (_, [TLS_HANDSHAKE]) => (),
+        (_, [UNENCRYPTED_HELLO]) => return Err(Error::other(LinkFailure::NotEncrypted)),
+        _ => return Err(Error::other(HandshakeError::NotTandem)),
     }
     let mut stream = greet(&common.keyring, socket)?;
     if let Some(card) = introduction::read_card(&mut stream)? {
@@ -206,25 +198,6 @@ pub(super) fn accept(
     Ok(Some((stream, node, purpose)))
 }
 
-fn accept_plain(common: &Common, mut socket: TcpStream) -> io::Result<(Stream, NodeId, Purpose)> {
-    let mut hello = [0; Accepting::HELLO_BYTES];
-    socket.read_exact(&mut hello)?;
-    let accepting =
-        Accepting::new(common.secret.clone(), common.node, hello).map_err(Error::other)?;
-    if common.keyring.is_required() {
-        return Err(Error::other(LinkFailure::NotEncrypted));
-    } else if !common.keyring.accepts_plain() {
-        return Err(Error::other("this node is still starting"));
-    }
-    socket.write_all(&accepting.answer())?;
-    let mut proof = [0; Accepting::PROOF_BYTES];
-    // A dialer with another secret hangs up here.
-    socket.read_exact(&mut proof).map_err(|_| Error::other(LinkFailure::WrongSecret))?;
-    let (node, purpose) = accepting.check(&proof).map_err(Error::other)?;
-    common.keyring.note_plain(node);
-    Ok((Stream::plain(socket), node, purpose))
-}
-
 /// Only the long-lived connections bring new keys.
 fn datagram_session(
     common: &Common,
@@ -232,7 +205,9 @@ fn datagram_session(
     node: NodeId,
     purpose: Purpose,
 ) -> io::Result<Option<Arc<Session>>> {
-    let Some(tls) = stream.tls().filter(|_| purpose == Purpose::Messages) else { return Ok(None) };
-    let receive = || common.keyring.receive_with(node, tls);
+    if purpose != Purpose::Messages {
+        return Ok(None);
+    }
+    let receive = || common.keyring.receive_with(node, stream.tls());
     common.admission.while_admitted(node, stream.run, receive)?.map(Some).map_err(Error::other)
 }

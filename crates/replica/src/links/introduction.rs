@@ -61,7 +61,7 @@ pub(crate) fn read<T: DeserializeOwned>(stream: &mut Stream) -> io::Result<T> {
 }
 
 fn is_agreed(stream: &Stream) -> bool {
-    stream.tls().and_then(|tls| tls.alpn_protocol()) == Some(PROTOCOL)
+    stream.tls().alpn_protocol() == Some(PROTOCOL)
 }
 
 /// The dialer's card, unless it presents none.

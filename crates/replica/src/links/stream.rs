@@ -1,4 +1,4 @@
-//! A blocking connection to another node: TLS, or plain TCP to an older release during an upgrade.
+//! A blocking TLS connection to another node.
 //!
 //! `rustls::StreamOwned` is not used, because it reports a failed write only at the next call.
 
@@ -16,19 +16,15 @@ const READ_BYTES: usize = 256 * 1024;
 
 pub(crate) struct Stream {
     socket: BufReader<TcpStream>,
-    tls: Option<Box<Connection>>,
+    tls: Box<Connection>,
     /// The peer's process, if it has presented a card.
     pub(super) run: Option<Run>,
 }
 
 impl Stream {
-    pub(super) fn plain(socket: TcpStream) -> Self {
-        Self { socket: BufReader::with_capacity(READ_BYTES, socket), tls: None, run: None }
-    }
-
     /// Completes the TLS handshake. A client's last flight leaves with its first write.
     pub(super) fn secure(socket: TcpStream, mut tls: Connection) -> io::Result<Self> {
-        let (Self { mut socket, .. }, began) = (Self::plain(socket), Instant::now());
+        let (mut socket, began) = (BufReader::with_capacity(READ_BYTES, socket), Instant::now());
         while tls.is_handshaking() {
             if began.elapsed() > HANDSHAKE_TIMEOUT {
                 return Err(ErrorKind::TimedOut.into());
@@ -36,15 +32,15 @@ impl Stream {
             send(&mut tls, socket.get_mut())?;
             receive(&mut tls, &mut socket)?;
         }
-        Ok(Self { socket, tls: Some(Box::new(tls)), run: None })
+        Ok(Self { socket, tls: Box::new(tls), run: None })
     }
 
     pub(crate) fn socket(&self) -> &TcpStream {
         self.socket.get_ref()
     }
 
-    pub(super) fn tls(&self) -> Option<&Connection> {
-        self.tls.as_deref()
+    pub(super) fn tls(&self) -> &Connection {
+        &self.tls
     }
 }
 
@@ -77,11 +73,10 @@ fn uninterrupted(mut transfer: impl FnMut() -> io::Result<usize>) -> io::Result<
 
 impl Read for Stream {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let Some(tls) = &mut self.tls else { return self.socket.read(buffer) };
         loop {
-            match tls.reader().read(buffer) {
+            match self.tls.reader().read(buffer) {
                 Err(error) if error.kind() == ErrorKind::WouldBlock => {
-                    receive(tls, &mut self.socket)?;
+                    receive(&mut self.tls, &mut self.socket)?;
                 }
                 result => return result,
             }
@@ -91,9 +86,8 @@ impl Read for Stream {
 
 impl Write for Stream {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let Some(tls) = &mut self.tls else { return self.socket.get_mut().write(bytes) };
-        let count = tls.writer().write(bytes)?;
-        send(tls, self.socket.get_mut()).map(|()| count)
+        let count = self.tls.writer().write(bytes)?;
+        send(&mut self.tls, self.socket.get_mut()).map(|()| count)
     }
 
     fn flush(&mut self) -> io::Result<()> {

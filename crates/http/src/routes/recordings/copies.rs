@@ -15,6 +15,7 @@ use tandem_audio::recordings::{
 };
 use tandem_center::{Directory, RecordingId};
 use tandem_files::{Asked, Cluster, Files, PeerKey, Received};
+use tandem_keyring::Keyring;
 use tandem_media::wav::{self, Stamp};
 use tandem_node::files::PartRows;
 use tandem_protocol::metrics::Metrics;
@@ -24,8 +25,10 @@ use tandem_settings::config::http::Http;
 use tandem_store::Reader;
 use tokio::time::sleep;
 
+use crate::ApiHandle;
 use crate::backend::memory::MemoryBackend;
-use crate::{ApiHandle, serve};
+use crate::https::acceptor::TlsAcceptor;
+use crate::https::front::Front;
 
 const BEGAN: u64 = 1_780_000_000_000;
 
@@ -73,6 +76,10 @@ async fn until(mut holds: impl FnMut() -> bool) {
     panic!("not within 30 s");
 }
 
+fn keyring(node: u64) -> Keyring {
+    Keyring::new(node, &[b"secret of the cluster"], None)
+}
+
 /// Three nodes: their HTTP servers and their recordings, without telephony.
 struct Site {
     folder: tempfile::TempDir,
@@ -83,12 +90,18 @@ struct Site {
 impl Site {
     fn new() -> Self {
         let nodes: Vec<_> = (1..=3)
-            .map(|_| {
+            .map(|node| {
                 let listen = SocketAddr::from(([127, 0, 0, 1], 0));
                 let backend = MemoryBackend::new(Directory::default()).unwrap();
                 let config = ApiConfig { listen, ..ApiConfig::from(&Http::default()) };
                 let key = TokenKey::random();
-                (serve(config, backend.clone(), Metrics::new(), key).unwrap(), backend)
+                let mut front = Front::default();
+                front.acceptor = Some(Arc::new(TlsAcceptor::new(Arc::default(), &keyring(node))));
+                (
+                    crate::serve_behind(config, front, backend.clone(), Metrics::new(), key)
+                        .unwrap(),
+                    backend,
+                )
             })
             .collect();
         let members = nodes.iter().zip(1..).map(|((api, _), id)| (id, Some(api.address)));
@@ -106,11 +119,8 @@ impl Site {
 
     fn starts(&self, node: u64) -> Arc<Recordings> {
         let key = PeerKey::from_secret(b"secret of the cluster");
-        let cluster = Cluster {
-            members: self.members.clone(),
-            key,
-            keyring: Arc::new(tandem_keyring::Keyring::of_version_4()),
-        };
+        let cluster =
+            Cluster { members: self.members.clone(), key, keyring: Arc::new(keyring(node)) };
         let data = self.folder.path().join(node.to_string());
         fs::create_dir_all(&data).unwrap();
         let files = Files::open(node, &data, Some(cluster));

@@ -126,9 +126,7 @@ impl Node {
         let signed = seal(secret.reveal().as_bytes(), &Carried::Direct(message));
         let (keyring, members) = (self.replica.keyring(), self.replica.status().members);
         let members = members.voters.iter().chain(&members.learners);
-        let sealed = members
-            .filter(|id| !keyring.is_plain(**id))
-            .filter_map(|id| keyring.seal(*id, &signed));
+        let sealed = members.filter_map(|id| keyring.seal(*id, &signed));
         sealed.map(|sealed| [&MARK[..], &sealed].concat()).collect()
     }
 

@@ -1,5 +1,6 @@
 //! Snapshots over sockets that are cut and bent: between sender and receiver is a wire that does
-//! what the test says to each connection in turn. Most tests use plain links, on which a changed byte reaches the checksum.
+//! what the test says to each connection in turn. In most tests the wire decrypts and encrypts again, so that a changed
+//! byte reaches the checksum.
 
 use tandem_cluster::identity::{Beginning, Identity};
 use tandem_cluster::presence::{Moment, Presence, Timing};
@@ -12,8 +13,9 @@ use super::super::super::identity::Admission;
 use super::super::super::presence::Present;
 use super::super::Links;
 use super::super::common::Inbox;
+use super::super::{handshake, introduction};
 use super::*;
-use std::io::ErrorKind;
+use std::io::{ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};
 use std::sync::Mutex;
 use std::time::Instant;
@@ -45,11 +47,10 @@ fn a_cut_transfer_goes_on_where_it_stopped() {
 
 #[test]
 fn over_tls_a_transfer_resumes_after_a_cut_and_after_a_changed_byte() {
-    let keyring = |node| Keyring::new(node, &[b"secret"], None);
-    let receiver = Node::new(2, Some(TcpListener::bind("127.0.0.1:0").unwrap()), keyring(2));
-    let sender = Node::new(1, None, keyring(1)).with_snapshot(7);
+    let receiver = Node::listening(2);
+    let sender = Node::holding(1, 7);
     let at = 7 * CHUNK_BYTES as u64 / 2;
-    let wire = Wire::to(receiver.address, vec![Fault::CutAfter(at), Fault::Bend(at)]);
+    let wire = Wire::new(receiver.address, vec![Fault::CutAfter(at), Fault::Bend(at)], false);
     sender.sends(7, 2, wire.address).unwrap();
     receiver.got(&sender, 7);
     let carried = wire.carried();
@@ -149,7 +150,7 @@ impl Inbox for Notes {
 }
 
 impl Node {
-    fn new(node: NodeId, listener: Option<TcpListener>, keyring: Keyring) -> Self {
+    fn new(node: NodeId, listener: Option<TcpListener>) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let files = SnapshotFiles::open(folder.path().to_owned()).unwrap();
         let notes = Arc::new(Notes::default());
@@ -159,7 +160,7 @@ impl Node {
         let present = Arc::new(Present::new(presence, Arc::new(|| 0)));
         let data = tempfile::tempdir().unwrap();
         let identity = Identity::at_start(None, Beginning::Joins, node);
-        let keys = (Arc::new(keyring), secret, Admission::new(node, data.path(), identity));
+        let keys = (Arc::new(keyring(node)), secret, Admission::new(node, data.path(), identity));
         let common = Arc::new(Common::new(node, keys, files, inbox, present));
         let address = listener.as_ref().map(|listener| listener.local_addr().unwrap());
         let links = listener.map(|l| Links::start(Arc::clone(&common), Some(l)).unwrap());
@@ -168,11 +169,11 @@ impl Node {
     }
 
     fn listening(node: NodeId) -> Self {
-        Self::new(node, Some(TcpListener::bind("127.0.0.1:0").unwrap()), Keyring::of_version_4())
+        Self::new(node, Some(TcpListener::bind("127.0.0.1:0").unwrap()))
     }
 
     fn holding(node: NodeId, index: Index) -> Self {
-        Self::new(node, None, Keyring::of_version_4()).with_snapshot(index)
+        Self::new(node, None).with_snapshot(index)
     }
 
     fn with_snapshot(self, index: Index) -> Self {
@@ -229,6 +230,10 @@ impl Drop for Node {
     }
 }
 
+fn keyring(node: NodeId) -> Keyring {
+    Keyring::new(node, &[b"secret"], None)
+}
+
 fn snapshot(index: Index) -> Snapshot {
     let data = SnapshotData { at: 5, ..SnapshotData::default() };
     let mut snapshot = Snapshot { data: data.encode().into(), ..Snapshot::default() };
@@ -261,6 +266,11 @@ struct Wire {
 
 impl Wire {
     fn to(receiver: SocketAddr, faults: Vec<Fault>) -> Self {
+        Self::new(receiver, faults, true)
+    }
+
+    /// From node 1 to node 2.
+    fn new(receiver: SocketAddr, faults: Vec<Fault>, decrypts: bool) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap();
         let carried = Arc::new(Mutex::new(Vec::new()));
@@ -270,7 +280,16 @@ impl Wire {
             while let Ok((sender, _)) = listener.accept() {
                 noted.lock().unwrap().push(0);
                 let receiver = TcpStream::connect(receiver).unwrap();
-                carry(sender, receiver, faults.next(), &noted);
+                let sockets = [&sender, &receiver].map(|socket| socket.try_clone().unwrap());
+                if decrypts {
+                    let mut config = Arc::unwrap_or_clone(keyring(1).client());
+                    config.alpn_protocols = vec![introduction::PROTOCOL.to_vec()];
+                    let sender = handshake::greet(&keyring(2), sender).unwrap();
+                    let receiver = handshake::connect(config.into(), receiver, 2).unwrap();
+                    carry((sender, receiver), sockets, faults.next(), &noted);
+                } else {
+                    carry((sender, receiver), sockets, faults.next(), &noted);
+                }
             }
         });
         Self { address, carried }
@@ -282,24 +301,29 @@ impl Wire {
 }
 
 /// One connection, to its end.
-fn carry(
-    mut sender: TcpStream,
-    mut receiver: TcpStream,
+fn carry<S: Read + Write>(
+    (mut sender, mut receiver): (S, S),
+    [sending, mut receiving]: [TcpStream; 2],
     fault: Option<Fault>,
     carried: &Mutex<Vec<u64>>,
 ) {
-    let (mut back, mut answers) = (sender.try_clone().unwrap(), receiver.try_clone().unwrap());
-    let backward = std::thread::spawn(move || {
-        drop(std::io::copy(&mut answers, &mut back));
-        drop(back.shutdown(Shutdown::Both));
-    });
+    // One thread serves both ways, because a TLS stream cannot be split.
+    for socket in [&sending, &receiving] {
+        socket.set_read_timeout(Some(Duration::from_millis(1))).unwrap();
+    }
+    let is_quiet = |error: &std::io::Error| {
+        matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::Interrupted)
+    };
     let (mut buffer, mut done) = (vec![0; 4096], 0_u64);
     loop {
         let count = match sender.read(&mut buffer) {
-            Ok(0) => break,
-            Ok(count) => count as u64,
-            Err(error) if error.kind() == ErrorKind::Interrupted => continue,
-            Err(_) => break,
+            Ok(count @ 1..) => count as u64,
+            Err(error) if is_quiet(&error) => match receiver.read(&mut buffer) {
+                Ok(count @ 1..) if sender.write_all(&buffer[..count]).is_ok() => continue,
+                Err(error) if is_quiet(&error) => continue,
+                Ok(_) | Err(_) => break,
+            },
+            Ok(0) | Err(_) => break,
         };
         let mut passed = count;
         match fault {
@@ -316,7 +340,8 @@ fn carry(
         }
     }
     // The receiver first reads all that was passed on.
-    drop(receiver.shutdown(Shutdown::Write));
-    drop(sender.shutdown(Shutdown::Both));
-    backward.join().unwrap();
+    drop(receiving.shutdown(Shutdown::Write));
+    drop(sending.shutdown(Shutdown::Both));
+    receiving.set_read_timeout(None).unwrap();
+    drop(std::io::copy(&mut receiving, &mut std::io::sink()));
 }
