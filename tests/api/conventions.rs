@@ -3,8 +3,6 @@
 use reqwest::header::HeaderMap;
 use reqwest::{Client, Method};
 use serde_json::{Value, json};
-use tandem_center::version::{NEWEST, Reads};
-use tandem_center::{Command, NodeId};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tempfile::TempDir;
@@ -76,10 +74,8 @@ fn has_type(schema: &Value, name: &str) -> bool {
 
 impl Office {
     fn new() -> Self {
-        let (script, folder, node) = (Script::new(), tempfile::tempdir().unwrap(), NodeId(1));
+        let (script, folder) = (Script::new(), tempfile::tempdir().unwrap());
         script.backend.keep_records(folder.path(), tandem::features::FEATURES.catalog()).unwrap();
-        script.gives(Command::Reads { node, reads: Reads::HERE, witness: false });
-        script.gives(Command::Agree { version: NEWEST, nodes: vec![node] });
         let token = script.key.sign(&Claims::new("root".to_owned(), Role::Administrator, u64::MAX));
         Self { script, client: Client::new(), token, folder }
     }

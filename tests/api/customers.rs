@@ -19,12 +19,19 @@ struct Office {
 
 impl Office {
     fn new() -> Self {
+        Self::at_version(tandem_center::version::NEWEST)
+    }
+
+    fn at_version(version: u8) -> Self {
         let script = Script::new();
         let (country_code, national_prefix) = ("49".parse().ok(), "0".parse().ok());
         let germany = Numbering { country_code, national_prefix, ..Numbering::default() };
         script.gives(tandem_center::Command::Number(Box::new(germany.rule())));
         let folder = tempfile::tempdir().unwrap();
-        script.backend.keep_records(folder.path(), tandem::features::FEATURES.catalog()).unwrap();
+        script
+            .backend
+            .keep_records_of_version(folder.path(), tandem::features::FEATURES.catalog(), version)
+            .unwrap();
         Self { script, folder }
     }
 
@@ -103,6 +110,16 @@ async fn agents_find_and_edit_customers_and_do_not_overwrite_each_other() {
     assert_eq!(office.asks("sue", Method::DELETE, &path, "").await.0, 403);
     assert_eq!(office.asks("root", Method::DELETE, &path, "").await.0, 204);
     assert_eq!(office.asks("ana", Method::GET, &format!("customers/{ALICE}"), "").await.0, 404);
+}
+
+/// The end of an old log may have such an erasure.
+#[tokio::test]
+async fn an_erasure_of_version_5_has_the_stages_of_that_release() {
+    let office = Office::at_version(5);
+    let body = json!({ "version": office.has_alice().await }).to_string();
+    let path = format!("customers/{ALICE}/erase?background=true");
+    let (_, job) = office.asks("root", Method::POST, &path, body).await;
+    assert_eq!(serde_json::from_str::<Value>(&job).unwrap()["total"], 21, "{job}");
 }
 
 #[tokio::test]

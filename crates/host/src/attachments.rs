@@ -13,9 +13,6 @@ use tokio::task::spawn_blocking;
 
 use crate::Host;
 
-/// The cluster version from which new files go into the file store.
-pub const STORE_SINCE_VERSION: u8 = 5;
-
 /// The content of an attachment or upload. The rows come first: a file leaves them only when the store has it.
 ///
 /// # Errors
@@ -57,13 +54,7 @@ pub async fn read_prompt(
 /// The file store or the log cannot take it now.
 pub async fn store(node: &dyn Host, content: Vec<u8>) -> anyhow::Result<StoredFile> {
     let (file, content) = spawn_blocking(move || (StoredFile::of(&content), content)).await?;
-    if node.version() >= STORE_SINCE_VERSION {
-        node.file_store().put(content).await?;
-        node.execute::<files::Files>(&file.in_store()).await?;
-    } else {
-        for part in file.parts(&content) {
-            node.execute::<files::Files>(&part).await?;
-        }
-    }
+    node.file_store().put(content).await?;
+    node.execute::<files::Files>(&file.in_store()).await?;
     Ok(file)
 }

@@ -106,7 +106,7 @@ pub(crate) async fn run(node: Weak<Node>) {
         let Some(node) = node.upgrade() else { return };
         let Some(target) = &node.archive.target else { return };
         let mut failure = None;
-        if !node.is_job_leader() || node.version() < archive::SINCE {
+        if !node.is_job_leader() {
             work = Work::default();
         } else if let Err(error) = work.step(&node, target).await {
             failure = Some(format!("{error:#}"));

@@ -29,11 +29,6 @@ pub(crate) enum Failure {
 }
 
 impl Node {
-    /// A node of version 4 that took an encrypted call over would continue it in clear.
-    pub(crate) fn can_encrypt(&self) -> bool {
-        self.version() >= 5 || self.is_alone()
-    }
-
     /// How a leg offers and accepts SRTP. `last` is our last description on it.
     pub(crate) fn sdes(
         &self,
@@ -47,8 +42,7 @@ impl Node {
             Transport::Tls if trunk.is_none() => self.config.sip.srtp,
             Transport::Tls | Transport::Sealed => Srtp::Required,
         };
-        let mode =
-            trunk.and_then(|trunk| trunk.srtp).filter(|_| self.can_encrypt()).unwrap_or(usual);
+        let mode = trunk.and_then(|trunk| trunk.srtp).unwrap_or(usual);
         (mode != Srtp::Off).then(|| Sdes::new(mode == Srtp::Required, rand::random(), last))
     }
 

@@ -36,9 +36,7 @@ pub fn limited_flows(config: &Config) -> impl Iterator<Item = &str> {
 /// Commits the limits of the configuration in force, if the cluster has others.
 pub(crate) async fn configure(node: &Node, config: &Config) -> anyhow::Result<()> {
     let limits = config.call_limits();
-    if node.version() >= 5
-        && node.replica.read_local(|machine| *machine.center().call_limits() != limits)
-    {
+    if node.replica.read_local(|machine| *machine.center().call_limits() != limits) {
         node.propose(&Command::Fraud(FraudCommand::SetLimits(limits))).await?.reply?;
     }
     Ok(())

@@ -143,7 +143,7 @@ pub(crate) async fn move_calls(node: Weak<Node>) {
 }
 
 fn movable_calls(node: &Node) -> BTreeSet<CallId> {
-    if node.version() < 5 || !has_successor(node) {
+    if !has_successor(node) {
         return BTreeSet::new();
     }
     node.replica.read_local(|machine| {

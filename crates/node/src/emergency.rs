@@ -58,7 +58,7 @@ pub(crate) async fn configure(node: &Node) -> anyhow::Result<()> {
         (machine.center().published().revision, machine.center().emergency().routes.clone())
     });
     let holds = in_force.revision == revision && (revision > 0 || node.agreed_files().is_some());
-    if node.version() >= 6 && routes != known && (holds || known.is_empty()) {
+    if routes != known && (holds || known.is_empty()) {
         node.propose(&Command::SetEmergencyRoutes(routes)).await?.reply?;
     }
     Ok(())

@@ -4,7 +4,7 @@ use std::sync::Weak;
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
-use tandem_host::attachments::{STORE_SINCE_VERSION, read, read_prompt};
+use tandem_host::attachments::{read, read_prompt};
 use tandem_records::file_migration::{self, FileMigration, Moved, Source};
 use tandem_store::files::StoredFile;
 use tandem_store::json;
@@ -20,8 +20,7 @@ pub(crate) async fn start_migrations(node: Weak<Node>) {
     loop {
         tokio::time::sleep(LOOK_EVERY).await;
         let Some(node) = node.upgrade() else { return };
-        if node.version() >= STORE_SINCE_VERSION
-            && node.is_job_leader()
+        if node.is_job_leader()
             && node.ask(file_migration::is_due).await.unwrap_or_default()
             && let Err(error) = node.execute::<FileMigration>(&()).await
         {

@@ -18,9 +18,6 @@ use tokio::time::{Instant, sleep};
 
 use crate::node::Node;
 
-/// The cluster version from which all nodes answer a comparison.
-const COMPARES_FROM: u8 = 5;
-
 /// How often the workers look whether something is due. The first scrub begins this long after the start.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 
@@ -100,10 +97,7 @@ pub(crate) async fn compare(node: Weak<Node>) {
     loop {
         sleep(std::mem::replace(&mut pause, LOOK_EVERY)).await;
         let Some(node) = node.upgrade() else { return };
-        if !node.replica.status().role.leading
-            || !node.has_peers()
-            || node.version() < COMPARES_FROM
-        {
+        if !node.replica.status().role.leading || !node.has_peers() {
             (progress, node.findings().dispute) = (None, None);
             continue;
         }
@@ -203,8 +197,6 @@ impl Node {
         if let Err(CheckError::Damaged(why)) = pages {
             let why = format!("{} is damaged: {why}", self.records.file().display());
             records.report_damage(generation, &why);
-        } else if self.has_peers() && self.version() < COMPARES_FROM {
-            report.gaps.push("rows are compared when all nodes are upgraded".to_owned());
         } else if self.has_peers() {
             add_comparison(&mut report, &in_background(move || records.compare_all()).await?);
         }

@@ -487,7 +487,7 @@ impl Node {
         directory.zones = zones(directory.calendars.values().map(|calendar| &*calendar.zone));
         directory.keep_zones(held, Millis(unix_ms()), HOLDS_MS_MIN);
         directory.numbering.clone_from(&held.numbering);
-        if self.version() >= 5 && !held.is_unset() {
+        if !held.is_unset() {
             directory.sites.clone_from(&held.sites); // Each node reports its own.
         }
     }

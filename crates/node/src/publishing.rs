@@ -9,7 +9,6 @@ mod checks;
 mod consequences;
 mod current;
 mod derived;
-mod legacy;
 mod passwords;
 
 use std::collections::BTreeMap;
@@ -197,9 +196,6 @@ impl Publisher {
     pub async fn command(&self, ready: Publishable, mut author: Author) -> Command {
         if ready.base.revision != author.over {
             author.over = Index::MAX;
-        }
-        if ready.base.format_version < 6 {
-            return legacy::command(ready, author);
         }
         let Publishable { objects, directory, config, base, suspended, mut derived } = ready;
         let Author { by, command, over, note } = author;

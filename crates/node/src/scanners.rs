@@ -324,7 +324,7 @@ async fn ban_offenders(node: &Node) -> bool {
     }
     sources::refresh(node);
     let sources: Vec<_> = offenders.into_iter().filter(|(ip, _)| node.may_ban(*ip)).collect();
-    if !sources.is_empty() && node.version() >= 5 {
+    if !sources.is_empty() {
         tracing::warn!(?sources, "scanners are banned");
         let seconds = node.config.scanners.ban_minutes.get() * 60;
         let proposal = node.propose(&Command::Fraud(FraudCommand::Ban { sources, seconds }));

@@ -110,7 +110,6 @@ impl TlsClient {
 
 impl Node {
     pub(crate) fn tls_acceptor(&self) -> io::Result<TlsAcceptor> {
-        self.check_tls_version()?;
         if self.https.identity().is_none() {
             return Err(io::Error::other("this node has no certificate yet"));
         }
@@ -126,7 +125,6 @@ impl Node {
 
     /// The certificate must be for the name that was looked up, not for a server that DNS named (RFC 5922 §7.3).
     pub(crate) fn tls_client(&self, remote: SocketAddr) -> io::Result<TlsClient> {
-        self.check_tls_version()?;
         let routes = &self.in_force().routes;
         let Some(trunk) = routes.tls_trunk_at(remote) else {
             if let Some(trunk) = self.unsaved_tls_trunk_at(remote) {
@@ -156,14 +154,6 @@ impl Node {
         self.sockets.disconnect_tls(|remote| {
             of(now, remote).is_some_and(|new| of(before, remote) != Some(new))
         });
-    }
-
-    fn check_tls_version(&self) -> io::Result<()> {
-        if self.can_encrypt() {
-            Ok(())
-        } else {
-            Err(io::Error::other("TLS starts when all nodes have been upgraded"))
-        }
     }
 }
 

@@ -39,14 +39,12 @@ impl Reporter {
         }
         self.next_look = Instant::now() + LOOK_EVERY;
         self.follow_layout(node);
-        if node.version() >= 5 {
-            for command in [self.locate(node), self.assign(node)].into_iter().flatten() {
-                node.propose_then(&Command::Sites(Box::new(command)), |outcome| {
-                    if let Ok(Err(rejected)) = outcome.map(|answer| answer.reply) {
-                        tracing::warn!(%rejected, "a report of sites is rejected");
-                    }
-                });
-            }
+        for command in [self.locate(node), self.assign(node)].into_iter().flatten() {
+            node.propose_then(&Command::Sites(Box::new(command)), |outcome| {
+                if let Ok(Err(rejected)) = outcome.map(|answer| answer.reply) {
+                    tracing::warn!(%rejected, "a report of sites is rejected");
+                }
+            });
         }
     }
 

@@ -170,14 +170,6 @@ pub fn is_loss_accepted(db: &Connection, file: &str) -> rusqlite::Result<bool> {
     db.prepare_cached("SELECT 1 FROM file_loss WHERE file = ?1")?.exists([file])
 }
 
-/// Whether any recording exists. Works at every version.
-///
-/// # Errors
-/// The rows cannot be read.
-pub fn has_recordings(db: &Connection) -> rusqlite::Result<bool> {
-    db.prepare_cached("SELECT 1 FROM recording WHERE deleted_ms IS NULL")?.exists([])
-}
-
 #[cfg(test)]
 mod tests {
     use tandem_center::recordings::{Access, Action};

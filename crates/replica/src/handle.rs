@@ -201,9 +201,6 @@ pub enum ChangeFailed {
          again, and add the other one then"
     )]
     Alone,
-    /// Older nodes could not read a host name in the log.
-    #[error("a node can be added by name only when all nodes are upgraded: give its IP address")]
-    NameTooEarly,
     /// It was proposed and not seen applied in time: look at the status.
     #[error("the change was not confirmed in time; look at the members before trying again")]
     Unknown,

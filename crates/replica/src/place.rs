@@ -32,12 +32,6 @@ impl Place {
         words.next().is_none().then_some(Self { cluster, http })
     }
 
-    /// Whether either address is a host name.
-    #[must_use]
-    pub fn has_name(&self) -> bool {
-        self.http.iter().chain([&self.cluster]).any(|at| at.socket().is_none())
-    }
-
     pub(super) fn on_this_machine(&self) -> Self {
         let http = self.http.as_ref().map(Endpoint::on_this_machine);
         Self { cluster: self.cluster.on_this_machine(), http }
@@ -60,7 +54,6 @@ mod tests {
         {
             let place = Place::decode(text.as_bytes()).unwrap();
             assert_eq!(place.encode(), text.as_bytes());
-            assert_eq!(place.has_name(), text.starts_with("node"));
         }
         for wrong in ["", "192.0.2.4", "192.0.2.4:1 x", "192.0.2.4:1 192.0.2.4:2 ", "\u{e9}"] {
             assert_eq!(Place::decode(wrong.as_bytes()), None, "{wrong:?}");

@@ -18,7 +18,7 @@ impl From<ChangeFailed> for ErrorBody {
                 | ChangeError::Leads { .. } => ErrorCode::Conflict,
                 ChangeError::NotMember { .. } => ErrorCode::NotFound,
             },
-            ChangeFailed::Alone | ChangeFailed::NameTooEarly => ErrorCode::Conflict,
+            ChangeFailed::Alone => ErrorCode::Conflict,
             ChangeFailed::Unknown => ErrorCode::Unknown,
             ChangeFailed::Stopped => ErrorCode::Unavailable,
         };

@@ -99,13 +99,7 @@ pub struct DeliveryAttempt {
     number: i64,
 }
 
-impl DeliveryAttempt {
-    /// Whether the letter was tried before.
-    #[must_use]
-    pub fn is_repetition(self) -> bool {
-        self.number > 1
-    }
-}
+impl DeliveryAttempt {}
 
 /// What came of a try.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -6,7 +6,6 @@ use serde::Serialize;
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
 use tandem_api::data::submit::{EditQuery, done, reader};
-use tandem_api::data::versions::require_version_6;
 use tandem_api::routing::answer::{Answer, NoContent};
 use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::routing::json::Json;
@@ -136,7 +135,6 @@ async fn request(
     edit: EditQuery,
     task: BackupTask,
 ) -> Result<NoContent, ErrorBody> {
-    require_version_6(api).await?;
     let here = api.backend.running().and_then(Node::of_host).ok_or(Unavailable::Store)?;
     if here.is_trial() {
         return Err(backup_of_trial_restore());

@@ -7238,7 +7238,7 @@ export type DoNotCallImportQuery = {
    */
   preview?: boolean;
   /**
-   * Blocks only calls with this purpose, unless a row names its own. By default all calls. Needs cluster version 6.
+   * Blocks only calls with this purpose, unless a row names its own. By default all calls.
    */
   purpose?: CallPurpose | null;
 };
@@ -8580,7 +8580,7 @@ export type ImportQuery = {
   answers?: string | null;
   /**
    * Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
-   * ignored in a dry run, and until all nodes are upgraded to a version with jobs.
+   * ignored in a dry run.
    */
   background?: boolean;
   /**
@@ -11035,7 +11035,7 @@ export type LoadListQuery = {
    */
   encoding?: string | null;
   /**
-   * What happens to a row whose lead the campaign already has; `skip` by default. Updating needs cluster version 6.
+   * What happens to a row whose lead the campaign already has; `skip` by default.
    */
   existing?: ExistingLeads;
   /**
@@ -12842,8 +12842,7 @@ export type OrdersImportQuery = {
    */
   answers?: string | null;
   /**
-   * Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
-   * ignored until all nodes are upgraded to a version with jobs.
+   * Answers 202 with the job as soon as it has started, instead of waiting for the result.
    */
   background?: boolean;
   /**
@@ -14723,8 +14722,7 @@ export type QuestionImportQuery = {
    */
   answers?: string | null;
   /**
-   * Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
-   * ignored until all nodes are upgraded to a version with jobs.
+   * Answers 202 with the job as soon as it has started, instead of waiting for the result.
    */
   background?: boolean;
   /**
@@ -15874,7 +15872,7 @@ export type Reporter = {
    */
   conversation?: number | null;
   /**
-   * The id of their customer record. It is dropped until all nodes are upgraded to a version that keeps it.
+   * The id of their customer record.
    */
   customer?: string | null;
   /**
@@ -17368,7 +17366,7 @@ export type ShiftsChanged = {
  */
 export type ShiftsImported = {
   /**
-   * Its days of leave and excused absence. Until all nodes are upgraded, they are read as days off.
+   * Its days of leave and excused absence.
    */
   absences: number;
   /**
@@ -18080,8 +18078,7 @@ export type StaffMember = {
  */
 export type StartJobQuery = {
   /**
-   * Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
-   * ignored until all nodes are upgraded to a version with jobs.
+   * Answers 202 with the job as soon as it has started, instead of waiting for the result.
    */
   background?: boolean;
   /**

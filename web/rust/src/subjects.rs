@@ -1406,7 +1406,7 @@ pub struct Reporter {
     /// The conversation that the order was made from. It is dropped likewise.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub conversation: Option<i64>,
-    /// The id of their customer record. It is dropped until all nodes are upgraded to a version that keeps it.
+    /// The id of their customer record.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub customer: Option<String>,
     /// Their e-mail address.

@@ -24,7 +24,6 @@ use crate::auth::tokens::{Standing, unsure};
 use crate::auth::{audit, up_to_date};
 use crate::backend::{Freshness, read};
 use crate::clients::address::neighbours;
-use crate::data::jobs::require_version_5;
 use crate::data::submit::submit_patiently;
 use crate::errors;
 use crate::state::Api;
@@ -169,7 +168,6 @@ pub async fn change_account<T>(
     agent: &AgentId,
     change: impl Fn(&mut Account) -> Result<T, ErrorBody>,
 ) -> Result<T, ErrorBody> {
-    require_version_5(api).await?;
     for _ in 0..ATTEMPTS_MAX {
         let id = agent.clone();
         let account =

@@ -1,22 +1,20 @@
 //! Uploads and downloads of attached files, and who may attach one.
 //!
 //! Knowing a hash gives no right to a file. A person may attach a file that they have uploaded, or one that they can
-//! download already. That is decided here, before the log, so it also holds in a cluster of an older version.
+//! download already. That is decided here, before the log.
 
 use std::collections::BTreeSet;
 use std::ops::Deref;
 
 use actix_web::HttpResponse;
 use actix_web::http::header;
-use tandem_center::Center;
-use tandem_host::attachments::{self, STORE_SINCE_VERSION};
+use tandem_host::attachments;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_store::files::{self, StoredFile};
 use tokio::task::spawn_blocking;
 
 use crate::auth::principal::Principal;
-use crate::backend::{Freshness, read};
-use crate::data::submit::{reader, stage, submit};
+use crate::data::submit::{reader, submit};
 use crate::errors;
 use crate::routing::answer::Download;
 use crate::state::Api;
@@ -34,20 +32,12 @@ pub async fn store<'a>(
     if content.is_empty() {
         return Err(errors::upload_empty());
     }
-    if !has_file_store(api).await? {
-        return stage(api, who, content).await;
-    }
     // `content` counts against the uploader's share of memory until it is stored.
     let hashed = spawn_blocking(move || (StoredFile::of(&content), content)).await;
     let (file, content) = hashed.map_err(|_| Unavailable::Stopping)?;
     api.backend.files().put(content.to_vec()).await?;
     submit::<files::Files>(api, who.into(), None, &file.in_store()).await?;
     Ok(file)
-}
-
-/// Whether all nodes can read files from the file store.
-pub async fn has_file_store(api: &Api) -> Result<bool, ErrorBody> {
-    Ok(read(&*api.backend, Freshness::Local, Center::version).await? >= STORE_SINCE_VERSION)
 }
 
 /// A file for somebody, which their browser saves and never runs.

@@ -6,14 +6,12 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::Center;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_store::jobs::{self, Job, JobCommand, JobState, JobView, Jobs, NewJob, errors};
 use tokio::time::{Instant, sleep};
 
-use super::submit::{done, reader, recorded, submit};
+use super::submit::{done, reader, submit};
 use crate::auth::principal::Principal;
-use crate::backend::{Freshness, catch_up, read};
 use crate::routing::answer::MaybeJob;
 use crate::routing::request_ids::request_id_reused;
 use crate::state::Api;
@@ -28,8 +26,7 @@ const STALL_TIMEOUT: Duration = Duration::from_secs(120);
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct StartJobQuery {
-    /// Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
-    /// ignored until all nodes are upgraded to a version with jobs.
+    /// Answers 202 with the job as soon as it has started, instead of waiting for the result.
     pub background: bool,
     /// Different for each import, 1 to 64 bytes. A request that is repeated with the same id, at any
     /// node, starts no second job and gets the result of the first.
@@ -46,27 +43,6 @@ pub async fn view(api: &Api, id: i64) -> Result<JobView, ErrorBody> {
     Err(errors::job_not_found(id))
 }
 
-/// Whether the cluster's version has jobs.
-pub async fn are_available(api: &Api) -> Result<bool, ErrorBody> {
-    catch_up(&*api.backend).await?;
-    if reader(api, false).await?.ask(tandem_store::cluster_version).await? >= jobs::SINCE_VERSION {
-        return Ok(true);
-    }
-    // The rows may not have the entry that raised the version yet, as in a new node's first seconds.
-    let records =
-        recorded(api, read(&*api.backend, Freshness::Local, Center::index).await?).await?;
-    Ok(records.ask(tandem_store::cluster_version).await? >= jobs::SINCE_VERSION)
-}
-
-/// Refuses a command that nodes of an earlier version cannot read.
-pub async fn require_version_5(api: &Api) -> Result<(), ErrorBody> {
-    if are_available(api).await? { Ok(()) } else { Err(upgrade_not_finished()) }
-}
-
-tandem_protocol::errors! {
-    upgrade_not_finished(): WrongVersion, "this works once all nodes are upgraded", "所有节点升级完成后才能执行此操作";
-}
-
 /// The input of a job on its way into the log.
 #[derive(Debug)]
 pub struct Upload<'a> {
@@ -78,7 +54,7 @@ pub struct Upload<'a> {
 }
 
 impl<'a> Upload<'a> {
-    /// An empty input. Check [`are_available`] first.
+    /// An empty input.
     #[must_use]
     pub fn new(api: &'a Api, who: &'a Principal) -> Self {
         Self { api, who, input: rand::random::<i64>() | i64::MIN, parts: 0, chunks: 0 }

@@ -11,7 +11,6 @@ use tandem_center::entry::{Care, Entry};
 use tandem_center::{Center, Command, CommandId, Index, Reply, directory};
 use tandem_protocol::error::{ErrorBody, SubmitError, Unavailable};
 use tandem_protocol::words;
-use tandem_store::files::{Files, StoredFile};
 use tandem_store::requests::Request;
 use tandem_store::{Reader, Rules};
 use tokio::time::{Instant, sleep, timeout};
@@ -133,27 +132,6 @@ fn outcome_of<'a>(
             Ok(outcome) => outcome?.ok_or_else(request_id_reused),
         }
     })
-}
-
-/// Puts bytes into the rows of all nodes, through the log, so that a command can read them.
-pub async fn stage<'a>(
-    api: &Api,
-    who: impl Into<Option<&'a Principal>>,
-    content: impl std::ops::Deref<Target = [u8]> + Send + 'static,
-) -> Result<StoredFile, ErrorBody> {
-    if content.is_empty() {
-        return Err(errors::upload_empty());
-    }
-    if api.backend.has_no_room() {
-        return Err(errors::disk_full());
-    }
-    let hashed = tokio::task::spawn_blocking(move || (StoredFile::of(&content), content)).await;
-    let (file, content) = hashed.map_err(|_| Unavailable::Stopping)?;
-    let who = who.into();
-    for part in file.parts(&content) {
-        submit::<Files>(api, who, None, &part).await?;
-    }
-    Ok(file)
 }
 
 /// A command that has just come, and that its client gave when it knew of `after`.

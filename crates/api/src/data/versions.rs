@@ -6,13 +6,7 @@ use tandem_protocol::error::ErrorBody;
 use crate::backend::{Freshness, read};
 use crate::state::Api;
 
-/// Refuses a request while the cluster writes an older version.
-pub async fn require_version_6(api: &Api) -> Result<(), ErrorBody> {
-    let version = read(&*api.backend, Freshness::Local, Center::version).await?;
-    if version >= 6 { Ok(()) } else { Err(upgrade_not_finalised()) }
-}
-
-/// The same for what version 7 brings.
+/// Refuses a request while the cluster still writes version 6.
 pub async fn require_version_7(api: &Api) -> Result<(), ErrorBody> {
     let version = read(&*api.backend, Freshness::Local, Center::version).await?;
     if version >= 7 { Ok(()) } else { Err(upgrade_not_finalised()) }

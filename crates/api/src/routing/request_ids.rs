@@ -14,7 +14,7 @@ use sha2::{Digest as _, Sha256};
 use tandem_center::{CommandId, Index};
 use tandem_protocol::error::ErrorBody;
 use tandem_store::json;
-use tandem_store::requests::{Request, SINCE_VERSION};
+use tandem_store::requests::Request;
 
 use crate::auth::principal::Principal;
 use crate::backend::{Freshness, read};
@@ -199,7 +199,7 @@ async fn scoped(
         let seen = center.index().min(after.unwrap_or(Index::MAX));
         let recent = || center.recent_commands(&agent).map(CommandId::as_str);
         // Earlier versions log the client's id as it is, and a request may be repeated across the upgrade.
-        if center.version() < SINCE_VERSION || recent().any(|id| id == plain.as_str()) {
+        if recent().any(|id| id == plain.as_str()) {
             return (plain.to_string(), seen, false);
         }
         let name = request.command_id();

@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 use tandem_api::auth::credentials::{ANYBODY, ApiKey, KEY_PREFIX, SHOWN_CHARACTERS};
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
-use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{done, reader};
 use tandem_api::routing::answer::{Answer, NoContent};
 use tandem_api::routing::body::{self, LongJson};
@@ -81,11 +80,7 @@ async fn create(
     Who(who): Who,
     payload: LongJson<NewApiKey>,
 ) -> Answer<CreatedApiKey> {
-    require_version_5(&api).await?;
     let new = body::json(&who, payload, (BODY_BYTES_MAX, "an API key")).await?;
-    if new.read_only {
-        tandem_api::data::versions::require_version_6(&api).await?;
-    }
     let secret =
         KEY_PREFIX.to_owned() + &Alphanumeric.sample_string(&mut rand::rng(), SECRET_CHARACTERS);
     let created = api.backend.now().0 as i64;

@@ -10,7 +10,6 @@ use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::data::records::{FileFormat, beside, not_written, reader};
 use tandem_api::data::submit::done;
-use tandem_api::data::versions::require_version_6;
 use tandem_api::routing::answer::{Answer, NoContent, Sheet};
 use tandem_api::routing::body::{LongJson, json};
 use tandem_api::routing::endpoint::{Endpoint, get, post};
@@ -117,7 +116,6 @@ async fn dismiss(
     if ids.len() > LISTED_MAX {
         return Err(errors::sentences_too_many(LISTED_MAX));
     }
-    require_version_6(&api).await?;
     done::<Bots>(&api, Some(&who), None, &Command::Dismiss(ids)).await?;
     Ok(NoContent::default())
 }

@@ -255,25 +255,6 @@ impl CampaignSettings {
         self.handover.is_used() || self.transfers()
     }
 
-    /// Whether they have anything that version 5 cannot read.
-    #[must_use]
-    pub fn needs_version_6(&self) -> bool {
-        let mut outcomes = self.retries.keys().chain(&self.handover.outcomes);
-        self.purpose.is_some()
-            || !self.organisation.is_empty()
-            || self.auto_answer.is_some()
-            || !self.caller_ids.is_empty()
-            || self.transfer_key.is_some()
-            || self.rules.needs_version_6()
-            || outcomes.any(|outcome| INCOMPLETE.contains(outcome))
-            || self
-                .questions
-                .iter()
-                .any(|asked| asked.range.is_some() || !asked.branches.is_empty())
-            || (self.results.iter())
-                .any(|result| result.key.is_some() || result.kind == CampaignResultKind::PassedOn)
-    }
-
     /// Its queue, if the centre has none of that name.
     pub(crate) fn unknown_queue(&self, directory: &Directory) -> Option<&str> {
         self.queue

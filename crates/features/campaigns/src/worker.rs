@@ -80,7 +80,7 @@ pub(crate) async fn run(node: Weak<dyn Host>) {
     let mut memory = Memory::default();
     loop {
         let Some(node) = node.upgrade() else { return };
-        let is_busy = if node.version() >= crate::VERSION && node.is_job_leader() {
+        let is_busy = if node.is_job_leader() {
             memory.tick(&*node).await.unwrap_or_else(|error| {
                 tracing::warn!(%error, "campaigns could not be read");
                 watch::reset(&*node, &[format!("The dialer fails: {error}.")], &[]);

@@ -248,19 +248,6 @@ pub struct ConversationAct {
     pub blocks: bool,
 }
 
-impl ConversationAct {
-    /// Whether a node of version 4 cannot read it, even without its formatting and its quote.
-    pub(crate) fn needs_version_5(&self) -> bool {
-        use ConversationVerb::{Forward, Label, NotSpam, Redirect, Spam, Split};
-        let lists = [&self.cc, &self.bcc, &self.add_labels, &self.remove_labels];
-        matches!(self.verb, Redirect | Forward | Label | Split | Spam | NotSpam)
-            || self.to.is_some()
-            || self.result.is_some()
-            || self.blocks
-            || lists.iter().any(|list| !list.is_empty())
-    }
-}
-
 /// The verbs. What a colleague has can be read, joined, whispered in, labelled and identified; only supervisors do the rest with it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]

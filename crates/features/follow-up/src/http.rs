@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
-use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
@@ -204,7 +203,6 @@ async fn execute(
     id: Option<String>,
     command: FollowUpCommand,
 ) -> Result<i64, ErrorBody> {
-    require_version_5(api).await?;
     done::<FollowUp>(api, Some(who), id, &command).await
 }
 

@@ -16,7 +16,7 @@ use crate::command::FollowUpCommand;
 use crate::context::{Context, Log, Records as _};
 use crate::source::{self, Source, SourceOrigin};
 use crate::status::{self, SourceDuty};
-use crate::{VERSION, filling, notice, withdrawal, write_back};
+use crate::{filling, notice, withdrawal, write_back};
 
 const TICK: Duration = Duration::from_millis(500);
 
@@ -49,7 +49,7 @@ pub(crate) async fn run(node: Weak<dyn Host>) {
     let mut schedule = Schedule::default();
     loop {
         let Some(node) = node.upgrade() else { return };
-        if node.version() < VERSION || !node.is_job_leader() {
+        if !node.is_job_leader() {
             schedule = Schedule::default();
         } else if let Err(error) = schedule.tick(&node).await {
             tracing::warn!(%error, "the sources of lists could not be read");

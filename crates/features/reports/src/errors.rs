@@ -6,9 +6,7 @@ tandem_protocol::errors! {
     pub(crate) appraisal_month_open(): Conflict, "this month is not closed", "该月尚未结账";
     pub(crate) appraisal_close_forbidden(): WrongRole, "closing a month affects everybody, so it needs a scope with everybody in it", "结账涉及所有人，需由管理范围为全部人员的班长或管理员操作";
     pub(crate) appraisal_incomplete(): Unavailable, "interactions from before the upgrade are still being counted; close the month later", "升级前的记录仍在统计，请稍后结账";
-    pub(crate) appraisal_needs_upgrade(): Conflict, "upgrade all nodes before you close a month or set the minimum of hours", "请先升级所有节点，再结账或设置最少工时";
     pub(crate) report_too_many_parts(limit): BadRequest, "these are more than {limit} parts; ask for larger ones", "分段超过 {limit} 个，请选择更大的时间粒度";
-    pub(crate) report_needs_upgrade(): Conflict, "upgrade all nodes before you save a report with these measures", "请先升级所有节点，再保存含这些指标的报表";
     pub(crate) report_number_not_saved(): BadRequest, "a report that filters by a telephone number cannot be saved", "按电话号码筛选的报表不能保存";
     pub(crate) report_forbidden(): WrongRole, "only supervisors change reports", "只有班长可以修改报表";
     pub(crate) report_period_invalid(): BadRequest, "the period must end after it begins", "结束时间必须晚于开始时间";

@@ -37,9 +37,6 @@ pub(crate) async fn run(node: Weak<dyn Host>) {
     loop {
         tokio::time::sleep(REFRESH_EVERY).await;
         let Some(node) = node.upgrade() else { return };
-        if node.version() < 6 {
-            continue;
-        }
         let (metrics, now) = (Metrics::clone(node.metrics()), node.log_time().cast_signed());
         let queues =
             Vec::from_iter(node.in_force().config.queue.iter().map(|queue| queue.id.to_string()));

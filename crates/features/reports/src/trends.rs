@@ -265,7 +265,7 @@ pub(crate) async fn watch(node: Weak<dyn Host>) {
     loop {
         tokio::time::sleep(WATCH_EVERY).await;
         let Some(node) = node.upgrade() else { return };
-        if node.version() < 5 || !node.is_job_leader() {
+        if !node.is_job_leader() {
             continue;
         }
         let look = async {

@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 use tandem_api::auth::level::Level as _;
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
-use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{EditQuery, done, reader, submit};
 use tandem_api::errors::bad_request;
 use tandem_api::routing::answer::Answer;
@@ -123,7 +122,6 @@ async fn execute(
     query: EditQuery,
     command: SalesCommand,
 ) -> Result<Option<i64>, ErrorBody> {
-    require_version_5(api).await?;
     done::<Sales>(api, Some(who), query.command, &command).await
 }
 

@@ -11,7 +11,6 @@ use tandem_api::auth::audit;
 use tandem_api::auth::passwords::{hash_new_password, replace_password};
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
-use tandem_api::data::versions::require_version_6;
 use tandem_api::feature::{LINK_SECRET_PREFIX, SecretMail};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::endpoint::{Endpoint, post};
@@ -157,7 +156,6 @@ async fn create(
     id: web::Path<String>,
     body: Json<NewPasswordLink>,
 ) -> Answer<PasswordLink> {
-    require_version_6(&api).await?;
     let owner = Owner::of(&api, &id).await?;
     let hours = if owner.password.0.is_empty() { INVITATION_HOURS } else { RESET_HOURS };
     let expires = api.backend.now().plus_seconds(hours * 3600).0;

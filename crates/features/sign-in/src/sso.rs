@@ -15,7 +15,6 @@ use tandem_api::auth::audit;
 use tandem_api::auth::cookie::session_cookie;
 use tandem_api::auth::sign_in::{Identified, LoginAnswer};
 use tandem_api::backend::{Freshness, read};
-use tandem_api::data::jobs::require_version_5;
 use tandem_api::errors::bad_request;
 use tandem_api::state::Api;
 use tandem_center::names::tidied;
@@ -176,7 +175,6 @@ async fn verify(
             query.error_description
         ))));
     }
-    require_version_5(api).await?;
     let in_force = newest(api).await?;
     let provider = Provider::discover(configured(&in_force, &started.provider)?).await?;
     let profile = provider.redeem(&query.code, &started.challenge, unix_ms()).await?;

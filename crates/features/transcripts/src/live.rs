@@ -74,10 +74,6 @@ pub(crate) fn bounded(text: &str) -> String {
 }
 
 pub(crate) fn take(node: &dyn Host, heard: &speech::Line) {
-    // A cluster that is being upgraded has nodes that cannot read the command.
-    if node.version() < 5 {
-        return;
-    }
     let call = node.read(|center| center.call(heard.call).cloned());
     let is_customer =
         call.as_ref().is_none_or(|call| customer_channel(call.direction) == heard.channel);

@@ -111,7 +111,7 @@ pub(crate) async fn run(node: Weak<dyn Host>) {
         let endpoints = node.ask_promptly(endpoint::list).await.ok();
         let wants = |to: &WebhookEndpoint| events.iter().any(|event| to.wants(&event.name));
         let is_wanted = endpoints.as_ref().is_none_or(|all| all.iter().any(wants));
-        if !is_wanted || node.version() < 5 || node.is_trial() || commit(&*node, &events).await {
+        if !is_wanted || node.is_trial() || commit(&*node, &events).await {
             uncommitted.lock().retain(|(event, _)| events.iter().all(|done| done.id != event.id));
             continue;
         }

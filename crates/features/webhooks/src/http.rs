@@ -6,8 +6,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
-use tandem_api::backend::{Freshness, read};
-use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
@@ -15,12 +13,10 @@ use tandem_api::routing::endpoint::{Endpoint, delete, get, post, put};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::rows;
 use tandem_api::state::Api;
-use tandem_center::Center;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::read_only::Edited;
 use tandem_protocol::words::word;
 use tandem_settings::config::permissions::ADMINISTER;
-use tandem_store::jobs::errors::jobs_need_upgrade;
 use tandem_store::sql::Conditions;
 use tandem_store::{all, of_json};
 
@@ -205,11 +201,6 @@ async fn settings(
         None => None,
     };
     credentials::complete(&mut settings, before.as_ref())?;
-    if settings.headers.is_some()
-        && read(&*api.backend, Freshness::Local, Center::version).await? < 6
-    {
-        return Err(jobs_need_upgrade());
-    }
     Ok(settings)
 }
 
@@ -287,7 +278,6 @@ async fn run(
     edit: EditQuery,
     command: Command,
 ) -> Answer<WebhookResult> {
-    require_version_5(api).await?;
     let (id, mut secret) = (done::<Webhooks>(api, Some(who), edit.command, &command).await?, None);
     // The secret comes from the rows: a repeated request has drawn another one, and a command's output is in the audit log.
     if matches!(command, Command::Create(_) | Command::Change(_, Change::Rotate(_))) {

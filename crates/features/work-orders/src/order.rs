@@ -157,7 +157,7 @@ pub struct Reporter {
     /// The call, by which its record and recording are found.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub call: Option<String>,
-    /// The id of their customer record. It is dropped until all nodes are upgraded to a version that keeps it.
+    /// The id of their customer record.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub customer: Option<String>,
     /// The conversation that the order was made from. It is dropped likewise.
@@ -260,7 +260,7 @@ impl WorkOrder {
 }
 
 impl Reporter {
-    /// Without the links into this call centre, which mean nothing to a partner and are unknown to version 4.
+    /// Without the links into this call centre, which mean nothing to a partner.
     pub(crate) fn unlink(&mut self) {
         (self.customer, self.conversation) = (None, None);
     }

@@ -83,7 +83,7 @@ pub(crate) async fn run(node: &dyn Host, step: &Step) -> StepResult {
         let reporter = Reporter {
             phone: given.or_else(|| phone.clone()),
             call: call.map(|call| call.to_string()),
-            conversation: conversation_of(step).filter(|_| node.version() >= 5),
+            conversation: conversation_of(step),
             ..Reporter::default()
         };
         let reference = Some(reference.clone());

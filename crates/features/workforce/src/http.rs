@@ -11,9 +11,7 @@ use tandem_api::auth::principal::Principal;
 use tandem_api::auth::staff::Staff;
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
-use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{EditQuery, done, reader};
-use tandem_api::data::versions::require_version_6;
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
 use tandem_api::routing::endpoint::{Endpoint, get, post, put};
@@ -171,7 +169,6 @@ async fn change(
     let changes = json(&who, payload, BODY).await?;
     let people = changes.add.iter().chain(&changes.remove).map(|shift| &shift.person);
     require_supervised(&api, &who, people).await?;
-    require_version_5(&api).await?;
     Ok(Json(
         done::<Workforce>(&api, Some(&who), edit.0.command, &WorkforceCommand::Plan(changes))
             .await?,
@@ -187,7 +184,6 @@ async fn change_absences(
     let changes = json(&who, payload, BODY).await?;
     let people = changes.add.iter().chain(&changes.remove).map(|absence| &absence.person);
     require_supervised(&api, &who, people).await?;
-    require_version_6(&api).await?;
     let command = WorkforceCommand::PlanAbsences(changes);
     Ok(Json(done::<Workforce>(&api, Some(&who), edit.0.command, &command).await?))
 }
@@ -199,7 +195,6 @@ async fn change_codes(
     payload: LongJson<ShiftCodeChanges>,
 ) -> Answer<ShiftsChanged> {
     let changes = json(&who, payload, BODY).await?;
-    require_version_6(&api).await?;
     let command = WorkforceCommand::SetCodes(changes.checked()?);
     Ok(Json(done::<Workforce>(&api, Some(&who), edit.0.command, &command).await?))
 }
@@ -210,7 +205,6 @@ async fn set_grace(
     payload: LongJson<ShiftGrace>,
 ) -> Answer<ShiftsChanged> {
     let ShiftGrace { minutes } = json(&who, payload, BODY).await?;
-    require_version_5(&api).await?;
     Ok(Json(done::<Workforce>(&api, Some(&who), None, &WorkforceCommand::SetGrace(minutes)).await?))
 }
 

@@ -14,6 +14,7 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use tandem_api::backend::{Answer, Applied, Backend, Cluster, Freshness, Member, Reader};
 use tandem_audio::recordings::{Download, NoRecording, Recordings};
 use tandem_center::record::Ended;
+use tandem_center::version::NEWEST;
 use tandem_center::{
     CallId, Cdr, Center, Command, Directory, Index, Millis, NodeId, Outcome, Record, RecordingId,
     Rejected, SessionId, audit,
@@ -32,12 +33,16 @@ use tandem_records::query::{CdrQuery, CdrRow};
 use tandem_records::{Row, Sink};
 use tandem_replica::ChangeFailed;
 use tandem_store::Catalog;
+use tandem_store::jobs::{self, Jobs};
 use tokio::sync::watch;
 
 use crate::backend::server_backend::{Readiness, ServerBackend};
 
 /// Where the clock of a new one stands: a round time in 2026.
 pub const START: Millis = Millis(1_780_000_000_000);
+
+/// Steps of jobs that follow one command. The rest follow the next.
+const JOB_STEPS_MAX: usize = 1_000;
 
 /// The centre, its clock and its records, in memory.
 #[derive(Debug)]
@@ -91,6 +96,7 @@ impl MemoryBackend {
             recordings: OnceLock::new(),
             records: OnceLock::new(),
         });
+        lock(&backend.state).center.begin(NEWEST);
         backend.apply(Command::Configure(Box::new(directory)))?;
         backend.apply(Command::NodeUp {
             node: Self::NODE,
@@ -175,12 +181,28 @@ impl MemoryBackend {
     /// # Errors
     /// The file cannot be made.
     pub fn keep_records(&self, data: &Path, catalog: Catalog) -> Result<(), StoreError> {
+        self.keep_records_of_version(data, catalog, NEWEST)
+    }
+
+    /// The same with the rules of this format version.
+    ///
+    /// # Errors
+    /// The file cannot be made.
+    pub fn keep_records_of_version(
+        &self,
+        data: &Path,
+        catalog: Catalog,
+        version: u8,
+    ) -> Result<(), StoreError> {
         let reader = tandem_store::Reader::of_node(data);
         if let Some(folder) = reader.file().parent() {
             let disk = |error| StoreError::Disk { path: folder.to_owned(), error };
             std::fs::create_dir_all(folder).map_err(disk)?;
         }
-        lock(&self.state).file = Some(Records::open(reader.file(), Box::new(Sink::new(catalog)))?);
+        let mut file = Records::open(reader.file(), Box::new(Sink::new(catalog)))?;
+        let mut state = lock(&self.state);
+        file.write(&[(state.index, vec![Row::encode(&Record::Agreed { version })])], state.index)?;
+        state.file = Some(file);
         self.serve_records(reader);
         Ok(())
     }
@@ -188,6 +210,18 @@ impl MemoryBackend {
     /// Looks at the centre.
     pub fn look<T>(&self, at: impl FnOnce(&Center) -> T) -> T {
         at(&lock(&self.state).center)
+    }
+
+    /// Does the job leader's work at once, for the jobs whose steps need no preparation.
+    fn run_jobs(&self) {
+        let is_kept = lock(&self.state).file.is_some();
+        let Some(Ok(db)) = self.records.get().filter(|_| is_kept).map(|records| records.connect())
+        else {
+            return;
+        };
+        for step in std::iter::from_fn(|| jobs::next_step(&db).ok()?).take(JOB_STEPS_MAX) {
+            drop(self.apply(Command::Entry(Box::new(tandem_store::entry::<Jobs>(None, &step)))));
+        }
     }
 
     fn available(&self) -> Result<(), Unavailable> {
@@ -260,6 +294,7 @@ impl Backend for MemoryBackend {
         Box::pin(async move {
             self.available()?;
             let (index, outcome) = self.apply(command)?;
+            self.run_jobs();
             Ok(Applied { index, reply: outcome.reply })
         })
     }

@@ -36,7 +36,7 @@ use tandem_records::audit::report::Report;
 use tandem_records::audit::story::Story;
 use tandem_records::audit::wire::Wire;
 use tandem_records::query::{CdrQuery, CdrRow};
-use tandem_replica::{ChangeFailed, Place, ProposalError};
+use tandem_replica::{ChangeFailed, ProposalError};
 use tandem_settings::clock::unix_ms;
 use tandem_webrtc::BrowserPhones;
 use tokio::sync::watch;
@@ -439,14 +439,8 @@ impl ServerBackend for NodeBackend {
     fn change_members(&self, change: MembershipChange) -> Answer<'_, Result<(), ChangeFailed>> {
         let config = &self.node.config;
         let is_alone = config.cluster.listen.is_none() || config.cluster_secret().is_none();
-        if let MembershipChange::AddLearner { address, .. } = &change {
-            if is_alone {
-                return Box::pin(async { Err(ChangeFailed::Alone) });
-            } else if self.node.version() < 6
-                && Place::decode(address).is_some_and(|at| at.has_name())
-            {
-                return Box::pin(async { Err(ChangeFailed::NameTooEarly) });
-            }
+        if is_alone && matches!(change, MembershipChange::AddLearner { .. }) {
+            return Box::pin(async { Err(ChangeFailed::Alone) });
         }
         Box::pin(async { self.node.replica.change(change).await })
     }

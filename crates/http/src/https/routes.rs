@@ -14,7 +14,7 @@ use sha2::{Digest as _, Sha256};
 use tandem_api::auth::audit;
 use tandem_api::auth::who::Who;
 use tandem_api::data::submit;
-use tandem_api::data::versions::{require_version_6, upgrade_not_finalised};
+use tandem_api::data::versions::upgrade_not_finalised;
 use tandem_api::routing::answer::{Answer, Download};
 use tandem_api::routing::body::{self, LongJson};
 use tandem_api::routing::endpoint::{Endpoint, delete, get, put};
@@ -274,7 +274,6 @@ async fn commit(
     change: SetupChange,
 ) -> Answer<HttpsStatus> {
     let (managed, node) = managed(&request).zip(api.node()).ok_or_else(https_set_in_file)?;
-    require_version_6(&api).await?;
     audit::describe(&request, Some(Setup::describe(&change).1));
     submit::done::<Setup>(&api, None, None, &change).await?;
     managed.refresh(&node).await;

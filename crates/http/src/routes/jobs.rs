@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_api::auth::who::Who;
 use tandem_api::backend::catch_up;
-use tandem_api::data::jobs::{are_available, view};
+use tandem_api::data::jobs::view;
 use tandem_api::data::submit::{done, reader, submit};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::endpoint::{Endpoint, get, post};
@@ -39,7 +39,7 @@ async fn list(
     query: web::Query<JobsQuery>,
 ) -> Answer<Page<JobView>> {
     let owner = (who.role < Role::Administrator).then(|| who.agent.clone());
-    if owner.is_none() && are_available(&api).await? {
+    if owner.is_none() {
         submit::<Jobs>(&api, Some(&who), None, &JobCommand::Read { job: None }).await?;
     }
     catch_up(&*api.backend).await?;

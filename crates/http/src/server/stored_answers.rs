@@ -28,9 +28,8 @@ use tandem_api::state::Api;
 use tandem_node::node::Node;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::answers::{self, Answer, Answers};
-use tandem_store::cluster_version;
 use tandem_store::files::FILE_BYTES_MAX;
-use tandem_store::requests::{Request, SINCE_VERSION};
+use tandem_store::requests::Request;
 use tokio::time::timeout;
 
 use crate::https::shared::{open, seal};
@@ -143,15 +142,13 @@ impl Keyed {
         let found = async {
             // The node was brought up to date before it admitted the sender.
             let records = reader(&keyed.api, false).await?;
-            let found = records.ask(move |db| Ok((cluster_version(db)?, answers::find(db, &id)?)));
+            let found = records.ask(move |db| answers::find(db, &id));
             Ok::<_, ErrorBody>(found.await?)
         };
         let found = found.await;
         let is_damaged = |node: Arc<Node>| node.replica.records().fault().is_some();
         match found {
-            Ok((version, first)) => {
-                Ok((version >= SINCE_VERSION).then_some(Self { first, ..keyed }))
-            }
+            Ok(first) => Ok(Some(Self { first, ..keyed })),
             // An administrator must be able to change the configuration and the members while the rows are damaged.
             Err(_) if keyed.api.node().is_some_and(is_damaged) => {
                 tracing::warn!("Idempotency-Key is ignored, because this node's rows are damaged");

@@ -230,7 +230,7 @@ impl Node {
         }
         if collector.waiting.len() >= WAITING_MAX {
             collector.dropped += 1;
-        } else if self.version() >= 5 {
+        } else {
             collector.waiting.push((call, leg));
         }
     }

@@ -58,7 +58,7 @@ impl Node {
 
     /// Notes in a binding that was just made here whether its phone depends on this node. A service address outlives its node.
     pub(crate) fn mark_binding(&self, binding: &mut Binding) {
-        let stays = self.home.is_none() && !self.is_alone() && self.version() >= 6;
+        let stays = self.home.is_none() && !self.is_alone();
         if stays && registrations::is_pinned(binding) && self.sockets.is_open(binding.peer.local) {
             binding.node = u8::try_from(self.id.0).unwrap_or_default();
         }

@@ -7,6 +7,7 @@ use tandem_center::diagnostic::Diagnostic;
 use tandem_center::flow::{Flow, FlowError};
 use tandem_center::objects::{ObjectKey, Objects, PERSON};
 use tandem_center::publication::PUBLISHED_BYTES_MAX;
+use tandem_center::version::NEWEST;
 use tandem_center::{AgentId, Directory};
 use tandem_settings::config::entries::{Agent, Role};
 use tandem_settings::config::objects::{self, FLOW, tidy_body};
@@ -14,19 +15,16 @@ use tandem_settings::config::permissions::ADMINISTER;
 use tandem_settings::config::published::weak_passwords;
 use tandem_settings::config::rights::{Rights, SupervisorScope, with_scope};
 use tandem_settings::config::types::Name;
-use tandem_settings::config::{Config, destination, messages};
+use tandem_settings::config::{Config, destination, messages, new_keys};
 
-use super::{Current, Fault, Passwords, Publisher, changed, fault, flow_texts, legacy};
+use super::{Current, Fault, Passwords, Publisher, changed, fault, flow_texts};
 
 tandem_center::diagnostics! {
-    pub(super) config_needs_upgrade(keys): "upgrade all nodes before you use {keys}", "请先升级所有节点，再使用 {keys}";
+    config_needs_upgrade(keys): "upgrade all nodes before you use {keys}", "请先升级所有节点，再使用 {keys}";
     config_locks_out():
         "this would lock you out: at least one administrator needs a password, and must not be suspended",
         "至少需要一位有密码且未停用的管理员，否则以后无法修改配置";
     call_limit_flow_unknown(name): "a call limit is for flow {name}, which does not exist", "呼出限额指定的流程 {name} 不存在";
-    pub(super) scope_would_widen(name):
-        "{name} would see everybody's work: leave them a team or a queue, or change their role, until all nodes are upgraded",
-        "{name} 将能看到所有人的工作：所有节点升级完成前，请为其保留一个班组或队列，或更改其角色";
     config_music_unknown(file): "there is no prompt file {file} for the queue's music: upload it first", "没有用作队列音乐的提示音文件 {file}：请先上传";
     config_too_large(bytes, max): "the text has {bytes} bytes, at most {max} are published", "文本有 {bytes} 字节，最多 {max} 字节";
     config_person_left(id):
@@ -89,10 +87,10 @@ impl Publisher {
         self.strands_no_work(current, &config)?;
         self.has_the_music(current, &config)?;
         self.breaks_no_reference(current, &directory, &config)?;
-        let has_older_nodes =
-            |version| current.format_version < version && !self.node.is_alone_and_final();
-        if has_older_nodes(tandem_center::version::NEWEST) {
-            refuse(legacy::unknown_keys(current, &objects))?;
+        if current.format_version < NEWEST && !self.node.is_alone_and_final() {
+            // Older nodes would ignore a whole text with a key that they do not know.
+            let keys = new_keys::unknown_to(current.format_version, &objects::text(&objects));
+            refuse((!keys.is_empty()).then(|| config_needs_upgrade(keys.join(", "))))?;
         }
         let services = self.node.features.services.iter();
         refuse(
@@ -100,11 +98,7 @@ impl Publisher {
         )?;
         let (rights, changed) =
             (self.node.rights_under(&current.stored), changed(&current.objects, &objects));
-        if has_older_nodes(6) {
-            refuse(legacy::widened_scope(&rights, &config))?;
-        } else {
-            write_scopes((&rights, &changed), &mut objects, &config);
-        }
+        write_scopes((&rights, &changed), &mut objects, &config);
         if self.node.config.http.strong_passwords {
             let before = changed.keys().filter_map(|key| current.objects.get_key_value(key));
             let before = before.map(|(key, object)| (key.clone(), object.clone())).collect();

@@ -57,9 +57,7 @@ impl Current {
             let flows = own_flows(&current.directory).into_iter();
             let flows = flows.map(|(name, text)| (name.to_string(), text.to_string())).collect();
             let mut objects = objects::imported(&current.stored.objects, text, &flows);
-            if current.format_version >= 6 {
-                archive_former_people(node, &current.directory, &mut objects);
-            }
+            archive_former_people(node, &current.directory, &mut objects);
             current.objects = Arc::new(objects);
         }
         current

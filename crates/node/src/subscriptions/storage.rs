@@ -87,10 +87,7 @@ pub(crate) async fn synchronise(node: Weak<Node>) {
 }
 
 async fn step(node: &Node, known: &mut Option<Topology>) -> anyhow::Result<()> {
-    if node.version() < 5 {
-        let table = &mut *node.subscriptions.lock();
-        table.unsaved.retain(|tag| table.active.contains_key(tag));
-    } else if node.lease.holds() {
+    if node.lease.holds() {
         save(node).await?;
         let lease = node.replica.lease_number();
         let topology = node.replica.read_local(|machine| Topology::of(machine.center(), lease));

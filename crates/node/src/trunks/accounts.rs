@@ -352,7 +352,7 @@ impl Live {
         let report = |report| Command::TrunkReport { trunk: trunk.clone(), report };
         let mut commands = Vec::new();
         let route = self.route().as_ref().map(RegisteredRoute::encode);
-        if route != committed && node.version() >= 5 {
+        if route != committed {
             commands.push(report(TrunkReport::Route(route)));
         }
         if !is_known {

@@ -337,9 +337,6 @@ async fn ask(
 
 /// Asks for a new registration and waits for the answer: whether an attempt was made.
 async fn renew(node: &Node, trunk: &Trunk) -> Result<bool, Diagnostic> {
-    if node.version() < 5 {
-        return Ok(false);
-    }
     let status = || {
         let read = node.replica.read_local(|of| of.center().trunk_status(&trunk.name).cloned());
         read.unwrap_or_default()

@@ -26,7 +26,7 @@ impl Node {
     ) -> BTreeMap<String, String> {
         let mut variables = self.variables_of(invite, trunk.is_some(), caller);
         let trunk = trunk.and_then(|name| self.in_force().routes.trunk(name).cloned());
-        let Some(trunk) = trunk.filter(|_| self.version() >= 6) else { return variables };
+        let Some(trunk) = trunk else { return variables };
         let mut names = Vec::new();
         for (header, variable) in &trunk.headers_in {
             match read(invite, header) {
@@ -49,7 +49,7 @@ impl Node {
 
     /// The headers that carry a call's variables to this trunk. An empty variable has none.
     pub(crate) fn headers_out(&self, call: CallId, trunk: &Trunk) -> Vec<(String, String)> {
-        if trunk.headers_out.is_empty() || self.version() < 6 {
+        if trunk.headers_out.is_empty() {
             return Vec::new();
         }
         let known = self.replica.read_local(|machine| machine.center().call(call).cloned());

@@ -69,11 +69,8 @@ impl Reports {
         }
     }
 
-    /// Proposes what waits. Before version 5 it goes on waiting.
+    /// Proposes what waits.
     pub(super) fn propose(&self, node: &Arc<Node>) {
-        if node.version() < 5 {
-            return;
-        }
         let now = Instant::now();
         let mut due = Vec::new();
         self.locked().retain(|key, slot| {

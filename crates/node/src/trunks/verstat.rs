@@ -21,8 +21,7 @@ impl Node {
         is_from_trunk: bool,
         caller: &Party,
     ) -> BTreeMap<String, String> {
-        let verdict =
-            (is_from_trunk && self.version() >= 5).then(|| verdict(invite, &caller.number));
+        let verdict = is_from_trunk.then(|| verdict(invite, &caller.number));
         verdict.flatten().map(|word| (CALLER_VERSTAT.into(), word.into())).into_iter().collect()
     }
 }

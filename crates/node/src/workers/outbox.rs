@@ -27,9 +27,6 @@ const LEASE: Duration = Duration::from_millis(outbox::LEASE_MS as u64);
 /// The places of a destination for which no feature names a number. Each may be a connection.
 const PLACES: usize = 128;
 
-/// Below version 6 a node cannot choose what it takes, so all destinations share these places.
-const SHARED_PLACES: usize = 16 * outbox::AT_ONCE as usize;
-
 /// What came of letters is said together if it comes within this time: none waits for one that hangs.
 const TOGETHER: Duration = Duration::from_millis(50);
 
@@ -89,10 +86,6 @@ async fn send(node: &Arc<Node>, places: &Places) -> anyhow::Result<Option<i64>> 
 /// The command that takes the next deliveries, unless none has a place.
 async fn choose(node: &Arc<Node>, places: &Places) -> anyhow::Result<Option<OutboxCommand>> {
     let (in_use, own) = (places.in_use(), Arc::clone(node));
-    if node.version() < 6 {
-        let has_room = in_use.values().sum::<usize>() + outbox::AT_ONCE as usize <= SHARED_PLACES;
-        return Ok(has_room.then_some(OutboxCommand::Take));
-    }
     // The rows have our last command already, so this need not wait for later ones.
     let chosen = node.records.ask(move |from| {
         outbox::choose(from, unix_ms() as i64, &in_use, |partner| destination(&own, partner))
@@ -111,11 +104,6 @@ async fn report(node: Arc<Node>, mut sending: Sending) {
         let (mut statuses, then) = (Vec::from_iter(first.ok()), Instant::now() + TOGETHER);
         while let Ok(Some(next)) = timeout_at(then, sending.join_next()).await {
             statuses.extend(next.ok());
-        }
-        for (_, status) in statuses.iter_mut().filter(|_| node.version() < 6) {
-            if let DeliveryStatus::Postponed(why, _) = status {
-                *status = DeliveryStatus::Later(std::mem::take(why));
-            }
         }
         let (report, until) = (OutboxCommand::Report(statuses), Instant::now() + LEASE);
         while node.execute::<Outbox>(&report).await.is_err() && Instant::now() < until {

@@ -13,7 +13,7 @@ use super::setup;
 use crate::node::Node;
 
 /// How long the node waits, from when it may act for the cluster. Then it is ready without them, because
-/// calls do not need them and they may not come for long: the cluster writes version 3, a node is
+/// calls do not need them and they may not come for long: a node is
 /// down or has other files, or a disk is full.
 const WAIT_MAX: Duration = Duration::from_secs(10);
 
@@ -28,8 +28,7 @@ impl Node {
     /// Waits until the next request to this node can use what was just published. Returns whether that was in time.
     pub async fn wait_for_publication(&self) -> bool {
         let waiting = async {
-            // Version 3 has neither work orders nor channels.
-            while self.version() >= 4 && !is_set_up(self).await {
+            while !is_set_up(self).await {
                 sleep(LOOK_EVERY).await;
             }
         };

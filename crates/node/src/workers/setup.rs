@@ -62,10 +62,6 @@ async fn check(node: &Node) -> anyhow::Result<()> {
     let found = node.ask(find).await?;
     *node.features.problems.lock().unwrap_or_else(PoisonError::into_inner) = found;
     super::jobs::measure(node).await?;
-    if node.version() < 4 {
-        // Version 3 has neither work orders nor channels.
-        return Ok(());
-    }
     let (revision, directory, known) = node.replica.read_local(|machine| {
         let center = machine.center();
         (center.published().revision, Arc::clone(center.directory()), Arc::clone(center.roster()))

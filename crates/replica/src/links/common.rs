@@ -164,9 +164,9 @@ impl Common {
         }
     }
 
-    /// Fails once another process has the peer's place. Releases that do not encrypt are not told apart.
+    /// Fails once another process has the peer's place.
     pub(super) fn check_admitted(&self, node: NodeId, stream: &Stream) -> std::io::Result<()> {
-        stream.tls().map_or(Ok(()), |_| self.admission.while_admitted(node, stream.run, || ()))
+        self.admission.while_admitted(node, stream.run, || ())
     }
 
     pub(crate) fn is_stopped(&self) -> bool {

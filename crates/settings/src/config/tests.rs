@@ -489,8 +489,6 @@ fn half_a_tls_setup_is_refused() {
     ] {
         assert!(matches!(&problems(&text)[..], [one] if one.contains(words)), "{text}");
     }
-    let unknown = |version| new_keys::unknown_to(version, &format!("{trunk}'sips:a.example'"));
-    assert_eq!((unknown(4), unknown(5)), (vec!["trunk.address with TLS".to_owned()], vec![]));
 }
 
 #[test]

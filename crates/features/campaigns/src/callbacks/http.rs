@@ -20,7 +20,7 @@ use super::{
     callback_number_unroutable, callback_time_invalid, callback_too_many_numbers, leavers,
 };
 use crate::campaign::{self, Campaign};
-use crate::http::{BODY, CampaignQueues, caller_ids, find, now, planned, require_version_6};
+use crate::http::{BODY, CampaignQueues, caller_ids, find, now, planned};
 use crate::leads::{self, CampaignLead};
 use crate::numbers::Numbers;
 use crate::permissions::{MANAGE_CAMPAIGNS, WORK_IN_CAMPAIGNS};
@@ -106,7 +106,6 @@ pub(crate) async fn prepare(
     result: &mut CampaignCallResult,
 ) -> Result<Option<CallbackBooking>, ErrorBody> {
     if let Some(written) = result.callback_phone.take().filter(|phone| !phone.trim().is_empty()) {
-        require_version_6(api).await?;
         ensure(result.callback_ms.is_some(), errors::campaign_callback_time_invalid)?;
         result.callback_phone = Some(callable(api, campaign, lead, written.trim()).await?);
     }
@@ -221,7 +220,6 @@ async fn reschedule(
 ) -> Answer<CallbackBooking> {
     let (campaign, lead) = *path;
     let planned = planned(&api, &who, campaign).await?;
-    require_version_6(&api).await?;
     let CampaignCallbackTime { at_ms } = json(&who, payload, BODY).await?;
     let (stored, now) = (lead_of(&api, campaign, lead).await?, now(&api));
     let records = reader(&api, false).await?;
@@ -247,7 +245,6 @@ async fn cancel(
 ) -> Answer<CampaignLead> {
     let (campaign, lead) = *path;
     planned(&api, &who, campaign).await?;
-    require_version_6(&api).await?;
     done::<Callbacks>(&api, Some(&who), None, &CallbackCommand::Cancel { campaign, lead }).await?;
     Ok(Json(lead_of(&api, campaign, lead).await?))
 }

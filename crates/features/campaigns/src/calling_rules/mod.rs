@@ -28,11 +28,6 @@ use crate::opt_outs::CallPurpose;
 /// Days in which the next calling hours are looked for.
 const SEARCH_DAYS: usize = 45;
 
-/// The first note of an example that had to be reduced for version 5.
-const REDUCED: &str = "Not all nodes are upgraded, so this copy has no holidays, regional rules, caps over several days \
-    or consent rule for recorded messages. Require consent yourself if the campaign plays a message, and choose this \
-    set again after the upgrade.";
-
 /// The names of the weekdays in [`CallingRules::hours`].
 pub(crate) const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
@@ -133,17 +128,6 @@ pub fn examples() -> BTreeMap<String, CallingRules> {
     EXAMPLES.iter().map(|(id, text)| ((*id).to_owned(), parse(text))).collect()
 }
 
-/// The examples as a cluster of this format version can store them.
-#[must_use]
-pub fn examples_for(version: u8) -> BTreeMap<String, CallingRules> {
-    let mut examples = examples();
-    for rules in examples.values_mut().filter(|rules| version < 6 && rules.needs_version_6()) {
-        *rules = rules.for_version_5();
-        rules.notes.insert(0, REDUCED.to_owned());
-    }
-    examples
-}
-
 /// The minutes that two periods of a day share.
 fn overlap(one: (u16, u16), other: (u16, u16)) -> Option<(u16, u16)> {
     Some((one.0.max(other.0), one.1.min(other.1))).filter(|(from, until)| from < until)
@@ -173,23 +157,6 @@ pub(crate) fn day_ends(zone: &TimeZone, at: i64) -> Option<i64> {
 }
 
 impl CallingRules {
-    /// Whether it has anything that format version 5 cannot read.
-    #[must_use]
-    pub fn needs_version_6(&self) -> bool {
-        *self != self.for_version_5()
-    }
-
-    fn for_version_5(&self) -> Self {
-        Self {
-            holidays: Vec::new(),
-            caps: Vec::new(),
-            regions: Vec::new(),
-            recorded_needs_consent: Vec::new(),
-            callbacks_keep_limits: false,
-            ..self.clone()
-        }
-    }
-
     /// Whether a recorded message of this purpose needs consent.
     pub(crate) fn restricts_recording(&self, purpose: Option<CallPurpose>) -> bool {
         self.recorded_needs_consent.iter().any(|listed| purpose.is_none_or(|own| own == *listed))

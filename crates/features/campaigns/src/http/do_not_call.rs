@@ -15,7 +15,7 @@ use tandem_api::state::Api;
 use tandem_center::numbering;
 use tandem_protocol::error::ErrorBody;
 
-use super::{BODY, execute, require_version_6};
+use super::{BODY, execute};
 use crate::command::CampaignCommand;
 use crate::do_not_call::{self, BETWEEN, DoNotCallEntry, is_e164, scope};
 use crate::opt_outs::{CallPurpose, OptOutCommand, OptOuts};
@@ -142,7 +142,6 @@ async fn add(
     checks::fits("source", &source, 200)?;
     let phone = normal(&api, &phone).await?;
     if let Some(purpose) = purpose {
-        require_version_6(&api).await?;
         let command = OptOutCommand::Add { phone: phone.clone(), source, purpose };
         done::<OptOuts>(&api, Some(&who), None, &command).await?;
     } else {

@@ -11,9 +11,8 @@ use tandem_api::auth::level::Level as _;
 use tandem_api::auth::principal::Principal;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::{done, reader};
-pub(crate) use tandem_api::data::versions::require_version_6;
 use tandem_api::state::Api;
-use tandem_center::{AgentId, Center};
+use tandem_center::AgentId;
 use tandem_protocol::error::ErrorBody;
 
 use crate::campaign::{self, Campaign};
@@ -21,7 +20,7 @@ use crate::command::{CampaignCommand, Campaigns, Guards};
 use crate::dialing::CallerIds;
 use crate::permissions::MANAGE_CAMPAIGNS;
 use crate::settings::CampaignSettings;
-use crate::{VERSION, ensure, errors};
+use crate::{ensure, errors};
 
 /// Bytes of a request: the largest settings in Chinese.
 pub(crate) const BODY: (usize, &str) = (512 << 10, "a request");
@@ -96,9 +95,6 @@ pub(crate) async fn execute(
     id: Option<String>,
     command: &CampaignCommand,
 ) -> Result<i64, ErrorBody> {
-    // An older node could not read the entry.
-    let version = read(&*api.backend, Freshness::Local, Center::version).await?;
-    ensure(version >= VERSION, errors::campaigns_need_upgrade)?;
     if command.can_forbid_calls() {
         done::<Guards>(api, who, id, command).await
     } else {

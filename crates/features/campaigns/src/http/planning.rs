@@ -18,7 +18,7 @@ use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::read_only::Edited;
 
-use super::{BODY, CampaignQueues, caller_ids, execute, find, now, planned, require_version_6};
+use super::{BODY, CampaignQueues, caller_ids, execute, find, now, planned};
 use crate::calling_rules::{self, CallingRules};
 use crate::campaign::{self, Campaign, CampaignListProgress, CampaignStage};
 use crate::command::CampaignCommand;
@@ -212,16 +212,13 @@ async fn checked(
     settings.organisation = settings.organisation.trim().to_owned();
     let apologises = matches!(settings.mode, DialingMode::Power | DialingMode::Predictive)
         && settings.abandoned_text.trim().is_empty();
-    if apologises && settings.organisation.is_empty() && version(api).await? >= 6 {
+    if apologises && settings.organisation.is_empty() {
         let name =
             api.backend.running().and_then(|node| node.in_force().config.centre.name.clone());
         settings.organisation = name.unwrap_or_default();
     }
     settings.translate_default_results();
     checks::check(&settings)?;
-    if settings.needs_version_6() {
-        require_version_6(api).await?;
-    }
     if let Some(queue) = settings.unknown_queue(&directory) {
         return Err(errors::campaign_queue_unknown(format_args!("{queue:.64}")));
     }
@@ -252,13 +249,8 @@ async fn create(
     .await
 }
 
-async fn version(api: &Api) -> Result<u8, ErrorBody> {
-    Ok(read(&*api.backend, Freshness::Local, tandem_center::Center::version).await?)
-}
-
-async fn rule_sets(api: web::Data<Api>) -> Answer<CallingRuleSets> {
-    let items = calling_rules::examples_for(version(&api).await?);
-    Ok(Json(CallingRuleSets { items }))
+async fn rule_sets() -> Answer<CallingRuleSets> {
+    Ok(Json(CallingRuleSets { items: calling_rules::examples() }))
 }
 
 async fn show(

@@ -26,7 +26,7 @@ use super::job::{self, ListImport};
 use super::plan::{self, LeadBody, Plan, Target};
 use super::report::ListReport;
 use super::{ExistingLeads, errors};
-use crate::http::{planned, require_version_6};
+use crate::http::planned;
 use crate::opt_outs::CallPurpose;
 use crate::permissions::MANAGE_CAMPAIGNS;
 use crate::settings::CampaignSettings;
@@ -78,7 +78,7 @@ struct LoadListQuery {
     weight: Option<u32>,
     /// A preview: only reports what would be loaded.
     dry_run: bool,
-    /// What happens to a row whose lead the campaign already has; `skip` by default. Updating needs cluster version 6.
+    /// What happens to a row whose lead the campaign already has; `skip` by default.
     existing: ExistingLeads,
     /// Also loads numbers that their country's numbering plan does not have, such as those of a test system.
     allow_unknown_numbers: bool,
@@ -98,7 +98,7 @@ struct LoadListQuery {
 struct DoNotCallImportQuery {
     /// A preview: only reports what would be added.
     dry_run: bool,
-    /// Blocks only calls with this purpose, unless a row names its own. By default all calls. Needs cluster version 6.
+    /// Blocks only calls with this purpose, unless a row names its own. By default all calls.
     purpose: Option<CallPurpose>,
     /// The country code of numbers that are written without it, such as `1`.
     country_code: String,
@@ -161,7 +161,6 @@ async fn admit(
     campaign: i64,
     query: &LoadListQuery,
 ) -> Result<CampaignSettings, ErrorBody> {
-    jobs::require_version_5(api).await?;
     let settings = planned(api, who, campaign).await?.settings;
     check_name_and_weight(&query.name, query.weight, query.dry_run)?;
     Ok(settings)
@@ -204,9 +203,6 @@ async fn load(
         check(db, Target { campaign, zone, numbering, country_code, allow_unknown_numbers })
     })
     .await?;
-    if plan.report.counts.updated + plan.report.counts.unchanged > 0 {
-        require_version_6(api).await?;
-    }
     let job = ListImport::job(campaign, query.name.trim(), query.weight.unwrap_or(1), &plan);
     let Plan { mut report, parts } = plan;
     if !query.dry_run {
@@ -228,12 +224,8 @@ async fn import_do_not_call(
     query: web::Query<DoNotCallImportQuery>,
     RawBody(payload): RawBody,
 ) -> Result<MaybeJob<DoNotCallReport, DoNotCallReport>, ErrorBody> {
-    jobs::require_version_5(&api).await?;
     let DoNotCallImportQuery { dry_run, purpose, country_code: code, options, background, command } =
         query.into_inner();
-    if purpose.is_some() {
-        require_version_6(&api).await?;
-    }
     let dry_run = dry_run || options.preview;
     let (numbering, code) = (api.numbering(), country_code(&code)?);
     let file = body::whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;

@@ -31,7 +31,7 @@ use super::view::{self, LeadCustomer, LeadView, LeadViews};
 use super::{LeadCommand, Managing, errors, export};
 use crate::campaign;
 use crate::errors::campaign_has_no_lead;
-use crate::http::{BODY, CampaignQueues, now, planned, require_version_6};
+use crate::http::{BODY, CampaignQueues, now, planned};
 use crate::leads::{self, LeadState};
 use crate::lists::check_name_and_weight;
 use crate::lists::plan::{self, LeadBody, Target};
@@ -215,7 +215,6 @@ async fn execute(
     id: Option<String>,
     command: LeadCommand,
 ) -> Result<i64, ErrorBody> {
-    require_version_6(api).await?;
     done::<Managing>(api, Some(who), id, &command).await
 }
 
@@ -286,7 +285,6 @@ async fn preview(
     campaign: i64,
     change: LeadChange,
 ) -> Result<MaybeJob<LeadChangeReport>, ErrorBody> {
-    require_version_6(api).await?;
     let now = now(api);
     Ok(MaybeJob::Done(ask(api, move |db| change.preview(db, campaign, now)).await?))
 }

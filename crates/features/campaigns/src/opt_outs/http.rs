@@ -25,8 +25,8 @@ use tokio::sync::Mutex;
 use super::person::Person;
 use super::{CallPurpose, OptOutCommand, OptOuts};
 use crate::do_not_call::{self, BETWEEN, DoNotCallEntry, is_e164, scope};
+use crate::http::BODY;
 use crate::http::do_not_call::{normal, range};
-use crate::http::{BODY, require_version_6};
 use crate::numbers::Numbers;
 use crate::permissions::{MANAGE_CAMPAIGNS, WORK_IN_CAMPAIGNS};
 use crate::reports::http::Exports;
@@ -138,7 +138,6 @@ async fn opt_out(
     payload: LongJson<CallOptOut>,
 ) -> Answer<OptedOutNumbers> {
     let CallOptOut { purpose, phone } = json(&who, payload, BODY).await?;
-    require_version_6(&api).await?;
     let id = CallId::parse(&id)?;
     let (number, plan) = (outside_number(&api, &who, id).await?, dial_plan(&api).await?);
     // A number that was dialled with a trunk's prefix has several readings.
@@ -172,7 +171,6 @@ async fn resolve(
     payload: LongJson<OptOutResolution>,
 ) -> Answer<UnmatchedOptOuts> {
     let OptOutResolution { phone } = json(&who, payload, BODY).await?;
-    require_version_6(&api).await?;
     crate::ensure(phone.is_some() || who.scope().limits().is_none(), opt_out_dismissal_forbidden)?;
     let (call, phone) = (CallId::parse(&id)?.to_string(), given(&api, phone).await?);
     done::<OptOuts>(&api, Some(&who), None, &OptOutCommand::Resolve { call, phone }).await?;

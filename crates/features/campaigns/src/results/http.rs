@@ -24,7 +24,7 @@ use super::{
 use crate::callbacks::http::{prepare, saved};
 use crate::command::CampaignCommand;
 use crate::http::work_view::{CampaignWork, Shown, agent_calls, view};
-use crate::http::{BODY, CampaignQueues, execute, find, now, planned, require_version_6};
+use crate::http::{BODY, CampaignQueues, execute, find, now, planned};
 use crate::permissions::{MANAGE_CAMPAIGNS, WORK_IN_CAMPAIGNS};
 use crate::settings::CampaignResultKind;
 use crate::work::CampaignCallResult;
@@ -134,7 +134,6 @@ async fn correct(
     payload: LongJson<CampaignCallResult>,
 ) -> Answer<CampaignWork> {
     let mut result = json(&who, payload, BODY).await?;
-    require_version_6(&api).await?;
     let CampaignCorrectionQuery { agent, command } = query.0;
     let (id, agent) = (call.into_inner(), agent.unwrap_or_else(|| who.agent.clone()));
     if agent != who.agent {
@@ -168,7 +167,6 @@ async fn leave_message(
     Who(who): Who,
     id: web::Path<String>,
 ) -> Answer<CampaignWork> {
-    require_version_6(&api).await?;
     let call = CallId::parse(&id).map_err(|_| errors::campaign_attempt_not_yours())?;
     ensure(
         view(&api, &who, Shown::Present).await?.can_leave_message(&id),

@@ -9,21 +9,17 @@ use actix_web::web;
 use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_api::auth::who::Who;
-use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::{recorded, submit};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::Page;
 use tandem_api::state::Api;
-use tandem_center::Center;
 use tandem_customers::permissions::ERASE_DATA;
-use tandem_protocol::error::Unavailable;
 use tokio::time::{Instant, sleep};
 
 use crate::channel_status::{
-    self, Change, ChannelError, ChannelState, ChannelStatus, ChannelTest, ChannelTestResult,
-    Report, SINCE_VERSION,
+    self, Change, ChannelError, ChannelState, ChannelStatus, ChannelTest, ChannelTestResult, Report,
 };
 use crate::errors;
 use crate::permissions::MANAGE_CONVERSATIONS;
@@ -97,9 +93,6 @@ async fn test(api: web::Data<Api>, who: Who, id: web::Path<String>) -> Answer<Ch
         let detail = "the nodes serve this chat themselves; it needs no provider".to_owned();
         return Ok(Json(ChannelTest { result: ChannelTestResult::Passed, detail }));
     };
-    if read(&*api.backend, Freshness::Local, Center::version).await? < SINCE_VERSION {
-        return Err(Unavailable::Upgrading.into());
-    }
     let changes = vec![(account.to_owned(), Change::TestRequested)];
     let report = Report { node: api.backend.node().0, changes };
     let index = submit::<ChannelStatus>(&api, Some(&who.0), None, &report).await?;

@@ -6,7 +6,6 @@ use actix_web::{HttpResponse, web};
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
 use tandem_api::data::attachments::require_attachable;
-use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::routing::answer::{Answer, Download};
 use tandem_api::routing::body::{LongJson, json};
@@ -57,7 +56,6 @@ async fn checked(
     payload: LongJson<NewFax>,
 ) -> Result<(Box<NewFax>, Arc<dyn Host>), ErrorBody> {
     let mut fax = Box::new(json(who, payload, BODY).await?);
-    require_version_5(api).await?;
     let id = fax.channel.clone();
     let channel = reader(api, true).await?.ask(move |db| ChannelSettings::read(db, &id)).await?;
     fax.to = fax.check(channel)?.1;

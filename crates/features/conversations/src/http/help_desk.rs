@@ -3,7 +3,6 @@
 use actix_web::web;
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
-use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
@@ -70,7 +69,6 @@ async fn configure(
         return Err(errors::inbox_settings_restricted());
     }
     let new = json(&who, payload, BODY).await?;
-    require_version_5(&api).await?;
     let checked = move |center: &Center| check_references(center, &new).map(|()| new);
     let new = read(&*api.backend, Freshness::Local, checked).await??;
     done::<Conversations>(&api, Some(&who), None, &ConversationCommand::Configure(new)).await?;
@@ -117,7 +115,6 @@ async fn prefer(
     payload: LongJson<Box<Preferences>>,
 ) -> Answer<Preferences> {
     let new = json(&who, payload, BODY).await?;
-    require_version_5(&api).await?;
     done::<Conversations>(&api, Some(&who), None, &ConversationCommand::Prefer(new.clone()))
         .await?;
     Ok(Json(*new))

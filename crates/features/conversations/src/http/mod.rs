@@ -17,7 +17,6 @@ use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::data::attachments::{download, require_attachable};
-use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::records::normalise;
 use tandem_api::data::submit::{EditQuery, done, reader, recorded, submit};
 use tandem_api::routing::answer::{Answer, Download};
@@ -118,11 +117,6 @@ async fn reach(api: &Api, who: &Principal) -> Result<VisibleQueues, ErrorBody> {
     Ok(tandem_api::auth::mailbox_access::heard_by(api, who)
         .await?
         .map(|queues| queues.into_iter().collect()))
-}
-
-/// Whether all nodes read the commands of version 5, as far as this node knows.
-async fn is_upgraded(api: &Api) -> Result<bool, ErrorBody> {
-    Ok(read(&*api.backend, Freshness::Local, Center::version).await? >= 5)
 }
 
 /// Asks the records with somebody's rights, at one moment.
@@ -244,13 +238,7 @@ async fn act(
     query: web::Query<EditQuery>,
     payload: LongJson<Box<ConversationAct>>,
 ) -> Answer<ConversationResult> {
-    let (reach, mut act) = (reach(&api, &who).await?, json(&who, payload, BODY).await?);
-    if act.needs_version_5() {
-        require_version_5(&api).await?;
-    }
-    // During an upgrade an answer goes out as plain text, rather than not at all.
-    let is_upgraded = is_upgraded(&api).await?;
-    (act.markdown, act.quote) = (act.markdown && is_upgraded, act.quote && is_upgraded);
+    let (reach, act) = (reach(&api, &who).await?, json(&who, payload, BODY).await?);
     let taker = (act.verb == ConversationVerb::Take).then(|| who.agent.clone());
     let (agent, queue, verb) = (taker.or(act.agent.clone()), act.queue.clone(), act.verb);
     let reserves = move |center: &Center| {
@@ -262,7 +250,7 @@ async fn act(
         let Some(name) = agent else { return Ok(false) };
         let agent = AgentId::parse(&name).ok().and_then(|id| center.agent(&id));
         match agent.map(|agent| agent.session.is_some()) {
-            Some(false) if verb == ConversationVerb::Hand && is_upgraded => Ok(true),
+            Some(false) if verb == ConversationVerb::Hand => Ok(true),
             Some(is_here)
                 if is_here || !matches!(verb, ConversationVerb::Hand | ConversationVerb::Take) =>
             {
@@ -290,11 +278,7 @@ async fn begin(
     query: web::Query<EditQuery>,
     payload: LongJson<Box<NewConversation>>,
 ) -> Answer<ConversationResult> {
-    let mut new = json(&who, payload, BODY).await?;
-    if !new.cc.is_empty() || !new.bcc.is_empty() {
-        require_version_5(&api).await?;
-    }
-    new.markdown &= is_upgraded(&api).await?;
+    let new = json(&who, payload, BODY).await?;
     require_attachable(&api, &who, None, new.files.iter().map(|file| &file.hash)).await?;
     require_recipient(&api, &who, &new.channel, &new.to).await?;
     enter(&api, &who, query.0, &ConversationCommand::Begin(new)).await

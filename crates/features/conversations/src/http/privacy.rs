@@ -2,7 +2,6 @@
 
 use actix_web::web;
 use tandem_api::auth::who::Who;
-use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::endpoint::{Endpoint, delete, get, put};
@@ -51,7 +50,6 @@ async fn opt_out(
     id: web::Path<String>,
     body: Json<OptOut>,
 ) -> Answer<Vec<OptOut>> {
-    require_version_5(&api).await?;
     let (customer, OptOut { channel, address, opted_out }) =
         (CustomerId::parse(&id)?.to_string(), body.into_inner());
     let id = customer.clone();
@@ -68,7 +66,6 @@ async fn delete_conversation(
     Who(who): Who,
     number: web::Path<i64>,
 ) -> Answer<ConversationResult> {
-    require_version_5(&api).await?;
     let number = number.into_inner();
     let records = reader(&api, true).await?;
     if who.scope().limits().is_some() {

@@ -14,7 +14,6 @@ use tandem_api::auth::credentials::in_scheme;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::clients::address::neighbours;
 use tandem_api::data::attachments::{download, store};
-use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{done, reader, submit};
 use tandem_api::routing::answer::{Answer, Download, WithHeaders};
 use tandem_api::routing::body::{LongJson, RawBody, Whole, whole_of};
@@ -27,7 +26,7 @@ use tandem_store::Rules as _;
 use tandem_store::files::{self, FILE_BYTES_MAX, StoredFile};
 use tokio::time::sleep;
 
-use super::{BODY, is_upgraded, position};
+use super::{BODY, position};
 use crate::Conversations;
 use crate::command::{ChannelEvent, ChatPost, ConversationCommand, ConversationResult, Received};
 use crate::conversation::{CALLER, ChatView, ConversationState, MessageFile};
@@ -208,10 +207,9 @@ async fn view(
     let ((address, _), records) = (visitor(&api, &id, &request)?, reader(&api, false).await?);
     api.waiting.admit(api.client_of(&request), 0)?;
     let (id, mut draining) = (id.into_inner(), api.draining.clone());
-    let is_upgraded = is_upgraded(&api).await?;
     // Before the wait, at whose end the page may be closed.
     let (channel, visitor, now) = (id.clone(), address.clone(), api.backend.now().0 as i64);
-    if is_upgraded && records.ask(move |db| needs_renewal(db, (&channel, &visitor), now)).await? {
+    if records.ask(move |db| needs_renewal(db, (&channel, &visitor), now)).await? {
         // The visitor sees their chat whether or not this succeeds. The next request tries again.
         let (api, channel, address) = (api.clone(), id.clone(), address.clone());
         let entry = ConversationCommand::Presence { channel, address, presence: Presence::Here };
@@ -239,9 +237,6 @@ async fn view(
         view.ok_or_else(|| ErrorBody::new(ErrorCode::Unavailable, "this chat is not set up yet"))?;
     if view.state == ConversationState::Waiting {
         view.position = position(&api, view.conversation).await;
-    }
-    if !is_upgraded {
-        (view.takes_email, view.answers_by_mail) = (false, false);
     }
     view.servers = api.servers_for(&request);
     let named = move |center: &Center| {
@@ -297,10 +292,7 @@ async fn write(
         };
         result = done::<Conversations>(&api, None, None, &entry).await?;
     }
-    if email.is_some() {
-        require_version_5(&api).await?;
-    }
-    let leaving = (leaves && is_upgraded(&api).await?).then_some(Presence::Leaving);
+    let leaving = leaves.then_some(Presence::Leaving);
     for presence in email.map(Presence::Email).into_iter().chain(leaving) {
         let (channel, address) = (channel.clone(), address.clone());
         let entry = ConversationCommand::Presence { channel, address, presence };

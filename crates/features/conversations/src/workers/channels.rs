@@ -122,7 +122,7 @@ pub(crate) async fn serve(of: Weak<dyn Host>) {
         tandem_host::workers::tick(POLL_EVERY).await;
         let Some(node) = of.upgrade() else { return };
         while tasks.try_join_next().is_some() {}
-        let in_force = (node.is_job_leader() && node.version() >= 4).then(|| node.in_force());
+        let in_force = node.is_job_leader().then(|| node.in_force());
         let now = in_force.as_ref().map_or_else(Weak::new, Arc::downgrade);
         if std::mem::replace(&mut known, now).ptr_eq(&known) {
             continue;

@@ -83,7 +83,7 @@ pub(crate) async fn run(
                     .unwrap_or(IvrResult::NoInput),
             };
             if let IvrResult::Failed { reason } = &result {
-                failure = (node.version() >= 6).then(|| reason.clone());
+                failure = Some(reason.clone());
             }
             (number, step, Found::Fields(fields(result)))
         }
@@ -148,8 +148,7 @@ async fn send(
             Ok(Err(status)) => return status,
             Err(_) => return DeliveryStatus::Later("its files could not be read in time".to_owned()),
         },
-        // Before version 5 the files are in this node's rows, and there is no renewal.
-        () = keep_lease(node, of), if node.version() >= 5 => {
+        () = keep_lease(node, of) => {
             return DeliveryStatus::Later("its lease has ended".to_owned());
         }
     };
@@ -158,33 +157,22 @@ async fn send(
         Err(error) => return DeliveryStatus::Later(format!("channel {channel}: {error:#}")),
     };
     let in_force = node.in_force();
-    let shortened =
-        match crate::settings::templates::fill_template(&in_force.config, &channel, &mut message) {
-            Ok(shortened) => shortened,
-            Err(why) => return DeliveryStatus::Refused(why),
-        };
-    // Nodes of version 4 cannot read the outbox's entries that renew a lease, count copies or name shortened fields.
-    let is_upgraded = node.version() >= 5;
+    let shortened = match crate::settings::templates::fill_template(&in_force.config, &channel, &mut message) {
+        Ok(shortened) => shortened,
+        Err(why) => return DeliveryStatus::Refused(why),
+    };
     let is_mail =
         in_force.config.find::<Channel>(&channel).is_some_and(|it| it.kind() == ChannelKind::Mail);
-    let sent = match is_upgraded {
-        true => send_leased(node, &*adapter, message, of, needs_hand_over || is_mail).await,
-        false => adapter.send_within(message, SEND_TIMEOUT, Box::pin(async { Ok(()) })).await,
-    };
+    let sent = send_leased(node, &*adapter, message, of, needs_hand_over || is_mail).await;
     let (result, fate) = match sent {
-        Sent::Accepted(ids) if is_upgraded && !shortened.is_empty() => {
+        Sent::Accepted(ids) if !shortened.is_empty() => {
             ("accepted", DeliveryStatus::Shortened(ids, shortened))
         }
-        Sent::Altered(ids, how) if is_upgraded => ("accepted", DeliveryStatus::Altered(ids, how)),
-        Sent::Accepted(ids) | Sent::Altered(ids, _) => ("accepted", DeliveryStatus::Named(ids)),
+        Sent::Altered(ids, how) => ("accepted", DeliveryStatus::Altered(ids, how)),
+        Sent::Accepted(ids) => ("accepted", DeliveryStatus::Named(ids)),
         Sent::Refused(why) => ("refused", DeliveryStatus::Refused(why)),
         Sent::Postponed(why, wait) => ("later", DeliveryStatus::Postponed(why, wait)),
         Sent::Later(why) => ("later", DeliveryStatus::Later(why)),
-        // Only a refusal keeps the outbox of version 4 from repeating a mail.
-        Sent::Unknown(why) if !is_upgraded && is_mail && of.is_repetition() => (
-            "unknown",
-            DeliveryStatus::Refused(format!("it may have arrived, and is not sent again: {why}")),
-        ),
         Sent::Unknown(why) => ("unknown", DeliveryStatus::Unknown(why)),
     };
     node.metrics().channel_sends_total.with_label_values(&[&*channel, result]).inc();

@@ -20,7 +20,6 @@ use tandem_protocol::error::ErrorBody;
 use tandem_records::condition::{Annotations, Condition};
 use tandem_records::customer_links;
 use tandem_settings::config::permissions::CALLS;
-use tandem_store::jobs::errors::jobs_need_upgrade;
 
 use super::callers::{LATEST, Party, known};
 use super::note;
@@ -75,9 +74,6 @@ async fn choose(
     let (id, customer) =
         (CallId::parse(&id)?, body.customer.as_deref().map(CustomerId::parse).transpose()?);
     let (Party { call, .. }, _) = party(&api, &who, id).await?;
-    if read(&*api.backend, Freshness::Local, Center::version).await? < 6 {
-        return Err(jobs_need_upgrade());
-    }
     done::<CallLinks>(&api, Some(&who), query.into_inner().command, &Choice { call, customer })
         .await?;
     answer(&api, &who, id).await

@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
-use tandem_api::data::jobs::{answer, are_available};
+use tandem_api::data::jobs::answer;
 use tandem_api::data::records::dial_plan;
 use tandem_api::data::submit::{done, reader};
 use tandem_api::routing::answer::{Answer, MaybeJob};
@@ -17,7 +17,6 @@ use tandem_protocol::customer::CustomerView;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_records::customer_links;
 use tandem_store::erasure::ErasureReport;
-use tandem_store::jobs::errors::jobs_need_upgrade;
 
 use super::by_id;
 use super::callers::Party;
@@ -84,9 +83,6 @@ async fn merge(
         return Err(merge_with_itself());
     }
     let records = reader(&api, true).await?;
-    if !are_available(&api).await? {
-        return Err(jobs_need_upgrade());
-    }
     let (stored, duplicate) = records
         .ask(move |db| Ok((subject::customer(db, id)?, subject::customer(db, other)?)))
         .await?;
@@ -116,9 +112,6 @@ async fn erase(
 ) -> Result<MaybeJob<ErasureReport>, ErrorBody> {
     who.require_unlimited()?;
     let (id, records) = (CustomerId::parse(&id)?, reader(&api, true).await?);
-    if !are_available(&api).await? {
-        return Err(jobs_need_upgrade());
-    }
     let (catalog, plan) = (api.config.features.catalog(), dial_plan(&api).await?);
     let found = records.ask(move |db| {
         let Some(mut stored) = subject::customer(db, id)? else { return Ok(None) };

@@ -10,11 +10,11 @@ use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
 use tandem_api::data::jobs::{self, Upload};
 use tandem_api::data::records::{FileFormat, beside, not_written};
-use tandem_api::data::submit::{done, reader, submit};
+use tandem_api::data::submit::reader;
 use tandem_api::routing::answer::{MaybeJob, Sheet};
 use tandem_api::routing::body::{RawBody, whole};
 use tandem_api::state::Api;
-use tandem_center::{CustomerId, Index};
+use tandem_center::CustomerId;
 use tandem_protocol::customer::CustomerBody;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_sheets::{FileOptions, FileReport, Import};
@@ -22,10 +22,10 @@ use tandem_store::jobs::NewJob;
 use tokio::time::timeout;
 
 use super::{defined_fields, note};
-use crate::command::{Customer, Edit, PART_BYTES_MAX, Reading};
+use crate::command::Reading;
 use crate::import::{self, CUSTOMERS_MAX, ColumnUse, FirstRow};
 use crate::import_job::CustomerImport;
-use crate::rows::{self, Customers, EditCounts, Lookup, StoredCustomer};
+use crate::rows::{self, Lookup, StoredCustomer};
 use crate::{errors, export};
 
 /// Bytes of a file. A hundred thousand customers have about ten million.
@@ -55,7 +55,7 @@ pub(super) struct ImportQuery {
     /// As for an edit.
     command: Option<String>,
     /// Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
-    /// ignored in a dry run, and until all nodes are upgraded to a version with jobs.
+    /// ignored in a dry run.
     background: bool,
 }
 
@@ -144,18 +144,13 @@ pub(super) async fn imported(
         result.first = plan.first.into_iter().map(Into::into).collect();
         return Ok(MaybeJob::Done(result));
     }
-    (result.added, result.changed) = if jobs::are_available(&api).await? {
-        let job = start_job(&api, &who.0, plan, command).await?;
-        drop(alone);
-        if background {
-            return jobs::accepted(&api, job).await;
-        }
-        let counts = jobs::wait::<CustomerImport>(&api, job).await?;
-        (counts.added, counts.changed)
-    } else {
-        let EditCounts { added, changed } = import_at_once(&api, &who.0, plan, command).await?;
-        (added, changed)
-    };
+    let job = start_job(&api, &who.0, plan, command).await?;
+    drop(alone);
+    if background {
+        return jobs::accepted(&api, job).await;
+    }
+    let counts = jobs::wait::<CustomerImport>(&api, job).await?;
+    (result.added, result.changed) = (counts.added, counts.changed);
     Ok(MaybeJob::Done(result))
 }
 
@@ -171,23 +166,6 @@ async fn start_job(
         upload.add(&part).await?;
     }
     upload.start(NewJob::of::<CustomerImport>("", total, &cursor), command).await
-}
-
-/// The import of cluster versions without jobs, which is one long command.
-async fn import_at_once(
-    api: &Api,
-    who: &Principal,
-    plan: import::Plan,
-    command: Option<String>,
-) -> Result<EditCounts, ErrorBody> {
-    let import: u64 = rand::random();
-    let mut parts = 0;
-    for customers in in_parts(plan.customers) {
-        let edit = Edit::Stage { import, part: parts, customers };
-        submit::<Customers>(api, Some(who), None, &edit).await?;
-        parts += 1;
-    }
-    done::<Customers>(api, Some(who), command, &Edit::Import { import, parts }).await
 }
 
 impl Imported {
@@ -225,20 +203,6 @@ impl From<FirstRow> for FirstView {
     fn from(FirstRow { line, before, customer }: FirstRow) -> Self {
         Self { line, before, customer: customer.into() }
     }
-}
-
-/// As few parts as the centre takes.
-fn in_parts(customers: Vec<(Customer, Index)>) -> Vec<Vec<(Customer, Index)>> {
-    let (mut parts, mut bytes) = (vec![Vec::new()], 0);
-    for (customer, over) in customers {
-        bytes += customer.bytes();
-        if bytes > PART_BYTES_MAX {
-            bytes = customer.bytes();
-            parts.push(Vec::new());
-        }
-        parts.last_mut().expect("there is a first one").push((customer, over));
-    }
-    parts
 }
 
 /// The kind of file to export.

@@ -17,7 +17,6 @@ use tandem_center::{Center, CustomerId};
 use tandem_protocol::customer::{ContactView, CustomerView};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::read_only::Edited;
-use tandem_store::jobs::errors::jobs_need_upgrade;
 
 use super::views::timeline_cursor_invalid;
 use super::{BODY, by_id, defined_fields, note};
@@ -79,12 +78,6 @@ fn null_as_empty<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(
     Ok(Some(Option::deserialize(deserializer)?.unwrap_or_default()))
 }
 
-/// Returns the index of the log.
-async fn require_version_6(api: &Api, freshness: Freshness) -> Result<u64, ErrorBody> {
-    let state = |center: &Center| (center.version() >= 6).then(|| center.index());
-    read(&*api.backend, freshness, state).await?.ok_or_else(jobs_need_upgrade)
-}
-
 pub(super) async fn list_changes(
     api: web::Data<Api>,
     Who(who): Who,
@@ -95,7 +88,7 @@ pub(super) async fn list_changes(
     let since = query.since.map_or(0, |since| i64::try_from(since).unwrap_or(i64::MAX));
     let limit = rows(query.limit);
     // The cursor may be from a node that is ahead of this one.
-    let index = require_version_6(&api, Freshness::Linear).await?;
+    let index = read(&*api.backend, Freshness::Linear, Center::index).await?;
     let read = move |db: &rusqlite::Connection| {
         let is_known = after.is_of(db, index.cast_signed())?;
         is_known.then(|| changes::page(db, after, since, limit)).transpose()
@@ -118,7 +111,6 @@ pub(super) async fn patch(
 ) -> Answer<CustomerView> {
     let id = CustomerId::parse(&id)?;
     let body = json(&who, payload, BODY).await?.body;
-    require_version_6(&api, Freshness::Local).await?;
     let CustomerPatch { version, account, name, contacts, address, class, fields, note } = body;
     let contacts = contacts.map(|all| crate::json::contacts(&all, &api.numbering())).transpose()?;
     let fields = match fields {

@@ -17,7 +17,7 @@ use tandem_api::data::attachments::{download, require_attachable, store};
 use tandem_api::data::conversion::{Converted, convert};
 use tandem_api::data::jobs::{self, StartJobQuery, Upload};
 use tandem_api::data::records::beside;
-use tandem_api::data::submit::{done, reader, recorded, stage, submit};
+use tandem_api::data::submit::{done, reader, recorded, submit};
 use tandem_api::errors::bad_request;
 use tandem_api::routing::answer::{Answer, Download, MaybeJob};
 use tandem_api::routing::body::{LongJson, RawBody, json};
@@ -175,23 +175,17 @@ pub(super) async fn import(
         file = blocking(move || file.write_all(&chunk).map(|()| file)).await?.map_err(of_disk)?;
     }
     let alone = ONE_ARCHIVE.lock().await;
-    let mut upload = jobs::are_available(&api).await?.then(|| Upload::new(&api, &who));
-    let ((sender, mut pieces), mut taken) = (mpsc::channel(1), 0);
+    let mut upload = Upload::new(&api, &who);
+    let (sender, mut pieces) = mpsc::channel(1);
     let reading =
         spawn_blocking(move || archive::unpack(file, |piece| sender.blocking_send(piece).is_ok()));
     while let Some(piece) = pieces.recv().await {
         match piece {
             ArchivePart::File(content) => drop(store(&api, &who, content).await?),
-            ArchivePart::Batch(batch) => match &mut upload {
-                Some(upload) => upload.add_json(&batch).await?,
-                None => taken += take(&api, &who, batch).await?.taken,
-            },
+            ArchivePart::Batch(batch) => upload.add_json(&batch).await?,
         }
     }
     reading.await.map_err(|_| Unavailable::Stopping)??;
-    let Some(upload) = upload else {
-        return Ok(MaybeJob::Done(KnowledgeResult { taken, ..Default::default() }));
-    };
     let job = NewJob::of::<ArticleImport>("", upload.parts().into(), &ImportCursor::default());
     let job = upload.start(job, query.command).await?;
     drop(alone);
@@ -210,24 +204,11 @@ pub(super) async fn samples(
     let owner = who.agent.clone();
     let mut sampled = KnowledgeSampled::default();
     let batches = blocking(move || samples::batches(samples, &owner)).await??;
-    if jobs::are_available(&api).await? {
-        let mut upload = Upload::new(&api, &who);
-        for batch in batches {
-            upload.add_json(&batch).await?;
-        }
-        let job =
-            NewJob::of::<ArticleImport>("", upload.parts().into(), &ImportCursor::of_samples());
-        sampled.add(jobs::wait::<ArticleImport>(&api, upload.start(job, None).await?).await?);
-    } else {
-        for batch in batches {
-            sampled.add(take(&api, &who, batch).await?);
-        }
+    let mut upload = Upload::new(&api, &who);
+    for batch in batches {
+        upload.add_json(&batch).await?;
     }
+    let job = NewJob::of::<ArticleImport>("", upload.parts().into(), &ImportCursor::of_samples());
+    sampled.add(jobs::wait::<ArticleImport>(&api, upload.start(job, None).await?).await?);
     Ok(Json(sampled))
-}
-
-/// Imports a batch in a cluster whose version has no jobs.
-async fn take(api: &Api, who: &Principal, batch: Vec<u8>) -> Result<KnowledgeResult, ErrorBody> {
-    let entry = KnowledgeCommand::Import { file: stage(api, who, batch).await?.hash };
-    done::<Knowledge>(api, Some(who), None, &entry).await
 }

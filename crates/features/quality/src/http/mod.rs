@@ -9,7 +9,6 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::staff;
-use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{EditQuery, done};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::json::Json;
@@ -49,7 +48,6 @@ async fn run(
     edit: EditQuery,
     command: &QualityCommand,
 ) -> Answer<QualityResult> {
-    require_version_5(api).await?;
     Ok(Json(QualityResult {
         number: done::<Quality>(api, Some(who), edit.command, command).await?,
     }))

@@ -8,7 +8,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_api::auth::who::Who;
 use tandem_api::data::submit::{EditQuery, reader};
-use tandem_api::data::versions::require_version_6;
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
 use tandem_api::routing::endpoint::{Endpoint, get, post};
@@ -283,9 +282,6 @@ async fn step(
     let (review, step, viewer) = (*number, json(&who, payload, BODY).await?, viewer(&who));
     let found = reader(&api, true).await?.ask(move |db| viewer.review(db, review)).await?;
     let found = found.ok_or_else(|| errors::quality_review_not_found(review))?;
-    if matches!(step, ReviewStep::Correct { .. } | ReviewStep::Withdraw { .. }) {
-        require_version_6(&api).await?;
-    }
     if let ReviewStep::Withdraw { agent: Some(agent), .. } = &step {
         let records = reader(&api, true).await?;
         let contact = records.ask(move |db| Contact::load(db, found.kind, &found.contact)).await?;

@@ -14,7 +14,6 @@ use tandem_api::auth::principal::Principal;
 use tandem_api::auth::staff::Staff;
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
-use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json, whole};
@@ -36,7 +35,6 @@ use crate::command::ReportCommand;
 use crate::definition::ReportDefinition;
 use crate::mail_text::Names;
 use crate::mailing::{self, REPORT_TIMEOUT};
-use crate::measure::Measure;
 use crate::numbers::NumbersOf;
 use crate::run::{ReportContact, ReportResult, check_period};
 use crate::saved::{self, Mailing, SavedReport, StoredReport};
@@ -230,7 +228,6 @@ async fn command(
     edit: EditQuery,
     command: ReportCommand,
 ) -> Answer<SavedReportId> {
-    require_version_5(api).await?;
     Ok(Json(SavedReportId { id: done::<Reports>(api, Some(who), edit.command, &command).await? }))
 }
 
@@ -323,10 +320,6 @@ async fn save(
     // Erasing a customer would not find their number there.
     let has_number = report.report.filters.keys().any(|name| NumbersOf::named(name).is_some());
     ensure(!has_number, errors::report_number_not_saved)?;
-    if report.report.measures.iter().any(|measure| *measure > Measure::Flagged) {
-        let version = read(&*api.backend, Freshness::Local, tandem_center::Center::version).await?;
-        ensure(version >= 6, errors::report_needs_upgrade)?;
-    }
     if let Some(channel) = report.schedule.as_ref().map(|schedule| &schedule.channel) {
         ensure(mailboxes(api).contains(channel), || {
             errors::report_mailbox_unknown(format_args!("{channel:.64}"))
@@ -412,15 +405,7 @@ async fn set_formula(
     payload: LongJson<AppraisalFormula>,
 ) -> Answer<SavedReportId> {
     let formula = json(&who, payload, BODY).await?;
-    if formula.minimum_hours.is_some() {
-        require_version_6(&api).await?;
-    }
     command(&api, &who, edit.0, ReportCommand::SetFormula(formula)).await
-}
-
-async fn require_version_6(api: &Api) -> Result<(), ErrorBody> {
-    let version = read(&*api.backend, Freshness::Local, tandem_center::Center::version).await?;
-    ensure(version >= 6, errors::appraisal_needs_upgrade)
 }
 
 async fn close_month(
@@ -430,7 +415,6 @@ async fn close_month(
     payload: LongJson<AppraisalMonth>,
 ) -> Answer<SavedReportId> {
     let AppraisalMonth { from, to, zone } = json(&who, payload, BODY).await?;
-    require_version_6(&api).await?;
     let asker = asker(&api, &who, zone.as_deref()).await?;
     let (now, records) = (asker.now, reader(&api, true).await?);
     let present =
@@ -449,7 +433,6 @@ async fn reopen_month(
 ) -> Answer<SavedReportId> {
     let AppraisalMonth { from, to, .. } = json(&who, payload, BODY).await?;
     check_period((from, to))?;
-    require_version_6(&api).await?;
     command(&api, &who, edit.0, ReportCommand::ReopenMonth(from, to)).await
 }
 

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 use tandem_api::auth::who::Who;
 use tandem_api::data::jobs::{self, Upload};
 use tandem_api::data::submit::reader;
-use tandem_api::data::versions::require_version_6;
 use tandem_api::routing::answer::MaybeJob;
 use tandem_api::routing::body::{RawBody, whole};
 use tandem_api::routing::endpoint::{Endpoint, post};
@@ -68,7 +67,6 @@ async fn import(
     query: web::Query<SalesImportQuery>,
     RawBody(payload): RawBody,
 ) -> Result<MaybeJob<SalesImported>, ErrorBody> {
-    require_version_6(&api).await?;
     let SalesImportQuery { options, zone, background, command } = query.into_inner();
     let clock = Clock { zone: api.time_zone(zone.as_deref())?, now: api.backend.now().0 as i64 };
     let (bytes, numbering, is_preview) =

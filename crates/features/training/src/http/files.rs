@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use tandem_api::auth::who::Who;
 use tandem_api::data::jobs::{self, Upload};
 use tandem_api::data::records::{FileFormat, beside, not_written};
-use tandem_api::data::submit::{done, reader, stage};
+use tandem_api::data::submit::reader;
 use tandem_api::routing::answer::{MaybeJob, Sheet};
 use tandem_api::routing::body::{RawBody, whole};
 use tandem_api::state::Api;
@@ -18,7 +18,7 @@ use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
 
 use super::questions;
-use crate::command::{LearningResult, TrainingCommand};
+use crate::command::LearningResult;
 use crate::import_job::{self, QuestionImport, STEP_QUESTIONS};
 use crate::{Learning, errors, sheets};
 
@@ -34,8 +34,7 @@ static ONE_FILE: Mutex<()> = Mutex::const_new(());
 pub(super) struct QuestionImportQuery {
     #[serde(flatten)]
     options: FileOptions,
-    /// Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
-    /// ignored until all nodes are upgraded to a version with jobs.
+    /// Answers 202 with the job as soon as it has started, instead of waiting for the result.
     background: bool,
     /// Different for each import, 1 to 64 bytes. A request that is repeated with the same id starts no second job.
     command: Option<String>,
@@ -72,11 +71,6 @@ pub(super) async fn import(
         return Err(errors::question_file_too_large(FILE_BYTES_MAX));
     }
     let bank = bank.into_inner();
-    if !is_preview && !jobs::are_available(&api).await? {
-        let entry = TrainingCommand::Import { bank, file: stage(&api, &who, json).await?.hash };
-        let result = done::<Learning>(&api, Some(&who), query.command, &entry).await?;
-        return answer(result);
-    }
     jobs::wait_for_earlier::<QuestionImport>(&api).await?;
     let records = reader(&api, false).await?;
     let (changes, cursor) = records.ask(move |from| import_job::plan(from, bank, lines)).await??;

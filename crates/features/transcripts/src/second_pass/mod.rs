@@ -43,7 +43,7 @@ const SEAL_POLLS_MAX: usize = 10;
 
 /// The speech process, if this node may and can transcribe.
 pub(crate) fn endpoint(node: &dyn Host) -> Option<Arc<Endpoint>> {
-    let is_on = node.config().speech.transcribe && node.version() >= 5;
+    let is_on = node.config().speech.transcribe;
     node.speech().current().filter(|endpoint| is_on && endpoint.status.live_model.is_some())
 }
 

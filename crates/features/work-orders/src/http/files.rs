@@ -10,7 +10,7 @@ use tandem_api::auth::who::Who;
 use tandem_api::data::attachments::download;
 use tandem_api::data::jobs::{self, Upload};
 use tandem_api::data::records::{FileFormat, beside, normalise, not_written};
-use tandem_api::data::submit::{done, reader, recorded, stage};
+use tandem_api::data::submit::{reader, recorded};
 use tandem_api::routing::answer::{Download, MaybeJob, Sheet, XLSX};
 use tandem_api::routing::body::{RawBody, whole};
 use tandem_api::routing::endpoint::{Endpoint, get, post};
@@ -22,12 +22,12 @@ use tandem_store::sheets::{csv, workbook};
 use tokio::sync::Mutex;
 
 use super::{ask, ask_all, note};
-use crate::command::{OrderCommand, OrderResult};
+use crate::command::OrderResult;
 use crate::import::{self, Origin};
 use crate::jobs::{ImportCursor, OrderImport, STEP_ORDERS};
 use crate::permissions::{MANAGE_ORDERS, WORK_ORDERS};
 use crate::query::OrdersQuery;
-use crate::{Orders, errors, sheets};
+use crate::{errors, sheets};
 
 /// Bytes of a file that comes in.
 const FILE_BYTES_MAX: usize = 16 << 20;
@@ -69,8 +69,7 @@ struct OrdersImportQuery {
     r#type: Option<String>,
     /// The time zone of its times; by default the centre's, or else UTC.
     zone: Option<String>,
-    /// Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
-    /// ignored until all nodes are upgraded to a version with jobs.
+    /// Answers 202 with the job as soon as it has started, instead of waiting for the result.
     background: bool,
     /// As for an edit.
     command: Option<String>,
@@ -118,24 +117,19 @@ async fn import(
     if is_preview {
         return answer(OrderResult { taken, ..OrderResult::default() });
     }
-    if jobs::are_available(&api).await? {
-        let mut upload = Upload::new(&api, &who);
-        for part in lines.chunks(STEP_ORDERS) {
-            upload.add(&part).await?;
-        }
-        // Each line is tried, and then imported.
-        let (about, total) = (partner.clone().unwrap_or_default(), 2 * lines.len() as i64);
-        let job = NewJob::of::<OrderImport>(&about, total, &ImportCursor::new(partner));
-        let job = upload.start(job, command).await?;
-        drop((lines, alone));
-        if background {
-            return jobs::accepted(&api, job).await;
-        }
-        return answer(jobs::wait::<OrderImport>(&api, job).await?);
+    let mut upload = Upload::new(&api, &who);
+    for part in lines.chunks(STEP_ORDERS) {
+        upload.add(&part).await?;
     }
-    let lines = serde_json::to_vec(&lines).map_err(|error| not_written(&error))?;
-    let entry = OrderCommand::Import { partner, file: stage(&api, &who, lines).await?.hash };
-    answer(done::<Orders>(&api, Some(&who), command, &entry).await?)
+    // Each line is tried, and then imported.
+    let (about, total) = (partner.clone().unwrap_or_default(), 2 * lines.len() as i64);
+    let job = NewJob::of::<OrderImport>(&about, total, &ImportCursor::new(partner));
+    let job = upload.start(job, command).await?;
+    drop((lines, alone));
+    if background {
+        return jobs::accepted(&api, job).await;
+    }
+    answer(jobs::wait::<OrderImport>(&api, job).await?)
 }
 
 async fn export(

@@ -13,7 +13,6 @@ use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::data::attachments::require_attachable;
-use tandem_api::data::jobs::{are_available, require_version_5};
 use tandem_api::data::records::normalise;
 use tandem_api::data::submit::{EditQuery, done, reader, recorded, submit};
 use tandem_api::errors::bad_request;
@@ -36,7 +35,6 @@ use crate::Orders;
 use crate::command::{NewOrder, OrderAct, OrderCommand, OrderResult, PartnerMessage};
 use crate::jobs::OrderImport;
 use crate::list::COUNTED_MAX;
-use crate::order::Reporter;
 use crate::permissions::WORK_ORDERS;
 use crate::query::{OrderDetail, OrderSetup, OrdersQuery, Tray, Viewer, listed, place};
 use crate::reports::{FiguresQuery, OrderFigures, figures};
@@ -126,15 +124,6 @@ pub(super) async fn note(
     submit::<Orders>(api, Some(who), None, &OrderCommand::Read { how: how.to_owned(), about }).await
 }
 
-/// Makes a reporter into what every node reads.
-async fn prepare(api: &Api, reporter: &mut Reporter) -> Result<(), ErrorBody> {
-    normalise(api, &mut reporter.phone);
-    if !are_available(api).await? {
-        reporter.unlink();
-    }
-    Ok(())
-}
-
 async fn list(
     api: web::Data<Api>,
     Who(who): Who,
@@ -222,7 +211,7 @@ async fn open(
     payload: LongJson<Box<NewOrder>>,
 ) -> Answer<OrderResult> {
     let mut order = json(&who, payload, BODY).await?;
-    prepare(&api, &mut order.reporter).await?;
+    normalise(&api, &mut order.reporter.phone);
     require_attachable(&api, &who, None, order.files.iter().map(|file| &file.hash)).await?;
     let entry = OrderCommand::Open { source: "desk".to_owned(), order };
     Ok(Json(done::<Orders>(&api, Some(&who), query.0.command, &entry).await?))
@@ -237,10 +226,7 @@ async fn act(
 ) -> Answer<OrderResult> {
     let mut act = json(&who, payload, BODY).await?;
     if let Some(order) = &mut act.edited {
-        prepare(&api, &mut order.reporter).await?;
-    }
-    if act.verb == Verb::Reopen {
-        require_version_5(&api).await?;
+        normalise(&api, &mut order.reporter.phone);
     }
     let files = act.edited.iter().flat_map(|order| &order.files).chain(&act.files);
     let target = Some((Orders::NAME, *number));

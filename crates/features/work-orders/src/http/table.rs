@@ -3,7 +3,6 @@
 use actix_web::web;
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
-use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::endpoint::{Endpoint, delete, get, put};
@@ -85,7 +84,6 @@ async fn change_view(
     view: SavedView,
     deletes: bool,
 ) -> Answer<Vec<SavedView>> {
-    require_version_5(&api).await?;
     done::<Orders>(
         &api,
         Some(&who),
@@ -102,7 +100,6 @@ async fn delete_order(
     number: web::Path<i64>,
     query: web::Query<EditQuery>,
 ) -> Answer<OrderResult> {
-    require_version_5(&api).await?;
     let command = OrderCommand::Delete { number: *number };
     Ok(Json(done::<Orders>(&api, Some(&who), query.0.command, &command).await?))
 }

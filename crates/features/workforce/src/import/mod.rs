@@ -17,7 +17,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_api::auth::staff::Staff;
 use tandem_api::auth::who::Who;
-use tandem_api::data::jobs::require_version_5;
 use tandem_api::data::submit::{done, reader};
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{RawBody, whole};
@@ -77,7 +76,7 @@ struct ShiftsImported {
     added: usize,
     /// Shifts that they replaced; 0 in a preview.
     replaced: usize,
-    /// Its days of leave and excused absence. Until all nodes are upgraded, they are read as days off.
+    /// Its days of leave and excused absence.
     absences: usize,
     /// Up to 200 words that are not shift codes yet. One that stands alone refuses the file; beside hours, the hours are taken.
     unknown_words: Vec<String>,
@@ -92,24 +91,19 @@ async fn import(
     query: web::Query<ShiftFileQuery>,
     RawBody(payload): RawBody,
 ) -> Answer<ShiftsImported> {
-    require_version_5(&api).await?;
     let (zone, mut staff) =
         (api.time_zone(query.zone.as_deref())?, Staff::within(&api, &who.scope()).await?);
     let ids = with_logins_as_ids(&api, &mut staff);
     let file = whole(&who, payload, FILE).await?;
     let (is_preview, _alone) = (query.options.preview, ONE_FILE.lock().await);
     let records = reader(&api, true).await?;
-    let (codes, version) =
-        records.ask(|db| Ok((codes::read(db)?, tandem_store::cluster_version(db)?))).await?;
+    let codes = records.ask(codes::read).await?;
     let read = spawn_blocking(move || {
         let context = Context { people: &staff.people, zone: &zone, codes: &codes };
         shifts::read(Import::new(&file, query.0.options), context)
     });
-    let Roster { mut shifts, mut absences, mut unknown_words, file } =
+    let Roster { mut shifts, mut absences, unknown_words, file } =
         read.await.map_err(|_| Unavailable::Stopping)??;
-    if version < 6 {
-        (absences, unknown_words) = Default::default();
-    }
     shifts.iter_mut().for_each(|shift| shift.person = ids[&shift.person].clone());
     absences.iter_mut().for_each(|absence| absence.person = ids[&absence.person].clone());
     let mut total = ShiftsImported {

@@ -14,19 +14,14 @@ use tandem_api::auth::credentials::Credentials;
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::sign_in::{LoginAnswer, is_signed_out, require_renewable};
 use tandem_api::auth::tokens::{Standing, holder, of_request};
-use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::submit_patiently;
 use tandem_api::routing::answer::{NoContent, WithHeaders};
 use tandem_api::state::Api;
 use tandem_center::revocation::Revocation;
-use tandem_center::{Center, Command, Millis, Reply};
+use tandem_center::{Command, Millis, Reply};
 use tandem_protocol::error::ErrorBody;
 
 const SIGN_OUT: &str = "sign-out";
-
-tandem_protocol::errors! {
-    sign_out_needs_upgrade(): WrongVersion, "the session's tokens stay valid, because not all nodes are upgraded", "尚有节点未升级，该会话的令牌仍然有效";
-}
 
 /// `GET /api/v1/session`. What has changed since the log-in holds from here on: whoever is not in the
 /// directory any more gets nothing.
@@ -84,17 +79,7 @@ async fn revoke(api: &Api, request: &HttpRequest) -> Result<(), ErrorBody> {
         let expires = api.backend.now().plus_seconds(api.config.token_seconds);
         let command =
             Command::Revoke(Revocation { login: who.agent_id(), session: who.session, expires });
-        if command.encode(read(&*api.backend, Freshness::Local, Center::version).await?).is_err() {
-            // Clients of version 5 expect this request to succeed.
-            audit::refused(
-                api,
-                request,
-                Some(&who.agent),
-                (SIGN_OUT, ""),
-                sign_out_needs_upgrade(),
-            )
-            .await;
-        } else if submit_patiently(api, command).await?.reply == Reply::Done {
+        if submit_patiently(api, command).await?.reply == Reply::Done {
             audit::done(api, request, Some(&who.agent), SIGN_OUT, "").await;
         }
     }

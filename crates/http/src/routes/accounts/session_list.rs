@@ -9,7 +9,6 @@ use tandem_api::auth::tokens::Standing;
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::submit_patiently;
-use tandem_api::data::versions::require_version_6;
 use tandem_api::routing::answer::{Answer, NoContent};
 use tandem_api::routing::endpoint::{Endpoint, delete, get};
 use tandem_api::routing::json::Json;
@@ -61,7 +60,6 @@ async fn sessions(
     request: &HttpRequest,
     who: &Principal,
 ) -> Result<(AgentId, Vec<SignIn>), ErrorBody> {
-    require_version_6(api).await?;
     let agent = AgentId::parse(request.match_info().get("id").unwrap_or(&who.agent))?;
     let now = api.backend.now();
     let found = read(&*api.backend, Freshness::Linear, move |center| {

@@ -15,7 +15,7 @@ use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_files::{Asked, CheckError, Key, PAGE_MAX, Report};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_records::file_list::{self, FileList, FileListCommand};
+use tandem_records::file_list::{FileList, FileListCommand};
 
 use crate::server::state::ServerApi as _;
 
@@ -38,9 +38,6 @@ tandem_protocol::errors! {
     pub(crate) files_on_silent_node(node, count): Conflict,
         "node {node} does not answer, and {count} files are on no other member that answers. Start it, or remove it with --accept-loss if its disk is gone",
         "节点 {node} 无响应，且有 {count} 个文件不在其他任何有响应的成员上。请启动该节点；若其磁盘已丢失，请使用 --accept-loss 移除";
-    pub(crate) files_not_movable_yet(): Conflict,
-        "recordings can be moved only when all nodes are upgraded. Finish the upgrade, or remove the node with --accept-loss",
-        "所有节点升级完成后才能迁移录音。请完成升级，或使用 --accept-loss 移除该节点";
 }
 
 /// The node that has signed a request.
@@ -85,12 +82,6 @@ pub(crate) async fn accept_loss(api: web::Data<Api>, who: Who) -> Answer<Report>
 /// that are lost with it, which are none without `accept_loss`.
 pub(crate) async fn vacate(api: &Api, node: u64, accept_loss: bool) -> Result<Vec<Key>, ErrorBody> {
     let Some(running) = api.node() else { return Ok(Vec::new()) };
-    if running.version() < file_list::SINCE {
-        if !accept_loss && running.ask(file_list::has_recordings).await? {
-            return Err(files_not_movable_yet());
-        }
-        return Ok(Vec::new());
-    }
     let report = match running.file_store.check(Some(node), CHECK_WAIT).await {
         Err(CheckError::Failed(why)) if accept_loss => {
             tracing::warn!(node, why, "a member is removed without moving its files");

@@ -7,14 +7,13 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_api::auth::who::Who;
-use tandem_api::data::attachments::{has_file_store, store};
+use tandem_api::data::attachments::store;
 use tandem_api::data::submit::{done, reader};
 use tandem_api::routing::answer::{Answer, Download, NoContent};
 use tandem_api::routing::body::{RawBody, whole};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::Page;
 use tandem_api::state::Api;
-use tandem_center::Wire;
 use tandem_host::attachments::read_prompt;
 use tandem_media::clip::Clip;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
@@ -77,10 +76,7 @@ pub(crate) async fn put(
     let judged = tokio::task::spawn_blocking(move || Clip::from_wav(&file).map(drop)).await;
     let judged = judged.map_err(|error| ErrorBody::new(ErrorCode::Internal, error.to_string()))?;
     judged.map_err(|error| ErrorBody::new(ErrorCode::BadRequest, error.to_string()))?;
-    let change = match has_file_store(&api).await? {
-        true => Change::File(store(&api, &who.0, bytes.to_vec()).await?.hash),
-        false => Change::Bytes(Wire::from(&**bytes)),
-    };
+    let change = Change::File(store(&api, &who.0, bytes.to_vec()).await?.hash);
     upload(&api, &who, name.into_inner(), change).await
 }
 

@@ -12,7 +12,6 @@ use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
 use tandem_records::compression::{self, Compression, Cursor};
 use tandem_settings::config::permissions::DELETE_RECORDINGS;
-use tandem_store::jobs::errors::jobs_need_upgrade;
 use tandem_store::jobs::{JobView, NewJob};
 
 pub(crate) static ROUTES: &[Endpoint] = &[post(
@@ -43,9 +42,6 @@ async fn start(
     let days = which.older_than_days;
     let before_ms = api.backend.now().0.cast_signed() - i64::from(days) * 86_400_000;
     let records = reader(&api, true).await?;
-    if records.ask(tandem_store::cluster_version).await? < compression::SINCE {
-        return Err(jobs_need_upgrade());
-    }
     let total = records.ask(move |db| compression::count(db, before_ms)).await?;
     let cursor = Cursor { before_ms, ..Cursor::default() };
     let job = NewJob::of::<Compression>(&format!("older than {days} days"), total, &cursor);

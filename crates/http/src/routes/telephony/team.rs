@@ -192,15 +192,7 @@ pub(crate) async fn numbers(
         let found = index.numbers.iter().filter(|(_, key)| key.contains(&text));
         let (exact, others): (Vec<_>, Vec<_>) = found.partition(|(_, key)| key.equals(&text));
         let found = exact.into_iter().chain(others).map(|(number, _)| number.as_str());
-        // Version 5 cannot dial a queue that has no number.
-        let can_dial = |number: &&str| {
-            center.version() >= 6 || center.directory().numbers.contains_key(*number)
-        };
-        found
-            .filter(can_dial)
-            .filter_map(|number| find_number(center, number))
-            .take(limit)
-            .collect()
+        found.filter_map(|number| find_number(center, number)).take(limit).collect()
     });
     Ok(Json(Page::<NumberView> { items: numbers.await?, next: None }))
 }

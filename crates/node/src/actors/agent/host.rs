@@ -59,10 +59,6 @@ impl Host for Node {
 
 /// Lets the centre know if an agent is called where their phone registers, and it has not done so.
 pub fn look_for_phone(node: &Node, agent: &AgentId) {
-    // Nodes of version 3 would offer calls all the same.
-    if node.version() < 4 {
-        return;
-    }
     let device = node.replica.read_local(|machine| machine.center().device_of(agent).cloned());
     let phone = device.and_then(|device| registrations::name_in(&device, &node.config.sip.realm));
     let Some(phone) = phone else { return };

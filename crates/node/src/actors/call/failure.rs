@@ -51,15 +51,7 @@ impl State {
             300..=302 => self.contacts(number, refused),
             _ => self.next_server(number, &report).into_iter().collect(),
         };
-        let version = self.node.version();
-        if version >= 5 {
-            return Seen::InviteFailed { leg, report: Box::new(report) }.of(call);
-        }
-        // Version 4 takes one alternative, and version 3 none.
-        match report.alternatives.into_iter().next().filter(|_| version >= 4) {
-            Some(to) => Seen::LegElsewhere { leg, status, relayed, to }.of(call),
-            None => Seen::TrunkFailed { leg, status, relayed, retry_after_seconds }.of(call),
-        }
+        Seen::InviteFailed { leg, report: Box::new(report) }.of(call)
     }
 
     /// Of a redirect, only the number counts: a phone does not choose which host is called.
@@ -68,7 +60,7 @@ impl State {
         if self.call.as_ref().and_then(|call| call.legs.get(&leg)).is_some_and(Leg::is_mobile) {
             return Seen::TrunkFailed { leg, status, relayed, retry_after_seconds: None };
         }
-        let is_redirect = matches!(status, 300..=302) && self.node.version() >= 6;
+        let is_redirect = matches!(status, 300..=302);
         let contact =
             redirect_targets(&refused.contacts).into_iter().next().filter(|_| is_redirect);
         let to = contact.and_then(|uri| super::refer::called_number(uri.as_str()));

@@ -106,7 +106,6 @@ impl State {
             Some(Beep::Due) => Awaited::Beep,
             None if listen.after_screening => Awaited::AfterScreening,
             None if matches!(self.greeting, Greeting::OfMailbox) => Awaited::Beep,
-            None if self.node.version() < 6 => Awaited::AnswerInVersion5,
             None => Awaited::Answer,
         }
     }

@@ -51,7 +51,7 @@ impl State {
             .legs
             .get(&number)
             .filter(|leg| leg.lives_elsewhere > 0 && leg.role.agent().is_some());
-        if let Some(leg) = came.filter(|leg| !leg.is_mobile() && self.node.version() >= 6) {
+        if let Some(leg) = came.filter(|leg| !leg.is_mobile()) {
             live.dialog.set_connected_party(self.node.from_header(&leg.shows, station));
         }
         let key = port_key(self.id, number);

@@ -167,8 +167,7 @@ impl State {
         let is_it = |binding: &Binding| {
             binding.peer.local == peer.local && registrations::is_pinned(binding)
         };
-        self.node.version() >= 6
-            && peer.transport != Transport::Sealed
+        peer.transport != Transport::Sealed
             && self.phones_of(live).is_some_and(|phones| phones.bindings.iter().any(is_it))
             && (self.node.sockets.is_open(peer.local) || self.node.relay_at(peer.local).is_some())
     }

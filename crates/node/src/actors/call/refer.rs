@@ -48,7 +48,7 @@ impl State {
         }
         let call = self.id;
         let trunk = self.legs.get(&number).and_then(|leg| leg.trunk.as_deref());
-        let is_trusted = trunk.is_some_and(|trunk| trunk.trusted) && self.node.version() >= 6;
+        let is_trusted = trunk.is_some_and(|trunk| trunk.trusted);
         let leg = self.call.as_ref().and_then(|call| call.legs.get(&number));
         if leg.is_some_and(|leg| leg.is_mobile()) && !is_trusted {
             return self.refuse_refer(now, number, 403);

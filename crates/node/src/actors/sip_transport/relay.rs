@@ -114,7 +114,7 @@ impl Node {
 
     /// A phone has moved to another node, which is to pass on what it sends in this dialog.
     pub(crate) fn listen_through(&self, peer: &Peer, sip_call_id: &str) {
-        if self.version() >= 6 && !self.sockets.is_open(peer.local) {
+        if !self.sockets.is_open(peer.local) {
             send_in_dialog(self, peer, sip_call_id, &[]);
         }
     }
@@ -143,8 +143,7 @@ pub(super) fn send_out(node: &Node, peer: &Peer, bytes: &[u8]) -> bool {
 }
 
 fn send_in_dialog(node: &Node, peer: &Peer, sip_call_id: &str, bytes: &[u8]) -> bool {
-    let names_sender = node.version() >= 6;
-    let bound = node.router.bound(sip_call_id.as_bytes()).filter(|_| names_sender);
+    let bound = node.router.bound(sip_call_id.as_bytes());
     let Some((call, relay)) = bound.or(call_of(sip_call_id)).zip(node.relay_at(peer.local)) else {
         return false;
     };
@@ -155,11 +154,7 @@ fn send_in_dialog(node: &Node, peer: &Peer, sip_call_id: &str, bytes: &[u8]) -> 
         center.call(call).is_some_and(|call| home.is_none() || call.home != home)
     });
     let sender = Sender { call, node: node.id, address: node.stations.own().facing(peer.local) };
-    let carried = if names_sender {
-        Carried::OutOf(sender, sip_call_id.to_owned(), *peer, bytes.to_vec())
-    } else {
-        Carried::Out(*peer, bytes.to_vec())
-    };
+    let carried = Carried::OutOf(sender, sip_call_id.to_owned(), *peer, bytes.to_vec());
     lives_elsewhere && give(node, (relay, peer.local), &carried)
 }
 

@@ -327,11 +327,6 @@ fn bad_rules_name_their_cause_and_the_examples_fit_version_5() {
         let rules: CallingRules = serde_json::from_value(rules).unwrap();
         assert_eq!(reason(rules.check()), format!("campaign-{code}"));
     }
-    for rules in calling_rules::examples_for(5).into_values() {
-        rules.check().unwrap();
-        assert_eq!(json!(rules).as_object().unwrap().len(), 13, "the keys of version 5");
-        assert!(rules.notes[0].starts_with("Not all nodes are upgraded"));
-    }
 }
 
 #[test]

@@ -125,8 +125,6 @@ fn version_5_keeps_its_outcome_and_can_read_the_defaults() {
     assert_eq!(office.listener_leaves(call), "reached {}");
     let stored = office.campaign().settings;
     assert_eq!(json!(stored).as_object().unwrap().len(), 28);
-    assert!(!stored.needs_version_6());
-    assert!(settings(&json!({ "handover": { "outcomes": ["partial"] } })).needs_version_6());
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The status of channels at this node: what it has observed, on its way into the log, and what all nodes have reported,
 //! for the API, the alarm and the metrics.
 //!
-//! Every error message loses its secrets here. Until all nodes are upgraded, observations stay at the node that made them.
+//! Every error message loses its secrets here.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError, Weak};
@@ -15,7 +15,7 @@ use tandem_store::outbox::DeliveryStatus;
 use tokio::time::Instant;
 
 use crate::channel_status::{
-    self, Change, ChannelPart, ChannelState, ChannelStatus, Health, Report, SINCE_VERSION,
+    self, Change, ChannelPart, ChannelState, ChannelStatus, Health, Report,
 };
 use crate::settings::Channel;
 
@@ -201,15 +201,8 @@ pub(super) async fn report_statuses(node: &dyn Host) -> anyhow::Result<()> {
     if changes.is_empty() {
         return Ok(());
     }
-    if node.version() >= SINCE_VERSION {
-        let report = Report { node: node.id().0, changes: changes.clone() };
-        node.execute::<ChannelStatus>(&report).await?;
-    } else {
-        let mut known = statuses(node);
-        for (id, change) in changes.clone() {
-            known.health.entry(id).or_default().apply(change, node.id().0, (now, 0));
-        }
-    }
+    let report = Report { node: node.id().0, changes: changes.clone() };
+    node.execute::<ChannelStatus>(&report).await?;
     statuses(node).reported(&changes);
     Ok(())
 }
@@ -219,11 +212,9 @@ pub(super) async fn read_statuses(
     node: &dyn Host,
 ) -> Result<BTreeMap<String, Health>, Unavailable> {
     let in_force = node.in_force();
-    let ids: Vec<String> =
-        in_force.config.all::<Channel>().iter().map(|of| of.id.to_string()).collect();
-    if node.version() < SINCE_VERSION || ids.is_empty() {
-        let known = statuses(node);
-        return Ok(ids.iter().map(|id| (id.clone(), known.health(id))).collect());
+    let ids: Vec<String> = in_force.config.all::<Channel>().iter().map(|of| of.id.to_string()).collect();
+    if ids.is_empty() {
+        return Ok(BTreeMap::new());
     }
     node.ask(move |from| {
         ids.iter().map(|id| Ok((id.clone(), channel_status::read(from, id)?))).collect()
@@ -252,9 +243,6 @@ pub(crate) async fn follow(node: Weak<dyn Host>) {
             for id in Vec::from_iter(known.health.keys().cloned()) {
                 known.expire(&id, now);
             }
-        } else if node.version() < SINCE_VERSION {
-            // No other node could correct what this one saw while it served the channels.
-            statuses(&*node).health.clear();
         }
         if let Err(error) = report_statuses(&*node).await {
             tracing::debug!(%error, "the status of channels is not reported yet");

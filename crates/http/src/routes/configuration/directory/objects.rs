@@ -11,7 +11,6 @@ use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::configuration::EntryChanged;
 use tandem_api::data::submit::reader;
-use tandem_api::data::versions::require_version_6;
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
 use tandem_api::routing::endpoint::{Endpoint, delete, get, post, put};
@@ -331,11 +330,7 @@ pub(super) async fn commit(
     who: &Who,
     changes: Vec<Change>,
 ) -> Answer<EntryChanged> {
-    // Version 5 keeps neither versions nor an archive.
     let is_typed = changes.iter().all(|change| change.is_by_name);
-    if !is_typed {
-        require_version_6(api).await?;
-    }
     // The path of `changes` names no object.
     let detail = match (&changes[..], described(&changes)) {
         ([only], keys) if request.match_info().get("id").is_none() && !is_typed => {

@@ -116,7 +116,7 @@ impl State {
             call.legs.get(&number).is_some_and(|leg| leg.unreachable.is_some() != unreachable)
                 && (!unreachable || call.conversation().is_some())
         };
-        if self.node.version() >= 6 && self.call.as_deref().is_some_and(is_news) {
+        if self.call.as_deref().is_some_and(is_news) {
             self.propose(Seen::LegUnreachable { leg: number, unreachable }.of(self.id));
         }
     }
@@ -140,7 +140,7 @@ impl State {
         request: &Request,
     ) {
         let is_agent = self.role_of(number).is_some_and(|role| role.agent().is_some());
-        if *request.method() != Method::Bye || !is_agent || self.node.version() < 6 {
+        if *request.method() != Method::Bye || !is_agent {
             return;
         }
         let reasons =

@@ -120,7 +120,7 @@ impl State {
     }
 
     fn pass_offer(&mut self, now: Instant, from: LegNumber, offer: &[u8]) -> bool {
-        let Some(to) = self.partner(from).filter(|_| self.node.version() >= 6) else {
+        let Some(to) = self.partner(from) else {
             return false;
         };
         let Some((one, other)) = self.legs.get(&from).zip(self.legs.get(&to)) else { return false };
