@@ -11,6 +11,7 @@ use tandem_node::{notify, version_hold};
 use tandem_protocol::metrics::Metrics;
 use tandem_replica::ReplicaHandle;
 use tandem_settings::config::Config;
+use tokio::sync::Mutex;
 use tokio::time::timeout;
 
 use crate::backup::scheduled::BackupBeforeMigration;
@@ -28,9 +29,9 @@ pub(crate) async fn run(
     replica: &ReplicaHandle<CenterMachine>,
     metrics: Arc<Metrics>,
 ) -> anyhow::Result<()> {
-    let (says, mut backup) = (waiting::Says::default(), BackupBeforeMigration::new());
+    let (says, backup) = (waiting::Says::default(), Mutex::new(BackupBeforeMigration::new()));
     says.set("reading the log".to_owned());
-    let prepare = async || {
+    let prepare = || async {
         let hold = version_hold::file(config);
         if hold.try_exists().unwrap_or(true) {
             return Err(format!(
@@ -39,7 +40,11 @@ pub(crate) async fn run(
                 hold.display()
             ));
         }
-        backup.take(config, || says.set("taking a backup before the upgrade".to_owned())).await
+        backup
+            .lock()
+            .await
+            .take(config, || says.set("taking a backup before the upgrade".to_owned()))
+            .await
     };
     let node = NodeId(config.node.id.get().into());
     let migration = Migration { node, replica, center: CenterMachine::center };

@@ -192,9 +192,10 @@ async fn start_node(
     (voice, https): (Arc<dyn SpeechSynthesizer>, Arc<Shown>),
 ) -> anyhow::Result<Running> {
     let shown = Arc::clone(&metrics);
-    let migrate = async |config: &Config, replica: &ReplicaHandle<CenterMachine>| {
-        migration::run(config, replica, shown).await
-    };
+    let migrate: tandem_node::running::Migrate =
+        Box::new(move |config: Config, replica: ReplicaHandle<CenterMachine>| {
+            Box::pin(async move { migration::run(&config, &replica, shown).await })
+        });
     Running::start(config, metrics, lease, (voice, https), (FEATURES.for_node(), migrate)).await
 }
 

@@ -74,7 +74,6 @@ fn a_step_tells_an_unknown_caller_from_a_cluster_that_cannot_answer() {
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let running = runtime.block_on(start(config("127.0.0.9"))).unwrap();
     let node = &running.node;
-    wait_until("the node writes the newest version", PATIENCE, || node.version() >= 5);
     let run = |name: &str| {
         let operation = Operation::all().find(|known| known.name() == name).unwrap();
         let arguments = [("caller".to_owned(), "0101".to_owned())].into();

@@ -26,9 +26,7 @@ fn start(own: &str) -> Inside {
          [[trunk]]\nname = 'a'\naddress = 'sip:{CARRIER}:5090'\nprefix = '9'\nsources = ['{CARRIER}']\n\
          [[trunk]]\nname = 'b'\naddress = 'sip:{UNLISTED}:5090'\nprefix = '8'\n"
     );
-    let node = Inside::start_with(own, "require_authentication = true", &entries, &[]);
-    wait_until("the version is agreed", A_MINUTE, || node.node().version() >= 6);
-    node
+    Inside::start_with(own, "require_authentication = true", &entries, &[])
 }
 
 fn calls(mut line: Line, from: &str, number: &str) -> Line {

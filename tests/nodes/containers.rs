@@ -128,7 +128,7 @@ impl Engine {
         (1..=2).for_each(|node| self.publish(node, &nodes[node - 1]));
         nodes[0].waits_because("node 3 does not answer (node3:7000");
         self.publish(3, &nodes[2]);
-        nodes.iter_mut().for_each(|container| container.node.wait_new_cluster());
+        nodes.iter_mut().for_each(|container| container.node.wait_ready());
         nodes
     }
 
@@ -268,7 +268,7 @@ fn a_single_node_takes_calls_after_its_address_has_changed() {
     fs::create_dir(&settings).unwrap();
     let variables = [format!("TANDEM_CONFIG={}/node.toml", settings.display())];
     let mut first = engine.run("single", &variables);
-    first.node.wait_new_cluster();
+    first.node.wait_ready();
     first.node.end();
     drop(first);
 

@@ -91,7 +91,7 @@ impl<'a> Ana<'a> {
 fn baresip_signs_in_unparks_pauses_picks_up_and_signs_out_by_codes() {
     let ip = "127.0.161.1";
     let bob = agent("bob", (ip, 5071), "extension = '202'\nqueues = ['support']");
-    let node = Inside::newest(ip, &[QUEUES, ANA, &bob].concat());
+    let node = Inside::start(ip, &[QUEUES, ANA, &bob].concat(), &[]);
     let (mut ana, mut bob) = (Ana::at(&node, "127.0.161.2"), node.phone_at(5071));
     assert_eq!(node.state_of("ana"), "logged out");
 
@@ -140,7 +140,7 @@ fn baresip_signs_in_unparks_pauses_picks_up_and_signs_out_by_codes() {
 fn a_code_needs_the_phones_password() {
     let ip = "127.0.161.3";
     let ana = format!("{ANA}device = 'sip:ana@{ip}:5070'\n");
-    let node = Inside::newest(ip, &[QUEUES, &ana].concat());
+    let node = Inside::start(ip, &[QUEUES, &ana].concat(), &[]);
     let mut phone = node.phone_at(5070);
     for code in ["*45", "*97"] {
         phone.dials("ana", code);
@@ -162,7 +162,7 @@ fn a_code_needs_the_phones_password() {
 
 #[test]
 fn a_caller_leaves_voicemail_which_baresip_plays_and_marks_as_done() {
-    let node = Inside::newest("127.0.161.4", &[QUEUES, ANA].concat());
+    let node = Inside::start("127.0.161.4", &[QUEUES, ANA].concat(), &[]);
     let mailbox = QueueId::mailbox_of(&id("ana")).unwrap();
     let mut ana = Ana::at(&node, "127.0.161.5");
     let mut caller = node.is_dialled("7", "201").gets_through();
@@ -213,7 +213,7 @@ fn a_transfer_shows_the_customer_whether_the_colleague_has_answered_or_still_rin
     let ip = "127.0.161.6";
     let ana = agent("ana", (ip, 5070), "queues = ['sales']");
     let bob = agent("bob", (ip, 5071), "extension = '202'");
-    let node = Inside::newest(ip, &[QUEUES, &ana, &bob].concat());
+    let node = Inside::start(ip, &[QUEUES, &ana, &bob].concat(), &[]);
 
     let (mut caller, mut ana, second) = ana_dials_bob(&node, node.phone_at(5070));
     let mut bob = node.phone_at(5071).takes_a_call();
@@ -252,7 +252,7 @@ fn a_phones_302_is_followed_for_direct_calls_within_limits_and_loops_end() {
         &format!("[[trunk]]\nname = 'carrier'\naddress = 'sip:{ip}:5090'\nprefix = '9'\n"),
         "strip_prefix = true\n[[call_limit]]\nper = 'agent'\nclosed_numbers = ['+1303*']\n",
     ];
-    let node = Inside::newest(ip, &entries.concat());
+    let node = Inside::start(ip, &entries.concat(), &[]);
     node.until("the limits are in force", |center| {
         center.call_limits().values().any(|limit| !limit.closed.is_empty())
     });
@@ -294,7 +294,7 @@ fn a_phones_302_is_followed_for_direct_calls_within_limits_and_loops_end() {
 fn linphone_forwards_a_direct_call_to_a_colleague() {
     let mut net = Network::lay();
     let bob = agent("bob", (OUTSIDE, 5071), "extension = '202'");
-    let node = Inside::newest(OUTSIDE, &[QUEUES, ANA, "always_ready = true\n", &bob].concat());
+    let node = Inside::start(OUTSIDE, &[QUEUES, ANA, "always_ready = true\n", &bob].concat(), &[]);
     let (desk, bob) = (net.host("198.51.100.10"), node.phone_at(5071));
     let mut ana = Linphone::manual_on(&desk, "ana", OUTSIDE, ANA_HZ.into());
     wait_until("ana's phone is there", A_MINUTE, || {
@@ -321,7 +321,7 @@ fn a_direct_number_forwards_when_busy_unanswered_and_signed_out() {
         "[[agent]]\nid = 'dan'\nextension = '204'\nforward_signed_out = '201'\n",
         "[[agent]]\nid = 'eva'\nextension = '205'\n",
     ];
-    let node = Inside::newest(ip, &entries.concat());
+    let node = Inside::start(ip, &entries.concat(), &[]);
     let [mut ana, bob, cy] = [5070, 5071, 5072].map(|port| node.phone_at(port));
     let talk = |caller: Line, phone: Line| {
         let mut called = phone.takes_a_call();

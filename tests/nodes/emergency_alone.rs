@@ -199,7 +199,7 @@ fn an_address_on_an_interface_stays_unless_another_machine_has_it() {
         let http = format!("198.51.100.1{node}:8080");
         Node::start_under(&hosts[node - 1].within(), &file, &http, &fresh_directory("member"))
     });
-    nodes.iter_mut().for_each(Node::wait_new_cluster);
+    nodes.iter_mut().for_each(Node::wait_ready);
     let sip: SocketAddr = "198.51.100.101:5060".parse().unwrap();
     let admin = Person::at("198.51.100.11:8080".parse().unwrap(), "admin");
     let mut office = Office::at(OUTSIDE, sip, &admin);

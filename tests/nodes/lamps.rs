@@ -311,7 +311,7 @@ fn baresip_shows_the_voicemail_of_its_agents_queues_until_it_is_handled() {
 fn the_lamp_counts_a_persons_own_voicemail_but_not_their_missed_calls() {
     let entries = "[numbering]\ncountry_code = '44'\n[[number]]\nnumber = '202'\nagent = 'ben'\n\
         [[agent]]\nid = 'ben'\nphone_password = 'ben'\nvoicemail = true\n";
-    let node = Inside::newest("127.0.113.61", entries);
+    let node = Inside::start("127.0.113.61", entries, &[]);
     let mut ben = Key::at(node.sip());
     assert_eq!(ben.subscribes("ben", "Event: message-summary\r\n"), 200);
     ben.shows("Voice-Message: 0/0");

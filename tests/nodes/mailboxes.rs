@@ -46,9 +46,7 @@ fn start(ip: &str, more: &str) -> Inside {
     // Inline tables end at the first heading, and those of the node come first.
     let people: toml::Table = PEOPLE.replace("IP", ip).parse().unwrap();
     let entries = format!("{people}\n[http]\nlisten = '{ip}:8080'\n{more}");
-    let node = Inside::start(ip, &entries, &[("voicemail", VOICEMAIL)]);
-    node.wait_for_newest_version();
-    node
+    Inside::start(ip, &entries, &[("voicemail", VOICEMAIL)])
 }
 
 /// It only sends: nothing reads mail at that port.

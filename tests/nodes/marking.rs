@@ -165,7 +165,6 @@ fn a_call_whose_key_has_an_mki_is_heard_before_and_after_a_takeover() {
 #[test]
 fn a_leg_keeps_its_mki_in_every_version_and_its_released_bytes() {
     let node = Inside::start("127.0.61.31", &format!("{ECHO}{SBC}"), &[]);
-    node.wait_for_newest_version();
     let _call = calls_with_an_mki(node.sip());
     let wire =
         node.looks_at(|center| center.calls().next().unwrap().legs[&LegNumber::FIRST].wire.clone());

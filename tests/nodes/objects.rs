@@ -202,7 +202,6 @@ fn a_centre_without_numbers_and_queues_becomes_ready_and_is_set_up() {
     let node = Inside::start("127.0.56.5", entries, &[]);
     let (_api, at) = (node.serves_http(), node.node().config.http.listen);
     wait_until("it is ready", A_MINUTE, || matches!(get(at, "/readyz", None), Ok((200, _))));
-    node.wait_for_newest_version();
     let root = Person::at(at, "root");
     sets(&root, "queue/first", &json!({}));
     assert_eq!(root.gets("queues")["items"][0]["id"], "first");

@@ -11,7 +11,6 @@ use tokio::runtime::Runtime;
 use crate::support::inside::Inside;
 use crate::support::line::Line;
 use crate::support::person::Person;
-use crate::support::wait_until;
 
 const SOON: Duration = Duration::from_secs(20);
 
@@ -25,9 +24,7 @@ fn node_at(ip: &str) -> Inside {
          strip_prefix = true\npriority = 1\nresponse_seconds = 1\n\
          [[trunk]]\nname = \"spare\"\naddress = \"sip:{ip}:5092\"\nprefix = \"9\"\nstrip_prefix = true\n"
     );
-    let node = Inside::start(ip, &entries, &[]);
-    wait_until("version 5 is agreed on", SOON, || node.node().version() >= 5);
-    node
+    Inside::start(ip, &entries, &[])
 }
 
 fn calls_out(node: &Inside) -> Line {

@@ -297,7 +297,7 @@ fn commands_and_a_distant_speech_process_use_the_proxy_of_the_environment() {
         }
         downloads_a_model(&internet, &good);
 
-        node.wait_new_cluster();
+        node.wait_ready();
         assert_eq!(recognized(&node, &Person::at(node.http, "admin")), "Heard outside.");
     });
 }

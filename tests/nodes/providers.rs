@@ -106,8 +106,6 @@ fn a_redirection_is_followed_and_a_circle_ends_8_1_3_4() {
         [format!("<sip:4711;npdi;rn=49@{ip}>"), format!("<sip:desk@{ip}:5093>;q=0.5")].to_vec();
     let trunk = Redirector::start(ip, contacts);
     let node = Inside::start(ip, &account(trunk.address, ""), &[("out", OUT)]);
-    // Older versions do not remember where a call has been.
-    wait_until("version 5 is agreed on", SOON, || node.node().version() >= 5);
     let (mut caller, mut other) = (node.phone(), node.phone_at(5093));
     let offer = caller.sdp("sendrecv");
     caller.calls("alice", "out", &offer);

@@ -27,7 +27,7 @@ fn a_caller_whose_agent_is_lost_gets_them_again_or_the_front_of_the_queue() {
         "[[agent]]\nid = 'ana'\ndevice = 'sip:ana@{ip}:5070'\nphone_password = 'ana'\nqueues = ['sales']\n"
     );
     let bob = agent("bob", (ip, 5071), "queues = ['sales']\nextension = '202'");
-    let node = Inside::newest(ip, &[SALES, &ana, &bob].concat());
+    let node = Inside::start(ip, &[SALES, &ana, &bob].concat(), &[]);
     let [mut ana, bob] = [5070, 5071].map(|port| node.phone_at(port));
     let offer = ana.sdp("sendrecv");
     ana.calls_as(("ana", "ana"), "*45", &offer);
@@ -74,7 +74,7 @@ fn a_phone_that_dies_in_a_call_is_noticed_in_seconds_and_the_caller_counts_once(
     let people = [("ana", 5070), ("bob", 5071)].map(|(id, port)| {
         agent(id, (ip, port), &format!("queues = ['sales']\nextension = '{port}'"))
     });
-    let node = Inside::newest(ip, &[SALES, &people.concat()].concat());
+    let node = Inside::start(ip, &[SALES, &people.concat()].concat(), &[]);
     let [ana, bob] = [5070, 5071].map(|port| node.phone_at(port));
     let other = node.is_dialled("other", "5071");
     let mut bob = bob.takes_a_call();
@@ -116,7 +116,7 @@ fn a_mobile_is_called_through_the_trunk_and_gets_the_customer_only_after_key_1()
          [[trunk]]\nname = 'carrier'\naddress = 'sip:{ip}:5090'\nprefix = '9'\nstrip_prefix = true\n\
          shows = '2025550100'\nidentity = 'asserted'\n"
     );
-    let node = Inside::newest(ip, &entries);
+    let node = Inside::start(ip, &entries, &[]);
     let mut carrier = node.phone_at(5090);
     let mut caller = node.is_dialled("alice", "sales").gets_through();
     let invite = carrier.rings();
@@ -170,7 +170,7 @@ fn a_trusted_trunk_transfers_by_refer_and_another_is_refused() {
          [[trunk]]\nname = 'carrier'\naddress = 'sip:{ip}:5091'\nprefix = '9'\n{}",
         agent("bob", (ip, 5071), "extension = '202'")
     );
-    let node = Inside::newest(ip, &entries);
+    let node = Inside::start(ip, &entries, &[]);
     let [pbx, carrier, bob] = [5090, 5091, 5071].map(|port| node.phone_at(port));
     let refers = |far: &mut Side, to: &str| {
         far.line.refers(&format!("sip:{to}@{ip}"), "Refer-Sub: false\r\n");
@@ -205,7 +205,6 @@ fn callers_hear_the_music_of_their_queue_while_they_wait_and_on_hold() {
         agent("ana", (ip, 5070), "queues = ['sales']")
     );
     let node = Inside::start_with_prompts(ip, "", &entries, &[], &prompts);
-    node.wait_for_newest_version();
     let ana = node.phone_at(5070);
     let [mut first, second] =
         ["sales", "support"].map(|queue| node.is_dialled("alice", queue).gets_through());
@@ -225,7 +224,7 @@ fn callers_hear_the_music_of_their_queue_while_they_wait_and_on_hold() {
 fn music_cannot_be_deleted_while_a_queue_plays_it() {
     let ip = "127.0.162.6";
     let boss = "[[agent]]\nid = 'boss'\npassword = 'boss'\nrole = 'administrator'";
-    let node = Inside::newest(ip, &format!("{SALES}{boss}\n[http]\nlisten = '{ip}:8080'"));
+    let node = Inside::start(ip, &format!("{SALES}{boss}\n[http]\nlisten = '{ip}:8080'"), &[]);
     let _api = node.serves_http();
     let at = node.node().config.http.listen;
     put_prompt(at, "old.wav");

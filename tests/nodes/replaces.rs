@@ -38,7 +38,6 @@ impl Talk {
              always_ready = true\n"
         );
         let node = Inside::start(ip, &entries, &[]);
-        node.wait_for_newest_version();
         let (call, caller, ana) = talks_through_sales(&node, CALLER, ANA);
         Self { node, call, caller, ana }
     }

@@ -60,7 +60,6 @@ pub(crate) fn start<const N: usize>(
         PEOPLE.map(|(id, keys)| format!("[[agent]]\nid = '{id}'\npassword = '{id}'\n{keys}\n"));
     let entries = format!("[http]\nlisten = '{ip}:8080'\n{CENTRE}{}{more}", people.concat());
     let node = Inside::start(ip, &entries, &[("voicemail", VOICEMAIL)]);
-    node.wait_for_newest_version();
     let api = node.serves_http();
     let people = names.map(|name| Person::at(node.node().config.http.listen, name));
     (node, api, people)

@@ -92,7 +92,6 @@ fn the_test_of_a_trunk_names_the_step_that_fails() {
     let node =
         Inside::start_with(ip, &format!("name_servers = [\"{}\"]", dns.address), &entries, &[]);
     let _api = node.serves_http();
-    wait_until("version 5 is agreed on", SOON, || node.node().version() >= 5);
     let http = format!("{ip}:8080").parse().unwrap();
     let token = log_in(http, "admin");
     assert_eq!(test(http, &log_in(http, "sue"), "home").0, 403);

@@ -54,7 +54,7 @@ impl Cluster {
             Node::start_in(&configs[node - 1], &format!("{prefix}{node}:8080"), &data)
         };
         let mut nodes: Vec<_> = (1..=3).map(start).collect();
-        nodes.iter_mut().for_each(Node::wait_new_cluster);
+        nodes.iter_mut().for_each(Node::wait_ready);
         Self { nodes, configs, prefix: prefix.to_owned() }
     }
 

@@ -88,13 +88,6 @@ impl Inside {
         &self.running.node
     }
 
-    /// A new node begins with the oldest format version.
-    pub fn wait_for_newest_version(&self) {
-        wait_until("the version rises", Duration::from_secs(60), || {
-            self.node().version() == tandem_center::version::NEWEST
-        });
-    }
-
     /// Serves the interface for desks where the configuration says.
     pub fn serves_http(&self) -> ApiHandle {
         let _inside = self.runtime.enter();

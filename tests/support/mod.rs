@@ -64,7 +64,7 @@ impl Node {
     pub fn start(config: &Path, http: &str) -> Self {
         let data = fresh_directory("node");
         let mut node = Self::start_in(config, http, &data);
-        node.wait_new_cluster();
+        node.wait_ready();
         node
     }
 
@@ -111,15 +111,6 @@ impl Node {
                 panic!("the node ended with {status}:\n{}", self.log_text());
             }
             matches!(get(self.http, "/readyz", None), Ok((200, _)))
-        });
-    }
-
-    /// Waits until a new cluster is ready and writes this build's version. It begins with an older one, and stays there
-    /// while a node is down that has not said what it reads.
-    pub fn wait_new_cluster(&mut self) {
-        self.wait_ready();
-        wait_until("the version is agreed", Duration::from_secs(30), || {
-            self.log_text().contains("the cluster has agreed on a version")
         });
     }
 

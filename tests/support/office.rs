@@ -20,13 +20,6 @@ pub fn agent(id: &str, (ip, port): (&str, u16), keys: &str) -> String {
 }
 
 impl Inside {
-    /// Starts a node, and waits until it has all of this build's functions.
-    pub fn newest(ip: &str, entries: &str) -> Self {
-        let node = Self::start(ip, entries, &[]);
-        node.wait_for_newest_version();
-        node
-    }
-
     /// A new caller, who has sent the INVITE.
     pub fn is_dialled(&self, from: &str, number: &str) -> Line {
         let mut line = self.phone();

@@ -70,9 +70,9 @@ impl<M: Machine> Migration<'_, M> {
     ///
     /// # Errors
     /// Waiting would not help.
-    pub async fn run(
+    pub async fn run<F: Future<Output = Result<(), String>>>(
         &self,
-        mut prepare: impl AsyncFnMut() -> Result<(), String>,
+        prepare: impl Fn() -> F,
         report: impl Fn(String),
     ) -> Result<(), MigrateError> {
         if self.is_done() || self.replica.status().members.voters.is_empty() {
@@ -82,7 +82,7 @@ impl<M: Machine> Migration<'_, M> {
         while !self.is_done() {
             tokio::select! {
                 why = self.replica.refused() => return Err(MigrateError::Refused(why)),
-                why = self.round(&mut prepare) => why?.into_iter().for_each(&report),
+                why = self.round(&prepare) => why?.into_iter().for_each(&report),
             }
             if !self.is_done() {
                 sleep((begun.elapsed() / 50).clamp(PAUSES.0, PAUSES.1)).await;
@@ -99,9 +99,9 @@ impl<M: Machine> Migration<'_, M> {
     }
 
     /// Takes the next step, or returns why it cannot.
-    async fn round(
+    async fn round<F: Future<Output = Result<(), String>>>(
         &self,
-        prepare: &mut impl AsyncFnMut() -> Result<(), String>,
+        prepare: &impl Fn() -> F,
     ) -> Result<Option<String>, MigrateError> {
         if self.replica.is_removed() {
             return Err(MigrateError::Removed);
@@ -118,10 +118,15 @@ impl<M: Machine> Migration<'_, M> {
             return Err(MigrateError::EarlierRelease { version, node });
         }
         let status = self.replica.status();
-        let voters = Vec::from_iter(status.members.voters.iter().copied().map(NodeId));
+        let has_data = !self.read(|center| center.directory().is_unset());
+        // A new cluster has nothing to back up, so its leader does not wait for the other founders.
+        let voters = match (has_data, status.role.leading) {
+            (true, _) => Vec::from_iter(status.members.voters.iter().copied().map(NodeId)),
+            (false, true) => vec![self.node],
+            (false, false) => return Ok(None),
+        };
         let command = match self.read(|center| next_step(center, self.node, &voters)) {
             Step::Offer => {
-                let has_data = !self.read(|center| center.directory().is_unset());
                 if has_data && let Err(obstacle) = prepare().await {
                     return Ok(Some(obstacle));
                 }

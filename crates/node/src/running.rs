@@ -53,6 +53,11 @@ use crate::own_files::OwnFiles;
 use crate::trunks::Prober;
 use crate::{advice, drain, files, voices};
 
+/// Returns when the replica's data has a format version that a node serves.
+pub type Migrate = Box<
+    dyn FnOnce(Config, ReplicaHandle<CenterMachine>) -> Later<'static, anyhow::Result<()>> + Send,
+>;
+
 /// A node that runs.
 #[derive(Debug)]
 pub struct Running {
@@ -80,7 +85,7 @@ impl Running {
         metrics: Arc<Metrics>,
         directory_lease: DirectoryLease,
         voice_and_https: (Arc<dyn SpeechSynthesizer>, Arc<Shown>),
-        features: Features,
+        features: (Features, Migrate),
     ) -> Later<'static, anyhow::Result<Self>> {
         // An async function is compiled in the crate that awaits it, and with this one the Raft thread and the actors would be.
         Box::pin(Self::build(config, metrics, directory_lease, voice_and_https, features))
@@ -92,10 +97,7 @@ impl Running {
         metrics: Arc<Metrics>,
         directory_lease: DirectoryLease,
         (voice, https): (Arc<dyn SpeechSynthesizer>, Arc<Shown>),
-        (features, migrate): (
-            Features,
-            impl AsyncFnOnce(&Config, &ReplicaHandle<CenterMachine>) -> anyhow::Result<()>,
-        ),
+        (features, migrate): (Features, Migrate),
     ) -> anyhow::Result<Self> {
         let (data, id) = (data_directory(&config)?, NodeId(config.node.id.get().into()));
         let (outlet, events) = (Arc::new(OnceLock::new()), Arc::new(EventLog::default()));
@@ -105,7 +107,7 @@ impl Running {
         let (file_store, recordings, object_store) = files::open(&config, &outlet, raft.keyring())?;
         let machine = CenterMachine::new(id, Arc::clone(&events), Arc::clone(&outlet));
         let (handle, replica) = Replica::start(raft, machine)?;
-        migrate(&config, &handle).await?;
+        migrate(config.clone(), handle.clone()).await?;
         let Place { backend, sockets, home, own } = place(&config, id)?;
         let leases = (handle.lease(), directory_lease.clone());
         let engine = start_engine(&config, leases, Arc::clone(&outlet), Arc::clone(&recordings))?;

@@ -12,7 +12,7 @@ use tandem_settings::config::Config;
 
 use super::job::{BackupFailure, BackupTask};
 use super::schedule::Schedule;
-use super::{due, uptime, places, worker};
+use super::{due, places, uptime, worker};
 use crate::backup::Occasion;
 
 /// While an operator holds the version, the backup is renewed at this age. A daily schedule does that earlier.

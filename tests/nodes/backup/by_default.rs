@@ -28,7 +28,7 @@ fn new_centre(more: &str) -> (PathBuf, Node, Person) {
     );
     fs::write(folder.join("node.toml"), text).unwrap();
     let (mut node, admin) = started(&folder, "127.11.7.1:8080");
-    node.wait_new_cluster();
+    node.wait_ready();
     (folder, node, admin)
 }
 

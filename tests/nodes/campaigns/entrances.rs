@@ -180,7 +180,6 @@ fn a_waiting_caller_is_called_back_at_a_listed_number_only_if_they_called_from_i
          steps.back = {{ do = 'call_back', number = '{listed}', on_failure = 'music' }}"
     );
     let node = Inside::start(ip, &entries, &[("hold", &flow)]);
-    node.wait_for_newest_version();
     let _api = node.serves_http();
     let admin = Person::at(format!("{ip}:8080").parse().unwrap(), "admin");
     admin.posts("campaigns/do-not-call", &json!({ "phone": listed }));
@@ -224,7 +223,6 @@ fn neither_a_flow_nor_a_number_nor_a_forwarding_leads_to_a_listed_number() {
     );
     let flow = format!("start = 'on'\nsteps.on = {{ do = 'transfer', number = '{listed}' }}");
     let node = Inside::start(ip, &entries, &[("onward", &flow)]);
-    node.wait_for_newest_version();
     let _api = node.serves_http();
     let admin = Person::at(format!("{ip}:8080").parse().unwrap(), "admin");
     admin.posts("campaigns/do-not-call", &json!({ "phone": listed }));

@@ -76,7 +76,7 @@ fn upload() -> Value {
 fn a_backup_shows_no_key_and_a_restored_centre_is_reachable_without_them() {
     let folder = fresh_directory("sealed");
     let mut first = node(&folder, "127.0.86.1", &format!("[cluster]\nsecret = {SECRET:?}"));
-    first.wait_new_cluster();
+    first.wait_ready();
     let admin = Person::at(first.http, "admin");
     choose(&admin, &authority(&["desk.lan"]));
     let root = root_of(&admin);

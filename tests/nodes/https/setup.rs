@@ -84,7 +84,7 @@ fn an_upload_stays_secret_and_in_use_until_an_order_succeeds() {
     let made = certificate(&folder, &["127.0.85.22", "uploaded.lan"]);
     let _authority = Authority::start(&folder, "127.0.85", 80);
     let mut node = node(&folder, "127.0.85.21", "");
-    node.wait_new_cluster();
+    node.wait_ready();
     let admin = Person::at(node.http, "admin");
     let key = read(&made.key);
     assert_eq!(admin.tries("PUT", "https", &json!(key).to_string()).0, 400);

@@ -136,7 +136,7 @@ fn a_frozen_speech_process_is_given_up_after_the_default_timeout() {
     let by_default = ["env", "-u", "TANDEM_SPEECH_TIMEOUT_MS"].map(String::from);
     let mut node =
         Node::start_under(&by_default, &config, "127.0.33.9:8080", &fresh_directory("node"));
-    node.wait_new_cluster();
+    node.wait_ready();
     is_listening(&node, 1);
     let admin = Person::at(node.http, "admin");
     let mut caller = Caller::dials("menu", "127.0.33.9:5060".parse().unwrap(), &admin);

@@ -23,7 +23,7 @@ impl Cluster {
                       [[agent]]\nid = \"sue\"\npassword = \"sue\"\nrole = \"supervisor\"\n";
         fs::write(&file, change(format!("{others}{people}"))).unwrap();
         let mut cluster = Self::of_one(prefix, file, &folder.join("data"));
-        cluster.nodes[0].wait_new_cluster();
+        cluster.nodes[0].wait_ready();
         for node in 2..=nodes {
             cluster.join_by_init(node, 1, &[]).unwrap();
         }

@@ -157,10 +157,11 @@ async fn send(
         Err(error) => return DeliveryStatus::Later(format!("channel {channel}: {error:#}")),
     };
     let in_force = node.in_force();
-    let shortened = match crate::settings::templates::fill_template(&in_force.config, &channel, &mut message) {
-        Ok(shortened) => shortened,
-        Err(why) => return DeliveryStatus::Refused(why),
-    };
+    let shortened =
+        match crate::settings::templates::fill_template(&in_force.config, &channel, &mut message) {
+            Ok(shortened) => shortened,
+            Err(why) => return DeliveryStatus::Refused(why),
+        };
     let is_mail =
         in_force.config.find::<Channel>(&channel).is_some_and(|it| it.kind() == ChannelKind::Mail);
     let sent = send_leased(node, &*adapter, message, of, needs_hand_over || is_mail).await;

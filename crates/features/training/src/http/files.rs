@@ -20,7 +20,7 @@ use tokio::task::spawn_blocking;
 use super::questions;
 use crate::command::LearningResult;
 use crate::import_job::{self, QuestionImport, STEP_QUESTIONS};
-use crate::{Learning, errors, sheets};
+use crate::{errors, sheets};
 
 /// Bytes of a file that comes in.
 const FILE_BYTES_MAX: usize = 16 << 20;

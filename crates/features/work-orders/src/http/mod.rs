@@ -38,7 +38,7 @@ use crate::list::COUNTED_MAX;
 use crate::permissions::WORK_ORDERS;
 use crate::query::{OrderDetail, OrderSetup, OrdersQuery, Tray, Viewer, listed, place};
 use crate::reports::{FiguresQuery, OrderFigures, figures};
-use crate::settings::{Partner, Verb};
+use crate::settings::Partner;
 use crate::view::OrderView;
 
 /// Bytes of a request: the longest text in Chinese, with all its characters escaped.

@@ -133,7 +133,10 @@ fn key_9_covers_every_number_and_inbound_flows_count_from_version_6() {
         set_up_line(&mut office, r#"do_not_call = "yes""#);
         call_line(&mut office, &phone(7));
         assert_eq!(listed(&office), expected);
-        assert_eq!(office.texts("SELECT call FROM campaign_attempt_context").len(), version - 5);
+        assert_eq!(
+            office.texts("SELECT call FROM campaign_attempt_context").len(),
+            usize::from(version - 5)
+        );
     }
 }
 

@@ -212,7 +212,8 @@ pub(super) async fn read_statuses(
     node: &dyn Host,
 ) -> Result<BTreeMap<String, Health>, Unavailable> {
     let in_force = node.in_force();
-    let ids: Vec<String> = in_force.config.all::<Channel>().iter().map(|of| of.id.to_string()).collect();
+    let ids: Vec<String> =
+        in_force.config.all::<Channel>().iter().map(|of| of.id.to_string()).collect();
     if ids.is_empty() {
         return Ok(BTreeMap::new());
     }
