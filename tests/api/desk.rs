@@ -100,8 +100,10 @@ async fn an_agent_dials_out_through_the_trunk() {
     ana.happens("agent-state", json!({ "state": "talking" })).await;
 
     let mut ben = script.desk("ben").await;
-    let error = ben.is_refused(json!({ "do": "dial", "to": "171555" })).await;
+    let error = ben.is_refused(json!({ "do": "dial", "to": "nobody" })).await;
     assert_eq!(error["code"], "cannot-dial");
+    let without_prefix = ben.does(json!({ "do": "dial", "to": "171555" })).await;
+    assert_eq!(without_prefix["is"], "dialing");
 }
 
 #[tokio::test]

@@ -70,7 +70,7 @@ impl Centre {
         let records =
             Records::open(&path, Box::new(Sink::new(Catalog::of(&[&Workforce])))).unwrap();
         let mut centre = Self { db: Connection::open(&path).unwrap(), index: 0, records, _folder };
-        centre.write(&Record::Agreed { version: 6 });
+        centre.write(&Record::Agreed { version: tandem_center::version::NEWEST });
         centre.adds(Role::Supervisor, add).unwrap();
         centre
     }

@@ -136,7 +136,7 @@ pub(super) struct Shop {
 impl Shop {
     /// At ten in the morning in Shanghai, with nobody at a desk.
     pub(super) fn new() -> Self {
-        Self::at_version(5)
+        Self::at_version(tandem_center::version::NEWEST)
     }
 
     pub(super) fn at_version(version: u8) -> Self {

@@ -86,7 +86,7 @@ impl Log for Office {
 
 impl Office {
     pub(crate) fn new() -> Self {
-        Self::at_version(6)
+        Self::at_version(tandem_center::version::NEWEST)
     }
 
     fn catalog() -> Catalog {

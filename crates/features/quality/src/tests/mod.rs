@@ -122,7 +122,7 @@ impl Centre {
         let records = Records::open(&path, Box::new(Sink::new(Self::catalog()))).unwrap();
         let db = Connection::open(&path).unwrap();
         let mut centre = Self { now: START + 61_000, db, index: 0, records, _folder };
-        centre.write(&Record::Agreed { version: 6 });
+        centre.write(&Record::Agreed { version: tandem_center::version::NEWEST });
         let config = Config::parse(CENTRE, "test.toml".as_ref()).unwrap();
         let directory = config.directory(Default::default());
         let channels = tandem_conversations::setup::Setup::of(&config, &directory);

@@ -190,7 +190,7 @@ struct Centre {
 
 impl Centre {
     fn new() -> Self {
-        Self::at_version(6)
+        Self::at_version(tandem_center::version::NEWEST)
     }
 
     fn catalog() -> Catalog {

@@ -1,7 +1,6 @@
 //! Files of past sales orders.
 
 use serde_json::json;
-use tandem_center::Record;
 use tandem_center::numbering::Numbering;
 use tandem_sheets::{Clock, FileOptions, FileReport, Import};
 
@@ -26,7 +25,6 @@ fn imports(shop: &mut Shop, text: &str, answers: &str) -> (Vec<i64>, FileReport)
 #[test]
 fn a_shops_export_gives_a_past_order_once() {
     let mut shop = Shop::new();
-    shop.write(&Record::Agreed { version: 6 });
     let file = "Order,Date,Name,Phone,Product,Quantity,Price,Description\nS1,2026-03-01,Ann Lee,+12125550123,P1,2,12.50,Kettle\n";
     assert_eq!(imports(&mut shop, file, "{}").1.questions[0].words[0].key, "product:p1");
     assert_eq!(imports(&mut shop, file, r#"{"product:p1":"kettle"}"#).0, [2_500]);

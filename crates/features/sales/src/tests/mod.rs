@@ -57,7 +57,7 @@ impl Shop {
         let records = Records::open(&path, Box::new(Sink::new(catalog()))).unwrap();
         let db = Connection::open(&path).unwrap();
         let mut shop = Self { now: 1_790_000_000_000, db, index: 0, records, _folder: folder };
-        shop.write(&Record::Agreed { version: 5 });
+        shop.write(&Record::Agreed { version: tandem_center::version::NEWEST });
         shop.product("tea", json!({ "name": "Tea", "category": "Drinks", "price": 1_250 }))
             .unwrap();
         shop.product("kettle", json!({ "name": "Kettle", "price": 20_000 })).unwrap();

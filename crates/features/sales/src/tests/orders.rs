@@ -227,7 +227,6 @@ fn supervisors_are_not_notified_of_a_sale_that_nobody_has_to_dispatch() {
 fn a_buyer_who_was_stored_before_the_country_was_set_is_found() {
     use tandem_customers::numbering::CustomerNumbering;
     let mut shop = Shop::new();
-    shop.write(&tandem_center::Record::Agreed { version: 6 });
     let first = shop.sell("030111", "tea", 1);
     let (country, national, international) = ("49".into(), "0".into(), "00".into());
     shop.run::<CustomerNumbering>(

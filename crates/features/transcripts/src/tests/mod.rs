@@ -93,7 +93,7 @@ impl Centre {
         let records = Records::open(&path, Box::new(Sink::new(Self::catalog()))).unwrap();
         let db = Connection::open(&path).unwrap();
         let mut centre = Self { now: START + 100_000, db, index: 0, records, folder };
-        centre.write(&Record::Agreed { version: 6 });
+        centre.write(&Record::Agreed { version: tandem_center::version::NEWEST });
         centre
     }
 

@@ -73,7 +73,7 @@ impl Hotline {
     }
 
     pub(super) fn of(text: &str) -> Self {
-        Self::at_version(text, 5)
+        Self::at_version(text, tandem_center::version::NEWEST)
     }
 
     pub(super) fn at_version(text: &str, version: u8) -> Self {

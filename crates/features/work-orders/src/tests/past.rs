@@ -61,7 +61,7 @@ fn old_tickets_keep_their_reporters_dates_and_ratings() {
         [2, 0]
     );
     assert_eq!(imports(&mut line, EXPORT, &json!({})).sheets[0].skipped, 2);
-    let before_upgrade = imports(&mut Hotline::new(), EXPORT, &json!({}));
+    let before_upgrade = imports(&mut Hotline::at_version(&shipped(), 5), EXPORT, &json!({}));
     assert_eq!(before_upgrade.sheets[0].rows[0].reason, errors::order_row_needs_upgrade());
 }
 

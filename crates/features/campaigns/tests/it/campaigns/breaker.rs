@@ -11,9 +11,13 @@ use super::agentless;
 use super::office::{MINUTE, Office, lead, phone};
 
 fn office(leads: impl Iterator<Item = NewLead>) -> Office {
+    office_in(tandem_center::version::NEWEST, leads)
+}
+
+fn office_in(version: u8, leads: impl Iterator<Item = NewLead>) -> Office {
     let mut more = agentless();
     more["lines"] = json!(100);
-    Office::running(&more, leads.collect())
+    Office::running_in(version, &more, leads.collect())
 }
 
 /// Dials so many leads at once. The carrier refuses some, the last first, before the others answer.
@@ -50,7 +54,7 @@ fn progress(office: &Office) -> Value {
 #[test]
 fn a_carrier_that_refuses_everything_pauses_the_campaign_and_uses_up_no_lead() {
     for code in [404, 484, 403, 603, 402, 488, 486, 480] {
-        let mut office = office((1..=25).map(lead)).upgraded();
+        let mut office = office((1..=25).map(lead));
         // The second time, it was resumed without a repair.
         for _ in 0..2 {
             dials(&mut office, 25, |_| Some(code));
@@ -71,21 +75,21 @@ fn a_carrier_that_refuses_everything_pauses_the_campaign_and_uses_up_no_lead() {
 
 #[test]
 fn version_5_closes_the_leads_as_it_was_released() {
-    let mut office = office((1..=25).map(lead));
+    let mut office = office_in(5, (1..=25).map(lead));
     dials(&mut office, 25, |_| Some(404));
     assert_eq!(progress(&office), json!(["running", { "exhausted": 25 }]));
 }
 
 #[test]
 fn scattered_bad_numbers_are_no_run_although_they_end_first() {
-    let mut office = office((1..=60).map(lead)).upgraded();
+    let mut office = office((1..=60).map(lead));
     dials(&mut office, 60, |lead| (lead % 2 == 0).then_some(404));
     assert_eq!(progress(&office), json!(["running", { "done": 30, "exhausted": 30 }]));
 }
 
 #[test]
 fn a_block_of_bad_numbers_pauses_once_and_is_closed_when_other_calls_get_through() {
-    let mut office = office((1..=22).map(lead)).upgraded();
+    let mut office = office((1..=22).map(lead));
     let carrier = |lead| (2..=21).contains(&lead).then_some(404);
     for _ in 0..21 {
         assert_eq!(office.campaign().state, CampaignStage::Running);
@@ -103,7 +107,7 @@ fn a_block_of_bad_numbers_pauses_once_and_is_closed_when_other_calls_get_through
 #[test]
 fn a_lead_gets_all_its_numbers_back() {
     let with_two = |at| NewLead { phones: vec![phone(at), phone(100 + at)], ..lead(at) };
-    let mut office = office((1..=10).map(with_two)).upgraded();
+    let mut office = office((1..=10).map(with_two));
     for _ in 0..19 {
         dials(&mut office, 1, |_| Some(484));
     }

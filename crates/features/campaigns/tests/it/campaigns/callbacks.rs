@@ -22,7 +22,7 @@ fn callback(more: &Value) -> Value {
 
 /// Ana has promised lead 1 a callback, and is still in her wrap-up.
 fn promised(settings: &Value, more: &Value) -> Office {
-    let mut office = Office::running(settings, vec![lead(1)]).upgraded();
+    let mut office = Office::running(settings, vec![lead(1)]);
     let call = office.talks();
     office.saves("ana", call, callback(more)).unwrap();
     office
@@ -237,7 +237,7 @@ fn a_manager_pauses_moves_assigns_and_cancels_a_callback() {
 #[test]
 fn a_callback_of_version_5_becomes_a_promise_and_a_retry_does_not() {
     for (result, count) in [(callback(&json!({})), 1), (json!({ "result": "try-again" }), 0)] {
-        let mut office = Office::running(&json!({}), vec![lead(1)]);
+        let mut office = Office::running_in(5, &json!({}), vec![lead(1)]);
         let call = office.talks();
         office.saves("ana", call, result).unwrap();
         assert_eq!(obstacles(&office), []);
@@ -251,7 +251,7 @@ fn a_callback_of_version_5_becomes_a_promise_and_a_retry_does_not() {
 #[test]
 fn a_lead_sees_the_number_for_its_region_while_a_trunk_allows_that() {
     let in_munich = |last: u32| NewLead { phones: vec![format!("+4989555000{last}")], ..lead(0) };
-    let mut office = Office::running(&agentless(), vec![lead(1), in_munich(1)]).upgraded();
+    let mut office = Office::running(&agentless(), vec![lead(1), in_munich(1)]);
     office.configures(|directory| {
         let (mut trunk, mut rule) =
             (directory.trunks["carrier"].clone(), directory.outbound[0].clone());
@@ -285,7 +285,7 @@ fn the_status_names_holidays_and_regional_hours() {
             3,
         ),
     ] {
-        let mut office = Office::running(&json!({}), vec![lead(1)]).upgraded();
+        let mut office = Office::running(&json!({}), vec![lead(1)]);
         change_settings(&mut office, &json!({ "rules": rules }));
         office.is_ready("ana");
         assert_eq!(office.dials(), []);

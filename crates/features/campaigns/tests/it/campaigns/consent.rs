@@ -115,7 +115,7 @@ fn a_column_that_forbids_calls_skips_its_row() {
 
 #[test]
 fn the_preview_lists_unclear_values_and_follows_the_answers() {
-    let mut office = Office::running(&agentless(), Vec::new()).upgraded();
+    let mut office = Office::running(&agentless(), Vec::new());
     let rows = Vec::from_iter((10..70).map(|at| format!("21255501{at},code {at}\n")));
     let file = format!("phone,consent\n{}", rows.concat());
     assert_eq!(preview(&office, &file).counts.without_consent, 60);
@@ -132,7 +132,7 @@ fn the_preview_lists_unclear_values_and_follows_the_answers() {
 fn loaded_refusals_are_blocked_and_unclear_values_wait_for_a_planner() {
     let mut more = agentless();
     more["rules"] = json!({ "needs_consent": true });
-    let mut office = Office::running(&more, loaded());
+    let mut office = Office::running_in(5, &more, loaded());
     office.dials();
     assert_eq!(states(&office), "calling blocked blocked held held held blocked");
     office.now += MINUTE;
@@ -251,7 +251,7 @@ fn a_flag_holds_its_leads_until_it_is_explained_and_gives_no_consent() {
         });
         let mut more = agentless();
         more["rules"] = json!({ "needs_consent": needs_consent });
-        let mut office = Office::running(&more, leads.collect()).upgraded();
+        let mut office = Office::running(&more, leads.collect());
         office.dials();
         assert_eq!(states(&office), "held held held calling");
         let values = consent::unclear(&office.db, 1).unwrap();
@@ -271,7 +271,7 @@ fn a_flag_holds_its_leads_until_it_is_explained_and_gives_no_consent() {
 fn an_answer_for_all_other_values_allows_no_call_to_a_refusal() {
     let with = |(at, value): (u32, &str)| NewLead { consent: Some(value.into()), ..lead(at) };
     let leads = (1..).zip(["trade fair", "stop calling me"]).map(with);
-    let mut office = Office::running(&agentless(), leads.collect()).upgraded();
+    let mut office = Office::running(&agentless(), leads.collect());
     office.tries("sue", &decision("*", true)).unwrap();
     office.dials();
     assert_eq!(states(&office), "calling held");

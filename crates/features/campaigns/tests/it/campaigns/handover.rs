@@ -199,8 +199,8 @@ fn the_last_attempt_is_kept_for_the_agent() {
 }
 
 #[test]
-fn a_supervisor_hands_a_callback_on_or_releases_it() {
-    let mut office = Office::running(&json!({}), vec![lead(1)]);
+fn a_supervisor_hands_a_callback_of_version_5_on_or_releases_it() {
+    let mut office = Office::running_in(5, &json!({}), vec![lead(1)]);
     let call = office.talks();
     office
         .saves(
@@ -229,9 +229,9 @@ fn a_supervisor_hands_a_callback_on_or_releases_it() {
 }
 
 #[test]
-fn a_callback_says_when_it_is_really_due() {
+fn a_callback_of_version_5_says_when_it_is_really_due() {
     let booked = |rules: Value, at: i64| {
-        let mut office = Office::running(&json!({ "rules": rules }), vec![lead(1)]);
+        let mut office = Office::running_in(5, &json!({ "rules": rules }), vec![lead(1)]);
         office.talks();
         let result = work::CampaignCallResult { callback_ms: Some(at), ..Default::default() };
         let booked = tandem_campaigns::callbacks::booking(

@@ -60,12 +60,12 @@ fn all_are_busy(office: &mut Office) -> usize {
 fn without_retries(rules: Value, leads: Vec<NewLead>) -> Office {
     let mut more = agentless();
     (more["retries"], more["rules"]) = (json!({}), rules);
-    Office::running(&more, leads).upgraded()
+    Office::running(&more, leads)
 }
 
 /// A buyer, an uninterested lead, an opt-out, a callback, one in wrap-up, and a new one.
 fn worked() -> Office {
-    let mut office = Office::running(&json!({}), (1..=6).map(lead).collect()).upgraded();
+    let mut office = Office::running(&json!({}), (1..=6).map(lead).collect());
     for result in ["sale", "not-interested", "do-not-call", "callback"] {
         let (call, at) = (office.talks(), (result == "callback").then_some(START + 3 * HOUR));
         office.agent_hangs_up(call);
@@ -421,7 +421,7 @@ fn leads_of_one_time_zone_have_the_reasons_of_their_own_area_codes() {
 
 #[test]
 fn a_reservation_ends_with_its_campaign() {
-    let mut office = Office::running(&json!({ "mode": "preview" }), vec![lead(1)]).upgraded();
+    let mut office = Office::running(&json!({ "mode": "preview" }), vec![lead(1)]);
     office.tries("ana", &CampaignCommand::Claim { lead: 1 }).unwrap();
     let remove = json!({ "action": "remove", "filter": {} });
     assert_eq!(change(&mut office, remove.clone()), json!([0, { "in-call": 1 }]));

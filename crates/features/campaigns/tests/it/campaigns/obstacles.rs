@@ -43,7 +43,7 @@ impl Office {
 
 #[test]
 fn a_lead_hears_its_own_values_and_one_without_them_is_held_until_the_text_changes() {
-    let more = json!({ "mode": "agentless", "message": "{Name}, you owe {欠费 amount} {{net}}." });
+    let more = json!({ "mode": "agentless", "message": "{Name}, you owe {欠费 amount} {{net}}.", "rules": { "attempts_max": 1 } });
     let leads = vec![debtor(1, "{12.50}"), debtor(2, " "), debtor(3, &"9".repeat(201))];
     let mut office = Office::running(&more, leads);
     let [call] = office.dials()[..] else { panic!("only one has an amount") };

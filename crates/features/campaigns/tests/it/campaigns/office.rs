@@ -19,7 +19,7 @@ use tandem_center::dialer::{Batch, DialerCommand, Taker};
 use tandem_center::directory::{
     AgentConfig, AnswersOn, OutboundRule, PasswordHash, QueueConfig, Role, TrunkConfig,
 };
-use tandem_center::version::Reads;
+use tandem_center::version::{NEWEST, Reads};
 use tandem_center::{
     AgentCommand, AgentId, CallId, Cause, Center, Command, CommandId, Directory, LegNumber, Millis,
     NodeId, QueueId, Reply, Seen, SessionId, WantedState, Wire,
@@ -138,7 +138,11 @@ impl Office {
 
     /// With a running campaign and one list.
     pub(crate) fn running(more: &Value, leads: Vec<NewLead>) -> Self {
-        let (mut office, settings) = (Self::of_version(5), Box::new(settings(more)));
+        Self::running_in(NEWEST, more, leads)
+    }
+
+    pub(crate) fn running_in(version: u8, more: &Value, leads: Vec<NewLead>) -> Self {
+        let (mut office, settings) = (Self::of_version(version), Box::new(settings(more)));
         checks::check(&settings).unwrap();
         office.tries("sue", &CampaignCommand::Create { settings }).unwrap();
         office.loads(1, leads);
@@ -148,7 +152,7 @@ impl Office {
     }
 
     pub(crate) fn upgraded(mut self) -> Self {
-        self.gives(Command::Agree { version: 6, nodes: vec![NODE] });
+        self.gives(Command::Agree { version: NEWEST, nodes: vec![NODE] });
         self
     }
 

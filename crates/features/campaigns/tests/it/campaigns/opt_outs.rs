@@ -123,8 +123,7 @@ fn an_inbound_flow_lists_all_of_a_persons_numbers_but_not_those_of_who_shares_on
 #[test]
 fn key_9_covers_every_number_and_inbound_flows_count_from_version_6() {
     for (version, expected) in [(5, vec![phone(1)]), (6, [1, 2, 3, 7].map(phone).to_vec())] {
-        let office = Office::running(&agentless(), vec![named("Ann", &[1, 2])]);
-        let mut office = if version == 6 { office.upgraded() } else { office };
+        let mut office = Office::running_in(version, &agentless(), vec![named("Ann", &[1, 2])]);
         add_customer(&office, 1, "Ann", &[2, 3]);
         let call = office.dials()[0];
         office.answers(call, 1);
@@ -233,14 +232,14 @@ fn the_audit_judges_a_call_by_where_its_lead_was_then() {
     let fault = "DELETE FROM campaign_lead; UPDATE campaign_attempt_context SET region = 'BY'";
     assert_eq!(findings_after(&office, fault), ["began outside the calling hours"]);
 
-    let mut earlier = Office::running(&agentless(), vec![lead(1)]);
+    let mut earlier = Office::running_in(5, &agentless(), vec![lead(1)]);
     dial_busy(&mut earlier);
     assert_eq!(findings_after(&earlier.upgraded(), edit), [""; 0]);
 }
 
 #[test]
 fn the_audit_reads_a_file_of_version_5() {
-    let mut office = Office::running(&agentless(), vec![lead(1)]);
+    let mut office = Office::running_in(5, &agentless(), vec![lead(1)]);
     dial_busy(&mut office);
     let released = "DROP TABLE campaign_attempt_context; DROP TABLE do_not_call_purpose; DROP TABLE campaign_callback_call";
     office.db.execute_batch(released).unwrap();

@@ -19,11 +19,18 @@ use super::{HOUR, agentless, reason};
 
 /// One lead with two numbers, at version 5.
 fn office() -> Office {
+    office_in(tandem_center::version::NEWEST)
+}
+
+fn office_in(version: u8) -> Office {
     let kinds = ["sale", "done", "retry", "callback", "mailbox", "do-not-call", "passed-on"];
     let results = kinds.map(|kind| json!({ "code": kind, "label": kind, "kind": kind }));
     let more = json!({ "results": results, "form": [{ "name": "plan", "label": "Plan" }] });
-    let mut office =
-        Office::running(&more, vec![NewLead { phones: vec![phone(1), phone(2)], ..lead(1) }]);
+    let mut office = Office::running_in(
+        version,
+        &more,
+        vec![NewLead { phones: vec![phone(1), phone(2)], ..lead(1) }],
+    );
     office.configures(|directory| {
         directory.numbers.insert("101".into(), Route::Agent(agent("ana")));
         directory.numbers.insert("102".into(), Route::Agent(agent("bob")));
@@ -151,7 +158,7 @@ fn segments(office: &Office, call: CallId) -> Vec<String> {
 
 #[test]
 fn a_lead_who_rings_back_and_buys_is_done_and_counts_as_a_sale_but_no_attempt() {
-    let mut office = office().upgraded();
+    let mut office = office();
     let call = rings_back(&mut office);
     let is_known = |who, works_in| {
         let calls = AgentCalls::of(&office.center, &agent(who));
@@ -186,7 +193,7 @@ fn a_lead_who_rings_back_and_buys_is_done_and_counts_as_a_sale_but_no_attempt() 
 
 #[test]
 fn a_call_about_something_else_holds_the_dialer_back_for_ten_minutes_and_leaves_nothing() {
-    let mut office = office().upgraded();
+    let mut office = office();
     assert!(!is_busy(&office));
     let call = rings_back(&mut office);
     assert!(is_busy(&office));
@@ -201,7 +208,7 @@ fn a_call_about_something_else_holds_the_dialer_back_for_ten_minutes_and_leaves_
 
 #[test]
 fn a_lead_who_is_dialled_by_hand_can_book_a_callback() {
-    let mut office = office().upgraded();
+    let mut office = office();
     office.is_ready("ana");
     let call = CallId::new(NODE, Millis(START as u64), 99);
     does(
@@ -233,7 +240,7 @@ fn opener_and_closer_save_in_any_order_and_a_sale_counts_once() {
     ];
     for (opener, closer, expected) in cases {
         for order in [["ana", "end", "bob"], ["bob", "ana", "end"], ["end", "bob", "ana"]] {
-            let mut office = office().upgraded();
+            let mut office = office();
             let call = transfers(&mut office);
             accepts(&mut office, "bob", call);
             for who in order {
@@ -275,7 +282,7 @@ fn opener_and_closer_save_in_any_order_and_a_sale_counts_once() {
 
 #[test]
 fn a_lead_who_hangs_up_before_the_closer_answers_is_called_again() {
-    let mut office = office().upgraded();
+    let mut office = office();
     let call = transfers(&mut office);
     office.saves("ana", call, just("passed-on")).unwrap();
     assert_eq!(office.lead(1).state, LeadState::Calling);
@@ -289,7 +296,7 @@ fn a_lead_who_hangs_up_before_the_closer_answers_is_called_again() {
 
 #[test]
 fn a_correction_changes_the_lead_and_the_figures_also_of_a_result_from_version_5() {
-    let mut office = office();
+    let mut office = office_in(5);
     let call = office.talks();
     office.saves("ana", call, sale(990)).unwrap();
     assert_eq!(office.texts("SELECT call FROM campaign_result"), [""; 0]);
@@ -325,7 +332,7 @@ fn a_correction_changes_the_lead_and_the_figures_also_of_a_result_from_version_5
 
 #[test]
 fn a_correction_lifts_no_opt_out_and_overrules_no_later_call() {
-    let mut office = office().upgraded();
+    let mut office = office();
     let first = office.talks();
     office
         .saves("ana", first, json!({ "result": "callback", "callback_ms": START + HOUR }))
@@ -343,7 +350,7 @@ fn a_correction_lifts_no_opt_out_and_overrules_no_later_call() {
 
 #[test]
 fn an_erasure_reaches_returned_calls_and_replaced_results_for_good() {
-    let mut office = office().upgraded();
+    let mut office = office();
     let call = rings_back(&mut office);
     saves_returned(&mut office, call, sale(1));
     office.hangs_up(call);
@@ -363,7 +370,7 @@ fn an_erasure_reaches_returned_calls_and_replaced_results_for_good() {
 
 #[test]
 fn a_call_that_never_left_is_no_attempt() {
-    let mut office = Office::running(&agentless(), vec![lead(1), lead(2)]).upgraded();
+    let mut office = Office::running(&agentless(), vec![lead(1), lead(2)]);
     let calls = office.dials();
     office.fails(calls[0], 486);
     office.fails(calls[1], 503);
@@ -376,7 +383,7 @@ fn a_call_that_never_left_is_no_attempt() {
 
 #[test]
 fn opener_and_closer_have_their_own_talk_time_and_both_notes_are_exported() {
-    let mut office = office().upgraded();
+    let mut office = office();
     let call = transfers(&mut office);
     accepts(&mut office, "bob", call);
     office.now += 7_000;
@@ -403,7 +410,7 @@ fn a_retired_result_keeps_its_label_and_only_a_correction_can_keep_it() {
         office.tries("sue", &CampaignCommand::Change { campaign: 1, revision, settings }).unwrap();
         Vec::from_iter(office.campaign().retired_results.into_iter().map(|result| result.code))
     };
-    let mut office = office();
+    let mut office = office_in(5);
     let call = office.talks();
     assert_eq!(renames_sale(&mut office, "S1"), [""; 0]);
     office.saves("ana", call, just("S1")).unwrap();
@@ -418,7 +425,7 @@ fn a_retired_result_keeps_its_label_and_only_a_correction_can_keep_it() {
 
 #[test]
 fn a_reset_during_a_returned_call_does_not_void_its_callback() {
-    let mut office = office().upgraded();
+    let mut office = office();
     let call = rings_back(&mut office);
     let catalog = Catalog::of(&[&Campaigns]);
     assert_eq!(

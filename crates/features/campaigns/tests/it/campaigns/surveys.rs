@@ -31,7 +31,7 @@ fn survey() -> Value {
 }
 
 fn office(settings: &Value) -> Office {
-    Office::running(settings, vec![lead(1)]).upgraded()
+    Office::running(settings, vec![lead(1)])
 }
 
 fn words(action: &Action) -> String {
@@ -120,7 +120,7 @@ fn a_message_that_could_not_be_played_was_not_heard() {
 
 #[test]
 fn version_5_keeps_its_outcome_and_can_read_the_defaults() {
-    let mut office = Office::running(&super::agentless(), vec![lead(1)]);
+    let mut office = Office::running_in(5, &super::agentless(), vec![lead(1)]);
     let call = office.listener_keys(&[]);
     assert_eq!(office.listener_leaves(call), "reached {}");
     let stored = office.campaign().settings;
