@@ -50,7 +50,7 @@ pub trait Backend: fmt::Debug + Send + Sync + 'static {
     /// Call-detail records, newest first.
     fn cdrs(&self, query: CdrQuery) -> Answer<'_, Result<Vec<CdrRow>, Unavailable>>;
 
-    /// The same for a list, which goes without the archived calls that cannot be read.
+    /// The same for a list, which omits the archived calls that cannot be read.
     fn listed_cdrs(
         &self,
         query: CdrQuery,
@@ -64,7 +64,7 @@ pub trait Backend: fmt::Debug + Send + Sync + 'static {
         ArchiveReader::default()
     }
 
-    /// The records of this node, for other questions.
+    /// The records of this node, for other queries.
     fn records(&self) -> Option<tandem_store::Reader>;
 
     /// The same, once they have everything up to `index`.
@@ -129,7 +129,7 @@ pub trait Backend: fmt::Debug + Send + Sync + 'static {
 /// A command that was applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Applied {
-    /// Where it stands in the log.
+    /// Its log index.
     pub index: Index,
     /// The centre's answer.
     pub reply: Reply,
@@ -176,8 +176,8 @@ pub const WRITTEN_WITHIN: Duration = Duration::from_secs(3);
 /// long absence.
 pub(crate) const READ_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Waits until the records have what this node has applied: whoever did something sees it in the list
-/// that they ask for next. Damaged records never catch up, and their reader says whether they can be used.
+/// Waits until the records have what this node has applied, so that clients read their own writes. Damaged records never catch
+/// up, and their reader reports whether they can be used.
 pub async fn catch_up(backend: &dyn Backend) -> Result<(), Unavailable> {
     let applied = read(backend, Freshness::Local, Center::index).await?;
     if backend.has_damaged_records() {
@@ -190,7 +190,7 @@ pub async fn catch_up(backend: &dyn Backend) -> Result<(), Unavailable> {
 /// The cluster as one node sees it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cluster {
-    /// Who leads, if somebody does.
+    /// The leader, if there is one.
     pub leader: Option<NodeId>,
     /// The Raft term.
     pub term: u64,
@@ -213,17 +213,17 @@ impl Cluster {
 /// One member of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Member {
-    /// Which.
+    /// Its id.
     pub node: NodeId,
     /// Where the others reach it.
     pub address: String,
-    /// Its HTTP address, for clients to go on at.
+    /// Its HTTP address, for clients to fail over to.
     pub http: Option<String>,
     /// Whether it votes.
     pub voter: bool,
-    /// Whether it is there to vote and has no calls and desks.
+    /// Whether it only votes, and serves no calls or desks.
     pub witness: bool,
-    /// Whether this node hears from it; itself always.
+    /// Whether this node can reach it. Always true for this node itself.
     pub reachable: bool,
     /// The last index that the leader knows it to have; known to the leader only.
     pub matched: Option<Index>,

@@ -1,4 +1,4 @@
-//! What a feature adds to the server. The server knows no feature: the program hands it a list.
+//! What a feature adds to the server. The server depends on no feature: the program passes it a list.
 
 use std::net::IpAddr;
 

@@ -1,4 +1,4 @@
-//! What the routes of features are made of. It has no server and no route of its own.
+//! The building blocks of features' routes. This crate has no server and no route of its own.
 //!
 //! A [`feature`] declares its routes with [`routing`], and its handlers share the [`state`]. [`auth`] says who asks and what
 //! they may do, and [`data`] reads the rows and commits commands. [`backend`] is all that handlers know of the node. The JSON

@@ -31,7 +31,7 @@ use crate::routing::endpoint::Endpoint;
 pub struct ApiConfig {
     /// Where it listens; port 0 takes a free one.
     pub listen: SocketAddr,
-    /// How long a token holds.
+    /// How long a token is valid.
     pub token_seconds: u32,
     /// Wrong passwords in a row before a name is locked.
     pub login_failures_max: u32,
@@ -41,9 +41,9 @@ pub struct ApiConfig {
     pub sessions_max: usize,
     /// Visitors of web chats who wait at a time.
     pub visitors_max: usize,
-    /// How patient it is with WebSocket clients.
+    /// The timeouts for WebSocket clients.
     pub patience: Timeouts,
-    /// Proxies whose word on where a client is counts.
+    /// Proxies whose forwarding headers are trusted.
     pub trusted_proxies: Vec<Network>,
     /// The features whose routes it serves.
     pub features: FeatureList,
@@ -51,16 +51,16 @@ pub struct ApiConfig {
     pub description: &'static str,
 }
 
-/// How patient the server is with WebSocket clients.
+/// The timeouts for WebSocket clients.
 #[derive(Clone, Copy, Debug)]
 pub struct Timeouts {
     /// From the upgrade to hello.
     pub hello: Duration,
-    /// Between two signs of life that the server gives.
+    /// The interval between the server's heartbeats.
     pub beat: Duration,
-    /// Without a sign of life from the client. Clients answer each ping, so it is a few beats.
+    /// How long a client may be silent. Clients answer each ping, so this is a few heartbeats.
     pub silence: Duration,
-    /// For a frame to find room on its way out.
+    /// How long a frame may wait for room in the send buffer.
     pub send: Duration,
 }
 
@@ -203,6 +203,6 @@ fn matched(routes: &[&'static Endpoint], request: &HttpRequest) -> Option<&'stat
         .find(|of| of.path == path && of.method.name().eq_ignore_ascii_case(method))
 }
 
-/// The latest accesses to recordings that this node has written down: who, from where, what, of which
-/// recording or question. In several places, so that few wait for each other.
+/// The recording accesses that this node has logged recently, by person, address, action, and recording or query. Sharded to
+/// reduce lock contention.
 pub(crate) type Entries = [Mutex<BTreeMap<(String, Arc<str>, Action, String), Millis>>; 16];

@@ -2,14 +2,14 @@
 
 use tandem_protocol::alarm::Kind;
 
-/// Something that is so now.
+/// A condition that currently holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Condition {
     pub kind: Kind,
     /// The node that it is about, if not this one.
     pub about: Option<u64>,
-    /// In words.
+    /// A human-readable description.
     pub detail: String,
-    /// What is the same at every node that sees this, and different the next time.
+    /// Identifies this occurrence: equal on every node that sees it, and different the next time.
     pub mark: Option<u64>,
 }

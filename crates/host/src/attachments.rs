@@ -16,7 +16,7 @@ use crate::Host;
 /// The content of an attachment or upload. The rows come first: a file leaves them only when the store has it.
 ///
 /// # Errors
-/// `not-found` if it is lost. Any other error may pass.
+/// `not-found` if it is lost. Any other error may be temporary.
 pub async fn read(records: &Reader, store: &Arc<Files>, hash: &str) -> Result<Vec<u8>, ErrorBody> {
     let asked = hash.to_owned();
     if let Some((_, content)) = records.ask(move |from| files::content(from, &asked)).await? {

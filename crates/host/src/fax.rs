@@ -64,7 +64,7 @@ pub enum DialError {
 }
 
 impl Transmission {
-    /// Of a modem whose pipes these tasks serve.
+    /// Wraps a modem whose pipes these tasks serve.
     #[must_use]
     pub fn new(
         events: mpsc::Receiver<Event>,

@@ -106,7 +106,7 @@ pub trait Host: Any + fmt::Debug + Send + Sync {
     /// Applies the erasures that calls in the archive still wait for.
     fn erase_archived_calls(&self) -> Later<'_, anyhow::Result<()>>;
 
-    /// Tells the log that a delivery is about to leave. Fails if the attempt is no longer this node's.
+    /// Records in the log that a delivery is about to be sent. Fails if the attempt is no longer this node's.
     fn hand_over_delivery(&self, attempt: DeliveryAttempt) -> Later<'_, anyhow::Result<()>>;
 
     /// Recordings, attachments and prompts.

@@ -46,7 +46,7 @@ pub enum ModelError {
     /// The service is busy, down or wrongly set up. The same request may work later.
     #[error("{why}")]
     Unavailable {
-        /// With the service's own words.
+        /// The reason, with the service's own error message.
         why: String,
         /// How long it asks us to wait.
         retry_after: Option<Duration>,

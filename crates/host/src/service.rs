@@ -1,4 +1,4 @@
-//! What a feature does on a running node. The node knows no feature: the program hands it a list at the start.
+//! What a feature does on a running node. The node depends on no feature: the program passes it a list at startup.
 
 use std::any::Any;
 use std::collections::BTreeSet;
@@ -87,7 +87,7 @@ pub trait Service: Data {
     /// Something was said in a recorded call on this node. It must not block.
     fn transcribed(&self, _node: &Arc<dyn Host>, _line: &crate::speech::Line) {}
 
-    /// Where the deliveries to a partner of the outbox go, if that needs other places than a webhook, or shares them.
+    /// The destination of an outbox partner's deliveries, if it needs other slots than a webhook does, or shares them.
     fn destination(&self, _node: &dyn Host, _partner: &str) -> Option<Destination> {
         None
     }
@@ -243,7 +243,7 @@ pub struct Features {
     states: Vec<Box<dyn Any + Send + Sync>>,
     /// What is wrong with their rows, while this node is the job leader.
     pub problems: Mutex<Vec<(Kind, String)>>,
-    /// How far their rows are set up.
+    /// The progress of setting up their rows.
     pub preparation: watch::Sender<Preparation>,
 }
 
@@ -289,8 +289,8 @@ impl Features {
     }
 }
 
-/// How far the channels and order types are. It never goes back, so a later change of the
-/// configuration does not take the node out of a load balancer.
+/// The progress of setting up channels and order types. It never goes back, so a later change of the configuration does not take
+/// the node out of a load balancer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Preparation {
     /// They are expected soon, and the node is not ready.
@@ -302,7 +302,7 @@ pub enum Preparation {
 }
 
 impl Features {
-    /// How far the channels and order types are.
+    /// The progress of setting up channels and order types.
     pub fn preparation(&self) -> Preparation {
         *self.preparation.borrow()
     }

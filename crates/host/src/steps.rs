@@ -59,7 +59,7 @@ impl From<Unavailable> for StepError {
     }
 }
 
-/// Of `execute`: only the rules refuse.
+/// For errors of `execute`: only an error from the rules is a refusal.
 impl From<anyhow::Error> for StepError {
     fn from(error: anyhow::Error) -> Self {
         match error.downcast::<ErrorBody>() {

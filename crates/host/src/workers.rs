@@ -13,10 +13,10 @@ use tokio::time::{
 use crate::Host;
 use crate::service::Later;
 
-/// How often the clock is looked at. The rows are read only when they have changed.
+/// The polling interval for deadlines. The rows are read only when they have changed.
 pub const POLL_EVERY: Duration = Duration::from_millis(200);
 
-/// After a command that came to nothing: nobody leads, or the leader's clock is behind.
+/// The delay after a command that had no effect: there is no leader, or the leader's clock is behind.
 pub const RETRY_AFTER: Duration = Duration::from_secs(1);
 
 /// A background loop. It must keep nothing that a restart would lose.
@@ -52,10 +52,10 @@ impl Worker {
     }
 }
 
-/// Between two looks while commands keep coming.
+/// The polling interval while commands keep coming.
 const BUSY_POLL_EVERY: Duration = Duration::from_millis(10);
 
-/// Waits for the next entry, or until it is time to look again. That entry is still news afterwards.
+/// Waits for the next command or the next poll. `entries` stays marked as changed.
 pub async fn wait_for_entry(entries: &mut watch::Receiver<()>, leads: bool) {
     let next_look = tick(POLL_EVERY).deadline();
     if !leads {
@@ -107,7 +107,7 @@ pub async fn when_due<F: Future<Output = anyhow::Result<bool>>>(
     }
 }
 
-/// All loops that poll share one rhythm. Waking a thread costs more than most of their looks, so they wake together.
+/// The common origin of all polling loops. Waking a thread costs more than most polls, so they wake together.
 static ORIGIN: LazyLock<Instant> = LazyLock::new(Instant::now);
 
 /// Ticks at once, and then at the multiples of `period`.

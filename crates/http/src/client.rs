@@ -25,7 +25,7 @@ use tokio_tungstenite::tungstenite::{self, Message};
 
 use self::in_process::InProcess;
 
-/// How long a request may take, and a connection until it is there.
+/// The timeout for a request, and for connecting.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A node closes an idle connection after 5 s. A request on one of about that age could be lost.
@@ -34,19 +34,19 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long an audit of all records may take.
 const LONG_TIMEOUT: Duration = Duration::from_secs(600);
 
-/// How long a WebSocket may be silent. The node gives a sign of life every four seconds.
+/// How long a WebSocket may be silent. The node sends a heartbeat every four seconds.
 const SILENCE: Duration = Duration::from_secs(13);
 
 /// Why a request failed.
 #[derive(Debug, Error)]
 pub enum ClientError {
-    /// The node says so.
+    /// The node returned an error.
     #[error("{0}")]
     Refused(ErrorBody),
-    /// Nothing came, or nothing that can be understood.
+    /// There was no response, or it could not be parsed.
     #[error("{server}: {reason}")]
     Unreachable {
-        /// Whom it was asked of.
+        /// The server's address.
         server: String,
         /// What went wrong.
         reason: String,
@@ -59,7 +59,7 @@ pub struct Server {
     base: String,
     client: reqwest::Client,
     token: Option<String>,
-    /// What the token is, in `Authorization`.
+    /// The token's scheme in `Authorization`.
     scheme: &'static str,
     in_process: Option<InProcess>,
 }
@@ -112,21 +112,21 @@ impl Server {
         self.token.as_deref()
     }
 
-    /// Asks with this token from now on; it may be of another node.
+    /// Uses this token from now on; another node may have issued it.
     pub fn set_token(&mut self, token: String) {
         self.token = Some(token);
     }
 
-    /// Asks as the visitor of a web chat who has this secret.
+    /// Authenticates as the web chat visitor who has this secret.
     #[must_use]
     pub fn with_visitor(self, secret: String) -> Self {
         Self { token: Some(secret), scheme: "Visitor", ..self }
     }
 
-    /// Logs in, and asks with the token from now on.
+    /// Logs in, and uses the token from now on.
     ///
     /// # Errors
-    /// What stands in the way.
+    /// The request fails or is refused.
     pub async fn log_in(
         &mut self,
         user: &str,
@@ -141,23 +141,23 @@ impl Server {
     /// Reads a resource.
     ///
     /// # Errors
-    /// What stands in the way.
+    /// The request fails or is refused.
     pub async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, ClientError> {
         self.ask(self.request(Method::GET, path)).await
     }
 
-    /// Reads a resource that takes its time to make.
+    /// Reads a resource that is slow to produce.
     ///
     /// # Errors
-    /// What stands in the way.
+    /// The request fails or is refused.
     pub async fn get_patiently<T: DeserializeOwned>(&self, path: &str) -> Result<T, ClientError> {
         self.ask(self.request(Method::GET, path).timeout(LONG_TIMEOUT)).await
     }
 
-    /// Writes a resource to a file as it comes; how many bytes it has.
+    /// Streams a resource to a file, and returns its size in bytes.
     ///
     /// # Errors
-    /// What stands in the way.
+    /// The request fails or is refused, or the file cannot be written.
     pub async fn save(&self, path: &str, to: &mut File) -> Result<u64, ClientError> {
         let lost = |error: reqwest::Error| unreachable(&self.base, &error);
         let request = self.request(Method::GET, path).timeout(LONG_TIMEOUT);
@@ -181,7 +181,7 @@ impl Server {
     /// Sends `body` to a resource.
     ///
     /// # Errors
-    /// What stands in the way.
+    /// The request fails or is refused.
     pub async fn post<T: DeserializeOwned>(
         &self,
         path: &str,
@@ -190,10 +190,10 @@ impl Server {
         self.ask(self.request(Method::POST, path).json(body)).await
     }
 
-    /// Sends a file to a resource that takes its time to read it.
+    /// Sends a file to a resource that is slow to process it.
     ///
     /// # Errors
-    /// What stands in the way.
+    /// The request fails or is refused.
     pub async fn post_file<T: DeserializeOwned>(
         &self,
         path: &str,
@@ -202,10 +202,10 @@ impl Server {
         self.ask(self.request(Method::POST, path).timeout(LONG_TIMEOUT).body(file)).await
     }
 
-    /// Puts `body` in the place of a resource.
+    /// Replaces a resource with `body`.
     ///
     /// # Errors
-    /// What stands in the way.
+    /// The request fails or is refused.
     pub async fn put<T: DeserializeOwned>(
         &self,
         path: &str,
@@ -217,7 +217,7 @@ impl Server {
     /// Removes a resource.
     ///
     /// # Errors
-    /// What stands in the way.
+    /// The request fails or is refused.
     pub async fn delete<T: DeserializeOwned>(&self, path: &str) -> Result<T, ClientError> {
         self.ask(self.request(Method::DELETE, path)).await
     }
@@ -268,7 +268,7 @@ impl Server {
     /// Connects to the agents' WebSocket. The first frame has to be hello.
     ///
     /// # Errors
-    /// The node cannot be reached or has no place.
+    /// The node cannot be reached, or is at its connection limit.
     pub async fn connect(&self) -> Result<Cti, ClientError> {
         self.connect_at("/cti").await
     }
@@ -329,13 +329,13 @@ impl Cti {
         }
     }
 
-    /// The next frame; nothing when the connection is over, silent, or says what no node says.
+    /// The next frame; none if the connection is closed or silent, or the frame is invalid.
     pub async fn receive(&mut self) -> Option<ServerFrame> {
         let text = self.receive_text().await?;
         serde_json::from_str(&text).ok()
     }
 
-    /// Ends the connection in order.
+    /// Closes the connection gracefully.
     pub async fn close(mut self) {
         let _lost = timeout(TIMEOUT, self.socket.close(None)).await;
     }

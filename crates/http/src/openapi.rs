@@ -203,7 +203,7 @@ pub(super) async fn cti_schema_json() -> Document {
     described(&MADE)
 }
 
-/// What describes the interface is the same for as long as the node runs, and anybody may ask for it: it is made once.
+/// The document is public and constant while the node runs, so it is built once.
 pub(super) fn described(made: &Bytes) -> Document {
     Document(HttpResponse::Ok().insert_header(ContentType::json()).body(made.clone()))
 }

@@ -28,7 +28,7 @@ const REFUSALS_MAX: usize = 300;
 const REFUSALS_OF_ADDRESS_MAX: usize = 30;
 /// Reads and uses of keys that are remembered in a minute. Beyond it, repetitions are recorded too.
 const USES_MAX: usize = 50_000;
-/// Of each text that the sender chooses.
+/// The length limit of each text that the sender controls.
 const CHARACTERS_MAX: usize = 200;
 
 /// How long a request waits for its entry. The node goes on trying for [`COMMIT_TIMEOUT`].
@@ -76,7 +76,7 @@ pub async fn refused(
     error
 }
 
-/// Who sends a request. Authentication leaves what it has found in the request.
+/// The sender of a request, from what authentication has stored in it.
 pub fn origin(api: &Api, request: &HttpRequest, person: Option<&str>) -> Origin {
     let known = request.extensions().get::<Origin>().cloned().unwrap_or_default();
     let address = api.client_of(request).map(|address| address.to_string());
@@ -138,7 +138,7 @@ pub fn route_of(request: &HttpRequest) -> String {
 /// What a handler adds to its request's entry; none if the request has changed nothing.
 struct Detail(Option<String>);
 
-/// Says what an administrator's request changes, or with `None` that everything was so already.
+/// Describes what an administrator's request changes. `None` means that it changes nothing.
 pub fn describe(request: &HttpRequest, detail: Option<String>) {
     request.extensions_mut().insert(Detail(detail));
 }

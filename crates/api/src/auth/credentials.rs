@@ -22,7 +22,7 @@ use crate::state::Api;
 /// Every API key begins with this, and no token does.
 pub const KEY_PREFIX: &str = "tdm_";
 
-/// So much of a key is shown, to tell it from others.
+/// The length of the key prefix that is shown to identify a key.
 pub const SHOWN_CHARACTERS: usize = 8;
 
 /// In [`ApiKey::acts_for`]: every person.
@@ -56,7 +56,7 @@ pub struct Credentials {
     is_socket: bool,
     /// A key needs one of these.
     scopes: Vec<Permission>,
-    /// Who this has turned out to be.
+    /// The sender, as far as authentication has identified them.
     pub origin: Origin,
 }
 
@@ -95,7 +95,7 @@ impl Credentials {
         }
     }
 
-    /// Of the agents' WebSocket, whose token may come later.
+    /// For the agents' WebSocket, whose token may come later.
     pub fn of_socket(api: &Api, request: &HttpRequest) -> Self {
         Self { is_socket: true, scopes: scopes_in(PHONE, Role::Agent), ..Self::of(api, request) }
     }

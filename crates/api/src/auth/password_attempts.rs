@@ -1,4 +1,4 @@
-//! Passwords: how many are tried at a time, and how often a wrong one is forgiven.
+//! Password checks: the concurrency limit, and the lockout after failed attempts.
 //!
 //! Argon2 is slow on purpose, about 20 ms and 19 MiB a try, so tries run on threads of their
 //! own, [`CHECKED_AT_A_TIME`] at once. An unknown name costs as much as a known one.
@@ -6,9 +6,9 @@
 //! The others wait. Each address has its own queue, and the addresses take turns, so a whole office behind one address can
 //! sign in at nine o'clock, and a flood from one address delays the others by a few tries.
 //!
-//! After too many failures in a row a name is locked for those who come from the same address, so that nobody locks
-//! out somebody else from afar. Who has many addresses is stopped by a second bound: of a name all
-//! addresses together may fail only so often, but for those from which it has logged in before.
+//! After too many failures in a row, a name is locked for that client address only, so that nobody can lock out another person
+//! remotely. A second limit stops attackers with many addresses: it counts a name's failures from all addresses together, except
+//! those from which it has logged in before.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -33,14 +33,13 @@ const WAITING_OF_ONE_MAX: usize = 6_000;
 /// After this long without its turn, a log-in is refused as unavailable.
 const WAIT_MAX: Duration = Duration::from_secs(120);
 
-/// No client gives up sooner. One that has closed its side before that only has nothing more to send.
+/// No client times out sooner. One that closes its side earlier has only finished sending.
 const PATIENCE_MIN: Duration = Duration::from_secs(1);
 
-/// Names with failures that are remembered, and names that have logged in. Full: the one of whom nothing was heard for
-/// longest is forgotten.
+/// The limit on remembered names with failures, and on those that have logged in. When full, the oldest is evicted.
 const KEPT: usize = 20_000;
 
-/// How many times as many failures all unknown addresses together have as one of them.
+/// All unknown addresses together may fail this many times as often as a single address.
 const STRANGERS_FAILURES: u32 = 10;
 
 /// Why a log-in failed.
@@ -74,9 +73,9 @@ struct Inner {
     /// Log-ins that wait, by where they come from.
     waiting: BTreeMap<Network, Line>,
     waiting_count: usize,
-    /// Failures in a row since somebody logged in there.
+    /// Consecutive failures since the last successful login from that address.
     failures: BTreeMap<Guest, Failures>,
-    /// Failures of a name from wherever it is not at home, since the first of them.
+    /// A name's failures from addresses where it has not logged in, counted from the first failure.
     of_strangers: BTreeMap<AgentId, Failures>,
     /// Where a name has logged in, and when.
     homes: BTreeMap<Guest, Millis>,
@@ -93,7 +92,7 @@ struct Line {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Failures {
     count: u32,
-    /// Of those in a row the last one, of strangers the first.
+    /// The time of the last failure in `failures`, and of the first in `of_strangers`.
     at: Millis,
 }
 

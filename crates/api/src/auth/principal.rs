@@ -49,7 +49,7 @@ pub struct KeyInUse {
 impl Principal {
     /// `rights` are none for a service, and on a server without a node.
     ///
-    /// The directory can be of other nodes' files than the rights. The person then has what both give them.
+    /// The directory may come from another node's files than the rights do. The person then gets only what both grant.
     pub fn new(claims: Claims, rights: Option<&PersonRights>, directory: &Directory) -> Self {
         let of_role = permissions_of(claims.role);
         let permissions = rights.map_or(of_role, |rights| rights.permissions.intersection(of_role));

@@ -1,8 +1,8 @@
-//! Who may have which recordings, and that it is written down before they get them.
+//! Who may access which recordings. Each access is logged before it is granted.
 //!
-//! Agents have those of their own calls, supervisors those of what they supervise, administrators
-//! all. Whoever asks for another one is refused, and that is written down, too. Entries are
-//! committed to the log: when nobody leads for seconds, nothing is given.
+//! Agents may access the recordings of their own calls, supervisors those in their scope, and administrators all. Other requests
+//! are refused, which is logged too. Entries are committed to the log, so access fails when there is no leader for several
+//! seconds.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::Arc;
@@ -28,14 +28,14 @@ use crate::data::submit::submit_patiently;
 use crate::errors;
 use crate::state::Api;
 
-/// For so long one entry stands for all that the same person asks of the same recording in the same
-/// way, from the same address and at this node: a player asks for many ranges.
+/// For this long, one entry covers repeated accesses with the same person, recording, action, address and node, because a player
+/// requests many ranges.
 const ONE_ENTRY_MS: u64 = 15 * 60_000;
 
-/// Entries that are remembered for that in each place. Past it one more is made for somebody.
+/// Recent entries remembered in each shard. Beyond that, a repeated access may be logged again.
 const REMEMBERED_MAX: usize = 256;
 
-/// Bytes of a question in an entry; the rest is cut.
+/// The size limit of a query in an entry; the rest is truncated.
 const DETAIL_BYTES_MAX: usize = 500;
 
 /// Somebody who asks for recordings, and from where.
@@ -54,13 +54,13 @@ impl<'a> Viewer<'a> {
         Self { api, who: &who.0, from: String::from_iter(from.into_iter().chain(key)).into() }
     }
 
-    /// A command about recordings that this person gives.
+    /// A recording command in this person's name.
     pub fn command(&self, what: Doing) -> Command {
         let by = Some(self.who.agent_id());
         Command::Recordings(Box::new(Use { by, from: Arc::clone(&self.from), what }))
     }
 
-    /// Writes down that something is read; done when it is committed.
+    /// Logs a read access, and returns once that is committed.
     pub async fn reads(
         &self,
         how: Reading,
@@ -73,7 +73,7 @@ impl<'a> Viewer<'a> {
         self.note(how.into(), of, what).await
     }
 
-    /// Writes down that a recording is read in another form than audio. That entry does not stand for listening.
+    /// Logs that a recording is read in another form than audio. That entry does not count as listening.
     pub async fn reads_as(&self, id: &RecordingId, form: &str) -> Result<(), ErrorBody> {
         let (how, recording) = (Reading::Listen, Some(id.clone()));
         let what = Doing::Read { how, recording, detail: form.into() };
@@ -92,7 +92,7 @@ impl<'a> Viewer<'a> {
         if known.get(&entry).is_some_and(is_fresh) {
             return Ok(());
         }
-        // Also what is refused while a leader is elected is written down, rather twice than not at all.
+        // Retries during an election: a duplicate entry is better than a missing one.
         submit_patiently(self.api, self.command(what)).await?;
         if known.len() >= REMEMBERED_MAX {
             known.retain(|_, at| is_fresh(at));
@@ -104,13 +104,13 @@ impl<'a> Viewer<'a> {
         Ok(())
     }
 
-    /// What this person may have of all recordings; none: everything.
+    /// The recordings that this person may access; none means all.
     pub fn scope(&self) -> Option<Condition> {
         self.who.visible_calls()
     }
 
-    /// Refuses who may not do this with the recording: whose role does not reach, or does not reach
-    /// this one. And refuses what was deleted.
+    /// Refuses the action if the person's role is too low or the recording is outside their scope. Also refuses a deleted
+    /// recording.
     pub async fn may(
         &self,
         (action, needed): (Action, Role),
@@ -165,7 +165,7 @@ impl<'a> Viewer<'a> {
         errors::recording_forbidden(who, role, id)
     }
 
-    /// The record of the call that a recording is of; as it would be now if it goes on.
+    /// The CDR of a recording's call; a provisional one if the call is still in progress.
     pub async fn record(&self, id: &RecordingId) -> Result<Cdr, ErrorBody> {
         let missing = || ErrorBody::not_found(format!("no call is known with recording {id}"));
         let call = id.call().ok_or_else(missing)?;

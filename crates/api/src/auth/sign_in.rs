@@ -49,7 +49,7 @@ pub struct Identified {
 impl Identified {
     /// By their password. Wrong ones are counted.
     ///
-    /// A node that cannot catch up goes by the passwords that it has, so that an operator can ask it what is wrong. Other routes
+    /// A node that cannot catch up uses the passwords that it has, so that an operator can ask it what is wrong. Other routes
     /// refuse the token meanwhile, and afterwards too if its password was outdated.
     pub async fn by_password(
         api: &Api,
@@ -250,7 +250,7 @@ pub struct LoginAnswer {
     pub areas: Option<BTreeMap<String, Role>>,
 }
 
-/// Whose password this is. Wrong ones are counted.
+/// Verifies a person's password. Failures are counted.
 pub async fn known_by(
     api: &Api,
     request: &HttpRequest,
@@ -317,7 +317,7 @@ impl Standing {
     }
 }
 
-/// Of a `User-Agent`; the rest is cut.
+/// The length limit of a `User-Agent`; the rest is truncated.
 const CLIENT_CHARACTERS_MAX: usize = 256;
 
 /// Lists the session of a new token. If that fails, its next token does it.

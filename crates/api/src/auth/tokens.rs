@@ -1,7 +1,7 @@
-//! What somebody may do now, whatever they could when they logged in.
+//! Checks a token against its holder's current rights, which may differ from those at login.
 //!
-//! A token says who somebody is. Their role and password are those of the directory, which may have changed since: so
-//! each request looks there, and a connection does when the directory changes, at each command and now and then.
+//! A token only identifies a person. The role and password come from the directory and may have changed, so every request checks
+//! them. A connection checks them when the directory changes, at each command, and periodically.
 
 use std::sync::Arc;
 
@@ -19,13 +19,13 @@ use crate::backend::{Freshness, read};
 use crate::errors;
 use crate::state::Api;
 
-/// What the directory says of somebody.
+/// A person's current state in the directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Standing {
     pub role: Role,
     /// The hash of the password.
     pub password: Arc<str>,
-    /// Of the account. It changes with the second factor, and when an administrator ends the sessions.
+    /// The account's epoch. It changes with the second factor, and when an administrator ends the sessions.
     pub epoch: u64,
     pub name: Arc<str>,
 }
@@ -53,13 +53,13 @@ impl Standing {
         }
     }
 
-    /// Whether whoever logged in when it was `before` may go on.
+    /// Whether a session that began under `before` is still valid.
     fn follows(&self, before: &Self) -> bool {
         self.role == before.role && self.mark() == before.mark()
     }
 }
 
-/// Who sends a request, and what that rests on.
+/// The sender of a request, and the directory state that authenticated them.
 pub async fn of_request(request: &HttpRequest) -> Result<(Principal, Standing), ErrorBody> {
     let api = request.app_data::<web::Data<Api>>();
     let api = api.ok_or_else(|| ErrorBody::new(ErrorCode::Internal, "no server"))?;
@@ -69,7 +69,7 @@ pub async fn of_request(request: &HttpRequest) -> Result<(Principal, Standing), 
     Ok(found)
 }
 
-/// Who has a token, with the role that they have now, and what it rests on.
+/// A token's holder with their current role, and the directory state that authenticated them.
 pub async fn holder(api: &Api, token: &str) -> Result<(Principal, Standing), ErrorBody> {
     let (claims, mark) = api.key.read(token, api.backend.now()).map_err(not_logged_in)?;
     sign_in::require_unrevoked(api, &claims).await?;
@@ -94,18 +94,18 @@ pub async fn holder(api: &Api, token: &str) -> Result<(Principal, Standing), Err
     judged.map_err(|refused| unsure(api).unwrap_or(refused))
 }
 
-/// A node that has just started, or that has no leader, may not know who there is and which passwords hold: what it
-/// would refuse for that, another node may take.
+/// A node that has just started or has no leader may not know the current users and passwords, so another node may accept what it
+/// would refuse.
 pub(crate) fn unsure(api: &Api) -> Option<ErrorBody> {
     api.backend.cluster().leader.is_none().then(errors::login_without_leader)
 }
 
-/// Why a connection ends before its client wants it to.
+/// Why the server closes a connection.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Lost {
-    /// Nobody has this name any more.
+    /// The user no longer exists.
     Everything,
-    /// Whoever logs in again sees what they may now.
+    /// The client must log in again to get its current rights.
     LogIn(ErrorBody),
 }
 
@@ -131,7 +131,7 @@ pub async fn check(api: &Api, who: &Principal, before: &Standing) -> Result<Prin
             Err(Lost::LogIn(not_logged_in("the role or the password has changed; log in again")))
         }
         Ok(None) => Err(Lost::Everything),
-        // The node is ending, and says so itself.
+        // The node is stopping, and reports that itself.
         Err(Unavailable::Stopping) => Ok(who.clone()),
         Err(error) => Err(Lost::LogIn(error.into())),
     }

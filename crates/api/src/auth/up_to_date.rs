@@ -1,4 +1,4 @@
-//! Keeps a node that is behind from answering with the past.
+//! Keeps a lagging node from answering with stale data.
 //!
 //! Before it checks a token, a key or a password, the node applies all that any node has acknowledged. So a revoked key is refused
 //! everywhere, and a client reads its own write at any node. That costs one round trip to the leader, which concurrent requests share.

@@ -1,7 +1,7 @@
-//! Where a client is, also behind a proxy.
+//! A client's IP address, also behind a proxy.
 //!
-//! Anybody can write into a request where it came from. So only what a trusted proxy says is believed, and of that only
-//! what nobody before it can have written: the last address that is no trusted proxy's. See `[http] trusted_proxies`.
+//! Anybody can forge a forwarding header, so only those from trusted proxies count. The client is the last address in it that is
+//! not a trusted proxy's, since earlier ones may be forged. See `[http] trusted_proxies`.
 
 use std::net::IpAddr;
 use std::sync::Once;
@@ -12,10 +12,10 @@ use tandem_settings::config::http::Network;
 
 use crate::state::Api;
 
-/// Bits of an IPv6 address that are one customer's, who has too many of them to be counted by each.
+/// The IPv6 prefix length of one subscriber, who has too many addresses to count each separately.
 const CUSTOMER_BITS: u8 = 64;
 
-/// Hops that are looked at. Behind so many proxies the last of them counts as the client.
+/// The number of hops that are examined. Behind more proxies, the last one examined counts as the client.
 const HOPS_MAX: usize = 16;
 
 impl Api {
@@ -33,13 +33,13 @@ impl Api {
     }
 }
 
-/// Those who cannot be told from each other by their address.
+/// The network whose addresses count as one client.
 pub fn neighbours(client: IpAddr) -> Network {
     let bits = if client.is_ipv4() { 32 } else { CUSTOMER_BITS };
     Network::around(client, bits)
 }
 
-/// Where proxies of one's own are.
+/// Whether this is a private address, such as a local proxy would have.
 fn is_inside(address: IpAddr) -> bool {
     match address {
         IpAddr::V4(v4) => v4.is_private(),
@@ -57,13 +57,13 @@ fn client(peer: IpAddr, headers: &HeaderMap, trusted: &[Network]) -> IpAddr {
     }
 }
 
-/// Goes back from the peer for as long as whoever speaks is trusted. None if nobody says anything.
+/// Walks back from the peer while each hop is trusted. None if there are no hops.
 fn last_stranger(peer: IpAddr, hops: Vec<Option<IpAddr>>, trusted: &[Network]) -> Option<IpAddr> {
     hops.first()?;
     let mut client = peer;
     for hop in hops {
         let is_trusted = trusted.iter().any(|network| network.has(client));
-        // A name or a word in place of an address leads nowhere.
+        // A host name or a placeholder instead of an address ends the walk.
         let Some(before) = hop.filter(|_| is_trusted) else { break };
         client = before;
     }
@@ -117,7 +117,7 @@ mod tests {
         assert_eq!(from("203.0.113.9", &[(x, "10.0.0.1")]), "203.0.113.9", "nobody trusts it");
         assert_eq!(from("127.0.0.1", &[]), "127.0.0.1");
         assert_eq!(from("127.0.0.1", &[(x, "203.0.113.9")]), "203.0.113.9");
-        // What stands further left may have been written by the client.
+        // Entries further left may have been written by the client.
         let written = "192.0.2.1, 203.0.113.9, 10.0.0.7";
         assert_eq!(from("127.0.0.1", &[(x, written)]), "203.0.113.9");
         assert_eq!(from("127.0.0.1", &[(x, "192.0.2.1"), (x, "203.0.113.9")]), "203.0.113.9");

@@ -1,4 +1,4 @@
-//! Where a client is, and the limits of those who have no login.
+//! Client addresses, and the limits for anonymous clients.
 
 pub mod address;
 pub mod proxy;

@@ -145,7 +145,7 @@ fn add_prefix(headers: &mut HeaderMap, prefix: &str) -> Result<(), actix_web::Er
     Ok(())
 }
 
-/// The addresses of all nodes that serve desks. A client is told [`Api::servers_for`].
+/// The addresses of all nodes that serve desks. A client gets [`Api::servers_for`].
 pub fn servers(api: &Api) -> Vec<String> {
     let members = api.backend.cluster().members.into_iter().filter(|member| !member.witness);
     members.filter_map(|member| api.backend.public_address(member.node).or(member.http)).collect()

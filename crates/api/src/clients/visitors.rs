@@ -1,5 +1,5 @@
-//! What this node remembers of visitors, and may forget at any time: visitors who wait for news, how fast strangers write,
-//! and who has just been written down as a reader.
+//! In-memory state that this node may lose at any time: visitors who wait for changes, rate limits for anonymous clients, and
+//! recently logged reads of conversations.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher as _, RandomState};
@@ -12,27 +12,27 @@ use tokio::sync::{Semaphore, SemaphorePermit, watch};
 
 use crate::clients::address::neighbours;
 
-/// Networks share so many allowances, so that there is no list of them.
+/// Networks are hashed into this many rate-limit buckets, so that no list of them is needed.
 const ALLOWANCES: usize = 4096;
 
-/// What a request costs of a network's time, and how much of that it may have used ahead: 20 a second for ever, 1,200 at once.
-/// A file costs one request more for each 64 KiB.
+/// A request's cost in time, and how far ahead a bucket may run: 20 requests a second sustained, 1,200 in a burst. A file costs
+/// one request more for each 64 KiB.
 const REQUEST: Duration = Duration::from_millis(50);
 const AHEAD_MAX: Duration = Duration::from_secs(60);
 
-/// Bytes of files that all visitors of a node may bring in a day, so that strangers do not fill the disk that calls need.
+/// The daily upload limit for all visitors of a node, so that anonymous clients cannot fill the disk that calls need.
 const FILES_A_DAY: usize = 4 << 30;
 const DAY: Duration = Duration::from_secs(86_400);
 
-/// For how long somebody who reads a conversation is not written down again.
+/// For this long, repeated reads of a conversation by the same person are not logged again.
 const LOOK: Duration = Duration::from_secs(600);
 
-/// See the file.
+/// The waiting visitors, the rate limits and the recent reads.
 #[derive(Debug)]
 pub struct Waiting {
     places: Semaphore,
     bells: Mutex<BTreeMap<(&'static str, i64), watch::Sender<()>>>,
-    /// Until when each has used its time.
+    /// For each bucket, the time up to which its allowance is spent.
     used: Mutex<Vec<Instant>>,
     spread: RandomState,
     /// Since when files are counted, and their bytes.
@@ -74,14 +74,14 @@ impl Waiting {
         Ok(Waiter { among: self, item, bell, _place })
     }
 
-    /// Something has happened to an item of a feature.
+    /// Wakes those who wait for this item of a feature.
     pub fn ring(&self, item: (&str, i64)) {
         let bells = lock(&self.bells);
         let bells: &BTreeMap<(&str, i64), _> = &bells;
         bells.get(&item).inspect(|bell| bell.send_replace(()));
     }
 
-    /// Counts what somebody without a log-in writes.
+    /// Applies the rate limit to an anonymous client's write.
     pub fn admit(&self, client: Option<IpAddr>, bytes: usize) -> Result<(), ErrorBody> {
         let at =
             self.spread.hash_one(client.map(|of| neighbours(of).to_string())) as usize % ALLOWANCES;

@@ -1,6 +1,6 @@
 //! A call-detail record as clients see it.
 //!
-//! Owns its form in JSON; what it says is the centre's.
+//! This module defines the JSON form; the content comes from the centre.
 
 use std::collections::BTreeMap;
 
@@ -125,7 +125,7 @@ pub struct SegmentView {
     pub came_to: String,
 }
 
-/// A call can have a note of its agent alone.
+/// None if it is empty: a call can have an agent's note without a disposition.
 pub fn given(disposition: &str) -> Option<String> {
     (!disposition.is_empty()).then(|| disposition.to_owned())
 }

@@ -1,7 +1,7 @@
-//! What follows the subjects of the records at this node: the index of their words, and their news for desks.
+//! Follows the features' records on this node, to update the search index and send change events to desks.
 //!
-//! The news are read once for all connections, and wake only supervisors and the people whom they name.
-//! Nothing is queued for a slow one: it reads what it missed from the records.
+//! Change events are read once for all connections, and wake only supervisors and the people whom they name. Nothing is queued
+//! for a slow connection: it reads what it missed from the records.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
@@ -32,7 +32,7 @@ const INDEX_TIMEOUT: Duration = Duration::from_secs(600);
 /// After a failure.
 const AGAIN_AFTER: Duration = Duration::from_secs(10);
 
-/// See the file.
+/// The search index and the change-event channels of this node.
 #[derive(Debug)]
 pub struct Following {
     backend: Arc<dyn Backend>,
@@ -42,10 +42,10 @@ pub struct Following {
     catalog: Catalog,
 }
 
-/// News that were read together.
+/// Change events that were read together.
 #[derive(Clone, Debug, Default)]
 struct Batch {
-    /// A reader of its channel who has got this far has missed nothing before these.
+    /// A reader of its channel that has reached this number has missed nothing before this batch.
     after: i64,
     news: Arc<[ChangeEvent]>,
 }
@@ -142,7 +142,7 @@ impl Following {
         self.channels.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// For a connection that has seen the news up to a number, or begins now.
+    /// For a connection that has seen the change events up to a number, or begins now.
     pub async fn feed(&self, from: i64, who: &Principal) -> Result<Feed, Unavailable> {
         let records = self.backend.records().ok_or(Unavailable::Store)?;
         let through = if from < 0 { records.ask(events::latest).await? } else { from };
@@ -152,7 +152,7 @@ impl Following {
     }
 }
 
-/// Does `work`, which says whether there is more, whenever there were entries.
+/// Runs `work` whenever commands were applied. `work` returns whether there is more to do.
 async fn follow<F: Future<Output = anyhow::Result<bool>>>(
     of: Weak<Following>,
     work: fn(Arc<Following>, Reader) -> F,
@@ -174,7 +174,7 @@ async fn follow<F: Future<Output = anyhow::Result<bool>>>(
     }
 }
 
-/// The news of one connection.
+/// The change events of one connection.
 #[derive(Debug)]
 pub struct Feed {
     records: Reader,
@@ -186,7 +186,7 @@ pub struct Feed {
 }
 
 impl Feed {
-    /// Ends when there may be something to tell; never without a feed.
+    /// Completes when there may be something to send; never without a feed.
     pub fn stirs(feed: Option<&Self>) -> impl Future<Output = ()> + use<> {
         let latest = feed.map(|feed| feed.latest.clone());
         async move {
@@ -199,7 +199,7 @@ impl Feed {
         }
     }
 
-    /// What the client is to be told now.
+    /// What to send to the client now.
     pub async fn next(
         &mut self,
         api: &Api,
@@ -213,7 +213,7 @@ impl Feed {
         }
         self.through = new.last().map_or(through, ChangeEvent::number).max(through);
         let new = new.iter().filter(|news| news.number() > through);
-        // Others are told only of what names them.
+        // Others get only the events that name them.
         let by_feature =
             if who.role >= Role::Supervisor { requesters(api, who).await? } else { Vec::new() };
         let by_role = Requester::with_role(&who.agent, who.role);

@@ -22,7 +22,7 @@ const TEXT_BYTES_MAX: usize = 2 << 20;
 /// Uploads that are on disk at once. Further ones are refused.
 static UPLOADS: Semaphore = Semaphore::const_new(16);
 
-/// Imports take one of the sandbox's two turns, which leaves one for faxes.
+/// Imports take one of the sandbox's two slots, which leaves one for faxes.
 static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
 
 /// A [`Document`] without the content of its pictures.

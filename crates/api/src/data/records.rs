@@ -57,7 +57,7 @@ impl FileFormat {
     }
 }
 
-/// A zone by its name in the tz database; UTC if nothing is said.
+/// A zone by its name in the tz database; UTC by default.
 pub fn read_zone(name: Option<&str>) -> Result<TimeZone, ErrorBody> {
     let Some(name) = name else { return Ok(TimeZone::UTC) };
     let wrong = |_| errors::time_zone_unknown(name);
@@ -71,7 +71,7 @@ impl Api {
     }
 }
 
-/// Numbers are kept and compared in one form. What is none stays as it was written.
+/// Numbers are stored and compared in one form. Text that is not a number stays unchanged.
 pub fn normalise(api: &Api, phone: &mut Option<String>) {
     if let Some(phone) = phone.as_mut().filter(|phone| is_number(phone)) {
         *phone = api.numbering().normal(phone);

@@ -49,7 +49,7 @@ pub async fn recorded(api: &Api, index: Index) -> Result<Reader, ErrorBody> {
         .map_err(|_| Unavailable::CatchingUp)??)
 }
 
-/// Proposes an entry until it is known to be in the log, and answers where.
+/// Proposes a command until it is known to be in the log, and returns its index.
 pub async fn submit<S: Rules>(
     api: &Api,
     who: Option<&Principal>,
@@ -134,7 +134,7 @@ fn outcome_of<'a>(
     })
 }
 
-/// A command that has just come, and that its client gave when it knew of `after`.
+/// The id of a newly received command. `after` is the last index that its client had seen.
 pub async fn command_id(
     api: &Api,
     name: &str,
@@ -152,10 +152,10 @@ pub(crate) fn is_passing(error: &SubmitError) -> bool {
     }
 }
 
-/// How long a sign-in is tried again while nobody leads. An election takes a third of a second.
+/// How long a sign-in is retried while there is no leader. An election takes a third of a second.
 pub const SIGN_IN_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Between two tries while nobody leads.
+/// The retry interval while there is no leader.
 pub const RETRY_EVERY: Duration = Duration::from_millis(200);
 
 /// Submits a command that may be repeated, for as long as an election lasts.

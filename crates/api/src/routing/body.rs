@@ -1,8 +1,7 @@
-//! Bodies of requests: how slowly they may come, how many bytes of them are held at once, and those that may be
-//! longer than commands are, read as a whole.
+//! Request bodies: their minimum transfer speed, the limit on buffered bytes, and reading long bodies in full.
 //!
-//! Every body goes through [`in_time`]. One that comes too slowly is answered with 408, and its connection ends.
-//! Nothing that others need may be held while a body is awaited: it is the client who says how long that is.
+//! Every body goes through [`in_time`]. One that arrives too slowly is answered with 408, and its connection is closed. Never
+//! hold a shared resource while awaiting a body, because the client controls how long that takes.
 
 use std::collections::BTreeMap;
 use std::future::{Ready, ready};
@@ -28,15 +27,15 @@ use crate::auth::principal::Principal;
 use crate::errors;
 use crate::routing::transfer_speed::Progress;
 
-/// Bytes of long bodies that are held at a time, those included whose ends are awaited: of everybody, and of one
-/// person, who can so keep nobody else from uploading. Full: a body that wants more is refused as busy.
+/// The limits on buffered bytes of long bodies, including incomplete ones: in total, and per person, so that nobody can block the
+/// uploads of others. A body that would exceed them is refused as busy.
 const HELD_BYTES_MAX: usize = 256 << 20;
 const HELD_OF_ONE_BYTES_MAX: usize = 64 << 20;
 
-/// What is held, by name.
+/// Buffered bytes, by sender.
 static HELD: Mutex<BTreeMap<String, usize>> = Mutex::new(BTreeMap::new());
 
-/// Lets a body come only as long as it comes.
+/// Fails a body that stalls or arrives too slowly.
 pub async fn in_time<B: MessageBody>(
     mut request: ServiceRequest,
     next: Next<B>,
@@ -60,7 +59,7 @@ pub async fn in_time<B: MessageBody>(
 }
 
 fn paced(payload: Coming, is_late: Arc<AtomicBool>) -> Coming {
-    // The time begins when somebody reads.
+    // The clock starts at the first read.
     let begin = (payload, None::<Progress>);
     let chunks = stream::unfold(begin, move |(mut payload, progress)| {
         let is_late = Arc::clone(&is_late);
@@ -122,7 +121,7 @@ unread!(RawBody, Self);
 unread!(LongJson<T>, |payload| Self(payload, PhantomData));
 unread!(FormBody<T>, |payload| Self(payload, PhantomData));
 
-/// A long body of somebody's, whose bytes are counted until it is dropped.
+/// A buffered long body, whose bytes count against its sender until it is dropped.
 #[derive(Debug)]
 pub struct Whole {
     bytes: BytesMut,
@@ -162,7 +161,7 @@ impl Drop for Whole {
     }
 }
 
-/// All bytes of a body, which people call `what`.
+/// Reads a whole body. `what` names it in error messages.
 pub async fn whole(
     who: &Principal,
     payload: Payload,

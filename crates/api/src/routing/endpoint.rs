@@ -1,4 +1,4 @@
-//! How a route is declared: its path, its summary, its handler, and who may use it. Lists none.
+//! How a route is declared: its path, its summary, its handler, and who may use it. The routes are listed elsewhere.
 //!
 //! What it takes and gives follows from the handler's [signature](crate::routing::signature).
 
@@ -65,7 +65,7 @@ impl Method {
     }
 }
 
-/// What a request proves its sender with.
+/// How a request is authenticated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Authorization {
     /// The default: every request is refused.

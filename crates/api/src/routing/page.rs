@@ -1,4 +1,4 @@
-//! What lists are asked with, and pages of them.
+//! Query parameters of lists, and pagination.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -15,7 +15,7 @@ use crate::data::cdr_view::CdrView;
 /// Rows of one page.
 const ROWS_MAX: usize = 1_000;
 
-/// Rows of a page when nothing is said.
+/// The default page size.
 const ROWS: usize = 100;
 
 /// A page of a list.
@@ -124,13 +124,13 @@ impl CdrsQuery {
         Ok(query)
     }
 
-    /// The place behind a record.
+    /// The cursor after a record.
     pub fn cursor(cdr: &CdrView) -> String {
         format!("{}-{}", cdr.arrived, cdr.call)
     }
 }
 
-/// A condition as JSON, if it is small enough to be asked.
+/// Parses a condition from JSON, if it is within the size limits.
 pub fn read_condition(text: &str, plan: &DialPlan) -> Result<Condition, ErrorBody> {
     let wrong = |error: &dyn std::fmt::Display| {
         ErrorBody::new(ErrorCode::BadRequest, format!("`where` cannot be asked: {error}"))
@@ -147,7 +147,7 @@ fn read_cursor(text: &str) -> Result<(Millis, CallId), ErrorBody> {
     Ok((Millis(arrived), CallId::parse(call).map_err(|_| wrong())?))
 }
 
-/// How many rows a page has that is asked for with this limit.
+/// The page size for this requested limit.
 pub fn rows(limit: Option<usize>) -> usize {
     limit.unwrap_or(ROWS).clamp(1, ROWS_MAX)
 }

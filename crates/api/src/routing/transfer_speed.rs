@@ -1,18 +1,18 @@
-//! How slowly bytes may come and go.
+//! The minimum speed of uploads and downloads.
 //!
-//! A client that sends or reads a little now and then would hold its connection, and what waits for it, for
-//! ever. So there is a time for the next byte, and a speed that all of them together must keep.
+//! A client that sends or reads a few bytes now and then would hold its connection and its resources for ever. So there is a
+//! timeout for the next byte, and a minimum average speed.
 
 use std::time::{Duration, Instant};
 
-/// How long nothing at all may come. Mobile networks stall for a few seconds.
+/// The longest pause without any data. Mobile networks stall for a few seconds.
 const STALL_MAX: Duration = Duration::from_secs(10);
 
 /// Bytes a second after [`STALL_MAX`], on average: half of what a telephone call takes. The largest file
 /// that is taken, 32 MB, may need an hour.
 const BYTES_A_SECOND_MIN: u64 = 8 << 10;
 
-/// Bytes on their way.
+/// The progress of a transfer.
 #[derive(Clone, Copy, Debug)]
 pub struct Progress {
     begun: Instant,
@@ -25,13 +25,13 @@ impl Progress {
         Self { begun: now, last: now, bytes: 0 }
     }
 
-    /// So many more bytes are there.
+    /// Counts transferred bytes.
     pub fn add(&mut self, now: Instant, bytes: usize) {
         self.last = now;
         self.bytes += bytes as u64;
     }
 
-    /// When they are too slow, if no more come.
+    /// When the transfer times out unless more bytes arrive.
     pub fn deadline(&self) -> Instant {
         let earned = Duration::from_millis(self.bytes * 1_000 / BYTES_A_SECOND_MIN);
         (self.begun + STALL_MAX + earned).min(self.last + STALL_MAX)

@@ -1,8 +1,7 @@
 //! A backend without a cluster: one centre, in memory, on a clock that its owner moves.
 //!
-//! For tests and trials of whatever speaks to the API. Commands are applied at once, time stands
-//! until [`MemoryBackend::advance`], and the telephony that a node would do is played by whoever
-//! submits its commands. Nothing is kept.
+//! For tests and trials of API clients. Commands are applied at once, and time stands still until [`MemoryBackend::advance`]. The
+//! caller simulates a node's telephony by submitting its commands. Nothing is persisted.
 
 mod agents;
 
@@ -38,7 +37,7 @@ use tokio::sync::watch;
 
 use crate::backend::server_backend::{Readiness, ServerBackend};
 
-/// Where the clock of a new one stands: a round time in 2026.
+/// The initial time of the clock: a round time in 2026.
 pub const START: Millis = Millis(1_780_000_000_000);
 
 /// Steps of jobs that follow one command. The rest follow the next.
@@ -67,18 +66,18 @@ struct State {
     index: Index,
     /// In the order in which the calls ended.
     cdrs: Vec<Cdr>,
-    /// What the ended calls went through.
+    /// The history of the ended calls.
     ended: BTreeMap<CallId, Ended>,
-    /// Where all records go besides, as on a node.
+    /// The database to which all records are also written, as on a node.
     file: Option<Records>,
-    /// The last word on each call; it may come before the record of the end.
+    /// The latest disposition and note of each call. They may arrive before the record of its end.
     said: BTreeMap<CallId, (Arc<str>, Option<Arc<str>>)>,
     scores: BTreeMap<CallId, BTreeMap<String, u8>>,
 }
 
 impl MemoryBackend {
     const NODE: NodeId = NodeId(1);
-    /// Where its members say that they are; nothing listens there.
+    /// The HTTP address that its members advertise; nothing listens there.
     pub const HTTP: &'static str = "node.example:8080";
 
     /// A centre with this directory.
@@ -138,7 +137,7 @@ impl MemoryBackend {
         outcome.map(|outcome| (state.index, outcome))
     }
 
-    /// Moves the clock, and lets happen what is due on the way.
+    /// Advances the clock, and runs whatever becomes due.
     pub fn advance(&self, ms: u64) {
         let end = self.now().plus_ms(ms);
         while let Some(due) = self.look(Center::next_deadline).filter(|due| *due <= end) {
@@ -240,7 +239,7 @@ impl State {
                 let of_call = self.scores.entry(given.call).or_default();
                 of_call.insert(given.question.to_string(), given.score);
             }
-            // These are asked for in the tables.
+            // These are queried from the tables.
             Record::Stint(_)
             | Record::Message(_)
             | Record::Handled(_)

@@ -1,6 +1,6 @@
 //! The API's view of this node: the log, the state and the records.
 //!
-//! Owns the translation of what a replica answers into what clients are told. Decides nothing.
+//! It only translates the replica's results into answers for clients.
 
 use std::fmt;
 use std::sync::Arc;
@@ -43,8 +43,8 @@ use tokio::sync::watch;
 
 use crate::backend::server_backend::{Readiness, ServerBackend};
 
-/// A node without a lease for that long is cut off: no election takes as long. Its desks go on at
-/// another node while their sessions still wait for them.
+/// A node without a lease for this long is cut off, since no election takes as long. Its desks move to another node while their
+/// sessions can still be resumed.
 const CUT_OFF_AFTER: Duration = Duration::from_secs(3);
 
 /// A node, for the API.
@@ -81,7 +81,7 @@ impl NodeBackend {
         is_now || self.cdrs(query).await.as_ref().map_or(true, is_recorded)
     }
 
-    /// A test of the supervision: the actor that serves this dies. False if there is none.
+    /// For tests of supervision: kills the actor that serves this. False if there is none.
     pub fn kill_actor(&self, what: &Serves) -> bool {
         self.node.actors.kill(&self.node, what)
     }
@@ -101,7 +101,7 @@ pub(crate) fn unavailable(error: ProposalError) -> SubmitError {
 /// An audit reads all records: one at a time.
 static AUDITING: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
 
-/// Reads files beside the runtime.
+/// Runs file reads on a blocking thread.
 async fn blocking<T: Send + 'static, E: fmt::Display + Send + 'static>(
     read: impl FnOnce() -> Result<T, E> + Send + 'static,
 ) -> Result<T, Unavailable> {
@@ -229,7 +229,7 @@ impl Backend for NodeBackend {
                 http: place.and_then(|place| Some(place.http.as_ref()?.to_string())),
                 voter,
                 witness: self.node.placed(id).is_witness,
-                // The leader knows it by their answers, the others by the beats that all exchange.
+                // The leader knows this from their replies, the others from the heartbeats that all nodes exchange.
                 reachable: match peer {
                     _ if id == self.node.id.0 => true,
                     Some(peer) => peer.recently_active,
@@ -315,7 +315,7 @@ impl ServerBackend for NodeBackend {
         Box::pin(async move {
             let _alone = AUDITING.try_lock().map_err(|_| Unavailable::Busy)?;
             let at = unix_ms();
-            // What is younger is read later: who was answered is in the state, or was.
+            // The journal is read before the state, so every call answered in it is, or was, in the state.
             let wire = blocking(move || Wire::read(&journal)).await?;
             let center = read(self, Freshness::Linear, Center::clone).await?;
             let (wire, catalog) = (Some((wire, at)), self.node.features.catalog.clone());
@@ -386,7 +386,7 @@ impl ServerBackend for NodeBackend {
             reasons.push("no leader".to_owned());
             reasons.extend(self.node.replica.refusals());
         }
-        // A call that comes before that is taken, and hears nothing of it until it is.
+        // A call that arrives earlier is accepted, but gets no response until the node has joined.
         if !self.node.has_joined() {
             reasons.push("not confirmed by the other nodes yet".to_owned());
         }

@@ -20,19 +20,19 @@ use tandem_webrtc::BrowserPhones;
 
 /// The node, as the server sees it.
 pub trait ServerBackend: Backend {
-    /// What an operator has to know, as this node sees it.
+    /// The alarms, as this node sees them.
     fn alarms(&self) -> &Arc<Alarms>;
 
     /// The events that were applied here lately.
     fn events(&self) -> &Arc<EventLog>;
 
-    /// What a call went through, from the state or the records.
+    /// A call's history, from the state or the records.
     fn story(&self, call: CallId) -> Answer<'_, Result<Option<Story>, Unavailable>>;
 
     /// Proves from everything that this node has that no call is lost. One at a time.
     fn audit(&self) -> Answer<'_, Result<Report, Unavailable>>;
 
-    /// A recording, from wherever it is.
+    /// A recording, from whichever node has it.
     fn recording(&self, id: RecordingId) -> Answer<'_, Result<Download, NoRecording>>;
 
     /// Where the agents' actors run.
@@ -61,13 +61,13 @@ pub trait ServerBackend: Backend {
     /// The recordings of this node, for the others.
     fn recordings(&self) -> Option<Arc<Recordings>>;
 
-    /// Brings those metrics up to date that are looked at rather than counted.
+    /// Updates the metrics that are sampled rather than counted.
     fn measure(&self) {}
 
     /// Whether this node should be sent new work.
     fn readiness(&self) -> Readiness;
 
-    /// What its machine lacks, in words; it serves what it can without.
+    /// Descriptions of what its machine lacks. The node serves what it can without those.
     fn lacks(&self) -> Vec<String> {
         Vec::new()
     }
@@ -81,7 +81,7 @@ pub trait ServerBackend: Backend {
     /// Hands the leadership to another node.
     fn transfer_leader(&self, to: NodeId) -> Answer<'_, Result<(), Unavailable>>;
 
-    /// One safe step of a change of the members, which only the leader takes.
+    /// One safe step of a membership change. Only the leader accepts it.
     fn change_members(&self, change: MembershipChange) -> Answer<'_, Result<(), ChangeFailed>>;
 }
 
@@ -90,9 +90,9 @@ pub trait ServerBackend: Backend {
 pub enum Readiness {
     /// Yes.
     Ready,
-    /// No, for these reasons, in words.
+    /// No, for these human-readable reasons.
     NotReady(Vec<String>),
-    /// It is ending: clients should go elsewhere.
+    /// It is shutting down: clients should use another node.
     Draining,
 }
 

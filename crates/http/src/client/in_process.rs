@@ -19,7 +19,7 @@ use crate::server::router;
 
 type Answer = (StatusCode, Bytes);
 
-/// The way to a router, which runs until every copy of this is dropped.
+/// A channel to a router, which runs until every copy of this is dropped.
 #[derive(Clone, Debug)]
 pub(super) struct InProcess(mpsc::Sender<(reqwest::Request, oneshot::Sender<Answer>)>);
 

@@ -1,8 +1,8 @@
 //! Connections of browsers, programs and other nodes. The first byte tells TLS from plain HTTP, and the server name tells a
 //! node, which must show its certificate, from other clients.
 //!
-//! Owns the handshake and its bounds. Whoever connects and says nothing, or stops in the middle, is let
-//! go as a request is that does not come.
+//! This module performs the handshake and limits it. A client that sends nothing, or stalls midway, is disconnected after the
+//! same timeout as for a missing request.
 
 use std::io;
 use std::pin::Pin;
@@ -31,7 +31,7 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 /// [`TIMEOUT`].
 const HANDSHAKES_MAX: usize = 256;
 
-/// See the file.
+/// Accepts TLS and plain connections on one port.
 pub struct TlsAcceptor {
     for_clients: Arc<ServerConfig>,
     for_nodes: Arc<ServerConfig>,
@@ -47,7 +47,7 @@ impl std::fmt::Debug for TlsAcceptor {
 /// A connection.
 #[derive(Debug)]
 pub enum Wire {
-    /// Everybody on the way reads it.
+    /// Unencrypted.
     Plain(TcpStream),
     /// TLS.
     Secured(Box<TlsStream<TcpStream>>),
@@ -65,7 +65,7 @@ pub enum Security {
 }
 
 impl TlsAcceptor {
-    /// With whatever certificate is shown at the time.
+    /// Uses whichever certificate is current at each handshake.
     #[must_use]
     pub fn new(shown: Arc<Shown>, keyring: &Keyring) -> Self {
         let builder = ServerConfig::builder_with_provider(Arc::new(tandem_tls::provider()));
@@ -82,10 +82,10 @@ impl TlsAcceptor {
         }
     }
 
-    /// Looks what a connection is, and secures it if it wants to be.
+    /// Detects the protocol, and performs the handshake if it is TLS.
     ///
     /// # Errors
-    /// It says nothing in time, or nothing that can be understood.
+    /// The client sends nothing in time, or nothing valid.
     pub async fn accept(&self, stream: TcpStream) -> io::Result<Wire> {
         let late = |_| io::Error::from(io::ErrorKind::TimedOut);
         let mut first = [0];
@@ -110,7 +110,7 @@ impl TlsAcceptor {
 }
 
 impl Wire {
-    /// For the requests that come by it.
+    /// The security of the requests on this connection.
     #[must_use]
     pub fn security(&self) -> Security {
         match self {

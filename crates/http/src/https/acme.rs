@@ -1,7 +1,7 @@
-//! One order of a certificate by ACME (RFC 8555), proved by an answer over plain HTTP (§8.3).
+//! One certificate order by ACME (RFC 8555), validated with the HTTP challenge (§8.3).
 //!
-//! Owns the conversation with the authority. Does not decide when one is due. An account is saved as soon as it exists,
-//! since authorities limit how many one address may create.
+//! This module talks to the authority, but does not decide when an order is due. An account is saved as soon as it exists, since
+//! authorities limit how many one address may create.
 
 use std::time::Duration;
 
@@ -20,13 +20,13 @@ use thiserror::Error;
 use super::acme_transport::Transport;
 use super::shared::Office;
 
-/// How long the authority may take to ask for the answers, and then to make the certificate.
+/// How long the authority may take to validate the challenges, and then to issue the certificate.
 const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// How long a whole order may take; one that hangs would keep the next from being tried.
 const ORDER_WITHIN: Duration = Duration::from_secs(600);
 
-/// What an order leaves, and the next one begins with.
+/// The result of an order, which the next order starts from.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SavedCertificate {
@@ -64,10 +64,10 @@ pub enum AcmeError {
     /// `acme_root` cannot be read, or there is no HTTP client.
     #[error("{0}")]
     Client(String),
-    /// It has no proof that can be given here.
+    /// The authority offers no challenge that we support.
     #[error("the authority does not offer the check by HTTP for {0}")]
     NoProof(String),
-    /// It did not get the answers that it wanted.
+    /// The validation failed.
     #[error(
         "the authority could not verify {names}: {why}. It connects by plain HTTP to port 80 of \
          each name, which has to reach a node"
@@ -81,13 +81,13 @@ pub enum AcmeError {
     /// It takes too long.
     #[error("the authority has not finished within {} s", ORDER_WITHIN.as_secs())]
     Late,
-    /// What it gave is none.
+    /// The issued certificate is unusable.
     #[error("its certificate cannot be used: {0}")]
     Unusable(#[from] IdentityError),
     /// No key or request could be made.
     #[error("a request cannot be made: {0}")]
     Request(#[from] rcgen::Error),
-    /// An account that was kept cannot be read, or one that is new not written.
+    /// A saved account cannot be read, or a new one cannot be written.
     #[error("the account cannot be kept: {0}")]
     Account(#[from] serde_json::Error),
 }
@@ -95,7 +95,7 @@ pub enum AcmeError {
 /// Orders a certificate for the names.
 ///
 /// # Errors
-/// Why there is none. It is tried again later.
+/// The order failed. It is retried later.
 pub async fn order(
     https: &Https,
     office: &Office,
@@ -125,7 +125,7 @@ async fn converse(
     let mut authorizations = order.authorizations();
     while let Some(authorization) = authorizations.next().await {
         let mut authorization = authorization.map_err(lost)?;
-        // It believes for some weeks what was proved once.
+        // A successful validation stays valid for some weeks.
         if authorization.status == AuthorizationStatus::Valid {
             continue;
         }
@@ -154,7 +154,7 @@ async fn converse(
     Ok(SavedCertificate { account: credentials, certificate, key: key.serialize_pem(), directory })
 }
 
-/// What the authority says of the first name that it does not believe.
+/// The authority's error for the first name that failed validation.
 async fn reason(order: &mut instant_acme::Order) -> String {
     let mut authorizations = order.authorizations();
     while let Some(Ok(authorization)) = authorizations.next().await {

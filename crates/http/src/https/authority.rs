@@ -26,7 +26,7 @@ use tandem_settings::config::Config;
 use tandem_settings::config::https::is_dns_name;
 use thiserror::Error;
 
-/// What browsers take from an authority that a person has added: 825 days at most.
+/// Browsers accept at most 825 days from a manually installed authority.
 const CERTIFICATE_DAYS: i64 = 820;
 
 /// People add an authority once.
@@ -49,7 +49,7 @@ pub enum AuthorityError {
         /// What the system says.
         source: io::Error,
     },
-    /// A name is none, or the authority of before is damaged.
+    /// A name is invalid, or the existing authority is damaged.
     #[error("no certificate can be made: {0}")]
     Make(#[from] rcgen::Error),
     /// The folder's authority has no name constraints.
@@ -70,7 +70,7 @@ pub enum AuthorityError {
         /// The first name that it does not cover.
         name: String,
     },
-    /// The clock stands somewhere else.
+    /// The system clock is out of range.
     #[error("the clock of this machine gives no date: {0}")]
     Clock(#[from] jiff::Error),
 }
@@ -100,7 +100,7 @@ pub struct Made {
 /// Makes a certificate for these names and addresses, and the authority if the folder has none.
 ///
 /// # Errors
-/// Nothing was changed that was good before.
+/// Existing valid files are left unchanged.
 pub fn make(folder: &Path, names: &BTreeSet<String>) -> Result<Made, AuthorityError> {
     let of = |name: &str| folder.join(name);
     let failed = |file: &Path| {
@@ -194,8 +194,8 @@ fn day(date: Date) -> time::OffsetDateTime {
     rcgen::date_time_ymd(date.year().into(), number(date.month()), number(date.day()))
 }
 
-/// A key is for its owner alone; the rest does no harm that way. A node that reads it meanwhile sees
-/// the old file or the new one.
+/// Writes a file that only its owner can read: a key needs that, and it does the others no harm. A concurrent reader sees the old
+/// file or the new one.
 fn write(file: &Path, text: &str) -> io::Result<()> {
     let new = file.with_extension("new");
     let _left_over = fs::remove_file(&new);
@@ -205,7 +205,7 @@ fn write(file: &Path, text: &str) -> io::Result<()> {
     fs::rename(new, file)
 }
 
-/// Under what the nodes of a configuration are opened in a browser.
+/// The names under which browsers reach the nodes of a configuration.
 #[must_use]
 pub fn names_of(config: &Config) -> BTreeSet<String> {
     let mut ips: Vec<IpAddr> = vec![config.http.listen.ip()];

@@ -1,5 +1,5 @@
-//! What stands before the API's routes: the TLS acceptor, the rules for what comes in clear, and what nodes and
-//! authorities ask.
+//! The layer in front of the API's routes: the TLS acceptor, the rules for plain HTTP, and the routes for other nodes and
+//! certificate authorities.
 //!
 //! Made once when a node starts, and handed to the server as a whole.
 
@@ -17,14 +17,14 @@ use super::shared::{self, Office};
 use crate::https::acceptor::TlsAcceptor;
 use crate::routes::cluster::invitation::Host;
 
-/// See the file. By default everything is in clear.
+/// The layer in front of the API. By default everything is plain HTTP.
 #[derive(Clone, Debug, Default)]
 pub struct Front {
-    /// Secures connections; without it none is.
+    /// Accepts TLS; without it, all connections are plain.
     pub acceptor: Option<Arc<TlsAcceptor>>,
-    /// Where plain HTTP is served too, to lead to HTTPS.
+    /// An additional plain HTTP address that redirects to HTTPS.
     pub redirect: Option<SocketAddr>,
-    /// Answers machines that are to be further nodes.
+    /// Answers machines that join the cluster.
     pub host: Option<Arc<Host>>,
     /// HTTPS as an administrator sets it up.
     pub managed: Option<Arc<Managed>>,
@@ -50,7 +50,7 @@ impl Front {
         }
     }
 
-    /// Registers what is asked here.
+    /// Registers this layer's routes.
     pub fn configure(&self, config: &mut web::ServiceConfig) {
         if let Some(keyring) = &self.keyring {
             config.app_data(Arc::clone(keyring));

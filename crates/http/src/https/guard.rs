@@ -1,7 +1,7 @@
-//! What may be asked in clear once there is HTTPS, and where everything else goes.
+//! Which requests may use plain HTTP once HTTPS is on. All others are redirected or refused.
 //!
-//! Owns the redirect and what browsers are told to remember (HSTS, RFC 6797). A password that came in
-//! clear is refused and not led on: it has been read already, and whoever sent it is to notice.
+//! This module handles the redirect and HSTS (RFC 6797). A password sent over plain HTTP is refused, not redirected: it is
+//! already exposed, and the sender should notice.
 //!
 //! An administrator's setup gets no HSTS and only temporary redirects. Browsers then remember nothing that could lock
 //! people out when a certificate is untrusted, expires or is removed.
@@ -27,24 +27,24 @@ use super::shared::ANSWERS;
 use crate::https::acceptor::Security;
 use crate::routes::cluster::invitation;
 
-/// What needs no secret and is asked by machines.
+/// Paths that machines request, and that need no secret.
 const FOR_MACHINES: [&str; 3] = ["/healthz", "/readyz", ROOT];
 
-/// The port of HTTPS, which stands in no address.
+/// The default port of HTTPS, which URLs omit.
 const USUAL_PORT: u16 = 443;
 
-/// See the file.
+/// The rules for plain HTTP.
 #[derive(Clone, Debug)]
 pub struct Rules {
     https: Https,
     shown: Arc<Shown>,
-    /// Where HTTPS is spoken.
+    /// The HTTPS port.
     port: u16,
-    /// What comes by them has been secured before.
+    /// Trusted proxies, which have terminated TLS already.
     proxies: Vec<Network>,
 }
 
-/// What becomes of a request in clear.
+/// How a plain HTTP request is handled.
 #[derive(Debug, PartialEq, Eq)]
 enum Verdict {
     Serve,
@@ -53,7 +53,7 @@ enum Verdict {
 }
 
 impl Rules {
-    /// Of this node, whose HTTPS is at this port.
+    /// The rules of this node, which serves HTTPS at the port of `http`.
     #[must_use]
     pub fn new(https: &Https, http: &Http, shown: Arc<Shown>) -> Self {
         let (port, proxies) = (http.listen.port(), http.trusted_proxies.clone());
@@ -83,7 +83,7 @@ pub(super) fn secure_url(host: &str, port: u16, target: &str) -> Option<String> 
     Some(format!("https://{}{port}{target}", without_port(host)?))
 }
 
-/// What counts of a request.
+/// The parts of a request that the rules use.
 #[derive(Clone, Copy)]
 struct Asked<'a> {
     path: &'a str,
@@ -91,13 +91,13 @@ struct Asked<'a> {
     target: &'a str,
     host: Option<&'a str>,
     from: Option<IpAddr>,
-    /// By a node of the cluster, which the handler verifies.
+    /// Whether it is signed by a cluster node. The handler verifies the signature.
     is_signed: bool,
-    /// It asks for a page or a value, and brings nothing.
+    /// Whether it only reads, and submits no data.
     is_reading: bool,
 }
 
-/// Programs of this machine come from here. Its other addresses may be anybody's who forwards.
+/// Local programs connect from here. The machine's other addresses may carry anybody's forwarded traffic.
 fn is_this_machine(ip: IpAddr) -> bool {
     ip == IpAddr::V4(Ipv4Addr::LOCALHOST) || ip == IpAddr::V6(Ipv6Addr::LOCALHOST)
 }
@@ -121,7 +121,7 @@ fn lacks_certificate(request: &ServiceRequest) -> bool {
         && request.app_data::<Arc<Keyring>>().is_some()
 }
 
-/// Stands before all routes.
+/// Middleware in front of all routes.
 pub async fn guard<B: MessageBody>(
     mut request: ServiceRequest,
     next: Next<B>,

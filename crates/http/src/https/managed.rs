@@ -32,7 +32,7 @@ const KEY_LOST: &str = "the private key was sealed under a secret that this node
 const FORMER_ROOT: &str = "computers may still trust the centre's former root, which can sign for any site and whose \
     key is in older backups. Remove it from them, and confirm that under Admin, HTTPS";
 
-/// See the file.
+/// HTTPS as an administrator has set it up.
 #[derive(Debug)]
 pub struct Managed {
     pub(super) office: Arc<Office>,

@@ -1,8 +1,8 @@
-//! HTTPS, served by the node itself: a browser gives a page its microphone over nothing else.
+//! HTTPS, served by the node itself, because browsers allow microphone access only over HTTPS.
 //!
-//! One address speaks both: the first byte of a connection tells TLS from plain HTTP, so nobody has to
-//! know a second port, and whoever comes in clear is led to the same place. Owns the certificate: from
-//! files, by ACME, or of an authority of one's own. Knows nothing of what is served.
+//! One port serves both protocols: the first byte of a connection distinguishes TLS from plain HTTP, so nobody has to know a
+//! second port, and plain requests are redirected to the same address. This module manages the certificate, which comes from
+//! files, ACME or a private authority. It is independent of what is served.
 //!
 //! [`acceptor`] takes connections, [`guard`] decides what plain HTTP may do, and [`front`] puts both before the API.
 //! With `[https]` in the file, [`renewal`] and [`shared`] provide the certificate. Otherwise [`managed`] follows what an

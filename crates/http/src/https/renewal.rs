@@ -1,7 +1,7 @@
-//! Keeps a good certificate shown: reads its files again when they change, or orders a new one in time.
+//! Keeps the served certificate valid: reloads its files when they change, or orders a new one in time.
 //!
-//! Owns when that is due. What is shown stays until there is something better: a file that is being
-//! written, or an authority that is down, takes nothing away.
+//! This module decides when renewal is due. The current certificate stays until there is a better one, so a half-written file or
+//! an unreachable authority does no harm.
 
 use std::fs;
 use std::path::PathBuf;
@@ -23,14 +23,14 @@ use super::shared::Office;
 /// How soon a changed file is seen.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 
-/// The others are asked for a better certificate so often while ours is due.
+/// How often the other nodes are asked for a newer certificate while ours is due.
 const ASK_EVERY: Duration = Duration::from_secs(20);
 
-/// After a failed order. Authorities refuse whoever fails five times an hour for one name.
+/// The delay after a failed order. Authorities block clients that fail five times an hour for one name.
 const AGAIN_FIRST: Duration = Duration::from_secs(120);
 const AGAIN_MAX: Duration = Duration::from_secs(6 * 3_600);
 
-/// A certificate is replaced when less than this part of its life is left: a month of three.
+/// A certificate is replaced when less than a third of its lifetime is left: one month out of three.
 const LAST_PART: u64 = 3;
 
 /// The certificate and its key as files.
@@ -50,7 +50,7 @@ impl Files {
         Some(Self { certificate, key, seen: Default::default() })
     }
 
-    /// What they hold, if that is new.
+    /// The files' certificate and key, if they have changed.
     fn look(&mut self) -> anyhow::Result<Option<Identity>> {
         let read = |file: &PathBuf| {
             fs::read(file).with_context(|| format!("{} cannot be read", file.display()))
@@ -66,10 +66,10 @@ impl Files {
     }
 }
 
-/// What a node shows when it starts.
+/// The certificate that a node serves at startup.
 ///
 /// # Errors
-/// The files cannot be used. Without a certificate by ACME, there is none yet.
+/// The files cannot be used. It is no error that ACME has not issued a certificate yet.
 pub fn at_start(config: &Config) -> anyhow::Result<Arc<Shown>> {
     let shown = Arc::new(Shown::default());
     if let Some(mut files) = Files::of(config)
@@ -80,7 +80,7 @@ pub fn at_start(config: &Config) -> anyhow::Result<Arc<Shown>> {
     Ok(shown)
 }
 
-/// Looks after the certificate for as long as the node is there.
+/// Keeps the certificate up to date while the node runs.
 pub async fn keep(node: Weak<Node>, office: Arc<Office>) {
     let Some(config) = node.upgrade().map(|node| node.config.clone()) else { return };
     if let Some(files) = Files::of(&config) {
@@ -93,7 +93,7 @@ pub async fn keep(node: Weak<Node>, office: Arc<Office>) {
 }
 
 async fn follow(node: &Weak<Node>, mut files: Files) {
-    // What was shown at the start is read once more, which harms nobody.
+    // The certificate from startup is read once more, which is harmless.
     let mut complained = String::new();
     loop {
         let Some(node) = node.upgrade() else { return };

@@ -15,7 +15,7 @@ use super::shared::write;
 /// Keeps sealed keys apart from other texts under the same secret.
 const OWNER: &str = "https private key";
 
-/// See the file.
+/// The secrets that seal private keys.
 pub(super) struct Seals {
     /// The cluster's secret, then the other one that is accepted.
     secrets: Vec<Vec<u8>>,

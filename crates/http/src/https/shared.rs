@@ -1,9 +1,8 @@
 //! One certificate for all nodes of a cluster.
 //!
-//! One node orders it, and an authority may ask any of them for the proof, since browsers find them all
-//! under one name. Owns what the nodes tell each other for that: requests are signed as those for
-//! recordings are, and the key goes sealed under the cluster's secret, since the link to an older release
-//! has no TLS. Keeps it on this node's disk, for the next start.
+//! One node orders it, but the authority may send its challenge to any node, since all share one name. This module has the
+//! requests between nodes for that. They are signed like those for recordings, and the key is encrypted with the cluster's
+//! secret, since the link to an older release has no TLS. The certificate is saved on disk for the next start.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -29,7 +28,7 @@ use tandem_settings::config::Config;
 
 use super::acme::{SavedAccount, SavedCertificate};
 
-/// Where an authority asks (RFC 8555 §8.3).
+/// The path of ACME challenges (RFC 8555 §8.3).
 pub const ANSWERS: &str = "/.well-known/acme-challenge/";
 
 /// Where the other nodes ask for certificate and key.
@@ -38,22 +37,22 @@ const IDENTITY: &str = "/nodes/certificate";
 /// Beside the certificate's file.
 const ACCOUNT_FILE: &str = "account.json";
 
-/// What the key of the seal is for, so that no other use of the secret has the same.
+/// The key derivation label, which separates this key from other uses of the secret.
 const PURPOSE: &[u8] = b"tandem certificate between nodes 1";
 
 /// Bytes of a token: an authority's have 43 characters.
 const TOKEN_BYTES_MAX: usize = 256;
 
-/// Bytes of a certificate with its chain and key. More is none.
+/// The size limit of a certificate with its chain and key. Anything larger is invalid.
 const ANSWER_BYTES_MAX: usize = 256 << 10;
 
 /// How long another node may take.
 const TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Questions of strangers that are passed on at a time: an authority asks a few times for each name.
+/// Unauthenticated challenge requests that are forwarded at a time. An authority sends a few for each name.
 const PASSED_ON_MAX: usize = 8;
 
-/// See the file.
+/// Shares the certificate and the ACME challenges between nodes.
 pub struct Office {
     shown: Arc<Shown>,
     kept: Mutex<Option<SavedCertificate>>,
@@ -62,7 +61,7 @@ pub struct Office {
     /// The HTTP addresses of the other nodes.
     others: Mutex<Vec<(u64, SocketAddr)>>,
     signer: Option<PeerKey>,
-    /// What a certificate's key is sealed with, then what it may be sealed with, too.
+    /// The key that encrypts a certificate's private key, then any other that is accepted for decryption.
     seals: Vec<LessSafeKey>,
     client: PeerClient,
     passed_on: tokio::sync::Semaphore,
@@ -75,7 +74,7 @@ impl std::fmt::Debug for Office {
 }
 
 impl Office {
-    /// Of this node, with what it kept in its folder.
+    /// For this node, with the certificate saved in its folder.
     pub fn new(config: &Config, shown: Arc<Shown>, keyring: Arc<Keyring>) -> Self {
         let me = config.node.id;
         let others = config.cluster.member.iter().filter(|member| member.id != me);
@@ -112,7 +111,7 @@ impl Office {
         self.client.keyring()
     }
 
-    /// What the last life of this node kept.
+    /// Loads what this node saved before its restart.
     fn remember(&self) {
         let kept = match fs::read(&self.file) {
             Ok(bytes) => serde_json::from_slice::<SavedCertificate>(&bytes)
@@ -155,12 +154,12 @@ impl Office {
         self.others.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// What others get.
+    /// The certificate that other nodes get.
     fn kept(&self) -> Option<SavedCertificate> {
         self.kept.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// From now on this one holds, here and after the next start.
+    /// Starts serving this certificate, and saves it for the next start.
     pub(super) fn take(&self, kept: SavedCertificate) -> Result<(), IdentityError> {
         if let Err(error) = write(&self.file, &kept) {
             let file = self.file.display();
@@ -176,7 +175,7 @@ impl Office {
         Ok(())
     }
 
-    /// The one of the others' that holds longest, if it holds longer than ours.
+    /// The other nodes' certificate that expires last, if it outlasts ours.
     pub(super) async fn ask_others(&self) -> Option<SavedCertificate> {
         let mut best = self.shown.identity().map_or(0, |identity| identity.expires_ms);
         let mut found = None;
@@ -229,7 +228,7 @@ impl Office {
     }
 }
 
-/// Writes it so that it is there whole or not at all, for this user alone.
+/// Writes the file atomically, readable only by this user.
 pub(super) fn write(file: &Path, kept: &impl serde::Serialize) -> io::Result<()> {
     let folder = file.parent().unwrap_or(Path::new("."));
     fs::DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
@@ -257,14 +256,14 @@ pub(crate) fn open<'a>(key: &LessSafeKey, sealed: &'a mut [u8]) -> Option<&'a [u
     key.open_in_place(nonce, Aad::empty(), sealed).ok().map(|text| &*text)
 }
 
-/// Registers what an authority and the other nodes ask.
+/// Registers the routes for the authority and the other nodes.
 pub fn configure(config: &mut web::ServiceConfig) {
     config
         .route(&format!("{ANSWERS}{{token}}"), web::get().to(answer))
         .route(IDENTITY, web::get().to(identity));
 }
 
-/// The authority may have come to any node.
+/// Answers a challenge, which the authority may send to any node.
 pub(super) async fn answer(
     token: web::Path<String>,
     office: web::Data<Office>,

@@ -1,7 +1,6 @@
-//! The desk: pages for agents, supervisors and administrators, which are in the program.
+//! The desk: pages for agents, supervisors and administrators, embedded in the binary.
 //!
-//! They are built from `web/desk` and asked for nothing that the API does not give to everybody.
-//! A program that was built without them says how to build them.
+//! They are built from `web/desk` and use only the public API. A binary that was built without them explains how to build them.
 
 use std::collections::BTreeSet;
 use std::io::read_to_string;
@@ -21,8 +20,7 @@ use tandem_settings::config::web::origin_of;
 use super::embedding;
 use crate::server::state::ServerApi as _;
 
-/// What `npm run build` made: each file compressed, since every browser takes that. Programs for
-/// development read it from the disk.
+/// The output of `npm run build`. Each file is compressed, which every browser accepts. Debug builds read it from the disk.
 #[derive(RustEmbed)]
 #[folder = "../../web/desk/dist/pages"]
 #[allow_missing = true]
@@ -130,7 +128,7 @@ async fn chat(
         .body(page))
 }
 
-/// Their names change with what is in them, so they are kept for good.
+/// Asset names change with their content, so browsers may cache them for ever.
 async fn asset(name: web::Path<String>) -> Result<HttpResponse, ErrorBody> {
     let file = Files::get(&format!("assets/{name}.gz"));
     let file = file.ok_or_else(|| ErrorBody::not_found(format!("there is no page {name}")))?;
@@ -143,8 +141,8 @@ async fn asset(name: web::Path<String>) -> Result<HttpResponse, ErrorBody> {
         .body(file.data))
 }
 
-/// Scripts come from here only and stand in no page; talk goes to the cluster's nodes. Styles are
-/// written by the components at run time.
+/// The Content-Security-Policy. Scripts come only from this origin and are never inline, and connections go to the cluster's
+/// nodes. The components write styles at run time.
 pub(crate) fn policy(api: &Api, request: &HttpRequest, ancestors: &str) -> String {
     let framed: BTreeSet<String> =
         embedding::call_pages(api).iter().filter_map(|page| origin_of(&page.url)).collect();

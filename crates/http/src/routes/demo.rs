@@ -1,8 +1,8 @@
-//! A demonstration over HTTP: whether this is one, beginning one beside a centre that was never called, and
-//! ending a node of it to see its calls go on.
+//! The demo over HTTP: whether this is one, starting one beside a centre that has had no calls, and killing one of its nodes to
+//! see the calls continue.
 //!
-//! Refuses to begin where there ever was a call, and to whoever is not at this machine: a demonstration has
-//! passwords that everybody knows, so it is reached from there only.
+//! A demo cannot start once there has been a call, and only a client on this machine can start it. Its passwords are public, so
+//! it is reachable only locally.
 
 mod beside;
 pub mod staged;
@@ -66,7 +66,7 @@ pub(crate) async fn begin(api: web::Data<Api>, who: Who, request: HttpRequest) -
             "this node has taken real calls: a demonstration can only start before the first one",
         ));
     }
-    // Who does not wait for it finds it begun.
+    // Spawned, so that the demo starts even if the client disconnects.
     let begun = tokio::spawn(beside::begin()).await;
     let server = begun.map_err(anyhow::Error::from).flatten().map_err(|error| {
         tracing::warn!("a demonstration did not begin: {error:#}");

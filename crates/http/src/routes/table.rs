@@ -1,6 +1,6 @@
 //! The table of routes: what the server registers, and who may ask what.
 //!
-//! [`openapi`] describes exactly what stands here.
+//! [`openapi`] describes exactly these routes.
 
 use tandem_api::feature::FeatureList;
 use tandem_api::routing::endpoint::{Authorization, Endpoint, delete, get, post, put};
@@ -22,8 +22,7 @@ use crate::routes::telephony::{
 };
 use crate::sockets::{cti, phone};
 
-/// Every route of the server.
-/// The server's own routes, and then those of the features.
+/// All routes: the server's own, and then those of the features.
 pub(crate) fn all(features: FeatureList) -> impl Iterator<Item = &'static Endpoint> {
     own().chain(features.routes())
 }

@@ -53,7 +53,7 @@ async fn admit(endpoint: &Endpoint, request: &HttpRequest) -> Result<(), ErrorBo
     }
     let Some((area, least)) = endpoint.authorization.level() else { return Ok(()) };
     let who = Who(of_request(request).await?.0.in_area(area));
-    // It is the sender's turn until the request is dropped.
+    // The request holds one of the sender's slots until it is dropped.
     let turn = api.state().guests.turn(&who.0.agent).await?;
     request.extensions_mut().insert(turn);
     let role = who.0.role_in(area);

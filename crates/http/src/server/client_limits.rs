@@ -1,9 +1,7 @@
-//! Who is connected by WebSocket: strangers, who have not said hello yet, and people by their names; and whose requests
-//! are served.
+//! Limits on WebSocket connections, both anonymous (before hello) and per user, and on concurrent requests.
 //!
-//! Owns the bounds that keep places for others. When all places are taken, the stranger who has waited longest gives
-//! way: it costs nothing to be one, so strangers must not keep out anybody. And one name has only so many places, and so
-//! many requests at a time.
+//! When all slots are taken, the oldest anonymous connection is evicted: such connections cost nothing to open, so they must not
+//! lock anybody out. Each user also has a limit on connections and on concurrent requests.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
@@ -25,16 +23,16 @@ const OF_ONE_MAX: usize = 512;
 /// Requests of one name that are served at a time: a desk asks for half as many at once. More wait.
 const REQUESTS_OF_ONE: usize = 16;
 
-/// How long a request waits for that.
+/// How long a request waits for a slot.
 const TURN_WITHIN: Duration = Duration::from_secs(10);
 
-/// Names share so many counts of requests, so that there is no list of them.
+/// Names are hashed into this many request counters, so that no list of them is needed.
 const COUNTS: usize = 8_192;
 
-/// How long somebody waits for the place of a stranger who gives way.
+/// How long a new connection waits for the slot of an evicted one.
 const GIVES_WAY_WITHIN: Duration = Duration::from_secs(1);
 
-/// All of them. Bounded by the places for connections.
+/// All WebSocket clients. Bounded by the connection limit.
 #[derive(Debug)]
 pub(crate) struct Guests {
     inner: Mutex<Inner>,
@@ -50,23 +48,23 @@ impl Default for Guests {
 
 #[derive(Debug, Default)]
 struct Inner {
-    /// The one who has waited longest comes first.
+    /// Anonymous connections, oldest first.
     strangers: VecDeque<Arc<Notify>>,
     names: BTreeMap<String, usize>,
 }
 
-/// One of them, until it is dropped.
+/// One WebSocket client, counted until it is dropped.
 #[derive(Debug)]
 pub(crate) struct Guest {
     api: Arc<Api>,
-    /// To give way, as a stranger.
+    /// Signals the eviction of an anonymous connection.
     asked: Arc<Notify>,
     name: Option<String>,
     _place: Place,
 }
 
 impl Guest {
-    /// A stranger comes in.
+    /// Admits a connection that has not logged in yet.
     pub(crate) async fn new(api: &Arc<Api>) -> Result<Self, ErrorBody> {
         let place = match Place::take(api) {
             Some(place) => place,
@@ -88,12 +86,12 @@ impl Guest {
         Ok(Self { api: Arc::clone(api), asked, name: None, _place: place })
     }
 
-    /// Ends when this stranger is to give way.
+    /// Completes when this anonymous connection is evicted.
     pub(crate) async fn gives_way(&self) {
         self.asked.notified().await;
     }
 
-    /// The stranger has logged in.
+    /// Records that the client has logged in under this name.
     pub(crate) fn is(&mut self, name: &str) -> Result<(), ErrorBody> {
         let mut guests = self.api.state().guests.locked();
         let connections = guests.names.entry(name.to_owned()).or_default();
@@ -125,7 +123,7 @@ impl Drop for Guest {
 }
 
 impl Guests {
-    /// The turn of a request that somebody sends; over when it is dropped.
+    /// Waits for one of this user's request slots. Dropping the permit releases it.
     pub(crate) async fn turn(&self, name: &str) -> Result<OwnedSemaphorePermit, Unavailable> {
         let mut hasher = DefaultHasher::new();
         name.hash(&mut hasher);
@@ -134,7 +132,7 @@ impl Guests {
         turn.ok().and_then(Result::ok).ok_or(Unavailable::Busy)
     }
 
-    /// False if nobody here is a stranger.
+    /// Evicts the oldest anonymous connection. False if there is none.
     fn one_gives_way(&self) -> bool {
         let oldest = self.locked().strangers.pop_front();
         oldest.is_some_and(|stranger| {
@@ -149,12 +147,12 @@ impl Guests {
     }
 }
 
-/// The place of one WebSocket client.
+/// The slot of one WebSocket client.
 #[derive(Debug)]
 struct Place(Arc<Api>);
 
 impl Place {
-    /// A place for one more WebSocket client, if there is one; it is free again when dropped.
+    /// Takes a slot if one is free. Dropping it releases the slot.
     fn take(api: &Arc<Api>) -> Option<Self> {
         let max = api.config.sessions_max;
         let taken =

@@ -1,9 +1,8 @@
-//! Connections of HTTP, and a watch for each that ends it when its client holds it for nothing.
+//! HTTP connections, each with a watchdog that closes it when its client holds it open without progress.
 //!
-//! The server's library limits the time of the first request's head and of the rest between two requests. What is left
-//! is a second head that never ends, the end of a body that nobody wants any more, and an answer that is read a few
-//! bytes at a time while all of it waits here. As long as a request is worked on, the client is not to blame; how long
-//! its body may take is the business of `body`.
+//! The HTTP library limits the time for the first request's headers, and the idle time between requests. The watchdog covers the
+//! rest: later headers that never end, the remainder of an unwanted body, and a buffered response that is read a few bytes at a
+//! time. Time spent in a handler does not count against the client. `body` limits how long a request's body may take.
 
 use std::os::fd::{AsFd, OwnedFd};
 use std::pin::Pin;
@@ -22,28 +21,28 @@ use tandem_api::routing::transfer_speed::Progress;
 
 use crate::https::acceptor::Wire;
 
-/// How long a connection may be without a request: longer than the library lets one rest.
+/// How long a connection may be without a request: longer than the library's keep-alive timeout.
 const IDLE_MAX: Duration = Duration::from_secs(15);
 
-/// How much longer than a body an answer may stand still: the system holds megabytes of it, and takes more only when a
-/// good part has been read.
+/// How much longer a response may stall than a request's body. The kernel buffers megabytes of it, and accepts more only when
+/// much of that has been read.
 const UNREAD_MORE: Duration = Duration::from_secs(50);
 
-/// Bytes of an answer that go out at a time, so that it is seen how quickly they are taken.
+/// The chunk size of a response, so that the client's reading speed can be measured.
 const PIECE_BYTES: usize = 64 << 10;
 
-/// A connection, as long as it is one of requests and answers.
+/// A connection, for as long as it carries HTTP.
 #[derive(Debug)]
 pub(crate) struct Connection(Mutex<State>);
 
 #[derive(Debug)]
 struct State {
-    /// To end it; none when something else than HTTP is spoken, which has its own patience.
+    /// Used to close the connection. None after an upgrade, since a WebSocket has its own timeouts.
     socket: Option<OwnedFd>,
     requests: usize,
-    /// Since when there is none.
+    /// When the last request ended.
     idle_since: Instant,
-    /// An answer on its way out.
+    /// The progress of the response being sent.
     answer: Option<Progress>,
 }
 
@@ -85,7 +84,7 @@ async fn end_when_held(connection: Weak<Connection>) {
 }
 
 impl Connection {
-    /// When to look again; never if it is over.
+    /// Closes the connection if it has timed out. Returns when to check again, or none once the watch has ended.
     fn look(&self) -> Option<Instant> {
         let (mut state, now) = (self.locked(), Instant::now());
         let socket = state.socket.as_ref()?;
@@ -133,7 +132,7 @@ impl Drop for Served {
     }
 }
 
-/// Tells the watch what happens with requests.
+/// Reports the progress of requests to the watchdog.
 pub(crate) async fn attend<B: MessageBody>(
     request: ServiceRequest,
     next: Next<B>,
@@ -205,7 +204,7 @@ mod tests {
         let connection = Connection(Mutex::new(state));
         let is_over = connection.look().is_none();
         theirs.set_nonblocking(true).unwrap();
-        // What is left open says that there is nothing yet.
+        // A socket that is still open reports that it has no data yet.
         assert_eq!(theirs.read(&mut [0]).is_ok(), is_over);
         is_over
     }

@@ -39,8 +39,8 @@ tandem_protocol::errors! {
 
 /// Whether a program on this machine has sent the request itself.
 ///
-/// A reverse proxy on this machine connects over loopback too. Most add a header or pass on the public `Host`. An nginx that
-/// was told neither speaks HTTP/1.0.
+/// A reverse proxy on this machine connects over loopback too. Most add a header or pass on the public `Host`. An nginx that is
+/// configured to do neither uses HTTP/1.0.
 #[must_use]
 pub fn is_from_loopback(request: &HttpRequest) -> bool {
     let headers = request.headers();

@@ -1,4 +1,4 @@
-//! The way of a request from its connection to its handler.
+//! The path of a request from its connection to its handler.
 
 pub(crate) mod authorize;
 pub(crate) mod client_limits;

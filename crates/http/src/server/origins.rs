@@ -96,7 +96,7 @@ pub(crate) async fn refuse(api: &Api, request: &HttpRequest, origin: &str) -> Er
 /// The value of `Access-Control-Allow-Origin`.
 fn allowed(request: &HttpRequest) -> Option<HeaderValue> {
     let origin = request.headers().get(ORIGIN)?;
-    // Pages of any site may ask for these paths. Nothing there goes by a cookie.
+    // Pages of any site may request these paths. None of them uses a cookie.
     if request.path().starts_with("/api/v1/channels/") || request.path() == "/embed/status" {
         return Some(HeaderValue::from_static("*"));
     }

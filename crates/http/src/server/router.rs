@@ -1,4 +1,4 @@
-//! The way of a request to its handler: the routes of the table, and what wraps all of them.
+//! Routes a request to its handler, through the middleware that wraps all routes of the table.
 //!
 //! Answers only what no handler gets: unknown paths, wrong methods, and bodies and queries that cannot be read.
 

@@ -40,8 +40,8 @@ const UNREAD_SECONDS: u64 = 30;
 /// Threads that serve HTTP. Its work is small: commands wait for the log, not for these.
 const WORKERS: usize = 2;
 
-/// Connections of each thread beside WebSockets and visitors: files that calls need are not taken by whoever
-/// connects and says nothing. Past it clients wait to be accepted.
+/// Connections per thread besides WebSockets and visitors, so that silent clients cannot use up the file descriptors that calls
+/// need. Further clients wait to be accepted.
 const CONNECTIONS_BESIDE: usize = 1_024;
 
 /// How long requests in progress may take when the server stops.
@@ -59,8 +59,7 @@ pub struct ApiHandle {
 }
 
 impl ApiHandle {
-    /// Tells WebSocket clients to go elsewhere, and takes no new ones, until it is told that they
-    /// may come again. Requests are served on.
+    /// While draining, WebSocket clients are sent to other nodes and new ones are refused. HTTP requests are still served.
     pub fn drain(&self, draining: bool) {
         self.draining.send_replace(draining);
     }
@@ -72,7 +71,7 @@ impl ApiHandle {
     }
 }
 
-/// Starts the server on threads of its own, in clear. Has to be called within a Tokio runtime.
+/// Starts the server on its own threads, without TLS. Has to be called within a Tokio runtime.
 ///
 /// # Errors
 /// The address is taken, or not ours.
@@ -123,8 +122,8 @@ pub fn serve_behind(
     Ok(ApiHandle { address, shared, draining: drain, server: handle })
 }
 
-/// What becomes of a connection: it is secured if it wants to be, and then asked for requests. Slow
-/// headers end after 5 s, and so does an idle connection.
+/// Serves a connection: the TLS handshake if the client starts one, and then its requests. Slow headers time out after 5 s, and
+/// so does an idle connection.
 fn connections(
     shared: &web::Data<Api>,
     front: &Front,

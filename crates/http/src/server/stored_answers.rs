@@ -35,7 +35,7 @@ use tokio::time::timeout;
 use crate::https::shared::{open, seal};
 use crate::server::state::ServerApi as _;
 
-/// Of a longer answer, only the fact is stored that its request was done.
+/// For a longer answer, only the fact that its request succeeded is stored.
 const ANSWER_BYTES_MAX: usize = 256 << 10;
 
 /// How long a success waits for its copy to be committed. It is then sent all the same.

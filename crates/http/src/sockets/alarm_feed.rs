@@ -1,8 +1,7 @@
-//! The alarms that a supervisor's connection was told, and what is new since.
+//! Tracks the alarms that were sent to a supervisor's connection, and the changes since.
 //!
-//! Alarms are not in the log, so they have no index to resume from. A connection is told all that
-//! stand when it begins, and then the difference between what it was told and what stands; nothing
-//! is queued for one that is slow.
+//! Alarms are not in the log, so they have no index to resume from. A new connection gets all active alarms, and then the
+//! differences from what it was sent. Nothing is queued for a slow connection.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -13,17 +12,17 @@ use tandem_protocol::alarm::{Alarm, Kind};
 use tandem_protocol::frame::{AlarmCleared, ServerFrame};
 use tokio::sync::watch;
 
-/// See the file.
+/// The alarm feed of one connection.
 #[derive(Debug)]
 pub(crate) struct AlarmFeed {
     alarms: Arc<Alarms>,
     changes: watch::Receiver<u64>,
-    /// The ids that stand, as far as the client knows.
+    /// The ids of the active alarms, as far as the client knows.
     told: BTreeSet<String>,
 }
 
 impl AlarmFeed {
-    /// For who sees everything; agents have no use for alarms.
+    /// Only for clients that see everything; agents have no use for alarms.
     pub(crate) fn for_scope(scope: &Scope, alarms: &Arc<Alarms>) -> Option<Self> {
         match scope {
             Scope::Agent(_) | Scope::Service(_) => None,
@@ -35,12 +34,12 @@ impl AlarmFeed {
         }
     }
 
-    /// Tells when there may be something new.
+    /// Signals that the alarms may have changed.
     pub(crate) fn changes(&self) -> watch::Receiver<u64> {
         self.changes.clone()
     }
 
-    /// What the client is to be told now.
+    /// The frames to send now.
     pub(crate) fn news(&mut self, sees_everybody: bool) -> Vec<ServerFrame> {
         self.changes.borrow_and_update();
         let standing = self.alarms.standing();

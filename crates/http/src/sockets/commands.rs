@@ -1,4 +1,4 @@
-//! What a client asks for, as commands of the centre: checks the role, makes the ids, submits.
+//! Turns client commands into commands of the centre: checks the role, assigns the ids, and submits them.
 
 use std::sync::Arc;
 
@@ -270,8 +270,7 @@ fn set_state(
     })
 }
 
-/// The agent or call that a wish is about, if it is for supervisors only. The centre checks whom
-/// they supervise.
+/// The agent or call that a client command targets, if it is for supervisors only. The centre checks whom they supervise.
 #[expect(clippy::wildcard_enum_match_arm, reason = "the others are about one's own calls")]
 fn supervised<'a>(who: &Principal, effect: &'a ClientCommand) -> Option<&'a str> {
     match effect {
@@ -289,7 +288,7 @@ fn supervised<'a>(who: &Principal, effect: &'a ClientCommand) -> Option<&'a str>
     }
 }
 
-/// What supervisors do to others, and what is tried by those who may not, stands in the log.
+/// Logs supervisors' actions on others, and unauthorised attempts at them.
 fn log_supervision(
     who: &Principal,
     effect: &ClientCommand,

@@ -1,10 +1,9 @@
-//! The agents' WebSocket: one conversation for each connection.
+//! The agents' WebSocket: the protocol of one connection.
 //!
-//! A connection says hello, receives what it missed or a snapshot, and then events, while its
-//! commands are answered one after the other. It owns its socket and its place in the log;
-//! everything else is replicated, so losing it loses nothing: the session waits for the client,
-//! here or at another node. Nothing is queued for a client that does not read: its frames wait
-//! in the socket until patience ends, and it resumes later.
+//! A connection says hello, receives what it missed or a snapshot, and then events, while its commands are answered in order. It
+//! owns only its socket and its position in the log. Everything else is replicated, so after a disconnect the client can resume
+//! its session on any node. Nothing is queued for a client that does not read: its frames wait in the socket until the send
+//! timeout, and it resumes later.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -47,13 +46,13 @@ use crate::server::state::ServerApi as _;
 use crate::sockets::desk_sessions::sign_in;
 use crate::sockets::frame_limits;
 
-/// Frames of a connection that may be wrong. One more ends it: a program that does not learn.
+/// Invalid frames that a connection may send. One more closes it.
 const ERRORS_MAX: u32 = 20;
 
 /// Events that are read from the log at a time.
 const EVENTS_AT_ONCE: usize = 256;
 
-/// How often a conversation looks whether its node is cut off, whether a probe was answered, and what its team does.
+/// How often a connection checks whether its node is cut off, whether a probe was answered, and its team's state.
 const LOOKS_AROUND_EVERY: Duration = Duration::from_secs(1);
 
 /// What a connection keeps of its HTTP request.
@@ -96,7 +95,7 @@ async fn serve(
     upgrade: Upgrade,
 ) {
     let begun = begin(&api, &mut guest, (&mut socket, &mut frames), upgrade).await;
-    // Who has not come in leaves the place at once, and is told why afterwards.
+    // A client that failed to sign in releases its slot at once, and gets the reason afterwards.
     let (place, end) = match begun {
         Ok((mut conversation, welcome, resume_from)) => {
             let end = match conversation.greet(&mut socket, welcome, resume_from).await {
@@ -180,23 +179,23 @@ async fn wait_for_hello(
 struct Conversation {
     api: Arc<Api>,
     who: Principal,
-    /// What the log-in rested on.
+    /// The directory state that authenticated the client.
     standing: Standing,
     credentials: Credentials,
     directories: watch::Receiver<ConfigurationChanges>,
-    /// Which of them the client's rights were looked at under.
+    /// The configuration changes up to which the client's rights were checked.
     directory: ConfigurationChanges,
-    /// The client is to be shown what it sees now.
+    /// Whether the client needs a new snapshot.
     sees_anew: bool,
     scope: Scope,
-    /// What the client wants of that; none: everything.
+    /// The client's subscription within that scope; none means everything.
     wanted: Option<Wanted>,
     events: EventWatch,
     team: Option<TeamFeed>,
     alarms: Option<AlarmFeed>,
     changes: Option<Feed>,
     desk: Option<Desk>,
-    /// When the client was pinged because the cluster takes it for lost.
+    /// When the client was pinged because the cluster considers it lost.
     probed: Option<Instant>,
     /// Everything up to here has been sent.
     sent: Index,
@@ -306,7 +305,7 @@ impl Conversation {
         socket.send(&self.api, &ServerFrame::Snapshot(Box::new(snapshot))).await
     }
 
-    /// Whether the events behind `from` are here; waits for them if this node is behind.
+    /// Whether the events after `from` are available; waits for them if this node is behind.
     async fn can_resume(&self, from: Index) -> bool {
         let events = self.api.state().backend.events();
         match events.read(&self.scope, from, 0) {
@@ -327,7 +326,7 @@ impl Conversation {
             let alarmed = self.alarms.as_ref().map(AlarmFeed::changes);
             let alarmed = async {
                 match alarmed {
-                    // Its other end is the feed's: it does not end before this.
+                    // The feed holds the sender, so the channel stays open.
                     Some(mut changes) => drop(changes.changed().await),
                     None => std::future::pending().await,
                 }
@@ -406,7 +405,7 @@ impl Conversation {
         Ok(ServerFrame::Error(error))
     }
 
-    /// Sends the events that are there behind what has been sent.
+    /// Sends the events after the last one sent.
     async fn send_news(&mut self, socket: &mut Socket) -> Result<(), End> {
         loop {
             let events = self.api.state().backend.events();
@@ -447,8 +446,8 @@ impl Conversation {
         }
     }
 
-    /// With another directory there may be other queues, people and reasons, the client may see less or more, or whoever
-    /// logged in may not do so any more.
+    /// Handles a directory change, which may alter the queues, people and reasons, change the client's scope, or revoke its
+    /// login.
     async fn mind_rights(&mut self, socket: &mut Socket) -> Result<(), End> {
         let directory = *self.directories.borrow();
         if directory == self.directory {
@@ -492,7 +491,7 @@ impl Conversation {
         }
     }
 
-    /// Sends what happened to things in the records.
+    /// Sends the change events of the records.
     async fn send_changes(&mut self, socket: &mut Socket) -> Result<(), End> {
         let Some(feed) = &mut self.changes else { return Ok(()) };
         match feed
@@ -525,7 +524,7 @@ impl Conversation {
         })
     }
 
-    /// A sign of life, and the end of those who give none.
+    /// Sends a heartbeat, and disconnects a client that has been silent for too long.
     async fn beat(&mut self, socket: &mut Socket) -> Result<(), End> {
         if socket.heard.elapsed() > self.api.config.patience.silence {
             return Err(End::Close(CloseReason::Silent));

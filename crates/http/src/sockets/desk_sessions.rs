@@ -8,7 +8,7 @@ use tandem_center::{AgentCommand, AgentId, Command, SessionId};
 use tandem_protocol::error::{ErrorBody, SubmitError, Unavailable};
 use tokio::time::{Instant, sleep};
 
-/// Takes the session up again, or begins one. Answers whether it is the same.
+/// Resumes the session, or begins a new one. Also returns whether it was resumed.
 pub(crate) async fn sign_in(
     api: &Api,
     who: &Principal,

@@ -13,7 +13,7 @@ use tokio::time::{Instant, sleep_until};
 /// The shortest time between two batches.
 const BATCH_EVERY: Duration = Duration::from_millis(250);
 
-/// See the file.
+/// Wakes one connection when it should read events.
 #[derive(Debug)]
 pub(crate) struct EventWatch {
     all: Arc<Follower>,

@@ -1,8 +1,8 @@
-//! What comes in on a WebSocket, looked at before anything of it is kept.
+//! Checks the size of incoming WebSocket frames before they are buffered.
 //!
-//! The library keeps a frame until it is whole, whatever its size, and only then finds it too large. So the headers
-//! of frames are read on the way there (RFC 6455 §5.2): one that announces more than is taken ends the connection
-//! at once. Whoever has not said who they are may also send only so much in all.
+//! The library buffers a whole frame of any size before it checks the limit. So this module reads the frame headers first (RFC
+//! 6455 §5.2), and closes the connection as soon as one announces too much. Unauthenticated clients also have a limit on their
+//! total bytes.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -14,8 +14,7 @@ use actix_web::{FromRequest as _, HttpRequest, HttpResponse};
 use actix_ws::{AggregatedMessageStream, Session};
 use futures_util::StreamExt as _;
 
-/// What may come before hello, as a multiple of the largest message: hello itself, and as much again for
-/// whatever is said before it.
+/// The byte limit before login, as a multiple of the largest message: hello itself, and as much again for earlier frames.
 const BEFORE_HELLO: u64 = 2;
 
 /// Bytes of a control frame (RFC 6455 §5.5).
@@ -24,10 +23,10 @@ const CONTROL_BYTES_MAX: u64 = 125;
 /// Bytes of the longest header: two, a length of eight, a mask of four.
 const HEADER_BYTES_MAX: usize = 14;
 
-/// What the conversation on a WebSocket and the bytes that come in know of each other.
+/// State shared between a WebSocket's handler and its incoming byte stream.
 #[derive(Debug, Default)]
 pub(crate) struct Gauge {
-    /// Somebody has said who they are.
+    /// Whether the client has logged in.
     is_known: AtomicBool,
     is_too_large: AtomicBool,
 }
@@ -82,7 +81,7 @@ struct Frames {
     rest: u64,
     /// Bytes of the present message, which may be in several frames.
     message: u64,
-    /// Bytes of all that has come.
+    /// The total bytes received.
     all: u64,
 }
 
@@ -133,7 +132,7 @@ impl Frames {
         if kind & 0x08 != 0 {
             return length <= CONTROL_BYTES_MAX;
         }
-        // 0 goes on with the message before.
+        // Opcode 0 continues the previous message.
         let before = if kind == 0 { self.message } else { 0 };
         let message = before.saturating_add(length);
         self.message = if is_last { 0 } else { message };

@@ -86,7 +86,7 @@ fn is_behind(error: &ErrorBody) -> bool {
     [Unavailable::CatchingUp, Unavailable::DiskHangs].map(ErrorBody::from).contains(error)
 }
 
-/// Who logged in, and what that rested on. None: a visitor.
+/// The user, and the directory state that authenticated them. None for a visitor.
 type Owner = Option<(Principal, Standing)>;
 
 async fn open(
@@ -108,7 +108,7 @@ async fn open(
         let admits = api.config.features.0.iter().find_map(|of| of.admit_caller(api, visitor));
         let (name, number) =
             admits.ok_or_else(|| ErrorBody::not_found("there is no such chat"))?.await?;
-        // Visitors share the places of one name, so that they keep no agent out.
+        // Visitors share the connection limit of one name, so that they cannot lock agents out.
         guest.is(&format!("visitors of {chat}"))?;
         (None, (name, Some(number)))
     } else {
@@ -132,7 +132,7 @@ async fn open(
     Ok((owner, opened))
 }
 
-/// Until one of both is gone, or the node ends.
+/// Runs until the page or the phone is gone, or the node stops.
 async fn converse(
     api: &Api,
     owner: &Owner,

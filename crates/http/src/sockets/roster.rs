@@ -15,7 +15,7 @@ use crate::routes::telephony::team::{all_numbers, colleague};
 /// Colleagues that a desk lists. It finds the others by name.
 pub(crate) const COLLEAGUES_SHOWN: usize = 8;
 
-/// See the file.
+/// The cached names and states of the staff.
 #[derive(Debug, Default)]
 pub(crate) struct Roster {
     names: Mutex<(Weak<Directory>, Arc<NameIndex>)>,

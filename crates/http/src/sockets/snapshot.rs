@@ -66,7 +66,7 @@ pub(crate) fn snapshot(center: &Center, scope: &Scope, wanted: Option<&Wanted>) 
     }
 }
 
-/// Handlers stand on no floor and in no team.
+/// Handlers take no calls, so they appear neither on the floor nor in a team.
 pub(crate) fn takes_calls(center: &Center, person: &AgentId) -> bool {
     center
         .directory()
@@ -75,7 +75,7 @@ pub(crate) fn takes_calls(center: &Center, person: &AgentId) -> bool {
         .is_none_or(|of| of.role != tandem_center::directory::Role::Handler)
 }
 
-/// A program sees the calls that it has, without how they are made, and what it is asked.
+/// A service sees its own calls without their legs, and the questions that await its answer.
 fn of_service(center: &Center, service: &ServiceId) -> Snapshot {
     let calls = center.calls_of_service(service).filter_map(|id| center.call(id));
     let without_legs = |call: &Call| CallView { legs: Vec::new(), ..CallView::of(call, center) };

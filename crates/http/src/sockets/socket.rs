@@ -1,6 +1,6 @@
-//! One WebSocket of the agents' protocol, as its conversation sees it: frames in and out, and how it ends.
+//! The transport of one agent WebSocket: sending and receiving frames, and closing.
 //!
-//! Owns the patience with a client that does not read. Knows nothing of what is said.
+//! It enforces the timeout for a client that does not read. It does not interpret the frames.
 
 use std::io::ErrorKind;
 use std::sync::{Arc, LazyLock};
@@ -16,10 +16,10 @@ use tokio::time::{Instant, Interval, MissedTickBehavior, interval_at, timeout};
 
 use crate::sockets::frame_limits::Gauge;
 
-/// Why a conversation is over.
+/// Why a connection has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum End {
-    /// The client went, orderly or not.
+    /// The client disconnected, gracefully or not.
     Gone,
     /// The node ends it.
     Close(CloseReason),
@@ -27,11 +27,11 @@ pub(crate) enum End {
     Broken(CloseCode),
 }
 
-/// The way out to the client.
+/// The sending side of the connection.
 pub(crate) struct Socket {
     pub(crate) session: actix_ws::Session,
     pub(crate) gauge: Arc<Gauge>,
-    /// When the client gave its last sign of life.
+    /// When the client was last heard from.
     pub(crate) heard: Instant,
 }
 
@@ -74,7 +74,7 @@ pub(crate) fn broken(error: &ProtocolError, gauge: &Gauge) -> Option<CloseCode> 
     if gauge.is_too_large() {
         return Some(CloseCode::Size);
     }
-    // The library has one kind of error for a text that is not UTF-8 and for bits that nobody agreed on.
+    // The library has one kind of error for invalid UTF-8 and for reserved bits that are set.
     let is_frame = error.to_string().contains("reserved bits");
     let code = if is_frame { CloseCode::Protocol } else { CloseCode::Invalid };
     (error.kind() == ErrorKind::InvalidData).then_some(code)

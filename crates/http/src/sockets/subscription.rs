@@ -1,7 +1,7 @@
-//! What a client wants to be told of, out of what its role may see.
+//! The events that a client subscribes to, among those that its role may see.
 //!
-//! Each event names whom and what it concerns, so a client that resumes is told the same as one that
-//! was there. Whoever subscribes to others than may be seen is refused.
+//! Each event names whom and what it concerns, so a client that resumes gets the same events as one that stayed connected. A
+//! subscription outside the client's scope is refused.
 
 use std::collections::BTreeSet;
 
@@ -17,19 +17,19 @@ use tandem_protocol::words::{Role, word};
 /// A subscription, resolved; or all that a supervisor may see who supervises only some queues.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Wanted {
-    /// As it was said: who is in a team may change.
+    /// The subscription as the client sent it, because team membership may change.
     pub(crate) said: Subscription,
     agents: BTreeSet<AgentId>,
     queues: BTreeSet<QueueId>,
     calls: BTreeSet<CallId>,
-    /// Queues to show: those whose callers or agents are meant.
+    /// Queues to show: those whose callers or agents are subscribed to.
     shown: BTreeSet<QueueId>,
     /// The subscriber's scope, if it is limited. A queue that they may name can have other teams' calls.
     within: Option<Box<Self>>,
 }
 
 impl Wanted {
-    /// What is meant by it now; none: everything.
+    /// Resolves a subscription against the current state; none means everything.
     ///
     /// # Errors
     /// It names what `who` may not see, or what is not there.
@@ -79,8 +79,8 @@ impl Wanted {
         Ok(Some(wanted))
     }
 
-    /// What is left of a subscription under another directory: who or what is not there any more, or not to be seen, is
-    /// not told of either. None: everything.
+    /// Resolves a subscription again after a directory change, dropping what no longer exists or is no longer visible. None means
+    /// everything.
     pub(crate) fn left_of(said: &Subscription, who: &Principal, center: &Center) -> Option<Self> {
         let (reach, directory) = (Self::within(who), center.directory());
         if *said == Subscription::default() {
@@ -110,12 +110,12 @@ impl Wanted {
             true => None,
             false => Self::of(left, who, center).ok().flatten(),
         };
-        // Said as before: whoever is gone may come back.
+        // Keep the original subscription, because somebody who was removed may come back.
         Some(Self { said: said.clone(), ..wanted.unwrap_or_default() })
     }
 }
 
-/// What a client means by a subscription.
+/// Resolves a client's subscription.
 pub(crate) async fn resolve(
     api: &Api,
     who: &Principal,
@@ -174,7 +174,7 @@ impl Wanted {
             || people.any(|agent| self.agents.contains(agent))
     }
 
-    /// Whether an event concerns what is meant.
+    /// Whether an event matches the subscription.
     pub(crate) fn has_event(&self, what: &Happened) -> bool {
         if self.within.as_ref().is_some_and(|scope| !scope.has_event(what)) {
             return false;

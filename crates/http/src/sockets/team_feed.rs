@@ -23,7 +23,7 @@ use crate::server::state::ServerApi as _;
 /// What an agent's frames may take on average. After a large frame, the next one waits longer.
 const BYTES_A_SECOND: u64 = 70;
 
-/// See the file.
+/// The team feed of one connection.
 #[derive(Debug, Default)]
 pub(crate) struct TeamFeed {
     /// Everything that the client has.
@@ -90,7 +90,7 @@ fn pause_after(frame: &TeamFrame) -> Duration {
     Duration::from_millis(bytes as u64 * 1_000 / BYTES_A_SECOND)
 }
 
-/// All that is around `me` now, and for a supervisor the others who lack a phone.
+/// The current colleagues and queues of `me`, and for a supervisor the others who lack a phone.
 fn surroundings(
     api: &Api,
     center: &Center,

@@ -1,8 +1,8 @@
 //! Renewing and ending a session, and keeping it over a reload of the page.
 //!
-//! A page keeps its token in memory, and renews it long before it is over. What a reload takes from it,
-//! a cookie gives back that no script can read, that no other site can send, and that is good for nothing
-//! but this: every other request wants the token, so there is nothing to forge.
+//! A page keeps its token in memory, and renews it long before it expires. After a reload, it gets a new token with a cookie that
+//! no script can read and no other site can send. The cookie has no other use: every other request needs the token, so there is
+//! no request to forge.
 
 use actix_web::cookie::time::Duration;
 use actix_web::{HttpRequest, HttpResponse, ResponseError as _, web};
@@ -23,8 +23,7 @@ use tandem_protocol::error::ErrorBody;
 
 const SIGN_OUT: &str = "sign-out";
 
-/// `GET /api/v1/session`. What has changed since the log-in holds from here on: whoever is not in the
-/// directory any more gets nothing.
+/// `GET /api/v1/session`. Changes since the login take effect here: a person who is no longer in the directory gets no token.
 pub(crate) async fn renew(
     api: web::Data<Api>,
     request: HttpRequest,

@@ -1,7 +1,7 @@
 //! One's own password over HTTP.
 //!
-//! The old one is checked, and wrong ones are counted, as at a log-in. Every token of the
-//! person ends with the old password but the one that is answered.
+//! The old password is checked, and failures are counted, as at a login. The change invalidates all of the person's tokens except
+//! the one in the response.
 
 use actix_web::{HttpRequest, web};
 use schemars::JsonSchema;

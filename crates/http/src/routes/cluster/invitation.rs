@@ -1,9 +1,9 @@
-//! How a further node gets what the others have: their configuration, and the secret in it.
+//! How a joining node gets the cluster's configuration, and the secret in it.
 //!
-//! `tandem invite` prints an invitation that is made of the cluster's secret and holds for some time; `tandem init
-//! --join` asks any node with it. Owns the invitation, the question and the answer, which is sealed, since the network
-//! may be in clear: with a key that both draw for it, so that who recorded it learns nothing from an invitation that is
-//! found later. Adds no member, and keeps nothing.
+//! `tandem invite` prints a time-limited invitation that is derived from the cluster's secret, and `tandem init --join` presents
+//! it to any node. This module defines the invitation, the request and the response. The network may be unencrypted, so the
+//! response is encrypted with an ephemeral key that both sides agree on. An invitation that leaks later cannot decrypt recorded
+//! traffic. This module adds no member, and stores nothing.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -33,23 +33,23 @@ use tandem_settings::config::Config;
 use tandem_settings::config::sections::{Member, MemberRole};
 use tandem_settings::config::types::{NodeNumber, Secret};
 
-/// Where a node is asked.
+/// The path of the join request.
 pub const TARGET: &str = "/nodes/join";
 
-/// What the keys are for, so that no other use of the secret has the same.
+/// Key derivation labels, which separate these keys from other uses of the secret.
 const INVITATION: &[u8] = b"tandem invitation 1";
 const ANSWER: &[u8] = b"tandem invitation answer 1";
 
-/// Bytes of an invitation that cannot be guessed.
+/// The size of an invitation's secret part.
 const KEY_BYTES: usize = 16;
 
-/// Of X25519.
+/// The size of an X25519 public key.
 const PUBLIC_BYTES: usize = 32;
 
-/// How long an answer may take, which has files in it.
+/// The timeout for the response, which includes files.
 const ANSWER_WITHIN: Duration = Duration::from_secs(60);
 
-/// Folders within each other that are looked into: a link may lead back.
+/// The deepest folder nesting that is followed, because a symbolic link may form a cycle.
 const DEPTH_MAX: usize = 8;
 
 /// Bytes of files that are sent along. What is larger is named, to be copied by hand.
@@ -58,7 +58,7 @@ const FILES_BYTES_MAX: u64 = 16 << 20;
 /// How long a new node may take until it votes.
 const TOKEN_SECONDS: u64 = 3_600;
 
-/// What a further node asks with.
+/// The credential of a joining node.
 #[derive(Clone)]
 pub struct Invitation {
     expires: u64,
@@ -71,16 +71,16 @@ impl std::fmt::Debug for Invitation {
     }
 }
 
-/// Who asks.
+/// The joining machine.
 #[derive(Debug, Serialize, Deserialize)]
 struct Guest {
     expires: u64,
     ip: IpAddr,
-    /// Drawn for this answer.
+    /// An ephemeral public key for this exchange.
     public: String,
 }
 
-/// What a further node begins with.
+/// The initial data of a joining node.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Welcome {
     /// Its number, which no node had before.
@@ -91,9 +91,9 @@ pub struct Welcome {
     pub files: BTreeMap<PathBuf, String>,
     /// Files that it names and that are not sent along.
     pub left_out: Vec<PathBuf>,
-    /// The nodes that there are.
+    /// The current members.
     pub members: Vec<Member>,
-    /// With which the new node has itself added.
+    /// The token with which the new node adds itself.
     pub token: String,
     /// The certificate that the asked node serves, as DER, if an administrator has set up HTTPS.
     #[serde(default)]
@@ -101,7 +101,7 @@ pub struct Welcome {
 }
 
 impl Invitation {
-    /// One that holds until `expires`, in seconds of Unix time.
+    /// An invitation that is valid until `expires`, in Unix seconds.
     #[must_use]
     pub fn new(secret: &Secret, expires: u64) -> Self {
         let whole = mac(secret.reveal().as_bytes(), &[INVITATION, &expires.to_be_bytes()]);
@@ -116,7 +116,7 @@ impl Invitation {
         format!("{:x}-{:032x}", self.expires, u128::from_be_bytes(self.key))
     }
 
-    /// What [`Self::text`] made.
+    /// Parses the output of [`Self::text`].
     #[must_use]
     pub fn read(text: &str) -> Option<Self> {
         let (expires, key) = text.trim().split_once('-')?;
@@ -128,7 +128,7 @@ impl Invitation {
     /// Asks the node at `server` for what this machine at `ip` needs.
     ///
     /// # Errors
-    /// Why there is none, in words for whoever typed the invitation.
+    /// The request failed. The message is meant for the person who typed the invitation.
     pub async fn ask(&self, server: &str, ip: IpAddr) -> anyhow::Result<Welcome> {
         let drawn = EphemeralPrivateKey::generate(&X25519, &SystemRandom::new())?;
         let public = STANDARD.encode(drawn.compute_public_key()?);
@@ -176,11 +176,11 @@ fn mac(key: &[u8], parts: &[&[u8]]) -> [u8; 32] {
     mac.finalize().into_bytes().into()
 }
 
-/// What a node of the cluster answers with.
+/// The cluster's side of a join.
 pub struct Host {
     node: Arc<Node>,
     key: TokenKey,
-    /// Numbers that were given away: who asks again gets the same.
+    /// Node numbers already assigned, so that a repeated request gets the same one.
     given: Mutex<BTreeMap<IpAddr, u8>>,
 }
 
@@ -191,7 +191,7 @@ impl std::fmt::Debug for Host {
 }
 
 impl Host {
-    /// Of this node, whose API takes tokens of `key`.
+    /// For this node, whose API accepts tokens signed with `key`.
     #[must_use]
     pub fn new(node: Arc<Node>, key: TokenKey) -> Self {
         Self { node, key, given: Mutex::default() }
@@ -202,7 +202,7 @@ impl Host {
         config.app_data(web::Data::from(self)).route(TARGET, web::post().to(answer));
     }
 
-    /// The guest with the invitation, if it is ours and holds.
+    /// The joining machine and its invitation, if that is ours and still valid.
     fn guest(&self, request: &HttpRequest, body: &[u8]) -> Option<(Guest, Invitation)> {
         let guest: Guest = serde_json::from_slice(body).ok()?;
         let now = unix_ms();
@@ -252,7 +252,7 @@ impl Host {
         self.node.replica.addresses().into_iter().filter_map(member).map(placed).collect()
     }
 
-    /// One that nobody has, nor had: a service address stays when its node is removed.
+    /// A node number that was never used, because a service address outlives the removal of its node.
     fn number(&self, ip: IpAddr, members: &[Member]) -> Option<u8> {
         let mut given = self.given.lock().unwrap_or_else(PoisonError::into_inner);
         let is_free = |number: &u8| members.iter().all(|member| member.id.get() != *number);
@@ -268,7 +268,7 @@ impl Host {
         Some(number)
     }
 
-    /// The members are an administrator's to change, so it is done in the name of the first.
+    /// Only administrators may change the members, so the token is in the name of the first one.
     fn token(&self) -> Option<String> {
         let agent = self.node.replica.read_local(|machine| {
             let mut agents = machine.center().directory().agents.iter();
@@ -314,13 +314,13 @@ async fn answer(host: web::Data<Host>, request: HttpRequest, body: web::Bytes) -
     }
 }
 
-/// What the configuration names in its own folder, and what there was no room for.
+/// The files in its own folder that the configuration names, and those that exceed the size limit.
 fn files(config: &Config, in_force: &Config) -> (BTreeMap<PathBuf, String>, Vec<PathBuf>) {
     let folder = config.folder();
     let mut named = vec![config.flows.directory.clone(), config.prompts.directory.clone()];
     named.extend(in_force.trunk.iter().flat_map(|trunk| trunk.tls_files().cloned()));
     if let Ok(mut text) = config.text.0.parse::<toml::Table>() {
-        // What a node writes is its own.
+        // Data that a node writes is not copied.
         for section in ["node", "recording", "shared"] {
             text.remove(section);
         }
@@ -352,7 +352,7 @@ fn files(config: &Config, in_force: &Config) -> (BTreeMap<PathBuf, String>, Vec<
     (files, left_out)
 }
 
-/// Every text of a configuration may be the name of a file. One that leads out of the folder is not followed.
+/// Any string in a configuration may be a file name. Paths that lead out of the folder are ignored.
 fn strings(value: &toml::Value, found: &mut Vec<PathBuf>) {
     if let Some(text) = value.as_str() {
         let leads_out = Path::new(text).components().any(|part| part.as_os_str() == "..");

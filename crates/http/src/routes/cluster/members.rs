@@ -1,7 +1,7 @@
 //! The members of the cluster, and changing who they are while it runs.
 //!
-//! Owns the answers, and what is asked of a node before it is removed; that a change is one safe
-//! step of Raft is the driver's to see to. Only the leader takes one.
+//! This module has the responses, and the checks before a node is removed. The Raft driver ensures that each change is one safe
+//! step. Only the leader accepts a change.
 
 use actix_web::web;
 use schemars::JsonSchema;
@@ -109,7 +109,7 @@ pub(crate) async fn remove(
     let node = *node;
     let cluster = api.backend.cluster();
     if cluster.leader != Some(api.backend.node()) {
-        // Whom the leader hears is what counts below.
+        // The checks below use the leader's view of which nodes are reachable.
         let leader = cluster.leader.map(|leader| leader.0);
         return Err(ChangeFailed::Refused(ChangeError::NotLeader { leader }).into());
     }
@@ -140,8 +140,7 @@ async fn change(api: &Api, who: &Who, change: MembershipChange) -> Result<NoCont
     Ok(NoContent::default())
 }
 
-/// The voters that stay must be able to decide: more than half of them are heard. A leader that has
-/// just begun may not have heard them yet, so that it is worth asking again.
+/// A majority of the remaining voters must be reachable. A new leader may not have heard from them yet, so a retry may succeed.
 fn check_majority(cluster: &Cluster, without: NodeId) -> Result<(), ErrorBody> {
     let voters = || cluster.members.iter().filter(|member| member.voter);
     let stay = || voters().filter(|member| member.node != without);
@@ -173,7 +172,7 @@ mod tests {
     use super::*;
     use tandem_api::backend::Member;
 
-    /// Voters that are heard or not, and a learner.
+    /// Voters that are reachable or not, and a learner.
     fn cluster(heard: &[bool]) -> Cluster {
         let member = |(node, reachable, voter)| Member {
             node: NodeId(node),

@@ -1,7 +1,7 @@
 //! The nodes as calls see them, and taking one out of service without losing a call.
 //!
-//! Owns the answers; decides nothing. A drain is a command of the log. Whether a majority would be
-//! left is asked here, since the state knows nothing of votes.
+//! A drain is a command in the log. This module builds the responses, and checks that a majority would remain, since the state
+//! does not know the voters.
 
 use actix_web::web;
 use schemars::JsonSchema;
@@ -45,7 +45,7 @@ pub struct NodeView {
 }
 
 impl NodeView {
-    /// Nothing is left on a node that drains: it can be stopped.
+    /// Whether a draining node has no work left, and can be stopped.
     #[must_use]
     pub fn is_drained(&self) -> bool {
         self.draining && !self.leader && self.homes == 0 && self.calls == 0
@@ -70,14 +70,14 @@ impl NodeView {
     }
 }
 
-/// Who was removed from the cluster and is missed for good is none of its nodes.
+/// Omits nodes that were removed from the cluster and are down.
 pub(crate) async fn views(api: &Api, freshness: Freshness) -> Result<Vec<NodeView>, ErrorBody> {
     let cluster = api.backend.cluster();
     let leader = cluster.leader;
     let mut all =
         read(&*api.backend, freshness, move |center| NodeView::all(center, leader)).await?;
     if leader.is_none() {
-        // Nobody decides that a node is lost. This one knows whom it hears.
+        // Without a leader, no node is declared lost. Use this node's own view of which are reachable.
         let is_heard = |node| cluster.members.iter().any(|of| of.node.0 == node && of.reachable);
         all.iter_mut().for_each(|view| view.up &= is_heard(view.node));
     }
@@ -130,8 +130,8 @@ pub(crate) async fn resume(
     Ok(NoContent::default())
 }
 
-/// A node that is drained is stopped next: the others must be able to decide without it. A voter
-/// that never took calls is counted as there.
+/// A drained node is about to be stopped, so the others must form a majority without it. A voter that never took calls counts as
+/// up.
 fn check_majority(api: &Api, views: &[NodeView], node: NodeId) -> Result<(), ErrorBody> {
     let members = api.backend.cluster().members;
     let voters: Vec<u64> = members.iter().filter(|m| m.voter).map(|m| m.node.0).collect();

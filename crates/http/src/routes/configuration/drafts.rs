@@ -1,8 +1,8 @@
-//! The configuration over HTTP: administrators see it, edit a draft that is judged at every step, and
-//! publish it for all nodes.
+//! The configuration over HTTP: administrators view it, edit a draft that is validated at every step, and publish it for all
+//! nodes.
 //!
-//! A draft is the client's: nothing is kept here until it is published, and then it is only if it was made
-//! of what still holds.
+//! The client holds the draft. Nothing is stored until it is published, which succeeds only if it is based on the current
+//! revision.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
@@ -121,7 +121,7 @@ pub(crate) fn publisher(backend: &dyn ServerBackend) -> Result<Publisher, ErrorB
     backend.publisher().ok_or_else(missing)
 }
 
-/// Does something at this node's publisher that takes the processor for a while.
+/// Runs CPU-heavy work with this node's publisher.
 pub(crate) async fn at_publisher<T: Send + 'static>(
     backend: &dyn ServerBackend,
     work: impl FnOnce(&Publisher) -> T + Send + 'static,
@@ -219,7 +219,7 @@ pub(crate) async fn wait_for_features(api: &Api, revision: u64) {
     }
 }
 
-/// What was made of something else may be wrong only beside what holds now: then that is the reason.
+/// A draft may have faults only because its base revision is outdated. In that case, the conflict is reported instead.
 async fn why_not(api: &Api, over: u64, faults: &[Fault]) -> Result<ErrorBody, ErrorBody> {
     let revision = |center: &Center| center.published().revision;
     let revision = read(&*api.backend, Freshness::Linear, revision).await?;

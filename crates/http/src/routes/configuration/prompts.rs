@@ -71,7 +71,7 @@ pub(crate) async fn put(
     }
     let bytes = whole(&who.0, payload, (PROMPT_BYTES_MAX, "a prompt")).await?;
     let bytes = Arc::new(bytes);
-    // What cannot be played is refused now and not when somebody listens.
+    // Refuse an unplayable file now, rather than during a call.
     let file = Arc::clone(&bytes);
     let judged = tokio::task::spawn_blocking(move || Clip::from_wav(&file).map(drop)).await;
     let judged = judged.map_err(|error| ErrorBody::new(ErrorCode::Internal, error.to_string()))?;
@@ -106,7 +106,7 @@ async fn upload(
     Ok(NoContent::default())
 }
 
-/// A name that is a file's in one folder, in any script.
+/// Accepts a plain `.wav` file name without a path, in any writing system.
 fn check(name: &str) -> Result<(), ErrorBody> {
     if name.len() > PROMPT_NAME_BYTES_MAX {
         return Err(errors::prompt_name_too_long(name.len(), PROMPT_NAME_BYTES_MAX));

@@ -1,8 +1,7 @@
-//! A demonstration beside a centre that was never called, for whoever presses the button at the desk.
+//! A demo beside a centre that has had no calls, started by a button in the desk.
 //!
-//! It is a process of its own with data of its own, at another address of the loopback, so that nothing that
-//! was configured here is touched and browsers keep the two log-ins apart. It ends with this process, or when
-//! nobody looks any more.
+//! It is a separate process with its own data, at another loopback address, so this node's configuration is untouched and
+//! browsers keep the two logins apart. It exits with this process, or when nobody uses it any more.
 
 use std::net::Ipv4Addr;
 use std::process::Stdio;
@@ -14,16 +13,16 @@ use tokio::process::{Child, Command};
 use tokio::sync::Mutex;
 use tokio::time::timeout;
 
-/// Where it is. Its ports are free ones if somebody has the usual.
+/// Its address. It picks free ports if the usual ones are taken.
 const AT: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 2);
 
 /// How long it may take until somebody can log in.
 const BEGINS_WITHIN: Duration = Duration::from_secs(60);
 
-/// There is one at a time, and its address.
+/// The one running demo, and its address.
 static BESIDE: Mutex<Option<(Child, String)>> = Mutex::const_new(None);
 
-/// Begins one, if there is none; where its desk is.
+/// Starts a demo unless one is running, and returns the address of its desk.
 pub(crate) async fn begin() -> anyhow::Result<String> {
     let mut beside = BESIDE.lock().await;
     if let Some((child, server)) = &mut *beside

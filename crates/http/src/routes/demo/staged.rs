@@ -1,5 +1,4 @@
-//! What a process of a demonstration does more than others: it ends with whoever started it, and passes on
-//! which node somebody wants to see die.
+//! The extra behaviour of a demo process: it exits with its parent, and forwards requests to kill a node.
 
 use std::io::{self, Read as _, Write as _};
 use std::path::PathBuf;
@@ -8,10 +7,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use tokio::sync::oneshot;
 
-/// What is written before the number of a node that is to die.
+/// The prefix before the number of the node to kill.
 pub const LOSE: &str = "lose ";
 
-/// This process is a node of a demonstration, and will not be another one.
+/// Whether this process is a demo node. It is never reset.
 static STAGED: AtomicBool = AtomicBool::new(false);
 
 /// Whether this node belongs to a demonstration.
@@ -19,8 +18,8 @@ pub(crate) fn is_staged() -> bool {
     STAGED.load(Ordering::Relaxed)
 }
 
-/// Makes this process a node of a demonstration, which ends with its standard input. It deletes the folder then:
-/// whoever would have done so is gone.
+/// Makes this process a demo node, which exits when its standard input closes. It then deletes the folder, because the parent
+/// that would have done so is gone.
 pub fn begin(folder: PathBuf) {
     STAGED.store(true, Ordering::Relaxed);
     std::thread::spawn(move || {
@@ -31,13 +30,13 @@ pub fn begin(folder: PathBuf) {
     });
 }
 
-/// Tells whoever started this node which one is to die.
+/// Asks the parent process to kill a node.
 pub(crate) fn wish_lost(node: u64) {
     let mut output = io::stdout().lock();
     let _ended = writeln!(output, "{LOSE}{node}").and_then(|()| output.flush());
 }
 
-/// Comes when the standard input has ended.
+/// Completes when the standard input has closed.
 pub fn input_ended() -> oneshot::Receiver<()> {
     let (ended, comes) = oneshot::channel();
     std::thread::spawn(move || {

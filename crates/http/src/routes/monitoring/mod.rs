@@ -1,4 +1,4 @@
-//! The routes that say how the centre is.
+//! The routes that report the centre's health.
 
 pub(crate) mod checklist;
 pub mod overview;

@@ -1,4 +1,4 @@
-//! What is, for `/metrics` and `/status`: counted from the state when it is asked for.
+//! Current figures for `/metrics` and `/status`, counted from the state on request.
 
 use std::collections::BTreeMap;
 

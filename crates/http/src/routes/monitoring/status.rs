@@ -1,4 +1,4 @@
-//! The routes that say how the node is: health, readiness, metrics, alarms and the audit.
+//! The routes that report the node's status: health, readiness, metrics, alarms and the audit.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -22,7 +22,7 @@ use super::scrape;
 use crate::backend::server_backend::Readiness;
 use crate::server::state::ServerApi as _;
 
-/// How long `/metrics` waits for the state. After it, what was known before is answered.
+/// How long `/metrics` waits for the state. After that, it returns the previous values.
 const SCRAPE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The node and its cluster, in a few numbers.

@@ -1,4 +1,4 @@
-//! Recordings over HTTP: as one file, any range of it; and what the nodes ask each other.
+//! Recordings over HTTP: downloads of a whole file or a range, and the requests between nodes.
 //!
 //! The routes below `/node/v1` are for the cluster's own nodes. They are not in the table of routes,
 //! and take a signature instead of a token.
@@ -98,7 +98,7 @@ impl PartView {
     }
 }
 
-/// The recording with this name. It is that of a file: nothing in it may lead elsewhere.
+/// The recording with this name. The name becomes a file name, so it must not allow path traversal.
 pub(crate) fn named(id: &str) -> Result<RecordingId, ErrorBody> {
     let id: Name = id.parse().map_err(|error| bad_request(&error))?;
     Ok(RecordingId(id.as_str().into()))
@@ -150,8 +150,8 @@ pub(crate) async fn recording(
     ))
 }
 
-/// What a Range header asks for (RFC 9110 §14.2). One range is served; what asks for several, or is
-/// not understood, is answered with everything, as the RFC allows.
+/// What a Range header asks for (RFC 9110 §14.2). A single range is served. Multiple or invalid ranges get the whole file, as the
+/// RFC allows.
 #[derive(Debug, PartialEq, Eq)]
 enum Wanted {
     All,

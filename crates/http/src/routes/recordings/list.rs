@@ -1,4 +1,4 @@
-//! The recordings that there are: listing them, holding them for a dispute, deleting them.
+//! Listing recordings, placing legal holds on them, and deleting them.
 
 use actix_web::{HttpRequest, web};
 use schemars::JsonSchema;

@@ -42,7 +42,7 @@ pub(crate) async fn calls(
     let page = read(&*api.backend, query.freshness(), move |center: &Center| {
         let reach = Wanted::within(&who.0);
         let is_behind = |call: &CallId| after.is_none_or(|after| *call > after);
-        // Those that are over are kept for a while, for messages that are repeated.
+        // Ended calls are kept for a while, to handle repeated messages.
         let behind = center.calls().filter(|call| is_behind(&call.id) && !call.has_ended());
         let behind = behind.filter(|call| !to_call_back || call.call_back().is_some());
         let behind = behind.filter(|call| reach.as_ref().is_none_or(|reach| reach.has_call(call)));
@@ -77,7 +77,7 @@ pub(crate) async fn story(api: web::Data<Api>, who: Who, id: web::Path<String>) 
     Ok(Json(api.state().backend.story(id).await?.ok_or_else(missing)?))
 }
 
-/// Whether a call that goes on, or has a record, is of what somebody supervises.
+/// Whether a live or ended call is within a supervisor's scope.
 async fn is_within(
     api: &Api,
     who: &Principal,

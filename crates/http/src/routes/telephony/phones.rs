@@ -1,4 +1,4 @@
-//! The phones of desks over HTTP: at which an agent can sit down, and who sits where.
+//! Desk phones over HTTP: which ones an agent can sign in at, and who uses each.
 
 use actix_web::web;
 use schemars::JsonSchema;

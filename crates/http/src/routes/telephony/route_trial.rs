@@ -1,4 +1,4 @@
-//! Routing plans over HTTP: where a call would go, for operators who try a plan before its day.
+//! Routing plans over HTTP: where a call would go, so that operators can test a plan in advance.
 
 mod path;
 mod steps;
@@ -94,7 +94,7 @@ pub(crate) async fn try_route(
     Ok(Json(WayView { outbound, ..view }))
 }
 
-/// The time that a text means.
+/// Parses a time.
 fn moment(text: &str, zones: &BTreeMap<Arc<str>, Zone>) -> Result<Millis, String> {
     let at = match (text.parse::<Timestamp>(), text.parse::<DateTime>()) {
         (Ok(at), _) => at,

@@ -1,4 +1,4 @@
-//! Whom an agent can call inside over HTTP: colleagues and the numbers of the house, and whether anybody is free there.
+//! The internal directory over HTTP: colleagues and internal numbers that an agent can call, and their availability.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -22,7 +22,7 @@ use crate::sockets::snapshot::takes_calls;
 /// Numbers that are listed at a time. Others are found by a search.
 const NUMBERS_MAX: usize = 5_000;
 
-/// Ids in one question for names.
+/// Ids in one request for names.
 const IDS_MAX: usize = 200;
 
 tandem_protocol::errors! {

@@ -1,5 +1,5 @@
-//! Trunks over HTTP: what each carries on all nodes, what it may, and which nodes it answers and its last
-//! error; and the test of one trunk.
+//! Trunks over HTTP: each trunk's load across all nodes, its limits, its reachability from each node, and its last error. Also
+//! the test of one trunk.
 
 use actix_web::web;
 use schemars::JsonSchema;

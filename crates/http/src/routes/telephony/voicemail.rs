@@ -1,4 +1,4 @@
-//! The list of voicemail, missed calls and cut-off customers, and who is told of new ones.
+//! The list of voicemail, missed calls and cut-off customers, and who is notified of new ones.
 //!
 //! A queue's mailbox is for those who serve or supervise it, and a person's for them and administrators. A client that does not
 //! ask for more gets only the voicemail of queues.

@@ -1,4 +1,4 @@
-//! One change as an edit of the objects, and the words for what is wrong with the result. No I/O.
+//! Applies one change to the objects, and describes the faults of the result. No I/O.
 
 use std::collections::BTreeSet;
 

@@ -166,7 +166,7 @@ async fn publish(
     }
 }
 
-/// The rest after a revision that took this long. Calls keep most of the processor, and other nodes get their turns.
+/// The pause after a revision that took this long. It leaves most of the CPU to calls, and lets other nodes publish.
 fn pause(took: Duration, is_contended: bool) -> Duration {
     let turns = if is_contended { 4.0 } else { 1.0 };
     took.mul_f32(turns + rand::random::<f32>()).min(TIMEOUT / 4)

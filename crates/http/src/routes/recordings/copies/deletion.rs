@@ -1,4 +1,4 @@
-//! Deletions, as the records tell of them: on every node, also on one that was down.
+//! Deletions in the records take effect on every node, including one that was down.
 
 use tandem_audio::media_engine::PortEvent;
 use tandem_center::Record;
@@ -9,7 +9,7 @@ use tandem_records::{Row, Sink};
 use super::*;
 
 impl Site {
-    /// The log says at this place that a recording is deleted, and this node has got so far.
+    /// Makes a node apply a recording's deletion at this log index.
     fn learns(&self, node: u64, index: u64, recording: &str) {
         let access = Access {
             at: tandem_center::Millis(BEGAN),
