@@ -17,7 +17,7 @@ use tokio::sync::mpsc;
 pub use self::desk::{Desk, DeskId, Notice};
 pub use self::host::{Host, look_for_phone};
 
-/// What an agent's actor is told.
+/// A message to an agent's actor.
 #[derive(Debug)]
 pub enum Message {
     /// A connection serves a session from now on, unless a newer one does.
@@ -32,7 +32,7 @@ pub enum Message {
     Changed(Arc<Agent>),
     /// Their phone registered or left.
     PhoneChanged,
-    /// A test of the supervision: die.
+    /// Makes the actor panic, to test supervision.
     Panic,
 }
 
@@ -40,7 +40,7 @@ pub enum Message {
 #[derive(Debug)]
 pub struct AgentActor;
 
-/// What it holds.
+/// The actor's state.
 #[derive(Debug)]
 pub struct State {
     host: Arc<dyn Host>,
@@ -107,7 +107,7 @@ impl State {
         self.probe_lost_desks();
     }
 
-    /// Whether nothing is left to report.
+    /// Returns true if nothing is left to report.
     async fn detach(&mut self, desk: DeskId) -> bool {
         let (session, node) = (desk.session, self.host.node_id());
         if self.serving(session).is_some_and(|other| other != desk) {

@@ -1,8 +1,7 @@
-//! Requests that were answered a moment ago, and with what: who sends one again gets it again.
+//! A cache of recent responses, so that a retransmitted request gets the same response again.
 //!
-//! Owns what is left of a server transaction (RFC 3261 §17.2.2) where nothing else holds it: the
-//! BYE of a call that is forgotten, each REGISTER of a phone that we know, and a decided INVITE. Knows nothing of
-//! calls and bindings, and keeps no more than it was given room for.
+//! Holds the rest of a server transaction (RFC 3261 §17.2.2) where nothing else does: the BYE of a forgotten call, each
+//! REGISTER of a known phone, and a decided INVITE. It knows nothing of calls or bindings, and has a fixed capacity.
 
 use std::collections::{HashMap, VecDeque};
 use std::time::{Duration, Instant};
@@ -13,15 +12,15 @@ use tandem_sip::wire::{Head, Peer};
 /// Timer J: how long a request over UDP may be repeated (RFC 3261 §17.2.2).
 const REPEATED_WITHIN: Duration = Duration::from_millis(GIVE_UP_MS);
 
-/// Which request it is: equal for a request, for what comes of it again, and for its response.
+/// Identifies a request. It is equal for the request, its retransmissions and its response.
 ///
-/// More than RFC 3261 §17.2.3 asks for: who uses a branch twice has made two requests if their
-/// CSeq or Call-ID differ, and without the cookie the branch alone would be nothing.
+/// This is stricter than RFC 3261 §17.2.3: requests with the same branch differ if their CSeq or Call-ID does, and
+/// without the magic cookie the branch alone identifies nothing.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Asked(Box<[u8]>);
 
 impl Asked {
-    /// By the head of the request or of the response.
+    /// Builds the key from the head of the request or of the response.
     pub fn of(head: &Head) -> Self {
         let (via, cseq) = (head.via_top(), head.cseq());
         let parts = [
@@ -34,7 +33,7 @@ impl Asked {
         let mut key = Vec::with_capacity(160);
         for part in parts {
             key.extend_from_slice(part.as_bytes());
-            // In none of the parts.
+            // This separator occurs in none of the parts.
             key.push(b'\n');
         }
         key.extend_from_slice(&via.port().unwrap_or_default().to_be_bytes());
@@ -46,13 +45,13 @@ impl Asked {
 /// What a request was answered with.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Answer {
-    /// It is being served: who repeats it hears nothing yet.
+    /// The request is being handled, and retransmissions get no response yet.
     Pending,
-    /// This, and where it went: who repeats the request from elsewhere gets nothing there.
+    /// The response and its destination. A retransmission from another address gets nothing at that address.
     Sent(Peer, Vec<u8>),
 }
 
-/// Places that are kept when few are used: growing again costs more than they take.
+/// The capacity that is kept when there are few entries, because growing again costs more than the memory.
 const PLACES_MIN: usize = 1_024;
 
 /// The requests of the last 32 s.
@@ -64,20 +63,19 @@ pub struct Answered<A = Answer> {
 }
 
 impl<A> Answered<A> {
-    /// Keeps `room` requests at most. Past it the oldest goes, and who repeats it is somebody who
-    /// asks for the first time.
+    /// Keeps at most `room` requests. Beyond that the oldest is evicted, and its retransmission counts as a new request.
     pub fn with_room(room: usize) -> Self {
         Self { answers: HashMap::new(), in_order: VecDeque::new(), room }
     }
 
-    /// Keeps what the request is answered with. Its time begins anew.
+    /// Stores the response to a request, and restarts its expiry time.
     pub fn keep(&mut self, now: Instant, asked: Asked, answer: A) {
         self.make_room(now);
         self.answers.insert(asked.clone(), (now, answer));
         self.in_order.push_back((now, asked));
     }
 
-    /// The request was not served after all: the next one like it is a first one.
+    /// Forgets a request that was not handled after all, so that its retransmission counts as new.
     pub fn forget(&mut self, asked: &Asked) {
         self.answers.remove(asked);
     }
@@ -93,8 +91,7 @@ impl<A> Answered<A> {
         (now.duration_since(*since) <= REPEATED_WITHIN).then_some(answer)
     }
 
-    /// Forgets what is older than a repetition can be, and gives back the room of a peak once less
-    /// than a quarter of it is used.
+    /// Drops entries too old to be retransmitted, and frees the capacity of a peak once less than a quarter is used.
     pub fn forget_old(&mut self, now: Instant) {
         self.make_room(now);
         let places = (2 * self.in_order.len()).max(PLACES_MIN);
@@ -109,7 +106,7 @@ impl<A> Answered<A> {
             && (now.duration_since(*since) > REPEATED_WITHIN || self.in_order.len() >= self.room)
         {
             let Some((since, oldest)) = self.in_order.pop_front() else { break };
-            // One that was kept again since has a later place in the order, too.
+            // An entry that was stored again also has a later position in the queue.
             if self.answers.get(&oldest).is_some_and(|(kept, _)| *kept == since) {
                 self.answers.remove(&oldest);
             }
@@ -163,7 +160,7 @@ mod tests {
         answered.keep(began, asked.clone(), Answer::Pending);
         let later = began + Duration::from_secs(20);
         answered.keep(later, asked.clone(), sent(b"200"));
-        // What was kept first is over, and takes nothing with it.
+        // The first entry has expired, which must not remove the newer one.
         let much_later = began + Duration::from_secs(40);
         answered.keep(much_later, Asked::of(&request("REGISTER", "z9hG4bK2", 2)), sent(b"2"));
         assert_eq!(answered.get(much_later, &asked), Some(&sent(b"200")));

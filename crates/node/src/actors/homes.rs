@@ -1,15 +1,13 @@
-//! Taking and letting go of service addresses, as the replicated state says.
+//! Acquires and releases service addresses according to the replicated state.
 //!
-//! Owns which addresses are open on this node: on the network, as SIP sockets and for audio. Does
-//! not own who holds them: that is replicated. Calls of an address are served only once it is
-//! open. What may block (the kernel, a hook) runs on a thread of its own and reports back. While
-//! the lease holds, addresses with a lifetime are renewed; a node that is frozen or cut off does
-//! not, and the kernel withdraws them, unless [`isolated`] finds that nobody else has them. When this actor dies, addresses stay open, and its
-//! successor compares again.
+//! Controls which addresses are open on this node: on the network, as SIP sockets and for audio. Which node holds an
+//! address is replicated. An address's calls are served only once it is open. Blocking work (the kernel, a hook) runs
+//! on its own thread and reports back. Addresses with a lifetime are renewed while the lease is valid. A frozen or
+//! partitioned node stops renewing, and the kernel withdraws them, unless [`isolated`] finds that no other machine has
+//! them. If this actor dies, addresses stay open, and the restarted actor reconciles them.
 //!
-//! An INVITE, or a request of an unknown dialog, that arrives at an address before all its calls are
-//! served here is dropped, not refused: the far end repeats it, and the node that has the address by
-//! then knows the call.
+//! An INVITE, or a request of an unknown dialog, that arrives at an address before all its calls are served here is
+//! dropped, not refused. The far end retransmits it, and the node that has the address by then knows the call.
 
 mod isolated;
 
@@ -30,8 +28,8 @@ use crate::node::Node;
 /// How often an address that could not be opened is tried again.
 const TRY_AGAIN: Duration = Duration::from_millis(250);
 
-/// How often it is looked whether the call actors of an address that goes have let go of it: they
-/// take a millisecond or two, on a busy machine more.
+/// How often to check whether the call actors of a moving address have released it. They take a millisecond or two, or
+/// more on a busy machine.
 const SETTLE: Duration = Duration::from_millis(5);
 
 /// How long those actors may take. One that hangs does not keep the address from its own node.
@@ -40,18 +38,18 @@ const SETTLED_WITHIN: Duration = Duration::from_secs(1);
 /// Renewals of an address within its lifetime: the kernel withdraws it up to half a second early.
 const RENEWALS: u32 = 4;
 
-/// What the actor is told.
+/// A message to the actor.
 #[derive(Debug)]
 pub enum Message {
     /// Who holds an address may have changed.
     Look,
     /// An address was not free; it may be by now.
     TryAgain,
-    /// The network knows that an address is here, or it does not.
+    /// The result of bringing an address up on the network.
     Taken(HomeId, ServiceAddress, Result<(), AddressError>),
-    /// The calls of this address are told to let go, since then: it may go when they have.
+    /// The calls of this address were told at this time to stop. It may move once they have.
     Yield(HomeId, u32, Instant),
-    /// Nothing is sent from this address any more: it goes, if this is still its epoch.
+    /// Nothing is sent from this address any more. It moves if this is still its epoch.
     Quiet(HomeId, u32),
     /// It is time to renew what is held.
     Renew,
@@ -61,7 +59,7 @@ pub enum Message {
     Probed(Vec<HomeId>),
     /// The renewal of an address failed.
     NotRenewed(HomeId, AddressError),
-    /// A test of the supervision: die.
+    /// Makes the actor panic, to test supervision.
     Panic,
 }
 
@@ -76,7 +74,7 @@ pub struct State {
     me: ActorRef<Message>,
     /// Being taken on another thread.
     taking: BTreeSet<HomeId>,
-    /// Could not be taken, and rest until the next [`Message::TryAgain`], whatever else changes meanwhile.
+    /// Addresses that could not be taken. They wait for the next [`Message::TryAgain`], whatever else changes meanwhile.
     failed: BTreeSet<HomeId>,
     /// Addresses that are given away: nothing is done for them in these epochs.
     yielded: BTreeMap<HomeId, u32>,
@@ -152,8 +150,8 @@ impl State {
         for home in self.node.stations.open_homes() {
             match wanted.get(&home) {
                 None => self.close(home),
-                // It was another node's, and what is here of it is from before: its sockets hold
-                // what that one has answered, and the kernel may not have it any more.
+                // Another node held the address meanwhile, so the local state is stale: the sockets hold requests that
+                // node has answered, and the kernel may have withdrawn the address.
                 Some((epoch, _)) if self.node.stations.taken_in(home) != Some(*epoch) => {
                     drop(self.shut(home));
                 }
@@ -198,8 +196,8 @@ impl State {
         })
     }
 
-    /// Lets go of addresses whose own node is up again, or of all if this node is draining: first
-    /// nothing is done for their calls any more, then they go. Far ends never hear two.
+    /// Releases addresses whose own node is up again, or all if this node is draining. Their calls stop here before
+    /// they move, so far ends never hear two nodes.
     fn yield_others(&mut self) {
         if !self.node.lease.holds() {
             return;
@@ -224,7 +222,7 @@ impl State {
                 self.close(home);
                 self.yields(home, epoch, now);
             } else {
-                // Said before, and not committed yet.
+                // This was already proposed, but is not committed yet.
                 drop(self.me.send_after(TRY_AGAIN, move || Message::Yield(home, epoch, now)));
             }
         }
@@ -241,8 +239,8 @@ impl State {
         })
     }
 
-    /// The next holder speaks as soon as it knows. Before that the call actors have let go, and then
-    /// the packet threads, which do what they are told in order.
+    /// The next holder starts sending as soon as it learns of the move. So the call actors stop first, and then the
+    /// packet threads, which run their commands in order.
     fn yields(&mut self, home: HomeId, epoch: u32, since: Instant) {
         if self.yielded.get(&home) != Some(&epoch) {
             return;
@@ -276,7 +274,7 @@ impl State {
         }
     }
 
-    /// Nothing is taken without a lease: who has none cannot know whether the state is still so.
+    /// Takes an address, but only with a lease: without one the replicated state may be stale.
     fn take(&mut self, home: HomeId, address: ServiceAddress) {
         let Some(backend) = self.node.address.clone() else { return };
         if !self.node.lease.holds() {
@@ -323,7 +321,7 @@ impl State {
         self.node.actors.tell_replica(replica::Message::Listening);
     }
 
-    /// Callers reach the address before all its calls are served here: their ports are theirs.
+    /// Reserves the ports of an address's calls, because new callers reach it before all of those are served here.
     fn promise_ports(&self, home: HomeId, ip: IpAddr) {
         let ports: Vec<u16> = self.node.replica.read_local(|machine| {
             let calls = machine.center().calls().filter(|call| call.home == Some(home));
@@ -339,11 +337,11 @@ impl State {
         }
     }
 
-    /// Closes the sockets of an address; what it was.
+    /// Closes the sockets of an address, and returns the address.
     fn shut(&mut self, home: HomeId) -> Option<Arc<Station>> {
         let station = self.node.stations.closed(home)?;
         self.node.sockets.close(&station.listens);
-        // Whoever reads a socket keeps it, and it could not be opened again.
+        // A reader keeps its socket open, which would prevent binding it again.
         self.node.actors.tell_transport(sip_transport::Message::ReadAll);
         station.media_ips().into_iter().for_each(|ip| self.node.engine.forget(ip));
         tracing::info!(%home, address = %station.sip, "this node released the service address");
@@ -382,7 +380,7 @@ impl State {
     }
 }
 
-/// Says that an address is quiet when all have let go of this.
+/// Reports the address as quiet when the last reference is dropped.
 struct LastOne {
     me: ActorRef<Message>,
     home: HomeId,

@@ -1,9 +1,8 @@
-//! The actors of a node: they do I/O for replicated values, and decide nothing.
+//! The actors of a node. They do the I/O for the replicated state, and make no decisions.
 //!
-//! Read in this order: [`supervisor`] (who is started again, and how often), [`replica`] (commits
-//! become changed values), [`sip_transport`] and [`sip_sockets`] (messages in and out),
-//! [`router`] (which call a message is for), [`answered`] (what was answered and may come again),
-//! [`call`] (a call), [`registrar`], [`queue`], [`agent`], `witness` (a node without calls).
+//! Read in this order: [`supervisor`] (restarts and their limits), [`replica`] (applies commits and notifies actors),
+//! [`sip_transport`] and [`sip_sockets`] (messages in and out), [`router`] (which call a message is for), [`answered`] (responses
+//! kept for retransmissions), [`call`] (a call), [`registrar`], [`queue`], [`agent`], `witness` (a node without calls).
 
 pub mod agent;
 pub mod answered;

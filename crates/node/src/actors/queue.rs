@@ -1,7 +1,7 @@
 //! One actor per queue: its live figures, and the alarms that follow from them.
 //!
-//! Places, offers and totals are replicated in [`tandem_center`]. This actor owns what depends on the clock: how long the first
-//! caller has waited, and how many callers hung up lately. Its successor begins that count anew.
+//! Positions, offers and totals are replicated in [`tandem_center`]. This actor owns what depends on the clock: how
+//! long the first caller has waited, and how many callers abandoned recently. A restart resets that count.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -28,14 +28,14 @@ const WINDOW_MS: u64 = 900_000;
 const ABANDON_RATIO_MAX: f64 = 0.2;
 const CALLERS_MIN: u64 = 20;
 
-/// What a queue's actor is told.
+/// A message to a queue's actor.
 #[derive(Debug)]
 pub enum Message {
     /// A commit changed who waits or who is ready.
     Changed,
     /// Time has passed.
     Observe,
-    /// A test of the supervision: die.
+    /// Makes the actor panic, to test supervision.
     Panic,
 }
 
@@ -43,7 +43,7 @@ pub enum Message {
 #[derive(Debug)]
 pub struct QueueActor;
 
-/// What it holds.
+/// The actor's state.
 #[derive(Debug)]
 pub struct State {
     node: Arc<Node>,

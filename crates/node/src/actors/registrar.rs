@@ -1,9 +1,8 @@
-//! The registrar: which phones are where.
+//! The SIP registrar, which records where phones can be reached.
 //!
-//! Owns the check of passwords and the answers to REGISTER. Does not own the bindings: they are
-//! replicated, so that every node can call a phone that registered at any of them. A binding is
-//! committed before its phone hears that it is registered. A REGISTER that comes again gets the
-//! answer that it got (RFC 3261 §8.2.7, §17.2.2): the count of its nonce is used.
+//! Checks passwords and answers REGISTER. The bindings are replicated, so that every node can call a phone that
+//! registered at any of them. A binding is committed before the phone gets its 200. A retransmitted REGISTER gets the
+//! same response again (RFC 3261 §8.2.7, §17.2.2), because its nonce count is already used.
 
 use std::sync::Arc;
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
@@ -21,25 +20,25 @@ use crate::node::Node;
 use crate::refused_phones::Refusal;
 use crate::registrations;
 
-/// The shortest life of a binding, seconds: below it registrations cost more than calls.
+/// The shortest lifetime of a binding, in seconds. Below it, registrations cost more than calls.
 const EXPIRES_SECONDS_MIN: u32 = 30;
 
-/// Answers kept at most: 32 s of 500 phones a second. Past it the oldest goes, and its phone, if it
-/// asks again, is challenged once more. Only who knows a password takes room.
+/// The most responses that are cached: 32 s of 500 phones a second. Beyond it the oldest is evicted, and its
+/// retransmission is challenged again. Only authenticated requests are cached.
 const ANSWERED_MAX: usize = 16_384;
 
-/// What the registrar is told.
+/// A message to the registrar.
 #[derive(Debug)]
 pub enum Message {
     /// A REGISTER.
     Register(Box<Request>, Peer),
     /// A REGISTER whose binding was committed was answered; or it could not be committed.
     Committed(Asked, Option<Answer>),
-    /// A test of the supervision: die.
+    /// Makes the actor panic, to test supervision.
     Panic,
 }
 
-/// Asks phones for their passwords. A nonce holds at the node that made it.
+/// The digest authenticator for phones. A nonce is valid at the node that made it.
 #[must_use]
 pub fn authenticator(sip: &Sip, nonce_key: &[u8]) -> Authenticator {
     let algorithms = sip.digest.iter().map(|digest| match digest {
@@ -53,8 +52,7 @@ pub fn authenticator(sip: &Sip, nonce_key: &[u8]) -> Authenticator {
 #[derive(Debug)]
 pub struct RegistrarActor;
 
-/// What it holds. The counts of nonces and the last answers go with it; then phones are challenged
-/// once more.
+/// The registrar's state. A restart loses the nonce counts and cached responses, so phones are challenged again.
 #[derive(Debug)]
 pub struct State {
     node: Arc<Node>,
@@ -131,7 +129,7 @@ impl State {
                 if denied == Denied::Wrong {
                     self.refused(request, peer, now_ms, "wrong password".to_owned());
                 }
-                // Not kept: it used no count, and anybody can ask for it.
+                // The challenge is not cached: it used no nonce count, and anybody can trigger one.
                 self.node.send_sip(&reply_to(request, &peer), response.to_bytes());
                 return;
             }
@@ -179,7 +177,7 @@ impl State {
         });
     }
 
-    /// Whoever looks for the reason finds it. Strangers are not kept.
+    /// Records why a known phone was refused, for diagnosis. Unknown users are not recorded.
     fn refused(&self, request: &Request, peer: Peer, at_ms: u64, why: String) {
         let uri = request.to().uri();
         let known = self.node.in_force();
@@ -188,8 +186,8 @@ impl State {
         }
     }
 
-    /// The kept bindings under the name that this request uses: phones say the node's address or
-    /// the realm, whichever they were told, and mean the same user.
+    /// The stored bindings under this request's address of record. Phones use the node's address or the realm, as
+    /// configured, for the same user.
     fn named(request: &Request, kept: &Option<Registered>) -> Option<Registered> {
         let address = request.to().uri().address_of_record()?;
         kept.clone().map(|kept| Registered { address, ..kept })

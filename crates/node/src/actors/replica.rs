@@ -1,9 +1,7 @@
-//! Joining the log with the call centre: committed bytes become commands, changed values reach the
-//! actors that serve them.
+//! Connects the log to the call centre: applies committed entries as commands, and passes changes to the actors.
 //!
-//! Owns the replicated state of this node, behind [`Machine`]. [`CenterMachine`] runs on the Raft
-//! thread and only hands on; what must be started or batched is the work of [`ReplicaActor`],
-//! which looks at the whole state when it starts, so nothing is lost with it.
+//! Owns this node's replicated state, behind [`Machine`]. [`CenterMachine`] runs on the Raft thread and only forwards changes.
+//! [`ReplicaActor`] starts actors and batches commands. It scans the whole state when it starts, so a restart loses nothing.
 
 mod presence;
 mod serving;
@@ -29,19 +27,18 @@ use super::{agent, call, homes, queue, sip_transport};
 use crate::events::EventLog;
 use crate::node::Node;
 
-/// Calls of one `Cleared` command, and how long the first of them waits for company.
+/// The most calls in one `Cleared` command, and how long the first waits for the batch to fill.
 const CLEARED_BATCH_MAX: usize = 512;
 const CLEARED_EVERY: Duration = Duration::from_millis(250);
 
-/// Between two tries of what a role asks for: about the time of an election.
+/// The pause before retrying a proposal that the node's role requires: about the time of an election.
 const PROPOSE_AGAIN: Duration = Duration::from_millis(250);
 
-/// How often the leader looks whether the replicated directory is what it should be. What changes by
-/// itself has years of time.
+/// How often the leader checks that the replicated directory is up to date. It takes years to go stale by itself.
 const DIRECTORY_EVERY: Duration = Duration::from_secs(3_600);
 
-/// How often the leader looks whether it misses a node, and a node whether it is missed. A part of
-/// the second in which calls are to be taken over.
+/// How often the leader checks for lost nodes, and a node whether it counts as lost. This is a fraction of the second
+/// allowed for a takeover.
 const PRESENCE_EVERY: Duration = Duration::from_millis(50);
 
 /// The state machine of a node.
@@ -53,7 +50,7 @@ pub struct CenterMachine {
     fresh: Touched,
     /// What changed since the cache was written.
     uncached: Touched,
-    /// Where in the log the nodes that are missed were lost, as far as it was applied here.
+    /// The log index at which each lost node was declared lost, as far as it was applied here.
     lost: BTreeMap<NodeId, Index>,
     /// What desks see.
     events: Arc<EventLog>,
@@ -77,7 +74,7 @@ impl CenterMachine {
         &self.center
     }
 
-    /// Where in the log a node that is missed was lost, if that was applied here.
+    /// The log index at which a node was declared lost, if that was applied here.
     pub(crate) fn lost_at(&self, node: NodeId) -> Option<Index> {
         self.lost.get(&node).copied()
     }
@@ -94,7 +91,7 @@ impl CenterMachine {
                 (Some(actor), Some(call)) => {
                     drop(actor.send_message(call::Message::Changed(Arc::clone(call))));
                 }
-                // It ended elsewhere, and all of that was learnt at once.
+                // The call ended elsewhere and was cleared, all within this batch.
                 (Some(actor), None) => drop(actor.send_message(call::Message::NotKnown)),
                 (None, Some(call)) if call.owner == self.node => {
                     node.actors.tell_replica(Message::Unserved(Arc::clone(call)));
@@ -136,7 +133,7 @@ impl Machine for CenterMachine {
 
     fn apply(&mut self, entry: &Committed) -> Applied<Self::Reply> {
         if entry.sets_clock {
-            // The changes of time zones that the directory knows begin at the wrong time.
+            // The directory's table of time zone transitions now starts at the wrong time.
             self.actors().inspect(|node| node.actors.tell_replica(Message::LookAtDirectory));
         }
         let command = match Command::decode(&entry.data) {
@@ -235,7 +232,7 @@ impl CenterMachine {
     fn count(&self, reply: Reply, touched: &Touched, records: &[Record]) {
         let dialled = match reply {
             Reply::Dialing { call } => {
-                // Else it is a repetition.
+                // Otherwise the command is a duplicate.
                 touched.calls.contains(&call)
                     && self.center.call(call).is_some_and(|call| call.owner == self.node)
             }
@@ -255,10 +252,9 @@ impl CenterMachine {
         }
     }
 
-    /// Counts nodes that are missed, and the calls that come here for it. What is applied again
-    /// after a restart was counted before.
+    /// Counts lost nodes, and the calls that this node takes over. Entries replayed after a restart were counted before.
     fn count_losses(&self, events: &[Event]) {
-        // Who was drained first was to be stopped.
+        // A drained node was stopped on purpose.
         let was_stopped = |id: NodeId| self.center.node(id).is_some_and(|node| node.draining);
         let is_loss = |event: &&Event| {
             matches!(&event.what, Happened::NodeChanged { node, up: false } if !was_stopped(*node))
@@ -287,8 +283,8 @@ impl CenterMachine {
         }
     }
 
-    /// The cluster writes another version from here on. One that this build does not read: it must
-    /// not go on, and does before it would have to store it.
+    /// The cluster's format version has risen. If this build cannot read it, the process exits before it would store
+    /// anything in it.
     fn version_rose(&self, index: Index) {
         let version = self.center.version();
         if let Err(foreign) = version::check(version) {
@@ -300,12 +296,12 @@ impl CenterMachine {
         }
     }
 
-    /// The node writes what the cluster has agreed on.
+    /// Makes the node write the format version that the cluster has agreed on.
     pub fn tell_version(&self, node: &Node) {
         node.writes.store(self.center.version(), Ordering::Relaxed);
     }
 
-    /// The whole state is another one: everything is to be looked at.
+    /// The whole state was replaced, so everything must be checked again.
     fn restored(&mut self) {
         (self.fresh, self.uncached) = (Touched::default(), Touched::default());
         self.events.restart_at(self.center.index());
@@ -318,15 +314,15 @@ impl CenterMachine {
         }
     }
 
-    /// An entry that this build cannot read. Going on would make this replica differ from the
-    /// others without anyone noticing, so the process ends with what to do.
+    /// Exits with advice for the operator on an entry that this build cannot read. Continuing would make this replica
+    /// diverge unnoticed.
     fn unreadable(&self, index: Index, error: &DecodeError) -> Applied<Result<Reply, Rejected>> {
         tracing::error!(index, %error, "start the build that wrote this log, or a newer one");
         std::process::exit(3)
     }
 }
 
-/// What the replica's actor is told.
+/// A message to the replica's actor.
 #[derive(Debug)]
 pub enum Message {
     /// A call of this node changed and has no actor.
@@ -335,24 +331,23 @@ pub enum Message {
     Forsaken(CallId),
     /// Nothing of this call is on the wire any more.
     Cleared(CallId),
-    /// It is time to see whether a node is missed.
+    /// It is time to check for lost nodes.
     LookAtPresence,
     /// It is time to propose what has been cleared.
     ProposeCleared,
     /// This node's part in the cluster changed.
     RoleChanged(Role),
-    /// What the present role asks for could not be committed: try again, not at once.
+    /// A proposal that the current role requires was not committed: retry after a pause.
     LookAtRoleSoon,
     /// The state was replaced, or this actor is new: look at every value.
     LookAtAll,
     /// A change set has changed only people. These have another entry in the directory, or none any more.
     PeopleChanged(Vec<tandem_center::AgentId>),
-    /// It is time to see whether the replicated directory is still what it should be: the changes of
-    /// clocks that it knows run out after some years.
+    /// It is time to check that the replicated directory is up to date. Its time zone transitions run out after some years.
     LookAtDirectory,
     /// A service address is open: its calls are served, and then it is read.
     Listening,
-    /// A test of the supervision: die.
+    /// Makes the actor panic, to test supervision.
     Panic,
 }
 
@@ -360,14 +355,14 @@ pub enum Message {
 #[derive(Debug)]
 pub struct ReplicaActor;
 
-/// What the actor holds; looking at all values makes it again.
+/// The actor's state, which a scan of the replicated state rebuilds.
 #[derive(Debug)]
 pub struct State {
     node: Arc<Node>,
     cleared: BTreeSet<CallId>,
     /// A [`Message::ProposeCleared`] is on its way.
     timer_armed: bool,
-    /// When what a presence asks for was last proposed, by the node that it is about.
+    /// When a presence change was last proposed for each node.
     proposed: BTreeMap<NodeId, Instant>,
     /// When another node was last asked to lead.
     led_on: Option<Instant>,
@@ -386,7 +381,7 @@ impl Actor for ReplicaActor {
         me: ActorRef<Message>,
         node: Arc<Node>,
     ) -> Result<State, ActorProcessingErr> {
-        // What happened before this actor lived: its predecessor's, or while the node started.
+        // Catches up on what happened before this actor started: under its predecessor, or during the node's start.
         drop(me.send_message(Message::RoleChanged(node.replica.status().role)));
         drop(me.send_message(Message::LookAtAll));
         let (looker, mut ticks) = (me.clone(), tandem_host::workers::ticks(PRESENCE_EVERY));
@@ -477,7 +472,7 @@ impl State {
         });
     }
 
-    /// The leader sees to it that the directory which it was started with holds.
+    /// A new leader proposes the directory that it was started with.
     fn role_changed(&self, role: Role) {
         tracing::info!(?role, "part in the cluster changed");
         if role.leading {

@@ -1,8 +1,7 @@
 //! Which actor serves which call, by the call's id and by the SIP Call-ID of each of its legs.
 //!
-//! Owns two maps that every transport task reads and every call actor writes. Owns no state of a
-//! call: after the death of an actor its successor registers anew. Lookups take one short lock of
-//! a shard, so that transport and calls do not wait for each other.
+//! Owns two maps that every transport task reads and every call actor writes. It holds no call state: a restarted actor
+//! registers again. A lookup locks one shard briefly, so that transport and calls do not wait for each other.
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::hash::{BuildHasher, RandomState};
@@ -21,16 +20,16 @@ use super::call;
 /// Shards of each map; a power of two well above the cores of a machine.
 const SHARDS: usize = 32;
 
-/// Answers kept at most: 32 s of 2,000 calls/s. Past it the oldest goes, and a repetition of its
-/// BYE gets a 481, which ends the far leg as well.
+/// The most responses that are cached: 32 s of 2,000 calls/s. Beyond it the oldest is evicted, and its retransmitted
+/// BYE gets a 481, which also ends the far leg.
 const LEFT_MAX: usize = 65_536;
 
-/// Refused arrivals that are remembered: more than can wait in the three seconds until they are.
-/// Past it the oldest is forgotten, and if it is committed, answered to nobody and ended for that.
+/// The most refused arrivals that are remembered, which is more than can pile up in the three seconds before a refusal.
+/// Beyond it the oldest is forgotten. If that is committed later, its answer reaches nobody, which ends it.
 const REFUSED_MAX: usize = 4_096;
 
-/// Callers of moved calls that are remembered: a quarter of a second of 2,000 ends a second. Past it the
-/// oldest goes, and gets 481.
+/// The most hung-up callers of moved calls that are remembered: a quarter of a second at 2,000 hang-ups a second.
+/// Beyond it the oldest is evicted, and gets 481.
 const HUNG_UP_MAX: usize = 512;
 
 /// How long a BYE is repeated (RFC 3261 §17.1.2.2).
@@ -43,8 +42,8 @@ pub struct Router {
     dialogs: [Mutex<HashMap<Box<[u8]>, CallId>>; SHARDS],
     /// The BYEs of legs that are gone: what remains of a call instead of its actor.
     left: Mutex<Answered>,
-    /// SIP Call-IDs of calls that came from another node when their callers had hung up: that node
-    /// may not have confirmed it any more. The oldest first.
+    /// SIP Call-IDs of calls that were taken over after their callers had hung up, oldest first. The previous node may
+    /// not have answered the BYE.
     hung_up: Mutex<VecDeque<(Instant, Box<[u8]>)>>,
     calls: [Mutex<HashMap<CallId, Served>>; SHARDS],
     /// Of `calls`, those that have ended.
@@ -105,9 +104,9 @@ impl Router {
         self.dialogs(sip_call_id).insert(sip_call_id.into(), call);
     }
 
-    /// The leg of `call` with this SIP Call-ID is gone. It may be another call's by now: the leg went
-    /// there, or a woken process had read the INVITE of a call that then came here. The BYE that ended
-    /// it gets its answer again if it comes again; another BYE does not.
+    /// Unbinds a leg of `call`, unless its SIP Call-ID belongs to another call by now: the leg moved there, or a
+    /// resumed process had read the INVITE of a call that it then took over. A retransmission of the BYE that ended the
+    /// leg gets the same response, but a different BYE does not.
     pub fn leave(&self, sip_call_id: &[u8], call: CallId, bye: Option<(Asked, Answer)>) {
         let mut dialogs = self.dialogs(sip_call_id);
         if dialogs.get(sip_call_id) == Some(&call) {
@@ -136,7 +135,7 @@ impl Router {
         hung_up.push_back((Instant::now(), sip_call_id.into()));
     }
 
-    /// Whether a BYE says once more what is known already.
+    /// Whether this BYE is from a caller who is already known to have hung up.
     pub fn is_known_to_hang_up(&self, bye: &Request) -> bool {
         let mut hung_up = locked(&self.hung_up);
         while hung_up.front().is_some_and(|(since, _)| since.elapsed() > BYE_REPEATED) {
@@ -145,8 +144,7 @@ impl Router {
         hung_up.iter().any(|(_, known)| **known == *bye.call_id().as_bytes())
     }
 
-    /// Gives back what answers take that nobody can ask for any more. To be called now and then:
-    /// after a busy hour no BYE may come that would do it.
+    /// Frees expired responses. Call it periodically, because after a busy hour no further BYE may come to trigger that.
     pub fn forget_answers(&self) {
         locked(&self.left).forget_old(Instant::now());
     }
@@ -169,11 +167,11 @@ impl Router {
         orphans
     }
 
-    /// The actor that `start` starts serves `call` from now on. It cannot look itself up, end or
-    /// release before it is here, however soon it runs.
+    /// Registers the actor that `start` starts for `call`. However soon it runs, it cannot look itself up, end or
+    /// release the call before it is registered.
     ///
     /// # Errors
-    /// What `start` says.
+    /// The error of `start`.
     pub fn serve<E>(
         &self,
         call: CallId,
@@ -194,13 +192,13 @@ impl Router {
         refused.push_back(call);
     }
 
-    /// Whether it was.
+    /// Whether this arrival was refused.
     pub fn was_refused(&self, call: CallId) -> bool {
         locked(&self.refused).contains(&call)
     }
 
-    /// The end of `call` is committed, or it was refused before it was a call: it takes no place
-    /// from others any more. Its actor stays until nothing of it can appear on the wire.
+    /// Marks `call` as ended or refused, so that it no longer counts against the call limit. Its actor stays until no
+    /// more of its messages can appear.
     pub fn end(&self, call: CallId) {
         if let Some(served) = self.calls_of(call).get_mut(&call)
             && !std::mem::replace(&mut served.has_ended, true)

@@ -1,12 +1,10 @@
-//! The sockets that SIP leaves and enters by: for each address two UDP sockets (see [`priority`]), and listeners for TCP and TLS.
+//! The SIP sockets: for each address two UDP sockets (see [`priority`]), and listeners for TCP and TLS.
 //!
-//! Owns sockets and connections. Decides nothing: what arrives goes to an [`Inbound`]. A message
-//! that cannot be sent at once over UDP is dropped and counted, as the network would do;
-//! transactions repeat it. Over TCP they do not, so a request that cannot be sent, or whose
-//! connection ends, is told (RFC 3261 §18.4).
+//! Owns sockets and connections, and passes what arrives to an [`Inbound`]. A message that cannot be sent at once over
+//! UDP is dropped and counted, like packet loss, and its transaction retransmits it. There are no retransmissions over
+//! TCP, so a request that cannot be sent, or whose connection ends, is reported as failed (RFC 3261 §18.4).
 //!
-//! One socket for all addresses of a machine would not know by which of them a packet came, and would
-//! answer from another.
+//! A single wildcard socket would not know at which address a packet arrived, and would reply from another.
 
 mod opening;
 mod priority;
@@ -33,16 +31,15 @@ use tandem_settings::dscp::Dscp;
 use tandem_sip::wire::{Malformed, Message, Peer, Transport};
 use udp::{bind_udp, read_udp};
 
-/// Connections at one time. Past it the stranger who has waited longest gives way, and where all have
-/// spoken, the new one.
+/// The most open connections. Beyond it the oldest one that has sent nothing is closed, or the new one if there is none.
 const CONNECTIONS_MAX: usize = 4_096;
 /// Messages that wait for a slow TCP peer. Past it they are dropped and their senders told.
 const UNSENT_MAX: usize = 256;
-/// Requests whose senders are told when their connection ends. Of the older ones the answer has
-/// come long ago, or its own timer ends the wait.
+/// The most requests per connection that are reported as failed when it ends. Older ones were answered long ago, or
+/// time out by themselves.
 const ASKED_MAX: usize = 1_024;
 
-/// How a datagram begins that is for a node and not for a phone. No SIP and no STUN does.
+/// The prefix of datagrams between nodes. No SIP or STUN message begins with it.
 pub(super) const MARK: [u8; 4] = *b"\x07tdm";
 
 /// Takes what arrives.
@@ -66,7 +63,7 @@ pub trait Inbound: Send + Sync + 'static {
     /// Called before the connection's requests are reported as unreachable.
     fn tls_failed(&self, _: SocketAddr, _: &io::Error) {}
 
-    /// A message is to leave from an address that is not open here. Whether somebody else sends it.
+    /// A message is to be sent from an address that is not open here. Returns whether another node sends it.
     fn elsewhere(&self, _: &Peer, _: &[u8]) -> bool {
         false
     }
@@ -124,7 +121,7 @@ struct Connection {
     remote: SocketAddr,
     opened_by: OpenedBy,
     unsent: mpsc::Sender<Vec<u8>>,
-    /// Something that can be read has come by it.
+    /// A complete message or keep-alive has arrived on it, or we opened it.
     has_spoken: Arc<AtomicBool>,
     /// The Call-IDs of the last requests that were given to it.
     asked: VecDeque<Box<str>>,
@@ -185,7 +182,7 @@ impl SipSockets {
             tls_port,
             dscp,
             connections: Mutex::default(),
-            // A number is committed with its leg, and must name no other connection of whoever adopts it.
+            // A connection's id is committed with its leg, and must not match a connection of the node that takes the leg over.
             connection_next: AtomicU64::new(rand::random()),
             connections_max: CONNECTIONS_MAX,
             dropped: AtomicU64::new(0),
@@ -197,7 +194,7 @@ impl SipSockets {
     /// from the next [`Self::read`] on. Those that are open stay as they are.
     ///
     /// # Errors
-    /// What the system says when an address is in use or not ours.
+    /// The system's error when an address is in use or not ours.
     pub fn open(&self, addresses: &[SocketAddr]) -> io::Result<Vec<SocketAddr>> {
         let mut new: Vec<Bound> = Vec::new();
         let numbers = self.urgent_numbers.lock().unwrap_or_else(PoisonError::into_inner);
@@ -279,7 +276,7 @@ impl SipSockets {
         self.bound.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether this address is open here, be it as one of all.
+    /// Whether this address is open here, directly or through a wildcard address.
     pub fn is_open(&self, address: SocketAddr) -> bool {
         let is_all = |bound: &Bound| {
             bound.address.ip().is_unspecified() && bound.address.port() == address.port()
@@ -460,8 +457,7 @@ fn connection_to(connections: &HashMap<u64, Connection>, peer: &Peer) -> Option<
     candidates.find(|(id, connection)| connection.reaches(**id, peer)).map(|(id, _)| *id)
 }
 
-/// Closes the connection of whoever has waited longest without a word. Whether there was one. Numbers
-/// rise with time, and begin anywhere.
+/// Closes the oldest connection that has sent nothing, and returns whether there was one. Ids rise with time from a random start.
 fn turn_stranger_away(connections: &mut HashMap<u64, Connection>) -> bool {
     let silent =
         connections.iter().filter(|(_, connection)| !connection.has_spoken.load(Ordering::Relaxed));

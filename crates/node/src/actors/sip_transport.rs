@@ -1,9 +1,8 @@
-//! What arrives by SIP, and who it is for.
+//! Receives SIP messages and dispatches them.
 //!
-//! Owns the reading of the sockets and everything that is answered without a call: OPTIONS,
-//! REGISTER (handed to the registrar), malformed messages, strays, and the refusal of calls when
-//! there is no place for more. Keeps no state of any call; the sockets and the routing table
-//! outlive this actor, so its death loses at most the datagram at hand.
+//! Reads the sockets and handles everything that needs no call: OPTIONS, REGISTER (passed to the registrar), malformed
+//! and stray messages, and the refusal of calls at capacity. It holds no call state. The sockets and the routing table
+//! outlive this actor, so a crash loses at most the current datagram.
 
 mod lag;
 mod mappings;
@@ -36,8 +35,7 @@ use crate::call_encryption::Failure;
 use crate::node::{NoPlace, Node};
 use crate::sip_tls::{self, TlsClient};
 
-/// What we do with a request outside of calls: what a leg does, since a call begins there, and
-/// REGISTER and SUBSCRIBE.
+/// What is supported outside of calls: everything that a leg supports, since calls begin there, plus REGISTER and SUBSCRIBE.
 pub const ABILITIES: Abilities = Abilities {
     methods: &[
         Method::Invite,
@@ -63,18 +61,18 @@ const RETRY_AFTER_SECONDS: &str = "2";
 /// had the response by then.
 const DECIDED_MAX: usize = 131_072;
 
-/// How often the answers to BYEs that nobody can repeat any more are given up.
+/// How often expired responses to BYEs are freed.
 const ANSWERS_FORGOTTEN_EVERY: Duration = Duration::from_secs(1);
 
 /// Orphaned dialogs are rare, and finding them reads all dialogs.
 const ORPHANS_FORGOTTEN_EVERY: Duration = Duration::from_secs(60);
 
-/// What the transport is told.
+/// A message to the transport.
 #[derive(Debug)]
 pub enum Message {
     /// Other addresses are open now: read those.
     ReadAll,
-    /// A test of the supervision: die.
+    /// Makes the actor panic, to test supervision.
     Panic,
 }
 
@@ -82,7 +80,7 @@ pub enum Message {
 #[derive(Debug)]
 pub struct SipTransportActor;
 
-/// What it holds: reading ends with it.
+/// The actor's state. Dropping it stops reading.
 #[derive(Debug)]
 pub struct State {
     node: Arc<Node>,
@@ -142,7 +140,7 @@ async fn measure_lag(node: Arc<Node>) {
     }
 }
 
-/// Gives up what the routing table keeps for repetitions, also when nothing arrives any more.
+/// Frees what the routing table keeps for retransmissions, even when no more messages arrive.
 async fn forget_answers(node: Arc<Node>) {
     let (mut suspects, mut looked) = (BTreeSet::new(), tokio::time::Instant::now());
     loop {
@@ -285,8 +283,7 @@ impl Dispatcher {
     }
 
     fn arrival(&self, invite: Request, peer: Peer) {
-        // With a lease or without: a node that wakes up has sockets full of what another one has
-        // answered meanwhile.
+        // This applies with or without a lease: a resumed node's sockets are full of requests that another node has answered.
         let for_emergency = || {
             let is_urgent = self.node.is_isolated() && self.node.is_emergency_call(&invite, &peer);
             Some((self.node.stations.still_at(peer.local).filter(|_| is_urgent)?, 0))
@@ -376,7 +373,7 @@ impl Dispatcher {
         })
     }
 
-    /// An address that has moved on is not ours to speak from.
+    /// Sends a message for another node, unless the address has moved away from this one.
     fn send_for_another(&self, peer: &Peer, bytes: Vec<u8>) {
         if !bytes.is_empty() && self.node.sockets.is_open(peer.local) && self.node.lease.holds() {
             self.node.send_sip(peer, bytes);
@@ -482,7 +479,7 @@ impl Inbound for Dispatcher {
                 }
             }
             Some(Carried::In(peer, bytes)) => {
-                // What is not served here yet comes again, and is not sent round.
+                // A message whose call is not served here yet will be retransmitted, so it is not relayed again.
                 if let Ok(sip) = SipMessage::parse(&bytes)
                     && self.node.router.by_sip_call_id(sip.head().call_id().as_bytes()).is_some()
                 {
@@ -495,9 +492,8 @@ impl Inbound for Dispatcher {
     }
 }
 
-/// Whether a request can belong to a call that is known by its Call-ID. Outside of a dialog only
-/// an INVITE begins one, may come again, and is acknowledged and cancelled; whatever else has no
-/// To tag is asked of the node (RFC 3261 §12.2.2), even if its Call-ID was used before.
+/// Whether a request can belong to a call that is known by its Call-ID. Outside of a dialog that is only an INVITE, its ACK or
+/// its CANCEL. Any other request without a To tag is for the node (RFC 3261 §12.2.2), even if its Call-ID was used before.
 fn may_be_of_a_call(request: &Request) -> bool {
     request.to_tag().is_some()
         || matches!(request.method(), Method::Invite | Method::Ack | Method::Cancel)
@@ -508,7 +504,7 @@ fn allow() -> String {
     format!("{}, REGISTER, SUBSCRIBE", leg::ALLOW)
 }
 
-/// Who asks for a call is told to come back later.
+/// The 503 that asks a caller to retry later.
 fn no_place_for(request: &Request, why: NoPlace) -> ResponseBuilder {
     Response::to_request(request, 503, Some(&tag_of(request)))
         .reason(why.phrase())
@@ -532,7 +528,7 @@ pub fn tag_of(request: &Request) -> String {
     format!("{:016x}", bytes.fold(0xcbf2_9ce4_8422_2325, step))
 }
 
-/// The label of a method; what others make up is one label, so that they cannot fill the registry.
+/// The metrics label of a method. Unknown methods share one label, so that peers cannot fill the registry.
 fn known_method(method: &Method) -> &str {
     match method {
         Method::Other(_) => "other",

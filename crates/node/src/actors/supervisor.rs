@@ -1,9 +1,7 @@
-//! Who is started again when it dies, and from what.
+//! Starts the node's actors, and restarts those that die.
 //!
-//! Owns the list of the actors that run on this node. All of them are linked to one supervisor;
-//! when one panics it is started again from the replicated value that it served. An actor that
-//! dies again and again is given up: a call of it is ended with a reason rather than retried for
-//! ever.
+//! Owns the list of running actors, which are all linked to one supervisor. An actor that panics is restarted from the replicated
+//! state that it served. One that keeps dying is given up: its call is ended with a reason instead of being retried for ever.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -61,7 +59,7 @@ impl Serves {
     }
 }
 
-/// The running actors, for whoever wants to tell them something.
+/// The running actors, for sending messages to them.
 #[derive(Debug, Default)]
 pub struct Actors {
     supervisor: OnceLock<ActorRef<()>>,
@@ -103,7 +101,7 @@ impl Actors {
         }
     }
 
-    /// Tells who takes and lets go of service addresses; when it starts it looks anyway.
+    /// Tells the actor of the service addresses, if it runs. It checks them anyway when it starts.
     pub fn tell_homes(&self, message: homes::Message) {
         if let Some(actor) = &self.running().homes {
             drop(actor.send_message(message));
@@ -387,7 +385,7 @@ impl State {
         let Some(call) = value else { return };
         if deaths > RESTARTS_MAX {
             tracing::error!(call = %id, "the call's actor cannot live; the call is ended");
-            // All of them: a conversation goes on as long as two are in it.
+            // All legs are ended, because a conversation continues as long as two are left.
             for &leg in call.legs.keys() {
                 let ended = Seen::LegEnded { leg, cause: Cause::Failed }.of(id);
                 match self.node.local_calls.get(id) {

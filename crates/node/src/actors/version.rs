@@ -1,8 +1,7 @@
-//! Agreeing on the version in which the cluster writes, and following it.
+//! Agrees on the cluster's format version, and follows it.
 //!
-//! Owns when this node says what its build reads, when the leader proposes the next version, and
-//! what is written anew after a rise. What is agreed on is in the replicated state: losing this
-//! loses nothing.
+//! Decides when this node reports the versions that its build reads, when the leader proposes the next version, and
+//! what is rewritten after an upgrade. The agreed version is replicated, so the state here can be lost safely.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -16,11 +15,11 @@ use crate::sites::Reporter;
 /// Between two proposals of the same thing.
 const PROPOSE_AGAIN: Duration = Duration::from_millis(250);
 
-/// From a rise to the snapshot that lets go of what was written before it: whoever had not heard of
-/// the rise wrote the old version for a moment.
+/// The delay from a version upgrade to the snapshot that discards older entries. Nodes write the old version for a
+/// moment, until they learn of the upgrade.
 const SNAPSHOT_AFTER: Duration = Duration::from_secs(5);
 
-/// See the file.
+/// This node's progress in agreeing on the format version.
 #[derive(Debug)]
 pub(super) struct Versions {
     /// What this node wrote when it last looked.
@@ -37,7 +36,7 @@ impl Versions {
         Self { written: node.version(), proposed: None, rose: None, sites: Reporter::new(node) }
     }
 
-    /// Looks what is due. The node is up, or a witness.
+    /// Proposes whatever is due. The node is up, or a witness.
     pub(super) fn look(&mut self, node: &Arc<Node>) {
         self.follow(node);
         self.sites.look(node);
@@ -59,7 +58,7 @@ impl Versions {
         };
         if let Some(command) = due {
             self.proposed = Some(Instant::now());
-            // What is not committed is seen again at the next look.
+            // If this is not committed, the next check proposes it again.
             node.propose_then(&command, |_| ());
         }
     }
@@ -71,7 +70,7 @@ impl Versions {
             node.version_hold.end();
             recommit(node);
         }
-        // What only this node knew of its calls, others are to know now.
+        // Commits the call state that only this node had, because other members now need it.
         if node.follow_members() {
             recommit(node);
         }

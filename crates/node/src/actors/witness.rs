@@ -1,9 +1,8 @@
-//! What a witness does for the cluster beside voting.
+//! What a witness does for the cluster besides voting.
 //!
-//! It never says that it is up: whoever is up in the replicated state takes calls and may be given
-//! those of a lost node. It leads while nobody else can, misses nodes as any leader does, and hands
-//! over to a node with calls as soon as one has everything. Owns nothing and decides nothing of a
-//! call.
+//! It never reports itself as up, because a node that is up takes calls and may be given those of a lost node. It leads
+//! while no other node can, detects lost nodes as any leader does, and transfers leadership to a node with calls as
+//! soon as one has caught up. It owns no calls and decides nothing about them.
 
 use std::sync::Arc;
 
@@ -16,7 +15,7 @@ pub(super) fn look(node: &Arc<Node>, mut may: impl FnMut(NodeId) -> bool) {
     let me = node.id;
     let is_up = |id| node.replica.read_local(|m| m.center().node(id).is_some_and(|n| n.up));
     if is_up(me) {
-        // It had calls before it was made a witness. They and its address are for the others.
+        // The node had calls before it became a witness. The other nodes take over those and its address.
         if may(me) {
             tracing::warn!("this node is a witness now: others take over what it had");
             propose(node, &Command::NodeLost { node: me, silent_ms: 0 });
@@ -41,8 +40,8 @@ pub(super) fn look(node: &Arc<Node>, mut may: impl FnMut(NodeId) -> bool) {
     }
 }
 
-/// Who is to lead instead; nobody while the witness does not, or as long as a node is silent that
-/// counts as up: another leader would wait anew until it misses that node.
+/// The node that should lead instead. There is none unless the witness leads, or while a node that counts as up is
+/// silent: a new leader would restart the timeout for that node.
 fn successor(node: &Node, is_up: impl Fn(NodeId) -> bool) -> Option<u64> {
     let status = node.replica.status();
     if !status.role.leading || !node.lease.holds() {
@@ -60,6 +59,6 @@ fn successor(node: &Node, is_up: impl Fn(NodeId) -> bool) -> Option<u64> {
 }
 
 fn propose(node: &Node, command: &Command) {
-    // What is not committed is seen again at the next look.
+    // If this is not committed, the next check proposes it again.
     node.propose_then(command, |_| ());
 }

@@ -1,7 +1,7 @@
 //! One actor for each background loop of the node and its features.
 //!
-//! Owns the loop's task: the actor fails when the loop panics, and the loop ends when the actor does. Loses nothing with it,
-//! because a [`Worker`] reads what it needs from the log and the rows.
+//! Owns the loop's task: the actor fails when the loop panics, and the loop ends when the actor does. A restart loses
+//! nothing, because a [`Worker`] reads what it needs from the log and the rows.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -17,16 +17,16 @@ use crate::workers::Worker;
 /// How often a new member's workers look whether it has caught up.
 const CATCH_UP_POLL_EVERY: Duration = Duration::from_millis(50);
 
-/// What a worker's actor is told.
+/// A message to a worker's actor.
 #[derive(Debug)]
 pub enum Message {
     /// The loop has ended, or panicked.
     Ended(Result<(), JoinError>),
-    /// A test of the supervision: die.
+    /// Makes the actor panic, to test supervision.
     Panic,
 }
 
-/// What it is started from.
+/// The start arguments of a worker's actor.
 #[derive(Debug)]
 pub struct Arguments {
     /// The node.

@@ -27,7 +27,7 @@ pub trait Host: std::fmt::Debug + Send + Sync + 'static {
     /// Sends a message to an agent's actor, or drops it if that does not run.
     fn tell_agent(&self, id: &AgentId, message: Message);
 
-    /// Reports it if the agent's phone is not registered, where phones register.
+    /// Reports the agent's phone as missing if it should be registered and is not.
     fn check_phone(&self, _id: &AgentId) {}
 }
 
@@ -57,7 +57,7 @@ impl Host for Node {
     }
 }
 
-/// Lets the centre know if an agent is called where their phone registers, and it has not done so.
+/// Tells the centre if the agent is reached through a registered phone, and that phone has no registration.
 pub fn look_for_phone(node: &Node, agent: &AgentId) {
     let device = node.replica.read_local(|machine| machine.center().device_of(agent).cloned());
     let phone = device.and_then(|device| registrations::name_in(&device, &node.config.sip.realm));
@@ -70,7 +70,7 @@ pub fn look_for_phone(node: &Node, agent: &AgentId) {
             || registered.is_some_and(|of| registrations::contact(&of, unix_ms()).is_some())
     });
     if !is_there {
-        // Unsaid, the next call finds it out.
+        // If this report is lost, the next call detects the missing phone.
         node.propose_then(&Command::Registered { agent: phone, contacts, until }, |_| ());
     }
 }

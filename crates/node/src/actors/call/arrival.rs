@@ -1,9 +1,8 @@
-//! A new INVITE: everything up to the commit that makes it a call.
+//! Handles a new INVITE up to the commit that makes it a call.
 //!
-//! Owns what happens before the cluster knows of the call: reading the offer, opening a port and
-//! preparing the answer, so that one commit is enough to answer; and giving it up where the INVITE
-//! is another node's by now. Until then not even a 100 is sent: the caller repeats the INVITE, to
-//! us or to another node.
+//! Before the cluster knows the call, the actor reads the offer, opens a port and prepares the answer, so that one
+//! commit is enough to answer. It drops the INVITE if another node is responsible for it by now. Not even a 100 is sent
+//! until the commit, so the caller retransmits the INVITE, to us or to another node.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -34,8 +33,8 @@ const LEADERLESS_MAX: Duration = Duration::from_secs(3);
 const PROPOSED_MAX: Duration = Duration::from_millis(GIVE_UP_MS);
 
 impl State {
-    /// Prepares the call and proposes it, or refuses it where no commit is needed to see that it
-    /// cannot be. `verified` is the phone of an emergency call that is to be a local call.
+    /// Prepares the call and proposes it, or refuses it if that needs no commit. `verified` is the phone of an
+    /// emergency call that is to be a local call.
     pub(super) fn arrive(
         &mut self,
         now: Instant,
@@ -69,7 +68,7 @@ impl State {
         let called = self.in_our_notation(called, phone.is_some());
         let salt = rand::random();
         let names = LegNames::derive(self.id, salt, LegNumber::FIRST);
-        // What a caller is told of us follows the network that the call came by.
+        // The addresses that we advertise depend on the network on which the call arrived.
         let station = self.station.toward(&peer);
         let mut identity = self.node.identity(&names, &station);
         if peer.transport.is_encrypted() {
@@ -88,7 +87,7 @@ impl State {
         let prepared = self.prepare_audio(&mut leg, invite, station.media_ip);
         let wire = leg.committed(now).encode(self.node.version());
         self.legs.insert(LegNumber::FIRST, leg);
-        // RFC 3261 §21.5.7: what has to be kept of it is more than is kept of any dialog.
+        // RFC 3261 §21.5.7: the dialog's state exceeds the size that can be stored.
         let fits = if wire.0.len() > WIRE_BYTES_MAX { Err(513) } else { Ok(()) };
         if let Err(status) = self.may_dial(phone.as_ref(), &called).and(prepared).and(fits) {
             return self.refuse_uncommitted(now, status);
@@ -98,7 +97,7 @@ impl State {
             self.node.journal.invited(self.id, invite);
         }
         self.arriving = Some(self.node.begin_arrival());
-        // Of an address there are fewer epochs than failovers of its node.
+        // An address has fewer epochs than its node has failovers.
         let epoch = u32::try_from(self.arrived_in).unwrap_or(u32::MAX);
         self.is_unmarked_stranger = is_stranger && self.node.version() < MARKS_STRANGERS;
         self.propose_dialling(Command::Arrived(Box::new(Arrived {
@@ -178,9 +177,9 @@ impl State {
         self.give_up_place();
     }
 
-    /// Proposes the arrival once more. An election takes less than a second, in which the caller
-    /// only repeats the INVITE. When nobody knows whether the first proposal was committed, another
-    /// node may have had the call and ended it: the same call must not begin again then.
+    /// Proposes the arrival again. An election takes less than a second, during which the caller just retransmits the
+    /// INVITE. If the outcome of the first proposal is unknown, another node may have served and ended the call, and
+    /// then it must not start again.
     pub(super) fn arrive_again(&mut self, now: Instant, command: Command) {
         if self.call.is_some() || self.uncommitted_refused {
             return;
@@ -196,18 +195,16 @@ impl State {
         drop(self.me.send_after(PROPOSE_AGAIN, move || Message::Again(Box::new(command), None)));
     }
 
-    /// The INVITE reached this node though another one has the address by now, which its caller
-    /// reaches with a repetition.
+    /// Whether another node has the address by now. The caller's retransmission of the INVITE reaches that node.
     pub(super) fn is_anothers(&self, command: &Command, why: &Rejected) -> bool {
-        // With a node that is lost its address moves, if it is one that can.
+        // The address of a lost node moves, if it is a service address.
         let is_lost = matches!(why, Rejected::NodeIsLost { .. }) && self.station.home.is_some();
         (is_lost || matches!(why, Rejected::AddressMoved { .. }))
             && matches!(command, Command::Arrived(_))
     }
 
-    /// The arrival is not committed, and is not proposed any more. Where the address has been another
-    /// node's meanwhile, that one has heard the caller's repetitions and may have answered: a refusal
-    /// from here could be heard instead of its answer.
+    /// Stops proposing an uncommitted arrival. If another node has held the address meanwhile, it has received the
+    /// retransmissions and may have answered, so a refusal from here could override its answer.
     pub(super) fn give_arrival_up(&mut self, now: Instant) {
         if self.address_has_moved() {
             self.forsake();
@@ -216,7 +213,7 @@ impl State {
         }
     }
 
-    /// The caller repeats an INVITE that could not be committed for so long, and cannot be now.
+    /// Gives up a retransmitted INVITE that has waited too long for its commit, if the node is still cut off.
     pub(super) fn refuse_if_late(&mut self, now: Instant) {
         let is_late = self.invited.is_some_and(|invited| now - invited >= LEADERLESS_MAX);
         if is_late && self.node.is_cut_off() {
@@ -235,8 +232,7 @@ impl State {
         self.station.home.is_some() && self.lives() != self.arrived_in
     }
 
-    /// How often the address that the call lives on has moved, or how often the node could have
-    /// lost its calls where addresses do not move.
+    /// How often the call's address has moved or, if addresses do not move, how often the node could have lost its calls.
     fn lives(&self) -> u64 {
         let Some(home) = self.station.home else { return self.node.replica.lease_number() };
         self.node.replica.read_local(|machine| {
@@ -246,7 +242,7 @@ impl State {
     }
 }
 
-/// As much of a name as a call keeps: it is for people, who read the beginning of a long one.
+/// Truncates a display name to the length that a call stores. Only people read it, so its beginning is enough.
 fn beginning(text: &str) -> &str {
     let mut end = text.len().min(TEXT_BYTES_MAX);
     while !text.is_char_boundary(end) {
@@ -255,8 +251,8 @@ fn beginning(text: &str) -> &str {
     &text[..end]
 }
 
-/// Whether an INVITE can be a call by what it says itself; the status if not. Numbers are not cut: they
-/// would be somebody else's.
+/// Checks the INVITE on its own, and returns the status of a refusal. Numbers are not truncated, because that would
+/// make them somebody else's.
 fn can_be_a_call(invite: &Request, called: &str, caller: &Party) -> Result<(), u16> {
     if hops_left(invite).is_none() {
         return Err(483);

@@ -23,7 +23,7 @@ use super::leg::{Far, LiveLeg, engine_codec};
 use super::progress::Progress;
 use super::reconcile::port_key;
 
-/// Names the playing of music and of the ringing tone; actions of a flow count from below.
+/// The playback ids of music and ringback. Actions of a flow count up from 0.
 const MUSIC: u64 = u64::MAX;
 const RINGBACK: u64 = u64::MAX - 1;
 
@@ -111,8 +111,8 @@ impl State {
         self.propose(Seen::AnsweredBy { after_screening, answerer, ago_ms }.of(self.id));
     }
 
-    /// Tones are looked for where digits are wanted, or somebody outside hears them who may be a
-    /// program and understands events only: the filters cost more than all the rest of a port.
+    /// Whether to detect in-band DTMF: only if digits are wanted, or an outside listener may be a program that
+    /// understands only events. The filters cost more than all the rest of a port.
     fn tones_count(&self, number: LegNumber, wants: &Wants) -> bool {
         let is_program = |role: &Role| matches!(role, Role::Trunk(_) | Role::Target);
         let takes_events = |leg: &LiveLeg| {
@@ -227,7 +227,7 @@ impl State {
             Direction::Outbound => number != call.served,
         });
         let path: PathBuf = self.node.recordings.path(&PartId::first(recording, epoch));
-        // Who speaks a message is to be heard falling silent.
+        // A voice message needs voice activity reports, to detect when the caller falls silent.
         let tells_voice = self.call.as_ref().is_some_and(|call| call.act().is_some());
         RecordTap { path, channel: u8::from(!is_left), epoch, tells_voice }
     }
@@ -240,7 +240,7 @@ fn repeated(seq: u64, clip: &media_engine::Clip) -> Source {
 /// What the far end may send besides the codec that was chosen.
 fn may_send(agreed: &Negotiated, leg: &LiveLeg) -> Vec<(u8, Format)> {
     let formats = if agreed.may_send.is_empty() {
-        // It was committed before, without this.
+        // The leg was committed before this field existed.
         sdp::may_send(&leg.audio.local, &leg.audio.remote)
     } else {
         agreed.may_send.clone()

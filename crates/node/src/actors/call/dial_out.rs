@@ -1,8 +1,8 @@
-//! Phones of agents that dial outside, or dial a code: with their password only.
+//! Requires the password of an agent's phone that dials an outside number or a feature code.
 //!
-//! Calls outside cost money, and both From and the address of a datagram can be forged. So a phone that
-//! dials such a number is challenged (RFC 3261 §22.2), and the centre hears of it only when it has said
-//! the password that it registers with. `admission` says which other calls need one.
+//! Outside calls cost money, and both From and the source address of a datagram can be forged. So such a phone is
+//! challenged (RFC 3261 §22.2), and the call reaches the centre only after the phone has authenticated with its
+//! registration password. `admission` decides which other calls need a password.
 
 use tandem_center::AgentId;
 use tandem_center::directory::Destination;
@@ -12,7 +12,7 @@ use tandem_sip::wire::{Peer, Request, Response};
 use super::State;
 use crate::admission::Admission;
 
-/// Who sends an INVITE.
+/// The sender of an INVITE.
 pub(super) struct Dialler {
     /// The agent whose phone it is.
     pub(super) phone: Option<AgentId>,
@@ -21,10 +21,10 @@ pub(super) struct Dialler {
 }
 
 impl State {
-    /// Who sends this INVITE.
+    /// Identifies the sender of this INVITE.
     ///
     /// # Errors
-    /// It has to say its password first: the answer that asks for it.
+    /// The challenge, if the sender has to authenticate first.
     pub(super) fn dialling_agent(
         &self,
         invite: &Request,
@@ -66,7 +66,7 @@ impl State {
     fn leads_outside(&self, called: &str) -> bool {
         self.node.replica.read_local(|machine| {
             let directory = machine.center().directory();
-            // A number of ours may lead outside, too: that is the operator's will, for any caller.
+            // One of our numbers may be routed outside too. The operator has configured that for any caller.
             directory.route_of(called).is_none()
                 && matches!(directory.destination(called), Some(Destination::Outside(_)))
         })

@@ -1,17 +1,16 @@
-//! A message that a caller speaks after a tone: when it is over, and whether anything was said.
+//! A voice message that a caller records after a tone: when it ends, and whether the caller spoke.
 //!
-//! Only arithmetic: who performs the flow's action asks it, and another node goes on with it from
-//! what is committed. The audio is recorded as a conversation is.
+//! This is only timing arithmetic. The performer of the flow's action uses it, and another node resumes it from the
+//! committed state. The audio is recorded in the same way as a conversation.
 
 use std::time::{Duration, Instant};
 
 use tandem_center::flow::BEEP_MS;
 
-/// What is heard so soon after the tone may be the tone itself, come back from the far end: what was
-/// heard is told a batch of the recorder late.
+/// Audio this soon after the tone may be its echo, because the recorder reports voice one batch late.
 const ECHO: Duration = Duration::from_millis(300);
 
-/// See the file.
+/// The timing of one voice message.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Dictation {
     /// This key ends it.
@@ -41,7 +40,7 @@ impl Dictation {
         Self { terminator, begins, ends, silence: ms(silence_ms), heard: begins, is_said }
     }
 
-    /// Somebody speaks. True if that is news: it is a message from now on.
+    /// Notes that the caller speaks. Returns true the first time, from when on there is a message.
     pub(super) fn hears(&mut self, now: Instant) -> bool {
         if now < self.begins + ECHO {
             return false;

@@ -34,7 +34,7 @@ impl State {
         })
     }
 
-    /// `then` comes when the command is committed.
+    /// The actor receives `then` when the command is committed.
     pub(super) fn propose_if_allowed(
         &self,
         number: OutsideNumber,

@@ -1,8 +1,7 @@
-//! What happens on the wire, said in the words of the call centre.
+//! Translates SIP leg events into call centre commands.
 //!
-//! Owns the translation of leg events into commands. A final thing that a far end does waits for
-//! its commit before it is answered: the answer to an INVITE, to a BYE, to a re-INVITE. Whoever
-//! vanishes without a word is the business of [`vanished`].
+//! When a far end does something final, our reply waits for the commit. That applies to its answer to an INVITE, its
+//! BYE and its re-INVITE. [`vanished`] handles far ends that disappear without signalling.
 
 mod vanished;
 
@@ -58,7 +57,7 @@ impl State {
             }
             LegEvent::ByeReceived => self.far_hangs_up(now, number),
             LegEvent::Ended { cause } => self.leg_ended(number, cause),
-            // Its port knows whether the same press was heard, and who hears it.
+            // The port detects whether the same key press also came in the audio, and knows who hears it.
             LegEvent::Digit(digit) => {
                 self.note_signalled_key(number, digit.digit);
                 self.node.engine.hear_key(port_key(self.id, number), digit.digit);
@@ -77,7 +76,7 @@ impl State {
         }
     }
 
-    /// It rings there. Early media is passed on where the caller waits for this very leg.
+    /// The far end rings. Early media is passed on if the caller waits for this leg.
     fn far_rings(&mut self, now: Instant, number: LegNumber, sdp: Option<Vec<u8>>) {
         let first = self.legs.get(&number).is_some_and(|leg| leg.far == Far::Silent);
         self.set_far(number, Far::Ringing);
@@ -95,7 +94,7 @@ impl State {
         if is_agent && first {
             self.propose(Seen::LegRinging { leg: number }.of(self.id));
         }
-        // Who is answered already hears it without another response.
+        // A caller who is already answered hears it without another response.
         let Some(waiting) = self.who_rings_with(number) else { return self.refresh_audio() };
         let codec = self.legs.get(&number).and_then(|leg| leg.codec());
         let Some(caller) = self.legs.get_mut(&waiting) else { return };
@@ -162,8 +161,8 @@ impl State {
         self.propose_then(command, Message::AnswerKept(number));
     }
 
-    /// The far end's answer is committed, or nobody waits for it any more: it is acknowledged. Were
-    /// it before, a far end could be in a call of which nobody knows when this node is lost.
+    /// Sends the ACK once the far end's answer is committed or no longer wanted. An earlier ACK could leave the far end
+    /// in a call that no node knows, if this node is lost.
     pub(super) fn answer_kept(&mut self, number: LegNumber) {
         if let Some(leg) = self.legs.get_mut(&number) {
             leg.dialog.answer_is_kept();
@@ -209,13 +208,13 @@ impl State {
             return self.ended(number, Cause::Failed);
         }
         let wire = leg.committed(now).encode(self.node.version());
-        // A re-INVITE without a description is answered with an offer, and takes back by this answer.
+        // A re-INVITE without SDP is answered with an offer, and this answer may end the hold.
         self.report_hold(number);
         self.propose(Seen::WireChanged { leg: number, wire }.of(self.id));
         self.refresh_audio();
     }
 
-    /// Reports that the phone of a leg holds, or does no more, as far as that is news.
+    /// Reports that a leg's phone has put the call on hold or resumed it, if that has changed.
     fn report_hold(&self, number: LegNumber) {
         let agreed = self.legs.get(&number).and_then(|leg| leg.audio.agreed.as_ref());
         let held = agreed.is_some_and(|agreed| !agreed.direction.sends());
@@ -269,8 +268,8 @@ impl State {
             .as_ref()
             .and_then(|call| call.legs.get(&number))
             .is_none_or(|leg| !leg.state.is_alive());
-        // Without a lease nothing can be committed, perhaps for long: who hangs up is let go, and
-        // the end is reported when there is somebody to report it to.
+        // Without a lease nothing can be committed, perhaps for long. So the BYE is answered now, and the end is
+        // reported when the cluster can be reached.
         let cut_off = !self.node.lease.holds();
         if let Some(leg) = self.legs.get_mut(&number).filter(|_| over || cut_off) {
             expected(leg.dialog.accept_bye(now));
@@ -309,7 +308,7 @@ impl State {
         }
     }
 
-    /// A leg has nothing left on the wire; while its call goes on, the value can forget it.
+    /// A leg has no signalling left. If its call continues, the replicated state can drop the leg.
     fn leg_gone(&mut self, number: LegNumber) {
         if self.call.as_ref().is_some_and(|call| !call.has_ended()) {
             self.let_go(number);
@@ -323,14 +322,14 @@ impl State {
         self.farewell(number, Seen::LegEnded { leg: number, cause }.of(call));
     }
 
-    /// An invited leg did not come about.
+    /// An outgoing leg was refused.
     fn refused(&mut self, number: LegNumber, refused: &Refused) {
         let report = self.report_of_refusal(number, refused);
         self.farewell(number, report);
     }
 
-    /// A trunk that has not even said 100 in its time is not waited for. Its leg is cancelled when
-    /// the cluster knows, should something come after all.
+    /// Gives up on trunks that have not sent even a 100 in time. The leg is cancelled after the commit, in case a
+    /// response still comes.
     pub(super) fn give_up_unheard(&mut self, now: Instant) {
         let mut given_up = Vec::new();
         for (number, leg) in &mut self.legs {
@@ -344,7 +343,7 @@ impl State {
         }
     }
 
-    /// Reports the end of a leg, and keeps the report until the value has it.
+    /// Reports the end of a leg, and keeps the report until it is committed.
     fn farewell(&mut self, number: LegNumber, report: Command) {
         if let Some(leg) = self.legs.get_mut(&number) {
             leg.farewell = Some(report.clone());
@@ -359,7 +358,7 @@ impl State {
     }
 }
 
-/// What counts as said by who says nothing (RFC 3261 §8.1.3.1).
+/// The refusal that stands for a missing response (RFC 3261 §8.1.3.1).
 fn unheard() -> Refused {
     Refused {
         status: 408,

@@ -1,7 +1,6 @@
-//! What the cluster is told when an INVITE of ours fails.
+//! Reports to the cluster that an outgoing INVITE has failed.
 //!
-//! Owns the reading of the response: status, Q.850 cause, whether it rang before, and where else the
-//! call could go. What is tried next is decided in `center`.
+//! Extracts the status, the Q.850 cause, whether the far end rang, and alternative targets. `center` decides what to try next.
 
 use tandem_center::call::TEXT_BYTES_MAX;
 use tandem_center::{Command, Elsewhere, InviteFailure, Leg, LegNumber, Role, Seen};

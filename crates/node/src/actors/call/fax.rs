@@ -34,7 +34,7 @@ const OFFER_AFTER: [Duration; 2] = [Duration::from_millis(500), Duration::from_s
 /// How long the far end's T.38 offer may wait for the modem. Then it is refused.
 const OFFER_WAITS: Duration = Duration::from_secs(15);
 
-/// What a call is told about its fax.
+/// A message to a call's actor about its fax.
 #[derive(Debug)]
 pub enum FaxMessage {
     /// The modem runs.

@@ -42,7 +42,7 @@ pub(super) enum Greeting {
     /// Nothing is being detected, or nothing can listen.
     Ignored,
     Listening(LegNumber, AudioStream),
-    /// Its end is still to come.
+    /// It is a mailbox, whose greeting has not ended yet.
     OfMailbox,
 }
 

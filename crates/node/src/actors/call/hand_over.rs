@@ -1,7 +1,7 @@
-//! Giving a call to another node while this one drains, where addresses do not move.
+//! Hands a call to another node while this one drains, in clusters whose addresses do not move.
 //!
-//! Only picks the moment. The call is served here until the commit names its next owner, which then
-//! sends the re-INVITEs.
+//! This module only picks the moment. The call is served here until a commit names its next owner, which then sends the
+//! re-INVITEs.
 
 use tandem_center::Seen;
 use tandem_sip::leg::LegStatus;

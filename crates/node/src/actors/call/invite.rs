@@ -1,8 +1,7 @@
-//! The beginning of a leg that we call: its way, its port, what its INVITE says, and what is reported if it
-//! cannot be sent.
+//! Starts an outgoing leg: its route, its port, its INVITE, and the report if the INVITE cannot be sent.
 //!
-//! Owns the headers of the first INVITE. Does not choose whom to call. Waits for no name: a leg whose host
-//! is being looked up begins when that is known.
+//! Builds the headers of the first INVITE, but does not choose whom to call. It never blocks on DNS: a leg whose host
+//! is being looked up starts when the lookup ends.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -44,22 +43,22 @@ pub(super) struct Invitation<'a> {
     pub(super) auto_answer: bool,
 }
 
-/// What a leg knows of ways besides its dialog. None of it is committed: where another node takes the call
-/// over, whom it calls after that is not told who forwarded the call before it came to us.
+/// A leg's routing details besides its dialog. They are not committed, so after a takeover new legs are not told who
+/// forwarded the call before it reached us.
 #[derive(Debug, Default)]
 pub(super) struct Onward {
-    /// What its INVITE says for whoever is called for it.
+    /// Headers of its INVITE that are relayed to the legs called on its behalf.
     relayed: Vec<(String, String)>,
-    /// Where ours went, and what that address was found by.
+    /// Where our INVITE went, and the name that resolved to that address.
     pub(super) hop: Option<(Peer, Wanted)>,
-    /// Whether ours was answered with 180 or early media.
+    /// Whether our INVITE got a 180 or early media.
     pub(super) rang: bool,
-    /// The browser phones that ours went to.
+    /// The browser phones that our INVITE went to.
     pub(super) browsers: std::collections::BTreeSet<std::net::SocketAddr>,
 }
 
 impl Onward {
-    /// Of a caller's leg.
+    /// The details of a caller's leg, from its INVITE.
     pub(super) fn said_by(invite: &Request) -> Self {
         Self { relayed: relayed_headers(invite), ..Self::default() }
     }
@@ -68,7 +67,7 @@ impl Onward {
 /// Why a leg does not begin.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum InviteError {
-    /// Nothing says where this target is.
+    /// There is no route to the target.
     #[error(transparent)]
     Route(#[from] RouteError),
     /// No RTP port is free.
@@ -77,7 +76,7 @@ pub(super) enum InviteError {
 }
 
 impl InviteError {
-    /// As if the far end had refused with it.
+    /// The SIP status that is reported, as if the far end had refused.
     pub(super) fn status(&self) -> u16 {
         match self {
             Self::Route(error) => error.status(),
@@ -162,7 +161,7 @@ fn replaces(node: &Node, key: PortKey) -> Option<String> {
     })
 }
 
-/// Who calls, and what else the called hears of how the call came.
+/// The caller's identity, and the other headers that tell the callee how the call arrived.
 fn says(
     here: Here<'_>,
     key: PortKey,
@@ -237,8 +236,8 @@ impl State {
     }
 }
 
-/// A name is known, or is not to be had: the call looks again at what it wants. The value is read and sent
-/// under one lock, so that it comes in its order.
+/// Makes the call reconcile again after a DNS lookup has succeeded or failed. The state is read and sent under one
+/// lock, so that updates arrive in order.
 fn look_again(node: &Node, call: CallId) {
     node.read_center_of(call, |center| {
         if let (Some(actor), Some(call)) = (node.router.call(call), center.call(call)) {

@@ -1,7 +1,7 @@
-//! One leg of a call on this node: its dialog, its port, and what was agreed on for its audio.
+//! One leg of a call on this node: its dialog, its port, and its negotiated audio.
 //!
-//! Owns the translation between the leg machine of [`tandem_sip`], which reads no SDP, and the
-//! media engine, which knows no SIP. Decides nothing.
+//! Translates between the leg state machine of [`tandem_sip`], which reads no SDP, and the media engine, which knows no
+//! SIP. It makes no decisions.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -35,24 +35,24 @@ pub(super) struct LiveLeg {
     pub(super) audio: Audio,
     /// The far end's rollover counter of SRTP.
     pub(super) rollover: u32,
-    /// The BYE that ended it, and what it gets if it comes again when the call is forgotten.
+    /// The BYE that ended the leg, and the response for its retransmissions after the call is forgotten.
     pub(super) last_answer: Option<(Asked, Answer)>,
-    /// A machine that is gone may have given the answer that is due.
+    /// A lost node may already have sent the pending answer.
     answered_before: bool,
-    /// Whether it was asked if it is still there, and what it said.
+    /// The state of the check whether the far end is still there.
     pub(super) asked: StillThere,
     /// It has responded to a check, so its silence says little.
     pub(super) was_only_quiet: bool,
-    /// While the far end does not know our address: how often it may still be told.
+    /// The re-INVITE attempts that are left, while the far end does not know our address.
     pub(super) untold: Option<u8>,
-    /// What was reported of its end. It is reported again as long as the value has the leg alive:
-    /// the report may have been refused because it overtook the arrival.
+    /// The report of the leg's end. It is proposed again while the replicated leg is alive, because it may have
+    /// overtaken the arrival and been rejected.
     pub(super) farewell: Option<Command>,
-    /// Its INVITE waits until what it says is committed: nothing of the leg leaves before.
+    /// Its INVITE is not committed yet. The leg sends nothing until then.
     pub(super) unsaid: bool,
-    /// When its trunk counts as dead if it has said nothing at all.
+    /// When its trunk counts as down if it has not responded at all.
     pub(super) unheard_until: Option<Instant>,
-    /// What it passes on to who is called for it, and the way that it took itself.
+    /// The headers that it relays to other legs, and its own route.
     pub(super) onward: Onward,
     /// The trunk at its far end, as it was configured when this actor took the leg.
     pub(super) trunk: Option<Arc<Trunk>>,
@@ -62,12 +62,12 @@ pub(super) struct LiveLeg {
     pub(super) registered_at_ms: Option<u64>,
 }
 
-/// Whether a far end that is not heard is there.
+/// The state of the check on a silent far end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum StillThere {
-    /// Nobody has asked.
+    /// It has not been checked.
     Never,
-    /// It was asked, and has not answered yet.
+    /// A check is waiting for its response.
     Now,
     /// It has answered: it is only mute.
     Answered,
@@ -76,9 +76,9 @@ pub(super) enum StillThere {
 /// What the far end of a leg is doing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Far {
-    /// Nothing is known of it.
+    /// Nothing is known about it.
     Silent,
-    /// It rings there.
+    /// It is ringing.
     Ringing,
     /// In a call.
     Talking,
@@ -96,20 +96,20 @@ impl Far {
     }
 }
 
-/// What was said about audio.
+/// The state of the offer/answer exchange.
 #[derive(Debug, Clone)]
 pub(super) struct Audio {
     /// Our last description.
     pub(super) local: Vec<u8>,
     /// The far end's last description; empty while there is none.
     pub(super) remote: Vec<u8>,
-    /// What came of it.
+    /// The negotiated result.
     pub(super) agreed: Option<Negotiated>,
     /// The versions in our `o=` lines.
     pub(super) versions: Versions,
     /// Offer/answer exchanges so far, for the port's plan.
     pub(super) rounds: u32,
-    /// The caller heard `local` before our final response.
+    /// `local` was sent to the caller before our final response.
     pub(super) said: bool,
 }
 
@@ -175,7 +175,7 @@ impl LiveLeg {
         Self::new(dialog, sip, rtp_port, Audio::none())
     }
 
-    /// A leg of which nothing is known but this.
+    /// A leg with defaults for all other fields.
     pub(super) fn new(dialog: Leg, sip: SocketAddr, rtp_port: u16, audio: Audio) -> Self {
         Self {
             sip_call_id: dialog.call_id().to_owned(),
@@ -201,8 +201,8 @@ impl LiveLeg {
         }
     }
 
-    /// A leg that another actor, or another node, served before. Each life of the call has CSeqs
-    /// and versions of its own: what an adopter has sent that died as well may not be committed.
+    /// Restores a leg that another actor or node served before. Each epoch of the call has its own range of CSeqs and
+    /// SDP versions, because an intermediate owner may have died without committing what it sent.
     pub(super) fn restore(
         now: Instant,
         committed: CommittedLeg,
@@ -237,8 +237,8 @@ impl LiveLeg {
         Ok(Self { sip_call_id, far, rollover, ..Self::new(dialog, sip, rtp_port, audio) })
     }
 
-    /// A machine that is gone may have answered the INVITE or re-INVITE: the 200 goes again, and
-    /// its ACK, which may have come there, is not insisted on.
+    /// A lost node may have answered the INVITE or re-INVITE. The 200 is sent again, but its ACK is not required,
+    /// because it may have gone to that node.
     pub(super) fn was_answered(&mut self) {
         self.answered_before = true;
     }
@@ -269,12 +269,12 @@ impl LiveLeg {
         is_over
             && *request.method() == Method::Invite
             && request.to_tag().is_none()
-            // Not an INVITE of ours that comes round.
+            // Excludes an INVITE of ours that is routed back to us.
             && request.from_tag() != Some(self.dialog.local_tag())
             && !self.dialog.owns(request)
     }
 
-    /// Keeps the answer to the BYE that ends it, if this is that.
+    /// Stores this message if it is the 200 to the BYE that ends the leg.
     pub(super) fn keep_last_answer(&mut self, peer: &Peer, bytes: &[u8]) {
         if self.far != Far::HangsUp || !bytes.starts_with(b"SIP/2.0 200") {
             return;
@@ -296,25 +296,25 @@ impl LiveLeg {
         self.audio.agreed.as_ref().map(|agreed| agreed.codec.kind)
     }
 
-    /// 100, once.
+    /// Sends 100, once.
     pub(super) fn proceed(&mut self, now: Instant) {
         expected(self.dialog.trying(now));
     }
 
-    /// 180.
+    /// Sends 180.
     pub(super) fn ring(&mut self, now: Instant) {
         if self.dialog.status() == LegStatus::Arriving {
             expected(self.dialog.ring(now, None));
         }
     }
 
-    /// 183 with our description: the caller hears what is there to be heard.
+    /// Sends 183 with our SDP, so that the caller hears early media.
     pub(super) fn ring_aloud(&mut self, now: Instant) {
         self.audio.said = true;
         expected(self.dialog.ring(now, Some(self.audio.local.clone())));
     }
 
-    /// 200 with the description that is committed.
+    /// Sends 200 with the committed SDP.
     pub(super) fn answer(&mut self, now: Instant) {
         if self.dialog.status() == LegStatus::Arriving {
             self.far = Far::Talking;
@@ -337,18 +337,18 @@ impl LiveLeg {
         }
     }
 
-    /// The transfer that its phone asked for is committed, and the call is not with it any more: it
-    /// is told so before the BYE (RFC 3515 §2.4.4). Nothing if it did not ask.
+    /// Tells the phone before the BYE that its transfer is committed and the call has left it (RFC 3515 §2.4.4). Does
+    /// nothing if the phone sent no REFER.
     pub(super) fn transfer_is_done(&mut self, now: Instant) {
         if self.dialog.accept_refer(now).is_ok() {
-            // Who does not want to know has no subscription (RFC 4488).
+            // The phone may have declined the subscription (RFC 4488).
             let _may_be_quiet = self.dialog.notify_refer(now, 200);
         }
     }
 
     /// Ends the leg, whatever it is doing.
     pub(super) fn end(&mut self, now: Instant) {
-        // Who was answered is in a call, and only a BYE ends that: first the answer, once more.
+        // A caller who was answered can only be released by a BYE, so the 200 is sent again first.
         if self.answered_before {
             self.answer(now);
         }
@@ -552,8 +552,7 @@ fn committed(dialog: &Leg, leg: &LiveLeg, now: Instant) -> CommittedLeg {
     }
 }
 
-/// A command that the leg's state does not fit any more: the far end was faster, and its event is
-/// among the outputs.
+/// Logs a command that no longer fits the leg's state. The far end acted first, and its event is among the outputs.
 pub(super) fn expected(done: Result<(), WrongState>) {
     if let Err(error) = done {
         tracing::debug!(%error, "the far end was faster");

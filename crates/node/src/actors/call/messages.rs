@@ -1,4 +1,4 @@
-//! What a call's actor is started with, and what it can be told.
+//! The start arguments and the messages of a call's actor.
 
 use std::sync::Arc;
 
@@ -14,10 +14,10 @@ use crate::node::Node;
 use crate::strangers::StrangersPlace;
 use crate::voicemail_audio::Playlist;
 
-/// What the rest of the node may tell a call.
+/// A message to a call's actor.
 #[derive(Debug)]
 pub enum Message {
-    /// A commit changed the call: this is its value now.
+    /// A commit changed the call. This is its new state.
     Changed(Arc<Call>),
     /// A request of one of its dialogs, or a repeated INVITE.
     Request(Box<Request>, Peer),
@@ -39,22 +39,21 @@ pub enum Message {
     Sound { index: usize, playlist: Playlist },
     /// An IVR action ended outside the call: a web service has answered.
     ActEnded { seq: u32, result: IvrResult },
-    /// The speech process tells of a turn.
+    /// An event from the speech process for a turn.
     Speech { seq: u32, event: Box<tandem_speech_api::Event> },
     /// The words of a greeting have shown what has answered.
     Greeting(tandem_audio::media_engine::Verdict),
-    /// News of its fax.
+    /// An event of the call's fax.
     Fax(FaxMessage),
     /// A digit timer of the IVR, by its generation.
     DigitTimer { generation: u64 },
     /// A timer of a transaction or dialog may be due.
     Timer,
-    /// Propose this again: it was not committed the last time. What was to come when it is comes
-    /// then.
+    /// Propose this command again, because it was not committed. The optional message is delivered after the commit.
     Again(Box<Command>, Option<Box<Self>>),
     /// The answer of this leg's far end is committed.
     AnswerKept(LegNumber),
-    /// What the INVITE of this leg says is committed.
+    /// The INVITE of this leg is committed.
     InviteKept(LegNumber),
     /// It is time to commit that our 200 on this leg was acknowledged.
     CommitAck(LegNumber),
@@ -66,9 +65,9 @@ pub enum Message {
     PhoneRegistered,
     /// It is time to look for such a phone again.
     SeekPhones,
-    /// A far end is to be told our address once more.
+    /// It is time to retry the re-INVITE that gives a far end our address.
     TellAgain(LegNumber),
-    /// The address that the call lives on goes to another node: let go of it without a word.
+    /// The call's address moves to another node: drop the call without any signalling.
     Forsake,
     /// The node drains, and the call lives on no service address: give it to another node.
     HandOver,
@@ -79,15 +78,15 @@ pub enum Message {
     DiskHangs,
     /// It is time to look whether an emergency call that waits for its commit has to become a local call.
     CheckEmergency,
-    /// Another version is written now: what is committed of the legs is to be in it.
+    /// The format version has changed: commit the legs again in the new one.
     Recommit,
     /// Wakes an actor that is finished, so that it stops.
     Finished,
-    /// A test of the supervision: die.
+    /// Makes the actor panic, to test supervision.
     Panic,
 }
 
-/// From what a call's actor begins.
+/// The start arguments of a call's actor.
 #[derive(Debug)]
 pub enum Arguments {
     /// A new INVITE.
@@ -103,6 +102,6 @@ pub enum Arguments {
         /// The phone that an earlier actor has authenticated for this emergency call, which is now a local call.
         verified: Option<AgentId>,
     },
-    /// A committed value: the call was dialled by an agent, or its last actor is gone.
+    /// A committed call: an agent has dialled it, or its last actor is gone.
     Committed { node: Arc<Node>, call: Arc<Call> },
 }

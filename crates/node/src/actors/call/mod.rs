@@ -1,15 +1,14 @@
-//! One actor per call: the SIP legs and the audio on one side, the replicated value on the other.
+//! One actor per call, which connects the SIP legs and the audio to the call's replicated state.
 //!
-//! Owns the transactions and dialogs of the call's legs, and what its media ports do. Does not
-//! own the call: that is replicated in [`tandem_center`]. The actor turns what happens on the wire
-//! into commands, and after each commit compares what the value wants with what is and closes the
-//! difference; it decides nothing. When it dies, its supervisor starts it again from the value:
-//! dialogs come back from their committed form, ports were never closed.
+//! Owns the transactions and dialogs of the call's legs, and controls its media ports. The call itself is replicated in
+//! [`tandem_center`]. The actor turns network events into commands, and after each commit reconciles the actual state
+//! with the desired state. It makes no decisions. If it dies, its supervisor restarts it from the replicated state:
+//! dialogs are restored from their committed form, and the ports have stayed open.
 //!
-//! Read in this order: [`messages`], this file (the loop of a call), [`reconcile`] (what the value
-//! wants), [`moved`] (a call that goes on at another address), [`events`] (what happens on the
-//! wire), [`refer`] (what phones ask for), [`phones`] (where they are), [`leg`] (one leg), [`audio`] (media plans), [`performer`]
-//! (IVR actions; [`dictation`] is one), [`wire`] (what is committed of a leg).
+//! Read in this order: [`messages`], this file (the message loop), [`reconcile`] (the desired state), [`moved`] (a call
+//! that continues at another address), [`events`] (network events), [`refer`] (transfers by phones), [`phones`]
+//! (locating phones), [`leg`] (one leg), [`audio`] (media plans), [`performer`] (IVR actions, such as [`dictation`]),
+//! [`wire`] (the committed form of a leg).
 
 mod arrival;
 mod audio;
@@ -63,7 +62,7 @@ pub use phones::phone_registered;
 pub(super) use reconcile::end_of_refused;
 pub use wire::{CommittedLeg, LegNames, WireError};
 
-/// What an actor holds of its call; all of it can be rebuilt.
+/// The state of a call's actor. All of it can be rebuilt.
 #[derive(Debug)]
 pub struct State {
     node: Arc<Node>,
@@ -71,9 +70,9 @@ pub struct State {
     id: CallId,
     /// The address that it lives at.
     station: Arc<Station>,
-    /// Which of its lives this is: it rises when another node takes the call over.
+    /// The call's epoch, which rises when another node takes the call over.
     epoch: u32,
-    /// What was confirmed of this node's leases when it was last seen whose the call is.
+    /// The node's confirmed lease when the call's owner was last checked.
     confirmed: u64,
     /// The committed value; none until the arrival is committed.
     call: Option<Arc<Call>>,
@@ -83,13 +82,13 @@ pub struct State {
     urgent: Option<Box<emergency::UrgentInvite>>,
     /// When the INVITE came, until it is answered.
     invited: Option<Instant>,
-    /// Which life of the address it came in, as [`State::lives`] counts them.
+    /// The epoch of the address when the call arrived, as [`State::lives`] counts it.
     arrived_in: u64,
-    /// The call is over, and until then its caller may repeat that.
+    /// The call is over, but its BYE may be retransmitted until this time.
     remembered_until: Option<Instant>,
     /// Counts the call among those that wait for their first commit.
     arriving: Option<Arriving>,
-    /// What it takes of a stranger's share, until its end.
+    /// Its slot in the limit for calls from unknown addresses, held until it ends.
     place: Option<StrangersPlace>,
     /// It came from an unknown address before the format version could store that.
     is_unmarked_stranger: bool,
@@ -107,17 +106,17 @@ pub struct State {
     seeks_phone_until: Option<Instant>,
     /// The INVITE was refused before the cluster knew of it.
     uncommitted_refused: bool,
-    /// A request is being handled: what is said now answers it.
+    /// A request is being handled, so what is sent now is a response to it.
     is_asked: bool,
     /// When legs were seen to end whose end may not be committed yet. As many as there are legs.
     ends: BTreeMap<LegNumber, Instant>,
-    /// The caller tries again, which is another call once the end of this one is committed.
+    /// The caller's retry, which becomes a new call once the end of this one is committed.
     anew: Option<(Box<Request>, Peer)>,
     /// The CSeq of the INVITE that started this actor. A retry has a higher one, and a retransmission the same.
     invite_cseq: Option<u32>,
     /// Its transaction, until it is committed or refused, if it came as a datagram.
     undecided: Option<Asked>,
-    /// Legs that came from other calls and were taken up here; once each.
+    /// Legs that came from other calls and were restored here, so that each is restored once.
     came: BTreeSet<LegNumber>,
     /// Nothing is left to do: stop when the mailbox is empty.
     over: bool,
@@ -336,8 +335,7 @@ impl State {
     /// ends here, so no output waits longer than the message that caused it.
     fn settle(&mut self, now: Instant) {
         let numbers: Vec<_> = self.legs.keys().copied().collect();
-        // An event of one leg can give another one something to say; each round needs an event,
-        // and a leg has few of them.
+        // An event of one leg can give another leg output. The loop ends because each round needs an event, and legs have few.
         let mut again = true;
         while again {
             again = false;
@@ -370,7 +368,7 @@ impl State {
         if self.local.is_some() {
             return self.node.send_sip(peer, bytes);
         }
-        // A lease that came while this was being made says nothing for a call that has moved.
+        // A lease that was regained meanwhile does not cover a call that has moved.
         let may_act = self.node.lease.holds() && !self.is_another_nodes();
         if may_act || self.may_say_without_lease(number, &bytes) {
             self.node.journal.sent(self.id, number, &bytes);
@@ -378,8 +376,8 @@ impl State {
         }
     }
 
-    /// There was no lease, there is one again, and by what is applied since the call has moved. The
-    /// value that says so is on its way to this actor, behind others that are older.
+    /// Whether the call has moved while the node had no lease. The update that says so may still be in this actor's
+    /// mailbox, behind older ones.
     fn is_another_nodes(&mut self) -> bool {
         let confirmed = self.node.lease.confirmed();
         if self.confirmed == confirmed || self.local.is_some() {
@@ -400,9 +398,8 @@ impl State {
         false
     }
 
-    /// Another node may serve the call by now, so nothing is said that could disturb it. Who hangs
-    /// up here reached this node, and is let go; and so is who repeats an INVITE that is refused:
-    /// nobody else has answered it.
+    /// Without a lease another node may serve the call, so nothing is sent that could disturb it. The exceptions are the 200 to a
+    /// BYE that reached this node, and the 503 to a retransmitted INVITE that was refused and that no other node has answered.
     fn may_say_without_lease(&self, number: LegNumber, bytes: &[u8]) -> bool {
         let leg = self.legs.get(&number);
         leg.is_some_and(|leg| leg.far == Far::HangsUp) && bytes.starts_with(b"SIP/2.0 200")
@@ -441,7 +438,7 @@ impl State {
         }
         self.note_broken_connection(number, &request);
         let Some(leg) = self.legs.get_mut(&number) else { return };
-        // The answer would carry the leg's keys in clear. An ACK has none.
+        // The response would carry the leg's keys in clear. An ACK gets no response.
         if leg.dialog.peer().transport.is_encrypted() && !peer.transport.is_encrypted() {
             if *request.method() != Method::Ack {
                 self.node.refuse_plain(&request, &peer, leg.trunk.as_deref());

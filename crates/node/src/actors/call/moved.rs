@@ -1,8 +1,7 @@
-//! A call that goes on at another address: each far end is told ours by a re-INVITE.
+//! A call that continues at another address: a re-INVITE gives each far end our new address.
 //!
-//! Owns what becomes of a leg whose far end knows the address of a node that is gone, until it
-//! knows ours (RFC 3261 §12.2.1.1, target refresh) or is given up: told at once, told again where
-//! that may help, and ended where nothing helps, since nobody hears anything on such a leg.
+//! Handles a leg whose far end still uses the address of a lost node (RFC 3261 §12.2.1.1, target refresh). The
+//! re-INVITE is sent at once, and retried if that may help. Otherwise the leg is ended, because it carries no audio.
 
 use std::time::{Duration, Instant};
 
@@ -16,8 +15,8 @@ use super::wire::LegNames;
 use super::{Message, State};
 use crate::node::contact;
 
-/// How often a far end is told, and the pause between two tries: a phone that is busy with an
-/// exchange of its own is done by then. One that does not answer at all is given up after 32 s.
+/// How often the re-INVITE is tried, and the pause between tries, in which a phone can finish an exchange of its own. A
+/// far end that does not respond at all is given up after 32 s.
 const TELLINGS_MAX: u8 = 3;
 const TELL_AGAIN: Duration = Duration::from_secs(1);
 
@@ -46,7 +45,7 @@ impl State {
         let from = kept.unwrap_or(station.sip);
         live.dialog.move_to(now, contact(&names, station), station.host.clone(), from);
         live.sip = station.sip;
-        // A phone whose leg came from another call displays whom it has now.
+        // A phone whose leg came from another call displays its new connected party.
         let came = call
             .legs
             .get(&number)
@@ -66,7 +65,7 @@ impl State {
                 self.prepare_again(number, live);
                 let state = call.legs.get(&number).map(|leg| leg.state);
                 if matches!(state, Some(LegState::Answered { .. })) {
-                    // What the caller has heard already names the old address.
+                    // The answer that the caller already has names the old address.
                     live.answer(now);
                     live.untold = Some(TELLINGS_MAX);
                     self.tell(now, number, live);
@@ -78,7 +77,7 @@ impl State {
                 live.farewell = Some(failed.clone());
                 self.propose(failed);
             }
-            // Their re-INVITE is answered first, for whoever still waits for that.
+            // Their re-INVITE is answered first, in case they still wait for that.
             LegStatus::Talking if live.dialog.awaits_reanswer() => {
                 self.prepare_again(number, live);
                 live.untold = Some(TELLINGS_MAX);
@@ -119,8 +118,8 @@ impl State {
         self.legs.insert(number, live);
     }
 
-    /// A re-INVITE of ours was refused, and the far end goes on as before (RFC 3261 §14.1): where
-    /// it was to learn our address, it sends everything to nobody.
+    /// Our re-INVITE was refused, and the far end keeps the old session (RFC 3261 §14.1). If it was to learn our new
+    /// address, it still sends everything to the old one.
     pub(super) fn reoffer_refused(&mut self, now: Instant, number: LegNumber, status: u16) {
         let Some(live) = self.legs.get_mut(&number) else { return };
         let Some(left) = live.untold else { return };

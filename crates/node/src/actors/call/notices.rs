@@ -12,7 +12,7 @@ use super::leg::Far;
 use super::{Message, State};
 use crate::voicemail_audio::Playlist;
 
-/// Names the playing of the first sound, and the others count down from it. Actions of a flow count up from 0.
+/// The playback id of the first sound. The others count down from it, and actions of a flow count up from 0.
 const FIRST_SEQ: u64 = u64::MAX - 2;
 
 /// Something that has to be read or spoken before it can be played.
@@ -23,12 +23,12 @@ enum Sound {
     Notice(Notice),
 }
 
-/// The sounds that this call has asked for. One that could not be had has no clips.
+/// The sounds that this call has requested. One that failed to load has no clips.
 #[derive(Debug, Default)]
 pub(super) struct Sounds(Vec<(Sound, Option<Vec<Clip>>)>);
 
 impl Sounds {
-    /// None while it is on its way.
+    /// None while the sound is loading.
     fn get(&self, sound: &Sound) -> Option<(u64, &[Clip])> {
         let (index, (_, clips)) = (0..).zip(&self.0).find(|(_, (known, _))| known == sound)?;
         Some((FIRST_SEQ - index, clips.as_deref()?))
@@ -75,7 +75,7 @@ impl State {
         self.refresh_audio();
     }
 
-    /// That of the queue in which the call was last, so it is also the music on hold.
+    /// The music of the call's last queue, which is also its music on hold.
     fn queue_music(&self) -> Option<Sound> {
         let (id, in_force) = (self.call.as_ref()?.queue.as_ref()?, self.node.in_force());
         let queue = in_force.config.queue.iter().find(|queue| queue.id.as_str() == id.as_str())?;
@@ -94,7 +94,7 @@ impl State {
         }
     }
 
-    /// None while it is being spoken.
+    /// None while the notice is being synthesised.
     pub(super) fn notice(&self, to: LegNumber, notice: Notice) -> Option<Source> {
         let (seq, words) = self.sounds.get(&Sound::Notice(notice))?;
         let then = match notice {

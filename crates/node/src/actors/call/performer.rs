@@ -1,8 +1,7 @@
-//! Performing one action of an IVR flow: prompts, digits, a web service.
+//! Performs one action of an IVR flow: prompts, digits, a web service.
 //!
-//! Owns what is under way of the action that the value names, and the digits typed ahead of the
-//! next one. Decides nothing: the end of an action is proposed with its number, and the flow goes
-//! on in the state machine.
+//! Holds the progress of the call's current action, and the digits typed ahead for the next one. It makes no decisions:
+//! it proposes the action's result with its sequence number, and the state machine continues the flow.
 
 mod bot;
 mod prompts;
@@ -27,7 +26,7 @@ use crate::speech::bot::Bot;
 /// Digits kept for the next action of the flow. More are dropped: nobody types that far ahead.
 const DIGITS_AHEAD_MAX: usize = 32;
 
-/// What is under way of the IVR.
+/// The progress of the IVR.
 #[derive(Debug)]
 pub(super) struct Performer {
     /// The number of the action under way, or of the last one.
@@ -35,7 +34,7 @@ pub(super) struct Performer {
     stage: Stage,
     /// What is typed and not yet reported.
     typed: String,
-    /// Tells the digit timer that counts from the older ones.
+    /// Distinguishes the current digit timer from older ones.
     generation: u64,
     /// The next action that is begun was begun before, here or on another node.
     resumes: bool,
@@ -75,7 +74,7 @@ enum Stage {
     Streaming(Bot),
     /// The caller speaks a message.
     Dictating(Dictation),
-    /// Music is heard, which any digit ends; the value says so, and no clip is played here.
+    /// Music plays until any digit. The replicated state selects it, so no clip is played here.
     Music,
 }
 
@@ -90,7 +89,7 @@ struct Digits {
 }
 
 impl Default for Performer {
-    /// Nothing is under way; no action has this number.
+    /// Starts idle, with a sequence number that no action has.
     fn default() -> Self {
         Self {
             seq: u32::MAX,
@@ -113,9 +112,8 @@ impl Default for Performer {
 }
 
 impl Performer {
-    /// How far the prompts of an action are by now, in milliseconds of them; none when they are not
-    /// those under way. The log dates what it is told by the commit, which may come after seconds
-    /// without a leader.
+    /// The playback position of an action's prompts in milliseconds, or `None` if they are not the current ones. The
+    /// log dates a report by its commit, which may be seconds late while there is no leader.
     pub(super) fn progress(&self, seq: u32, now: Instant) -> Option<u32> {
         let played = self.played.filter(|_| self.seq == seq)?;
         let heard_ms = u32::try_from((now - played).as_millis()).unwrap_or(u32::MAX);
@@ -127,7 +125,7 @@ impl Performer {
         self.resumes = true;
     }
 
-    /// Names the prompts that are played now.
+    /// The playback id of the current prompts.
     fn playing(&self) -> u64 {
         u64::from(self.restarts) << 32 | u64::from(self.seq)
     }
@@ -169,7 +167,7 @@ impl Performer {
 }
 
 impl State {
-    /// Begins the action that the value names, unless it is under way or done.
+    /// Begins the call's current action, unless it is running or done.
     pub(super) fn perform(&mut self, wants: &Wants) {
         let Some(Act { seq, action }) = &wants.act else {
             (self.performer.stage, self.performer.listener) = (Stage::Idle, None);
@@ -257,7 +255,7 @@ impl State {
         }
     }
 
-    /// Waits for a web service or a feature. Answers what takes its result.
+    /// Starts waiting for a web service or a feature. Returns the callback for its result.
     fn begin_asking(&mut self, seq: u32) -> impl FnOnce(IvrResult) + Send + use<> {
         self.performer.stage = Stage::Asking;
         let me = self.me.clone();
@@ -282,8 +280,7 @@ impl State {
         }
     }
 
-    /// The message is over: by a key, silence or its length. Who hangs up ends the call, which leaves
-    /// the message, too.
+    /// Ends the message after a key, silence or the maximum length. A hang-up ends the call, and also leaves the message.
     fn message_ends(&mut self, message: Dictation) {
         self.performer.typed.clear();
         self.report(if message.is_said { IvrResult::Finished } else { IvrResult::NoInput });
@@ -363,7 +360,7 @@ impl State {
             }
             Some(_) => self.report_interrupted(),
             None => {
-                // What must be heard to the end takes no keys for what follows.
+                // Keys pressed during an uninterruptible prompt do not count for later steps.
                 self.performer.typed.clear();
                 self.report(IvrResult::Finished);
             }
@@ -383,7 +380,7 @@ impl State {
     /// The caller pressed a key.
     pub(super) fn digit(&mut self, digit: char) {
         self.performer.signalled.under_way -= 1;
-        // What is pressed in a conversation is for who hears it, not for a later flow.
+        // Keys pressed in a conversation are for the other party, not for a later flow.
         if self.call.as_ref().is_none_or(|call| call.act().is_none())
             || digit == '#' && self.ignores_hash()
         {

@@ -1,9 +1,9 @@
-//! The phones of one person: which ring together, and where one is that has registered anew.
+//! Rings all phones of one person, and follows a phone that registers from a new address.
 //!
-//! Owns no phone: where they are is replicated, and what they do on the wire is one leg's.
+//! The phones' locations are replicated, and their signalling belongs to one leg.
 //!
-//! They are one leg with several INVITEs of one Call-ID, as a forking proxy sends them. With a leg for
-//! each phone, every strategy, state and record would have to know that several legs are one person.
+//! That leg has several INVITEs with one Call-ID, as a forking proxy sends them. With a leg for each phone, every
+//! strategy, state and record would have to know that several legs are one person.
 
 use std::time::{Duration, Instant};
 
@@ -30,8 +30,7 @@ const SEEK_EVERY: Duration = Duration::from_millis(250);
 /// Browser phones that one leg calls. After more page loads than that, the call is missed.
 const BROWSERS_MAX: usize = 4;
 
-/// A phone has registered, perhaps from elsewhere than before: the call that it may be in looks for
-/// it, if that is served here.
+/// Notifies the phone's call, if it is served here, that the phone has registered, perhaps from a new address.
 pub fn phone_registered(node: &Node, center: &Center, phone: &AgentId) {
     let agent = center.user_of(phone).and_then(|(agent, _)| center.agent(agent));
     let call = agent.and_then(|agent| agent.state.call()).and_then(|call| node.router.call(call));
@@ -41,8 +40,7 @@ pub fn phone_registered(node: &Node, center: &Center, phone: &AgentId) {
 }
 
 impl State {
-    /// Calls the other phones of whoever is called. Not where a phone is to answer by itself: then it
-    /// is the one that they used last.
+    /// Rings the callee's other phones. With auto-answer, only the phone that they used last is called.
     pub(super) fn ring_others(
         &self,
         now: Instant,
@@ -64,7 +62,7 @@ impl State {
         }
     }
 
-    /// An adopter with an older version could not continue such a leg.
+    /// A node with an older version could not take over such a leg.
     fn may_ring_several(&self) -> bool {
         self.node.is_alone() || registrations::paths_are_kept(self.node.version())
     }
@@ -127,7 +125,7 @@ impl State {
         if !phone.pinned {
             peer.local = self.station.facing(peer.remote);
         }
-        // Each is told of us what it reaches.
+        // Each phone is given an address of ours that it can reach.
         let station = self.station.toward(&peer);
         let local = local(&station, live.rtp_port, port_key(self.id, number), live.version());
         let mut capabilities = prefer(&self.node.capabilities, codec);
@@ -190,7 +188,7 @@ impl State {
         }
     }
 
-    /// Goes on with phones where they are registered now.
+    /// Updates the legs to the addresses at which their phones are registered now.
     pub(super) fn find_phones(&mut self, now: Instant) {
         for number in Vec::from_iter(self.legs.keys().copied()) {
             let Some(mut live) = self.legs.remove(&number) else { continue };
@@ -212,7 +210,7 @@ impl State {
         }
     }
 
-    /// Where the phone with this URI has last registered and when, if that is as safe as the way to `seen`.
+    /// Where and when the phone with this URI last registered, unless that would downgrade the encrypted transport of `seen`.
     fn registration_of(&self, live: &LiveLeg, target: &Uri, seen: Peer) -> Option<(Peer, u64)> {
         let registered = self.node.registrations(live.phone.as_ref()?)?;
         let is_lost = |binding: &Binding| self.node.is_binding_lost(binding);
@@ -221,13 +219,13 @@ impl State {
         is_safe.then_some((binding.peer, binding.updated_at_ms))
     }
 
-    /// Follows the phone of a dialog. Whether it has moved.
+    /// Follows the phone of a dialog. Returns whether it has moved.
     fn find_phone(&self, live: &mut LiveLeg) -> bool {
         let seen = live.dialog.peer();
         let found =
             live.dialog.target().and_then(|target| self.registration_of(live, target, seen));
         let Some((peer, at_ms)) = found else { return false };
-        // A REGISTER opens the phone's router, even if the phone is seen at the same port as before.
+        // A REGISTER opens the phone's NAT mapping, even if the phone has the same port as before.
         let is_renewed = live.registered_at_ms.replace(at_ms).is_some_and(|before| before != at_ms);
         if peer != seen || is_renewed && live.untold.is_some() {
             self.node.listen_through(&peer, &live.sip_call_id);
@@ -268,8 +266,8 @@ impl State {
         has_moved
     }
 
-    /// Nothing reaches this peer. A phone that registers may open another connection at any moment,
-    /// and has until the request is given up anyway; whoever else is there no more is gone.
+    /// This peer cannot be reached. A registered phone may reconnect at any moment, and has until the request times
+    /// out. Any other far end counts as gone.
     pub(super) fn unreachable(&mut self, now: Instant, peer: Peer) {
         let waits = |live: &LiveLeg| {
             let is_sought =

@@ -11,7 +11,7 @@ use tandem_sip::wire::{Head, HeaderName, Method, Request, Response};
 const DIRECTIONS: [(&str, bool); 4] =
     [("sendrecv", true), ("sendonly", true), ("recvonly", false), ("inactive", false)];
 
-/// See the file.
+/// What the called party has signalled about its early media.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Progress {
     /// A 180 has come, from any fork.

@@ -8,7 +8,7 @@ use tandem_replica::ProposalError;
 use super::{Message, State, refer};
 
 impl State {
-    /// What is reported late, with when it was seen or what has become of it.
+    /// Updates a delayed report with the current playback position, or with how long ago the leg ended.
     fn dated(&self, mut command: Command) -> Command {
         let Command::Report { seen, .. } = &mut command else { return command };
         if let Seen::IvrProgress { seq, offset_ms } = seen {
@@ -32,7 +32,7 @@ impl State {
         self.propose_and(command, None);
     }
 
-    /// The same, and `then` comes when it is committed.
+    /// Proposes a command, and delivers `then` to the actor when it is committed.
     pub(super) fn propose_then(&self, command: Command, then: Message) {
         self.propose_and(command, Some(then));
     }
@@ -101,9 +101,8 @@ impl State {
         }
     }
 
-    /// A command of a call is idempotent by the state it finds, so it is proposed again until it
-    /// is committed or the call is gone. What is due to a caller who waits is bounded elsewhere:
-    /// an arrival that is not committed is refused at once, and SIP timers end the rest.
+    /// A call's commands are idempotent, so they are proposed again until they are committed or the call is gone. A
+    /// caller's wait is bounded elsewhere: an arrival that cannot be committed is refused, and SIP timers end the rest.
     pub(super) fn not_committed(
         &mut self,
         now: Instant,
@@ -124,7 +123,7 @@ impl State {
         drop(self.me.send_after(PROPOSE_AGAIN, move || Message::Again(command, then)));
     }
 
-    /// What was proposed of a leg's dialog may be old by now: it is said as it is.
+    /// Proposes a command again. A leg's dialog may have changed meanwhile, so its current state is used.
     pub(super) fn propose_again(&mut self, now: Instant, command: Command, then: Option<Message>) {
         if matches!(command, Command::Arrived { .. }) {
             return self.arrive_again(now, command);
@@ -142,7 +141,7 @@ impl State {
     }
 }
 
-/// An end that is reported so late says when it was: no election takes as long.
+/// A leg's end that is reported this late includes when it happened. No election takes this long.
 const LATE: Duration = Duration::from_millis(750);
 
 /// Between two tries of a proposal: a part of the time that an election takes.

@@ -1,7 +1,7 @@
-//! Closing the difference between what a call's value wants and what is on the wire.
+//! Reconciles a call's legs and media with the state that the replicated call asks for.
 //!
-//! Owns no decision: [`Call::wants`] says what each leg, the audio and the IVR should be. The same
-//! code serves a call from its first commit, after its actor died, and on a node that adopts it.
+//! It makes no decisions: [`Call::wants`] gives the desired state of each leg, the audio and the IVR. The same code
+//! serves a call after its first commit, after an actor restart, and after a takeover.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -26,9 +26,8 @@ impl State {
         Here { node: &self.node, station: &self.station }
     }
 
-    /// Commits legs as they are now, so that another node can go on with them. Nothing waits for
-    /// it: who adopts the call in these milliseconds does with what was committed before. A node
-    /// that is alone has nobody to go on.
+    /// Commits the current state of legs, so that another node can continue them. Nothing waits for this commit: a
+    /// takeover in these milliseconds uses the previous state. A single node skips it.
     pub(super) fn commit_wires(&self, now: Instant, legs: &[LegNumber]) {
         if self.node.is_alone() {
             return;
@@ -41,9 +40,8 @@ impl State {
         }
     }
 
-    /// The description and the ports of an invitation are committed: it may leave. Were it sent
-    /// before, an adopter who does not know them would repeat the INVITE with ports of its own,
-    /// which the far end, that has answered the first, never looks at.
+    /// The INVITE's SDP and ports are committed, so it may be sent. If it were sent earlier, a node that took over
+    /// would repeat it with other ports, which a far end that has answered the first would ignore.
     pub(super) fn invite_kept(&mut self, number: LegNumber) {
         if let Some(leg) = self.legs.get_mut(&number) {
             leg.unsaid = false;
@@ -51,8 +49,8 @@ impl State {
         }
     }
 
-    /// The INVITE of a leg leaves. Of an agent whose phone rings by itself it says how long the
-    /// choice took to get there; whoever accepts at the desk first takes their own time.
+    /// Records the time from choosing an agent to sending the INVITE. Offers that the agent first accepts at the desk
+    /// are left out, because they include a person's time.
     fn measure_offer(&self, number: LegNumber) {
         let offer = self.call.as_ref().and_then(|call| call.offer_at(number));
         if let Some(Offer { since, stage: Stage::Phone(_), .. }) = offer {
@@ -61,7 +59,7 @@ impl State {
         }
     }
 
-    /// Ends a leg. One that nobody has heard of only goes.
+    /// Ends a leg. One whose INVITE was never sent is just dropped.
     fn end_leg(&mut self, now: Instant, number: LegNumber) {
         match self.legs.get_mut(&number) {
             Some(leg) if leg.unsaid => {
@@ -87,8 +85,8 @@ impl State {
         }
     }
 
-    /// Takes up legs that came from other calls, each once. One that is to be ended again, too: its far
-    /// end is in a call, and only a BYE ends that.
+    /// Restores legs that came from other calls, each once. That includes legs that are about to end, because their far
+    /// ends still need a BYE.
     fn take_up_new(&mut self, now: Instant, call: &Call) {
         for (&number, committed) in call.legs.iter().filter(|(_, leg)| leg.lives_elsewhere > 0) {
             let is_over = matches!(committed.state, LegState::Ended { .. });
@@ -144,7 +142,7 @@ impl State {
             self.seek_phones(now);
         }
         if live.dialog.awaits_reanswer() {
-            // Its event was told to an actor that is gone, which may have answered.
+            // The event went to the previous actor, which may have answered.
             live.was_answered();
             drop(self.me.send_message(Message::Reanswer(number)));
         }
@@ -157,8 +155,8 @@ impl State {
         if is_arriving && was_answered(call, number) {
             live.was_answered();
         }
-        // Where addresses do not move, an adopter that died may have told the far end its own
-        // without committing that. And the port of another call is that call's.
+        // If addresses do not move, a previous owner may have given the far end its address without committing that. A
+        // leg from another call cannot keep that call's port.
         let may_be_told = call.home.is_none() && call.epoch > 0;
         let has_moved = may_be_told || committed.lives_elsewhere > 0;
         if self.station.listens.contains(&live.sip) && !has_moved {
@@ -180,9 +178,9 @@ impl State {
     /// A commit changed the call.
     pub(super) fn changed(&mut self, now: Instant, call: Arc<Call>) {
         if call.owner != self.node.id || call.epoch != self.epoch {
-            // Another node has adopted it, or had it meanwhile: forget it silently. A BYE from here
-            // would end a call that lives on there. If it is ours, an actor begins anew from the
-            // value; what this one has of it is old, also where its prompts are.
+            // Another node owns the call, or did meanwhile, so drop it silently: a BYE from here would end a call that
+            // continues there. If it is ours again, a new actor starts from the replicated state, because this one's
+            // state, including the prompt position, is stale.
             return self.forsake_for(call.owner == self.node.id);
         }
         if self.uncommitted_refused && !call.has_ended() {
@@ -227,8 +225,7 @@ impl State {
         }
     }
 
-    /// The call is over: it takes no place and no port from another one, however long its legs
-    /// still have to repeat their last response (Timer H is 32 s).
+    /// Frees an ended call's slot and ports, although its legs may still retransmit their last response (Timer H is 32 s).
     pub(super) fn give_up_place(&mut self) {
         self.place = None;
         self.node.router.end(self.id);
@@ -262,13 +259,13 @@ impl State {
                 if *cause == Cause::Transferred {
                     self.with_leg(number, |leg| leg.transfer_is_done(now));
                 }
-                // A caller who has given up was missed; one who went to somebody else was not.
+                // The phone shows a missed call if the caller gave up, but not if the call went to somebody else.
                 if *cause == Cause::Withdrawn && !self.has_ended() {
                     self.with_leg(number, |leg| leg.dialog.is_taken_elsewhere());
                 }
                 self.end_leg(now, number);
             }
-            // It never was, or is gone from here: the value can forget it.
+            // The leg never started or is already gone, so the replicated state can drop it.
             LegWant::Gone { .. } => self.forget_leg(number),
         }
     }
@@ -279,7 +276,7 @@ impl State {
         }
     }
 
-    /// A leg that was to be ended is not on the wire, and its call goes on.
+    /// Reports that an ending leg has no signalling left, if its call continues.
     pub(super) fn forget_leg(&self, number: LegNumber) {
         let Some(call) = &self.call else { return };
         let ending = call.legs.get(&number).is_some_and(|leg| !leg.state.is_alive());
@@ -355,8 +352,7 @@ impl State {
         self.call.as_ref().map_or(self.uncommitted_refused, |call| call.has_ended())
     }
 
-    /// Hands on the caller's next try. Whoever tries again has heard the last response: nobody
-    /// waits for more of that leg.
+    /// Dispatches the caller's retry. A retry shows that the last response arrived, so the old leg is dropped.
     pub(super) fn begin_anew(&mut self) {
         let Some((invite, peer)) = self.anew.take() else { return };
         if let Some(number) = self.leg_with(invite.call_id()) {
@@ -365,7 +361,7 @@ impl State {
         self.node.dispatcher().request(*invite, peer);
     }
 
-    /// When the call has ended and no leg has anything left to say, the cluster may forget it.
+    /// When the call has ended and no leg has anything left to send, the cluster may forget it.
     pub(super) fn finish_if_over(&mut self) {
         if self.over || !self.has_ended() {
             return;
@@ -374,8 +370,7 @@ impl State {
         if self.legs.values().any(|leg| !leg.far.is_gone()) {
             return;
         }
-        // What was said last may not have gone out. Whoever has the address next says it again, as
-        // long as the call is not forgotten.
+        // The last message may not have gone out. The address's next holder sends it again, as long as the call is not forgotten.
         let is_replicated = self.call.is_some() && self.local.is_none();
         if is_replicated && (self.is_closed() || self.remembered_until.is_some()) {
             return;
@@ -391,7 +386,7 @@ impl State {
         self.station.home.is_some() && self.node.stations.of(self.station.home).is_none()
     }
 
-    /// Lets go of everything without a word to anyone.
+    /// Drops all legs and stops the actor, without any signalling.
     pub(super) fn abandon(&mut self) {
         for number in self.legs.keys().copied().collect::<Vec<_>>() {
             self.let_go(number);
@@ -401,13 +396,12 @@ impl State {
         drop(self.me.send_message(Message::Finished));
     }
 
-    /// Lets go of a call that lives on elsewhere, or with another actor: its far ends hear nothing of
-    /// it.
+    /// Drops a call that continues on another node or with another actor. Its far ends are sent nothing.
     pub(super) fn forsake(&mut self) {
         self.forsake_for(false);
     }
 
-    /// The same. What is said to a call that is `back` already waits for its next actor.
+    /// Like `forsake`. If the call is already `back` on this node, its messages wait for the next actor.
     fn forsake_for(&mut self, back: bool) {
         let id = self.id;
         tracing::debug!(call = %id, epoch = self.epoch, back, "let go of");
@@ -420,12 +414,12 @@ impl State {
             }
         }
         self.abandon();
-        // It may come back while this actor is ending, which would not hear of it.
+        // The call may come back while this actor is stopping, and the actor would miss that.
         self.node.router.release(self.id, self.me.get_id());
         self.node.actors.tell_replica(replica::Message::Forsaken(self.id));
     }
 
-    /// Lets go of one leg: its port is free, and its messages are nobody's.
+    /// Drops one leg: frees its port and stops routing its messages.
     pub(super) fn let_go(&mut self, number: LegNumber) {
         if let Some(leg) = self.legs.remove(&number) {
             self.node.engine.close(port_key(self.id, number));
@@ -446,8 +440,7 @@ pub(super) fn is_to_be_invited(leg: &Leg) -> bool {
     leg.state == LegState::Dialing && leg.wire.0.is_empty()
 }
 
-/// Whether an arriving leg has a 200, though that is not in what is committed of its dialog: it was
-/// answered, and is still in the call or was to be let go.
+/// Whether an incoming leg was answered although its committed dialog has no 200. It is still in the call, or is ending.
 fn was_answered(call: &Call, number: LegNumber) -> bool {
     match call.legs.get(&number).map(|leg| leg.state) {
         Some(LegState::Answered { .. }) => true,

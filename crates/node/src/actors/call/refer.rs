@@ -1,8 +1,8 @@
-//! What a phone asks for by REFER, and which phone asks.
+//! Handles transfers that phones request by REFER, and identifies the calling phone.
 //!
-//! Owns two recognitions, of which the centre knows the result: that an INVITE comes from an agent's
-//! phone, and which dialog a Replaces names (RFC 3891 §3). Where a transfer leads, and whether it may
-//! be, the centre decides, and the answer to the REFER waits for that.
+//! Determines for the centre whether an INVITE comes from an agent's phone, and which dialog a Replaces header names
+//! (RFC 3891 §3). The centre decides where a transfer leads and whether it is allowed. The response to the REFER waits
+//! for that decision.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -17,8 +17,8 @@ use super::leg::expected;
 use super::wire::CommittedLeg;
 
 impl State {
-    /// The agent whose phone sends this INVITE: it says so in From, and it is where that phone is.
-    /// Its port may be another one when it has opened a connection, but then its Contact is known.
+    /// The agent whose phone sent this INVITE: From names the phone, and the source is its address. Over a connection
+    /// the source port may differ, and then the Contact's port must match.
     pub(super) fn phone_of(&self, invite: &Request, peer: &Peer) -> Option<AgentId> {
         let user = String::from_utf8(invite.from().uri().user_unescaped()?).ok()?;
         let phone = AgentId::parse(&user).ok()?;
@@ -85,8 +85,8 @@ impl State {
         }
     }
 
-    /// The call that the phone of this leg is in with the dialog that is to be replaced. Else a status:
-    /// that others have such a dialog is nobody's business, so theirs and none are refused alike.
+    /// The call in which this leg's phone has the dialog to be replaced, or the status of the refusal. Another person's
+    /// dialog is refused like an unknown one, so that its existence is not revealed.
     fn call_replaced(&self, number: LegNumber, replaces: &Replaces) -> Result<CallId, u16> {
         let leg = self.call.as_ref().and_then(|call| call.legs.get(&number));
         let agent = leg.and_then(|leg| leg.role.agent()).ok_or(403_u16)?;
@@ -99,7 +99,7 @@ impl State {
         });
         let found = dialled.into_iter().find(|(_, wire, _)| is_dialog(wire, replaces));
         match found {
-            // RFC 3891 §3: whoever asks for that comes too late.
+            // RFC 3891 §3: `early-only` fails once the dialog is confirmed.
             Some((.., true)) if replaces.early_only => Err(486),
             Some((call, ..)) => Ok(call),
             None => Err(404),
@@ -133,7 +133,7 @@ pub(super) fn called_number(uri: &str) -> Option<Arc<str>> {
     (!user.is_empty()).then(|| user.into())
 }
 
-/// What a phone is told whose transfer the centre refuses.
+/// The SIP status for a transfer that the centre refuses.
 pub(super) fn refusal_of_refer(why: &Rejected) -> u16 {
     if matches!(why, Rejected::MayNotRefer { .. } | Rejected::Limited(_)) {
         return 403;

@@ -27,7 +27,7 @@ impl LiveLeg {
         Capabilities { srtp, ..capabilities(node, trunk) }
     }
 
-    /// Nor can a later answer. Before the call is answered, each answer may be from another phone.
+    /// Refuses an answer that turns encryption off. Before the call is answered, each answer may be from another phone.
     pub(super) fn check_encryption(
         &self,
         agreed: sdp::Negotiated,
@@ -43,7 +43,7 @@ impl LiveLeg {
         }
     }
 
-    /// The same if the far end refuses our offer.
+    /// Tells the operator if the far end refuses our SRTP offer.
     pub(super) fn report_refusal(&self, node: &Node, status: u16) {
         if matches!(status, 415 | 488 | 606) && sdp::has_keys(&self.audio.local) {
             self.report_srtp(

@@ -1,8 +1,7 @@
-//! What of a leg is committed: enough to go on with its dialog and its audio on another node.
+//! The committed form of a leg: enough to continue its dialog and its audio on another node.
 //!
-//! Owns the encoding that [`tandem_center`] carries without looking into it, and the identifiers
-//! that are derived rather than carried: Call-ID, tag and branches of a leg follow from the call's
-//! id, its salt and the leg's number.
+//! Defines the encoding, which is opaque to [`tandem_center`], and the identifiers that are derived instead of stored:
+//! a leg's Call-ID, tag and branches follow from the call's id, its salt and the leg's number.
 
 mod legacy;
 
@@ -32,7 +31,7 @@ pub struct CommittedLeg {
     /// The far end's last description; empty while there is none.
     #[serde(with = "serde_bytes")]
     pub sdp_remote: Vec<u8>,
-    /// What came of them.
+    /// The negotiated result.
     pub agreed: Option<Negotiated>,
     /// The version in our `o=` line (RFC 3264 §8).
     pub sdp_version: u64,
@@ -96,7 +95,7 @@ pub struct LegNames {
 }
 
 impl LegNames {
-    /// Derives the identifiers. Who does not know the salt cannot guess them (RFC 3261 §19.3).
+    /// Derives the identifiers. They cannot be guessed without the salt (RFC 3261 §19.3).
     pub fn derive(call: CallId, salt: u64, leg: LegNumber) -> Self {
         let secret = |purpose: u64| mix(salt ^ mix(call.0 ^ mix(u64::from(leg.0) << 8 | purpose)));
         Self {

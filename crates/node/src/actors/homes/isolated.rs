@@ -13,7 +13,7 @@ use super::{Message, State};
 use crate::actors::sip_transport;
 use crate::node::Node;
 
-/// What the actor remembers of that.
+/// The actor's state while the node has no majority.
 #[derive(Debug, Default)]
 pub(super) struct Isolated {
     /// The network is being asked, on another thread.

@@ -1,4 +1,4 @@
-//! What a node proposes about itself and the others: that one is lost, that it is back, and who should lead.
+//! Proposals about the presence of nodes: that one is lost, that this one is back, and which should lead.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -13,12 +13,12 @@ use crate::actors::witness;
 const LEAD_ON_AGAIN: Duration = Duration::from_secs(1);
 
 impl State {
-    /// The leader says whom it misses; a node that was missed and is here says so.
+    /// The leader reports lost nodes, and a node that was declared lost reports that it is back.
     pub(super) fn look_at_presence(&mut self) {
         let me = self.node.id;
         let (up, missed, (draining, is_bare)) = self.node.replica.read_local(|machine| {
             let center = machine.center();
-            // Asked for while nothing is applied: who comes back meanwhile is not missed.
+            // Read under the state's lock, so that a node that comes back meanwhile is not reported as lost.
             let missed = self.node.replica.missed();
             let is_up = |node| center.node(node).is_some_and(|node| node.up);
             // Nobody watches the beats of a removed node, but it may still own calls.
@@ -70,7 +70,7 @@ impl State {
             .read_local(|machine| machine.center().node(node).is_some_and(|node| node.draining))
     }
 
-    /// The leader lets the files hold that all nodes have.
+    /// The leader puts into force the files that all nodes have.
     fn look_at_files(&mut self) {
         let leads = self.node.replica.status().role.leading;
         if leads {
@@ -106,8 +106,8 @@ impl State {
         }
     }
 
-    /// A new lease is acted under once something is applied that was proposed during it. What is
-    /// proposed is that this node is here: if it was missed, it is taken back by that.
+    /// The node acts under a new lease only once a proposal made during it is applied. It proposes that it is up, which
+    /// also readmits it if it was declared lost.
     fn confirm_lease(&mut self, up: bool) {
         let wronged = !up && self.node.lease.holds();
         if self.node.replica.unconfirmed_lease().is_none() && !wronged {
@@ -138,7 +138,7 @@ impl State {
     }
 
     fn propose_presence(&self, command: Command) {
-        // What is not committed is seen again at the next look.
+        // If this is not committed, the next check proposes it again.
         self.node.propose_then(&command, |_| ());
     }
 }

@@ -1,7 +1,7 @@
-//! Which calls have an actor here.
+//! Starts actors for the calls that this node owns.
 //!
-//! Owns the comparison of the replicated state with the actors that are there: after a start, a
-//! lease, an address that came. Decides nothing: whose a call is, the state says.
+//! Compares the replicated state with the running actors after a start, a new lease, or the opening of an address. It
+//! makes no decisions: the state names each call's owner.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -17,17 +17,17 @@ impl State {
             return;
         }
         if !self.node.lease.has_held() {
-            // What this node had on its disk when it started may be old, and its calls another's by
-            // now. All calls are looked at when it knows.
+            // The state on disk at startup may be stale, and its calls may have moved. All calls are checked after the
+            // first lease.
             return;
         }
         if !self.is_open_for(&call) {
-            // All calls are looked at when it is.
+            // All calls are checked again when the address opens.
             return;
         }
         let id = call.id;
         if call.epoch == 0 && self.node.router.was_refused(id) {
-            // Its far end has had its final response: no actor says another one.
+            // The caller has had its final response, so no actor may send another.
             if call.has_ended() {
                 return self.node.cleared(id);
             }
@@ -35,14 +35,13 @@ impl State {
             self.node.propose_then(&call::end_of_refused(id), |_| ());
             return;
         }
-        // What is said to its legs waits for the actor. Unknown, it would be answered with 481, or
-        // taken for a new call.
+        // Messages for its legs wait for the actor. Unbound, they would get a 481 or be taken for a new call.
         for name in call.legs.values().filter_map(|leg| call::committed_name(&leg.wire)) {
             self.node.router.bind(name.as_bytes(), id);
         }
         let arguments = call::Arguments::Committed { node: Arc::clone(&self.node), call };
         self.node.actors.start_call(&self.node, id, arguments);
-        // What was committed meanwhile found no actor to be told.
+        // Changes that were committed meanwhile had no actor to go to.
         self.node.replica.read_local(|machine| {
             if let (Some(actor), Some(call)) =
                 (self.node.router.call(id), machine.center().call(id))
@@ -70,8 +69,8 @@ impl State {
         held.is_none_or(|(id, epoch)| self.node.stations.taken_in(id) == Some(epoch))
     }
 
-    /// Calls that the cluster does not know: arrivals that were read while another node had their
-    /// address have ports that its calls need, and what is forgotten went on and ended elsewhere.
+    /// Notifies the actors of calls that the cluster does not know. Arrivals read while another node had their address
+    /// hold ports that its calls need, and forgotten calls have ended elsewhere.
     fn look_at_unknown(&self) {
         for (id, actor) in self.node.router.served() {
             if self.node.replica.read_local(|machine| machine.center().call(id).is_none()) {
@@ -110,7 +109,7 @@ impl State {
         let (unserved, queues, agents) = self.node.replica.read_local(|machine| {
             let center = machine.center();
             let ours = center.calls().filter(|call| call.owner == node);
-            // Told while nothing is applied: a newer value must not come to an actor before an older.
+            // Sent under the state's lock, so that an actor never gets a newer state before an older one.
             let unserved: Vec<_> = ours
                 .filter(|call| match self.node.router.call(call.id) {
                     Some(actor) => {

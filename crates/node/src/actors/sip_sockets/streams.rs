@@ -1,6 +1,6 @@
 //! Connections over which SIP comes as a stream (RFC 3261 §18.3).
 //!
-//! Owns how long one may be silent, unfinished or unread. Which there are is the sockets' business.
+//! Enforces the timeouts for idle connections, incomplete messages and unread data. The parent module tracks the connections.
 
 use std::io;
 use std::net::SocketAddr;
@@ -21,7 +21,7 @@ use super::Inbound;
 /// A connection on which nothing arrives for this long is closed (RFC 5626 asks clients to keep
 /// theirs alive every two minutes).
 const IDLE: Duration = Duration::from_secs(600);
-/// How long a stranger has for the first message, and everybody for the rest of one.
+/// The time allowed for a new connection's first message, and for the rest of any incomplete message.
 const UNFINISHED: Duration = Duration::from_secs(10);
 /// How long the far end may leave unread what was sent to it.
 const UNREAD: Duration = Duration::from_secs(30);
@@ -107,7 +107,7 @@ fn take_frames(
     }
 }
 
-/// How long the far end may take to say something whole.
+/// The deadline for the far end's next complete message.
 struct Patience {
     until: Instant,
     has_spoken: bool,
@@ -120,7 +120,7 @@ impl Patience {
         Self { until: now + long, has_spoken, is_waiting_for_rest: false }
     }
 
-    /// Bytes came. Whether whoever sent them has spoken by now.
+    /// Notes received bytes. Returns whether the far end has sent anything complete so far.
     fn hears(&mut self, now: Instant, has_rest: bool, was_whole: bool) -> bool {
         self.has_spoken |= was_whole;
         if !has_rest && self.has_spoken {

@@ -1,7 +1,6 @@
-//! Keep-alives of phones that ask where they are seen (RFC 5626 §3.5.2, §4.4.2): STUN on the socket of
-//! SIP.
+//! STUN keep-alives on the SIP socket, by which phones learn their public address (RFC 5626 §3.5.2, §4.4.2).
 //!
-//! Owns the answer to a binding request (RFC 8489), and nothing else of STUN.
+//! Answers binding requests (RFC 8489), and implements nothing else of STUN.
 
 use std::net::{IpAddr, SocketAddr};
 

@@ -45,7 +45,7 @@ pub(super) async fn read_udp(
                 Ok((_, remote)) if inbound.is_banned(remote) => (),
                 Ok((length, remote)) => {
                     if let Some(answer) = stun::answer(&buffer[..length], remote) {
-                        // Lost, it is asked for again.
+                        // If the response is lost, the phone asks again.
                         let _ = socket.try_send_to(&answer, remote);
                         continue;
                     }

@@ -8,12 +8,11 @@ use tandem_sip::wire::Transport;
 /// How often the delay of the runtime's tasks is measured.
 pub(super) const LAG_EVERY: Duration = Duration::from_millis(50);
 
-/// A task that runs so late was not kept from it by load: the process was stopped.
+/// A delay this long is not caused by load: the process was stopped.
 const STOPPED: Duration = Duration::from_secs(1);
 
-/// For how long the node has been awake without a lease. While the process is stopped another node
-/// may have taken its addresses, and nothing is known of that when it wakes up: it is not cut off
-/// for that.
+/// How long the node has been running without a lease. Time in which the process was stopped does not count as being
+/// cut off: another node may have taken its addresses meanwhile, which it cannot know when it resumes.
 #[derive(Debug, Default)]
 pub struct Leaseless {
     ticks: AtomicU32,
@@ -35,17 +34,16 @@ impl Leaseless {
 #[derive(Debug, Default)]
 pub struct Lag {
     micros: AtomicU64,
-    /// The last one as it was seen.
+    /// The last measured delay, unsmoothed.
     last: AtomicU64,
     /// For how long a UDP socket has had a backlog. It falls by halves too.
     backlog: AtomicU64,
 }
 
 impl Lag {
-    /// Rises with the second late task in a row, falls by halves: one alone is a stall that is over,
-    /// and whoever is refused for it could have been served; load that was just shed should not come
-    /// back at once. A process that was stopped has no load, and what it read before may be another
-    /// node's.
+    /// Rises with the second late task in a row, because a single one is a past stall that needs no refusals. Falls by
+    /// halves, so that shed load does not return at once. A stopped process does not count as loaded, and what it read
+    /// before may be another node's.
     pub(super) fn observe(&self, late: Duration) {
         if late > STOPPED {
             return;

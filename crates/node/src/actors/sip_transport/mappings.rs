@@ -1,11 +1,11 @@
-//! Phones behind address translators are kept reachable.
+//! Keeps phones behind NAT reachable.
 //!
-//! A router forgets over which port a phone is reached when nothing has passed for as little as 30 s
-//! (RFC 4787 §4.3 asks for two minutes, and few keep that). So each such phone gets an OPTIONS from the address at
-//! which it registered, and its answer passes the router from within, which all of them count.
+//! A router drops a phone's port mapping after as little as 30 s without traffic (RFC 4787 §4.3 requires two minutes,
+//! but few comply). So each such phone gets an OPTIONS from the address at which it registered. Its response is
+//! outbound traffic, which refreshes the mapping on every router.
 //!
-//! Owns no list of phones: whom to ask follows from the registrations, which are replicated, and from
-//! the addresses that are open here. So who takes an address over goes on without being told.
+//! There is no list of phones: the targets follow from the replicated registrations and the addresses that are open
+//! here. So a node that takes over an address continues without a handover.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,16 +18,16 @@ use tandem_sip::wire::Transport;
 use crate::node::Node;
 use crate::registrations;
 
-/// How often each phone is asked, seconds: one question may be lost within the 30 s.
+/// The seconds between two keep-alives to a phone. One may be lost within the 30 s.
 const EVERY_SECONDS: u64 = 14;
 
-/// Asks each second those whose turn it is.
+/// Each second, sends keep-alives to the phones that are due.
 pub(super) async fn keep(node: Arc<Node>) {
     let mut ticks = tokio::time::interval(Duration::from_secs(1));
     ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Skip);
     for turn in 0..u64::MAX {
         ticks.tick().await;
-        // Another node may have the addresses, and asks.
+        // Without a lease, another node may have the addresses and send the keep-alives.
         if node.lease.holds() {
             ask(&node, turn);
         }
@@ -51,20 +51,19 @@ fn ask(node: &Node, turn: u64) {
     }
 }
 
-/// All phones have their turns spread over the time (FNV-1a).
+/// Spreads the phones evenly over the interval by a hash (FNV-1a).
 fn is_due(phone: &AgentId, turn: u64) -> bool {
     let step = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
     let place = phone.as_str().bytes().fold(0xcbf2_9ce4_8422_2325, step);
     (place >> 32) % EVERY_SECONDS == turn % EVERY_SECONDS
 }
 
-/// A connection is kept by the phone that has opened it, and so is a way that has a number
-/// (RFC 5626 §4.4).
+/// A phone keeps its own connection alive, and also its outbound flow (RFC 5626 §4.4).
 fn needs_it(binding: &Binding) -> bool {
     binding.peer.transport == Transport::Udp && binding.flow().is_none() && binding.is_translated()
 }
 
-/// A question to which any answer will do (RFC 3261 §11).
+/// An OPTIONS request, to which any response will do (RFC 3261 §11).
 fn options(binding: &Binding, host: &str, turn: u64) -> Vec<u8> {
     let uri = binding.uri().without_headers();
     let id = format!("{:x}{turn:x}", binding.updated_at_ms);

@@ -1,12 +1,11 @@
-//! Messages for phones that only the address of another node reaches.
+//! Relays messages for phones that can be reached only from another node's address.
 //!
-//! A router lets in what comes from where its phone has sent something: the address at which it
-//! registered. A call that lives on another node hands its messages to whoever has that address, by
-//! the sockets of SIP, and gets back what the phone answers. The replicated state says who has a service
-//! address, and a phone's binding says who has one that stays. The node in between remembers only which
-//! call and node last sent in each dialog, so this goes on when the call or an address moves.
+//! A NAT router admits packets only from where its phone has sent something: the address at which it registered. A call on
+//! another node passes its messages over the SIP sockets to the node with that address, which passes the phone's replies back.
+//! The replicated state names the holder of a service address, and a phone's binding names the owner of a fixed one. The relaying
+//! node remembers only which call and node last sent in each dialog, so relaying continues when the call or an address moves.
 //!
-//! Owns the seal of such datagrams: only a node of the cluster may have something sent. The keyring encrypts them.
+//! These datagrams are authenticated here, so that only cluster nodes can have a message sent. The keyring encrypts them.
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
@@ -26,7 +25,7 @@ use crate::node::Node;
 /// What the key is for, so that no other use of the secret has the same key.
 const PURPOSE: &[u8] = b"tandem sip relay 1";
 
-/// Bytes of the seal.
+/// The length of the HMAC in bytes.
 const SEAL: usize = 32;
 
 /// Dialogs of other nodes' calls that are remembered. Past it, what their phones send is not passed back.
@@ -35,7 +34,7 @@ const DIALOGS_MAX: usize = 65_536;
 /// How long a dialog is remembered whose call is unknown here: this node may be behind the sender.
 const UNKNOWN_CALL_MAX: Duration = Duration::from_secs(2);
 
-/// What is carried.
+/// A datagram's payload between nodes.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Carried {
     /// To be sent to this peer from the address that it names.
@@ -147,7 +146,7 @@ fn send_in_dialog(node: &Node, peer: &Peer, sip_call_id: &str, bytes: &[u8]) -> 
     let Some((call, relay)) = bound.or(call_of(sip_call_id)).zip(node.relay_at(peer.local)) else {
         return false;
     };
-    // What lives on an address that has moved away is said by whoever has it now, or by nobody.
+    // If the call's own address has moved away, only its new holder may send for it.
     let lives_elsewhere = node.replica.read_local(|machine| {
         let center = machine.center();
         let home = home_at(center, peer.local).map(|(home, _)| home);

@@ -1,10 +1,9 @@
-//! Who vanishes without a word: a phone that lost its power, a crashed program, a network that is gone.
+//! Detects far ends that disappear without signalling: a phone without power, a crashed program, a failed network.
 //!
-//! Owns the question whether a far end is still there, and when it is asked: after a silence that
-//! depends on what the leg is doing. The media engine notices the silence; nothing of it is committed,
-//! so after a restart or a takeover the watching begins anew. The question is a re-INVITE with the
-//! description that holds: a phone that was restarted may answer any OPTIONS, but knows no dialog
-//! (RFC 3261 §12.2.2), and who is only mute agrees once more.
+//! A far end is checked after a silence whose length depends on what the leg is doing. The media engine detects the
+//! silence. None of this is committed, so monitoring starts again after a restart or a takeover. The check is a
+//! re-INVITE with the current SDP: a restarted phone may answer any OPTIONS, but does not know the dialog
+//! (RFC 3261 §12.2.2), while a muted phone accepts the offer again.
 
 use std::time::{Duration, Instant};
 
@@ -20,14 +19,13 @@ use crate::actors::call::leg::{LiveLeg, StillThere, expected};
 use crate::actors::call::reconcile::port_key;
 use crate::actors::call::{Message, State};
 
-/// How long somebody who waits for an agent may be silent before they are asked the first time. An agent is
-/// not to be given a caller who is gone.
+/// How long a queued caller may be silent before the first check. An agent should not get a caller who is gone.
 const WAITS_FOR_AGENT: Duration = Duration::from_secs(5);
 
 /// How long a customer hears nothing before an agent's phone whose audio broke off is checked.
 const AGENT_BROKE_OFF: Duration = Duration::from_secs(5);
 
-/// Whoever is there answers in this time; nobody is offered to an agent meanwhile who does not.
+/// A live far end responds within this time. A caller who does not is not offered to agents until they do.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(2);
 
 /// Nothing could be sent to it (RFC 3261 §8.1.3.1).
@@ -37,8 +35,8 @@ const UNREACHABLE: u16 = 503;
 const BROKEN_CONNECTION: [u8; 3] = [38, 41, 102];
 
 impl State {
-    /// How long a leg may be silent before it is asked; none: for ever. Only who is in a call is asked:
-    /// until then its INVITE has timers of its own.
+    /// How long a leg may be silent before it is checked, or `None` for no limit. Only answered legs are checked: until
+    /// then the INVITE has its own timers.
     pub(in crate::actors::call) fn patience(&self, leg: &LiveLeg) -> Option<Duration> {
         if leg.dialog.status() != LegStatus::Talking {
             return None;
@@ -61,8 +59,8 @@ impl State {
         Some(if waits_for_agent && is_first { patience.min(WAITS_FOR_AGENT) } else { patience })
     }
 
-    /// The shorter patience with an agent's phone in a conversation. One that has responded to a check is only muted, or suppresses
-    /// silence, and gets the usual patience from then on.
+    /// The shorter silence timeout for an agent's phone in a conversation. A phone that has responded to a check is
+    /// only muted, or suppresses silence, and gets the usual timeout from then on.
     pub(in crate::actors::call) fn patience_with_agent(
         &self,
         number: LegNumber,
@@ -74,8 +72,8 @@ impl State {
         (is_agent && talks && sends && !leg.was_only_quiet).then_some(AGENT_BROKE_OFF)
     }
 
-    /// A far end with which no audio could be agreed on has no port that listens: an INVITE without a
-    /// description whose ACK never came, perhaps to a node that is gone.
+    /// Sets the silence timer for a leg without negotiated audio, which has no listening port. That happens after an
+    /// INVITE without SDP whose ACK never came, perhaps because it went to a lost node.
     pub(in crate::actors::call) fn watch_without_port(&self, number: LegNumber, leg: &LiveLeg) {
         let Some(patience) = self.patience(leg) else { return };
         let (key, ms) = (port_key(self.id, number), patience.as_millis() as u64);
@@ -83,10 +81,10 @@ impl State {
         drop(self.me.send_after(patience, quiet));
     }
 
-    /// Nothing was heard of a far end for longer than is usual: it is asked whether it is there.
+    /// Checks whether a far end that has been silent unusually long is still there.
     pub(in crate::actors::call) fn is_quiet(&mut self, number: LegNumber, ms: u64) {
         let Some(leg) = self.legs.get_mut(&number) else { return };
-        // Who is to learn our address is being asked already.
+        // A pending re-INVITE with our new address already serves as the check.
         if leg.dialog.status() != LegStatus::Talking || leg.untold.is_some() {
             return;
         }
@@ -99,7 +97,7 @@ impl State {
         drop(self.me.send_after(ANSWERS_WITHIN, move || Message::StillQuiet(number)));
     }
 
-    /// Who has not answered by now may be gone: no agent is given them until they do.
+    /// A far end that has not responded by now may be gone. It is not offered to an agent until it responds.
     pub(in crate::actors::call) fn still_quiet(&self, number: LegNumber) {
         let Some(leg) = self.legs.get(&number) else { return };
         if leg.asked == StillThere::Now {
@@ -150,7 +148,7 @@ impl State {
         }
     }
 
-    /// It has answered, whatever it said.
+    /// The far end has responded, with any status.
     pub(super) fn is_there(&mut self, number: LegNumber) {
         if let Some(leg) = self.legs.get_mut(&number) {
             leg.was_only_quiet |= leg.asked == StillThere::Now;
@@ -174,7 +172,7 @@ impl State {
         }
     }
 
-    /// Who refuses is there, unless it is somebody on the way who says that nobody is.
+    /// A refusal shows that the far end is there, unless it is a 503 from the transport or a proxy.
     pub(super) fn question_refused(&mut self, now: Instant, number: LegNumber, status: u16) {
         if status != UNREACHABLE {
             return self.is_there(number);

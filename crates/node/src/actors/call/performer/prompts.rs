@@ -12,8 +12,8 @@ use super::{Digits, Performer, Stage};
 use crate::actors::call::{Message, State};
 use crate::voicemail_audio::Playlist;
 
-/// Prompts that begin later than this after they were asked for are noted. A caller who is taken
-/// over by another node misses or hears again no more than that.
+/// Prompts that start more than this long after their request are reported. After a takeover, a caller misses or hears
+/// again at most this much.
 const LATE: Duration = Duration::from_millis(250);
 
 impl Performer {
@@ -70,8 +70,8 @@ impl State {
         }
     }
 
-    /// Another node goes on where the prompts should be if they began with their commit. These
-    /// began later: their text had to be spoken first.
+    /// After a takeover, prompts resume as if they had started at their commit. This reports a later start, as when the
+    /// text had to be synthesised first.
     fn note_late_beginning(&self, total_ms: u64) {
         let late = self.performer.began.is_some_and(|began| began.elapsed() > LATE);
         if late && total_ms > 0 && !self.node.is_alone() {

@@ -43,7 +43,7 @@ pub(super) struct LineState {
     background: Background,
 }
 
-/// What is under way of a turn.
+/// The state of a turn in progress.
 #[derive(Debug)]
 pub(super) struct Listener {
     pub(super) stream: AudioStream,
@@ -171,7 +171,7 @@ impl State {
         self.prepare(&prompts, Some(digits));
     }
 
-    /// The speech process tells of the turn with this number.
+    /// Handles an event from the speech process for the turn with this number.
     pub(in crate::actors::call) fn speech(&mut self, seq: u32, event: Event) {
         let now = Instant::now();
         let is_current = self.performer.seq == seq;
@@ -229,7 +229,7 @@ impl State {
     fn keep_listening(&mut self, is_noise: bool) {
         let Some(listener) = &mut self.performer.listener else { return };
         listener.speaking = listener.speaking.saturating_sub(1);
-        // What a prompt plays through does not make the turn longer.
+        // Noise that does not stop the prompt does not make the turn longer.
         let has_delayed = matches!(self.performer.stage, Stage::Collecting { .. });
         let is_held = listener.attention.held.is_some();
         listener.noises += u8::from(has_delayed && (is_noise || !is_held));

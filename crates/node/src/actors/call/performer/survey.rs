@@ -9,7 +9,7 @@ use tandem_center::flow::IvrResult;
 use super::Stage;
 use crate::actors::call::State;
 
-/// Keys that came by INFO pass through a media thread, which drops those that the audio has told too. A BYE can overtake them.
+/// Keys that came by INFO pass through a media thread, which drops those that also came in the audio. A BYE can overtake them.
 #[derive(Debug, Default)]
 pub(super) struct SignalledKeys {
     /// Keys that came by INFO, less all keys that the media thread has reported.
