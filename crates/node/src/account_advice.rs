@@ -11,7 +11,7 @@ use tandem_settings::password_rule;
 use crate::advice::Advice;
 use crate::node::Node;
 
-/// Who has signed in at this node with a weak password, with its hash and its fault. A hash alone cannot be checked.
+/// Agents who signed in at this node with a weak password, with its hash and its weakness. A hash alone cannot be checked.
 #[derive(Debug, Default)]
 pub(crate) struct WeakSignIns(Mutex<BTreeMap<AgentId, (Arc<str>, Diagnostic)>>);
 

@@ -35,7 +35,7 @@ pub(crate) const MARKS_STRANGERS: u8 = 7;
 const REFUSED_MAX: usize = 8;
 const REFUSED_FOR: Duration = Duration::from_secs(86_400);
 
-/// What becomes of an INVITE that has shown no password.
+/// How an INVITE without credentials is treated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Admission {
     /// It may call every number.

@@ -1,7 +1,7 @@
-//! What would be silent: addresses that peers are told and cannot reach, and caller IDs that providers refuse.
+//! Warnings about silent failures: advertised addresses that peers cannot reach, and caller IDs that providers refuse.
 //!
-//! Owns the advice that `tandem check`, the log and the desk show. Refuses nothing, since it cannot
-//! know all networks; it says what it sees, and what to write.
+//! `tandem check`, the log and the desk show this advice. It rejects nothing, because it cannot know every network. Each
+//! warning says what was found and what to configure.
 
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -17,13 +17,13 @@ use tandem_settings::config::trunk::Trunk;
 use tandem_settings::stations::{ServiceAddress, Station};
 use tandem_sip::wire::{Peer, Transport, Uri};
 
-/// An address outside that nobody has (RFC 5737): what is told there is told to all providers.
+/// An unassigned public address (RFC 5737). The address advertised to it is the one advertised to all providers.
 const OUTSIDE: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
 
-/// Ends of names that only a network of one's own knows (RFC 6762, RFC 8375, and common use).
+/// Suffixes of host names that only resolve on private networks (RFC 6762, RFC 8375, and common use).
 const OWN_NAMES: [&str; 6] = [".local", ".lan", ".home", ".home.arpa", ".internal", ".intranet"];
 
-/// Files that engines put into their containers.
+/// Marker files that container engines create.
 const MARKS_OF_CONTAINERS: [&str; 2] = ["/.dockerenv", "/run/.containerenv"];
 
 /// Providers that refuse calls unless the caller ID is a number of the account: see docs/administer/trunks.md.
@@ -33,12 +33,12 @@ const CHECK_CALLER_IDS: [&str; 5] =
 /// The caller ID in the presets of providers. It is reserved for examples.
 const SAMPLE_CALLER_ID: &str = "+12025550100";
 
-/// One thing to be looked at.
+/// One warning about the configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Advice {
-    /// The key that decides it.
+    /// The configuration key that it concerns.
     pub key: &'static str,
-    /// What would happen, and what to write.
+    /// What would happen, and what to configure.
     pub message: String,
     /// Lets the desk translate it.
     reason: Option<Reason>,
@@ -57,7 +57,7 @@ impl fmt::Display for Advice {
     }
 }
 
-/// What somebody would not hear, by this configuration on a machine with these addresses.
+/// The warnings about this configuration on a machine with these addresses, such as audio that would not arrive.
 #[must_use]
 pub fn advice(config: &Config, own: &[Own]) -> Vec<Advice> {
     let is_contained = MARKS_OF_CONTAINERS.iter().any(|mark| Path::new(mark).exists())
@@ -169,7 +169,7 @@ fn unstated_scopes(config: &Config) -> Option<Advice> {
         .then(|| Advice::new("[[agent]] scope", advice_unstated_scope(people)))
 }
 
-/// An address that moves is not here before it is taken.
+/// Warns of a SIP address that the machine lacks. An address that moves is exempt: it is absent until the node takes it.
 fn missing(config: &Config, station: &Station, own: &[Own]) -> Option<Advice> {
     let moves = config.moves_addresses() && config.takeover.mode != TakeoverMode::Reinvite;
     let is_here =
@@ -179,13 +179,13 @@ fn missing(config: &Config, station: &Station, own: &[Own]) -> Option<Advice> {
     Some(Advice::new("[sip] udp", advice_address_missing(ip, others.join(", "))))
 }
 
-/// Somebody who is called, or calls.
+/// A trunk, a number's target or an agent's phone.
 struct FarEnd {
     what: String,
     at: IpAddr,
 }
 
-/// Trunks first: a provider that hears nothing is everybody's loss.
+/// Trunks come first, because missing audio at a provider affects everybody.
 fn far_ends(config: &Config) -> Vec<FarEnd> {
     let trunks = config.trunk.iter().map(|trunk| (format!("trunk {}", trunk.name), &trunk.address));
     let targets = config.number.iter().filter_map(|number| {
@@ -204,13 +204,13 @@ fn far_ends(config: &Config) -> Vec<FarEnd> {
     all.filter_map(at).collect()
 }
 
-/// Whether a name is one of the whole internet. It is not looked up.
+/// Whether a host name is public. It is not resolved.
 fn is_outside(name: &str) -> bool {
     let name = name.trim_end_matches('.').to_ascii_lowercase();
     name.contains('.') && !OWN_NAMES.iter().any(|end| name.ends_with(end))
 }
 
-/// What this far end is told does not reach as far as it is away.
+/// Warns if the media address advertised to this far end is not reachable from its network.
 fn unheard(station: &Station, end: &FarEnd) -> Option<Advice> {
     let remote = SocketAddr::new(end.at, 5060);
     let local = station.facing(remote);
@@ -227,7 +227,7 @@ fn unheard(station: &Station, end: &FarEnd) -> Option<Advice> {
     Some(Advice::new("[sip] advertised", message))
 }
 
-/// Pages of other machines come by a proxy at best, which passes no audio on.
+/// Warns if HTTP listens on loopback: remote browsers can then connect only through a proxy, which does not relay audio.
 fn browsers(config: &Config, station: &Station) -> Option<Advice> {
     let listen = config.http.listen;
     let is_local = Reach::of(listen.ip()) == Reach::Machine;

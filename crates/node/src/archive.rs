@@ -89,7 +89,7 @@ pub async fn finish_erasures(node: &Node) -> anyhow::Result<()> {
     Mover::open(target, &node.records, node).await?.make_changes().await
 }
 
-/// How far the job leader is.
+/// The job leader's progress.
 #[derive(Debug, Default)]
 struct Work {
     /// The last check, and when the next is due.

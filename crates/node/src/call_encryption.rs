@@ -29,7 +29,7 @@ pub(crate) enum Failure {
 }
 
 impl Node {
-    /// How a leg offers and accepts SRTP. `last` is our last description on it.
+    /// How a leg offers and accepts SRTP. `last` is the last SDP that we sent on it.
     pub(crate) fn sdes(
         &self,
         trunk: Option<&Trunk>,
@@ -89,7 +89,7 @@ impl Node {
     }
 }
 
-/// The keys of a description, as the media engine takes them.
+/// Converts the keys of an SDP into the media engine's form.
 pub fn engine_keys(keys: SrtpKeys) -> Keys {
     let mki_bytes = keys.mki_bytes.map_or(0, usize::from);
     Keys { send: keys.ours.0, receive: keys.theirs.0, tag_bytes: keys.tag_bytes, mki_bytes }

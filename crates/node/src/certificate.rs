@@ -1,8 +1,7 @@
-//! What the node shows browsers: the certificate that holds now, and the answers that an authority
-//! wants to see.
+//! The certificate that the node currently serves to browsers, and its responses to ACME challenges.
 //!
-//! Owns neither files nor orders; `tandem_http::https` puts in here what it has. A connection that is open
-//! keeps the certificate that it began with.
+//! Handles neither files nor ACME orders; `tandem_http::https` stores its results here. An open connection keeps the
+//! certificate that it began with.
 
 pub mod constraints;
 pub mod identity;
@@ -20,10 +19,10 @@ use tandem_protocol::alarm::Kind;
 
 use crate::certificate::identity::Identity;
 
-/// Answers that wait for an authority: one for each name of an order, and an order at a time.
+/// The most pending challenge responses: one for each name of an order, with one order at a time.
 const ANSWERS_MAX: usize = 100;
 
-/// See the file.
+/// The current certificate and the pending challenge responses.
 #[derive(Debug, Default)]
 pub struct Shown {
     identity: RwLock<Option<Arc<Identity>>>,
@@ -33,13 +32,13 @@ pub struct Shown {
 }
 
 impl Shown {
-    /// From now on this one is shown.
+    /// Serves this certificate from now on.
     pub fn show(&self, identity: Identity) {
         let mut shown = self.identity.write().unwrap_or_else(PoisonError::into_inner);
         *shown = Some(Arc::new(identity));
     }
 
-    /// From now on none is shown.
+    /// Stops serving a certificate.
     pub fn clear(&self) {
         *self.identity.write().unwrap_or_else(PoisonError::into_inner) = None;
     }
@@ -66,13 +65,13 @@ impl Shown {
         Some(Condition { kind: Kind::HttpsSetupNeeded, about: None, detail, mark: None })
     }
 
-    /// What is shown; none before there is one.
+    /// The certificate being served, if there is one.
     #[must_use]
     pub fn identity(&self) -> Option<Arc<Identity>> {
         self.identity.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// For how many seconds the certificate still holds; 0 without one, below 0 when it is over.
+    /// Seconds until the certificate expires: 0 without one, negative once it has expired.
     #[must_use]
     pub fn expires_in(&self, now_ms: u64) -> i64 {
         let left = |identity: Arc<Identity>| {
@@ -82,7 +81,7 @@ impl Shown {
         self.identity().map_or(0, left)
     }
 
-    /// What an operator is told when it is time to look.
+    /// The warning for the operator, if the certificate expires soon or has expired.
     #[must_use]
     pub fn expires_soon(&self, now_ms: u64) -> Option<String> {
         let identity = self.identity()?;
@@ -93,7 +92,7 @@ impl Shown {
         ))
     }
 
-    /// The authority will ask for this.
+    /// Stores the response to an ACME challenge.
     pub fn answer(&self, token: &str, answer: String) {
         let mut answers = self.answers.lock().unwrap_or_else(PoisonError::into_inner);
         if answers.len() >= ANSWERS_MAX {
@@ -102,13 +101,13 @@ impl Shown {
         answers.insert(token.to_owned(), answer);
     }
 
-    /// What it is to see there.
+    /// The response to the challenge with this token.
     pub fn answer_of(&self, token: &str) -> Option<String> {
         let answers = self.answers.lock().unwrap_or_else(PoisonError::into_inner);
         answers.get(token).cloned()
     }
 
-    /// The order is over.
+    /// Drops the challenge responses once the order has ended.
     pub fn forget_answers(&self) {
         self.answers.lock().unwrap_or_else(PoisonError::into_inner).clear();
     }

@@ -24,7 +24,7 @@ pub enum SetClockError {
     /// It would be one node's guess.
     #[error("the clocks of a majority of the nodes must agree within 2 s; set them by NTP first")]
     NoAgreement,
-    /// The command was not committed, or nobody knows.
+    /// The command was not committed, or its outcome is unknown.
     #[error(transparent)]
     Proposal(#[from] ProposalError),
 }
@@ -66,7 +66,7 @@ fn tick_interval(center: &Center) -> Duration {
     if is_staffed { Duration::from_millis(HEARTBEAT_MS) } else { TICK_EVERY }
 }
 
-/// Works for as long as the node is there.
+/// Starts the task, which runs until the node is dropped.
 pub(crate) fn start(node: &Arc<Node>) {
     tokio::spawn(watch(Arc::downgrade(node)));
 }

@@ -1,9 +1,8 @@
-//! Handing everything to other nodes before this one is stopped.
+//! Hands everything over to other nodes before this one stops.
 //!
-//! Starts the drain of a node that is told to end, and says what is left on a node. Where addresses
-//! do not move, it also hands the calls over one by one. The replicated state decides who takes
-//! over. [`crate::actors::homes`] releases service addresses, and [`crate::actors::replica`] the
-//! leadership.
+//! Starts the drain when the node is asked to stop, and reports what is left on a node. Where addresses do not move, it also
+//! hands the calls over one by one. The replicated state decides who takes over. [`crate::actors::homes`] releases service
+//! addresses, and [`crate::actors::replica`] the leadership.
 
 use std::collections::BTreeSet;
 use std::sync::Weak;
@@ -16,30 +15,28 @@ use tokio::time::{Instant, sleep, timeout};
 use crate::actors::call;
 use crate::node::Node;
 
-/// How long the cluster may take to decide that a node drains. Without a leader it never does, and
-/// the process is to end all the same.
+/// The timeout for committing the drain. Without a leader it is never committed, and the process must still exit.
 const DECIDED_WITHIN: Duration = Duration::from_secs(3);
 
-/// How long everything may take to be with others. It takes a tenth of a second; a leader that is
-/// lost meanwhile adds one.
+/// The timeout for the handover. It normally takes a tenth of a second; losing the leader meanwhile adds a second.
 const HANDED_OVER_WITHIN: Duration = Duration::from_secs(10);
 
-/// How long a node that was stopped by plan may take to be back before the next one goes: a package that is upgraded on
-/// all machines at once stops them all. Past it, it stays away.
+/// How long to wait for a node to return from a planned stop before the next one stops, because upgrading a package on all
+/// machines at once stops them all. After this time the node is assumed to stay down.
 const BACK_WITHIN: Duration = Duration::from_secs(20);
 
 /// How long it takes until two nodes that drain at the same moment know of each other.
 const KNOWN_WITHIN: Duration = Duration::from_millis(200);
 
-/// Between two looks.
+/// The polling interval.
 const LOOK: Duration = Duration::from_millis(20);
 
-/// How often a draining node looks for calls that can move. A call moves when two looks in a row have
-/// found it, so that the ACK of its last answer still arrives here.
+/// How often a draining node checks for calls that can move. A call moves when two consecutive checks have found it, so that
+/// the ACK of its last response still arrives here.
 const CALLS_EVERY: Duration = Duration::from_millis(200);
 
-/// Calls that are handed over after one look. The others wait for the next, so that the re-INVITEs do
-/// not overload the nodes that take them.
+/// The most calls handed over per check, so that the re-INVITEs do not overload the nodes that take them. The others wait for
+/// the next check.
 const CALLS_AT_ONCE_MAX: usize = 100;
 
 /// What is left on a node.
@@ -52,7 +49,7 @@ pub struct Left {
 }
 
 impl Left {
-    /// Of this node.
+    /// What is left on this node.
     #[must_use]
     pub fn of(center: &Center, node: NodeId) -> Self {
         let held = center.homes().filter(|(_, home)| home.holder == node && center.is_up(node));
@@ -61,7 +58,7 @@ impl Left {
         Self { homes, calls }
     }
 
-    /// Nothing.
+    /// Whether nothing is left.
     #[must_use]
     pub fn is_nothing(self) -> bool {
         self == Self::default()
@@ -71,13 +68,13 @@ impl Left {
 /// Why not everything is handed over.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotHandedOver {
-    /// There is nobody.
+    /// No other node can take over.
     #[error("{0}")]
     Refused(String),
-    /// Nobody leads, or no majority is there.
+    /// There is no leader or no majority.
     #[error("the cluster does not decide")]
     Undecided,
-    /// Something stays here.
+    /// Addresses or calls remain on this node.
     #[error("{} addresses and {} calls are still here", .0.homes, .0.calls)]
     Left(Left),
 }
@@ -163,7 +160,7 @@ async fn decide(node: &Node, command: &Command) -> Result<(), NotHandedOver> {
     }
 }
 
-/// Nodes that were stopped by plan and are not back, if no majority is left without them and this one.
+/// Nodes that have not returned from a planned stop, if no majority is left without them and this one.
 fn away(node: &Node) -> Vec<NodeId> {
     let voters = node.replica.status().members.voters;
     node.replica.read_local(|machine| away_of(machine.center(), &voters, node.id))

@@ -1,9 +1,8 @@
-//! The events that this node applied lately, for clients that follow or resume.
+//! The events that this node applied recently, for clients that subscribe or resume.
 //!
-//! Whoever applies commands pushes their events here, in the order of the log. A follower reads
-//! behind the index that it has; nothing is queued for it, so a slow one costs nothing and finds
-//! out by itself that it is too late. All events of one index are read together or not at all:
-//! an index is a point at which a client can resume.
+//! Events are pushed here in log order as commands are applied. A subscriber reads the events after the last index that it has
+//! seen. Nothing is queued for it, so a slow subscriber costs nothing and detects by itself that it has fallen too far behind.
+//! The events of one index are read together or not at all, so a client can resume at any index.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
@@ -12,12 +11,12 @@ use bytes::{Bytes, BytesMut};
 use tandem_center::{AgentId, Audience, Event, Happened, Index, Millis, ServiceId};
 use tokio::sync::{Notify, watch};
 
-/// Events kept. Full: the oldest go, and a client that resumes from before them receives a
-/// snapshot. At ten events a call this is the past of 6,500 calls.
+/// The most events kept: 6,500 calls at ten events each. Beyond it the oldest are dropped, and a client that resumes from
+/// before them receives a snapshot.
 pub const EVENTS_KEPT: usize = 65_536;
 
-/// The bytes of kept events lie together in pieces of this size. As values of many small
-/// allocations, among those of calls that end at once, they hold pages that are otherwise empty.
+/// Encoded events are stored together in chunks of this size. Many small allocations, mixed with the short-lived ones of calls,
+/// would pin pages that are otherwise empty.
 const PIECE_BYTES: usize = 64 * 1024;
 
 /// The latest events that are also kept decoded, because every supervisor's connection reads each of them.
@@ -41,7 +40,7 @@ pub enum Scope {
     Agent(AgentId),
     /// All that people see.
     Everything,
-    /// Those of this program outside.
+    /// Those of this external service.
     Service(ServiceId),
 }
 
@@ -55,13 +54,13 @@ impl Scope {
         }
     }
 
-    /// What callers press for a program is nobody else's business.
+    /// Keys that callers press for an external service are visible only to that service.
     fn sees(&self, audience: &Audience) -> bool {
         !matches!((self, audience), (Self::Everything, Audience::Service(_)))
     }
 }
 
-/// Why events behind an index cannot be had.
+/// Why the events after an index are not available.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CannotResume {
     /// They are not kept any more.
@@ -83,9 +82,9 @@ pub struct ConfigurationChanges {
 #[derive(Debug, Default)]
 pub struct EventLog {
     inner: Mutex<Inner>,
-    /// How often the directory was another one: who may see what is to be looked at again.
+    /// Counts configuration changes, after which access rights must be checked again.
     directories: watch::Sender<ConfigurationChanges>,
-    /// Changes with each entry for the records.
+    /// Changes with each command for the records.
     entries: watch::Sender<()>,
 }
 
@@ -117,7 +116,7 @@ struct EncodedEvent {
     event: Bytes,
 }
 
-/// One who waits for events.
+/// A subscriber that waits for events.
 #[derive(Debug)]
 pub struct Follower {
     scope: Scope,
@@ -125,15 +124,14 @@ pub struct Follower {
 }
 
 impl Follower {
-    /// Ends when there are events that were not there when this was called last. May also end
-    /// for nothing.
+    /// Completes when events have arrived since the last call. It may also wake up spuriously.
     pub async fn news(&self) {
         self.news.notified().await;
     }
 }
 
 impl EventLog {
-    /// An empty log behind `index`: the state was loaded there.
+    /// An empty log that starts after `index`, at which the state was loaded.
     #[must_use]
     pub fn starting_at(index: Index) -> Self {
         let inner = Inner { floor: index, head: index, ..Inner::default() };
@@ -143,7 +141,7 @@ impl EventLog {
     /// The command at `index` was applied. Called for every index in order, also for those
     /// without events.
     pub fn push(&self, index: Index, at: Millis, events: Vec<Event>) {
-        // Before anybody can read what happened under it.
+        // Announce the change before anybody can read events from under the new configuration.
         if events.iter().any(|event| matches!(event.what, Happened::Reconfigured { .. })) {
             self.directories.send_modify(|count| count.general += 1);
         } else if events.iter().any(|event| matches!(event.what, Happened::PersonChanged { .. })) {
@@ -171,7 +169,7 @@ impl EventLog {
         }
     }
 
-    /// The state was replaced by one at `index`: what happened before cannot be told.
+    /// The state was replaced by one at `index`, so earlier events are no longer available.
     pub fn restart_at(&self, index: Index) {
         self.directories.send_modify(|count| count.general += 1);
         self.entered();
@@ -184,12 +182,12 @@ impl EventLog {
         }
     }
 
-    /// An entry for the records is being applied.
+    /// Signals that a command for the records is being applied.
     pub fn entered(&self) {
         self.entries.send_replace(());
     }
 
-    /// Tells when the subjects of the records may have changed, and once at the beginning.
+    /// Notifies the receiver when the features' rows may have changed, and once at the start.
     #[must_use]
     pub fn entries(&self) -> watch::Receiver<()> {
         let mut entries = self.entries.subscribe();
@@ -197,7 +195,7 @@ impl EventLog {
         entries
     }
 
-    /// Counts the directories and publications that held one after the other.
+    /// Notifies the receiver of changes of the directory or the published configuration, by counting them.
     #[must_use]
     pub fn directories(&self) -> watch::Receiver<ConfigurationChanges> {
         self.directories.subscribe()
@@ -209,7 +207,7 @@ impl EventLog {
         self.lock().head
     }
 
-    /// Joins those who are told of news, until it is dropped.
+    /// Subscribes to new events until the result is dropped.
     #[must_use]
     pub fn follow(&self, scope: Scope) -> Arc<Follower> {
         let follower = Arc::new(Follower { scope, news: Notify::new() });
@@ -223,8 +221,7 @@ impl EventLog {
         follower
     }
 
-    /// The events behind `after`, whole indices only, about `max` of them, and the index up to
-    /// which they are complete.
+    /// About `max` events after `after`, in whole indices only, and the index up to which they are complete.
     pub fn read(
         &self,
         scope: &Scope,
@@ -268,7 +265,7 @@ impl EventLog {
     }
 }
 
-/// About `max` events without parting an index, and the index up to which they are complete.
+/// About `max` events without splitting an index, and the index up to which they are complete.
 fn whole_indices<'a, T: Clone + 'a>(
     events: impl Iterator<Item = &'a T>,
     index_of: impl Fn(&T) -> Index,
@@ -288,7 +285,7 @@ fn whole_indices<'a, T: Clone + 'a>(
     (taken, head)
 }
 
-/// Both by index; of one index first the former.
+/// Merges both by index. Within one index, those of the first come first.
 fn in_order<'a>(
     one: impl Iterator<Item = &'a EncodedEvent>,
     other: impl Iterator<Item = &'a EncodedEvent>,
@@ -318,7 +315,7 @@ impl Inner {
         let event_bytes = match postcard::to_vec(event) {
             Ok(bytes) => self.lay_together(&bytes),
             Err(error) => {
-                // Whoever follows receives a snapshot instead.
+                // Subscribers receive a snapshot instead.
                 tracing::error!(index, %error, "an event cannot be kept");
                 return self.forget_all(index);
             }
@@ -336,7 +333,7 @@ impl Inner {
         self.wake(&event.audience);
     }
 
-    /// The id as it is held already, so that not each event holds its own.
+    /// Reuses an id that is already stored, so that events share one copy.
     fn known(&self, audience: &Audience) -> Audience {
         self.own.get_key_value(audience).map_or(audience, |(known, _)| known).clone()
     }
@@ -367,7 +364,7 @@ impl Inner {
         }
     }
 
-    /// Forgets followers that are gone. It is done when some have joined, so that each pays for a few.
+    /// Removes dropped subscribers. It runs after several have joined, which amortises the cost.
     fn sweep(&mut self) {
         self.joined_since_sweep += 1;
         if self.joined_since_sweep * 8 < self.followers_of.len() + self.followers_of_all.len() {

@@ -78,7 +78,7 @@ pub(crate) async fn maintain_recordings(node: Weak<Node>) {
     recordings.maintain().await;
 }
 
-/// What is wrong with the files now. `copied_before` is the number of copies at the last look.
+/// The current problems of the file store. `copied_before` is the number of copies at the last check.
 pub(crate) fn problems(node: &Node, copied_before: &mut u64) -> Vec<(Kind, String)> {
     let (report, figures) = (node.file_store.report(), node.file_store.figures());
     let (parts_copied, parts_waiting) = node.recordings.copies();

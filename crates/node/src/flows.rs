@@ -1,9 +1,8 @@
-//! The folder of flow files: reads them, checks them, and follows their changes.
+//! The folder of flow files: reads and validates them, and watches for changes.
 //!
-//! Owns what was last read. A file that is wrong leaves the last good version of its flow in
-//! use and is reported once, with file, line and column of each error; it is reported again
-//! when it changes and is still wrong. What calls do with an old version is the centre's
-//! business. Blocking: the node calls it off its packet and signalling paths.
+//! An invalid file leaves the last good version of its flow in use. It is reported once, with file, line and column of each
+//! error, and again if it changes and is still invalid. The centre decides what calls do with an old version. The functions
+//! block, so the node calls them outside its packet and signalling paths.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -17,7 +16,7 @@ use std::{
 use tandem_center::flow::{FLOW_BYTES_MAX, Flow, FlowError, FlowName, FlowVersion, Surroundings};
 use tandem_settings::config::types::Name;
 
-/// Flow files in the folder. More is another folder than that of the flows.
+/// The most flow files in the folder. More suggests that the wrong folder is configured.
 const FLOWS_MAX: usize = 1_000;
 
 /// A file that changed this recently is read even if its time and size are as before: some
@@ -32,11 +31,11 @@ pub const BUILT_IN: [(&str, &str); 4] = [
     ("voicemail", include_str!("../../../config/flows/voicemail.toml")),
 ];
 
-/// A file is gone when so many looks in a row do not find it: editors that save replace a
-/// file, and for a moment there is none.
+/// A file counts as deleted when this many consecutive scans miss it. Editors save by replacing a file, so it is briefly
+/// absent.
 const LOOKS_MISSING_MAX: u8 = 2;
 
-/// The folder, as it was last looked at.
+/// The folder as of the last scan.
 #[derive(Debug)]
 pub struct FlowFolder {
     folder: PathBuf,
@@ -44,14 +43,14 @@ pub struct FlowFolder {
     around: Surroundings,
 }
 
-/// What a look at the folder found.
+/// The result of scanning the folder.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Look {
     /// Flows that are new or have a new version.
     pub changed: BTreeSet<FlowName>,
     /// Flows whose files are gone.
     pub removed: BTreeSet<FlowName>,
-    /// What is wrong with files that changed. Their flows are as they were.
+    /// Errors in the files that changed. Their flows keep the previous version.
     pub errors: Vec<FlowFileError>,
 }
 
@@ -66,7 +65,7 @@ pub struct FlowFileError {
     pub in_use: Option<FlowVersion>,
 }
 
-/// Why the folder cannot be looked at. What was read before stays in use.
+/// Why the folder cannot be read. What was read before stays in use.
 #[derive(Debug, thiserror::Error)]
 #[error("the flows in {} cannot be read: {source}", folder.display())]
 pub struct FolderError {
@@ -80,12 +79,12 @@ pub struct FolderError {
 struct File {
     path: PathBuf,
     stamp: Option<Stamp>,
-    /// The text that was judged last, or why there is none.
+    /// The text that was last validated, or why it could not be read.
     text: Option<Result<Arc<str>, String>>,
     errors: Vec<FlowError>,
-    /// The last version that was right, with its text.
+    /// The last valid version, with its text.
     good: Option<(Arc<Flow>, Arc<str>)>,
-    /// Looks in a row that did not find the file.
+    /// Consecutive scans that did not find the file.
     missing: u8,
 }
 
@@ -96,7 +95,7 @@ struct Stamp {
 }
 
 impl Look {
-    /// The flows are other ones than before.
+    /// Whether any flow was added, changed or removed.
     #[must_use]
     pub fn changes_something(&self) -> bool {
         !self.changed.is_empty() || !self.removed.is_empty()
@@ -114,14 +113,14 @@ impl fmt::Display for FlowFileError {
 }
 
 impl FlowFolder {
-    /// A folder that was not looked at yet.
+    /// A folder that has not been scanned yet.
     #[must_use]
     pub fn new(folder: PathBuf) -> Self {
         Self { folder, files: BTreeMap::new(), around: Surroundings::default() }
     }
 
-    /// Looks at the folder. Files that did not change are judged again only when something
-    /// around them did: a prompt that came, a queue that is gone.
+    /// Scans the folder. Unchanged files are validated again only when their surroundings change, such as a new prompt or a
+    /// removed queue.
     pub fn look(&mut self, around: &Surroundings) -> Result<Look, FolderError> {
         let found = flow_files(&self.folder)
             .map_err(|source| FolderError { folder: self.folder.clone(), source })?;
@@ -166,15 +165,15 @@ impl FlowFolder {
         good.map(|(flow, text)| (flow.name.clone(), text.clone())).collect()
     }
 
-    /// All that is wrong now.
+    /// All current errors.
     #[must_use]
     pub fn errors(&self) -> Vec<FlowFileError> {
         self.files.values().flat_map(File::file_errors).collect()
     }
 }
 
-/// Looks at the folder for ever, `every` so often, logs what is wrong, and tells what
-/// changed. `around` is asked at each look. Ends when the runtime does.
+/// Scans the folder at the interval `every`, logs errors and reports changes. Calls `around` for each scan. Runs until the
+/// runtime ends.
 pub async fn watch(
     mut folder: FlowFolder,
     every: Duration,
@@ -207,7 +206,7 @@ pub async fn watch(
                     tell(&folder, &look);
                 }
             }
-            // Said once, not at each look.
+            // Logged once, not at each scan.
             Err(error) if !unreadable => {
                 unreadable = true;
                 tracing::warn!(%error, "the flows stay as they are");
@@ -236,7 +235,7 @@ impl File {
         self.errors.iter().map(one).collect()
     }
 
-    /// Reads and judges the file if it may have changed. Answers whether its errors are news.
+    /// Reads and validates the file if it may have changed. Returns whether its errors are new.
     fn look(&mut self, around: &Surroundings, around_changed: bool) -> bool {
         let stamp = stamp(&self.path);
         let is_settled = stamp

@@ -1,4 +1,4 @@
-//! The node as its features see it. Most functions here only hand over to the node's own of the same name.
+//! The node as its features see it. Most functions here delegate to the node's function of the same name.
 
 use std::any::Any;
 use std::sync::Arc;

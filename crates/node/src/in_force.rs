@@ -1,8 +1,8 @@
-//! What people have configured, as it holds at this node, with what only nodes need of it: the addresses
-//! and passwords of trunks and phones, and the programs that are told of calls.
+//! The configuration in force at this node, with the parts that only nodes need: the addresses and passwords of trunks and
+//! phones, and the external services that are notified of calls.
 //!
-//! It is what the node's file says, or what was published at a desk: see `following`. Decides nothing
-//! about calls: that is done by the replicated [`Directory`], which is made of the same.
+//! It comes from the node's file, or was published at a desk: see `following`. Calls are routed not by this but by the
+//! replicated [`Directory`], which is built from the same configuration.
 
 mod following;
 
@@ -34,7 +34,7 @@ use crate::routes::Routes;
 use crate::services::Services;
 use crate::trunks::{Pace, Trunk};
 
-/// See the file.
+/// The configuration in force, and what this node derives from it.
 #[derive(Debug)]
 pub struct InForce {
     /// The part that features see.
@@ -43,11 +43,11 @@ pub struct InForce {
     pub(crate) objects: Arc<Objects>,
     /// Its directory without people.
     pub(crate) dial_plan: Directory,
-    /// Ways to phones and trunks.
+    /// Routes to phones and trunks.
     pub routes: Routes,
     /// The passwords of phones, by the user that they register as.
     pub phones: BTreeMap<String, String>,
-    /// Programs of services that are told of calls.
+    /// External services that are notified of calls.
     pub services: Services,
     /// The tone of a published country, once a call has needed it.
     ringback: OnceLock<Clip>,
@@ -64,7 +64,7 @@ impl Deref for InForce {
 }
 
 impl InForce {
-    /// Of the node's own file, with the flows of its folder.
+    /// Builds it from the node's own file, with the flows of its folder.
     ///
     /// # Errors
     /// As for [`Self::new`].
@@ -77,10 +77,10 @@ impl InForce {
         Self::new((0, names), config.clone(), own_flows(directory), metrics)
     }
 
-    /// Of this configuration with these flows. What is known of names goes on.
+    /// Builds it from this configuration and these flows. Resolved host names are kept.
     ///
     /// # Errors
-    /// A trunk has no address, or no program can be told.
+    /// A trunk has no address, or the HTTP client for external services cannot be created.
     pub fn new(
         (revision, names): (Index, Arc<Names>),
         config: Config,
@@ -119,7 +119,7 @@ impl Node {
     }
 }
 
-/// The flows that people wrote. Those by which numbers lead to services are made of the services.
+/// The flows that people wrote. Those that connect numbers to services are generated from the services.
 #[must_use]
 pub fn own_flows(directory: &Directory) -> BTreeMap<FlowName, Arc<str>> {
     let own = directory.flows.iter().filter(|(name, _)| !name.contains(':'));
@@ -224,7 +224,7 @@ pub(crate) fn hosts(config: &Config, trunks: &[Trunk]) -> Vec<Wanted> {
     next.chain(uris).map(|uri| Wanted::of(&uri)).collect()
 }
 
-/// How often those trunks are asked that are to be.
+/// The probe settings of each trunk that is probed.
 pub fn paces(config: &Config) -> impl Iterator<Item = (Arc<str>, Pace)> {
     config.trunk.iter().filter_map(|trunk| {
         let pace = Pace {

@@ -41,7 +41,7 @@ const ALARM_LINGERS: Duration = Duration::from_secs(20);
 pub(crate) struct Findings {
     /// The differences that no majority decides. Only the leader knows them.
     dispute: Option<String>,
-    /// The last fault and what became of it, and when that stops being news.
+    /// The last fault and the outcome of its repair, and when it stops being reported.
     repair: Option<(String, Option<Instant>)>,
 }
 

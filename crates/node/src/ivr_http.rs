@@ -1,8 +1,8 @@
-//! Asks the web services of flows.
+//! Sends the requests of flows to web services.
 //!
-//! One client for all calls. Whatever a service does (nothing, too much, something else) ends within the time that the
-//! flow gives, and a flow has a fallback for it. `credentials` adds stored credentials, `oauth` fetches their tokens, and
-//! `json` reads the answer's fields.
+//! All calls share one client. Whether a service stays silent, sends too much or sends something unexpected, the request ends
+//! within the flow's timeout, and the flow has a fallback. `credentials` adds stored credentials, `oauth` fetches their tokens,
+//! and `json` reads the response's fields.
 
 mod credentials;
 mod json;
@@ -34,10 +34,10 @@ const ANSWER_BYTES_MAX: usize = 256 * 1024;
 /// that hangs cannot pile up sockets.
 const REQUESTS_MAX: usize = 512;
 
-/// Those of them to one host: of callers whose services answer, none waits for one that hangs.
+/// The most concurrent requests to one host, so that a hung service does not delay callers who use other services.
 const REQUESTS_OF_HOST_MAX: usize = 128;
 
-/// Hosts that are counted. Past it those go that nothing is asked of now.
+/// The most hosts tracked. Beyond it, those without a request in progress are dropped.
 const HOSTS_MAX: usize = 256;
 
 /// Idle connections that are kept to one service, so that most calls find one open.
@@ -46,7 +46,7 @@ const IDLE_PER_HOST_MAX: usize = 16;
 /// For how long an idle connection is kept: shorter than what common servers keep.
 const IDLE_FOR: Duration = Duration::from_secs(20);
 
-/// A last limit. Every step has its own, which is shorter.
+/// An overall timeout. Every step has its own, which is shorter.
 const TIMEOUT_MAX: Duration = Duration::from_secs(60);
 
 /// The client of all flows.
@@ -88,7 +88,7 @@ impl IvrHttp {
         Ok(Self { client: client()?, requests, hosts, credentials: Credentials::default() })
     }
 
-    /// The places of the host that is asked.
+    /// The semaphore that limits concurrent requests to this URL's host.
     fn places(&self, url: &Url) -> Arc<Semaphore> {
         let host = url.host_str().unwrap_or_default();
         let mut hosts = self.hosts.lock().unwrap_or_else(PoisonError::into_inner);
@@ -168,8 +168,8 @@ impl IvrHttp {
         if let Some(added) = authorization {
             headers.insert(added.name.clone(), added.value.clone());
         }
-        // The semaphores are never closed; if they were, asking at once is right. The host's comes first:
-        // who waits for it takes no place from others.
+        // The semaphores are never closed; if they were, sending at once would be right. The host's permit comes first, so that
+        // a request that waits for it holds no shared permit.
         let places = self.places(&url);
         let _of_host = places.acquire().await.ok();
         let _permit = self.requests.acquire().await.ok();

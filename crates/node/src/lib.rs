@@ -1,9 +1,9 @@
 //! A running node: its actors, and what they share.
 //!
-//! Read [`node`] first, then [`actors`]: they drive the calls of this node as the replicated state has decided.
-//! [`routes`], [`trunks`] and [`registrations`] say where a target is, [`own_address`] where this node is, [`flows`] and
-//! [`in_force`] what is configured, [`alarms`] what an operator has to know. Answers nobody but callers: that is the
-//! API's.
+//! Read [`node`] first, then [`actors`], which drive this node's calls as the replicated state decides. [`routes`], [`trunks`]
+//! and [`registrations`] locate targets, [`own_address`] tracks this node's addresses, [`flows`] and [`in_force`] hold the
+//! configuration, and [`alarms`] reports problems to the operator. This crate serves only callers; the API serves all other
+//! clients.
 
 mod account_advice;
 pub mod actors;

@@ -1,7 +1,7 @@
-//! What this machine lacks for what is configured: programs, room for open files, and a ringback tone.
+//! What this machine lacks for the configuration: programs, a high enough limit on open files, and a ringback tone.
 //!
-//! Owns the list that the start of a node, `/readyz` and `tandem check` show. Refuses nothing: a node serves what it
-//! can without them. Time zones need nothing, as the program has them.
+//! The node's start, `/readyz` and `tandem check` show this list. Nothing here is fatal: a node serves what it can without
+//! them. Time zone data is built into the program.
 
 use std::env;
 use std::os::unix::fs::PermissionsExt as _;
@@ -50,7 +50,7 @@ fn few_files(hard: Option<u64>, calls_max: u64) -> Option<Diagnostic> {
     })
 }
 
-/// As the system looks for a program: in PATH, unless it has a folder.
+/// Whether a program exists. As in the system, it is searched in PATH unless its path has a folder.
 fn is_there(program: &Path) -> bool {
     let is_one = |path: &Path| {
         path.metadata()

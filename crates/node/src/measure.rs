@@ -1,7 +1,6 @@
-//! What is looked at rather than counted, for the metrics; and the CDRs, counted as they come.
+//! Metrics that are sampled rather than counted, and the counting of CDRs as they arrive.
 //!
-//! Owns the translation of other parts' figures into metrics, so that those parts do not know
-//! of Prometheus.
+//! Translates the statistics of other components into metrics, so that those components do not depend on Prometheus.
 
 use std::sync::{Mutex, PoisonError, Weak};
 use std::time::Duration;
@@ -22,7 +21,7 @@ const INVARIANTS_CHECKED_EVERY: Duration = Duration::from_secs(60);
 static MEASURING: Mutex<()> = Mutex::new(());
 
 impl Node {
-    /// Sets the gauges that nobody else sets, and raises counters to what others have counted.
+    /// Sets the sampled gauges, and raises counters to the totals that other components keep.
     pub fn measure(&self) {
         let _alone = MEASURING.lock().unwrap_or_else(PoisonError::into_inner);
         let metrics = &self.metrics;
@@ -118,8 +117,7 @@ fn raise(counter: &IntCounter, total: u64) {
     counter.inc_by(total.saturating_sub(counter.get()));
 }
 
-/// Looks now and then whether the state contradicts itself. A build for tests looks after every
-/// command instead.
+/// Periodically checks the invariants of the state. A test build checks after every command instead.
 pub async fn watch_invariants(node: Weak<Node>) {
     loop {
         tokio::time::sleep(INVARIANTS_CHECKED_EVERY).await;

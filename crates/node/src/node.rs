@@ -52,8 +52,8 @@ use crate::strangers::{Strangers, StrangersPlace};
 use crate::trunks::Prober;
 use crate::voicemail_audio::Playlist;
 
-/// Arrivals that wait for their commit. Past it callers are told to come again later: at 1,000
-/// calls/s this is a quarter of a second, beyond which the caller repeats the INVITE anyway.
+/// The most new calls that may wait for their commit. Further callers are asked to retry later. At 1,000 calls/s this is a
+/// quarter of a second, beyond which the caller retransmits the INVITE anyway.
 const ARRIVALS_UNCOMMITTED_MAX: usize = 256;
 
 /// Calls that have ended and still repeat their last response, beside those that `calls_max`
@@ -90,19 +90,19 @@ pub struct Node {
     pub web: Arc<IvrHttp>,
     /// Encrypts the secret input of flows.
     pub(crate) sealer: tandem_replica::Sealer,
-    /// Figures.
+    /// Metrics.
     pub metrics: Arc<Metrics>,
     /// What desks see.
     pub events: Arc<EventLog>,
-    /// What callers were told, apart from the log.
+    /// A journal of the responses to callers, kept separately from the log.
     pub journal: Journal,
-    /// Asks trunks whether they are there.
+    /// Probes whether trunks are reachable.
     pub prober: Prober,
     /// Signs the nonces of challenges.
     pub nonce_key: [u8; 32],
     /// Asks phones that dial outside for their passwords.
     pub dial_out: Mutex<Authenticator>,
-    /// What we say in descriptions.
+    /// The media capabilities that we state in SDP.
     pub capabilities: Capabilities,
     /// How service addresses are moved here; none where they stay.
     pub address: Option<Arc<AddressBackend>>,
@@ -110,7 +110,7 @@ pub struct Node {
     pub stations: Stations,
     /// The certificate that browsers are shown.
     pub https: Arc<Shown>,
-    /// The service address that this node brings; none where it does not move.
+    /// This node's own service address; none where addresses do not move.
     pub home: Option<(HomeId, ServiceAddress)>,
     /// Until when this node may act for the cluster.
     pub lease: Lease,
@@ -130,11 +130,11 @@ pub struct Node {
     pub music: Clip,
     /// See `music`.
     pub ringback: Clip,
-    /// What an operator has to know.
+    /// The active alarms.
     pub alarms: Arc<Alarms>,
     /// The delay of tasks.
     pub lag: Lag,
-    /// For how long it had no lease.
+    /// How long the node has been without a lease.
     pub leaseless: Leaseless,
     /// New calls are refused: the node is about to stop, and nobody takes over from it.
     pub draining: AtomicBool,
@@ -158,7 +158,7 @@ pub struct Node {
     pub(crate) call_counter: AtomicU64,
     /// The version that the cluster has agreed on, as far as this node knows: what it writes.
     pub(crate) writes: AtomicU8,
-    /// The cluster knows that this process is up, or is being told.
+    /// This process has announced to the cluster that it is up, or is doing so.
     pub(crate) announcing: AtomicBool,
     /// The announcement is applied. It marks the node's sessions as lost, so the node must not serve before it.
     pub(crate) announced: AtomicBool,
@@ -245,10 +245,10 @@ impl Node {
         (self.config.limits.calls_max.get() as usize).saturating_sub(calls)
     }
 
-    /// The place of a call from there; none is needed for one by a trunk.
+    /// Reserves a slot for a call from this peer. A call from a trunk needs none.
     ///
     /// # Errors
-    /// As for [`Self::admit`], or that address has its share.
+    /// As for [`Self::admit`], or that address has used up its share.
     pub fn admit_from(&self, peer: &Peer) -> Result<Option<StrangersPlace>, NoPlace> {
         let sender = peer.remote;
         self.admit_over(peer.transport)?;
@@ -296,7 +296,7 @@ impl Node {
         }
     }
 
-    /// Who takes what arrives by SIP.
+    /// The handler of incoming SIP messages.
     pub fn dispatcher(self: &Arc<Self>) -> Arc<Dispatcher> {
         Arc::clone(self.dispatcher.get_or_init(|| Arc::new(Dispatcher::new(Arc::clone(self)))))
     }
@@ -316,8 +316,8 @@ impl Node {
         })
     }
 
-    /// Whether it can be said here of a dialog that nobody knows it. Not at an address that may be
-    /// another node's, nor before all calls are served that came with it.
+    /// Whether this node may answer that a dialog is unknown. It may not at an address that could be another node's, nor before
+    /// all calls that came with that address have an actor.
     pub fn knows_dialogs_at(&self, local: SocketAddr) -> bool {
         let moves = self.stations.at(local).home.is_some();
         (self.lease.holds() || !moves) && self.served_at(local).is_some()
@@ -340,7 +340,7 @@ impl Node {
             .then_some((station, epoch.into()))
     }
 
-    /// Who we are on a leg that lives at this address.
+    /// Our SIP identity on a leg at this address.
     pub fn identity(&self, names: &LegNames, station: &Station) -> Identity {
         Identity {
             tag: names.tag.clone(),
@@ -376,11 +376,10 @@ impl Node {
         Ok(port)
     }
 
-    /// Sees to it that a leg has this very port: after the death of an actor it still has, on
-    /// another node or after a restart of the process it is bound anew. It may be on its way to be
-    /// closed here, when the call was another node's for a moment.
+    /// Ensures that a leg has exactly this port. After an actor dies, the leg still has it; on another node or after a restart,
+    /// it is bound again. The port may be about to close here if the call briefly belonged to another node.
     pub fn hold_port(&self, key: PortKey, ip: IpAddr, rtp_port: u16) {
-        // Here, since packets wait while a packet thread binds.
+        // Bind on this thread, because packets wait while a packet thread binds.
         if let Err(error) = self.bind_port(key, ip, rtp_port) {
             tracing::debug!(%error, rtp_port, "the port is held already");
             self.engine.hold(key, ip, rtp_port);
@@ -393,7 +392,7 @@ impl Node {
         Ok(())
     }
 
-    /// Nothing of this call is left on the wire.
+    /// Reports that this call's signalling has finished.
     pub fn cleared(&self, call: CallId) {
         self.actors.tell_replica(ReplicaMessage::Cleared(call));
     }
@@ -427,7 +426,7 @@ impl Node {
         });
     }
 
-    /// Tells the program of a service, if it wants to be told, that this call waits for it.
+    /// Notifies an external service that this call waits for it, if it wants notifications.
     pub fn tell_service(&self, call: CallId) {
         let asked = self.replica.read_local(|machine| WhatNext::of_call(machine.center(), call));
         let Some(asked) = asked else { return };
@@ -435,8 +434,8 @@ impl Node {
         self.in_force().services.tell(&asked, within);
     }
 
-    /// The leader proposes what follows from its files, or from what was published, if another
-    /// directory holds.
+    /// On the leader, proposes the directory built from its files or the published configuration, if it differs from the one in
+    /// force.
     pub fn configure(&self) {
         if self.is_witness() {
             return; // It has none.
@@ -492,8 +491,7 @@ impl Node {
         }
     }
 
-    /// Tells the cluster, once in the life of this process, that the node takes calls, and that
-    /// the sockets of its former life are gone.
+    /// Announces, once per process, that the node takes calls and that the sockets of its previous process are gone.
     pub fn announce(self: &Arc<Self>) {
         if self.is_witness() || self.announcing.swap(true, Ordering::Relaxed) {
             return;
@@ -515,8 +513,8 @@ impl Node {
         self.lease.has_held() && (self.is_witness() || self.announced.load(Ordering::Relaxed))
     }
 
-    /// Whether it votes and has no calls: then it is not up in the replicated state, where that
-    /// means that a node takes calls and may be given those of another.
+    /// Whether the node only votes. A witness is never up in the replicated state, where "up" means that a node takes calls and
+    /// may take over those of another.
     pub fn is_witness(&self) -> bool {
         self.config.is_witness()
     }
@@ -566,7 +564,7 @@ impl Node {
             Arc::clone(&node).propose_then(&node.is_up(sockets_are_lost), move |outcome| {
                 if let (Ok(_), Some(lease)) = (&outcome, lease) {
                     node.replica.confirm_lease(lease);
-                    // Now it is known which calls are here, and each describes its ports.
+                    // The node now knows which calls it owns, and each of them describes its ports.
                     node.actors.tell_replica(ReplicaMessage::LookAtAll);
                 }
                 then(outcome.is_ok());

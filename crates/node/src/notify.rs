@@ -1,16 +1,16 @@
-//! What a node says to whoever started it, in the protocol of systemd's `Type=notify`.
+//! Status notifications to the service manager, in the protocol of systemd's `Type=notify`.
 //!
-//! Owns the messages, and that a start or an end which goes on is not taken for one that hangs. Where nobody
-//! listens (`NOTIFY_SOCKET` is not set) nothing is said.
+//! Also extends the timeout, so that a slow start or stop is not mistaken for a hang. Nothing is sent unless `NOTIFY_SOCKET` is
+//! set.
 
 use std::os::linux::net::SocketAddrExt as _;
 use std::os::unix::net::{SocketAddr, UnixDatagram};
 use std::time::Duration;
 
-/// How long the service manager waits for the next word before it ends the process.
+/// How long the service manager waits for the next notification before it ends the process.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Between two words of something that takes its time.
+/// The interval between notifications during a long start or stop.
 const EVERY: Duration = Duration::from_secs(5);
 
 /// The node takes calls, or stands by to take them.
@@ -18,18 +18,18 @@ pub fn ready(status: &str) {
     say(&format!("READY=1\nSTATUS={status}"));
 }
 
-/// The node was told to end, and hands over its calls.
+/// The node was asked to stop, and is handing over its calls.
 pub fn stopping() {
     say("STOPPING=1\nSTATUS=handing over calls");
 }
 
-/// Asks for more time again and again until it is dropped: reading a long log takes minutes, and calls that nobody
-/// takes over go on for as long as `[node] drain_seconds` says. When the node hangs, so does this, and the patience ends.
+/// Keeps extending the timeout until it is dropped. Reading a long log takes minutes, and calls that no node takes over
+/// continue for up to `[node] drain_seconds`. If the node hangs, so does this, and the timeout expires.
 #[derive(Debug)]
 pub struct TakesTime(tokio::task::JoinHandle<()>);
 
 impl TakesTime {
-    /// From now on.
+    /// Starts extending the timeout.
     #[must_use]
     pub fn begin() -> Self {
         Self(tokio::spawn(async {

@@ -1,8 +1,7 @@
-//! The other nodes of the cluster, as they are now: they come and go while this one runs, and its file need not
-//! name them.
+//! The current other members of the cluster. They join and leave while this node runs, and its file need not name them.
 //!
-//! Owns what follows here from a change of members: whether another node could go on with a call, and where
-//! files are copied to. Who is a member, the log says.
+//! The log decides the membership. This module derives from it whether another node could take over a call, and where files are
+//! copied to.
 
 use std::sync::atomic::Ordering;
 
@@ -12,12 +11,12 @@ use tandem_settings::config::sections::MemberRole;
 use crate::node::Node;
 
 impl Node {
-    /// No other node could go on with a call.
+    /// Whether no other node could take over a call.
     pub fn is_alone(&self) -> bool {
         self.alone.load(Ordering::Relaxed)
     }
 
-    /// Looks who is a member. Whether there are others now where there were none.
+    /// Applies the current membership. Returns true if the node was alone and no longer is.
     pub(crate) fn follow_members(&self) -> bool {
         let members = self.replica.status().members;
         if members.voters.is_empty() {

@@ -1,4 +1,4 @@
-//! What of this node's addresses follows the machine that it runs on.
+//! The node's addresses that depend on the machine that it runs on.
 
 pub mod follow;
 mod machine_itself;

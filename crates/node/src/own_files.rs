@@ -1,7 +1,7 @@
-//! What the files of this node say of the call centre, beside what holds and what other nodes' files say.
+//! The call centre's configuration in this node's files, compared with the one in force and with other nodes' files.
 //!
-//! Owns their marks: nodes tell each other those, never what is in the files. Whose files hold is decided in
-//! `agreement`.
+//! Computes the files' fingerprints ("marks"). Nodes exchange only these, never the contents. `agreement` decides whose files
+//! are in force.
 
 mod agreement;
 
@@ -13,23 +13,23 @@ use tandem_host::service::Features;
 use tandem_settings::config::Config;
 use tandem_settings::config::types::Secret;
 
-/// See the file.
+/// The directory and fingerprints of this node's files.
 #[derive(Clone, Debug)]
 pub struct OwnFiles {
-    /// What follows from them.
+    /// The directory built from the files.
     pub directory: Directory,
     marks: Files,
-    /// What held when they were last compared with it, and in what it was something else.
+    /// The directory in force at the last comparison, and the sections in which it differed.
     compared: Option<(Arc<Directory>, Vec<&'static str>)>,
 }
 
 impl OwnFiles {
-    /// Of this configuration, from which the directory follows.
+    /// Takes a configuration and the directory built from it.
     pub fn new(config: &Config, directory: Directory, features: &Features) -> Self {
         let of_features = features.services.iter().flat_map(|service| service.fingerprint(config));
         let sites = Some(config.site_assignments()).filter(|sites| *sites != Default::default());
         let of_sites = sites.iter().flat_map(|sites| hash::of_value(sites).to_le_bytes());
-        // Without the defaults, so that the mark is the one that older builds have.
+        // Defaults are left out, so that the fingerprint matches that of older builds.
         let limits = config
             .written_call_limits()
             .into_iter()
@@ -68,9 +68,9 @@ impl OwnFiles {
     }
 }
 
-/// The sections of which two directories have come; the second one holds.
+/// The configuration sections in which two directories differ. The second is the one in force.
 fn differences(one: &Directory, other: &Directory) -> Vec<&'static str> {
-    // The leader says it when all nodes can read it.
+    // The leader proposes the numbering only once all nodes can read it.
     let is_unsaid = other.numbering.is_none();
     let same = [
         (
@@ -95,7 +95,7 @@ fn differences(one: &Directory, other: &Directory) -> Vec<&'static str> {
     same.into_iter().filter(|(_, is_same)| !is_same).map(|(section, _)| section).collect()
 }
 
-/// Changes of clocks are each node's own knowledge, and its file need not name all members' sites.
+/// The part that all nodes must agree on. Each node has its own time zone data, and its file need not name all members' sites.
 fn shared_part(directory: &Directory) -> Directory {
     Directory { zones: Default::default(), sites: Default::default(), ..directory.clone() }
 }
@@ -109,7 +109,7 @@ fn mark_of_retention(config: &Config) -> u64 {
     config.history.keep_days.map_or(mark, |days| hash::of_value(&(mark, days)))
 }
 
-/// Passwords that do not follow into the directory.
+/// Passwords that are not part of the directory.
 fn secrets<'a>(config: &'a Config, features: &Features) -> impl Iterator<Item = &'a Secret> {
     let phones = config.phone.iter().filter_map(|phone| phone.password.as_ref());
     let agents = config.agent.iter().filter_map(|agent| agent.phone_password.as_ref());

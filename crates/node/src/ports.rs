@@ -1,8 +1,7 @@
-//! Ports that another process has, said before a node takes its calls back.
+//! Reports ports that another process uses, before a node takes its calls back.
 //!
-//! Owns the question of who listens where on this machine, which the kernel answers in `/proc/net`. Opens nothing: a
-//! service address may not be here yet. A port of the RTP range is passed over when somebody has it, so that only a
-//! program that takes many of them is named.
+//! Reads this machine's listening sockets from `/proc/net`. It does not open the node's sockets, because a service address may
+//! not be here yet. The node skips RTP ports that are in use, so only a program that takes many of them is reported.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -13,7 +12,7 @@ use anyhow::bail;
 use tandem_settings::address::settings::TakeoverMode;
 use tandem_settings::config::Config;
 
-/// Ports of the RTP range that one process may have before it is named: resolvers and clients draw theirs from there.
+/// Ports of the RTP range that one process may use before it is reported. Resolvers and clients pick ephemeral ports there.
 const OTHERS_MAX: usize = 20;
 
 /// The state of a TCP socket that listens, in `/proc/net/tcp`.
@@ -25,14 +24,14 @@ enum Protocol {
     Tcp,
 }
 
-/// What a node opens.
+/// A socket that the node will open.
 struct Wanted {
     key: &'static str,
     protocol: Protocol,
     at: SocketAddr,
 }
 
-/// A socket that somebody has.
+/// A socket that some process has bound.
 struct Taken {
     protocol: Protocol,
     at: SocketAddr,
@@ -57,10 +56,10 @@ impl fmt::Display for InUse {
     }
 }
 
-/// Fails if a port of the configuration is taken, with all that are.
+/// Fails if any configured port is in use.
 ///
 /// # Errors
-/// Which, by whom, and the key that says another one.
+/// Lists each such port, its process, and the configuration key that changes it.
 pub fn check(config: &Config) -> anyhow::Result<()> {
     let taken = taken();
     let in_use = in_use(config, &taken);
@@ -78,7 +77,7 @@ pub fn check(config: &Config) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The same in words, without those of a node that runs here.
+/// The same conflicts as text, except those with a node that runs here.
 #[must_use]
 pub fn of_others(config: &Config) -> Vec<String> {
     let is_other = |by: &String| !by.starts_with("tandem ");
@@ -98,7 +97,7 @@ fn in_use(config: &Config, taken: &[Taken]) -> Vec<InUse> {
             && !can_be_opened(&wanted)
         {
             let by = holder(&taken.inode);
-            // The node that has taken the address of this one gives it back, however it moves.
+            // A node that has taken over this node's address gives it back, whatever the takeover mode.
             let is_node = by.as_ref().is_none_or(|by| by.starts_with("tandem"));
             let moves = config.takeover.mode != TakeoverMode::Reinvite && config.moves_addresses();
             if !(is_node && moves && wanted.key.starts_with("[sip]")) {
@@ -142,8 +141,8 @@ fn overlap(one: SocketAddr, other: SocketAddr) -> bool {
     one.port() == other.port() && (one.ip() == other.ip() || is_any(one) || is_any(other))
 }
 
-/// Sockets may overlap and not be in each other's way, as those of IPv6 alone. An address that is not here yet cannot be
-/// tried, and would find the same.
+/// Overlapping sockets need not conflict, for example if one is IPv6-only. An address that is not here yet cannot be tested,
+/// and counts as a conflict.
 fn can_be_opened(wanted: &Wanted) -> bool {
     let tried = match wanted.protocol {
         Protocol::Udp => UdpSocket::bind(wanted.at).map(drop),
@@ -152,7 +151,7 @@ fn can_be_opened(wanted: &Wanted) -> bool {
     tried.is_ok()
 }
 
-/// Who has many ports of the range for audio, and how many.
+/// The processes that use many ports of the RTP range, and how many.
 fn in_range(config: &Config, taken: &[Taken]) -> BTreeMap<String, usize> {
     let range = config.media.rtp_port_min.get()..=config.media.rtp_port_max.get();
     let mut ports: BTreeMap<String, usize> = BTreeMap::new();
@@ -219,7 +218,7 @@ fn address(text: &str) -> Option<IpAddr> {
     Some(Ipv6Addr::from(bytes).to_canonical())
 }
 
-/// The process that has a socket; other users' are seen by root alone.
+/// The process that owns a socket. Only root can see those of other users.
 fn holder(inode: &str) -> Option<String> {
     let socket = format!("socket:[{inode}]");
     let all = fs::read_dir("/proc").ok()?.flatten();

@@ -38,7 +38,7 @@ use self::passwords::Passwords;
 use crate::in_force::around;
 use crate::node::Node;
 
-/// A text and its directory stand in one entry of the log, with a note and names beside them.
+/// A text and its directory must fit into one log entry, together with a note and names.
 const _: () = assert!(PUBLISHED_BYTES_MAX + DIRECTORY_BYTES_MAX + (64 << 10) <= PROPOSAL_BYTES_MAX);
 
 /// The texts that can be edited and published.
@@ -138,7 +138,7 @@ impl Publisher {
         self.judge(current, Draft { text, flows })
     }
 
-    /// What is wrong with a draft.
+    /// Validates a draft.
     pub fn judge(&self, current: &Current, draft: Draft) -> Judged {
         let faults = self.import(current, &draft).err().unwrap_or_default();
         let steps = draft.flows.iter().map(|(name, text)| (name.clone(), entries(text))).collect();
@@ -178,7 +178,7 @@ impl Publisher {
         self.check(current, objects, config)
     }
 
-    /// What the files of this node say, for when they are to be in force again.
+    /// Prepares a return to the configuration in this node's files.
     ///
     /// # Errors
     /// They have people who may no longer sign in.

@@ -11,7 +11,7 @@ use tokio::time::sleep;
 
 use crate::node::Node;
 
-/// How often the node looks for erasures. A purge begins at the second look that finds one, so that followers have the
+/// How often the node checks for erasures. A purge begins at the second check that finds one, so that followers have the
 /// entries before they are compacted.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 

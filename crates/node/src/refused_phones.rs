@@ -1,7 +1,7 @@
 //! Phones whose registration was refused at this node: when last, from where, and why.
 //!
-//! Keeps one refusal of each phone that is configured, and no stranger's, so there are no more of them than
-//! phones. Decides nothing: the registrar does.
+//! Keeps one refusal for each configured phone and none for unknown names, which bounds the size. The registrar decides what is
+//! refused.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -14,16 +14,16 @@ pub struct Refusal {
     pub at_ms: u64,
     /// Where the phone was seen.
     pub from: SocketAddr,
-    /// In words.
+    /// The reason, as text.
     pub why: String,
 }
 
-/// See the file.
+/// The latest refusal of each phone.
 #[derive(Debug, Default)]
 pub struct RefusedPhones(Mutex<BTreeMap<String, Refusal>>);
 
 impl RefusedPhones {
-    /// This phone, which is configured, was refused.
+    /// Records the refusal of a configured phone.
     pub fn note(&self, phone: &str, refusal: Refusal) {
         let Refusal { from, why, .. } = refusal.clone();
         // Once, however often it tries.
@@ -32,7 +32,7 @@ impl RefusedPhones {
         }
     }
 
-    /// This phone is registered.
+    /// Forgets the refusal of a phone that has now registered.
     pub fn forget(&self, phone: &str) {
         self.all().remove(phone);
     }

@@ -1,7 +1,6 @@
-//! Where the phones are that have registered.
+//! The locations of registered phones.
 //!
-//! Owns the encoding of replicated bindings, which [`tandem_center`] carries without looking into
-//! them, and the choice of the contacts that a call goes to.
+//! Encodes the replicated bindings, which are opaque to [`tandem_center`], and chooses the contacts that a call goes to.
 
 use serde::{Deserialize, Serialize};
 use tandem_center::{AgentId, Wire, version};
@@ -54,7 +53,7 @@ pub fn encode(registered: &Registered) -> Wire {
     Wire::from(bytes.expect("a Vec takes all bytes, and every field has a postcard form"))
 }
 
-/// The name under which the phone registers that is called by this address; none if it is called where it stands.
+/// The name under which the phone at this SIP address registers; none if the address is called directly.
 pub fn name_in(address: &str, realm: &str) -> Option<AgentId> {
     let uri = Uri::parse(address.as_bytes()).ok()?;
     let is_ours = uri.host().eq_ignore_ascii_case(realm);
@@ -103,7 +102,7 @@ pub fn contact(registered: &Registered, now_ms: u64) -> Option<Contact> {
     contacts(registered, now_ms).next()
 }
 
-/// All phones that ring together: [`contact`], and those that are as much preferred.
+/// All phones that ring together: [`contact`], and those with the same preference.
 pub fn contacts(registered: &Registered, now_ms: u64) -> impl Iterator<Item = Contact> {
     phones(registered, now_ms).into_iter().map(|binding| Contact {
         uri: binding.uri().as_str().to_owned(),
@@ -129,7 +128,7 @@ fn phones(registered: &Registered, now_ms: u64) -> Vec<&Binding> {
     let preferred = alive.first().map_or(0, |best| best.q_thousandths);
     let mut phones: Vec<&Binding> = Vec::new();
     for binding in alive.into_iter().filter(|binding| binding.q_thousandths == preferred) {
-        // Several ways to one phone (RFC 5626 §4.2) are for when one fails.
+        // Several flows to one phone (RFC 5626 §4.2) are only for failover.
         let is_known =
             |known: &&Binding| known.instance().is_some() && known.instance() == binding.instance();
         if !phones.iter().any(is_known) {
@@ -139,14 +138,14 @@ fn phones(registered: &Registered, now_ms: u64) -> Vec<&Binding> {
     phones
 }
 
-/// Where the phone is now that says of itself that it is at `target`, and was seen at `seen`. None if
-/// it is not registered, or still there.
+/// The current address of the phone whose Contact is `target` and that was last seen at `seen`. None if it is not registered or
+/// has not moved.
 pub fn found(registered: &Registered, target: &Uri, seen: Peer, now_ms: u64) -> Option<Peer> {
     let peer = binding_of(registered, (target, seen), now_ms, |_| false)?.peer;
     (peer != seen).then_some(peer)
 }
 
-/// The binding by which that phone is reached now, which is none that `is_lost`.
+/// The binding that reaches that phone now, skipping those for which `is_lost` is true.
 pub fn binding_of<'a>(
     registered: &'a Registered,
     (target, seen): (&Uri, Peer),
@@ -169,7 +168,7 @@ pub fn binding_of<'a>(
         let next = usable.iter().copied().filter(follows).max_by_key(|it| it.updated_at_ms);
         next.or((!is_lost).then_some(known))
     });
-    // One that has another address since, and says that it is the same user of the same phone.
+    // The phone may have changed its address since, and still name the same user.
     let is_same = |binding: &&Binding| {
         let uri = binding.uri();
         uri.user() == target.user() && (named.is_none() || uri.host() == target.host())

@@ -1,11 +1,10 @@
-//! Recordings that are not to be kept any more are deleted: by their age, as the directory says, and
-//! by the room that they take, as this node's file says.
+//! Deletes recordings that are no longer to be kept: by age, as the directory specifies, and by disk usage, as this node's file
+//! specifies.
 //!
-//! What is deleted is a command, and every node follows it, also one that was down meanwhile. Which
-//! recordings are due is read from the records, which are the same everywhere; by which clock is the
-//! centre's to judge. With other nodes there, one that does not lead looks for them: a clock that is
-//! wrong then deletes nothing by itself, since the one that chooses and the one that stamps the
-//! command both have to say that it is time.
+//! A deletion is a command, so every node applies it, even one that was down at the time. Due recordings are found in the
+//! records, which are the same everywhere, and the centre checks the time again. In a cluster, a node other than the leader
+//! searches for them. One wrong clock then deletes nothing, because the node that chooses them and the leader that timestamps
+//! the command must both find them due.
 
 pub(crate) mod advice;
 mod records;
@@ -23,19 +22,19 @@ use tandem_store::{Catalog, Reader};
 
 use crate::node::Node;
 
-/// How often it is looked whether there is something to do.
+/// How often the worker checks for work.
 const LOOK_EVERY: Duration = Duration::from_secs(10);
 
 /// How often all recordings are compared with the rules. These count in days.
 const TOUR_EVERY: Duration = Duration::from_secs(3_600);
 
-/// Between two questions of a tour, which other readers of the records may need.
+/// The pause between two queries of a full scan, which leaves time for other readers of the records.
 const STEP_EVERY: Duration = Duration::from_millis(100);
 
-/// Looks after recordings and [`records`] for as long as the node is there.
+/// Enforces the retention of recordings and [`records`] until the node is dropped.
 pub async fn watch(node: Weak<Node>) {
     tokio::spawn(records::watch(node.clone()));
-    // By which directory all recordings were looked at last, and when.
+    // The directory that the last full scan used, and when it ran.
     let mut toured: Option<(Arc<Directory>, Instant)> = None;
     if let Some(recordings) = node.upgrade().map(|node| Arc::clone(&node.recordings)) {
         recordings.check_formats().await;
@@ -61,7 +60,7 @@ pub async fn watch(node: Weak<Node>) {
     }
 }
 
-/// Compares all recordings with the rules, and has those deleted that none keeps.
+/// Compares all recordings with the rules, and proposes deleting those that no rule keeps.
 async fn tour(node: &Node, directory: &Arc<Directory>, hash: u64) -> Result<(), Unavailable> {
     let reader = Reader::of_node(&node.config.node.data);
     let mut stop: Stop = Stop::default();
@@ -99,7 +98,8 @@ async fn tour(node: &Node, directory: &Arc<Directory>, hash: u64) -> Result<(), 
     }
 }
 
-/// Has the oldest recordings deleted for which this node has no room, if that is limited. Those that have a rule go only by it.
+/// Proposes deleting the oldest recordings that exceed this node's disk limit, if it has one. Recordings with a retention rule
+/// are exempt.
 async fn make_room(node: &Arc<Node>, directory: Arc<Directory>, hash: u64) {
     let Some(max) = node.config.recording.disk_mb_max else { return };
     let (own, bytes_max) = (Arc::clone(node), max.get() << 20);
@@ -126,7 +126,7 @@ async fn make_room(node: &Arc<Node>, directory: Arc<Directory>, hash: u64) {
     }
 }
 
-/// What the centre would not let go anyway.
+/// Whether the centre would refuse the deletion anyway: the recording is on hold, or its call is in progress.
 pub(crate) fn must_stay(center: &Center, recording: &RecordingId) -> bool {
     center.holds().contains_key(recording)
         || recording.call().is_some_and(|call| center.call(call).is_some())
@@ -161,7 +161,7 @@ async fn delete(node: &Node, recordings: Vec<(RecordingId, Millis)>, why: &str, 
             Ok(reply) => tracing::info!(count, why, ?reply, "recordings are to be deleted"),
             Err(error) => tracing::error!(why, %error, "recordings are not deleted"),
         },
-        // What is due is found again.
+        // The next scan finds the due recordings again.
         Err(error) => tracing::warn!(why, %error, "recordings are not deleted now"),
     }
 }

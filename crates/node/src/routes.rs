@@ -1,8 +1,7 @@
-//! Where a target is: the way from a name in the call centre to an address on the network.
+//! Routing: resolves a name in the call centre to an address on the network.
 //!
-//! Owns the trunks' addresses and credentials, which are secrets of this node and not replicated,
-//! and a view of the phones' registrations, which are. Waits for nobody: a name that is not known yet is
-//! looked up beside the call ([`Names`]).
+//! Holds the trunks' addresses and credentials, which are this node's secrets and not replicated, and a view of the phones'
+//! registrations, which are replicated. Never blocks: an unknown host name is resolved in the background ([`Names`]).
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -22,7 +21,7 @@ use crate::trunks::Trunk;
 /// call to go to the next server. Other servers may refuse calls, and if this one is down the registration moves.
 const REGISTRAR_AVOIDED: Duration = Duration::from_secs(2);
 
-/// A way to a target.
+/// A route to a target.
 #[derive(Debug, Clone)]
 pub struct Way {
     /// The Request-URI.
@@ -31,17 +30,17 @@ pub struct Way {
     pub routes: Vec<String>,
     /// The next hop.
     pub peer: Peer,
-    /// What the next hop was found by, if it may have others.
+    /// The DNS lookup that gave the next hop, if it may have alternatives.
     pub found_by: Option<Wanted>,
     /// What to answer a challenge with.
     pub credentials: Option<Credentials>,
-    /// By when the next hop is to say something, if only 100; by timer B where nothing is said here.
+    /// The timeout for the next hop's first response, even a 100. Timer B applies if there is none.
     pub answers_within: Option<Duration>,
-    /// The trunk that it leads by.
+    /// The trunk that the route uses.
     pub trunk: Option<Arc<Trunk>>,
 }
 
-/// Why there is no way.
+/// Why there is no route.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RouteError {
     /// No such trunk on this node.
@@ -56,10 +55,10 @@ pub enum RouteError {
     /// The host has no address that can be reached from ours.
     #[error("the host of {0:?} is not known")]
     UnknownHost(String),
-    /// Nobody says where the host is.
+    /// No name server answers for the host.
     #[error("no name server answers for the host of {0:?}")]
     Silence(String),
-    /// It asks for what this node does not speak.
+    /// The target requires something that this node does not support.
     #[error("{0}")]
     Unspoken(String),
     /// It would be called in clear.
@@ -71,7 +70,7 @@ pub enum RouteError {
 }
 
 impl RouteError {
-    /// As if the far end had refused with it.
+    /// The SIP status that stands for this error, as if the far end had sent it.
     pub fn status(&self) -> u16 {
         match self {
             // RFC 3261 §8.1.3.1: what cannot be sent counts as 503, after which the next trunk is tried.
@@ -100,7 +99,7 @@ pub struct Contact {
     pub pinned: bool,
 }
 
-/// Ways to targets.
+/// Routes to targets.
 #[derive(Debug)]
 pub struct Routes {
     trunks: BTreeMap<Arc<str>, Arc<Trunk>>,
@@ -120,7 +119,7 @@ impl Routes {
         Self { trunks: trunks.collect(), names, realm: sip.realm.clone(), families }
     }
 
-    /// An address of a host has failed. Whether there is another one to be tried.
+    /// Notes that an address of a host has failed. Returns whether there is another to try.
     pub fn has_failed(&self, host: &Wanted, failed: Hop) -> bool {
         self.names.failed(host, failed, |hop| self.can_reach(hop))
     }
@@ -146,7 +145,7 @@ impl Routes {
         self.families[usize::from(hop.address.is_ipv6())]
     }
 
-    /// What is known of names.
+    /// The cache of resolved host names.
     pub fn names(&self) -> &Arc<Names> {
         &self.names
     }
@@ -208,7 +207,7 @@ impl Routes {
         .cloned()
     }
 
-    /// The way from an address of ours to what a leg invites.
+    /// The route from one of our addresses to a leg's target.
     ///
     /// # Errors
     /// There is none, or none yet; see [`RouteError`].
@@ -225,7 +224,7 @@ impl Routes {
         }
     }
 
-    /// The way to a trunk itself, without a number.
+    /// The route to a trunk itself, without a number.
     ///
     /// # Errors
     /// There is none.

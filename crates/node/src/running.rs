@@ -1,7 +1,7 @@
-//! Starting a node from its configuration, and ending it.
+//! Starts a node from its configuration, and stops it.
 //!
-//! Owns the order: nothing is opened to callers before the state is there, and nothing is closed
-//! before calls had their time to end. Answers no desk.
+//! Ensures the order: nothing is opened to callers before the state is loaded, and nothing is closed before calls have had time
+//! to end. Desks are served elsewhere.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -103,7 +103,7 @@ impl Running {
         let (outlet, events) = (Arc::new(OnceLock::new()), Arc::new(EventLog::default()));
         let version_hold = crate::version_hold::VersionHold::of(&config);
         let mut raft = replica_config(&config, &metrics, &directory_lease, &features)?;
-        // Before anything is recorded: what lies there is what a former life left.
+        // Before any recording starts, so that all files found there are from a previous process.
         let (file_store, recordings, object_store) = files::open(&config, &outlet, raft.keyring())?;
         let machine = CenterMachine::new(id, Arc::clone(&events), Arc::clone(&outlet));
         let (handle, replica) = Replica::start(raft, machine)?;
@@ -198,7 +198,7 @@ impl Running {
             Err(error) => tracing::warn!("calls are not handed over: {error}"),
         }
         self.node.draining.store(true, Ordering::Relaxed);
-        // Providers with which this node is registered would send callers to nobody.
+        // Otherwise providers would keep sending calls to this node's registration.
         self.node.prober.sign_off().await;
         let patience = Duration::from_secs(self.node.config.node.drain_seconds.get().into());
         let router = &self.node.router;
@@ -209,7 +209,7 @@ impl Running {
             let calls = self.node.router.calls_active();
             tracing::warn!(calls, "stopping with calls in progress");
         }
-        // Of a call that is over, the last message may be repeated, and nobody may be there to answer it.
+        // An ended call may still retransmit its last message, and the far end may never answer.
         let answered = until(|| router.calls_active() == 0);
         let _unanswered = tokio::time::timeout(ANSWERED_WITHIN, answered).await;
         // Desks saw their calls end; now they may go.
@@ -247,7 +247,7 @@ async fn until(is_so: impl Fn() -> bool) {
 
 /// Where a node is on the network.
 struct Place {
-    /// How its address goes to another node when it dies, if it does.
+    /// How its address moves to another node when it fails, if it does.
     backend: Option<AddressBackend>,
     sockets: Arc<SipSockets>,
     home: Option<(HomeId, ServiceAddress)>,
@@ -278,7 +278,7 @@ fn place(config: &Config, id: NodeId) -> anyhow::Result<Place> {
     Ok(Place { backend, sockets, home: home.map(|home| (home, address)), own })
 }
 
-/// A witness cannot be called. What its unused parts say of themselves is its address among nodes.
+/// A witness cannot be called. Its unused components report its cluster address as their own.
 fn nowhere(config: &Config) -> anyhow::Result<Place> {
     let listen = config.cluster.listen.context("members need cluster.listen")?;
     let address = ServiceAddress { sip: vec![listen], media: None, names: Names::default() };
@@ -354,7 +354,7 @@ pub fn replica_identity(config: &Config) -> anyhow::Result<ReplicaConfig> {
     replica.listen = cluster.listen;
     let mut secrets = config.cluster.node_secrets().into_iter().map(<[u8]>::to_vec);
     match secrets.next() {
-        // A node that is alone has one if others are to join it.
+        // A single node has a secret if others are to join it.
         Some(secret) => (replica.secret, replica.other_secret) = (secret, secrets.next()),
         None if replica.members.len() < 2 => (),
         None => bail!("a cluster needs [cluster] secret or secret_file, the same on every node"),
@@ -414,14 +414,14 @@ fn journal(lease: DirectoryLease, data: &Path, id: NodeId) -> anyhow::Result<Jou
         .context("the journal of the wire cannot be written")
 }
 
-/// The directory with the flows that are good; what is wrong with the others is logged with its
-/// place, and their callers are told that the service is not there.
+/// The directory with the valid flows. Errors in the others are logged with their position, and their callers hear that the
+/// service is unavailable.
 fn directory(config: &Config, prompts: &PromptStore) -> (FlowFolder, Directory) {
     let place = config.input(&config.flows.directory);
     let built_in = config.origin == Origin::BuiltIn && !place.is_dir();
     let mut folder = FlowFolder::new(place);
     if config.is_witness() {
-        // It proposes no directory: it is not told of one.
+        // A witness proposes no directory, and receives none.
         return (folder, config.directory(BTreeMap::new()));
     }
     if built_in {
@@ -436,7 +436,7 @@ fn directory(config: &Config, prompts: &PromptStore) -> (FlowFolder, Directory) 
     (folder, directory)
 }
 
-/// Flows that change on the disk hold when all nodes have them.
+/// Watches the flows on disk. A change takes effect when all nodes have it.
 fn follow_flows(node: &Arc<Node>, folder: FlowFolder) {
     if node.config.is_witness() {
         return;
@@ -490,7 +490,7 @@ pub(crate) async fn watch_disk(node: Weak<Node>) {
     loop {
         tokio::time::sleep(DISK_LOOKED_AT_EVERY).await;
         let Some(data) = node.upgrade().map(|node| node.config.node.data.clone()) else { return };
-        // A disk that hangs holds up this thread, and neither the runtime nor a node that ends.
+        // A hung disk blocks only this thread, not the runtime or the node's shutdown.
         let looked = tokio::task::spawn_blocking(move || rustix::fs::statvfs(&data)).await;
         let Ok(Ok(disk)) = looked else { continue };
         let Some(node) = node.upgrade() else { return };

@@ -1,8 +1,7 @@
-//! Tells programs of services that a call waits for them, at their web addresses.
+//! Notifies external services by webhook that a call waits for them.
 //!
-//! A program that is connected knows already; this is for those that connect, or do anything, only
-//! when there is a call. Owns the tries: nothing that happens here changes a call, whose patience
-//! with its program is counted in the replicated state.
+//! A connected service already knows. This is for those that connect, or act at all, only when there is a call. Retries happen
+//! here, but nothing here changes a call: its timeout for the service runs in the replicated state.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -20,14 +19,14 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::webhook::Receiver;
 
-/// Programs that are told at a time. Full: the program of one call more is not told; if it is not
-/// connected, the call goes where its calls go that it does not serve.
+/// The most concurrent notifications. Beyond it a call's service is not notified; unless the service is connected, the call
+/// goes to its fallback.
 const TOLD_AT_ONCE_MAX: usize = 512;
 
-/// Between two tries. A program that was just restarted is there after a moment.
+/// The pause between two attempts. A service that was just restarted is back after a moment.
 const AGAIN_AFTER: Duration = Duration::from_millis(250);
 
-/// The programs that want to be told.
+/// The services that want notifications.
 #[derive(Debug)]
 pub struct Services {
     receivers: BTreeMap<ServiceId, Receiver>,
@@ -71,8 +70,8 @@ impl Services {
         Ok(Self { receivers, servers, places, results })
     }
 
-    /// Tells a program of a call, again and again until it hears or until it is too late. Within a
-    /// Tokio runtime.
+    /// Notifies a service of a call, retrying until that succeeds or `within` has passed. Must be called within a Tokio
+    /// runtime.
     pub fn tell(&self, asked: &WhatNext, within: Duration) {
         let service = ServiceId::parse(&asked.service).ok();
         let Some(receiver) = service.and_then(|id| self.receivers.get(&id)).cloned() else {
@@ -88,7 +87,7 @@ impl Services {
         };
         let body = serde_json::to_vec(&Message { asked, servers: &self.servers });
         let body = body.expect("it is text and numbers");
-        // The same when another node tells it of the same.
+        // The id is the same if another node sends the same notification.
         let delivery = format!("{}-{}", asked.call.id, asked.turn);
         let (told, failed) = (count("ok"), count("failed"));
         let (service, until) = (asked.service.clone(), Instant::now() + within);

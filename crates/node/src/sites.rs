@@ -16,7 +16,7 @@ use crate::node::Node;
 /// Between two comparisons with the replicated state. What was not committed is proposed again then.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 
-/// See the file.
+/// The state of the worker that keeps sites current.
 #[derive(Debug)]
 pub(crate) struct Reporter {
     location: Location,

@@ -1,8 +1,8 @@
-//! How many calls one address outside may have at this node at a time: as many as are left for all others.
+//! Limits the concurrent calls from one outside address at this node to the number of slots that remain free.
 //!
-//! So one stranger takes half of the places at most, two take a third each, and there is always one left for
-//! whoever comes next. The addresses of trunks do not count: theirs is `calls_in_max`. Knows nothing of calls
-//! that were taken over from another node.
+//! So one unknown address takes at most half of the slots, two take a third each, and one slot always remains for the next
+//! caller. Trunks' addresses are exempt, because `calls_in_max` limits them. Calls taken over from another node are not
+//! counted.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -14,7 +14,7 @@ pub struct Strangers {
     calls: Mutex<HashMap<IpAddr, usize>>,
 }
 
-/// The place that a stranger's call takes, until this is dropped.
+/// The slot that a call from an unknown address occupies until this is dropped.
 #[derive(Debug)]
 pub struct StrangersPlace {
     of: Arc<Strangers>,
@@ -22,7 +22,7 @@ pub struct StrangersPlace {
 }
 
 impl Strangers {
-    /// A place for a call from there, where so many are free; none if that address has its share.
+    /// Takes a slot for a call from this address, given `free` free slots; none if the address has used up its share.
     pub fn take(self: &Arc<Self>, from: IpAddr, free: usize) -> Option<StrangersPlace> {
         let from = network(from);
         let mut calls = self.calls();
@@ -49,7 +49,7 @@ impl Drop for StrangersPlace {
     }
 }
 
-/// Who has one address of IPv6 has 2⁶⁴ of them.
+/// IPv6 sources are grouped by their /64, because a host with one address has 2⁶⁴ of them.
 #[must_use]
 pub fn network(ip: IpAddr) -> IpAddr {
     match ip.to_canonical() {

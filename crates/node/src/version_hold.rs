@@ -42,7 +42,7 @@ pub enum UpgradeBackup {
     Done,
 }
 
-/// See the file.
+/// The state of this node's holds on the format version.
 #[derive(Debug)]
 pub(crate) struct VersionHold {
     file: PathBuf,

@@ -1,6 +1,6 @@
-//! Signed messages to a web service of the operator's, as deliveries.
+//! Delivers signed messages to the operator's web service.
 //!
-//! When a message is sent, and how often, is for those who have something to tell.
+//! The calling code decides when a message is sent, and how often.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use tandem_settings::clock::unix_ms;
 use tandem_settings::config::types::{HttpUrl, Secret};
 use tandem_store::outbox::DeliveryStatus;
 
-/// Who is told.
+/// The receiver of the messages.
 #[derive(Clone, Debug)]
 pub(crate) struct Receiver {
     client: Client,
@@ -21,7 +21,7 @@ pub(crate) struct Receiver {
 }
 
 impl Receiver {
-    /// A web service that has so long to answer each message.
+    /// A web service with this timeout for each message.
     pub(crate) fn new(
         url: &HttpUrl,
         secret: Option<Secret>,
@@ -33,7 +33,7 @@ impl Receiver {
     /// Sends a message once.
     ///
     /// # Errors
-    /// Why it is not known to have arrived, in words that may stand in a log, and how long it asks us to wait.
+    /// Why delivery is not confirmed, in text that is safe to log, and how long the service asks us to wait.
     pub(crate) async fn post(&self, body: &[u8], delivery: &str) -> Result<(), (String, Duration)> {
         match self.deliver(body, delivery).await {
             DeliveryStatus::Accepted
@@ -47,7 +47,7 @@ impl Receiver {
         }
     }
 
-    /// The same, for those to whom it matters whether it may have arrived.
+    /// The same, with a delivery status, for callers that must know whether the message may have arrived.
     pub(crate) async fn deliver(&self, body: &[u8], delivery: &str) -> DeliveryStatus {
         let secret = self.secret.as_ref().map(Secret::reveal);
         let mut post = Post::new(self.client.post(&self.url), body)

@@ -1,23 +1,23 @@
-//! When a condition becomes an alarm and when an alarm ends: a pure machine.
+//! Decides when an alarm is raised and cleared: a pure state machine without a clock.
 //!
-//! A condition that holds for as long as its kind says raises an alarm; one that has been gone for
-//! a while clears it. Each time that the same alarm comes again soon, it has to be gone for twice
-//! as long: what flaps stands, instead of waking somebody every minute. Owns no clock.
+//! A condition raises an alarm once it has lasted as long as its kind requires, and clears it once it has been absent for a
+//! while. Each time the same alarm returns soon, that delay doubles. A flapping condition thus stays raised instead of waking
+//! somebody every minute.
 
 use std::collections::BTreeMap;
 
 use tandem_host::alarms::Condition;
 use tandem_protocol::alarm::{Alarm, Kind};
 
-/// How long a condition is gone before its alarm ends, the first time and at most.
+/// How long a condition must be absent before its alarm is cleared: initially, and at most.
 const CLEAR_AFTER_MS: u64 = 3_000;
 const CLEAR_AFTER_MAX_MS: u64 = 300_000;
 
-/// An alarm that was quiet for so long has never been.
+/// An alarm that stays clear for this long is forgotten, which resets its delay.
 const FORGIVEN_AFTER_MS: u64 = 600_000;
 
-/// Alarms that are known. They are about kinds, nodes and channels, so it is never reached; past it a new
-/// one is not raised.
+/// The most alarms that are tracked. Alarms concern kinds, nodes and channels, so this is never reached. Beyond it, new alarms
+/// are not raised.
 const KNOWN_MAX: usize = 4_096;
 
 /// Which alarm a condition belongs to. Each failing channel and emergency call has its own, so that the second one is announced too.
@@ -26,14 +26,14 @@ fn key_of(condition: &Condition) -> (Kind, Option<u64>) {
     (condition.kind, if is_each { condition.mark } else { condition.about })
 }
 
-/// What became of an alarm.
+/// A change of an alarm's state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Change {
     Raised(Kind, Alarm),
     Cleared(Kind, Alarm),
 }
 
-/// See the file.
+/// The state of all tracked alarms.
 #[derive(Debug)]
 pub(super) struct Board {
     node: u64,
@@ -42,18 +42,18 @@ pub(super) struct Board {
 
 #[derive(Debug)]
 struct Known {
-    /// How often it was raised without being forgiven.
+    /// How often it was raised since it was last forgotten.
     raises: u32,
     state: State,
 }
 
 #[derive(Debug)]
 enum State {
-    /// The condition holds since then.
+    /// The condition has held since this time, but the alarm is not raised yet.
     Coming { since: u64 },
-    /// It is raised, and the condition is gone since then, if it is.
+    /// The alarm is raised. `gone` is when its condition disappeared, if it has.
     Raised { alarm: Alarm, gone: Option<u64> },
-    /// It was raised until then.
+    /// The alarm was cleared at this time.
     Quiet { since: u64 },
 }
 
@@ -62,7 +62,7 @@ impl Board {
         Self { node, known: BTreeMap::new() }
     }
 
-    /// These conditions hold now, and no others. `now` never goes back; `wall` is for people.
+    /// Takes all conditions that hold now. `now` is monotonic; `wall` is for display.
     pub(super) fn observe(
         &mut self,
         (now, wall): (u64, u64),
@@ -180,7 +180,7 @@ mod tests {
             Self { board: Board::new(2), now: 1_000 }
         }
 
-        /// These conditions hold after so many milliseconds. What was raised and cleared.
+        /// Advances the clock and observes these conditions. Returns what was raised and cleared.
         fn after_ms(&mut self, ms: u64, conditions: &[Condition]) -> (Vec<String>, Vec<String>) {
             self.now += ms;
             let (mut raised, mut cleared) = (Vec::new(), Vec::new());

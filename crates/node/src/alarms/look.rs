@@ -1,7 +1,7 @@
-//! What is not as it should be, as this node sees it now.
+//! Collects the alarm conditions that this node sees now.
 //!
-//! Reads presence, the replicated state and the figures of other parts, and changes none of them.
-//! How long something has to be so before it matters is the board's business.
+//! Reads presence, the replicated state and the statistics of other components, and changes none of them. The board decides how
+//! long a condition must last to become an alarm.
 
 use std::time::{Duration, Instant};
 
@@ -25,27 +25,27 @@ const SYNC_SECONDS_MAX: f64 = 0.5;
 
 const DISK_HANGS: &str = "the disk does not answer, so this node refuses calls and changes";
 
-/// Between two rounds of the copy of the records, if it goes on.
+/// The longest gap between two rounds of copying the records while the copy is making progress.
 const HISTORY_STILL_MAX: Duration = Duration::from_secs(60);
 
-/// The average is one of so many looks, some seconds: a single slow sync is no failing disk.
+/// The average covers this many checks, a few seconds, because a single slow sync does not mean a failing disk.
 const WINDOW_LOOKS: u32 = 50;
 
-/// Figures at an earlier look, for what is told by their change.
+/// Counters from an earlier check, for conditions that are detected by their change.
 #[derive(Debug, Default)]
 pub(super) struct Before {
     disk: Disk,
     flapping: Flapping,
-    /// Files that were copied until the last look.
+    /// Files copied up to the last check.
     copied: u64,
     backup: crate::files::BackupAge,
 }
 
-/// Whether the disk fails, judged once in a window.
+/// Whether the disk is failing, evaluated once per window.
 #[derive(Debug, Default)]
 struct Disk {
     looks: u32,
-    /// At the beginning of the window; nothing before the first.
+    /// The counters at the start of the window; none before the first.
     began: Option<Written>,
     /// What was wrong in the window before.
     why: Option<String>,
@@ -59,9 +59,9 @@ struct Written {
     recordings_failed: u64,
 }
 
-/// Everything that holds now.
+/// All conditions that hold now.
 pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
-    // Nobody waits for it any more, and it has no part in anything.
+    // A removed node no longer takes part in the cluster, and no other node waits for it.
     if node.replica.is_removed() {
         return Vec::new();
     }
@@ -128,7 +128,7 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
             let detail = format!("new calls are refused: {}", place.reason());
             found.push(own(Kind::CallsFull, detail));
         }
-        // They have alarms of their own, or are wanted.
+        // These have their own alarms, or are intended.
         Err(NoPlace::Draining | NoPlace::DiskFull | NoPlace::DiskHangs | NoPlace::CutOff)
         | Ok(()) => (),
     }
@@ -195,14 +195,14 @@ fn of_clocks(node: &Node) -> Vec<Condition> {
     found
 }
 
-/// Why the records are not copied, if nothing was for some time.
+/// Why the records are not being copied, if the copy has stalled for some time.
 fn history_stopped(copier: &Copier) -> Option<String> {
     let progress = copier.progress();
     let why = || progress.trouble.clone().unwrap_or_else(|| "no node copies the records".into());
     (progress.stands_still() > HISTORY_STILL_MAX).then(why)
 }
 
-/// The first thing that keeps this node from its calls. What follows from it is not alarmed, too.
+/// The first cause that keeps this node from serving calls. Its consequences raise no further alarms.
 fn part_in_the_cluster(node: &Node) -> Option<Condition> {
     let own = |kind, detail: String| Some(Condition { kind, about: None, detail, mark: None });
     if node.replica.status().role.leader.is_none() {
@@ -213,7 +213,7 @@ fn part_in_the_cluster(node: &Node) -> Option<Condition> {
         return own(Kind::LeaseLost, format!("this node has had no lease for {ms} ms"));
     }
     let home = node.home.as_ref().map(|(home, _)| *home);
-    // While another node has it, or this one drains, it is not to be open here.
+    // The service address should not be open here while another node holds it or this one drains.
     let is_to_be_here = node.replica.read_local(|machine| {
         let center = machine.center();
         let holder = home.and_then(|id| center.homes().find(|(other, _)| *other == id));
@@ -232,12 +232,12 @@ fn of_the_cluster(node: &Node) -> Vec<Condition> {
     let mut found = node.replica.read_local(|machine| {
         let center = machine.center();
         let members = &status.members;
-        // Who was removed from the cluster is not missed, and its address stays where it is.
+        // A node that was removed from the cluster is not reported missing, and its address stays where it is.
         let is_member =
             |node: NodeId| members.voters.contains(&node.0) || members.learners.contains(&node.0);
         let mut found = lost_nodes(center, is_member, |node| machine.lost_at(node));
-        // A member that never had calls is not in the state, and is missed all the same. Of the
-        // others the log says it in a moment, with the mark that all nodes see.
+        // A member that never had calls is not in the replicated state, but must still be reported missing. The log reports the
+        // other members shortly, with a mark that all nodes share.
         for (id, ms) in missed {
             if center.node(NodeId(id)).is_none_or(|node| node.witness) {
                 let detail = format!("node {id} has been silent for {ms} ms");
@@ -279,7 +279,7 @@ fn lost_nodes(
     lost_at: impl Fn(NodeId) -> Option<u64>,
 ) -> Vec<Condition> {
     let lost = center.nodes().filter(|(id, node)| !node.up && !node.witness && is_member(*id));
-    // Who was drained first was to be stopped, by `ctl drain` or by SIGTERM.
+    // A node that drained first was stopped on purpose, by `ctl drain` or by SIGTERM.
     let condition = |(id, node): (NodeId, &tandem_center::Node)| {
         let (kind, detail) = if node.draining {
             (Kind::NodeStopped, format!("node {id} was stopped and has not come back"))
@@ -291,8 +291,7 @@ fn lost_nodes(
     lost.map(condition).collect()
 }
 
-/// Addresses that are elsewhere although their node takes calls. That those of a lost or drained node
-/// are is as it should be.
+/// Service addresses held by another node although their own node takes calls. For a lost or drained node that is expected.
 fn moved_homes(
     center: &Center,
     is_member: impl Fn(NodeId) -> bool,
@@ -321,7 +320,7 @@ impl Written {
 }
 
 impl Disk {
-    /// What fails, if anything did in the last whole window.
+    /// The failure in the last complete window, if there was one.
     fn failure(&mut self, now: Written) -> Option<String> {
         let began = *self.began.get_or_insert(now);
         self.looks += 1;

@@ -1,11 +1,10 @@
-//! Alarms: what an operator has to know now, each with since when, how bad it is, and what to do.
+//! Alarms: problems that an operator must know about now, each with its start time, severity and remedy.
 //!
-//! Owns the list of what can be alarmed ([`Kind`]) and of what stands at this node ([`Alarms`]).
-//! Read `look` for where conditions come from, `board` for when a condition becomes an alarm and
-//! ends, `watch` for whom they are told: the log, the metrics, supervisors, and the `webhook`.
+//! Defines the kinds of alarm ([`Kind`]) and this node's active alarms ([`Alarms`]). `look` collects conditions, `board`
+//! decides when they raise and clear alarms, and `watch` reports those to the log, the metrics, supervisors and the `webhook`.
 //!
-//! What the log decides (a node is missed, an address is elsewhere) every node sees and shows;
-//! what one node has (its disk, its load) that node shows. Decides nothing about calls.
+//! Every node shows the alarms that follow from the replicated log (a missing node, a moved address). Only the affected node
+//! shows local ones (its disk, its load). Alarms never affect calls.
 
 mod board;
 mod flapping;

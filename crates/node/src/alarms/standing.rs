@@ -1,6 +1,6 @@
-//! What stands at this node.
+//! The active alarms of this node.
 //!
-//! Only keeps and tells: what is raised or cleared is the board's business.
+//! Only stores and publishes them. The board decides what is raised or cleared.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -10,7 +10,7 @@ use tandem_host::alarms::Condition;
 use tandem_protocol::alarm::Alarm;
 use tokio::sync::watch as changes;
 
-/// What stands at this node, for everybody who asks.
+/// The active alarms of this node, shared with all readers.
 #[derive(Debug)]
 pub struct Alarms {
     standing: Mutex<Arc<Vec<Alarm>>>,
@@ -27,17 +27,17 @@ impl Default for Alarms {
 }
 
 impl Alarms {
-    /// Those that stand now, by name.
+    /// The active alarms, by name.
     pub fn standing(&self) -> Arc<Vec<Alarm>> {
         Arc::clone(&self.standing.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Tells when there are others.
+    /// Notifies the receiver when the active alarms change.
     pub fn follow(&self) -> changes::Receiver<u64> {
         self.changed.subscribe()
     }
 
-    /// These conditions hold for a queue from now on.
+    /// Replaces the conditions of a queue.
     pub(crate) fn set_of_queue(&self, queue: &QueueId, conditions: Vec<Condition>) {
         let mut all = self.of_queues.lock().unwrap_or_else(PoisonError::into_inner);
         if conditions.is_empty() {
@@ -59,7 +59,7 @@ impl Alarms {
         kinds.into_values()
     }
 
-    /// From now on these stand.
+    /// Replaces the active alarms.
     pub fn stand(&self, alarms: Vec<Alarm>) {
         *self.standing.lock().unwrap_or_else(PoisonError::into_inner) = Arc::new(alarms);
         self.changed.send_modify(|changes| *changes += 1);

@@ -1,8 +1,8 @@
-//! The task that looks, and tells: the log, the metrics, who follows, and the webhook.
+//! The task that checks for alarms and reports them to the log, the metrics, subscribers and the webhook.
 //!
-//! An alarm of one node is sent by that node. One that every node sees is sent by the leader; while
-//! there is none for some time, by everyone. A new leader sends again what stands, since nobody
-//! knows what its predecessor still sent: the ids are the same, so a receiver drops what it has.
+//! A node sends its local alarms itself. The leader sends cluster-wide alarms, or every node does if there has been no leader
+//! for some time. A new leader resends the active alarms, because it cannot know what its predecessor sent. The ids stay the
+//! same, so receivers can drop duplicates.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
@@ -16,10 +16,10 @@ use super::look::{Before, look};
 use super::webhook::{Status, Webhook};
 use crate::node::Node;
 
-/// Between two looks.
+/// The interval between checks.
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
-/// Watches a node for as long as it is there.
+/// Watches a node until it is dropped.
 pub async fn watch(node: Weak<Node>) {
     let Some(first) = node.upgrade() else { return };
     let mut watch = Watch {
@@ -44,9 +44,9 @@ struct Watch {
     board: Board,
     before: Before,
     webhook: Option<Webhook>,
-    /// Alarms that this node has sent. They stand, so there are few.
+    /// Alarms that this node has sent. Only active ones are kept, so there are few.
     told: BTreeSet<String>,
-    /// Who is in the metrics.
+    /// The members that the metrics list.
     members: BTreeSet<u64>,
 }
 
@@ -110,7 +110,7 @@ impl Watch {
             }
         }
         for (kind, alarm) in self.board.raised() {
-            // What finds no place in the queue is offered again at the next look.
+            // An alarm that does not fit into the queue is retried at the next check.
             if is_ours(kind) && !self.told.contains(&alarm.id) && send(alarm, Status::Raised) {
                 self.told.insert(alarm.id.clone());
             }

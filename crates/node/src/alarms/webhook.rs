@@ -1,8 +1,7 @@
-//! Tells alarms to a web service of the operator's: one POST for each beginning and each end.
+//! Sends alarms to the operator's webhook: one POST when an alarm is raised, and one when it is cleared.
 //!
-//! A task of its own sends them in their order, and repeats what fails a bounded number of times,
-//! each time after a longer pause that is partly random. Whatever the receiver does, or does not,
-//! the node only loses what finds no place in a bounded queue, and counts it.
+//! A separate task sends them in order, and retries failures a limited number of times with backoff and jitter. However the
+//! receiver behaves, the node only drops messages that overflow a bounded queue, and counts them.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,8 +16,7 @@ use tokio::sync::mpsc;
 
 use crate::webhook::Receiver;
 
-/// Messages that wait to be sent. Full: an alarm that begins is offered again, one that ends is
-/// not told any more.
+/// The capacity of the send queue. When it is full, a raised alarm is retried later and a cleared one is not reported.
 const WAITING_MAX: usize = 128;
 
 /// How often a message is sent before it is given up: over about two minutes.
@@ -54,7 +52,7 @@ impl Message {
     }
 }
 
-/// The way to the task. The task ends when this is dropped and the queue is empty.
+/// The handle of the sending task. The task ends when this is dropped and the queue is empty.
 #[derive(Debug)]
 pub(super) struct Webhook {
     queue: mpsc::Sender<Message>,
@@ -62,7 +60,7 @@ pub(super) struct Webhook {
 }
 
 impl Webhook {
-    /// Starts the task, if there is somebody to be told. Within a Tokio runtime.
+    /// Starts the task if a webhook is configured. Must be called within a Tokio runtime.
     pub(super) fn start(config: &Alarms, metrics: &Arc<Metrics>) -> Option<Self> {
         let url = config.webhook.as_ref()?;
         let timeout = Duration::from_secs(config.timeout_seconds.get().into());
@@ -83,7 +81,7 @@ impl Webhook {
         Some(Self { queue, results })
     }
 
-    /// Queues a message. False if there is no place.
+    /// Queues a message. Returns false if the queue is full.
     pub(super) fn send(&self, alarm: &Alarm, status: Status) -> bool {
         let queued = self.queue.try_send(Message { status, alarm: alarm.clone() }).is_ok();
         if !queued && status == Status::Cleared {
@@ -129,7 +127,7 @@ impl Teller {
     }
 }
 
-/// Between half of it and all of it, so that the nodes of a cluster do not come together.
+/// The backoff, with jitter from half to all of it, so that the nodes of a cluster do not retry at the same time.
 fn pause(tried: u32) -> Duration {
     let whole = (PAUSE * 2_u32.pow(tried.min(16) - 1)).min(PAUSE_MAX);
     whole.mul_f64(rand::rng().random_range(0.5..=1.0))

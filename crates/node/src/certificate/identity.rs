@@ -1,6 +1,6 @@
-//! A certificate with its key, as browsers are shown it.
+//! A certificate with its private key, as served to browsers.
 //!
-//! Owns the reading of PEM, and what a person is told who gave the wrong files. Knows no files.
+//! Parses PEM, and defines the errors for somebody who supplied the wrong files. Does no file I/O.
 
 use std::fmt;
 use std::net::IpAddr;
@@ -13,21 +13,21 @@ use thiserror::Error;
 use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
-/// How long before its end a certificate is an alarm. One by ACME is replaced a month before, so that
-/// two weeks of failures have passed by then.
+/// How long before its expiry a certificate raises an alarm. ACME certificates are renewed a month before expiry, so renewal
+/// has been failing for two weeks by then.
 const SOON_MS: u64 = 14 * 86_400_000;
 
-/// See the file.
+/// A parsed certificate with its private key.
 #[derive(Clone)]
 pub struct Identity {
     pub(crate) key: Arc<CertifiedKey>,
-    /// When it is over, Unix milliseconds.
+    /// When it expires, in Unix milliseconds.
     pub expires_ms: u64,
-    /// When it began.
+    /// When it became valid.
     pub since_ms: u64,
     /// The names and addresses that it is for.
     pub names: Vec<String>,
-    /// The certificate itself, by which one is told from another.
+    /// The certificate itself, used to compare identities.
     pub der: CertificateDer<'static>,
 }
 
@@ -43,7 +43,7 @@ impl PartialEq for Identity {
     }
 }
 
-/// Why there is none.
+/// Why a certificate and key cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum IdentityError {
     /// The text has no certificate.

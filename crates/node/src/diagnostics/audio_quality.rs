@@ -176,14 +176,14 @@ pub fn report(db: &Connection, from: i64, to: i64) -> rusqlite::Result<Vec<Audio
 
 #[derive(Debug, Default)]
 pub(super) struct Collector {
-    /// Whose each leg is. The call forgets that before the leg's port is closed.
+    /// The role of each leg. The call forgets it before the leg's port is closed.
     roles: BTreeMap<CallId, BTreeMap<LegNumber, Role>>,
     waiting: Vec<(CallId, LegQuality)>,
     dropped: usize,
 }
 
 impl Node {
-    /// Remembers whose the legs of a call on this node are.
+    /// Remembers the roles of a call's legs on this node.
     pub(crate) fn note_legs(&self, call: &Call) {
         let mut collector = lock(&self.diagnostics.audio);
         let roles = collector.roles.entry(call.id).or_default();

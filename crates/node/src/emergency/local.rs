@@ -18,7 +18,7 @@ use tandem_replica::{Answer, ProposalError};
 use crate::actors::call;
 use crate::node::Node;
 
-/// How often a waiting emergency call looks whether it has to go on alone, and a local call whether something is due.
+/// How often a waiting emergency call checks whether it must continue without the cluster, and a local call checks its timers.
 pub(crate) const CHECK_EVERY: Duration = Duration::from_millis(50);
 
 /// How long an emergency call waits for its commit where no other node can get it. An election is usually shorter.

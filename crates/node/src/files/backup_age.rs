@@ -36,7 +36,7 @@ pub fn backup_age(data: &Path) -> Option<Duration> {
     Some(made.elapsed().unwrap_or_default())
 }
 
-/// The last look at the mark. Looks run on another thread, so that a disk that hangs holds up no alarm.
+/// The last check of the marker file. Checks run on another thread, so that a hung disk delays no alarm.
 #[derive(Debug, Default)]
 pub(crate) struct BackupAge {
     first_look: Option<Instant>,

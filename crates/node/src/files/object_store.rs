@@ -1,7 +1,7 @@
 //! The object store as the file store uses it, and whether it works.
 //!
-//! A worker keeps trying the store. While that fails, an alarm stands and all requests fail at once, so that uploads
-//! go to a second node without waiting for a timeout.
+//! A worker keeps probing the store. While that fails, an alarm is active and all requests fail at once, so that uploads go to
+//! a second node without waiting for a timeout.
 
 use std::io;
 use std::path::Path;
@@ -28,7 +28,7 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(15);
 /// The most objects in one page of a listing.
 const PAGE_MAX: usize = 1_000;
 
-/// See the file.
+/// The object store, with the result of its last probe.
 #[derive(Debug)]
 pub(crate) struct ObjectStore {
     bucket: Bucket,

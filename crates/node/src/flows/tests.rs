@@ -1,4 +1,4 @@
-//! The folder of flows under an administrator's hands, and the flows that are shipped.
+//! Tests of an administrator's edits to the flow folder, and of the shipped flows.
 
 use std::sync::Mutex;
 
@@ -90,7 +90,7 @@ fn a_prompt_that_comes_later_makes_the_flow_right() {
     desk.saves("shop.toml", text).looks().finds(&[], &[], &[told]);
     desk.around.prompts = Some(["hi.wav".to_owned()].into());
     desk.looks().finds(&["shop"], &[], &[]);
-    // And one that goes leaves the flow as it is, with a word about it.
+    // Removing one leaves the flow in use, and reports an error.
     desk.around.prompts = Some(BTreeSet::new());
     desk.looks();
     assert!(desk.told[0].contains("stays in use"), "{:?}", desk.told);

@@ -40,7 +40,7 @@ fn note_source(config: &Config, revision: Index) {
 }
 
 impl Node {
-    /// What holds now.
+    /// The configuration in force.
     pub fn in_force(&self) -> Arc<InForce> {
         Arc::clone(&self.in_force.read().unwrap_or_else(PoisonError::into_inner))
     }
@@ -77,7 +77,7 @@ impl Node {
         }
     }
 
-    /// Looks whether something else was published, and lets it hold here.
+    /// Checks for a newly published configuration, and puts it into force on this node.
     pub fn follow_published(self: &Arc<Self>) {
         let revision = self.replica.read_local(|machine| machine.center().published().revision);
         let is_read = revision == self.in_force().revision && revision == *self.loaded.borrow();

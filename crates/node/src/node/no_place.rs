@@ -1,13 +1,13 @@
 //! Why a node refuses a new call.
 
-/// Why a call finds no place.
+/// Why a new call is refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum NoPlace {
-    /// As many calls as are configured.
+    /// The configured limit of calls is reached.
     Calls,
-    /// Too many calls have ended whose callers do not acknowledge it.
+    /// Too many ended calls still wait for their callers' ACK.
     Unacknowledged,
-    /// As many calls of one address that is no trunk's as are left for all others.
+    /// One address that is not a trunk's has as many calls as there are free slots left for all others.
     OneAddress,
     /// More arrives than can be served in time.
     Overload,

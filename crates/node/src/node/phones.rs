@@ -11,12 +11,12 @@ use crate::registrations;
 use crate::routes::{RouteError, Way};
 
 impl Node {
-    /// The way to what a leg invites, from that address of the station that faces it. A phone that
-    /// has registered is called from where it did; one behind a router also when that is another
-    /// service address, since the router passes nothing else on.
+    /// The route to a leg's target, from the station's address that faces it. A registered phone is called from the address at
+    /// which it registered. Behind NAT this applies even if that is another service address, because the router forwards
+    /// nothing else.
     ///
     /// # Errors
-    /// There is none.
+    /// There is no route.
     pub fn way(&self, role: &Role, target: &str, from: SocketAddr) -> Result<Way, RouteError> {
         let mut registered_at = None;
         let way = self.in_force().routes.way(role, target, from, |user| {

@@ -1,8 +1,8 @@
-//! Keeps up with addresses and names that change while the node runs.
+//! Tracks addresses and names that change while the node runs.
 //!
-//! A node that listens on every address of its machine gets those that come later (a VPN, another
-//! lease of DHCP) and lets go of those that went. What is said of a service address is told to the
-//! cluster again when a form of it can be written that says more. Calls in progress stay as they are.
+//! A node that listens on every address of its machine picks up new ones (a VPN, a new DHCP lease) and releases those that
+//! disappear. It announces its service address to the cluster again when the format version allows a fuller description. Calls
+//! in progress are not affected.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -14,10 +14,10 @@ use tandem_settings::stations::{ServiceAddress, Station};
 use crate::actors::sip_transport;
 use crate::node::Node;
 
-/// How long a new address stays unheard. A look costs a tenth of a millisecond.
+/// The polling interval, and so the longest delay before a new address is used. A check costs a tenth of a millisecond.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 
-/// Looks, for as long as the node is there.
+/// Polls the addresses until the node is dropped.
 pub async fn watch(node: Weak<Node>) {
     loop {
         tokio::time::sleep(LOOK_EVERY).await;
@@ -47,7 +47,7 @@ fn follow_machine(node: &Arc<Node>) {
     node.actors.tell_transport(sip_transport::Message::ReadAll);
 }
 
-/// What the cluster knows of the addresses that are open here may have changed since they were
+/// Refreshes the service addresses that are open here, because their replicated description may have changed since they were
 /// opened.
 fn describe_homes(node: &Node) {
     for home in node.stations.open_homes() {
@@ -60,7 +60,8 @@ fn describe_homes(node: &Node) {
     }
 }
 
-/// Only of a node that is up: one that was missed says so when it has caught up.
+/// Announces the service address again if its replicated description is outdated. Only a node that is up does so: one that was
+/// marked lost announces it once it has caught up.
 fn say_again(node: &Arc<Node>) {
     let Some((home, address)) = &node.home else { return };
     let me = node.id;

@@ -1,6 +1,6 @@
-//! The address of the machine, which does not move to another one with the calls.
+//! The machine's own address, which does not move to another machine with the calls.
 //!
-//! Owns where the phones of pages are: towards calls, and towards browsers.
+//! Decides the addresses that browser phones use: towards calls, and towards browsers.
 
 use std::net::IpAddr;
 
@@ -28,7 +28,7 @@ impl Node {
         })
     }
 
-    /// Where browsers reach the machine: at its addresses, and at what they are called outside.
+    /// The addresses at which browsers reach the machine: its own, and their advertised public equivalents.
     pub fn browser_ips(&self) -> Vec<IpAddr> {
         let here =
             Vec::from_iter(machine::addresses().unwrap_or_default().iter().map(|own| own.ip));
@@ -53,7 +53,7 @@ fn browser_ips(listen: IpAddr, here: Vec<IpAddr>, names: Vec<IpAddr>) -> Vec<IpA
     let mut ips = vec![listen];
     if listen.is_unspecified() {
         ips = here.into_iter().filter(|ip| listen.is_ipv6() || ip.is_ipv4()).collect();
-        // Of use to a browser on this machine only, which reaches the others as well.
+        // Loopback is useful only to a browser on this machine, which can reach the other addresses too.
         if ips.iter().any(|ip| Reach::of(*ip) > Reach::Machine) {
             ips.retain(|ip| Reach::of(*ip) > Reach::Machine);
         }

@@ -1,7 +1,7 @@
-//! Whose files hold.
+//! Decides whose configuration files are in force.
 //!
-//! Owns the rule: where nothing is published, the files hold that all nodes have. So a node that comes to lead
-//! changes nothing, whatever its files say, and a change comes into force when the last node has it.
+//! While nothing is published, files take effect only when all nodes have the same ones. So a new leader changes nothing,
+//! whatever its files contain, and a change comes into force when the last node has it.
 
 use std::sync::{Arc, PoisonError};
 
@@ -11,24 +11,24 @@ use super::OwnFiles;
 use crate::node::Node;
 
 impl Node {
-    /// What the files here say now.
+    /// The current configuration in this node's files.
     pub(crate) fn own_files(&self) -> OwnFiles {
         self.files.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Flows on the disk have changed.
+    /// Takes the new directory after the flows on disk have changed.
     pub fn take_files(&self, directory: Directory) {
         let own = OwnFiles::new(&self.config, directory, &self.features);
         *self.files.lock().unwrap_or_else(PoisonError::into_inner) = own;
     }
 
-    /// The rule for records may be a published one.
+    /// This node's fingerprints. That of the retention rule may come from a published configuration.
     pub(crate) fn own_marks(&self) -> Files {
         let records = super::mark_of_retention(&self.in_force().config);
         Files { records, ..self.files.lock().unwrap_or_else(PoisonError::into_inner).marks }
     }
 
-    /// What the others have to be told of the files here, if they do not know it.
+    /// The command that reports this node's fingerprints, if the cluster does not have them yet.
     pub(crate) fn files_to_tell(&self) -> Option<Command> {
         let (node, files) = (self.id, self.own_marks());
         let is_known = |center: &Center| center.node(node).is_some_and(|node| node.files == files);
@@ -38,7 +38,7 @@ impl Node {
         can_be_told.then_some(command)
     }
 
-    /// The marks of the other nodes. Who was removed is not asked, a witness has none.
+    /// The fingerprints of the other nodes, without removed nodes and witnesses, which have none.
     fn others_files(&self) -> Vec<Files> {
         let members = self.replica.status().members;
         let all = members.voters.iter().chain(&members.learners).map(|id| NodeId(*id));
@@ -49,14 +49,15 @@ impl Node {
         })
     }
 
-    /// The marks on which the files of all nodes agree, of the call centre.
+    /// The fingerprints of the call centre's configuration, if all nodes' files agree. The retention of records is not
+    /// compared.
     pub(crate) fn agreed_files(&self) -> Option<Files> {
         let own = self.own_marks();
         let is_same = |other: &Files| Files { records: own.records, ..*other } == own;
         self.others_files().iter().all(is_same).then_some(own)
     }
 
-    /// Whether all files say the same of keeping records; nothing while a node has not said.
+    /// Whether all nodes agree on the retention of records; none while a node has not reported its rule.
     pub(crate) fn agree_on_records(&self) -> Option<bool> {
         let (own, others) = (self.own_marks().records, self.others_files());
         let have_said = others.iter().all(|other| other.records != 0);
@@ -83,8 +84,8 @@ impl Node {
         }
     }
 
-    /// What the files here say and what holds says otherwise, by the names of sections. Empty where something is
-    /// published: then nobody asks the files.
+    /// The names of the sections in which this node's files differ from the configuration in force. Empty while a configuration
+    /// is published, because the files are then ignored.
     pub(crate) fn files_differ(&self) -> Vec<&'static str> {
         let (held, leader) = self.replica.read_local(|machine| {
             let center = machine.center();

@@ -22,17 +22,17 @@ use crate::node::Node;
 /// New passwords of one publication. A processor hashes them within half a minute if it has nothing else to do.
 const NEW_PASSWORDS_MAX: usize = 1_000;
 
-/// What a password takes more as a hash, with its key.
+/// The extra bytes that a password takes as a hash, including its key.
 const HASHED_BYTES: usize = HASH_BYTES + "_hash".len();
 
 /// How much the thread that hashes gives way to others (setpriority(2)): it gets a third of what one of them
 /// gets. At 19 that is a seventieth, and on a busy machine an administrator waits for minutes.
 const NICENESS: i32 = 5;
 
-/// Held by whoever hashes, so that two administrators take no second processor.
+/// Held while hashing, so that two administrators do not occupy two processors.
 static HASHING: Mutex<()> = Mutex::new(());
 
-/// Does what takes the processor for long.
+/// Runs CPU-heavy work at a lower priority than calls.
 fn behind_calls<T: Send>(work: impl FnOnce() -> T + Send) -> std::io::Result<T> {
     let _turn = HASHING.lock().unwrap_or_else(PoisonError::into_inner);
     thread::scope(|scope| {
@@ -47,7 +47,7 @@ fn behind_calls<T: Send>(work: impl FnOnce() -> T + Send) -> std::io::Result<T> 
     })
 }
 
-/// What is known of passwords when some are given.
+/// The existing passwords that new ones are compared with.
 pub(super) struct Passwords<'a> {
     current: &'a Current,
     node: &'a Node,
@@ -104,7 +104,7 @@ impl<'a> Passwords<'a> {
         self.current.revision > 0 && self.current.own_passwords.contains(id)
     }
 
-    /// Whether so many are hashed, and the text with the hashes is published.
+    /// Checks the number of passwords to hash, and that the text with the hashes is small enough to publish.
     pub(super) fn check(&self, config: &Config, bytes: usize) -> Result<(), Vec<Fault>> {
         let given = config.agent.iter().filter_map(|agent| {
             let password = agent.password.as_ref()?;
@@ -123,14 +123,14 @@ impl<'a> Passwords<'a> {
         fits(bytes + (known.len() + new.len()) * HASHED_BYTES)
     }
 
-    /// The hash that holds, if it is known without work that it is of this password.
+    /// The current hash, if it is known to match this password without hashing.
     fn known(&self, id: &AgentId, password: &Secret) -> Option<&PasswordHash> {
         let (in_file, hash) = self.in_file.get_or_init(|| self.read_file()).get(id)?;
         let holds = self.current.directory.agents.get(id)?.password == *hash && !self.is_reset(id);
         (holds && in_file == password).then_some(hash)
     }
 
-    /// The hash that holds, if it is of the same password: whoever has logged in with it goes on. Else a new one.
+    /// The current hash if it matches the password, so that existing sign-ins stay valid. Otherwise a new one.
     fn hash(&self, id: &str, password: &str) -> String {
         let password = Secret::new(password);
         let held = AgentId::parse(id).ok().and_then(|id| {

@@ -1,7 +1,7 @@
 //! When records expire: by `[centre.records]` or `[records]`, once all nodes have the same rule.
 //!
-//! Proposes one short period after the other, from the oldest on, and keeps nothing: whoever is in
-//! charge next finds what is left. Proposes nothing that the copy in PostgreSQL may lack, and tells that copy its own period.
+//! Proposes one short period at a time, oldest first, and keeps no state: the next node to do this work finds what is left. It
+//! never expires records that the PostgreSQL copy may lack, and passes that copy its own retention period.
 
 use std::sync::Weak;
 use std::time::{Duration, Instant};
@@ -23,7 +23,7 @@ const DAYS_MIN: u32 = 7;
 /// How old the copy may be. What expires is a day old at least.
 const COPY_BEHIND_MAX: Duration = Duration::from_secs(600);
 
-/// Looks after the records for as long as the node is there.
+/// Enforces the retention of records until the node is dropped.
 pub(super) async fn watch(node: Weak<Node>) {
     let (mut from, mut next_tour, mut differed) = (None, Instant::now(), false);
     let mut rule = 0;
@@ -71,7 +71,7 @@ fn is_job_leader(node: &Node) -> bool {
     node.is_job_leader() && is_copied && node.agree_on_records() == Some(true)
 }
 
-/// Lets one period expire. Answers where the next begins, if there is one.
+/// Expires one period. Returns where the next begins, if there is one.
 async fn step(node: &Node, from: Millis) -> anyhow::Result<Option<Millis>> {
     let reader = Reader::of_node(&node.config.node.data);
     // Deleting for room would take the oldest calls, which are in the archive and hardly take any. An alarm says so instead.
@@ -104,7 +104,7 @@ async fn step(node: &Node, from: Millis) -> anyhow::Result<Option<Millis>> {
     Ok(Some(period.before).filter(|next| *next < before))
 }
 
-/// The days that stay of records of this size; nothing if all do.
+/// How many days to keep when the records have this size; none if all are kept.
 fn days_kept(rule: &Records, bytes: u64) -> Option<u32> {
     let for_room = rule.disk_mb_max.filter(|max| bytes > max.get() << 20).map(|_| DAYS_MIN);
     rule.keep_days.map(|days| days.get()).into_iter().chain(for_room).min()

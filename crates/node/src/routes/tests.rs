@@ -1,4 +1,4 @@
-//! Ways by the configuration alone, and by names that a server of the test knows.
+//! Tests of routes that come from the configuration alone, and from a test name server.
 
 use tandem_dns::Dns;
 use tandem_settings::address::source::Source;

@@ -33,7 +33,7 @@ pub(super) struct Stored {
 pub(super) struct Subscription {
     pub(super) stored: Stored,
     expires: Instant,
-    /// What the last NOTIFY said. None if the phone is to be told in any case.
+    /// The lamp in the last NOTIFY. None forces a new NOTIFY.
     shown: Option<Lamp>,
     notify: Option<(Clock, NonInviteClient)>,
     is_terminated: bool,
@@ -57,7 +57,7 @@ impl Subscription {
         self.start_over();
     }
 
-    /// The phone is told again, without waiting for the answer to the last NOTIFY.
+    /// Notifies the phone again, without waiting for the response to the last NOTIFY.
     fn start_over(&mut self) {
         (self.shown, self.notify) = (None, None);
     }

@@ -1,8 +1,8 @@
-//! The registrations of this node with providers.
+//! This node's registrations with providers.
 //!
-//! Owns the requests, which are this process's own. Which node registers follows from the replicated
-//! state, so that another one does when this one is lost; what came of it is committed when it changes, so
-//! that every node can say it. The machine behind each is [`super::registration`].
+//! The requests are local to this process. The replicated state determines which node registers, so another takes over when
+//! this one is lost. The outcome is committed when it changes, so that every node can report it. Each registration is driven by
+//! the state machine in [`super::registration`].
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -24,14 +24,14 @@ use crate::in_force::InForce;
 use crate::node::Node;
 use crate::routes::{RouteError, proxy_route};
 
-/// How often something is sent to a provider that has nothing to say, so that a router on the way lets its
-/// calls through. Routers forget after 30 s or more (RFC 4787 §4.3 asks for two minutes).
+/// The keep-alive interval for an idle provider, so that NAT routers keep letting its calls through. Routers drop a mapping
+/// after 30 s or more (RFC 4787 §4.3 asks for two minutes).
 const ALIVE_EVERY: Duration = Duration::from_secs(20);
 
-/// RFC 5626 §3.5.1; over UDP nobody answers it, and routers do not look into it.
+/// The keep-alive of RFC 5626 §3.5.1. Over UDP it gets no reply, and routers do not inspect it.
 const ALIVE: &[u8] = b"\r\n\r\n";
 
-/// How long a provider has to answer that a contact is gone.
+/// How long a provider has to confirm an unregistration.
 const LEAVES_WITHIN: Duration = Duration::from_secs(10);
 
 /// The registrations that this node is in charge of.
@@ -40,18 +40,18 @@ pub(super) struct Accounts {
     live: Mutex<BTreeMap<Arc<str>, Live>>,
     /// What all Call-IDs of this process's registrations begin with.
     token: String,
-    /// When it was last said of a trunk that it is not to be registered with.
+    /// When this node last proposed that a trunk needs no registration.
     withdrawn: Mutex<Option<Instant>>,
 }
 
 #[derive(Debug)]
 struct Live {
-    /// What it was made of: another one begins anew.
+    /// The settings that it was built from. If they change, the registration starts again.
     of: Of,
     trunk: Arc<Trunk>,
     registration: Registration,
     call_id: String,
-    /// What the last request said.
+    /// The account used in the last request.
     account: Option<Account>,
     /// Where it went.
     peer: Option<Peer>,
@@ -64,7 +64,7 @@ struct Live {
     reported: Option<Instant>,
     /// The address that is registered.
     station: Arc<Station>,
-    /// Since when it takes itself back: another node is in charge.
+    /// When it began to unregister, because another node is in charge.
     leaves: Option<Instant>,
 }
 
@@ -111,7 +111,7 @@ impl Accounts {
         }
     }
 
-    /// A request did not leave.
+    /// Handles a request that could not be sent.
     pub(super) fn unreachable(&self, call_id: &str) {
         if call_id.starts_with(&self.token) {
             let mut all = self.locked();
@@ -130,7 +130,7 @@ impl Accounts {
         own.unwrap_or_else(|| RegisteredRoute::committed(node, trunk))
     }
 
-    /// The trunks with which this node is to be registered and is not, and why.
+    /// The trunks with which this node has failed to register, and why.
     pub(super) fn failed(&self) -> Vec<(Arc<str>, String)> {
         let failure = |(name, live): (&Arc<str>, &Live)| match live.registration.standing() {
             Standing::Failed(why) if live.leaves.is_none() => Some((name.clone(), why.clone())),
@@ -139,7 +139,7 @@ impl Accounts {
         self.locked().iter().filter_map(failure).collect()
     }
 
-    /// Takes all registrations back. Whether that is done; to be asked until it is, or until it takes too long.
+    /// Unregisters everywhere, and returns whether that is done. Call it repeatedly until it is, or until a timeout.
     pub(super) fn leave(&self) -> bool {
         let mut all = self.locked();
         all.values_mut().for_each(|live| live.registration.leave());
@@ -181,7 +181,7 @@ impl Accounts {
         }
     }
 
-    /// Says of trunks that are not registered with any more that they are not to be.
+    /// Proposes clearing the registration status of trunks that are no longer configured to register.
     fn withdraw(&self, node: &Node, in_force: &InForce) {
         let is_out = |trunk: &&Arc<Trunk>| trunk.registers.is_none();
         let out: Vec<_> = node.replica.read_local(|machine| {
@@ -368,7 +368,7 @@ impl Live {
     }
 }
 
-/// Who registers and as what, and the address that our Via says. Over TCP calls come by TCP, too.
+/// The account to register, and the address for our Via. A registration over TCP also receives its calls over TCP.
 fn account(trunk: &Trunk, station: &Station, peer: &Peer) -> Option<(Account, SocketAddr)> {
     let sent_by: SocketAddr = station.host.parse().ok()?;
     let contact = Uri::sip(Some(&trunk.contact), &sent_by.ip().to_string(), Some(sent_by.port()));

@@ -1,7 +1,6 @@
-//! What an INVITE from outside says: by which trunk it comes, whom it is for, and who calls.
+//! Reads an incoming INVITE: its trunk, the called number and the caller.
 //!
-//! Believes an identity that a network asserts only where the trunk is trusted (RFC 3325 §5). Decides
-//! nothing about the call.
+//! An asserted identity is accepted only from a trusted trunk (RFC 3325 §5). Makes no decision about the call.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -15,7 +14,7 @@ use super::Trunk;
 use crate::in_force::InForce;
 use crate::routes::Routes;
 
-/// See the file.
+/// The trunk, called number and caller of an incoming INVITE.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Brought {
     /// The trunk that it comes by, if it does.
@@ -34,8 +33,8 @@ impl Brought {
 
     fn read(routes: &Routes, invite: &Request, sender: SocketAddr) -> Self {
         let uri = invite.uri();
-        // Nobody else knows that Contact, so whatever is called there comes from the provider, also when
-        // it has more servers than anybody has written down.
+        // Only the provider knows our registered Contact, so any call to it comes from the provider, even from a server that is
+        // not configured.
         let registered = uri.user().and_then(|user| {
             routes.trunks().find(|trunk| trunk.registers.is_some() && trunk.is_contact(user))
         });
@@ -47,7 +46,7 @@ impl Brought {
             Some(_) | None => dialled,
         };
         let found = caller_of(invite, trusted);
-        // Who hides and is known all the same is known to the network, not to whom they call.
+        // A caller who asks for privacy is known to the network, but must not be shown to the called party.
         let caller = if trusted && found.private {
             Party { number: "anonymous".into(), name: None }
         } else {
@@ -58,8 +57,8 @@ impl Brought {
     }
 }
 
-/// The registered Contact stands in the Request-URI (RFC 3261 §16.5), so the number is in To; where that
-/// names only the account, too, it is the account.
+/// The called number when the Request-URI is the registered Contact (RFC 3261 §16.5). It is taken from To, or is the account if
+/// To also names only that.
 fn behind_contact(trunk: &Trunk, invite: &Request) -> String {
     let to = String::from_utf8_lossy(&invite.to().uri().user_unescaped().unwrap_or_default())
         .split(';')

@@ -1,9 +1,8 @@
-//! What a node has to do with trunks outside of calls: it asks them whether they are there, by OPTIONS
-//! (RFC 3261 §11), registers with their providers ([`accounts`]), and tells the cluster what it sees.
+//! A node's work with trunks outside of calls: it probes them with OPTIONS (RFC 3261 §11), registers with their providers
+//! ([`accounts`]), and reports the results to the cluster.
 //!
-//! Owns the probes, which are this process's own: what is committed is only that the node came to
-//! another opinion. Decides nothing about calls; which trunk one takes is decided in
-//! [`tandem_center`].
+//! Probes are local to this process, and only a change in a trunk's reachability is committed. [`tandem_center`] decides which
+//! trunk a call takes.
 
 mod accounts;
 mod diagnosis;
@@ -39,19 +38,19 @@ pub use trunk::{CallerIdentity, Forwarding, Trunk, is_hidden};
 use crate::node::Node;
 use crate::routes::{RouteError, Way};
 
-/// Between two looks at what is due: a fifth of the time after which a question is repeated.
+/// The polling interval: a fifth of the time after which a probe is retransmitted.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 
-/// How long a report that was not committed is not made again.
+/// The pause before an uncommitted report is proposed again.
 const REPORT_AGAIN: Duration = Duration::from_secs(1);
 
 /// The probes of a node.
 #[derive(Debug)]
 pub struct Prober {
     probes: Mutex<BTreeMap<Arc<str>, Probed>>,
-    /// What all Call-IDs of this process's questions begin with: nobody else can guess them.
+    /// The prefix of the Call-IDs of this process's probes. Nobody else can guess it.
     token: String,
-    /// Questions so far.
+    /// Probes sent so far.
     asked: AtomicU64,
     accounts: Accounts,
     reports: Reports,
@@ -63,7 +62,7 @@ pub struct Prober {
 struct Probed {
     pace: Pace,
     probe: Probe,
-    /// The address that was asked last.
+    /// The address that was probed last.
     peer: Option<Peer>,
     /// The name that it was found by.
     found_by: Option<Wanted>,
@@ -79,17 +78,17 @@ struct Question {
     found_by: Option<Wanted>,
 }
 
-/// Looks until a provider is not waited for any more that was told that nobody is here.
+/// How many polls to wait for providers to confirm the unregistration.
 const SIGN_OFF_LOOKS: u32 = 10;
 
-/// How often names of the configuration are looked at.
+/// How often the configured host names are checked.
 const NAMES_EVERY: u32 = 10;
 
 /// How often the trunks' certificates are read.
 const CERTIFICATES_EVERY: u32 = 100;
 
 impl Prober {
-    /// Of these trunks; none of them is known to be reached or not. To be called on the node's runtime.
+    /// Probes these trunks, whose reachability is initially unknown. To be called on the node's runtime.
     pub fn new(trunks: impl IntoIterator<Item = (Arc<str>, Pace)>) -> Self {
         let prober = Self {
             probes: Mutex::default(),
@@ -104,7 +103,7 @@ impl Prober {
         prober
     }
 
-    /// From now on these are asked. What is known of those that were asked as often stays.
+    /// Replaces the set of probed trunks. A trunk whose probe settings are unchanged keeps its state.
     pub fn follow(&self, trunks: impl IntoIterator<Item = (Arc<str>, Pace)>) {
         let now = Instant::now();
         let mut probes = self.locked();
@@ -127,26 +126,25 @@ impl Prober {
         });
     }
 
-    /// A question did not leave.
+    /// Handles a request that could not be sent.
     pub fn unreachable(&self, node: &Node, call_id: &str) {
         self.accounts.unreachable(call_id);
         self.tests.unreachable(call_id);
         self.hear(node, call_id, Probe::handle_unreachable);
     }
 
-    /// Whether this node reaches its trunks, as far as it asks them and knows.
+    /// Whether this node reaches each probed trunk, if that is known.
     pub fn verdicts(&self) -> Vec<(Arc<str>, Option<bool>)> {
         let probes = self.locked();
         probes.iter().map(|(name, probed)| (name.clone(), probed.probe.verdict())).collect()
     }
 
-    /// The trunks with which this node is to be registered and is not, and why.
+    /// The trunks with which this node has failed to register, and why.
     pub fn unregistered(&self) -> Vec<(Arc<str>, String)> {
         self.accounts.failed()
     }
 
-    /// Tells providers that no calls are taken here any more. Waits a second for them at most: a registration
-    /// that is not taken back ends by itself.
+    /// Unregisters from all providers. Waits a second at most, because a registration also expires by itself.
     pub async fn sign_off(&self) {
         for _ in 0..SIGN_OFF_LOOKS {
             if self.accounts.leave() {
@@ -172,12 +170,12 @@ impl Prober {
         }
     }
 
-    /// Does what is due. Waits for nobody.
+    /// Does what is due, without blocking.
     fn look(&self, node: &Arc<Node>) {
         let is_due = |(_, probed): &(&Arc<str>, &Probed)| probed.probe.is_due(Instant::now());
         let due: Vec<Arc<str>> =
             self.locked().iter().filter(is_due).map(|(name, _)| name.clone()).collect();
-        // Without the lock, since who brings an answer does not wait for names.
+        // Without the lock, so that handling a response does not wait for name lookups.
         let questions: BTreeMap<_, _> = due
             .into_iter()
             .filter_map(|name| Some((name.clone(), self.question(node, &name)?)))
@@ -197,8 +195,8 @@ impl Prober {
         }
     }
 
-    /// None while this node has no address: then it has no calls either, and nobody would answer. Nor
-    /// while the trunk's name is being looked up.
+    /// The next probe. None while the trunk's name is being resolved, or while this node has no address: it then has no calls
+    /// either, and would get no response.
     fn question(&self, node: &Node, name: &str) -> Option<Question> {
         let station = from(node)?;
         let way = node.in_force().routes.to_trunk(name, station.sip);
@@ -266,8 +264,8 @@ impl Probed {
         }
     }
 
-    /// Tells the cluster, if it thinks otherwise. Asked again and again, so that a report that was
-    /// lost in an election is made once more.
+    /// Reports the trunk's reachability if the replicated state differs. Called repeatedly, so that a report lost in an
+    /// election is proposed again.
     fn report(&mut self, node: &Arc<Node>, name: &Arc<str>, now: Instant) {
         let Some(reached) = self.probe.verdict() else { return };
         let rests = self.reported.is_some_and(|at| now < at + REPORT_AGAIN);
@@ -291,7 +289,7 @@ impl Probed {
     }
 }
 
-/// Where this node asks from: its own address, or another that it holds.
+/// The source address of probes: this node's own, or another that it holds.
 fn from(node: &Node) -> Option<Arc<Station>> {
     let own = node.stations.of(node.home.as_ref().map(|(home, _)| *home));
     own.or_else(|| node.stations.of(Some(*node.stations.open_homes().first()?)))
@@ -327,7 +325,7 @@ fn request(way: &Way, station: &Station, call_id: &str) -> Option<(Peer, Vec<u8>
     Some((peer, request.build().to_bytes()))
 }
 
-/// Probes the trunks of a node, registers with them and keeps their names, for as long as it is there.
+/// Probes a node's trunks, registers with them and keeps their host names resolved, until the node is dropped.
 pub async fn watch(node: Weak<Node>) {
     let mut ticks = tandem_host::workers::ticks(LOOK_EVERY);
     let mut looks = 0;
@@ -343,7 +341,7 @@ pub async fn watch(node: Weak<Node>) {
                     found;
             });
         }
-        // A task of its own: should it die, the next one looks again.
+        // A separate task, so that the next round still runs if this one panics.
         let looked = tokio::spawn(async move {
             if looks % NAMES_EVERY == 1 {
                 node.in_force().routes.names().refresh();

@@ -1,7 +1,7 @@
-//! Whether a trunk answers OPTIONS (RFC 3261 §11): a pure machine.
+//! Whether a trunk answers OPTIONS (RFC 3261 §11): a pure state machine.
 //!
-//! Owns when to ask again and how many silences make a trunk unreached. Owns no socket and no clock,
-//! and does not know what the request looks like.
+//! Decides when to probe again, and after how many missed probes a trunk is unreachable. It has no socket or clock, and does
+//! not build the request.
 
 use std::time::{Duration, Instant};
 
@@ -10,11 +10,11 @@ use tandem_sip::transaction::{Clock, NonInviteClient, Output};
 /// How a trunk is probed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pace {
-    /// From one question to the next.
+    /// The interval between probes.
     pub every: Duration,
-    /// By when an answer is to be there.
+    /// The timeout for a response.
     pub answers_within: Duration,
-    /// So many questions without an answer, one after the other, and the trunk is unreached.
+    /// After this many consecutive missed probes, the trunk is unreachable.
     pub misses_max: u32,
 }
 
@@ -23,9 +23,9 @@ pub struct Pace {
 pub struct Probe {
     pace: Pace,
     state: State,
-    /// Questions without an answer since the last one.
+    /// Probes missed since the last response.
     misses: u32,
-    /// Whether it is reached; none before there is anything to say.
+    /// Whether the trunk is reachable; none until that is known.
     verdict: Option<bool>,
 }
 
@@ -35,7 +35,7 @@ enum State {
     Asking { call_id: String, clock: Clock, client: Box<NonInviteClient>, begun: Instant },
 }
 
-/// What came of a question.
+/// The outcome of a probe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Asked {
     /// The trunk answered.
@@ -45,17 +45,17 @@ pub enum Asked {
 }
 
 impl Probe {
-    /// The first question is asked at once.
+    /// The first probe is due at once.
     pub fn new(now: Instant, pace: Pace) -> Self {
         Self { pace, state: State::Resting { until: now }, misses: 0, verdict: None }
     }
 
-    /// Whether it is time for a question.
+    /// Whether a probe is due.
     pub fn is_due(&self, now: Instant) -> bool {
         matches!(self.state, State::Resting { until } if until <= now)
     }
 
-    /// A question that is to be sent: what [`Self::poll_transmit`] says from now on.
+    /// Starts a probe. [`Self::poll_transmit`] returns this request from now on.
     pub fn ask(&mut self, now: Instant, call_id: String, request: Vec<u8>, reliable: bool) {
         let clock = Clock::start(now);
         let client = Box::new(NonInviteClient::new(clock.read(now), request, reliable));
@@ -70,13 +70,13 @@ impl Probe {
         if ours != call_id || !client.handle_response(clock.read(now), status) || status < 200 {
             return None;
         }
-        // RFC 3261 §11.2: an INVITE would get the same. Any other answer is one of somebody who is
-        // there, also that there is nobody without a number.
+        // RFC 3261 §11.2: an INVITE would get the same status. Any other response shows that the server is up, even a rejection
+        // because the request names no number.
         let takes_calls = !matches!(status, 408 | 503);
         Some(self.conclude(takes_calls))
     }
 
-    /// The question did not reach the network.
+    /// The probe could not be sent.
     pub fn handle_unreachable(&mut self, call_id: &str) -> Option<Asked> {
         let State::Asking { call_id: ours, .. } = &self.state else { return None };
         (ours == call_id).then(|| self.conclude(false))

@@ -16,7 +16,7 @@ use crate::routes::{RouteError, Way};
 /// The first byte of the encoding.
 const VERSION: u8 = 1;
 
-/// See the file.
+/// The server that holds a registration, and its Service-Route.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct RegisteredRoute {
     /// The settings that it was registered with. It is not used with others.
@@ -52,7 +52,7 @@ fn settings(trunk: &Trunk) -> String {
 }
 
 impl Node {
-    /// For a call by a trunk: the way follows the registration, and an error becomes the trunk's last error.
+    /// For a call by a trunk: the route follows the registration, and an error becomes the trunk's last error.
     pub(crate) fn trunk_way(
         &self,
         role: &Role,
@@ -69,7 +69,7 @@ impl Node {
         Ok(self.by_registration(way?, from))
     }
 
-    /// A way to a trunk, changed to follow its registration if it has one.
+    /// A route to a trunk, changed to follow its registration if it has one.
     pub(super) fn by_registration(&self, mut way: Way, from: SocketAddr) -> Way {
         let trunk = way.trunk.as_ref().filter(|trunk| trunk.registers.is_some());
         let route = trunk.and_then(|trunk| self.prober.accounts.route(self, trunk));

@@ -1,8 +1,8 @@
-//! The registration with a provider (RFC 3261 §10.2): a pure machine.
+//! The registration with a provider (RFC 3261 §10.2): a pure state machine.
 //!
-//! Owns when to register, which server each request goes to, the answers to challenges, and how long to wait
-//! after a failure. Whatever a registrar answers, an attempt ends after a limited number of requests, and a
-//! pause follows. Owns no socket and no clock, and does not know which node registers.
+//! Decides when to register, which server each request goes to, how to answer challenges, and how long to wait after a failure.
+//! Whatever a registrar answers, an attempt ends after a limited number of requests, and a pause follows. It has no socket or
+//! clock, and does not know which node registers.
 
 mod exchange;
 mod grant;
@@ -70,7 +70,7 @@ pub(super) enum Standing {
     Unknown,
     /// The provider sends calls here.
     Registered,
-    /// It may not, and why.
+    /// The attempt failed for this reason, so the provider may not send calls here.
     Failed(String),
 }
 
@@ -85,7 +85,7 @@ pub(super) struct Binding {
     expires_at: Instant,
 }
 
-/// See the file.
+/// The state machine of one registration.
 #[derive(Debug)]
 pub(super) struct Registration {
     /// The duration that is requested.

@@ -20,7 +20,7 @@ use crate::node::Node;
 /// For so long after a failure of encryption, other errors of the trunk are its consequences.
 const CAUSE_HOLDS: Duration = Duration::from_millis(900);
 
-/// See the file.
+/// The reports that wait to be committed.
 #[derive(Debug, Default)]
 pub(super) struct Reports(Mutex<BTreeMap<(Arc<str>, Kind), Slot>>);
 

@@ -1,7 +1,7 @@
-//! A trunk as this node knows it: where it is, with which account, and what it is told of who calls.
+//! A trunk as this node knows it: its address, its account, and how callers are identified to it.
 //!
-//! Owns the From and the identity headers of calls that leave by a trunk (RFC 3323, RFC 3325), and who
-//! forwarded them (RFC 5806, RFC 7044). Does not choose trunks: that is decided in [`tandem_center`].
+//! Builds the From and identity headers of outbound calls (RFC 3323, RFC 3325), and the headers that say who forwarded them
+//! (RFC 5806, RFC 7044). [`tandem_center`] chooses the trunk.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,22 +18,22 @@ use tandem_sip::wire::{NameAddr, Transport, Uri};
 
 use crate::sip_tls::TrunkTls;
 
-/// See the file.
+/// The settings of one trunk.
 #[derive(Debug, Clone)]
 pub struct Trunk {
     /// Its name in the configuration.
     pub name: Arc<str>,
     /// Its SIP URI, without a user part: the provider's domain.
     pub address: Uri,
-    /// Where requests go instead.
+    /// The outbound proxy, to which requests go instead.
     pub proxy: Option<Uri>,
     /// Whether its audio is encrypted, if that does not follow from the transport.
     pub srtp: Option<Srtp>,
     /// Its certificates.
     pub tls: TrunkTls,
-    /// What it asks for.
+    /// The credentials for its challenges.
     pub credentials: Option<Credentials>,
-    /// By when it is to say something to an INVITE.
+    /// The timeout for its first response to an INVITE.
     pub answers_within: Duration,
     /// Where its own calls come from.
     pub sources: Vec<Source>,
@@ -41,11 +41,11 @@ pub struct Trunk {
     pub from_user: Option<String>,
     /// The domain of From.
     pub from_domain: Option<String>,
-    /// Where it is told the caller's number besides From.
+    /// Which header carries the caller's number besides From.
     pub identity: Identity,
-    /// How it is told who forwarded a call.
+    /// Which header says who forwarded a call.
     pub forwarded: Forwarded,
-    /// How it is told keys.
+    /// How DTMF is sent to it.
     pub dtmf: Dtmf,
     /// Whether URIs with a telephone number carry `user=phone`.
     pub user_phone: bool,
@@ -57,17 +57,17 @@ pub struct Trunk {
     pub headers_in: BTreeMap<String, String>,
     /// Headers of calls to it, each with the variable that fills it.
     pub headers_out: BTreeMap<String, String>,
-    /// What it says of its callers counts, and it hears of ours what they hide from others.
+    /// Whether we accept the identities that it asserts, and send it those of our callers who withhold their number.
     pub trusted: bool,
-    /// How long a registration is to hold; none: it is not registered with.
+    /// The registration period to request; none if we do not register with it.
     pub registers: Option<Duration>,
-    /// The user of the Contact that is registered. Who calls it comes by this trunk.
+    /// The user of the registered Contact. Calls to that user come from this trunk.
     pub contact: String,
-    /// The same by another secret, while that is changed: the provider may have that one yet.
+    /// The same derived from the other secret during a rotation, because the provider may still have that one.
     pub other_contact: Option<String>,
 }
 
-/// What an INVITE says of who calls.
+/// The caller's identity in an INVITE.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CallerIdentity {
     /// From without its tag.
@@ -83,7 +83,7 @@ pub struct Forwarding<'a> {
     pub by: &'a str,
     /// The Request-URI.
     pub to: &'a str,
-    /// What the caller's INVITE says of those who forwarded it before.
+    /// The forwarding headers of the caller's own INVITE.
     pub before: &'a [(String, String)],
 }
 
@@ -125,7 +125,7 @@ impl Trunk {
         self.next_hop().transport() == Some(Transport::Tls)
     }
 
-    /// Whether a provider calls this user because it is registered with.
+    /// Whether this is the user of the Contact that we register with the provider.
     pub fn is_contact(&self, user: &str) -> bool {
         self.contact == user || self.other_contact.as_deref() == Some(user)
     }
@@ -144,7 +144,7 @@ impl Trunk {
         Uri::sip(Some(user), self.domain(self.address.host()), None).ok()
     }
 
-    /// Who calls, for an INVITE from `host`.
+    /// The caller's identity for an INVITE from `host`.
     pub fn says(&self, party: &Party, host: &str) -> CallerIdentity {
         let domain = self.domain(if self.registers.is_some() { self.address.host() } else { host });
         let is_hidden = is_hidden(party);
@@ -167,7 +167,7 @@ impl Trunk {
         CallerIdentity { from: from.unwrap_or_else(nobody), headers }
     }
 
-    /// What the trunk is told of who forwarded a call.
+    /// The headers that tell the trunk who forwarded a call.
     pub fn hears_who_forwards(&self, call: Forwarding<'_>, host: &str) -> Vec<(String, String)> {
         let domain = self.domain(if self.registers.is_some() { self.address.host() } else { host });
         let by = self.uri(call.by, domain, None);
@@ -210,7 +210,7 @@ impl Trunk {
     }
 }
 
-/// Whether somebody is not to be shown.
+/// Whether a party's number is withheld.
 pub fn is_hidden(party: &Party) -> bool {
     party.number.is_empty() || party.number.eq_ignore_ascii_case("anonymous")
 }

@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep};
 
 use crate::node::Node;
 
-/// Jobs whose steps are prepared or wait for their turn at the same time. Further ones wait for a place.
+/// The most jobs whose steps are being prepared or wait for their turn. Further jobs wait for a free slot.
 const JOBS_AT_ONCE: usize = 16;
 
 pub(super) async fn run(node: Weak<Node>) {

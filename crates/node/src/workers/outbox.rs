@@ -1,7 +1,7 @@
-//! Sends the letters of the outbox to partners.
+//! Sends the deliveries of the outbox to partners.
 //!
-//! The outbox decides when a delivery is tried again or given up. Each destination has its own places for deliveries that are
-//! under way, so a slow one delays no other.
+//! The outbox decides when a delivery is retried or given up. Each destination has its own slots for deliveries in progress, so
+//! a slow one delays no other.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
@@ -19,20 +19,20 @@ use super::places::Places;
 use crate::node::Node;
 use crate::webhook::Receiver;
 
-/// How long a partner may take. A third of the lease, so that there is time to say what came of it.
+/// How long a partner may take. A third of the lease, which leaves time to commit the outcome.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
 const LEASE: Duration = Duration::from_millis(outbox::LEASE_MS as u64);
 
-/// The places of a destination for which no feature names a number. Each may be a connection.
+/// The slots of a destination for which no feature sets a limit. Each may be a connection.
 const PLACES: usize = 128;
 
-/// What came of letters is said together if it comes within this time: none waits for one that hangs.
+/// Outcomes that arrive within this time are committed together, so that none waits for a delivery that hangs.
 const TOGETHER: Duration = Duration::from_millis(50);
 
 type Sending = JoinSet<(DeliveryAttempt, DeliveryStatus)>;
 
-/// The job leader's loop. A place is freed before its outcome is reported, and that command wakes the loop.
+/// The job leader's loop. A slot is freed before its outcome is reported, and that command wakes the loop.
 pub(super) async fn run(node: Weak<Node>) {
     let Some(mut entries) = node.upgrade().map(|node| node.events.entries()) else { return };
     let (places, mut due, mut leads) = (Places::default(), None, false);
@@ -61,7 +61,7 @@ fn is_due(time: Option<i64>) -> bool {
     time.is_some_and(|time| time <= unix_ms() as i64)
 }
 
-/// Begins to send what is due and has a place. Returns when the first delivery was or will be due.
+/// Starts the due deliveries that have a free slot. Returns when the first delivery was or will be due.
 async fn send(node: &Arc<Node>, places: &Places) -> anyhow::Result<Option<i64>> {
     let next = node.ask(outbox::next).await?;
     while is_due(next) && node.is_job_leader() {
@@ -83,7 +83,7 @@ async fn send(node: &Arc<Node>, places: &Places) -> anyhow::Result<Option<i64>> 
     Ok(next)
 }
 
-/// The command that takes the next deliveries, unless none has a place.
+/// The command that takes the next deliveries, unless none has a free slot.
 async fn choose(node: &Arc<Node>, places: &Places) -> anyhow::Result<Option<OutboxCommand>> {
     let (in_use, own) = (places.in_use(), Arc::clone(node));
     // The rows have our last command already, so this need not wait for later ones.

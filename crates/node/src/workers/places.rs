@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// The places in use, by the destination's name. Clones share them.
+/// The slots in use, by the destination's name. Clones share them.
 #[derive(Clone, Default)]
 pub(super) struct Places(Arc<Mutex<BTreeMap<String, usize>>>);
 
-/// The place of one delivery, until it is dropped.
+/// The slot of one delivery, until it is dropped.
 pub(super) struct Place {
     places: Places,
     destination: String,

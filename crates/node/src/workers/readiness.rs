@@ -20,7 +20,7 @@ const WAIT_MAX: Duration = Duration::from_secs(10);
 /// How long the answer to a publication waits. An import of work orders holds new order types back until it ends.
 const PUBLICATION_WAIT_MAX: Duration = Duration::from_secs(5);
 
-/// Between two looks while the node waits, and afterwards.
+/// The polling interval while the node waits, and afterwards.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 const LOOK_LATE_EVERY: Duration = Duration::from_secs(2);
 

@@ -1,4 +1,4 @@
-//! Gives the features' rows the configuration in force, and looks through them for problems. Runs at the job leader.
+//! Applies the configuration in force to the features' rows, and checks them for problems. Runs at the job leader.
 
 use std::sync::{Arc, PoisonError, Weak};
 use std::time::Duration;
@@ -16,11 +16,11 @@ use tokio::time::{Instant, sleep};
 
 use crate::node::Node;
 
-/// How often the rows are looked through when nothing has changed.
+/// How often the rows are checked when nothing has changed.
 const CHECK_EVERY: Duration = Duration::from_secs(10);
 
 pub(super) async fn follow_configuration(node: Weak<Node>) {
-    // What was configured when the records had it last, and when that was.
+    // The configuration that the records last matched, and when that was checked.
     let (mut known, mut checked) = (None, Instant::now());
     loop {
         tandem_host::workers::tick(POLL_EVERY).await;

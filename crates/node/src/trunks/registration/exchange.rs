@@ -31,7 +31,7 @@ pub(super) enum Purpose {
     Leave,
 }
 
-/// See the file.
+/// One REGISTER to one server, with its repetitions.
 #[derive(Clone, Debug)]
 pub(super) struct Exchange {
     pub(super) purpose: Purpose,

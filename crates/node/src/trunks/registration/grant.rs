@@ -16,7 +16,7 @@ const GUESSED_SECONDS_MIN: u32 = 30;
 /// The size of a service route. A longer one is not used, and that is reported.
 const SERVICE_ROUTE_BYTES_MAX: usize = 2_048;
 
-/// See the file.
+/// What a 2xx to REGISTER grants.
 #[derive(Debug)]
 pub(super) struct Grant {
     /// How long the registration holds.
