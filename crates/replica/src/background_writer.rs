@@ -1,13 +1,11 @@
-//! The background writer: a thread that writes what may be written later than the log.
+//! The background writer: a thread for the writes that may lag behind the log.
 //!
-//! Owns the cache, the records and the snapshot files. Each job is whole when the next begins:
-//! records first, then the cache, so that the cache is never ahead of the records; and a snapshot
-//! is reported only when it and all records up to it are synced, since the log is compacted
-//! behind it then.
+//! Owns the cache, the records and the snapshot files. Each job completes before the next begins. Records are written
+//! before the cache, so that the cache is never ahead of them. A snapshot is reported only when it and all records up to it
+//! are synced, because the log is then compacted behind it.
 //!
-//! Goes on without a cache and without a new snapshot, since the log has what they lack; never
-//! after a panic, or when the disk fails under the records. Damaged records are the business of
-//! [`Writer`].
+//! It continues if the cache or a snapshot cannot be written, since the log has their data. A panic or a disk failure under
+//! the records is fatal. [`Writer`] handles damaged records.
 
 use tandem_cluster::cache::{Cache, Change, Mark};
 use tandem_cluster::log::Purger;
@@ -25,13 +23,12 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::thread::JoinHandle;
 
-/// Jobs that wait. The Raft thread gives the next changes only when none is left, so that few
-/// are needed; past it the Raft thread waits.
+/// Queued jobs. The Raft thread sends new changes only when the queue is empty, so few are needed. It blocks on a full queue.
 const JOBS_MAX: usize = 8;
 
 /// What the background writer is asked to do.
 pub(super) enum Job {
-    /// Write the rows up to an index, and stop at each marker for those who compare there.
+    /// Write the rows up to an index, pausing at each marker for the comparisons that wait there.
     Records { rows: Vec<Rows>, markers: Vec<(Index, ProposalId)>, through: Index },
     /// Write what changed in the state up to the mark.
     Cache { changes: Vec<Change>, mark: Mark },
@@ -39,7 +36,7 @@ pub(super) enum Job {
     Repair(RepairStep),
     /// Make a snapshot durable.
     Snapshot { snapshot: Snapshot, state: Vec<u8> },
-    /// The log was compacted: what only it needed may go.
+    /// The log was compacted: delete the files that only the old log needed.
     Compacted { snapshot: Index },
     /// The state was replaced by a snapshot from another node.
     Restored { snapshot: Index },
@@ -49,7 +46,7 @@ pub(super) enum Job {
     Stop,
 }
 
-/// What came of a snapshot, for the Raft thread; `None` if it could not be written.
+/// Reports a written snapshot to the Raft thread; `None` if it could not be written.
 pub(super) type Done = Box<dyn Fn(Option<Snapshot>) + Send>;
 
 /// What the background writer works with.
@@ -62,7 +59,7 @@ pub(super) struct BackgroundWriter {
     pub(super) directory: DirectoryLease,
 }
 
-/// The background writer, from the Raft thread.
+/// The Raft thread's handle to the background writer.
 pub(super) struct BackgroundWriterHandle {
     jobs: SyncSender<Job>,
     waiting: Arc<AtomicUsize>,
@@ -70,7 +67,7 @@ pub(super) struct BackgroundWriterHandle {
 }
 
 impl BackgroundWriter {
-    /// Starts the thread; `done` is called there with what came of each snapshot.
+    /// Starts the thread, which calls `done` with the result of each snapshot.
     pub(super) fn start(self, done: Done) -> std::io::Result<BackgroundWriterHandle> {
         let (jobs, receiver) = sync_channel(JOBS_MAX);
         let waiting = Arc::new(AtomicUsize::new(0));
@@ -193,7 +190,7 @@ impl BackgroundWriterHandle {
     /// Gives it a job; waits if it has too many.
     pub(super) fn give(&self, job: Job) {
         self.waiting.fetch_add(1, Ordering::Relaxed);
-        // A background writer that is gone has called fatal.
+        // If the background writer has ended, it has already reported a fatal error.
         drop(self.jobs.send(job));
     }
 

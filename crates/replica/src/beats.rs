@@ -1,11 +1,10 @@
-//! Beats and clock readings to and from the other nodes, on a thread and a UDP socket of their own.
+//! Exchanges heartbeats and clock readings with the other nodes, on a dedicated thread and UDP socket.
 //!
-//! Owns the socket around [`tandem_cluster::presence`]. It shares nothing with the
-//! log's disk or with the TCP links, so that neither a slow disk nor a long snapshot makes a node
-//! look dead. A beat that cannot be sent is lost, as the network would lose it. Other datagrams
-//! that come in are handed to the links, which do not wait.
+//! Owns the socket for [`tandem_cluster::presence`]. It shares nothing with the log's disk or the TCP links, so neither a
+//! slow disk nor a long snapshot makes a node look dead. A heartbeat that cannot be sent is dropped, as the network might
+//! drop it. Other incoming datagrams are passed to the links without blocking.
 //!
-//! A node whose disk hangs sends no beats. So its lease ends, and the others take over its calls as from a node that is cut off.
+//! A node whose disk hangs sends no heartbeats. Its lease ends, and the others take over its calls as if it were cut off.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -25,19 +24,18 @@ use super::links::common::Common;
 use super::links::senders::Heard;
 use super::presence::{Present, moment};
 
-/// How much the thread goes before others (setpriority(2)): its work is a few microseconds, and what
-/// it does late looks like a loss. Needs CAP_SYS_NICE or a limit that allows it; without, it waits
-/// its turn.
+/// The thread's priority (setpriority(2)). Its work takes microseconds, and a late heartbeat looks like a lost one. Needs
+/// CAP_SYS_NICE or a limit that allows it; otherwise the thread runs at normal priority.
 const NICE: i32 = -15;
 
-/// How often the thread looks whether it is still wanted, if it has nothing to send.
+/// How often the thread checks whether to stop, if it has nothing to send.
 const IDLE: Duration = Duration::from_millis(100);
 
-/// Between two readings of the wall clock that are sent, however often beats are.
+/// The interval between wall-clock readings that are sent, whatever the heartbeat interval.
 const CLOCK_EVERY_MS: u64 = 50;
 
-/// Starts the thread, which ends after [`Present::stop`] and closes its socket. Without an address
-/// to listen on there is nobody to beat to. The time between beats of a node goes into `gaps`.
+/// Starts the thread, which ends after [`Present::stop`] and closes its socket. A node without a listening address has no
+/// peers to send to. The intervals between a node's heartbeats are recorded in `gaps`.
 pub(super) fn start(
     common: Arc<Common>,
     listen: Option<SocketAddr>,
@@ -58,13 +56,13 @@ struct Beats {
 
 impl Beats {
     fn run(self) {
-        // For Linux no process is this thread.
+        // On Linux, "no process" means this thread.
         if let Err(error) = rustix::process::setpriority_process(None, NICE) {
             tracing::info!(%error, "beats have the priority of everything else");
         }
         let mut buffer = [0; COPY_BYTES_MAX + OVERHEAD_BYTES + 1];
         let (mut reported, mut clock_due) = (None, 0);
-        // Only members can seal a beat: there are no more of them.
+        // Only members can authenticate a heartbeat, which bounds this map.
         let mut heard: BTreeMap<NodeId, Moment> = BTreeMap::new();
         while !self.present.stopped.load(Ordering::Relaxed) {
             self.send(&mut clock_due);
@@ -165,7 +163,7 @@ impl Beats {
     }
 }
 
-/// Time-outs, and ICMP's answers to earlier sends.
+/// Timeouts, and ICMP errors from earlier sends.
 fn is_usual(error: &io::Error) -> bool {
     matches!(
         error.kind(),

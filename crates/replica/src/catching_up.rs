@@ -1,7 +1,7 @@
 //! Which entries a leader keeps for nodes that get a snapshot from it.
 //!
-//! Gigabytes of records take longer than the log is kept. Without what follows its snapshot, the node
-//! would need the next one, and so on for ever. Keeps nothing for a node that is only away.
+//! Sending gigabytes of records takes longer than the log is kept. Without the entries after its snapshot, the node would
+//! need another snapshot, and never catch up. Nothing is kept for a node that is merely offline.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use tandem_cluster::driver::PeerProgress;
 use tandem_cluster::{Index, NodeId};
 
-/// How long a node may take to catch up once it has the snapshot. Past it, it has died.
+/// How long a node may take to catch up once it has the snapshot. After that it is presumed dead.
 const TIMEOUT: Duration = Duration::from_secs(3_600);
 
 /// By node: the index of its snapshot, and when that arrived.
@@ -27,7 +27,7 @@ impl CatchingUp {
         }
     }
 
-    /// Up to where the log may go, of what is `wanted`. Only a leader has `peers`.
+    /// The index through which the log may be compacted, at most `wanted`. Only a leader has `peers`.
     pub(crate) fn through(&mut self, wanted: Index, peers: &[PeerProgress], now: Instant) -> Index {
         let mut through = wanted;
         self.0.retain(|node, (snapshot, arrived)| {

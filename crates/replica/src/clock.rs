@@ -41,7 +41,7 @@ impl<M: Machine> RaftThread<M> {
         let leads = self.driver.role().leading && !self.waits_for_clocks();
         let time = &mut self.state.time;
         let day = (self.config.clock)().saturating_add_signed(time.correction);
-        // A process that begins goes on where the log is, if the time of day is behind that.
+        // After a start, continue from the log's time if the wall clock is behind it.
         let day = if time.log.is_set() { day } else { day.max(self.driver.applied_at()) };
         time.log.read(moment(), day, leads)
     }
@@ -63,7 +63,7 @@ impl<M: Machine> RaftThread<M> {
         self.shared.clock_ahead_ms.store(ahead, Ordering::Relaxed);
     }
 
-    /// Entries from before this process began say nothing of the time.
+    /// Follows an entry's timestamp. Entries from before this process started say nothing about the current time.
     pub(super) fn follow_time(&mut self, entry: &Committed) {
         let (is_fresh, time) = (self.state.is_caught_up, &mut self.state.time);
         match (entry.sets_clock, is_fresh) {

@@ -22,11 +22,10 @@ use crate::directory_lease::DirectoryLease;
 pub struct ReplicaConfig {
     /// This node; not 0.
     pub node: NodeId,
-    /// The voters of a new cluster, this node included, with the addresses on which they listen
-    /// to each other. The same at all of them. Looked at when the data directory is empty;
-    /// afterwards the log knows the members, and only the addresses are taken from here.
+    /// The voters of a new cluster, this node included, with their cluster addresses. The same on all of them. Used when
+    /// the data directory is empty; afterwards the log has the members, and only the addresses are taken from here.
     pub members: BTreeMap<NodeId, Place>,
-    /// Members that vote and have no calls. Others lead rather than they.
+    /// Members that vote and have no calls. Other members are preferred as the leader.
     pub witnesses: BTreeSet<NodeId>,
     /// This node waits to be added to a cluster that exists, instead of being one of its first
     /// voters. `members` names those that it will answer until it is one.
@@ -36,9 +35,9 @@ pub struct ReplicaConfig {
     pub recovery: Option<String>,
     /// Where this node listens to the others. A single node does not listen.
     pub listen: Option<SocketAddr>,
-    /// What the members know and others do not.
+    /// The secret that the members share.
     pub secret: Vec<u8>,
-    /// Another secret: who knows that is believed as well, while the secret is changed.
+    /// A second secret that is also accepted, during a rotation.
     pub other_secret: Option<Vec<u8>>,
     /// The keys of the links. [`Self::keyring`] derives them from the secrets.
     pub keyring: Option<Arc<Keyring>>,
@@ -76,7 +75,7 @@ pub struct ReplicaConfig {
 }
 
 impl ReplicaConfig {
-    /// A node with usual values: alone, if nothing is changed.
+    /// A node with default values, which is a single node unless they are changed.
     pub fn new(node: NodeId, data: PathBuf) -> Self {
         Self {
             node,
@@ -113,7 +112,7 @@ impl ReplicaConfig {
         Arc::clone(self.keyring.get_or_insert_with(derive))
     }
 
-    /// What the members prove to each other that they know. It is not kept here.
+    /// Takes the shared secret out of this configuration.
     pub(super) fn take_secret(&mut self) -> Secret {
         let mut secret = Secret::new(std::mem::take(&mut self.secret));
         if let Some(other) = self.other_secret.take() {
@@ -165,7 +164,7 @@ pub enum StartError {
          on all its nodes"
     )]
     Recovered { code: String },
-    /// The directory is of the time before.
+    /// The directory is from before the recovery.
     #[error(
         "this directory belongs to the cluster as it was before the recovery that [cluster] recovery \
          names, and must not be mixed with what it became: move the directory away, and let the \

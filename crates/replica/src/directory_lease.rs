@@ -1,4 +1,4 @@
-//! Whether this process may write into its data directory, where another machine may take that.
+//! Whether this process may write to its data directory, which another machine may take over.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -6,21 +6,21 @@ use rustix::time::{ClockId, clock_gettime};
 use tandem_cluster::shared::Moment;
 use tandem_cluster::shared::active::Active;
 
-/// Why a thread ends that would write.
+/// The error with which a writing thread ends once the lease has expired.
 pub(super) const LEASE_OVER: &str = "the lease of the shared directory has ended";
 
-/// Whether this process may write into its data directory. Cheap to ask before every write.
+/// Whether this process may write to its data directory. Cheap to check before every write.
 #[derive(Clone, Debug)]
 pub struct DirectoryLease(Option<Arc<Mutex<Active>>>);
 
 impl DirectoryLease {
-    /// Of a directory that nobody else uses.
+    /// The lease of a directory that is not shared.
     #[must_use]
     pub fn alone() -> Self {
         Self(None)
     }
 
-    /// Of a directory that this machine holds, while it does.
+    /// The lease of a shared directory, valid while this machine holds it.
     #[must_use]
     pub fn of(active: Arc<Mutex<Active>>) -> Self {
         Self(Some(active))

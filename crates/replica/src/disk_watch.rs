@@ -1,4 +1,4 @@
-//! The threads that notice a disk that does not answer. [`DiskProgress`] has the rule.
+//! The threads that detect a hanging disk. [`DiskProgress`] has the rule.
 //!
 //! The log's writes are watched, but an idle node makes none. The writer of the records cannot be timed, because a migration, a
 //! checkpoint or a repair may rightly take minutes. So a probe syncs one byte beside the records, and is watched like the log.
@@ -29,7 +29,7 @@ pub(super) struct DiskStep {
     probe: presence::DiskStep,
 }
 
-/// See the file.
+/// Detects a hanging disk; see the module documentation.
 #[derive(Debug, Default)]
 pub(super) struct DiskWatch {
     log: DiskProgress,
@@ -38,7 +38,7 @@ pub(super) struct DiskWatch {
 }
 
 impl DiskWatch {
-    /// Starts the thread that looks, which ends when the watch is dropped.
+    /// Starts the monitoring thread, which ends when the watch is dropped.
     pub(super) fn start(self: &Arc<Self>) -> io::Result<()> {
         let watch = Arc::downgrade(self);
         let look = move || {
@@ -110,7 +110,7 @@ impl Probe {
     fn run(mut self, watch: &Weak<DiskWatch>) {
         let mut has_failed = false;
         while let Some(watch) = watch.upgrade().filter(|_| self.lease.holds()) {
-            // An error is an answer. A full or failing disk has its own alarm.
+            // An error shows that the disk responds. A full or failing disk has its own alarm.
             let result = watched(&watch.probe, || self.write());
             if let Some(error) = result.as_ref().err().filter(|_| !has_failed) {
                 tracing::warn!(%error, path = %self.path.display(), "the disk cannot be probed");

@@ -11,7 +11,7 @@ use super::presence::moment;
 use super::thread::RaftThread;
 
 impl<M: Machine> RaftThread<M> {
-    /// A follower hurries the election, and a leader tells the machine.
+    /// A follower starts the election early, and a leader notifies the state machine.
     pub(super) fn follow_presence(&mut self) {
         let (presence, now) = (self.shared.present.machine(), moment());
         let (suspected, missed) = (presence.suspected_leader(now), presence.missed(now).len());

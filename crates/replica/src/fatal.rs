@@ -1,6 +1,6 @@
-//! The end of a replica that must not go on.
+//! Fatal errors of a replica.
 //!
-//! Owns what counts as that for a thread. What is done then is said by whoever starts the replica.
+//! Defines which thread failures are fatal. The code that starts the replica supplies the handler.
 
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -10,8 +10,7 @@ use std::sync::Arc;
 /// message and abort. A replica never goes on after it.
 pub type Fatal = Arc<dyn Fn(&str) + Send + Sync>;
 
-/// Runs a thread without which the replica must not go on: an error of it is fatal, and so is a
-/// panic, after which nobody would do its work.
+/// Runs a thread that the replica cannot do without. Its error is fatal, and so is a panic, which would leave its work undone.
 pub(super) fn run_or_fail(thread: &str, fatal: &Fatal, run: impl FnOnce() -> Result<(), String>) {
     match catch_unwind(AssertUnwindSafe(run)) {
         Ok(Ok(())) => (),

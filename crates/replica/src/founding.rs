@@ -1,4 +1,4 @@
-//! Asks the other members what a node with an empty disk does: see [`tandem_cluster::founding`].
+//! Asks the other members whether a node with an empty disk founds a cluster or joins one: see [`tandem_cluster::founding`].
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write as _};
@@ -24,7 +24,7 @@ const FILE: &str = "founding";
 /// How long a node that lists only itself waits for a cluster to call it. Members dial every 200 ms.
 const LISTEN_ALONE: Duration = Duration::from_millis(600);
 
-/// How long a caller's word on its voters is believed.
+/// How long the list of voters from a connecting node stays valid.
 const CALL_COUNTS: Duration = Duration::from_secs(2);
 
 /// How often the listener looks for a connection.
@@ -52,7 +52,7 @@ pub enum Step {
     Wait(String),
 }
 
-/// A node that does not know yet. It holds the folder and the cluster's port until it is dropped.
+/// A node that has not decided yet. It holds the folder and the cluster's port until it is dropped.
 #[derive(Debug)]
 pub struct Founding {
     node: NodeId,
@@ -71,7 +71,7 @@ pub struct Founding {
 struct Door {
     keyring: Arc<Keyring>,
     standing: Standing,
-    /// The nodes that have dialled this one as a member. `None` closes the door.
+    /// The nodes that have dialled this one as a member. `None` stops accepting them.
     callers: Mutex<Option<BTreeMap<NodeId, Caller>>>,
 }
 

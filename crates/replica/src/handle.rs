@@ -1,4 +1,4 @@
-//! What the rest of the node holds of the replica: proposals, reads, membership.
+//! The node's handle to the replica: proposals, reads, membership.
 //!
 //! Clones are cheap. Nothing here blocks: a full replica answers [`ProposalError::Full`] at once.
 //! Futures need no particular runtime.
@@ -23,8 +23,8 @@ use std::sync::{Arc, PoisonError, RwLock};
 use std::task::{Context, Poll};
 use tokio::sync::{oneshot, watch};
 
-/// Proposals of this node that wait for their commit. At 20,000 commits/s this is three seconds'
-/// worth; past it [`ProposalError::Full`] is answered, and who proposes sheds load.
+/// Proposals of this node that wait for their commit. At 20,000 commits/s this is three seconds' worth. Beyond it,
+/// proposing fails with [`ProposalError::Full`], and the caller sheds load.
 pub const PROPOSALS_WAITING_MAX: usize = 65_536;
 
 /// The replica, from outside its thread.
@@ -55,18 +55,18 @@ pub(super) struct Shared<M: Machine> {
     pub(super) recorded: watch::Receiver<Index>,
 }
 
-/// What became of a proposal, for the metrics.
+/// The outcome of a proposal, for the metrics.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Proposed {
     /// It was applied here.
     Applied,
-    /// It was not taken.
+    /// It was refused.
     Refused,
-    /// Nobody knows.
+    /// Its outcome is unknown.
     Unknown,
 }
 
-/// What became of a proposal: called once, on the Raft thread, so it must not block.
+/// Receives the outcome of a proposal. Called once, on the Raft thread, so it must not block.
 pub(super) type Waiter<R> = Box<dyn FnOnce(Result<Answer<R>, ProposalError>) + Send>;
 
 /// A read that waits for the state to be recent enough.
@@ -74,7 +74,7 @@ pub(super) type Reading<M> = Box<dyn FnOnce(Result<&M, ReadError>) + Send>;
 
 /// What reaches the Raft thread.
 pub(super) enum Input<M: Machine> {
-    /// Append this, and with `sets_clock` let the log's time be that from there on.
+    /// Append this entry. With `sets_clock`, it also sets the log's time.
     Propose {
         data: Vec<u8>,
         sets_clock: Option<Millis>,
@@ -82,7 +82,7 @@ pub(super) enum Input<M: Machine> {
         queued: DiskStep,
         waiter: Waiter<M::Reply>,
     },
-    /// Call this when the state is as recent as it was anywhere when this was sent.
+    /// Call this once the state includes everything that was committed before the request.
     Read { then: Reading<M> },
     /// Change the members.
     Change { change: MembershipChange, done: oneshot::Sender<Result<(), ChangeFailed>> },
@@ -98,7 +98,7 @@ pub(super) enum Input<M: Machine> {
     Snapshot,
     /// Take this step of removing erased data from the disk.
     Purge(crate::purge::Step, crate::purge::Reply),
-    /// Somebody waits for the records to have this.
+    /// A caller waits for the records to reach this index.
     Awaited(Index),
     /// A comparison or a repair of the records needs this.
     Records(RecordsRequest),
@@ -149,7 +149,7 @@ pub enum ProposalError {
     /// Not committed, and will not be.
     #[error("the proposal has {bytes} bytes, which is too large")]
     TooLarge { bytes: usize },
-    /// Not committed, and not proposed: not every node reads it.
+    /// Not committed, and not proposed: some nodes cannot read it yet.
     #[error("not every node reads such a proposal yet")]
     NotYet,
     /// It may or may not be committed: the leader changed or did not answer in time. Proposing
@@ -224,7 +224,7 @@ impl<R> Future for Proposal<R> {
 }
 
 impl<R> Proposal<R> {
-    /// One that was not made.
+    /// A proposal that was refused at once.
     pub fn refused(error: ProposalError) -> Self {
         let (sender, receiver) = oneshot::channel();
         drop(sender.send(Err(error)));
@@ -238,13 +238,13 @@ impl<R> Proposal<R> {
 }
 
 impl<M: Machine> Shared<M> {
-    /// So many proposals wait no more.
+    /// Notes that this many proposals are no longer pending.
     pub(super) fn answered(&self, proposals: usize, result: Proposed) {
         self.waiting.fetch_sub(proposals, Ordering::Relaxed);
         self.count(proposals, result);
     }
 
-    /// Counts what became of proposals.
+    /// Counts the outcomes of proposals.
     pub(super) fn count(&self, proposals: usize, result: Proposed) {
         let label = match result {
             Proposed::Applied => "applied",
@@ -351,7 +351,7 @@ impl<M: Machine> ReplicaHandle<M> {
     pub async fn recorded(&self, index: Index) -> Result<(), ReadError> {
         let mut written = self.shared.recorded.clone();
         if *written.borrow() < index {
-            // If it finds no place, they are written in their usual time.
+            // If the queue is full, the records are written at their usual time.
             let _full = self.shared.inputs.try_send(Input::Awaited(index));
         }
         let mut fault = self.records.watch();
@@ -403,13 +403,13 @@ impl<M: Machine> ReplicaHandle<M> {
         self.shared.present.lease()
     }
 
-    /// The nodes that this one, as the leader, misses: their leases have ended, or they have no
-    /// process; and for how many milliseconds each has been silent. None anywhere else.
+    /// The nodes that this leader considers lost, because their leases have ended or they have no process, each with its
+    /// milliseconds of silence. Empty on other nodes.
     pub fn missed(&self) -> Vec<(NodeId, u64)> {
         self.shared.present.missed()
     }
 
-    /// Whether this node was a member, and its cluster says that it is none any more.
+    /// Whether this node has been removed from its cluster.
     pub fn is_removed(&self) -> bool {
         self.shared.present.is_dismissed() && self.status().applied > 0
     }
@@ -419,12 +419,12 @@ impl<M: Machine> ReplicaHandle<M> {
         self.shared.present.hears(node)
     }
 
-    /// It is applied that this node is there: it is missed only when it falls silent after that.
+    /// Notes that this node's return has been applied. It counts as lost again only if it falls silent after that.
     pub fn is_back(&self, node: NodeId) {
         self.shared.present.is_back(node);
     }
 
-    /// Whether a node that is no member any more can have no lease, as the leader knows.
+    /// Whether the leader knows that a removed node can no longer hold a lease.
     pub fn is_gone(&self, node: NodeId) -> bool {
         self.shared.present.is_gone(node)
     }
@@ -440,8 +440,7 @@ impl<M: Machine> ReplicaHandle<M> {
         self.shared.present.unconfirmed()
     }
 
-    /// Something that was proposed while the lease of this number was the present one is applied
-    /// here: nothing that happened before it is unknown any more.
+    /// Confirms this lease: a proposal made during it has been applied here, so this node knows everything decided before it.
     pub fn confirm_lease(&self, lease: u64) {
         self.shared.present.confirm(lease);
     }

@@ -1,4 +1,4 @@
-//! Keeps the identity of the data directory on disk, and shares the decision whom to admit between all links.
+//! Stores the identity of the data directory, and decides for all links which peers are admitted.
 //!
 //! Owns the files and the lock around [`tandem_cluster::identity`]. What goes over a connection is in `links::introduction`.
 
@@ -31,7 +31,7 @@ const REFUSED_FILE: &str = "refused";
 /// A refusal holds for this long after its last repetition. Nodes dial five times a second.
 const REFUSAL_MS: Moment = 2_000;
 
-/// See the file.
+/// Decides which peers are admitted; see the module documentation.
 #[derive(Debug)]
 pub(crate) struct Admission {
     data: PathBuf,
@@ -49,7 +49,7 @@ impl<M: Machine> ReplicaHandle<M> {
         self.records.common.admission.refusals().into_iter().map(|(_, why)| why).collect()
     }
 
-    /// A node that is heard now, and runs release 1.0 or an earlier one. Those present no card.
+    /// A reachable node that runs release 1.0 or an earlier one. Those present no identity card.
     pub fn peer_of_earlier_release(&self) -> Option<NodeId> {
         let admitted = lock(&self.records.common.admission.gate).admitted();
         admitted
@@ -151,7 +151,7 @@ impl Admission {
         gate.is_admitted(node, run).then(act).ok_or_else(replaced)
     }
 
-    /// Notes a refusal, by either side. Returns whether it is news.
+    /// Notes a refusal, by either side. Returns whether it is new.
     pub(crate) fn note(&self, node: NodeId, why: &str) -> bool {
         let now = moment();
         let before = lock(&self.refusals).insert(node, (why.to_owned(), now));
@@ -165,7 +165,7 @@ impl Admission {
         refusals.iter().map(|(node, (why, _))| (*node, why.clone())).collect()
     }
 
-    /// Marks the directory, so that a service manager's restarts do not slip in while the real node is down.
+    /// Marks the directory as refused, so that a restart by a service manager is not admitted while the real node is down.
     pub(crate) fn give_up(&self, why: String) {
         let _one_writer = lock(&self.saved);
         if self.given_up.borrow().is_some() {
@@ -190,7 +190,7 @@ pub(crate) fn view(driver: &Driver<EngineLog>) -> View {
     }
 }
 
-/// The operator has chosen this directory as the truth, whatever other nodes have said of it.
+/// The operator has declared this directory authoritative, even if other nodes have refused it.
 pub(crate) fn after_recovery(data: &Path) -> Result<(), StoreError> {
     if let Some(mut identity) = load(data)? {
         identity.forget_peers();

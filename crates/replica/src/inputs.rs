@@ -72,7 +72,7 @@ impl<T: Queued> InputSender<T> {
     }
 
     fn wake(&self, haste: Haste) {
-        // With the reader's fence: either it sees the input, or this sees that it has stopped lingering.
+        // Pairs with the reader's fence: either it sees the input, or this sees that it has stopped lingering.
         fence(Ordering::SeqCst);
         if haste != Haste::Unhurried || !self.reader.is_lingering.load(Ordering::Relaxed) {
             self.reader.thread.get().inspect(|thread| thread.unpark());

@@ -1,10 +1,9 @@
 //! The replica of a node: Raft on its own thread, links to the other members, and the state.
 //!
-//! Owns the threads, the sockets and the clock around [`tandem_cluster`]. Does not know what the
-//! state means: that is a [`Machine`]. Read: `machine` (what is replicated), `handle` (what others
-//! hold), `start` (what is believed of the disk), `thread` (the loop), `background_writer` (what is written
-//! later than the log), `records` (their comparison and repair), `links` and `beats` (the sockets), `addresses`
-//! (where the members are), `founding` (what an empty disk does), `identity` (who is admitted),
+//! Owns the threads, the sockets and the clock around [`tandem_cluster`]. The state is an opaque [`Machine`]. Read:
+//! `machine` (what is replicated), `handle` (the interface), `start` (recovery from disk), `thread` (the loop),
+//! `background_writer` (writes that lag behind the log), `records` (their comparison and repair), `links` and `beats` (the
+//! sockets), `addresses` (where the members are), `founding` (starting with an empty disk), `identity` (who is admitted),
 //! `disk_watch` (a disk that hangs).
 
 mod addresses;
@@ -94,7 +93,7 @@ fn push_to<T: Send + 'static>(list: &Arc<Mutex<Vec<T>>>) -> Box<impl Fn(T) + Sen
 }
 
 impl Replica {
-    /// Opens the data directory, brings `machine` to where it was, and starts.
+    /// Opens the data directory, restores `machine` to its last state, and starts.
     pub fn start<M: Machine>(
         mut config: ReplicaConfig,
         machine: M,

@@ -1,8 +1,8 @@
 //! Links to the other members: a thread and a TLS connection for each direction.
 //!
-//! Owns the sockets. Loses messages rather than to wait: Raft repeats what matters. Each node
-//! dials every other and only sends on the connection that it dialled. Small batches go as
-//! datagrams, too, and are taken the way that comes first.
+//! Owns the sockets. Drops messages instead of blocking, since Raft resends what matters. Each node dials every other and
+//! sends only on the connection that it dialled. Small batches are also sent as datagrams, and the first copy to arrive is
+//! used.
 
 mod accept;
 pub(super) mod common;
@@ -36,8 +36,8 @@ use tandem_cluster::presence::Moment;
 use tandem_cluster::{Message, NodeId, ProposalId};
 use tandem_keyring::Keyring;
 
-/// Batches of messages that wait for one peer. Each is what one turn of the Raft thread
-/// produced; past it the peer is slower than its heartbeats, the batch is dropped and Raft told.
+/// Batches queued for one peer, each from one turn of the Raft thread. Beyond this the peer is slower than its heartbeats,
+/// so the batch is dropped and Raft is notified.
 const BATCHES_WAITING_MAX: usize = 256;
 
 impl<M: Machine> Inbox for Shared<M> {
@@ -114,7 +114,7 @@ impl Links {
         Ok(Self { common, copies, peers: BTreeMap::new(), unlisted: BTreeMap::new(), listening })
     }
 
-    /// The other members are these, at these addresses.
+    /// Sets the other members and their addresses.
     pub(super) fn set_peers(&mut self, peers: &BTreeMap<NodeId, SocketAddr>) {
         self.peers.retain(|node, peer| peers.get(node) == Some(&peer.address));
         for (&node, &address) in peers {
@@ -162,7 +162,7 @@ impl Links {
         self.peers.get(&node).map(|peer| peer.address)
     }
 
-    /// Sends, or drops and answers `false`.
+    /// Sends the messages, or drops them and returns `false`.
     pub(super) fn send(&mut self, to: NodeId, messages: Vec<Message>) -> bool {
         self.follow_senders(to);
         let Some(peer) = self.peers.get(&to).or(self.unlisted.get(&to)) else { return false };
@@ -178,7 +178,7 @@ impl Links {
         self.copies.repeat_proposals(&self.common, is_awaited);
     }
 
-    /// Sends a snapshot on a connection of its own; the inbox is told what came of it.
+    /// Sends a snapshot on a separate connection, and reports the result to the inbox.
     pub(super) fn send_snapshot(&self, send: SendSnapshot) {
         snapshots::start(Arc::clone(&self.common), send);
     }

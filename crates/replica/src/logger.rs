@@ -2,7 +2,7 @@
 
 use slog::{Drain, Level, Never, OwnedKVList, Record};
 
-/// Hands raft-rs' messages on.
+/// Forwards the log messages of raft-rs.
 struct ToTracing;
 
 /// A logger for raft-rs.

@@ -14,8 +14,8 @@ pub trait Machine: Send + Sync + 'static {
     /// Applies one entry. Must not panic: every member would stop at the same entry.
     fn apply(&mut self, entry: &Committed) -> Applied<Self::Reply>;
 
-    /// Called once after a batch of entries, before any proposer is told. The place to notify
-    /// actors of what changed, once for the batch.
+    /// Called once after a batch of entries, before any proposer gets its reply. Notify actors of changes here, once for
+    /// the batch.
     fn after_batch(&mut self, _applied: Index) {}
 
     /// The leader changed, or this node's part in it.
@@ -24,8 +24,7 @@ pub trait Machine: Send + Sync + 'static {
     /// This leader has just found a node to be lost: see [`ReplicaHandle::missed`](super::ReplicaHandle::missed).
     fn node_missed(&self) {}
 
-    /// When the state next wants to know that time has passed; the leader then proposes
-    /// [`Machine::tick_command`].
+    /// The state's next deadline, at which the leader proposes [`Machine::tick_command`].
     fn next_deadline(&self) -> Option<Millis> {
         None
     }
@@ -57,7 +56,7 @@ pub trait Machine: Send + Sync + 'static {
     ) -> Result<(), RestoreError>;
 }
 
-/// What came of one entry.
+/// The result of applying one entry.
 #[derive(Debug)]
 pub struct Applied<R> {
     /// For the proposer, if it is at this node.

@@ -1,4 +1,4 @@
-//! Tells the links, the beats and the checks of records who the members are, and where.
+//! Passes the members and their addresses to the links, the heartbeats and the checks of records.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -25,7 +25,7 @@ impl<M: Machine> ReplicaHandle<M> {
 }
 
 impl<M: Machine> RaftThread<M> {
-    /// The configuration comes before the log, because a node may move.
+    /// The configuration takes precedence over the log, because a node may move.
     pub(super) fn set_peers(&mut self, members: &Members) {
         let place = |node: &NodeId| {
             let logged = members.addresses.get(node).and_then(|bytes| Place::decode(bytes));

@@ -21,9 +21,9 @@ struct Entry<R> {
 }
 
 impl<R> Pending<R> {
-    /// `incarnation` is the clock at start in ms: sequences of different starts must not meet.
+    /// `incarnation` is the clock at start in ms, so that the sequences of different runs do not overlap.
     pub(super) fn new(node: NodeId, incarnation: Millis, timeout: Duration) -> Self {
-        // 2^20 proposals in each ms of a start's life are more than there can be.
+        // A run cannot make more than 2^20 proposals per millisecond.
         Self { node, next: incarnation << 20, timeout, waiting: BTreeMap::new() }
     }
 
@@ -42,7 +42,7 @@ impl<R> Pending<R> {
         id.node == self.node && self.waiting.contains_key(&id.sequence)
     }
 
-    /// The one who waits for this proposal, if it is here, and since when.
+    /// Removes the waiter of this proposal, if it is on this node, and returns it with its start time.
     pub(super) fn take(&mut self, id: ProposalId) -> Option<(Waiter<R>, Instant)> {
         if id.node != self.node {
             return None;
@@ -76,7 +76,7 @@ impl<R> Pending<R> {
     }
 }
 
-/// An answer for the one who waits.
+/// An answer for a waiting proposer.
 pub(super) struct Reply<R> {
     waiter: Waiter<R>,
     answer: Result<Answer<R>, ProposalError>,

@@ -1,4 +1,4 @@
-//! Who is there, and until when this node may act, for all threads.
+//! Shares node liveness and this node's lease between all threads.
 //!
 //! Owns the lock and the clock around [`tandem_cluster::presence`]. Sends and receives nothing:
 //! that is done in `beats`.
@@ -17,7 +17,7 @@ use crate::disk_watch::DiskWatch;
 
 /// Until when this node may act for the cluster; see [`tandem_cluster::presence`].
 ///
-/// Cheap to ask before everything that is sent: one load and one reading of the clock.
+/// Cheap to check before every send: one atomic load and one reading of the clock.
 #[derive(Clone, Debug)]
 pub struct Lease(Arc<Held>);
 
@@ -32,7 +32,7 @@ struct Held {
 }
 
 impl Lease {
-    /// Of a node that is alone.
+    /// The lease of a single node, which never expires.
     pub fn for_ever() -> Self {
         Self::until_moment(Moment::MAX)
     }
@@ -44,7 +44,7 @@ impl Lease {
 
     fn publish(&self, until: Moment) {
         self.0.until.store(until, Ordering::Relaxed);
-        // A node that was alone has no latest moment; it begins to have one.
+        // A single node's lease had no end; from now on it has one.
         if until < Moment::MAX && self.0.latest.load(Ordering::Relaxed) == Moment::MAX {
             self.0.latest.store(until, Ordering::Relaxed);
         }
@@ -61,14 +61,13 @@ impl Lease {
         self.0.latest.load(Ordering::Relaxed) > 0
     }
 
-    /// How many leases were confirmed so far. Counted before each holds: who knew less about whose
-    /// the calls are when it looked last has to look again before it acts.
+    /// How many leases were confirmed so far. It rises before each lease holds, so a caller that last checked the ownership
+    /// of calls under a lower count must check again before it acts.
     pub fn confirmed(&self) -> u64 {
         self.0.confirmed.load(Ordering::Acquire)
     }
 
-    /// Whether there is a new one that waits to be confirmed: somebody leads, and it is not known
-    /// here yet what was decided without this node.
+    /// Whether a new lease awaits confirmation: there is a leader, but this node does not know yet what was decided without it.
     pub fn is_unconfirmed(&self) -> bool {
         self.until() == 0 && self.has_held()
     }
@@ -83,7 +82,7 @@ impl Lease {
         Duration::from_millis(now.saturating_sub(self.0.latest.load(Ordering::Relaxed)))
     }
 
-    /// Ends it, or confirms a new one: what a test wants of a cluster.
+    /// For tests: ends the lease, or confirms a new one.
     pub fn set(&self, holds: bool) {
         if holds {
             self.0.confirmed.fetch_add(1, Ordering::Release);
@@ -91,7 +90,7 @@ impl Lease {
         self.publish(if holds { Moment::MAX } else { 1 });
     }
 
-    /// There is a new one to be confirmed.
+    /// Marks a new lease as awaiting confirmation.
     pub fn wait(&self) {
         self.publish(0);
     }
@@ -101,7 +100,7 @@ impl Lease {
     }
 }
 
-/// The machine, and what it says, for all threads.
+/// The presence state machine and its results, shared by all threads.
 #[derive(Debug)]
 pub(super) struct Present {
     wall_clock: WallClock,
@@ -142,7 +141,7 @@ impl Present {
         self.wall_clock.0()
     }
 
-    /// Another node says what its wall clock shows.
+    /// Notes another node's wall-clock reading.
     pub(super) fn note_clock(&self, node: NodeId, shows: Millis) {
         self.readings.lock().unwrap_or_else(PoisonError::into_inner).note(moment(), node, shows);
     }
@@ -152,7 +151,7 @@ impl Present {
         self.readings.lock().unwrap_or_else(PoisonError::into_inner).of(moment(), voters, own)
     }
 
-    /// The nodes that the leader misses; none anywhere else.
+    /// The nodes that the leader considers lost; empty on other nodes.
     pub(super) fn missed(&self) -> Vec<(NodeId, u64)> {
         self.machine().missed(moment())
     }
@@ -219,7 +218,7 @@ impl Present {
 
     /// See [`Presence::confirm`].
     pub(super) fn confirm(&self, lease: u64) {
-        // What is proposed for it twice confirms it once.
+        // A lease counts once, even if two proposals confirm it.
         if self.unconfirmed() == Some(lease) {
             self.lease.0.confirmed.fetch_add(1, Ordering::Release);
         }

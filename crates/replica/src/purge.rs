@@ -34,7 +34,7 @@ pub(crate) enum Step {
 pub(crate) type Reply = oneshot::Sender<Result<Option<Step>, String>>;
 
 impl<M: Machine> ReplicaHandle<M> {
-    /// Removes from this node's disk what the entries through this index have said, unless a row or the state still has it.
+    /// Removes the content of the entries through this index from this node's disk, unless a row or the state still has it.
     /// A follower that lacks one of them needs a snapshot afterwards.
     ///
     /// # Errors

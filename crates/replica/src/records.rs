@@ -54,7 +54,7 @@ pub struct Fault {
     pub source: Option<NodeId>,
 }
 
-/// The records of a node, from outside the replica's threads.
+/// A handle to a node's records, for use outside the replica's threads.
 #[derive(Clone)]
 pub struct RecordsHandle {
     pub(crate) common: Arc<Common>,
@@ -69,7 +69,7 @@ pub(crate) enum RecordsRequest {
     Repair(RepairStep),
 }
 
-/// Hands an order to the Raft thread, or drops it if that is overloaded.
+/// Sends a request to the Raft thread, or drops it if that is overloaded.
 type Orders = Box<dyn Fn(RecordsRequest) + Send + Sync>;
 
 /// What the threads share about the records.

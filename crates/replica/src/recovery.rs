@@ -1,8 +1,7 @@
 //! The forced recovery of a stopped node's directory; see [`tandem_cluster::recovery`].
 //!
-//! Owns the order: first the directory is closed to everybody who belongs to the cluster as it was
-//! (its code), then the log says who votes. Whatever interrupts it in between, the node talks to no
-//! old member any more, and the recovery can be begun again.
+//! Enforces the order: first the recovery code locks out the members of the old cluster, then the log gets the new voters.
+//! After an interruption in between, the node talks to no old member, and the recovery can be started again.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -28,13 +27,13 @@ impl std::fmt::Debug for Recovery {
 /// Why a directory is not recovered. Nothing was changed then.
 #[derive(Debug, thiserror::Error)]
 pub enum RecoverError {
-    /// There is none.
+    /// The directory does not exist.
     #[error("{0} is no data directory of a node")]
     Missing(PathBuf),
-    /// It cannot be used; that of a node that runs, too.
+    /// It cannot be used, for example because its node is running.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// It cannot be recovered so.
+    /// Its log does not allow this recovery.
     #[error(transparent)]
     Log(#[from] RecoveryError),
 }
@@ -46,9 +45,9 @@ impl From<LogError> for RecoverError {
 }
 
 impl Recovery {
-    /// Takes the directory of this node into use.
+    /// Opens and locks this node's directory.
     pub fn open(data: &Path, node: NodeId) -> Result<Self, RecoverError> {
-        // Opening would make one.
+        // Opening would create one.
         if !data.join("log").is_dir() {
             return Err(RecoverError::Missing(data.to_owned()));
         }
@@ -62,7 +61,7 @@ impl Recovery {
         Ok(recovery::look(&self.log)?)
     }
 
-    /// Up to where the records are; none if they cannot be read.
+    /// The last index in the records; none if they cannot be read.
     pub fn recorded(&self) -> Option<Index> {
         Records::applied_at(&self.store.records()).ok()
     }
@@ -72,7 +71,7 @@ impl Recovery {
         Ok(recovery::check(&self.log, survivors)?)
     }
 
-    /// These nodes are the cluster from now on, and know each other by this code.
+    /// Makes these nodes the cluster. They recognise each other by this code.
     pub fn perform(mut self, survivors: &BTreeSet<NodeId>, code: &str) -> Result<(), RecoverError> {
         self.check(survivors)?;
         self.store.recovered(code)?;

@@ -1,4 +1,4 @@
-//! What people are told when a change of the members was not made.
+//! The error messages for a membership change that failed.
 
 use tandem_cluster::driver::ChangeError;
 use tandem_protocol::error::{ErrorBody, ErrorCode};

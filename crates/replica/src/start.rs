@@ -1,7 +1,7 @@
-//! Bringing a replica to where it was: which of log, snapshot, cache and records is believed.
+//! Restores a replica at startup from its log, snapshot, cache and records.
 //!
-//! The log decides. The cache is used if it fits to it, and thrown away otherwise; whatever else
-//! does not fit is an error that says what to do (`docs/internals/cluster.md`).
+//! The log is authoritative. The cache is used if it matches the log, and discarded otherwise. Any other mismatch is an
+//! error that says what to do (`docs/internals/cluster.md`).
 
 use tandem_cluster::cache::{Cache, Mark};
 use tandem_cluster::driver::{begin, genesis};
@@ -94,7 +94,7 @@ fn check(config: &ReplicaConfig) -> Result<(), StartError> {
     Ok(())
 }
 
-/// Directory and configuration are of the same side of a recovery, if there was one.
+/// Checks that the directory and the configuration agree on the last recovery, if there was one.
 fn check_recovery(config: &ReplicaConfig, store: &Store, is_new: bool) -> Result<(), StartError> {
     match (store.recovery()?, &config.recovery) {
         (None, None) => Ok(()),
@@ -127,7 +127,7 @@ fn open_records(
     let open = if can_repair { Records::open_or_set_aside } else { Records::open };
     let mut records = open(&path, sink)?;
     let snapshot = log.snapshot().map_or(0, |snapshot| snapshot.get_metadata().index);
-    // The process may have ended before it took in the records that came with the snapshot.
+    // The process may have ended before it imported the records that came with the snapshot.
     let copy = files.records_path(snapshot);
     if copy.exists() {
         match records.take_in(&copy) {

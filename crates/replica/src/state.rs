@@ -1,6 +1,6 @@
 //! What the Raft thread remembers between turns.
 //!
-//! Values only: what is done with them is [`super::thread`]'s.
+//! Data only: the logic is in [`super::thread`].
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,7 +22,7 @@ pub(super) struct State<M: Machine> {
     pub(super) reads: BTreeMap<ReadId, Reading<M>>,
     pub(super) next_read: u64,
     pub(super) change: Option<Change>,
-    /// The leader's proposal that time has passed is under way.
+    /// Whether the leader's tick proposal is in flight.
     pub(super) ticking: Arc<AtomicBool>,
     pub(super) outgoing: BTreeMap<NodeId, Vec<Message>>,
     pub(super) commits: Vec<Committed>,
@@ -32,7 +32,7 @@ pub(super) struct State<M: Machine> {
     pub(super) markers: Vec<(Index, ProposalId)>,
     /// A leader with faulty records does not hand over again before this.
     pub(super) hand_over_pause: Instant,
-    /// Up to where somebody waits for the records.
+    /// The highest index for which a caller waits on the records.
     pub(super) awaited: Index,
     /// Up to where the background writer was given rows, and when.
     pub(super) kept: Index,
@@ -55,9 +55,9 @@ pub(super) struct State<M: Machine> {
     pub(super) is_caught_up: bool,
     pub(super) disk_at: Instant,
     pub(super) disk_full: bool,
-    /// What this thread has to tell itself in the next turn.
+    /// Inputs that this thread has deferred to its next turn.
     pub(super) later: Vec<Input<M>>,
-    /// Why it must not go on.
+    /// The fatal error, if there was one.
     pub(super) failed: Option<String>,
     /// When to end at the latest.
     pub(super) stop_at: Option<Instant>,

@@ -1,7 +1,7 @@
-//! The Raft thread: one loop that takes what came, lets the driver say what to do, and does it.
+//! The Raft thread: one loop that reads inputs, feeds them to the driver, and performs the driver's actions.
 //!
-//! Owns the driver and everything around it that must happen in its order. While it syncs, what
-//! comes in gathers, and shares the next sync: that is the group commit.
+//! Owns the driver and everything that must happen in its order. Inputs that arrive during a sync share the next sync
+//! (group commit).
 
 use tandem_cluster::driver::{Members, MembershipChange};
 use tandem_cluster::records::Source;
@@ -28,7 +28,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
 
-/// The first read of all, of this thread's own.
+/// The read that this thread issues at startup, to learn when it has caught up.
 const CAUGHT_UP: ReadId = ReadId(0);
 
 /// Entries applied under one lock of the state, so that readers get their turn.
@@ -40,7 +40,7 @@ const ROWS_WAITING_MAX: usize = 100_000;
 /// Free space below which nothing is proposed any more, so that the log does not fill the disk.
 const FREE_BYTES_MIN: u64 = 64 * 1024 * 1024;
 
-/// How often free space is looked at, and how often while calls wait for it.
+/// How often free space is checked: normally, and while calls wait for it.
 const DISK_EVERY: Duration = Duration::from_secs(1);
 const FULL_DISK_EVERY: Duration = Duration::from_millis(100);
 
@@ -68,7 +68,7 @@ pub(super) struct RaftThread<M: Machine> {
 }
 
 impl<M: Machine> RaftThread<M> {
-    /// Runs until told to stop, or until it must not go on; then says why.
+    /// Runs until it is stopped, or returns a fatal error.
     pub(super) fn run(mut self) -> Result<(), String> {
         let result = self.serve().and_then(|()| self.may_write());
         match result {
@@ -96,7 +96,7 @@ impl<M: Machine> RaftThread<M> {
         Ok(())
     }
 
-    /// A leader that ends lets another lead first, so that nobody waits for an election.
+    /// A stopping leader transfers leadership first, so that nobody waits for an election.
     fn hand_over_and_stop(&mut self) {
         let now = Instant::now();
         let until = match self.driver.hand_over(&self.config.witnesses) {
@@ -207,8 +207,7 @@ impl<M: Machine> RaftThread<M> {
         }
     }
 
-    /// One tick at most: after a pause of ours we must not count as ticks what was no chance for
-    /// the others to be heard.
+    /// At most one tick: while this thread was paused it could not hear the others, so that time must not count.
     fn pass_time(&mut self) {
         let now = Instant::now();
         if now >= self.state.tick_at {
@@ -249,7 +248,7 @@ impl<M: Machine> RaftThread<M> {
         if std::mem::replace(&mut self.state.disk_full, is_full) != is_full {
             if is_full {
                 tracing::error!(free, "the disk is full: nothing is committed any more");
-                // Nobody would be missed, and nothing fire in time.
+                // As the leader, it could neither report lost nodes nor fire deadlines in time.
                 self.driver.hand_over(&self.config.witnesses);
             } else {
                 tracing::info!(free, "changes are committed again");
@@ -263,7 +262,7 @@ impl<M: Machine> RaftThread<M> {
         }
     }
 
-    /// The leader says that time has passed, once, when the state wants to know it.
+    /// On the leader, proposes one tick when the state's next deadline is due.
     fn propose_tick(&mut self) {
         let may = self.driver.role().leading && !self.waits_for_clocks();
         if !may || self.state.ticking.load(Ordering::Acquire) {
@@ -282,7 +281,7 @@ impl<M: Machine> RaftThread<M> {
         }
     }
 
-    /// Does what the driver says, in its order.
+    /// Performs the driver's actions in order.
     fn perform(&mut self) -> Result<(), String> {
         while let Some(output) = self.driver.poll_output() {
             match output {
@@ -306,7 +305,7 @@ impl<M: Machine> RaftThread<M> {
                         .disk
                         .during(|| self.driver.persist())
                         .map_err(|error| error.to_string())?;
-                    // What was written later than that may be where nobody reads it.
+                    // A write after the directory's lease has ended may have gone where nobody reads it.
                     self.may_write()?;
                     let seconds = begun.elapsed().as_secs_f64();
                     self.shared.metrics.log_sync_seconds.observe(seconds);
@@ -379,7 +378,7 @@ impl<M: Machine> RaftThread<M> {
     }
 
     fn flush_sends(&mut self) {
-        // Before a vote leaves: who voted for another must not say that it follows the old leader.
+        // Before a vote is sent: a node that voted for another must not claim to follow the old leader.
         self.shared.present.set_role(self.driver.role());
         for (to, messages) in &mut self.state.outgoing {
             if !messages.is_empty() && !self.links.send(*to, std::mem::take(messages)) {
@@ -388,7 +387,7 @@ impl<M: Machine> RaftThread<M> {
         }
     }
 
-    /// Applies what is committed, and then tells those who wait.
+    /// Applies the committed entries, and then answers their waiters.
     fn apply(&mut self) {
         let Some(last) = self.state.commits.last().map(|committed| committed.index) else { return };
         let mut replies = Vec::new();
@@ -449,7 +448,7 @@ impl<M: Machine> RaftThread<M> {
             return;
         }
         self.apply();
-        // What the records lack must reach them before the log goes.
+        // The records must be up to date before the log is compacted.
         self.keep(true);
         let machine = &self.shared.machine;
         let state = machine.read().unwrap_or_else(PoisonError::into_inner).snapshot();
@@ -478,7 +477,7 @@ impl<M: Machine> RaftThread<M> {
         self.background.give(Job::Compacted { snapshot: index });
     }
 
-    /// A snapshot came from the leader and is in the log: the state follows.
+    /// Restores the state from a leader's snapshot that is already in the log.
     fn restore(&mut self, snapshot: &Snapshot) -> Result<(), String> {
         let index = snapshot.get_metadata().index;
         let (_, state) = self.files.read(snapshot).map_err(|error| error.to_string())?;

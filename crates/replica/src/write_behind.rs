@@ -1,4 +1,4 @@
-//! When the Raft thread gives the background writer what has changed.
+//! Decides when the Raft thread passes changes to the background writer.
 
 use std::sync::PoisonError;
 use std::time::{Duration, Instant};
@@ -20,7 +20,7 @@ impl<M: Machine> RaftThread<M> {
         if !self.is_awaited() {
             return self.state.tick_at;
         }
-        // A writer that is busy does not say when it is done.
+        // A busy writer does not signal when it is done, so poll.
         let again = Instant::now() + AWAITED_EVERY / 4;
         self.state.tick_at.min(again.max(self.state.kept_when + AWAITED_EVERY))
     }

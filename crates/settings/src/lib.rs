@@ -1,7 +1,7 @@
-//! What people configure, and the addresses of the machine that it is for.
+//! The configuration, and the addresses of the machine that it applies to.
 //!
-//! Read [`config`] first: the file, its sections, and what is published at a desk. [`address`] and [`stations`]
-//! say where a node is reached and what peers are told of that. Opens no port and decides nothing about calls.
+//! Read [`config`] first: the file, its sections, and what is published from a desk. [`address`] and [`stations`] define
+//! where a node is reached and what it advertises to peers. Opens no port and decides nothing about calls.
 
 pub mod address;
 pub mod clock;

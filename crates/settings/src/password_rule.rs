@@ -9,7 +9,7 @@ use crate::passwords::PASSWORD_BYTES_MAX;
 /// Characters of a new password.
 pub const PASSWORD_CHARS_MIN: usize = 8;
 
-/// No part of these is a password, in either direction.
+/// A password must not be a part of one of these, forwards or backwards.
 const SEQUENCES: [&str; 5] = [
     "01234567890123456789",
     "abcdefghijklmnopqrstuvwxyz",

@@ -1,4 +1,4 @@
-//! Passwords as the configuration has them: by their Argon2 hashes. How often one may be wrong is for whoever asks.
+//! Password hashing with Argon2, as the configuration stores it. Limiting failed attempts is up to the caller.
 
 use std::sync::LazyLock;
 
@@ -13,7 +13,7 @@ pub const PASSWORD_BYTES_MAX: usize = 256;
 /// Bytes of a hash as [`hash`] makes it.
 pub const HASH_BYTES: usize = 97;
 
-/// What an unknown name is compared with.
+/// The dummy hash that is checked for an unknown name.
 static NOBODY: LazyLock<String> = LazyLock::new(|| hash(&Secret::new("nobody has this password")));
 
 /// The Argon2 hash of a password, as the configuration takes it.
@@ -29,7 +29,7 @@ pub fn is_password(password: &Secret, hash: &str) -> bool {
     is_right(password, Some(hash))
 }
 
-/// The same; without a hash it takes as long, and is wrong.
+/// The same. Without a hash it takes equally long and returns false.
 #[must_use]
 pub fn is_right(password: &Secret, stored: Option<&str>) -> bool {
     let known = stored.and_then(|stored| PasswordHash::new(stored).ok());

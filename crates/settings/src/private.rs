@@ -1,7 +1,7 @@
-//! Files that concern nobody else on the machine: recordings, customers, numbers, passwords' hashes.
+//! Keeps sensitive files from other users of the machine: recordings, customers, numbers, password hashes.
 //!
-//! What this program makes is its user's alone, since it begins with [`only_ours`]. Folders that were made before are
-//! closed when a node starts. Who is to read along gets an access control list, which is left as it is.
+//! The program calls [`only_ours`] first, so only its user can access the files that it creates. Existing folders are
+//! restricted when a node starts. To grant others access, set an access control list, which is left unchanged.
 
 use std::fs::{self, DirEntry, Metadata, Permissions};
 use std::io;
@@ -10,13 +10,13 @@ use std::path::Path;
 
 use rustix::fs::Mode;
 
-/// What others than the owner may do, in a mode.
+/// The mode bits of group and others.
 const OTHERS: u32 = 0o077;
 
-/// A folder in which everybody has files.
+/// The sticky bit, which marks a folder that all users share.
 const STICKY: u32 = 0o1000;
 
-/// What a node has in its folder. Other things that are there are somebody's, and are only behind its door.
+/// What a node has in its folder. Anything else there is not ours, and is protected only by the folder's own mode.
 const OURS: [&str; 9] = [
     "replica",
     "journal",
@@ -34,7 +34,7 @@ pub fn only_ours() {
     rustix::process::umask(Mode::from_raw_mode(OTHERS));
 }
 
-/// Closes the folder of a node's data at once, and then, on a thread of its own, what is in it.
+/// Restricts the node's data folder at once, and its contents on a separate thread.
 pub fn close_data(folder: &Path) {
     let is_ours = |name: &str| OURS.contains(&name) || name.starts_with("recordings.sqlite");
     let entries = entries(folder);
@@ -42,7 +42,7 @@ pub fn close_data(folder: &Path) {
     close_soon(entries, is_ours);
 }
 
-/// The same of a folder elsewhere, which stays open if others have something in it: what is ours does not.
+/// The same for a folder elsewhere. If it also has other people's files, only ours are restricted.
 pub fn close_folder(folder: &Path, is_ours: fn(&str) -> bool) {
     let entries = entries(folder);
     if entries.iter().all(|entry| is_ours(&entry.file_name().to_string_lossy())) {
@@ -51,7 +51,7 @@ pub fn close_folder(folder: &Path, is_ours: fn(&str) -> bool) {
     close_soon(entries, is_ours);
 }
 
-/// Read before the folder is closed: its owner may be somebody else who lets us in.
+/// Read before the folder is restricted: it may belong to another user who grants us access.
 fn entries(folder: &Path) -> Vec<DirEntry> {
     fs::read_dir(folder).into_iter().flatten().flatten().collect()
 }
@@ -70,7 +70,7 @@ fn say(path: &Path, closed: io::Result<()>) {
     }
 }
 
-/// Closes a folder with all that is in it. One that is closed was so with all that is in it.
+/// Restricts a folder recursively. One that is already restricted is skipped, because its contents were restricted first.
 fn close_all(path: &Path) -> io::Result<()> {
     let found = fs::symlink_metadata(path)?;
     if !is_open(path, &found) {
@@ -96,7 +96,7 @@ fn close(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Whether others may do something with it, and nobody has said who.
+/// Whether other users have access, and no access control list says who.
 fn is_open(path: &Path, found: &Metadata) -> bool {
     let is_kept = found.is_dir() || found.is_file();
     let is_shared = found.is_dir() && found.mode() & STICKY != 0;

@@ -1,10 +1,9 @@
 //! Where this node can be reached: its own address and the service addresses that it holds.
 //!
-//! Owns the encoding of a service address, which [`tandem_center`] carries without looking into
-//! it, what a peer is told of it, and the table of those that are open here. Who holds which is
-//! decided by the replicated state; opening and closing them is the work of
-//! [`tandem_node::actors::homes`]. [`configured`] reads the node's own from its file, and
-//! [`follow`] keeps up with addresses that come and go.
+//! Owns the encoding of a service address, which is opaque to [`tandem_center`], what is advertised to a peer, and the
+//! table of addresses that are open here. The replicated state decides who holds which, and [`tandem_node::actors::homes`]
+//! opens and closes them. [`configured`] reads the node's own from its file, and [`follow`] tracks addresses that come and
+//! go.
 
 mod configured;
 
@@ -19,20 +18,20 @@ use tandem_sip::wire::{Peer, Transport};
 use crate::address::machine;
 use crate::address::names::{Advertised, Inside, Names};
 
-/// The version of the encoding: its first byte. The first one is written until all nodes read this.
+/// The version of the encoding, which is its first byte. Version 1 is written until all nodes can read this one.
 const VERSION: u8 = 2;
 
-/// From which version of what is replicated [`VERSION`] is written.
+/// The first format version in which [`VERSION`] is written.
 const NAMES_SINCE: u8 = 4;
 
-/// A service address, as its node brings it.
+/// A service address, as its node declares it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ServiceAddress {
     /// Where SIP is received, over UDP and TCP. The first one counts where no peer decides.
     pub sip: Vec<SocketAddr>,
     /// Where audio is received; without it, where the SIP of its leg is.
     pub media: Option<IpAddr>,
-    /// What peers outside call these addresses.
+    /// The addresses that are advertised to outside peers.
     pub names: Names,
 }
 
@@ -73,7 +72,7 @@ impl ServiceAddress {
         (!address.sip.is_empty()).then_some(address)
     }
 
-    /// All addresses of the network that it stands on.
+    /// All its IP addresses.
     pub fn ips(&self) -> Vec<IpAddr> {
         ips(&self.sip, self.media)
     }
@@ -96,19 +95,19 @@ fn encoded(version: u8, form: &impl Serialize) -> Wire {
     Wire::from(bytes)
 }
 
-/// An address that calls live on, as what they say about themselves. [`Self::toward`] makes one for a
-/// single peer, and only that is to be said to it.
+/// An address that calls use, with what they advertise for it. [`Self::toward`] adapts it to one peer, and only that form
+/// may be sent to the peer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Station {
     /// The service address that it is; none for an address that does not move.
     pub home: Option<HomeId>,
     /// Where SIP is received and sent from.
     pub sip: SocketAddr,
-    /// What Contact and Via say.
+    /// The host in Contact and Via.
     pub host: String,
     /// Where audio is received.
     pub media_ip: IpAddr,
-    /// What descriptions say instead.
+    /// The address that SDP advertises instead.
     pub media_name: IpAddr,
     /// All addresses where SIP is received.
     pub listens: Vec<SocketAddr>,
@@ -119,7 +118,7 @@ pub struct Station {
 }
 
 impl Station {
-    /// Of an address that stays or moves, as everybody outside sees it.
+    /// A fixed or movable address, as it is seen from outside.
     pub fn new(home: Option<HomeId>, address: &ServiceAddress) -> Option<Self> {
         let ServiceAddress { sip: listens, media, names } = address.clone();
         let sip = *listens.first()?;
@@ -129,8 +128,8 @@ impl Station {
         Some(Self { home, sip, host, media_ip, media_name, listens, tls_port: None, media, names })
     }
 
-    /// The same as this peer sees it: at the address of ours that it talks with, by the name that it
-    /// reaches, with audio on the same network.
+    /// The same as this peer sees it: the local address that it talks to, the name that it can reach, and audio on the same
+    /// network.
     #[must_use]
     pub fn toward(&self, peer: &Peer) -> Self {
         let sip = if self.listens.contains(&peer.local) { peer.local } else { self.sip };
@@ -152,7 +151,7 @@ impl Station {
         machine::facing(&self.listens, remote.ip()).unwrap_or(self.sip)
     }
 
-    /// What an address of it is called outside.
+    /// The advertised address for one of its local addresses.
     pub fn outside(&self, ip: IpAddr) -> IpAddr {
         self.names.outside(ip)
     }
@@ -165,7 +164,7 @@ impl Station {
         }
     }
 
-    /// All addresses of the network that it stands on.
+    /// All its IP addresses.
     pub fn ips(&self) -> Vec<IpAddr> {
         ips(&self.listens, self.media)
     }
@@ -184,9 +183,9 @@ pub struct Stations {
     own: RwLock<Arc<Station>>,
     /// Those that are open, and in which epoch each was taken.
     open: RwLock<BTreeMap<HomeId, (Arc<Station>, u32)>>,
-    /// Of which epoch of an address the calls are served.
+    /// For each address, the epoch whose calls are being served.
     served: RwLock<BTreeMap<HomeId, u32>>,
-    /// Where the addresses listened that have ever been closed here.
+    /// The listening addresses of every service address that was ever closed here.
     released: RwLock<BTreeSet<SocketAddr>>,
 }
 
@@ -207,7 +206,7 @@ impl Stations {
         Arc::clone(&self.own.read().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// The address that a call lives on; none if it is not open here.
+    /// The address that a call uses; none if it is not open here.
     pub fn of(&self, home: Option<HomeId>) -> Option<Arc<Station>> {
         match home {
             None => Some(self.own()),
@@ -240,7 +239,7 @@ impl Stations {
         self.read().keys().copied().collect()
     }
 
-    /// From now on it is open, as whoever took it in this epoch.
+    /// Marks a service address as open, taken in this epoch.
     pub fn opened(&self, home: HomeId, epoch: u32, station: Station) {
         let station = Station { tls_port: self.own().tls_port, ..station };
         let mut open = self.open.write().unwrap_or_else(PoisonError::into_inner);
@@ -266,7 +265,7 @@ impl Stations {
         self.served.read().unwrap_or_else(PoisonError::into_inner).get(&home).copied()
     }
 
-    /// From now on it is not; what it was.
+    /// Marks a service address as closed, and returns its entry.
     pub fn closed(&self, home: HomeId) -> Option<Arc<Station>> {
         let mut open = self.open.write().unwrap_or_else(PoisonError::into_inner);
         self.served.write().unwrap_or_else(PoisonError::into_inner).remove(&home);
@@ -275,7 +274,7 @@ impl Stations {
         Some(station)
     }
 
-    /// Calls that begin from now on say what this says of the same address.
+    /// Replaces the description of the same address, for calls that begin from now on.
     pub fn described(&self, station: Station) {
         let station = Station { tls_port: self.own().tls_port, ..station };
         let Some(home) = station.home else {

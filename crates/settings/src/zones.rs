@@ -1,11 +1,10 @@
-//! How the clocks of places go, for the replicated directory.
+//! Time-zone rules for the replicated directory.
 //!
-//! Owns the choice of time-zone data: the system's or those that came with the program, whichever are
-//! of the later release. Gives the centre the changes of some years, and nothing that would need a
-//! database there.
+//! Uses the system's time-zone data or the bundled data, whichever is the later release. The centre gets the offset
+//! transitions of several years, so it needs no time-zone database.
 //!
-//! Whoever proposes a directory keeps the changes that are replicated, unless its own data is of a later
-//! release: two nodes with unequal data would else replace each other's with every change of leaders.
+//! A node that proposes a directory keeps the replicated transitions, unless its own data is of a later release. Otherwise
+//! two nodes with different data would overwrite each other's at every change of leader.
 
 use std::fs;
 use std::io::{BufRead as _, BufReader};
@@ -20,12 +19,11 @@ use tandem_center::calendar::{Date, Zone};
 /// Where the system has its time-zone data.
 const SYSTEM: &str = "/usr/share/zoneinfo";
 
-/// For how many years changes of clocks are written down.
+/// For how many years transitions are stored.
 const YEARS: i16 = 10;
 
-/// Milliseconds for which the replicated changes must hold at least, or they are renewed: half of
-/// the above. The leader looks every hour, so a cluster would have to stand still for years to run
-/// out of them.
+/// The replicated transitions are renewed when they cover fewer milliseconds than this: half of the above. The leader
+/// checks every hour, so a cluster would have to be down for years to run out of them.
 pub const HOLDS_MS_MIN: u64 = 5 * 366 * 86_400_000;
 
 /// The time-zone data, with the name of their release.
@@ -57,8 +55,7 @@ impl Zones {
         self.database.get(name).is_ok()
     }
 
-    /// How the clocks of a zone go from the last year on. Of one that there is not, as in UTC: the
-    /// check of the configuration has refused it.
+    /// The transitions of a zone from last year on. An unknown zone, which validation refuses, is treated as UTC.
     #[must_use]
     pub fn zone(&self, name: &str, now: Millis) -> Zone {
         let zone = self.database.get(name).unwrap_or(TimeZone::UTC);
@@ -69,7 +66,7 @@ impl Zones {
         let mut changes = Vec::new();
         for change in zone.following(begins).take_while(|change| change.timestamp() < until) {
             let after = minutes(change.offset());
-            // The name or the law changes sometimes, and the clocks do not.
+            // Some transitions change the name or the rule, but not the offset.
             if after != ahead {
                 changes.push((millis(change.timestamp()), after));
                 ahead = after;

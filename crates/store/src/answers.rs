@@ -56,7 +56,7 @@ pub fn find(db: &Connection, id: &str) -> rusqlite::Result<Option<Answer>> {
         .optional()
 }
 
-/// No node can tell whom an encrypted answer mentions.
+/// Clears the content of all stored answers, because no node can tell whom an encrypted answer mentions.
 pub(crate) fn erase(tx: &Transaction<'_>) -> rusqlite::Result<()> {
     tx.run("UPDATE request_answer SET encrypted = NULL WHERE encrypted IS NOT NULL", [])
 }

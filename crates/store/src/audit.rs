@@ -1,7 +1,7 @@
-//! Audit entries for what is no feature's command: sign-ins, refusals, and the use of API keys.
+//! Audit entries for events that are not feature commands: sign-ins, refusals, and the use of API keys.
 //!
 //! They are rows of `entry`, like all commands, so retention and erasure cover them. A node proposes them, because the
-//! centre takes commands only from people whom it knows.
+//! centre accepts commands only from known users.
 
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::ErrorBody;

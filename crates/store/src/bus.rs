@@ -1,5 +1,5 @@
-//! How features hear of each other: the owner of some rows emits a typed event, and the subscribers handle it in the same
-//! transaction, in the order of the features. An event comes after the rows are written, unless it says otherwise.
+//! The event bus between features: the owner of some rows emits a typed event, and the subscribers handle it in the same
+//! transaction, in feature order. An event is emitted after the rows are written, unless documented otherwise.
 //!
 //! Below version 6 nothing is emitted, and each feature's [`crate::Rules::VERSION_5_TRIGGERS`] do the same work.
 
@@ -41,7 +41,7 @@ pub enum Event<'a> {
     InteractionExpiring { source: Source, id: &'a str, began: i64 },
     /// The records of this period are about to expire, apart from calls that still have a recording.
     PeriodExpiring { from: i64, before: i64 },
-    /// Desks were told of a change. See [`Transaction::publish`].
+    /// A change event was published to desks. See [`Transaction::publish`].
     ChangePublished { subject: &'a str, about: i64, what: &'a str },
     /// A number or address is about to leave a customer, or to be shared with another. `owner` has only the customer's id, name
     /// and that contact. What belongs to them only through it must be linked to their id now, so that it stays theirs.
@@ -71,8 +71,9 @@ impl<'a> Event<'a> {
     }
 }
 
-/// What the owner of an item tells other programs about it: a query whose columns are the fields, by the item's key as `?1`
-/// and perhaps the action as `?2`. Without a row nothing is told. Webhooks store the result, so a change needs a format version.
+/// The payload that an item's owner exposes to other programs: a query whose columns are the fields, with the item's key as
+/// `?1` and optionally the action as `?2`. Without a row, nothing is sent. Webhooks store the result, so a change needs a
+/// format version.
 #[derive(Clone, Copy, Debug)]
 pub struct Payload(pub &'static str);
 

@@ -1,4 +1,4 @@
-//! What a correction of the cluster's time means for the records.
+//! Adjusts the records when the cluster's time is corrected.
 //!
 //! Rows keep the times that they were written with: which of them a wrong clock stamped cannot be known for sure.
 

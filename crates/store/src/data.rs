@@ -1,6 +1,6 @@
-//! What every feature must answer about its rows, and the list of all features.
+//! The trait through which every feature exposes its rows, and the catalog of all features.
 //!
-//! No question has a default, so the compiler asks each new feature.
+//! Required methods have no default, so the compiler makes each new feature implement them.
 
 use std::fmt::Debug;
 use std::sync::Arc;
@@ -33,7 +33,7 @@ pub trait Data: Debug + Sync {
     /// Further caller IDs under which calls know this person, such as those of calls from a web chat.
     fn caller_ids(&self, db: &Connection, subject: &DataSubject) -> rusqlite::Result<Vec<String>>;
 
-    /// What it has stored of the refusals of somebody who is about to be contacted. See [`crate::contact::may_contact`].
+    /// The stored opt-outs of somebody who is about to be contacted. See [`crate::contact::may_contact`].
     fn refusals(&self, _db: &Connection, _contact: Contact<'_>) -> rusqlite::Result<Vec<Refusal>> {
         Ok(Vec::new())
     }
@@ -92,7 +92,7 @@ pub trait Data: Debug + Sync {
     /// What waits for an agent in each queue. It must be quick: the centre applies nothing meanwhile.
     fn waiting(&self, center: &Center) -> Vec<WaitingItems>;
 
-    /// Its live totals at this time, in Unix milliseconds. Every scrape of the metrics asks.
+    /// Its live totals at this time, in Unix milliseconds. Called on every metrics scrape.
     fn totals(&self, db: &Connection, now: i64) -> rusqlite::Result<Totals>;
 
     /// Checks its rows against each other, for `tandem audit`.
@@ -106,7 +106,7 @@ pub trait Data: Debug + Sync {
 /// What a feature's audit has found.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Audit {
-    /// What holds, in a sentence; none if there was nothing to check.
+    /// What was verified, in a sentence; none if there was nothing to check.
     pub proven: Option<String>,
     /// What is wrong.
     pub findings: Vec<String>,
@@ -128,7 +128,7 @@ impl Default for Catalog {
 }
 
 impl Catalog {
-    /// Of these features and the store's own commands.
+    /// A catalog of these features and the store's own commands.
     #[must_use]
     pub fn of(features: &[&'static dyn Data]) -> Self {
         let own = [Handler::of::<Deadlines>(), Handler::of::<Outbox>(), Handler::of::<Files>()];

@@ -1,16 +1,16 @@
-//! Deadlines that fire once, whoever dies.
+//! Deadlines that fire exactly once, even if nodes fail.
 //!
-//! A deadline is a row. Any node may say that it is time, as often as it likes: the entry takes the rows that
-//! are due by the log's clock, and what their subjects do is in the same transaction.
+//! A deadline is a row. Any node may propose the deadline command, any number of times. It takes the rows that are due by
+//! the log's clock, and their features handle them in the same transaction.
 
 use rusqlite::Connection;
 
 use super::rules::{Failure, Rules, Transaction, all};
 
-/// Deadlines of one entry. A thousand orders are due at the same closing time, and new rows wait meanwhile.
+/// Deadlines fired per command. A thousand orders may be due at the same closing time, and new rows wait meanwhile.
 const AT_ONCE: i64 = 100;
 
-/// The subject whose one entry says that time has passed.
+/// The rules of deadlines. Their only command fires those that are due.
 #[derive(Debug)]
 pub struct Deadlines;
 
@@ -30,7 +30,7 @@ impl Rules for Deadlines {
                         ORDER BY due_ms, subject, about, kind LIMIT 1)
                      RETURNING subject, about, kind";
         let mut fired = 0;
-        // One by one: each may take others away.
+        // One by one, because firing a deadline may delete others.
         for _ in 0..AT_ONCE {
             let mut due: Vec<(String, i64, String)> =
                 all(tx.db, first, [tx.at], |row| row.try_into())?;
@@ -43,7 +43,7 @@ impl Rules for Deadlines {
 }
 
 impl Transaction<'_> {
-    /// These are the deadlines of a thing from now on, each with its kind.
+    /// Replaces the deadlines of an item. Each has a kind.
     pub fn set_deadlines(&self, about: i64, deadlines: &[(String, i64)]) -> rusqlite::Result<()> {
         self.run("DELETE FROM deadline WHERE subject = ?1 AND about = ?2", (self.subject, about))?;
         deadlines.iter().try_for_each(|(kind, due)| {

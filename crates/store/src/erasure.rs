@@ -21,7 +21,7 @@ pub const ROWS_MAX: usize = 200;
 /// Rows of an access log that one step reads.
 const SCANNED_ROWS_MAX: usize = 50_000;
 
-/// How long erased files are named for nodes that are away. After that, the regular cleanup deletes them.
+/// How long erased files stay listed for nodes that are offline. After that, the regular cleanup deletes them.
 const PURGE_KEPT_MS: i64 = 7 * 86_400_000;
 
 /// Items that a report names for each reason. The others are counted.

@@ -1,7 +1,7 @@
-//! What desks are told of entries: that something happened to a thing, never what is in it.
+//! Change events for desks. An event says that an item has changed, and never includes its content.
 //!
-//! News are rows with numbers that are equal at every node, so a desk resumes anywhere, also after a restart. They
-//! are counted apart from the events of calls, which must not wait until the records are written.
+//! Events are rows with the same numbers on every node, so a desk can resume on any node, even after a restart. They are
+//! numbered separately from call events, which must not wait until the records are written.
 
 use std::collections::BTreeSet;
 
@@ -14,22 +14,22 @@ use super::rules::{Transaction, all, json, of_json};
 use crate::bus::Event;
 use crate::views::Requester;
 
-/// News that are kept. Who has missed more reads the things themselves.
+/// Events that are kept. A client that has missed more reloads the items.
 const KEPT: i64 = 100_000;
 
-/// News that are read at a time.
+/// Events that are read at a time.
 pub const AT_ONCE: usize = 1_000;
 
-/// Who is told.
+/// Who receives an event.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Audience {
-    /// People who have to do something about it.
+    /// People who have to act on it.
     pub asked: BTreeSet<String>,
-    /// Whether supervisors have to.
+    /// Whether supervisors have to act on it.
     pub asks_supervisors: bool,
     /// People whose pages may show it.
     pub watching: BTreeSet<String>,
-    /// Limits the supervisors who are told. Version 5 does not store it.
+    /// Limits the supervisors who receive it. Version 5 does not store it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub work: Option<Work>,
 }
@@ -72,7 +72,7 @@ impl Audience {
     }
 }
 
-/// Something that happened.
+/// A change to an item.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChangeEvent {
     change: Change,
@@ -80,7 +80,7 @@ pub struct ChangeEvent {
 }
 
 impl ChangeEvent {
-    /// Its place among all.
+    /// Its sequence number.
     #[must_use]
     pub fn number(&self) -> i64 {
         self.change.number
@@ -92,12 +92,12 @@ impl ChangeEvent {
         (&self.change.subject, self.change.about)
     }
 
-    /// The people whom it names. Anybody else is told of it only as a supervisor.
+    /// The people whom it names. Anybody else receives it only as a supervisor.
     pub fn people(&self) -> impl Iterator<Item = &String> {
         self.audience.asked.union(&self.audience.watching)
     }
 
-    /// What this person is told of it.
+    /// The event as this person receives it, if they do.
     #[must_use]
     pub fn told(&self, who: &Requester) -> Option<Change> {
         let Audience { asked, asks_supervisors, watching, work } = &self.audience;
@@ -126,7 +126,7 @@ impl Transaction<'_> {
     }
 }
 
-/// The number of the latest.
+/// The number of the latest event.
 ///
 /// # Errors
 /// The file cannot be read.
@@ -134,7 +134,7 @@ pub fn latest(from: &Connection) -> rusqlite::Result<i64> {
     from.query_row("SELECT coalesce(max(number), 0) FROM news", [], |row| row.get(0))
 }
 
-/// Those behind a number, [`AT_ONCE`] at most.
+/// The events after this number, at most [`AT_ONCE`].
 ///
 /// # Errors
 /// The file cannot be read.

@@ -1,8 +1,8 @@
-//! Files, known by the hash of their content and kept once, for as long as something uses them.
+//! Content-addressed files, stored once and kept for as long as an item uses them.
 //!
-//! The rows say what a file is and which items use it. From cluster version 5 its bytes are in the file store. Before
-//! that they go through the log in parts and lie in the rows, as does the data of an import, which a command must
-//! read. Who may have a file is for the item that uses it to say; until then, the access log says whose it is.
+//! The rows describe a file and list the items that use it. From cluster version 5 its bytes are in the file store. Before
+//! that they go through the log in parts and are stored in the rows, as is the data of an import, which a command must
+//! read. The item that uses a file decides who may read it; until it is attached, the access log identifies its owner.
 
 use rusqlite::Connection;
 use schemars::JsonSchema;
@@ -12,13 +12,13 @@ use tandem_center::Wire;
 
 use super::rules::{Failure, Rules, Transaction, all};
 
-/// Bytes of a file: a photograph has five million, a minute of video from a messenger ten.
+/// The maximum file size. A photograph is about 5 MB, and a minute of video from a messenger 10 MB.
 pub const FILE_BYTES_MAX: usize = 25 << 20;
 
-/// Bytes of a part. Calls wait behind each in the log.
+/// The size of a part. Each part delays the call commands behind it in the log.
 const PART_BYTES: usize = 256 << 10;
 
-/// How long a file stays that nothing uses: somebody is still filling in the form.
+/// How long an unused file is kept, because somebody may still be filling in the form.
 const UNUSED_MS: i64 = 86_400_000;
 
 /// The action in the access log by which an upload's owner is known. `schema.sql` has an index of it.
@@ -39,7 +39,7 @@ pub struct StoredFile {
     pub bytes: i64,
 }
 
-/// A part of a file, which may come again. From version 5, a part without content says that the file store has the file.
+/// A part of a file, which may be repeated. From version 5, a part without content means that the file store has the file.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Part {
     of: StoredFile,
@@ -48,11 +48,11 @@ pub struct Part {
 }
 
 impl StoredFile {
-    /// Of this content.
+    /// Describes this content.
     #[must_use]
     pub fn of(content: &[u8]) -> Self {
         let hash = hex::encode(Sha256::digest(content));
-        // Nothing in which a browser runs scripts: SVG and HTML are texts.
+        // Only types in which a browser runs no scripts: SVG and HTML are text formats, and are excluded.
         let is_inert = |kind: &&str| {
             ["image/", "audio/", "video/", "application/pdf"].iter().any(|of| kind.starts_with(of))
                 && !kind.contains("xml")
@@ -62,7 +62,7 @@ impl StoredFile {
         Self { hash, media_type, bytes: content.len() as i64 }
     }
 
-    /// The entries that bring its content to all nodes.
+    /// The commands that replicate its content to all nodes.
     pub fn parts(&self, content: &[u8]) -> impl Iterator<Item = Part> {
         let parts = (0..).zip(content.chunks(PART_BYTES));
         parts.map(|(number, content)| Part { of: self.clone(), number, content: content.into() })
@@ -122,7 +122,7 @@ impl Transaction<'_> {
         )?)
     }
 
-    /// A thing uses no files any more.
+    /// Detaches all files from an item.
     pub fn release_files(&self, about: i64) -> rusqlite::Result<()> {
         let text = "DELETE FROM file_use WHERE subject = ?1 AND about = ?2 RETURNING file";
         let files = all(self.db, text, (self.subject, about), |row| row.get(0))?;
@@ -232,7 +232,7 @@ pub fn is_upload_of_person(from: &Connection, hash: &str, person: &str) -> rusql
     from.prepare_cached(text)?.exists((hash, person, Files::NAME))
 }
 
-/// Whether these rules have noted an [`UPLOAD`] about this, for somebody without a login.
+/// Whether these rules have logged an [`UPLOAD`] about this, for somebody without a login.
 pub fn is_upload_noted(from: &Connection, rules: &str, about: &str) -> rusqlite::Result<bool> {
     let text = "SELECT 1 FROM entry WHERE verb = 'upload' AND about = ?1 AND agent IS NULL AND subject = ?2";
     from.prepare_cached(text)?.exists((about, rules))

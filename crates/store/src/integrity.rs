@@ -38,7 +38,7 @@ impl From<rusqlite::Error> for CheckError {
     }
 }
 
-/// Lowers the priority of this thread for the rest of its life, so that calls go first.
+/// Lowers the priority of this thread permanently, so that calls go first.
 pub fn yield_to_calls() {
     // It fails if the priority is lower already. On Linux, "no process" means this thread.
     let _lower_already = rustix::process::setpriority_process(None, NICE);

@@ -54,7 +54,7 @@ pub struct Interaction {
     pub segments: Vec<Segment>,
 }
 
-/// A stretch of one party's time.
+/// A period of one party's time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Segment {
     /// What went on.
@@ -65,7 +65,7 @@ pub struct Segment {
     pub to: i64,
     /// The queue at that time.
     pub queue: String,
-    /// Whose time it is. Of a wait, who ended it by answering.
+    /// Whose time it is. For a wait, the person who ended it by answering.
     pub person: String,
     /// The result that this person chose.
     pub result: String,
@@ -78,7 +78,7 @@ pub struct Segment {
 pub enum SegmentKind {
     /// No person serves the customer: a flow runs, a number is dialled, or the interaction is only assigned.
     Unattended,
-    /// A call waits in a queue. `is_first_contact` says of an answered, known caller whether they stayed away afterwards.
+    /// A call waits in a queue. For an answered, known caller, `is_first_contact` says whether they did not call again.
     Queue { end: QueueEnd, is_first_contact: Option<bool> },
     /// A conversation or an order waits for its first answer. `is_in_time` is by its own service level or deadline.
     Wait { is_answered: bool, is_in_time: Option<bool> },
@@ -126,7 +126,7 @@ impl Segment {
 }
 
 impl Interaction {
-    /// The segment that gets what is said by or about this person: their last one, or else the last of all.
+    /// The segment to which a result or rating of this person belongs: their last one, or else the last of all.
     pub fn segment_of(&mut self, person: &str) -> Option<&mut Segment> {
         let own = self.segments.iter().rposition(|of| of.counts() && of.person == person);
         let place = own.or_else(|| self.segments.iter().rposition(Segment::counts))?;

@@ -1,9 +1,10 @@
-//! What every feature's rows stand on. Knows no feature: the program lists them in a [`Catalog`].
+//! The storage layer under all features. It depends on no feature: the program lists them in a [`Catalog`].
 //!
-//! Read [`Rules`] first. A feature's rules say which commands it has and apply them to its tables, on every node alike.
+//! Read [`Rules`] first. A feature's rules define its commands and apply them to its tables, identically on every node.
 //! Through its [`Transaction`] a command sets [`deadlines`] that fire once, queues deliveries in the [`outbox`], publishes
-//! [`events`] for desks, tells other features over the [`bus`], requests routing as [`tasks`], attaches [`files`] and updates the [`search`] index. Long work is
-//! done by [`jobs`]. [`Data`] is what every feature must answer about its rows. A [`Reader`] runs queries, and [`sheets`] reads and writes spreadsheets.
+//! [`events`] for desks, notifies other features over the [`bus`], requests routing as [`tasks`], attaches [`files`] and
+//! updates the [`search`] index. Long work is done by [`jobs`]. Every feature implements [`Data`] to expose its rows. A
+//! [`Reader`] runs queries, and [`sheets`] reads and writes spreadsheets.
 
 pub mod answers;
 pub mod audit;
@@ -48,7 +49,7 @@ pub use self::subject::{Alias, DataSubject, Mentions, PersonalData};
 pub const SCHEMA: &str = include_str!("schema.sql");
 
 impl Transaction<'_> {
-    /// An item is deleted, and with it its deadlines, deliveries, files and index entry.
+    /// Deletes the deadlines, deliveries, files and index entry of a deleted item.
     pub fn forget(&self, about: i64) -> rusqlite::Result<()> {
         self.set_deadlines(about, &[])?;
         self.delete_deliveries(about)?;

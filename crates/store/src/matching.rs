@@ -1,4 +1,4 @@
-//! What people type into a search box, and the terms of a text that it must find.
+//! Parses search input, and extracts the terms under which a text is indexed.
 //!
 //! Accents, hyphens and the spaces in numbers do not count. The beginning of a word is enough, and so is any part of a word
 //! with digits, such as a number plate. Only the index uses these forms, so they can change between releases.
@@ -35,7 +35,7 @@ pub(crate) fn plain(word: &str) -> String {
             'ł' => plain.push('l'),
             'đ' => plain.push('d'),
             'ı' => plain.push('i'),
-            // Hangul and kana would fall apart too.
+            // Hangul and kana would be decomposed too.
             _ if character.is_ascii() || is_dense(character) => plain.push(character),
             _ => plain.extend(
                 [character]
@@ -48,7 +48,7 @@ pub(crate) fn plain(word: &str) -> String {
     plain
 }
 
-/// A text whose accents are one character with their letters.
+/// A text in composed form: each accent forms one character with its letter.
 #[must_use]
 pub fn composed(text: &str) -> String {
     text.nfc().collect()
@@ -128,7 +128,7 @@ pub(crate) fn parts(text: &str) -> BTreeSet<String> {
     parts
 }
 
-/// A search. A text matches if it meets all conditions of one of the readings, and a condition by any of its keys.
+/// A parsed search. A text matches if it meets all conditions of one interpretation. Any of its keys meets a condition.
 #[derive(Debug)]
 pub struct Typed {
     pub(crate) readings: Vec<Vec<Vec<(Key, f32)>>>,

@@ -1,11 +1,11 @@
-//! What leaves the house is a row first, written with what caused it. Nothing is sent here.
+//! The transactional outbox: an outbound delivery is a row, written together with its cause. Nothing is sent here.
 //!
-//! A node takes letters for a while, sends them and says what came of each. Of one that it said nothing
-//! about nobody knows: it is sent again if its partner recognises repetitions, and is `unknown` otherwise.
-//! So that this is rare, a node commits a hand-over just before it sends such a letter. Without one, the letter was not sent.
-//! A mail's recipient may see every copy, so a mail that was handed over with an unknown outcome is repeated once at most.
-//! Letters about one thing reach a partner in their order, but none waits behind one that waits for the morning.
-//! Receipts make of `accepted` what they say of all its parts: `delivered`, `read` or `failed`.
+//! A node leases deliveries, sends them and reports the status of each. Without a report the outcome is unknown: the
+//! delivery is sent again if its partner detects duplicates, and becomes `unknown` otherwise. To make that rare, a node
+//! commits a hand-over just before it sends such a delivery. Without a hand-over, the delivery was not sent. A mail's
+//! recipient may see every copy, so a mail that was handed over with an unknown outcome is retried at most once. Deliveries
+//! about one item reach a partner in order, but none waits behind one that is scheduled for later, such as the morning.
+//! Receipts for all its parts move a delivery from `accepted` to `delivered`, `read` or `failed`.
 
 mod choice;
 
@@ -20,45 +20,45 @@ use tandem_protocol::words::word;
 pub use self::choice::{Destination, choose};
 use super::rules::{Failure, Rules, Transaction, all};
 
-/// How long letters are the node's that took them, unless it renews the lease.
+/// How long a node holds the deliveries that it took, unless it renews the lease.
 pub const LEASE_MS: i64 = 30_000;
 
-/// The start of a partner whose deliveries are quick, and harmless when two attempts overlap. They get a short lease, so that
-/// nobody waits long for a lost node. Since format version 6.
+/// The prefix of partners whose deliveries are quick, and harmless when two attempts overlap. They get a short lease, so
+/// that nobody waits long for a lost node. Since format version 6.
 pub const QUICK_PARTNER: &str = "quick:";
 const QUICK_LEASE_MS: i64 = 3_000;
 
-/// Letters that are taken at a time.
+/// Deliveries that are taken at a time.
 pub const AT_ONCE: i64 = 64;
 
-/// The time of a letter that somebody waits for. It is before that of all notices, which come by the thousand.
+/// The due time of a delivery that somebody is waiting for. It sorts before all notices, which come by the thousand.
 pub const BEFORE_ALL: i64 = 0;
 
 /// The pause after a failure doubles from two seconds up to this.
 const PAUSE_MS_MAX: i64 = 600_000;
 
-/// After so many tries, which take a day, a letter is given up.
+/// A delivery is given up after this many attempts, which take a day.
 pub const TRIES_MAX: i64 = 150;
 
 /// A partner that asks for a longer pause gets this one.
 const POSTPONED_MAX: Duration = Duration::from_secs(3_600);
 
-/// How long a receipt is kept that names no letter yet.
+/// How long a receipt is kept that matches no delivery yet.
 const EARLY_MS: i64 = 600_000;
 
-/// Values of the column `repeats`. A letter is written with one of the first two; the others exist since format version 5.
+/// Values of the column `repeats`. A delivery starts with one of the first two; the others exist since format version 5.
 const NEVER: i64 = 0;
 const FREELY: i64 = 1;
-/// The partner may have it from the try that is under way.
+/// The partner may have a copy from the current attempt.
 const FIRST_COPY: i64 = 2;
-/// The partner may have it from an earlier try.
+/// The partner may have a copy from an earlier attempt.
 const ONE_LEFT: i64 = 3;
 /// Both.
 const LAST_COPY: i64 = 4;
 /// As [`NEVER`], while it is taken and not handed over yet.
 const UNSENT: i64 = 5;
 
-/// What the detail of a letter begins with whose values were shortened. Receipts leave such a detail alone.
+/// The prefix of the detail of a delivery whose values were shortened. Receipts do not overwrite such a detail.
 const SHORTENED: &str = "shortened to fit the provider's template: ";
 
 /// The first deliveries that are due and wait for no earlier one.
@@ -71,7 +71,7 @@ const IF_DUE: &str = "SELECT number, tries, state = 'sending', repeats
     FROM outbox CROSS JOIN tandem_outbox_ready USING (subject, about, partner, number)
     WHERE outbox.next_ms <= ?1 AND outbox.number = ?2";
 
-/// The subject of those who send.
+/// The rules of the outbox.
 #[derive(Debug)]
 pub struct Outbox;
 
@@ -79,20 +79,19 @@ pub struct Outbox;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OutboxCommand {
-    /// It takes what is due, whatever its destination. Nodes propose this below format version 6.
+    /// Takes the deliveries that are due, whatever their destination. Nodes propose this below format version 6.
     Take,
-    /// It says what came of it.
+    /// Reports the status of each attempt.
     Report(Vec<(DeliveryAttempt, DeliveryStatus)>),
-    /// It is still sending, and renews its lease. Answers the try unless that is over. Since format version 5.
+    /// Renews the lease while sending. Returns the attempt unless it has ended. Since format version 5.
     Renew(DeliveryAttempt),
-    /// The same, just before the step after which the partner may have a copy that it cannot tell from another.
-    /// Since format version 5.
+    /// The same, just before the step after which the partner may have a copy that it cannot deduplicate. Since format version 5.
     HandOver(DeliveryAttempt),
-    /// It takes those of these deliveries that are still due; see [`choose`]. Since format version 6.
+    /// Takes those of these deliveries that are still due; see [`choose`]. Since format version 6.
     TakeChosen(Vec<i64>),
 }
 
-/// One try of one letter.
+/// One attempt to send one delivery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeliveryAttempt {
     letter: i64,
@@ -101,19 +100,19 @@ pub struct DeliveryAttempt {
 
 impl DeliveryAttempt {}
 
-/// What came of a try.
+/// The outcome of an attempt.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum DeliveryStatus {
-    /// The partner has it.
+    /// The partner has accepted it.
     Accepted,
-    /// The same, and its receipts will call its parts so.
+    /// Accepted, with the ids by which receipts will refer to its parts.
     Named(Vec<String>),
-    /// It will never take it.
+    /// The partner has refused it permanently.
     Refused(String),
-    /// It certainly does not have it, and may take it later.
+    /// The partner certainly does not have it, and may accept it later.
     Later(String),
-    /// It may have it.
+    /// The partner may have it.
     Unknown(String),
     /// As `Named`, but the template fields of these names were shortened. Since format version 5.
     Shortened(Vec<String>, Vec<String>),
@@ -123,10 +122,10 @@ pub enum DeliveryStatus {
     Postponed(String, Duration),
 }
 
-/// A letter as it is sent.
+/// A delivery that is ready to send.
 #[derive(Clone, Debug)]
 pub struct OutboundDelivery {
-    /// The same for each repetition, and for no other letter, also after a backup was restored.
+    /// An id that is the same for every attempt and unique to this delivery, even after a backup was restored.
     pub delivery: String,
     /// To whom.
     pub partner: String,
@@ -239,7 +238,7 @@ pub fn pause_ms(attempts: i64) -> i64 {
     PAUSE_MS_MAX.min(1_000 << attempts.min(20))
 }
 
-/// What is said of a try that is over changes nothing.
+/// Stores the outcome of an attempt. A report about an attempt that has already ended changes nothing.
 fn settle(
     tx: &Transaction<'_>,
     of: DeliveryAttempt,
@@ -297,7 +296,7 @@ fn settle(
     | DeliveryStatus::Shortened(ids, _)
     | DeliveryStatus::Altered(ids, _) = fate
     {
-        // An id that another letter had has come round; a receipt that came early stays.
+        // The partner may reuse the id of another delivery. A receipt that came early is kept.
         let text = "INSERT INTO outbox_part SELECT partner, ?2, number, ?3, 'accepted', '' FROM outbox WHERE number = ?1
                     ON CONFLICT DO UPDATE SET letter = ?1, state = iif(letter IS NULL, state, 'accepted')";
         ids.iter().try_for_each(|id| tx.run(text, (of.letter, id, tx.at)))?;
@@ -309,7 +308,7 @@ fn settle(
     tx.delegate(&subject, |handler, tx| (handler.settled)(tx, about, &occasion, failure))
 }
 
-/// Gives a letter the state of its worst part, and says whether that is news.
+/// Gives a delivery the state of its worst part, and returns whether its state changed.
 fn follow_parts(tx: &Transaction<'_>, letter: i64) -> rusqlite::Result<bool> {
     let text = "SELECT instr('failed accepted delivered read', state), id, state, detail FROM outbox_part WHERE letter = ?1";
     let parts: Vec<(i64, String, String, String)> =
@@ -329,7 +328,7 @@ fn follow_parts(tx: &Transaction<'_>, letter: i64) -> rusqlite::Result<bool> {
 }
 
 impl Transaction<'_> {
-    /// Writes a letter to a partner, which recognises repetitions or does not.
+    /// Queues a delivery to a partner, which may or may not detect duplicates.
     pub fn enqueue(
         &self,
         about: (i64, &str),
@@ -339,7 +338,7 @@ impl Transaction<'_> {
         self.enqueue_at(self.at, about, to, body).map(drop)
     }
 
-    /// The same, not before a time. Answers its number.
+    /// The same, but not due before a given time. Returns its number.
     pub fn enqueue_at(
         &self,
         time: i64,
@@ -354,8 +353,8 @@ impl Transaction<'_> {
         Ok(self.db.last_insert_rowid())
     }
 
-    /// Writes a delivery that its feature schedules and sends. [`OutboxCommand::Take`] never reads it, so any number of them
-    /// delays no other. Answers its number.
+    /// Writes a delivery that its feature schedules and sends. [`OutboxCommand::Take`] never reads it, so any number of
+    /// them delays no other. Returns its number.
     pub fn enqueue_unscheduled(
         &self,
         (about, occasion): (i64, &str),
@@ -369,13 +368,13 @@ impl Transaction<'_> {
         Ok(self.db.last_insert_rowid())
     }
 
-    /// Gives up a letter that waits.
+    /// Cancels a waiting delivery.
     pub fn cancel_delivery(&self, letter: i64, why: &str) -> rusqlite::Result<()> {
         let text = "UPDATE outbox SET state = 'failed', next_ms = NULL, detail = ?2 WHERE number = ?1 AND state = 'waiting'";
         self.run(text, (letter, why))
     }
 
-    /// A partner says what became of a part. What has arrived or failed stays so, whatever it says later.
+    /// Stores a partner's receipt for one part. Later receipts do not undo a delivery or a failure.
     pub fn receipt(
         &self,
         (partner, id): (&str, &str),
@@ -395,7 +394,7 @@ impl Transaction<'_> {
         letter.flatten().map_or(Ok(()), |letter| follow_parts(self, letter).map(drop))
     }
 
-    /// Deletes the letters about a thing that is gone.
+    /// Deletes the deliveries about a deleted item.
     pub(super) fn delete_deliveries(&self, about: i64) -> rusqlite::Result<()> {
         let parts = "DELETE FROM outbox_part WHERE letter IN (SELECT number FROM outbox WHERE subject = ?1 AND about = ?2)";
         self.run(parts, (self.subject, about))?;
@@ -403,7 +402,7 @@ impl Transaction<'_> {
     }
 }
 
-/// When there is something to take.
+/// When the next delivery is due.
 ///
 /// # Errors
 /// The file cannot be read.
@@ -412,7 +411,7 @@ pub fn next(from: &Connection) -> rusqlite::Result<Option<i64>> {
     Ok(all(from, text, [], |row| row.get(0))?.pop())
 }
 
-/// The letters that were taken, as far as they still are to be sent.
+/// Those of the taken deliveries that still have to be sent.
 ///
 /// # Errors
 /// The file cannot be read.
@@ -432,7 +431,7 @@ pub fn letters(
     Ok(letters)
 }
 
-/// A partner whose letter has failed again and again, and why.
+/// A partner whose delivery has failed repeatedly, and why.
 ///
 /// # Errors
 /// The file cannot be read.

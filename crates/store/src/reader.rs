@@ -27,7 +27,7 @@ const IDLE_MAX: usize = 8;
 #[derive(Debug, Clone)]
 pub struct Reader {
     pub(crate) file: PathBuf,
-    /// Those that earlier queries have left: a new one reads the whole schema, which takes longer than most queries.
+    /// Idle connections. A new one reads the whole schema, which takes longer than most queries.
     idle: Arc<Mutex<Vec<Connection>>>,
     /// See [`Self::take_damage`].
     pub(crate) damage: Arc<Mutex<Option<String>>>,
@@ -93,7 +93,7 @@ impl Reader {
         Ok(connection)
     }
 
-    /// Asks the records on a thread that may block, for at most [`QUERY_TIME_MAX`].
+    /// Runs a query on a thread that may block, for at most [`QUERY_TIME_MAX`].
     ///
     /// # Errors
     /// The records cannot be read, or not in time.
@@ -126,9 +126,9 @@ impl Reader {
         }
         let reader = self.clone();
         let (sender, begins) = oneshot::channel::<InterruptHandle>();
-        // A task of its own: who asked may have gone, and the query must end all the same.
+        // A separate task, because the query must be stopped even if the caller has gone.
         let watch = tokio::spawn(async move {
-            // Whoever cannot open the file has nothing to be stopped.
+            // If the file could not be opened, there is no query to stop.
             let Ok(stop) = begins.await else { return };
             tokio::time::sleep(limit).await;
             stop.interrupt();

@@ -1,4 +1,4 @@
-//! A feature's rules, and the way of its commands: into the log, to its rows, and back as a result.
+//! A feature's rules, and the path of its commands: into the log, to its rows, and back as a result.
 //!
 //! Every node applies every command, so a command that crashed its rules would stop all nodes at every start.
 //! Only a failing disk is an error here. Anything else undoes the command and refuses it.
@@ -19,7 +19,7 @@ use crate::audit::{Origin, write_origin};
 use crate::bus::Subscriber;
 use crate::jobs::JobKind;
 
-/// Characters of what the access log says that an entry is about.
+/// Characters of a command's description in the access log.
 const ABOUT_CHARACTERS_MAX: usize = 200;
 
 /// The commands of a feature and their tables. All functions depend only on their arguments and the rows.
@@ -48,7 +48,7 @@ pub trait Rules {
     /// Commands are JSON, to which later versions can add. Those that carry files, or were released so, are postcard.
     const IS_BINARY: bool = false;
 
-    /// What can be done.
+    /// The feature's commands.
     type Command: Serialize + DeserializeOwned;
     /// The result.
     type Output: Serialize + DeserializeOwned + Send + 'static;
@@ -109,21 +109,21 @@ pub struct AccessLog {
     pub time: &'static str,
 }
 
-/// What something is found by.
+/// The searchable content of an item.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Document {
     /// Its words.
     pub text: String,
-    /// What a question can be limited to, such as who may read it.
+    /// Tags by which a search can be filtered, such as who may read it.
     pub marks: Vec<String>,
 }
 
-/// Why an entry is not done.
+/// Why a command was not applied.
 #[derive(Debug)]
 pub enum Failure {
-    /// It may not be. What it has written is undone.
+    /// It is refused, and its writes are rolled back.
     Refused(ErrorBody),
-    /// The same, but the subject has written down the refusal, which stays.
+    /// It is refused, but the feature has recorded the refusal, so its writes are kept.
     Noted(ErrorBody),
     /// The rows cannot be read or written.
     Store(rusqlite::Error),
@@ -157,12 +157,12 @@ pub fn refuse<T, E: From<ErrorBody>>(code: ErrorCode, why: impl Into<String>) ->
     Err(ErrorBody::new(code, why).into())
 }
 
-/// One command on its way through the rows.
+/// The context in which one command is applied to the rows.
 #[derive(Clone, Copy, Debug)]
 pub struct Transaction<'a> {
     /// The rows.
     pub db: &'a Connection,
-    /// Its place in the log, which is the version of what it writes.
+    /// Its log index, which is the version of what it writes.
     pub index: i64,
     /// The leader's clock, in Unix milliseconds.
     pub at: i64,
@@ -218,7 +218,7 @@ impl Handler {
     }
 }
 
-/// An entry for the log.
+/// Encodes a command for the log.
 pub fn entry<S: Rules>(by: Option<(AgentId, CommandId)>, entry: &S::Command) -> Entry {
     let bytes = match S::IS_BINARY {
         true => postcard::to_vec(entry).expect("an entry has a postcard form"),
@@ -229,13 +229,13 @@ pub fn entry<S: Rules>(by: Option<(AgentId, CommandId)>, entry: &S::Command) -> 
     Entry::new(by, id, S::care(entry), S::NAME.into(), Wire(bytes.into()))
 }
 
-/// The same as it comes from the log, for who fills records without one.
+/// The same as it comes from the log, for filling records without a log.
 pub fn record<S: Rules>(at: Millis, by: Option<(AgentId, Role)>, what: &S::Command) -> Record {
     let (by, role) = by.unzip();
     Record::Entry(Box::new(Entered { at, role, entry: Entry { by, ..entry::<S>(None, what) } }))
 }
 
-/// What came of the entry at an index; none if it is not of this subject.
+/// The result of the command at an index; none if it belongs to other rules.
 ///
 /// # Errors
 /// The file cannot be read.
@@ -251,7 +251,7 @@ pub fn outcome<S: Rules>(
     from.query_row(text, (index as i64, S::NAME), read).optional()
 }
 
-/// Does an entry of the log. False if this build cannot read it.
+/// Applies a command from the log. False if this build cannot read it.
 pub fn write(
     to: &Connection,
     catalog: &Catalog,
@@ -321,7 +321,7 @@ impl Transaction<'_> {
         self.by.map(|(person, _)| person)
     }
 
-    /// The same entry, for what it has another subject do.
+    /// The same transaction, acting for another feature.
     pub fn of_feature(&self, subject: &'static str) -> Self {
         Self { subject, ..*self }
     }
@@ -330,7 +330,7 @@ impl Transaction<'_> {
         self.db.prepare_cached(text)?.execute(values).map(drop)
     }
 
-    /// Lets another subject do something, whose failure is not that of this entry.
+    /// Runs work in another feature, whose failure does not fail this command.
     pub(crate) fn delegate(
         &self,
         subject: &str,
@@ -343,7 +343,7 @@ impl Transaction<'_> {
         Ok(())
     }
 
-    /// All of it or nothing.
+    /// Keeps all of the work's writes, or none.
     pub fn atomically<T>(
         &self,
         work: impl FnOnce() -> Result<T, Failure>,
@@ -369,7 +369,7 @@ impl Transaction<'_> {
     }
 }
 
-/// Whether other nodes may not have this error: then going on would make the records differ.
+/// Whether this error may be local to this node. Continuing would then make the records diverge.
 fn is_of_this_machine(error: &rusqlite::Error) -> bool {
     use rusqlite::ErrorCode::{ConstraintViolation, TooBig, TypeMismatch, Unknown};
     let of_all = [ConstraintViolation, TooBig, TypeMismatch, Unknown];
@@ -386,7 +386,7 @@ pub fn of_json<T: DeserializeOwned>(row: &Row<'_>, column: usize) -> rusqlite::R
     })
 }
 
-/// All rows of a question.
+/// All rows of a query.
 pub fn all<T>(
     from: &Connection,
     text: &str,

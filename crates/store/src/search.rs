@@ -1,8 +1,8 @@
-//! The full text of all subjects: one index at each node, which may be thrown away at any time.
+//! Full-text search for all features: one index on each node, which may be discarded at any time.
 //!
-//! It follows the table `written`, and begins anew when it is damaged or of other records. It answers with
-//! numbers: the things themselves are read from the records. SQLite's own full text ranks every row that
-//! matches, and takes ten times as long.
+//! It follows the table `written`, and is rebuilt when it is damaged or belongs to other records. It returns item numbers;
+//! the items are read from the records. SQLite's own full-text search ranks every row that matches, and takes ten times as
+//! long.
 
 mod at_least;
 mod top;
@@ -29,10 +29,10 @@ use super::words;
 use crate::Catalog;
 use crate::matching::{self, Typed, plain};
 
-/// Things that are read between two commits.
+/// Items that are indexed between two commits.
 const AT_ONCE: usize = 10_000;
 
-/// Words of a question that count.
+/// Words of a query that count.
 const WORDS_MAX: usize = 64;
 
 /// How long a search waits for an index that is being opened or built.
@@ -60,51 +60,51 @@ struct Writing {
     directory: MmapDirectory,
     writer: IndexWriter,
     reader: IndexReader,
-    /// The number and the time of the last row of `written` that is in.
+    /// The number and the time of the last indexed row of `written`.
     through: (i64, i64),
     /// The repair of the records after which the index was built.
     repaired: u64,
 }
 
-/// What is looked for.
+/// A search query.
 #[derive(Clone, Debug)]
 pub struct Question<'a> {
-    /// Among the things of this subject.
+    /// The feature whose items are searched.
     pub subject: &'a str,
     /// As somebody typed it.
     pub text: &'a str,
-    /// Whether all words are needed; else what has most of them comes first.
+    /// Whether all words are required. Otherwise the items with the most of them come first.
     pub needs_all: bool,
-    /// Of each of these lists a thing has one mark at least.
+    /// An item must have at least one mark from each of these lists.
     pub marks: Vec<Vec<String>>,
-    /// So many at most.
+    /// The maximum number of results.
     pub limit: usize,
 }
 
-/// Something that a thing may have.
+/// A term that an item may match.
 #[derive(Clone, Debug)]
 pub enum Key {
-    /// This word, as [`words`] cuts them.
+    /// This word, as [`words`] tokenises it.
     Word(String),
-    /// A word that begins so.
+    /// A word with this prefix.
     Beginning(String),
-    /// A part of a number, or a word without its hyphens, that begins so.
+    /// A part of a number, or a word without its hyphens, with this prefix.
     Part(String),
-    /// This word but for so many typing errors, two at most.
+    /// This word with up to this many typing errors, two at most.
     Near(String, u8),
     /// This mark, which counts for more the rarer it is.
     Mark(String),
 }
 
-/// A question whose subject says itself what counts, and how much.
+/// A query whose terms and weights the feature chooses.
 #[derive(Clone, Debug)]
 pub struct WeightedQuery<'a> {
     pub subject: &'a str,
-    /// A thing meets a wish by any of its keys, each of which has a weight.
+    /// The clauses. An item matches a clause by any of its keys, each of which has a weight.
     pub wishes: Vec<Vec<(Key, f32)>>,
-    /// So many wishes have to be met.
+    /// How many clauses must match.
     pub needed: usize,
-    /// Of each of these lists a thing has one mark at least.
+    /// An item must have at least one mark from each of these lists.
     pub marks: &'a [Vec<String>],
     pub limit: usize,
 }
@@ -113,7 +113,7 @@ pub struct WeightedQuery<'a> {
 #[derive(Debug)]
 pub struct View {
     searcher: Option<Searcher>,
-    /// What has a later number in `written` is not in it yet.
+    /// Rows of `written` with a higher number are not indexed yet.
     pub through: i64,
 }
 
@@ -124,7 +124,7 @@ impl Search {
         Self::new(&records.with_file_name("search"), catalog)
     }
 
-    /// In this folder, which is made when there is something to find.
+    /// The index in this folder, which is created when there is something to index.
     pub fn new(folder: &Path, catalog: Catalog) -> Self {
         Self {
             folder: folder.into(),
@@ -136,7 +136,7 @@ impl Search {
         }
     }
 
-    /// Reads some of what was written since, and says whether there is more. Blocks on the disk.
+    /// Indexes a batch of new changes, and returns whether there are more. Blocks on the disk.
     ///
     /// # Errors
     /// The records cannot be read, or the index not be written. The next try opens it again.
@@ -263,7 +263,7 @@ impl Search {
         Ok(Writing { directory, writer, reader, through: through.unwrap_or_default(), repaired })
     }
 
-    /// The numbers of what is found, the best first. Blocks on the disk.
+    /// The numbers of the matching items, the best first. Blocks on the disk.
     ///
     /// # Errors
     /// The index cannot be read, or is still being built. [`crate::Reader`] reports the latter as [`Unavailable::Indexing`].
@@ -303,7 +303,7 @@ impl View {
         Ok(found.into_iter().map(|(number, _)| number).collect())
     }
 
-    /// The numbers of what is found with their scores, the best first.
+    /// The numbers of the matching items with their scores, the best first.
     pub fn rank(&self, question: &WeightedQuery<'_>) -> tantivy::Result<Vec<(i64, f32)>> {
         let wishes: Vec<_> = question.wishes.iter().map(|keys| any(keys)).collect();
         let wishes: Box<dyn Query> = match question.needed {
@@ -328,7 +328,7 @@ impl View {
         Ok(found.filter_map(|(score, at)| Some((number(at)?, score))).collect())
     }
 
-    /// About how many things have a mark: those that were replaced lately count, too.
+    /// Roughly how many items have a mark. Recently replaced documents count too.
     pub fn marked(&self, mark: &str) -> tantivy::Result<u64> {
         let mark = Term::from_field_text(MARKS, mark);
         self.searcher.as_ref().map_or(Ok(0), |searcher| searcher.doc_freq(&mark))
@@ -341,14 +341,14 @@ fn schema() -> Schema {
     schema.add_text_field("marks", STRING);
     let cut = TextFieldIndexing::default().set_tokenizer("whitespace");
     let cut = cut.set_index_option(IndexRecordOption::WithFreqs);
-    // The number rises whenever texts are cut differently, so that existing indexes are built again.
+    // The number rises whenever tokenisation changes, so that existing indexes are rebuilt.
     schema.add_text_field("text_2", TextOptions::default().set_indexing_options(cut));
     let whole = TextFieldIndexing::default().set_tokenizer("raw").set_fieldnorms(false);
     schema.add_text_field("parts", TextOptions::default().set_indexing_options(whole));
     schema.build()
 }
 
-/// The conditions that a thing is of this subject, and has a mark of each list. They add nothing to its score.
+/// Filters for items of this feature that have a mark from each list. They add nothing to the score.
 fn marked(subject: &str, marks: &[Vec<String>]) -> Vec<Box<dyn Query>> {
     let one_of = |marks: &Vec<String>| -> Box<dyn Query> {
         let keys: Vec<_> = marks.iter().map(|mark| (Key::Mark(mark.clone()), 1.0)).collect();
@@ -357,7 +357,7 @@ fn marked(subject: &str, marks: &[Vec<String>]) -> Vec<Box<dyn Query>> {
     marks.iter().chain([&vec![subject.to_owned()]]).map(one_of).collect()
 }
 
-/// The number of the thing that a document stands for.
+/// Maps a document to the number of its item.
 fn numbers(searcher: &Searcher) -> tantivy::Result<impl Fn(DocAddress) -> Option<i64> + use<>> {
     let segments = searcher.segment_readers().iter();
     let columns: Vec<_> =
@@ -395,7 +395,7 @@ impl fmt::Debug for Search {
 }
 
 impl Transaction<'_> {
-    /// What a thing is found by has changed, or it is gone.
+    /// Schedules an item for indexing, because its searchable content has changed or it was deleted.
     pub fn reindex(&self, about: i64) -> rusqlite::Result<()> {
         self.run(
             "INSERT OR REPLACE INTO written VALUES (NULL, ?1, ?2, ?3)",

@@ -1,6 +1,6 @@
-//! Values and conditions as SQLite takes them, for all who ask the records.
+//! SQLite values and query conditions, for all code that queries the records.
 //!
-//! Knows no table.
+//! Independent of any table.
 
 use rusqlite::types::Value;
 

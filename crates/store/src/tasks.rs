@@ -1,8 +1,8 @@
-//! What subjects want of the distributor, and what it tells them.
+//! Routing requests from features to the ACD, and its results.
 //!
-//! A want is a row with a rising serial, the latest for each thing. A node brings those that the centre has not done into
-//! the log; what the centre does with a task comes back as a record. So the records never wait for a node, and a
-//! node that dies between the two leaves nothing undone.
+//! A request is a row with an increasing sequence number, and only the latest is kept for each task. A node proposes those
+//! that the centre has not applied; what the centre does with a task comes back as a record. So the records never wait for
+//! a node, and nothing is lost if a node fails between the two steps.
 
 use rusqlite::Connection;
 use tandem_center::task::{Ask, Moved, TaskId, WANTS_MAX, Want};
@@ -12,7 +12,7 @@ use super::rules::{Transaction, all, json, of_json};
 use crate::Catalog;
 
 impl Transaction<'_> {
-    /// From now on this is needed of a task; none: nobody has to act.
+    /// Replaces the routing request of a task. None means that nobody has to act on it.
     pub fn request_routing(&self, task: TaskId, ask: Option<&Ask>) -> rusqlite::Result<()> {
         let (task, text) = (json(&task), "SELECT 1 FROM task WHERE task = ?1 AND ask <> 'null'");
         if ask.is_none() && !self.db.prepare_cached(text)?.exists([&task])? {
@@ -25,13 +25,13 @@ impl Transaction<'_> {
     }
 }
 
-/// What was asked last for a task, with whom the distributor has given it to.
+/// The latest routing request of a task, and the person to whom the ACD has assigned it.
 pub fn asked(from: &Connection, task: TaskId) -> rusqlite::Result<Option<(Ask, Option<String>)>> {
     let text = "SELECT ask, holder FROM task WHERE task = ?1 AND ask <> 'null'";
     Ok(all(from, text, [json(&task)], |row| Ok((of_json(row, 0)?, row.get(1)?)))?.pop())
 }
 
-/// The wants behind a serial, as many as one command takes.
+/// The routing requests after a sequence number, as many as fit in one command.
 ///
 /// # Errors
 /// The file cannot be read.
@@ -46,7 +46,7 @@ pub fn after(from: &Connection, serial: u64) -> rusqlite::Result<Vec<Want>> {
     })
 }
 
-/// Tells a subject of a task, unless it has wanted something else since.
+/// Notifies a feature that its task has moved, unless it has made a newer request since.
 pub fn moved(
     to: &Connection,
     catalog: &Catalog,

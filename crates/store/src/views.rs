@@ -1,4 +1,4 @@
-//! The questions and answers of the views across features: a customer's timeline, the search, events and live totals.
+//! Queries and results of the views across features: a customer's timeline, the search, events and live totals.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -237,7 +237,7 @@ pub struct WaitingItems {
 }
 
 impl WaitingItems {
-    /// The tasks of one medium that nobody has, for every queue.
+    /// The unassigned tasks of one medium, for every queue.
     #[must_use]
     pub fn tasks(center: &Center, medium: Medium) -> Vec<Self> {
         let kind = word(&medium).to_lowercase();

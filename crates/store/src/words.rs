@@ -1,11 +1,11 @@
-//! How a text is cut for the index: into words, and into pairs of characters where a script has no spaces.
+//! Tokenises text for the index: into words, and into pairs of characters where a script has no spaces.
 //!
-//! Any two neighbouring Chinese characters find a text, names and new words included, which no dictionary promises.
+//! Any two adjacent Chinese characters find a text, even in names and new words, which a dictionary cannot guarantee.
 
-/// Bytes of a word. What is longer is nothing that people type.
+/// The maximum bytes of a word. People do not type longer ones.
 const WORD_BYTES_MAX: usize = 80;
 
-/// What a question asks for.
+/// The tokens of a query.
 #[must_use]
 pub fn asked(text: &str) -> Vec<String> {
     let mut words = Vec::new();
@@ -13,7 +13,7 @@ pub fn asked(text: &str) -> Vec<String> {
     words
 }
 
-/// What a text is found by: the same, and each character that is a word by itself.
+/// The tokens of an indexed text: those of a query, and each character that is a word by itself.
 #[must_use]
 pub fn indexed(text: &str) -> String {
     let mut words = String::with_capacity(text.len() * 4);
@@ -44,7 +44,7 @@ fn cut(text: &str, mut take: impl FnMut(&[char])) {
     }
 }
 
-/// The letters of a text, small and narrow.
+/// The characters of a text, in lower case and half-width form.
 pub fn folded(text: &str) -> impl Iterator<Item = char> {
     text.chars().map(narrow).flat_map(char::to_lowercase)
 }

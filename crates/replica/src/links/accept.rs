@@ -1,4 +1,4 @@
-//! The receiving side of all links: accept, check who it is, hand on what it says.
+//! The receiving side of all links: accepts connections, authenticates the peer and forwards its messages.
 
 use tandem_cluster::wire::{Frame, Purpose, WireError};
 use tandem_cluster::{Message, MessageType, NodeId};
@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-/// After accepting failed (no file descriptors are left, mostly), wait for better times.
+/// The pause after a failed accept, usually for lack of file descriptors.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(200);
 
 pub(super) fn start(common: Arc<Common>, listener: TcpListener) -> std::io::Result<JoinHandle<()>> {
@@ -70,7 +70,7 @@ fn serve_connection(common: &Arc<Common>, stream: TcpStream) -> Result<(), WireE
     let Some((stream, node, purpose)) = accepted else { return Ok(()) };
     match purpose {
         Purpose::Messages => {
-            // Followers have nothing to say to each other. TCP's keep-alive notices a peer that is gone.
+            // Links between followers are idle. TCP's keep-alive detects a peer that is gone.
             stream.socket().set_read_timeout(None)?;
             receive(common, node, stream).inspect_err(|_| probe(common, node))
         }
@@ -104,7 +104,7 @@ fn receive(common: &Common, node: NodeId, mut stream: Stream) -> Result<(), Wire
     }
 }
 
-/// Whether that node may say this here.
+/// Checks that this node may send these messages on its link.
 pub(super) fn check(common: &Common, node: NodeId, messages: &[Message]) -> Result<(), WireError> {
     // In a forwarded request to hand over, `from` names the node that is to lead.
     let is_own = |m: &Message| m.from == node || m.get_msg_type() == MessageType::MsgTransferLeader;

@@ -26,8 +26,7 @@ use super::senders::Senders;
 use super::strangers::Strangers;
 use super::stream::Stream;
 
-/// Connections that may come in at once. Members need two each; more are strangers, and are
-/// closed.
+/// The limit of incoming connections. Members need two each; further connections are not theirs, and are closed.
 const CONNECTIONS_MAX: usize = 64;
 
 /// A peer that says nothing for that long during the handshake is no member.
@@ -41,15 +40,15 @@ pub(super) const WRITE_TIMEOUT: Duration = Duration::from_secs(2);
 pub(super) const REDIAL: (Duration, Duration) =
     (Duration::from_millis(20), Duration::from_millis(200));
 
-/// What a link tells the Raft thread.
+/// How a link reports to the Raft thread.
 pub(crate) trait Inbox: Send + Sync + 'static {
     /// A peer sent these. Waits while the Raft thread is behind.
     fn messages(&self, messages: Vec<Message>);
-    /// The same; loses them while the Raft thread is behind.
+    /// The same, but drops them while the Raft thread is behind.
     fn try_messages(&self, messages: Vec<Message>);
     /// The peer was not reached.
     fn unreachable(&self, node: NodeId);
-    /// The peer's machine refused a connection that was begun then: it had no process there.
+    /// The peer's machine refused a connection attempt that started at `began`, so no process was listening.
     fn refused(&self, node: NodeId, began: Moment);
     /// A snapshot arrived there, or did not.
     fn snapshot_sent(&self, to: NodeId, arrived: bool);
@@ -77,13 +76,13 @@ pub(crate) struct Common {
     interrupted: Mutex<Interrupted>,
     pub(super) strangers: Strangers,
     pub(crate) senders: Senders,
-    /// What a node with an empty disk is told.
+    /// The answer for a node with an empty disk.
     standing: Mutex<Standing>,
     /// Set at the start, if the node has records.
     pub(crate) checks: OnceLock<Arc<Checks>>,
 }
 
-/// What was taken, either way.
+/// The batches that were received, by connection or by datagram.
 pub(super) struct Received {
     present: Arc<Present>,
     /// Of members only.
@@ -95,7 +94,7 @@ impl Received {
         Self { present, taken: Mutex::default() }
     }
 
-    /// Whether this batch has not come the other way.
+    /// Whether this batch is new, and has not already arrived by the other path.
     pub(super) fn take(&self, from: NodeId, batch: BatchId) -> bool {
         let Some(present) = self.present.incarnation_of(from) else { return false };
         let mut taken = self.taken.lock().unwrap_or_else(PoisonError::into_inner);
@@ -140,7 +139,7 @@ impl Common {
         }
     }
 
-    /// Removes what arrived of snapshots that nobody goes on with.
+    /// Removes partial snapshots whose transfer was not resumed.
     pub(crate) fn forget_interrupted(&self, now: Instant) {
         self.interrupted().forget_old(now);
     }
@@ -202,18 +201,17 @@ impl Drop for Noted {
     }
 }
 
-/// For how long sent bytes may stay unacknowledged (RFC 9293 §3.8.3), in milliseconds. The kernel
-/// of a process that is stopped acknowledges.
+/// How long sent bytes may stay unacknowledged (RFC 9293 §3.8.3), in milliseconds. The kernel still acknowledges for a
+/// stopped process.
 const UNHEARD_MAX_MS: u32 = 1_000;
 
-/// An idle connection is probed after this time. A peer that gives it up during a cut cannot say so, and it would hold a
-/// thread and one of [`CONNECTIONS_MAX`] for ever.
+/// An idle connection is probed after this time. A peer that closes it during a partition cannot signal that, and it would
+/// hold a thread and one of [`CONNECTIONS_MAX`] for ever.
 const KEEPALIVE_AFTER: Duration = Duration::from_secs(15);
 
-/// What is said on this connection leaves at once, and what is lost is said again every 200 ms or so.
-/// By the doubling of RFC 6298 §5.5 two lost segments in a row are most of a lease; these streams
-/// carry so little that it relieves nobody. It doubles all the same once there is much to be said
-/// again, as after a cut, so that a connection on which nothing arrives is given up for a new one.
+/// Makes the connection send at once, and retransmit about every 200 ms. With the backoff of RFC 6298 §5.5, two lost
+/// segments in a row would take most of a lease, and these streams are too thin for backoff to relieve congestion. Backoff
+/// still applies once much data is outstanding, as after a partition, so a stalled connection is dropped for a new one.
 pub(super) fn prompt(stream: &TcpStream) -> std::io::Result<()> {
     stream.set_nodelay(true)?;
     rustix::net::sockopt::set_tcp_keepidle(stream, KEEPALIVE_AFTER)?;

@@ -1,7 +1,7 @@
-//! Small batches as datagrams, too: a lost segment on the connection then holds up nobody.
+//! Also sends small batches as datagrams, so that a lost TCP segment delays nothing.
 //!
-//! Owns the sockets' side of [`tandem_cluster::copies`]. What cannot be sent or taken at once is
-//! lost, as the network would lose it.
+//! Owns the socket side of [`tandem_cluster::copies`]. A datagram that cannot be sent or handled at once is dropped, as the
+//! network might drop it.
 
 use tandem_cluster::copies::{BatchId, Copied, Unanswered, parts};
 use tandem_cluster::wire::{COPY_ROOM_BYTES, Datagram, open_copy, seal_copy};
@@ -14,8 +14,8 @@ use std::collections::BTreeMap;
 use std::io;
 use std::net::{SocketAddr, UdpSocket};
 
-/// What is sent, on a socket of its own: what waits for a machine that is gone (its address is asked
-/// for, mostly) must not hold up beats to others.
+/// Sends the copies on a separate socket: datagrams queued for a dead machine (usually waiting for address resolution) must
+/// not delay heartbeats to others.
 pub(super) struct Copies {
     socket: Option<UdpSocket>,
     /// For each node that was a member since the process began: numbers are used once.
@@ -33,7 +33,7 @@ impl Copies {
         Ok(Self { socket, copied: BTreeMap::new(), unanswered: Unanswered::default() })
     }
 
-    /// What goes on the connection: parts that went as datagrams, too, or everything as it is.
+    /// Returns the batches for the connection: the parts that were also sent as datagrams, or everything unchanged.
     pub(super) fn send(
         &mut self,
         common: &Common,
@@ -81,7 +81,7 @@ impl Copies {
 }
 
 impl Common {
-    /// A datagram came that is no beat.
+    /// Handles a datagram that is not a heartbeat.
     pub(in super::super) fn handle_datagram(&self, bytes: &[u8]) {
         let Some(Datagram { from, of, batch, messages }) =
             open_copy(&self.secret, self.node, bytes)

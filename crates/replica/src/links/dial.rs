@@ -1,4 +1,4 @@
-//! The sending side of a link: dial, prove who we are, send what comes; and again.
+//! The sending side of a link: dials, authenticates, sends queued messages, and redials.
 
 use tandem_cluster::NodeId;
 use tandem_cluster::wire::{Frame, Purpose, SHORT_FRAME_BYTES};
@@ -18,15 +18,15 @@ use std::time::Duration;
 /// Bytes that are encoded before they are written.
 const WRITE_BYTES: usize = SHORT_FRAME_BYTES;
 
-/// How often an idle link looks whether it is still wanted.
+/// How often an idle link checks whether to stop.
 const IDLE: Duration = Duration::from_millis(500);
 
-/// How long the first try to connect may take; each that gets no answer leaves the next twice as
-/// long. A SYN or the RST that answers it may be lost, TCP sends the next after a second (RFC 6298
-/// §2.1), and until a refusal is heard a dead process looks like a slow network.
+/// The timeout of the first connection attempt; it doubles after each unanswered one. A SYN or the RST that answers it may
+/// be lost, and TCP retransmits only after a second (RFC 6298 §2.1). Until a refusal arrives, a dead process looks like a
+/// slow network.
 const FIRST_TRY: Duration = Duration::from_millis(100);
 
-/// How long any may take. Over a slower network than that no node has a lease.
+/// The longest connection timeout. On a slower network no node could hold a lease.
 const LONGEST_TRY: Duration = Duration::from_millis(500);
 
 /// A peer that hangs up on this many handshakes in a row does not know TLS. One that is stopping does it once or twice.
@@ -86,7 +86,7 @@ impl Link {
             }
             self.common.inbox.unreachable(self.peer.0);
             std::thread::sleep(jittered(backoff.next_pause()));
-            // What waited is out of date; Raft sends anew.
+            // The queued batches are out of date; Raft resends.
             while self.batches.try_recv().is_ok() {}
         }
         self.common.failures().remove(&self.peer.0);
@@ -155,7 +155,7 @@ fn encode(Batch { copied, messages }: Batch, bytes: &mut Vec<u8>) {
     Frame::Messages(frame).encode(bytes);
 }
 
-/// The peer never sends on this connection, so that anything readable is its end.
+/// The peer never sends on this connection, so a readable socket means that it was closed.
 fn closed(stream: &TcpStream) -> std::io::Result<()> {
     stream.set_nonblocking(true)?;
     let peeked = stream.peek(&mut [0]);
@@ -167,7 +167,7 @@ fn closed(stream: &TcpStream) -> std::io::Result<()> {
     }
 }
 
-/// Connects within that time, and shakes hands.
+/// Connects within the timeout, and performs the handshake.
 pub(crate) fn dial(
     common: &Arc<Common>,
     (node, address): (NodeId, SocketAddr),
@@ -186,7 +186,7 @@ fn is_hang_up(error: &std::io::Error) -> bool {
     matches!(error.kind(), ErrorKind::UnexpectedEof | ErrorKind::ConnectionReset)
 }
 
-/// Between half and all of it.
+/// A random duration between half of the pause and all of it.
 fn jittered(pause: Duration) -> Duration {
     pause.mul_f64(rand::random_range(0.5..1.0))
 }

@@ -1,7 +1,7 @@
-//! What arrived of snapshots whose connection was cut, so that their senders can go on.
+//! Partly received snapshots, kept so that their senders can resume the transfer.
 //!
-//! Owns the files of what it keeps, which are removed with it. Keeps one for each sender, and
-//! none that cannot be of use any more: the disk has better uses.
+//! Owns their files, and deletes them when they are dropped. To save disk space, it keeps one for each sender, and none
+//! that can no longer be resumed.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -9,8 +9,8 @@ use tandem_cluster::snapshot::Incoming;
 use tandem_cluster::wire::SnapshotOffer;
 use tandem_cluster::{Index, NodeId};
 
-/// How long one is kept. Its sender comes again within seconds, or after the half minute in which
-/// it believed that we were there; later it makes another copy, which cannot go on from this one.
+/// How long one is kept. Its sender reconnects within seconds, or after its half-minute timeout. Later it makes a new copy,
+/// which cannot resume from this one.
 const KEPT: Duration = Duration::from_secs(60);
 
 /// A snapshot of which a part has arrived.
@@ -24,7 +24,7 @@ pub(super) struct Partial {
 pub(super) struct Interrupted(BTreeMap<NodeId, (Instant, Partial)>);
 
 impl Interrupted {
-    /// Keeps what arrived until its sender comes again.
+    /// Keeps what arrived until its sender reconnects.
     pub(super) fn keep(&mut self, now: Instant, from: NodeId, partial: Partial) {
         self.0.insert(from, (now, partial));
     }
@@ -46,7 +46,7 @@ impl Interrupted {
         self.0.is_empty()
     }
 
-    /// Removes what nobody goes on with.
+    /// Removes those that were not resumed in time.
     pub(super) fn forget_old(&mut self, now: Instant) {
         self.0.retain(|_, (since, _)| now.saturating_duration_since(*since) < KEPT);
     }

@@ -129,7 +129,7 @@ fn conclude(
     stream.run = card.map(|card| card.run);
     let ours = ours.map(|refusal| (refusal, node));
     let both = ours.into_iter().chain(theirs.map(|refusal| (refusal, common.node)));
-    // The side that is at fault sees less than the other.
+    // The side that is at fault has less information than the other.
     let vagueness = |(refusal, _): &(Refusal, NodeId)| {
         (*refusal == Refusal::Contested, *refusal == Refusal::OtherCluster)
     };

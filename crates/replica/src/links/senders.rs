@@ -1,4 +1,4 @@
-//! Where the beats of other nodes come from.
+//! The source addresses of other nodes' heartbeats.
 //!
 //! A node that joins, or was down while the members changed, does not know every member. It learns of
 //! them from the leader, but only if it can answer the leader. Nodes send beats from the address on

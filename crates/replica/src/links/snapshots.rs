@@ -1,6 +1,5 @@
-//! Snapshots to and from members that are far behind, each on a connection of its own, so that
-//! heartbeats do not wait for it. The records go with it as they lie on the disk: the sender makes no
-//! copy of them, and goes on writing them.
+//! Sends and receives snapshots for members that are far behind, each on a separate connection so that heartbeats are not
+//! delayed. The records are sent with it straight from disk: the sender makes no copy, and keeps writing them.
 //!
 //! ```text
 //! sender                                     receiver
@@ -26,8 +25,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-/// Attempts to send one snapshot; each goes on where the last one ended. Then Raft is told that
-/// it failed, and asks again later.
+/// Attempts to send one snapshot, each resuming where the last one ended. Then Raft is told that it failed, and retries later.
 const ATTEMPTS_MAX: usize = 5;
 
 /// A sender that is silent for that long has died; a receiver may take that long to check and
@@ -84,7 +82,7 @@ fn send_all(
     send: &SendSnapshot,
     records: Option<Box<dyn Part>>,
 ) -> Result<(), WireError> {
-    // What is open stays readable when a newer snapshot takes its place.
+    // An open file stays readable when a newer snapshot replaces it.
     let state: Box<dyn Part> =
         Box::new(File::open(common.files.path(send.message.get_snapshot()))?);
     let mut parts: Vec<_> = [state].into_iter().chain(records).collect();
@@ -202,7 +200,7 @@ pub(super) fn receive(
     match receive_chunks(&mut partial, &mut stream, &mut buffer) {
         Ok(()) => (),
         Err(error @ WireError::Connection(_)) => {
-            // The sender will come again and go on from here.
+            // The sender will reconnect and resume from here.
             common.interrupted().keep(Instant::now(), node, partial);
             return Err(error);
         }
@@ -233,7 +231,7 @@ fn begin(common: &Common, node: NodeId, offer: SnapshotOffer) -> Result<Partial,
         return Ok(partial);
     }
     let free = common.free_bytes.load(Ordering::Relaxed);
-    // The records are there twice while they are taken in, once with a header for each page.
+    // The records are on disk twice during the import, once with a header for each page.
     let twice = offer.records_bytes.saturating_mul(2);
     let needed = twice.saturating_add(twice / 100).saturating_add(offer.state_bytes);
     if needed > free {

@@ -1,22 +1,22 @@
-//! Whom this node refuses, told now and then: who has another secret tries again several times a second.
+//! Rate-limits the log messages about refused peers, because a node with another secret retries several times a second.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-/// Between two lines about one address.
+/// The interval between two log messages about one address.
 const TOLD_EVERY: Duration = Duration::from_secs(600);
 
-/// Addresses that are remembered. Past it nobody new is told of until one is forgotten.
+/// Addresses that are remembered. Beyond this, no new address is logged until one is forgotten.
 const ADDRESSES_MAX: usize = 256;
 
-/// See the file.
+/// When each refused address was last logged.
 #[derive(Debug, Default)]
 pub(super) struct Strangers(Mutex<BTreeMap<IpAddr, Instant>>);
 
 impl Strangers {
-    /// Whether it is to be told that this address was refused.
+    /// Whether this refusal should be logged.
     pub(super) fn is_news(&self, address: IpAddr, now: Instant) -> bool {
         let mut told = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         told.retain(|_, at| now.saturating_duration_since(*at) < TOLD_EVERY);

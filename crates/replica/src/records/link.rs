@@ -1,4 +1,4 @@
-//! What nodes say to each other about their records. Each request gets one reply.
+//! The messages that nodes exchange about their records. Each request gets one reply.
 //!
 //! Messages are JSON, so that a later build can add fields.
 //!
@@ -33,7 +33,7 @@ pub(super) enum Request {
     Begin { marker: u64 },
     /// Digest one of the two, and release both.
     Digest { at_marker: bool, question: Question },
-    /// Why the majority contradicts the addressee, if it does; from the leader, who is quarantined.
+    /// Why the majority contradicts the recipient, if it does. The leader also sends the quarantined nodes.
     Conclude { outvoted: Option<String>, quarantined: Option<BTreeSet<NodeId>> },
     /// An operator wants the addressee's records replaced by those of this node.
     Replace { from: NodeId },

@@ -126,7 +126,7 @@ impl RecordsHandle {
             }
             let answers = round.digests(at_marker, |node| {
                 let question = comparison.question(node);
-                // Nodes forget what was written before `since`, which is the leader's to say.
+                // Nodes forget what was written before `since`, so only the leader may set it.
                 Question { since: question.since.filter(|_| is_continuous), ..question }
             });
             if answers.len() >= 2 {

@@ -28,7 +28,7 @@ pub(super) struct Waiting {
     held: SyncSender<Connection>,
 }
 
-/// See the file.
+/// This node's state in one round of comparison.
 pub(super) struct Session {
     checks: Arc<Checks>,
     /// The node that leads the round.

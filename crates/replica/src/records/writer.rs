@@ -28,7 +28,7 @@ pub(crate) enum RepairStep {
     Cancel,
 }
 
-/// See the file.
+/// Writes the records; see the module documentation.
 pub(crate) struct Writer {
     records: Records,
     checks: Arc<Checks>,

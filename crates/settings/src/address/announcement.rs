@@ -1,7 +1,7 @@
-//! What tells a network that an address has a new holder: gratuitous ARP (RFC 5227 §3) for IPv4,
-//! an unsolicited neighbour advertisement (RFC 4861 §7.2.6) for IPv6.
+//! The packets that announce a new holder of an address: gratuitous ARP (RFC 5227 §3) for IPv4, an unsolicited neighbour
+//! advertisement (RFC 4861 §7.2.6) for IPv6.
 //!
-//! Owns the bytes; sends nothing.
+//! Only encodes them; sends nothing.
 
 use std::net::{Ipv4Addr, Ipv6Addr};
 
@@ -11,8 +11,7 @@ pub(super) type Hardware = [u8; 6];
 /// Every node on the link (RFC 4291 §2.7.1).
 pub(super) const ALL_NODES: Ipv6Addr = Ipv6Addr::new(0xff02, 0, 0, 0, 0, 0, 0, 1);
 
-/// A neighbour advertisement is believed only with this hop limit, which no router leaves
-/// untouched (RFC 4861 §7.1.2).
+/// A neighbour advertisement is accepted only with this hop limit, which proves that no router forwarded it (RFC 4861 §7.1.2).
 pub(super) const HOP_LIMIT: u8 = 255;
 
 const BROADCAST: Hardware = [0xff; 6];

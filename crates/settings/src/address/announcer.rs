@@ -1,8 +1,7 @@
 //! Announces addresses on one interface: at once, and twice more from a thread of its own.
 //!
-//! Owns the raw sockets. Before every repetition it looks whether the address is still held: an
-//! announcement that comes late, from a process that was frozen or has given the address up,
-//! would take the address from its new holder.
+//! Owns the raw sockets. Before every repetition it checks that the address is still held. A late announcement, from a
+//! process that was frozen or has released the address, would take the address from its new holder.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -90,7 +89,7 @@ impl Announcer {
             for round in 1..ANNOUNCEMENTS {
                 let due = began + PAUSE * round;
                 thread::sleep(due.saturating_duration_since(Instant::now()));
-                // Who gives an address up waits for this lock, so that nothing follows.
+                // Releasing an address waits for this lock, so no announcement follows a release.
                 let held = held.lock();
                 if due.elapsed() > LATE {
                     return tracing::warn!(interface = self.link.name, "announcing was held up");
@@ -125,7 +124,7 @@ impl Announcer {
         Ok(())
     }
 
-    /// A link-local address is one only together with its link.
+    /// A link-local address is unique only together with its link.
     fn scope(&self, address: Ipv6Addr) -> u32 {
         if address.is_unicast_link_local() { self.link.index } else { 0 }
     }
@@ -157,7 +156,7 @@ impl Announcing {
         let mut threads = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         threads.retain(|thread| !thread.is_finished());
         if threads.len() >= THREADS_MAX {
-            // A panic of it is printed by itself, and the address is announced less often.
+            // Its panic has already been printed, and only costs repeated announcements.
             let _panicked = threads.remove(0).join();
         }
         threads.push(thread);

@@ -1,6 +1,6 @@
-//! Why an address was not moved, in words that tell the operator what to do.
+//! Why an address was not moved, with messages that tell the operator what to do.
 //!
-//! Tries nothing again.
+//! Nothing is retried here.
 
 use std::io;
 use std::net::IpAddr;
@@ -13,7 +13,7 @@ use thiserror::Error;
 /// Why an address was not taken, renewed or given up.
 #[derive(Debug, Error)]
 pub enum AddressError {
-    /// An address that is not of this machine alone.
+    /// An address that is not a loopback address.
     #[error("{address} is no loopback address: only 127.0.0.0/8 and ::1 need no interface")]
     NotLoopback {
         /// The address.
@@ -45,7 +45,7 @@ pub enum AddressError {
         /// What is missing.
         capability: &'static str,
     },
-    /// The machine has the address from somebody else, for good.
+    /// The address is configured permanently on this machine by somebody else.
     #[error(
         "{address} is configured on {interface} as {address}/{prefix}, where nothing would take \
          it from a frozen node: remove it there"
@@ -53,12 +53,12 @@ pub enum AddressError {
     NotOurs {
         /// The address.
         address: IpAddr,
-        /// The bits of its network.
+        /// Its prefix length.
         prefix: u8,
         /// Where it is.
         interface: String,
     },
-    /// The lifetime of these was over before they were renewed.
+    /// These addresses expired before they were renewed.
     #[error("not renewed in time and withdrawn: {addresses:?}")]
     Lapsed {
         /// The addresses.
@@ -69,7 +69,7 @@ pub enum AddressError {
     Failed {
         /// What was tried.
         what: String,
-        /// What the system says.
+        /// The system's error.
         source: io::Error,
     },
     /// The program cannot be started.
@@ -77,7 +77,7 @@ pub enum AddressError {
     HookDoesNotStart {
         /// The program.
         program: PathBuf,
-        /// What the system says.
+        /// The system's error.
         source: io::Error,
     },
     /// The program failed.

@@ -1,7 +1,7 @@
 //! A program that moves addresses, called `PROGRAM take|refresh|release ADDRESS`.
 //!
-//! Owns its start, its bound in time and what it may see: no input, no output, PATH and the
-//! lifetime as its whole environment. What it does is the operator's.
+//! Starts the program with a timeout, without standard input or output, and with only PATH and the lifetime in its
+//! environment. The operator decides what it does.
 
 use std::io;
 use std::net::IpAddr;
@@ -83,7 +83,7 @@ impl Hook {
         if let Some(lifetime) = lifetime {
             command.env(LIFETIME_VARIABLE, lifetime.as_millis().to_string());
         }
-        // A group of its own, so that whatever it started ends with it.
+        // A separate process group, so that its children are killed with it.
         command.process_group(0).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped());
         let program = || self.program.clone();
         let child = command.spawn();
@@ -109,8 +109,8 @@ impl Hook {
         }
     }
 
-    /// How the program ended; none: it is still running when its time is over. The end of its
-    /// standard error is not waited for, since what it started in the background keeps it open.
+    /// The program's exit status; none if it is still running at the timeout. This does not wait for its standard error to
+    /// close, since a background child may keep it open.
     fn wait(&self, child: &mut Child, said: &mut Vec<u8>) -> io::Result<Option<ExitStatus>> {
         let deadline = Instant::now() + self.bound;
         let process = pidfd_open(Pid::from_child(child), PidfdFlags::empty())?;

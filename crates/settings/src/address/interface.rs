@@ -1,7 +1,7 @@
 //! Service addresses as further addresses of a network interface, through route netlink.
 //!
-//! Owns what "ours" means: an address with all bits as its prefix on this interface. Every other
-//! address belongs to whoever configured it and is neither renewed nor deleted.
+//! An address counts as ours if it is on this interface with a full-length prefix. Every other address belongs to whoever
+//! configured it, and is neither renewed nor deleted.
 
 use std::net::IpAddr;
 use std::time::Duration;
@@ -62,9 +62,9 @@ impl Interface {
         Ok(())
     }
 
-    /// Renews what is there and never adds. The kernel knows no renewal that fails for an address
-    /// that it has withdrawn: it adds it again. So the addresses are listed before and after, and
-    /// one that is newer than before is deleted: the process was frozen in between.
+    /// Renews existing addresses and never adds one. The kernel does not fail the renewal of an expired address, but adds
+    /// it again. So the addresses are listed before and after, and one that is newer than before is deleted: the process
+    /// was frozen in between.
     pub(super) fn refresh(
         &self,
         addresses: &[IpAddr],
@@ -166,8 +166,7 @@ fn added(link: &Link, address: IpAddr, all: &[InterfaceAddress]) -> Option<u32> 
     ours(link, address, all).map(|present| present.added)
 }
 
-/// An address that the machine has for good could not be given back, and no lifetime would take
-/// it from a frozen process.
+/// A permanently configured address could not be released, and would not expire if the process froze.
 fn refuse_foreign(
     link: &Link,
     address: IpAddr,

@@ -1,7 +1,6 @@
-//! A network interface: its number, and whether and under which address Ethernet knows it.
+//! A network interface: its index, and its Ethernet address if it has one.
 //!
-//! Owns nothing that stays: an interface is looked up for every operation, since it may be
-//! renamed, replaced or gone.
+//! Nothing is cached: an interface is looked up for every operation, since it may be renamed, replaced or removed.
 
 use std::io;
 
@@ -51,8 +50,8 @@ impl Link {
         Ok(getifaddrs()?.filter_map(link).collect())
     }
 
-    /// Its address on Ethernet. None: a tunnel, the loopback, a link between two points, where
-    /// nobody remembers neighbours and nothing needs to be announced.
+    /// Its Ethernet address. None for a tunnel, the loopback or a point-to-point link, which have no neighbour caches and
+    /// need no announcements.
     pub(super) fn hardware(&self) -> Option<Hardware> {
         self.place.addr().filter(|_| self.place.hatype() == ETHERNET)
     }

@@ -1,7 +1,6 @@
-//! The addresses of this machine, and which of them faces whom.
+//! The addresses of this machine, and which of them to use for a peer.
 //!
-//! Owns what the kernel is asked. Changes nothing: taking an address is the work of
-//! [`super::AddressBackend`].
+//! Only queries the kernel. Addresses are changed by [`super::AddressBackend`].
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
@@ -10,7 +9,7 @@ use super::link::Link;
 use super::network::{Network, Reach};
 use super::route_socket::RouteSocket;
 
-/// An address that nobody has (RFC 5737, RFC 3849): the way there is the usual way out.
+/// Documentation addresses (RFC 5737, RFC 3849), which are reached by the default route.
 const ANYBODY: [IpAddr; 2] = [
     IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1)),
     IpAddr::V6(Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, 1)),
@@ -21,14 +20,14 @@ const ANYBODY: [IpAddr; 2] = [
 pub struct Own {
     /// The address.
     pub ip: IpAddr,
-    /// The network that it stands in.
+    /// Its subnet.
     pub network: Network,
     /// The number of its interface.
     pub interface: u32,
 }
 
-/// All addresses that can be used: first those that lead outside, last those of the machine itself.
-/// Addresses of one cable (`fe80::`) are left out, since they mean nothing without its name.
+/// All usable addresses: first those that lead outside, last the loopback ones. Link-local addresses (`fe80::`) are left
+/// out, since they mean nothing without an interface.
 ///
 /// # Errors
 /// The kernel does not say.
@@ -65,7 +64,7 @@ fn is_of_a_cable(ip: IpAddr) -> bool {
     ip.is_ipv6() && Reach::of(ip) == Reach::Link
 }
 
-/// Not of an interface that is down, and no IPv6 address that may still be another machine's.
+/// False on an interface that is down, and for a tentative IPv6 address, which may still be another machine's.
 fn is_usable(ip: IpAddr) -> bool {
     UdpSocket::bind((ip, 0)).is_ok()
 }
@@ -82,8 +81,8 @@ pub fn source(to: IpAddr) -> Option<IpAddr> {
     Some(socket.local_addr().ok()?.ip())
 }
 
-/// Addresses to listen on, with each that stands for all (`0.0.0.0`, `[::]`) in its place replaced by
-/// those that there are; as elsewhere, `[::]` is for IPv4 too.
+/// Expands each wildcard (`0.0.0.0`, `[::]`) among the listening addresses in place to the machine's addresses. As
+/// elsewhere, `[::]` includes IPv4.
 #[must_use]
 pub fn spread(listen: &[SocketAddr], own: &[Own]) -> Vec<SocketAddr> {
     let mut all = Vec::new();
@@ -100,8 +99,8 @@ pub fn spread(listen: &[SocketAddr], own: &[Own]) -> Vec<SocketAddr> {
     all
 }
 
-/// The one of several addresses of ours from which a peer is best reached: the one that the kernel
-/// would take, else one beside it, since an address that moves is never the kernel's choice.
+/// The best of our addresses for reaching a peer: the kernel's choice, or else one on the same network or interface, since
+/// the kernel never chooses an address that moves.
 #[must_use]
 pub fn facing(listens: &[SocketAddr], peer: IpAddr) -> Option<SocketAddr> {
     let fits = |at: &&SocketAddr| at.is_ipv4() == peer.is_ipv4();

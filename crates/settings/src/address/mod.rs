@@ -1,16 +1,15 @@
-//! Service addresses: taking the address under which calls reach a node, and giving it back.
+//! Service addresses: taking and releasing the address at which calls reach a node.
 //!
-//! A node that adopts the calls of another takes its service address, so that far ends see a gap
-//! and nothing else. This module owns how: on [`AddressBackend::Loopback`] there is nothing to
-//! do; an [`Interface`] gets a further address and its neighbours are told; a [`Hook`] is a
-//! program that does it where neither works. It does not decide who holds an address and when;
-//! it takes nothing by itself, and renews only when it is told to.
+//! A node that adopts the calls of another takes its service address, so that far ends notice only a gap. This module has
+//! the mechanisms: [`AddressBackend::Loopback`] needs nothing; an [`Interface`] gets an additional address, which is
+//! announced to its neighbours; a [`Hook`] runs a program where neither works. The caller decides who holds an address and
+//! when: nothing is taken or renewed automatically.
 //!
 //! Operations block, so they are called on a thread of their own. They can be repeated.
 //!
-//! Read in this order: this file, [`error`], [`interface`], [`netlink`], [`announcement`], [`announcer`],
-//! [`hook`], [`settings`]. What an address is called, and which one faces whom, is in [`network`],
-//! [`names`], [`machine`] and [`advice`].
+//! Read in this order: this file, [`error`], [`interface`], [`netlink`], [`announcement`], [`announcer`], [`hook`],
+//! [`settings`]. Advertised addresses and the choice of an address for a peer are in [`network`], [`names`], [`machine`]
+//! and [`advice`].
 
 mod announcement;
 mod announcer;
@@ -48,8 +47,8 @@ pub enum AddressBackend {
 }
 
 impl AddressBackend {
-    /// Takes the addresses: after it they can be bound, and the network has been told once where
-    /// they are. An address that is there already is renewed and told again.
+    /// Takes the addresses. Afterwards they can be bound, and have been announced once. An address that is already present
+    /// is renewed and announced again.
     ///
     /// With a lifetime, an interface keeps them no longer than that without a
     /// [`refresh`](Self::refresh). After an error some may have been taken and others not; take
@@ -91,7 +90,7 @@ impl AddressBackend {
         }
     }
 
-    /// Gives the addresses up. Those that are not there are passed over.
+    /// Releases the addresses. Those that are not present are skipped.
     pub fn release(&self, addresses: &[IpAddr]) -> Result<(), AddressError> {
         match self {
             Self::Loopback => are_loopback(addresses),
@@ -100,8 +99,7 @@ impl AddressBackend {
         }
     }
 
-    /// Waits until the network has been told as often as it is, a tenth of a second at most.
-    /// Only a process that ends afterwards needs it.
+    /// Waits until all announcements are sent, a tenth of a second at most. Only a process that is about to exit needs this.
     pub fn wait_announced(&self) {
         match self {
             Self::Loopback | Self::Hook(_) => (),

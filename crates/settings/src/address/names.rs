@@ -1,8 +1,8 @@
-//! What an address of ours is called, and by whom.
+//! Which address this node advertises to which peer.
 //!
-//! Behind a translating router a node has an address that nobody outside reaches, and is reached at
-//! one that it does not have. Owns which of the two a peer is told. It is a value that goes with the
-//! service address, so that every node that has the address says the same.
+//! Behind NAT, a node has a local address that is unreachable from outside, and an advertised address (its name) that is
+//! not its own. This module chooses which of the two a peer gets. The mapping travels with the service address, so every
+//! node that holds the address advertises the same.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -16,7 +16,7 @@ use super::network::{Network, Reach};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
 pub enum Advertised {
-    /// Of all addresses that are not reached from everywhere by themselves, and of the first.
+    /// For the first address, and for all that are not publicly reachable.
     One(IpAddr),
     /// By the address that is listened on.
     Each(BTreeMap<IpAddr, IpAddr>),
@@ -69,7 +69,7 @@ impl JsonSchema for Advertised {
     }
 }
 
-/// Who is told the address itself.
+/// The peers that get the local address instead of the advertised one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Inside {
     /// Peers in these networks, which are the node's own, and all that come from a private address
@@ -82,7 +82,7 @@ pub enum Inside {
 /// The names of a node's addresses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Names {
-    /// An address of ours, and what it is called outside.
+    /// Each local address with its advertised address.
     called: Vec<(IpAddr, IpAddr)>,
     inside: Inside,
 }
@@ -94,7 +94,7 @@ impl Default for Names {
 }
 
 impl Names {
-    /// Of these addresses, the first of which always has the name where one is for all.
+    /// The names of these addresses. A single advertised name always applies to the first of them.
     #[must_use]
     pub fn new(advertised: Option<&Advertised>, own: &[IpAddr], inside: Inside) -> Self {
         let called = match advertised {
@@ -111,15 +111,15 @@ impl Names {
         Self { called, inside }
     }
 
-    /// What an address of ours is called outside.
+    /// The advertised address for a local one.
     #[must_use]
     pub fn outside(&self, own: IpAddr) -> IpAddr {
         let called = self.called.iter().find(|(address, _)| *address == own);
         called.map_or(own, |(_, name)| *name)
     }
 
-    /// What a peer is told instead of an address of ours. Who stands in one network with the name is
-    /// told the name: it is reached there, and something may stand before the node on purpose.
+    /// The address to advertise to this peer. A peer on the same network as the advertised address gets that one: it is
+    /// reachable there, and may be a device that was put in front of the node on purpose.
     #[must_use]
     pub fn toward(&self, own: IpAddr, peer: IpAddr) -> IpAddr {
         let name = self.outside(own);

@@ -1,7 +1,6 @@
 //! From where an address can be reached.
 //!
-//! Owns the difference between an address that everybody reaches and one that only neighbours do.
-//! Does not know which addresses this machine has: see [`super::machine`].
+//! Distinguishes public addresses from local ones. For the addresses of this machine, see [`super::machine`].
 
 use std::net::{IpAddr, Ipv6Addr};
 
@@ -10,11 +9,11 @@ pub use crate::config::http::Network;
 /// From where an address can be reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Reach {
-    /// From nowhere: it stands for every address, or for several machines.
+    /// From nowhere: a wildcard, or an address of several machines.
     Nowhere,
     /// From this machine: 127.0.0.0/8, ::1.
     Machine,
-    /// From the same cable: 169.254.0.0/16, fe80::/10.
+    /// From the same link: 169.254.0.0/16, fe80::/10.
     Link,
     /// From the same organisation or provider (RFC 1918, RFC 6598, RFC 4193).
     Site,
@@ -39,7 +38,7 @@ impl Reach {
     }
 }
 
-/// 100.64.0.0/10: behind a provider's translator.
+/// Behind carrier-grade NAT: 100.64.0.0/10.
 fn is_shared([first, second, ..]: [u8; 4]) -> bool {
     first == 100 && second & 0xc0 == 64
 }

@@ -1,6 +1,6 @@
 //! `[takeover]`: how the address of a node that is gone is taken by another.
 //!
-//! Owns the section and its sense; the values become an [`AddressBackend`] here.
+//! Defines and validates the section, and converts it to an [`AddressBackend`].
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -67,7 +67,7 @@ pub enum TakeoverMode {
     Reinvite,
 }
 
-/// Why the section makes no sense.
+/// Why the section is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum TakeoverError {
     /// The mode needs a key that is not there.

@@ -7,7 +7,7 @@ use std::net::{IpAddr, SocketAddr};
 pub struct Source {
     /// The address, or the first of them.
     ip: IpAddr,
-    /// How many bits of it count.
+    /// The prefix length.
     bits: u8,
     /// The port; none: any of them.
     port: Option<u16>,
@@ -49,7 +49,7 @@ impl Source {
         }
     }
 
-    /// How narrow it is: of several that a request is from, the narrowest counts.
+    /// How specific it is. If a request matches several sources, the most specific one wins.
     pub fn narrowness(self) -> (u8, bool) {
         (self.bits, self.port.is_some())
     }

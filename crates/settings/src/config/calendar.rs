@@ -1,6 +1,6 @@
-//! The entries that say when something is open: weekly hours, holidays, and which queues go by them.
+//! The entries that define business hours: weekly hours, holidays, and which queues follow them.
 //!
-//! They become calendars of the replicated directory, with the clocks of their places.
+//! They become calendars of the replicated directory, with their time zones.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -81,7 +81,7 @@ impl Calendar {
         }
     }
 
-    /// What is said twice of a weekday or of a date: the key, and what is wrong.
+    /// Weekdays and dates that are defined twice: the key, and the problem.
     pub(super) fn problems(&self) -> Vec<(&'static str, Diagnostic)> {
         let mut problems = Vec::new();
         let mut seen = BTreeSet::new();
@@ -101,7 +101,7 @@ impl Calendar {
     }
 }
 
-/// How the clocks of these places go, as this machine knows it now.
+/// The rules of these time zones, from this machine's current data.
 pub fn zones<'a>(names: impl Iterator<Item = &'a str>) -> BTreeMap<Arc<str>, Zone> {
     let (zones, now) = (Zones::latest(), Millis(unix_ms()));
     names.map(|name| (name.into(), zones.zone(name, now))).collect()

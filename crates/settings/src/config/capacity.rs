@@ -56,7 +56,7 @@ pub enum Medium {
 }
 
 impl Config {
-    /// How much people take. What they have passed is for the records to say.
+    /// People's capacities. Their exam results come from the records.
     #[must_use]
     pub fn roster(&self) -> Roster {
         let mut roster = Roster::default();

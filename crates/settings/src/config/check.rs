@@ -1,4 +1,4 @@
-//! Reads a configuration and says everything that is wrong with it, each with its line.
+//! Reads a configuration and reports all its problems, each with its line.
 //!
 //! [`super::values`] checks keys and values. The third pass, here, finds what only the whole file shows: references,
 //! duplicates and contradictions. [`super::secret_files`] reads the secrets.
@@ -27,7 +27,7 @@ use crate::config::shared::SettingsError;
 
 /// The sections that a witness has a use for.
 pub(super) const OF_A_WITNESS: [&str; 6] = ["node", "http", "https", "cluster", "limits", "log"];
-/// With one there is nobody to take its calls over, and the witness is of no use.
+/// With only one other node, nobody could take over its calls, so the witness would be useless.
 const NODES_BESIDE_WITNESS_MIN: usize = 2;
 
 /// One thing that is wrong.
@@ -263,7 +263,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// What a witness has no use for is a mistake: somebody believes that it has calls.
+    /// A section that a witness does not use is an error: it suggests that somebody expects it to have calls.
     fn check_witness(&mut self) {
         let unused = self.table.keys().map(|key| key.get_ref().as_ref());
         let unused: Vec<String> =
@@ -279,7 +279,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// A witness is there for a cluster that loses a machine and still has one for the calls.
+    /// A witness only helps a cluster that still has a node for the calls after losing one.
     fn check_witnesses(&mut self, config: &Config) {
         let witnesses = config.witnesses().count();
         let with_calls = config.cluster.member.len() - witnesses;

@@ -1,6 +1,6 @@
 //! How weekdays, hours and dates are written in a calendar.
 //!
-//! Reads one such text or refuses it. Knows no calendar and no time zone.
+//! Parses one such text. Independent of calendars and time zones.
 
 use tandem_center::calendar::{self as center, DAY_MINUTES, Date, Day};
 
@@ -50,7 +50,7 @@ pub(super) fn dates(text: &str) -> Option<Vec<Day>> {
     None
 }
 
-/// A date, and whether it is one of every year: then it is that of a leap year, which has all.
+/// A date, and whether it recurs every year. A recurring date is placed in a leap year, which has every date.
 fn date(text: &str) -> Option<(Date, bool)> {
     const LEAP_YEAR: u16 = 2_000;
     let parts: Vec<&str> = text.split('-').collect();

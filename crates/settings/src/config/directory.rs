@@ -219,7 +219,7 @@ impl Config {
         self.calendar.iter().map(named).collect()
     }
 
-    /// How the clocks of the calendars' places go, as this machine knows it now.
+    /// The rules of the calendars' time zones, from this machine's current data.
     #[must_use]
     pub fn zones(&self) -> BTreeMap<Arc<str>, Zone> {
         zones(self.calendar.iter().map(|calendar| calendar.zone.as_str()))

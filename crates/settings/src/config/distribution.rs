@@ -1,6 +1,6 @@
-//! The entries that say who takes which caller when: members, rings, skills and classes of callers.
+//! The entries that control call distribution: members, rings, skills and classes of callers.
 //!
-//! What they mean is said in `docs/administer/queues.md`; they become parts of the replicated directory.
+//! They are explained in `docs/administer/queues.md`, and become parts of the replicated directory.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -88,7 +88,7 @@ pub(super) fn skills(of: &BTreeMap<Name, Level>) -> Skills {
     of.iter().map(|(skill, level)| (skill.as_str().into(), level.get())).collect()
 }
 
-/// A number, its beginning, or callers who hide theirs.
+/// A number, a prefix, or anonymous callers.
 pub(super) fn pattern(of: &Pattern) -> NumberPattern {
     match of.as_str() {
         "anonymous" => NumberPattern::Anonymous,
@@ -105,7 +105,7 @@ fn tidy(number: &str) -> Arc<str> {
     digits.map_or_else(|| number.into(), Into::into)
 }
 
-/// Digits from which on nobody is called so.
+/// With this many digits or more, a text is a number and not a name.
 const NAME_LIKE_BELOW: usize = 5;
 
 /// The state that at least one agent of a queue must have.

@@ -1,4 +1,4 @@
-//! Changes of a TOML text that leave the rest of it as it is, comments and order too.
+//! Edits a TOML text and preserves the rest of it, including comments and order.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -32,10 +32,10 @@ pub enum Entry {
 /// Why nothing was changed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum EditError {
-    /// The text is no TOML. Whoever checks it says where.
+    /// The text is not valid TOML. Validation reports where.
     #[error("the text is no TOML")]
     Text,
-    /// The entry belongs to something else than is there.
+    /// The edit refers to an entry that the text does not have.
     #[error("{0} has no such entry")]
     Entry(String),
 }
@@ -149,7 +149,7 @@ fn value(of: &Value) -> toml_edit::Value {
     }
 }
 
-/// What stands there, as JSON.
+/// A TOML item as JSON.
 fn json(item: &Item) -> Value {
     match item {
         Item::None => Value::Null,

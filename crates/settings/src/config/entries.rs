@@ -1,7 +1,6 @@
 //! The entries that make the call centre: numbers, screening, queues, agents and trunks.
 //!
-//! They become the replicated directory; on a cluster every node's file should say the same,
-//! and the leader's counts.
+//! They become the replicated directory. In a cluster all nodes' files should agree, and the leader's wins.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;

@@ -43,8 +43,7 @@ pub struct History {
 const ARCHIVE_DAYS_MIN: u32 = 30;
 
 impl History {
-    /// What is wrong with the section: the key, and why. Never says the address, which may have a
-    /// password.
+    /// What is wrong with the section: the key, and why. Never quotes the address, which may have a password.
     #[must_use]
     pub fn problems(&self) -> Vec<(&'static str, String)> {
         let Some(address) = &self.address else {

@@ -69,7 +69,7 @@ impl Default for Http {
     }
 }
 
-/// An address, or all that begin as it does.
+/// An IP address, or a network in CIDR form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Network {
@@ -83,7 +83,7 @@ pub struct Network {
 pub struct NotANetwork(String);
 
 impl Network {
-    /// The network of so many bits that an address is in.
+    /// The network with this prefix length that contains an address.
     #[must_use]
     pub fn around(address: IpAddr, bits: u8) -> Self {
         let address = address.to_canonical();
@@ -110,7 +110,7 @@ fn length(address: IpAddr) -> u8 {
     if address.is_ipv4() { 32 } else { 128 }
 }
 
-/// The first bits of an address that has `length`, the others 0.
+/// Masks an address of `length` bits to its first `bits`.
 fn beginning(address: u128, length: u32, bits: u8) -> u128 {
     let rest = length - u32::from(bits);
     address.checked_shr(rest).and_then(|first| first.checked_shl(rest)).unwrap_or(0)

@@ -1,4 +1,4 @@
-//! `[https]`: with which certificate the address of `[http]` speaks HTTPS.
+//! `[https]`: the certificate with which the address of `[http]` serves HTTPS.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -60,7 +60,7 @@ impl Default for Https {
 }
 
 impl Https {
-    /// Whether HTTPS is spoken at all.
+    /// Whether HTTPS is enabled.
     #[must_use]
     pub fn is_on(&self) -> bool {
         self.certificate.is_some() || !self.names.is_empty()
@@ -113,7 +113,7 @@ impl Https {
     }
 }
 
-/// A name of the DNS with a dot in it; no address and no wildcard, which other proofs are for.
+/// A DNS name with a dot. IP addresses and wildcards need other kinds of challenge.
 #[must_use]
 pub fn is_host(name: &str) -> bool {
     is_dns_name(name) && name.contains('.') && name.parse::<std::net::IpAddr>().is_err()

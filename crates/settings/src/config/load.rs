@@ -108,8 +108,8 @@ impl Config {
         })
     }
 
-    /// This node's configuration with what was published, maybe by an older build: see
-    /// [`Self::with_published`] for what is to be.
+    /// This node's configuration with the stored published sections, which an older build may have written. For a new
+    /// publication, see [`Self::with_published`].
     ///
     /// # Errors
     /// What is not understood.

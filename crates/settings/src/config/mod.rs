@@ -1,11 +1,10 @@
 //! The configuration: one struct a section of the TOML file.
 //!
-//! Read [`sections`] for what concerns this node, with [`sip`], [`http`], [`https`] and [`media`] for where it is
-//! reached, [`entries`] and [`trunk`] for the call centre itself,
-//! [`types`] for the limits. `load` reads a file, `check` and `problems` judge it, `directory` makes
-//! what is replicated of it. A file that says something unknown, impossible or contradictory is
-//! refused with the line of every problem; there is no partly used configuration. Without a
-//! file, `config/node.toml`, which is compiled in, is used. Features add their sections through [`declared`].
+//! Read [`sections`] for this node's own settings, with [`sip`], [`http`], [`https`] and [`media`] for where it is reached,
+//! [`entries`] and [`trunk`] for the call centre itself, and [`types`] for the limits. `load` reads a file, `check` and
+//! `problems` validate it, and `directory` builds the replicated part. A file with unknown, invalid or contradictory
+//! settings is refused with the line of every problem; it is never partly applied. Without a file, the compiled-in
+//! `config/node.toml` is used. Features add their sections through [`declared`].
 
 pub mod backups;
 pub mod calendar;
@@ -261,14 +260,14 @@ impl Config {
         self.agent.iter().map(|person| Cow::Borrowed(&**person)).chain(numbered.map(Cow::Owned))
     }
 
-    /// The id of every person. They are collected at the first question, because most checks have none.
+    /// The id of every person. They are collected on first use, because most checks do not need them.
     #[must_use]
     pub fn known_people(&self) -> LazyCell<BTreeSet<Name>, impl FnOnce() -> BTreeSet<Name>> {
         LazyCell::new(|| self.people().map(|person| person.id.clone()).collect())
     }
 
-    /// Whether the service address goes to another machine when this one dies. A node that is alone and can be joined has
-    /// it from the beginning as one that moves, if `[takeover]` can move it.
+    /// Whether the service address moves to another machine when this one fails. A single node that others can join has a
+    /// movable address from the start, if `[takeover]` can move it.
     #[must_use]
     pub fn moves_addresses(&self) -> bool {
         let listens = self.sip.listens();

@@ -1,7 +1,6 @@
-//! What is wrong between the entries of a configuration: names of nothing, and keys that
-//! contradict each other.
+//! Checks across the entries of a configuration: dangling references, and keys that contradict each other.
 //!
-//! Says the entry, the key and why. Knows no lines: [`super::check`] finds those.
+//! Reports the entry, the key and the reason. [`super::check`] finds the line.
 
 use tandem_center::Route;
 use tandem_center::diagnostic::Diagnostic;

@@ -18,7 +18,7 @@ use crate::password_rule;
 /// Stands for a password that is kept as it is.
 pub const UNCHANGED: &str = "(unchanged)";
 
-/// Sections whose entries have secrets: by what they are known, and the keys of their secrets.
+/// The sections whose entries have secrets, each with the key that identifies an entry and the keys of its secrets.
 pub(super) fn with_secrets()
 -> impl Iterator<Item = (&'static str, &'static str, &'static [&'static str])> {
     let own: [(_, _, &[_]); 5] = [
@@ -121,10 +121,10 @@ pub fn shown(text: &str) -> String {
 /// What was edited, with its secrets: those that are unchanged come from `before`.
 ///
 /// # Errors
-/// What stands for no secret.
+/// A placeholder has no stored secret.
 pub fn completed(text: &str, before: &str) -> Result<String, Vec<Problem>> {
     let text = url_passwords::restored(text, before);
-    // Whoever reads the text next says what is wrong with it, and where.
+    // The next reader of the text reports the syntax error and its position.
     let Ok(mut document) = text.parse::<DocumentMut>() else { return Ok(text) };
     let mut known = known(before);
     let mut problems = url_passwords::problems(&text);
@@ -310,7 +310,7 @@ queues = [\"sales\"]
         assert!(text.len() <= PUBLISHED_BYTES_MAX, "{}", text.len());
         let people = config().with_published(&text).map(|config| config.agent.len());
         assert_eq!(people, Ok(20_000));
-        // A short file may say much.
+        // A short file may expand to many entries.
         let queues: Vec<String> =
             (0..50).map(|queue| format!("queue-of-the-house-{queue}")).collect();
         let entries: String = queues.iter().map(|id| format!("[[queue]]\nid = {id:?}\n")).collect();

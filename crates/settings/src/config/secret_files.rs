@@ -1,4 +1,4 @@
-//! The secrets of a configuration: those in files of their own are read, and none may be guessable.
+//! Reads the secrets that are in separate files, and refuses guessable ones.
 //!
 //! A missing file stops the node when it starts, and not the first call.
 
@@ -20,11 +20,11 @@ const SECRET_BYTES_MIN: usize = 16;
 /// A file with a secret is one line; more is the wrong file.
 const SECRET_FILE_BYTES_MAX: usize = 4096;
 
-/// Where a secret may stand: in the configuration, or in a file.
+/// Where a secret may be given: in the configuration, or in a file.
 type Given<'a> = (&'a mut Option<Secret>, &'a Option<PathBuf>);
 
 impl Checker<'_> {
-    /// Without a folder, no secret may stand in a file.
+    /// Without a folder, secrets cannot be read from files.
     pub(super) fn read_secrets(&mut self, config: &mut Config, folder: Option<&Path>) {
         self.read_secrets_of_cluster(&mut config.cluster, folder);
         let alarms = &mut config.alarms;
@@ -158,7 +158,7 @@ impl Checker<'_> {
         }
     }
 
-    /// What is used, and what is believed beside it.
+    /// The secret in use, and the second one that is also accepted.
     fn read_pair(
         &mut self,
         (section, folder): (&str, Option<&Path>),

@@ -1,9 +1,8 @@
-//! What the nodes of a cluster know and nobody else does.
+//! The secrets that the nodes of a cluster share.
 //!
-//! There is one for the nodes' own connections, one for the tokens of people and programs, and one with
-//! which nodes ask each other for recordings; who gives only the first uses it for all. Of each there is
-//! the one that this node uses, and maybe another one that it believes as well, so that a secret can be
-//! changed node by node. Files of secrets are read by [`super::check`].
+//! There is one for connections between nodes, one for the tokens of people and programs, and one for fetching recordings
+//! from other nodes. If only the first is set, it serves for all three. Each has a current value and optionally a second
+//! one that is also accepted, so that it can be rotated node by node. Secret files are read by [`super::check`].
 
 use std::path::PathBuf;
 
@@ -30,8 +29,7 @@ pub struct Secrets {
 }
 
 impl Cluster {
-    /// For the connections between nodes: what this one uses, then what it believes as well. Nothing on
-    /// a node without a secret.
+    /// For connections between nodes: the secret in use, then the one that is also accepted. Empty on a node without a secret.
     #[must_use]
     pub fn node_secrets(&self) -> Vec<&[u8]> {
         both(&self.secret, &self.other_secret)
@@ -58,7 +56,7 @@ impl Cluster {
 }
 
 fn both<'a>(first: &'a Option<Secret>, other: &'a Option<Secret>) -> Vec<&'a [u8]> {
-    // Another one alone is an error of the configuration, and would be used.
+    // A second secret without a first is a configuration error, and must not become the one in use.
     let other = other.as_ref().filter(|_| first.is_some());
     first.iter().chain(other).map(|secret| secret.reveal().as_bytes()).collect()
 }

@@ -1,4 +1,4 @@
-//! Programs outside that control calls, and the flow by which a number leads to one.
+//! External programs that control calls, and the flow by which a number leads to one.
 
 use std::path::PathBuf;
 use std::sync::Arc;

@@ -1,6 +1,6 @@
-//! `[shared]`: two machines over one directory, of which one is active.
+//! `[shared]`: two machines that share one directory, of which one is active.
 //!
-//! Owns the section and its sense.
+//! Defines and validates the section.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -60,7 +60,7 @@ impl Default for Shared {
     }
 }
 
-/// Why the section makes no sense.
+/// Why the section is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum SettingsError {
     /// A takeover without fencing would corrupt data.
@@ -68,7 +68,7 @@ pub enum SettingsError {
         "shared storage needs fence_command; where nothing is to be fenced, say fence_waived = true"
     )]
     NoFencing,
-    /// Which of both?
+    /// Fencing is both configured and waived.
     #[error("both fence_command and fence_waived are given")]
     Both,
     /// The standby would act while the active machine still may.
@@ -85,7 +85,7 @@ pub enum SettingsError {
         /// See [`Shared::heartbeat_ms`].
         heartbeat: u64,
     },
-    /// Keys that are read with a name only.
+    /// Fencing keys are set without `name`.
     #[error("fencing is read with a name only: set name, or remove it")]
     Idle,
     /// A cluster keeps a log on every node.
@@ -100,7 +100,7 @@ impl Shared {
     /// Checks the section by itself.
     ///
     /// # Errors
-    /// What is wrong first.
+    /// The first problem.
     pub fn check(&self) -> Result<(), SettingsError> {
         let timing = self.timing();
         match (&self.name, self.fence_command.is_some(), self.fence_waived) {
@@ -118,7 +118,7 @@ impl Shared {
         Ok(())
     }
 
-    /// How long things take.
+    /// The timing of the lease.
     #[must_use]
     pub fn timing(&self) -> LeaseTiming {
         LeaseTiming {

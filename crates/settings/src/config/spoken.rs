@@ -22,12 +22,12 @@ pub(super) fn asks_for_tls(uri: &str) -> bool {
 /// The transport that a URI asks for: UDP where it says nothing.
 ///
 /// # Errors
-/// It is not spoken.
+/// The transport is not supported.
 pub fn transport(uri: &Uri) -> Result<Transport, Unspoken> {
     asked(uri.as_str())
 }
 
-/// The same of a text, which may have places for names in it.
+/// The same for a text, which may contain placeholders.
 fn asked(uri: &str) -> Result<Transport, Unspoken> {
     let begins = |scheme: &str| {
         uri.get(..scheme.len()).is_some_and(|start| start.eq_ignore_ascii_case(scheme))

@@ -1,4 +1,4 @@
-//! `[[trunk]]`: ways out, and the providers behind them.
+//! `[[trunk]]`: outbound routes, and the providers behind them.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;

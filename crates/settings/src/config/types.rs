@@ -1,4 +1,4 @@
-//! Values that cannot be wrong: numbers with their limits, names, addresses and secrets.
+//! Validated values: numbers with their limits, names, addresses and secrets.
 //!
 //! A limit is a type, so a value is checked once, where the file is read, and the message names
 //! the line. Nothing behind this module checks again.
@@ -51,7 +51,7 @@ pub enum ValueError {
         /// What the file says.
         value: String,
     },
-    /// Not a place whose time is known.
+    /// An unknown time zone.
     #[error("{value:?} is no time zone: a name of the IANA database, such as Europe/Berlin")]
     NotAZone {
         /// What the file says.
@@ -75,7 +75,7 @@ pub enum ValueError {
         /// What the file says.
         value: String,
     },
-    /// What stands before numbers, with something else than digits in it.
+    /// A dialling prefix with characters other than digits.
     #[error("{value:?} is no prefix of numbers: 1 to 5 digits")]
     NotAPrefix {
         /// What the file says.
@@ -87,7 +87,7 @@ pub enum ValueError {
         /// What the file says.
         value: String,
     },
-    /// Something that nothing can be sent to by HTTP.
+    /// An invalid HTTP URL.
     #[error("{value:?} is no address of a web service: http://host/… or https://host/…")]
     NotAnHttpUrl {
         /// What the file says.
@@ -101,7 +101,7 @@ pub enum ValueError {
         /// What the file says.
         value: String,
     },
-    /// Not where requests come from.
+    /// An invalid source address.
     #[error(
         "{value:?} is no address: 192.0.2.1, 192.0.2.1:5060, [2001:db8::1]:5060 or 192.0.2.0/24"
     )]

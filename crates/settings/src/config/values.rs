@@ -12,7 +12,7 @@ use super::declared::Declared;
 use super::document::SCHEMA;
 use super::{Config, Problem, messages};
 
-/// How far a key may be from a valid one to be taken for a slip (Jaro-Winkler, 1 is equal).
+/// How similar a key must be to a valid one to count as a typo (Jaro-Winkler, 1 is equal).
 const NEAR: f64 = 0.7;
 
 impl Config {

@@ -1,6 +1,6 @@
-//! What the configuration makes of this node's address.
+//! Derives this node's address from the configuration.
 //!
-//! Owns the reading of `[sip]` and `[media]` for it, on a machine with these addresses. Opens nothing.
+//! Reads `[sip]` and `[media]`, given the machine's addresses. Opens nothing.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -31,7 +31,7 @@ impl ServiceAddress {
     }
 }
 
-/// The networks in which these addresses stand, also one that is not here yet because it moves.
+/// The subnets of these addresses, including a movable address that is not on this machine yet.
 fn near(ips: &[IpAddr], own: &[Own]) -> Vec<Network> {
     let mut networks: Vec<Network> = Vec::new();
     for network in own.iter().map(|own| own.network) {

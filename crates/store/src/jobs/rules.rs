@@ -16,7 +16,7 @@ use super::{Job, JobKind, Next, SINCE_VERSION, Step, errors};
 use crate::events::Audience;
 use crate::{Failure, Rules, Transaction, json};
 
-/// Bytes of input in one command. Calls wait behind each in the log.
+/// Bytes of input in one command. Each chunk delays the call commands behind it in the log.
 const CHUNK_BYTES: usize = 256 << 10;
 
 /// Chunks of input that one command deletes.
@@ -162,7 +162,7 @@ impl Rules for Jobs {
         let text = "DELETE FROM job_input WHERE number IN
                     (SELECT number FROM job_input WHERE input = ?1 ORDER BY part, chunk LIMIT ?2)";
         if tx.db.execute(text, [about, CHUNKS_DELETED_MAX as i64])? == CHUNKS_DELETED_MAX {
-            // One millisecond later is the next command.
+            // A deadline one millisecond later fires in the next command.
             delete_input_at(tx, about, tx.at + 1)?;
         }
         Ok(())

@@ -21,13 +21,13 @@ pub(super) const OF_PARTNER: &str = "SELECT next_ms, number FROM tandem_outbox_r
 pub struct Destination {
     /// Different for each destination.
     pub name: String,
-    /// Deliveries to it that may be under way at once. The others wait in the outbox.
+    /// How many deliveries to it may be in flight at once. The others wait in the outbox.
     pub places: usize,
 }
 
-/// The numbers of at most [`AT_ONCE`] deliveries that are due and have a place. Destinations take turns.
+/// The numbers of at most [`AT_ONCE`] deliveries that are due and have a free slot. Destinations take turns.
 ///
-/// `under_way` counts the places in use by the destination's name.
+/// `under_way` counts the slots in use by the destination's name.
 ///
 /// # Errors
 /// The file cannot be read.

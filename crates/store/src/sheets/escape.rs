@@ -1,12 +1,11 @@
 //! Keeps people's text from becoming a formula, or another cell, in a spreadsheet.
 
-/// What formulas begin with, also as Chinese keyboards write it.
+/// The characters that start a formula, including the full-width forms of Chinese keyboards.
 const BEGINNINGS: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
 
-/// A text in which no spreadsheet finds a formula: one that begins like one gets an apostrophe
-/// before it. Numbers that callers show may begin with `+`, and get one, too. Where a semicolon
-/// parts cells, quotes that stand behind a comma hold nothing together; so what follows a semicolon
-/// or a line's end within the text is treated as a beginning. [`plain`] takes it back.
+/// Escapes a text so that no spreadsheet finds a formula in it: one that starts like a formula gets a leading apostrophe.
+/// So does a caller ID that starts with `+`. Where cells are separated by semicolons, quotes after a comma have no effect,
+/// so whatever follows a semicolon or a line break is also treated as a start. [`plain`] reverses this.
 pub fn harmless(text: &str) -> String {
     let mut harmless = String::with_capacity(text.len() + 1);
     if text.starts_with(['\t', '\r', '\n']) {
@@ -23,7 +22,7 @@ pub fn harmless(text: &str) -> String {
     harmless
 }
 
-/// A text without white space at its beginning as it was before [`harmless`] put apostrophes into it.
+/// Removes the apostrophes that [`harmless`] added to a text without leading white space.
 pub fn plain(text: &str) -> String {
     let mut plain = String::with_capacity(text.len());
     let mut may_begin = true;
@@ -46,7 +45,7 @@ fn parts_cells(character: char) -> bool {
     [';', '\t', '\r', '\n'].contains(&character)
 }
 
-/// RFC 4180 §2: what holds a comma, a quote or a line's end stands in quotes, quotes doubled.
+/// RFC 4180 §2: a field with a comma, a quote or a line break is quoted, and its quotes are doubled.
 pub fn quoted(to: &mut String, text: &str) {
     if text.contains([',', '"', '\r', '\n']) {
         to.push('"');

@@ -1,6 +1,5 @@
-//! Snapshots over sockets that are cut and bent: between sender and receiver is a wire that does
-//! what the test says to each connection in turn. In most tests the wire decrypts and encrypts again, so that a changed
-//! byte reaches the checksum.
+//! Snapshot transfers over faulty connections: a proxy (the wire) cuts or corrupts each connection as the test specifies.
+//! In most tests it decrypts and encrypts again, so that a changed byte reaches the checksum.
 
 use tandem_cluster::identity::{Beginning, Identity};
 use tandem_cluster::presence::{Moment, Presence, Timing};
@@ -93,7 +92,7 @@ fn the_next_leaders_snapshot_takes_the_place_of_an_interrupted_one() {
     let (old, next) = (Node::holding(1, 7), Node::holding(3, 9));
     let cut = Fault::CutAfter(3 * CHUNK_BYTES as u64);
     let wire = Wire::to(receiver.address, vec![cut; ATTEMPTS_MAX]);
-    // It leads no more and ends: this was its only attempt.
+    // It is no longer the leader and stops, so this was its only attempt.
     old.common.stopped.store(true, Ordering::Relaxed);
     old.sends(7, 2, wire.address).unwrap_err();
     receiver.waits("what arrived is kept", |node| !node.common.interrupted().is_empty());
@@ -107,7 +106,7 @@ fn the_next_leaders_snapshot_takes_the_place_of_an_interrupted_one() {
 fn a_snapshot_that_does_not_fit_on_the_disk_is_not_begun() {
     let receiver = Node::listening(2);
     let sender = Node::holding(1, 7);
-    // It would arrive, and the disk would fill while it is taken in.
+    // It would arrive, but the disk would fill during the import.
     let free = sender.file_bytes(7) + RECORDS_BYTES as u64 * 3 / 2;
     receiver.common.free_bytes.store(free, Ordering::Relaxed);
     let wire = Wire::to(receiver.address, Vec::new());
