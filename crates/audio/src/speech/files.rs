@@ -43,10 +43,12 @@ impl Files {
         if self.hangs(path) {
             return Err(hangs());
         }
+        // Taken before the timeout begins, so that the file counts as hanging when it ends.
+        let asked = Instant::now();
         let working = async {
             let place = Arc::clone(&self.places).acquire_owned().await.map_err(io::Error::other)?;
             let ends = Ends { under_way: Arc::clone(&self.under_way), path: path.to_owned() };
-            locked(&self.under_way).entry(path.to_owned()).or_insert_with(Instant::now);
+            locked(&self.under_way).entry(path.to_owned()).or_insert(asked);
             let done = tokio::task::spawn_blocking(move || {
                 let _until_then = (place, ends);
                 work()
