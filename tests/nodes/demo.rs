@@ -68,6 +68,10 @@ async fn a_customer_calls_and_speaks_on_when_a_node_dies() {
     let token = log_in(desk, "ana");
     let (status, lost) = request(desk, "POST", "/api/v1/demo/lost-node", Some(&token), "").unwrap();
     assert_eq!(status, 200, "{lost}");
+    wait_until("the node has ended", A_MINUTE, || {
+        let nodes = get(desk, "/api/v1/nodes", Some(&admin));
+        nodes.ok().is_none_or(|(_, nodes)| nodes.contains("\"up\":false"))
+    });
     phone.hears_a_voice();
     assert!(!phone.has_ended_a_call(), "the call went on");
 

@@ -7,6 +7,8 @@
 mod beside;
 pub mod staged;
 
+use std::time::Duration;
+
 use actix_web::{HttpRequest, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -21,6 +23,9 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_records::has_calls;
 
 use crate::routes::cluster::nodes::views;
+
+/// Between the answer and the end of the node.
+const ANSWER_LEAVES: Duration = Duration::from_millis(200);
 
 /// Whether this is a demonstration.
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
@@ -97,6 +102,10 @@ pub(crate) async fn lose_node(api: web::Data<Api>, who: Who) -> Answer<LostNode>
     };
     let owner = read(&*api.backend, Freshness::Linear, owner).await?;
     let node = owner.ok_or_else(|| conflict("you are in no call: take one first"))?;
-    staged::wish_lost(node);
+    // It may be this node. The task runs on the thread that sends the answer, and so after it.
+    actix_web::rt::spawn(async move {
+        tokio::time::sleep(ANSWER_LEAVES).await;
+        staged::wish_lost(node);
+    });
     Ok(Json(LostNode { node }))
 }
