@@ -17,6 +17,9 @@ use tokio::time::timeout;
 use crate::backup::scheduled::BackupBeforeMigration;
 use crate::waiting;
 
+/// The file in the data directory with which an operator lets the conversion go on without voters that are down.
+const WITHOUT_MISSING: &str = "convert-without-missing-nodes";
+
 /// A shorter wait is worth neither a line in the log nor an HTTP server.
 const REPORT_AFTER: Duration = Duration::from_secs(2);
 
@@ -47,7 +50,8 @@ pub(crate) async fn run(
             .await
     };
     let node = NodeId(config.node.id.get().into());
-    let migration = Migration { node, replica, center: CenterMachine::center };
+    let without_missing = &config.node.data.join(WITHOUT_MISSING);
+    let migration = Migration { node, replica, center: CenterMachine::center, without_missing };
     let mut migrating = pin!(migration.run(prepare, |why| says.set(why)));
     if let Ok(done) = timeout(REPORT_AFTER, &mut migrating).await {
         return Ok(done?);

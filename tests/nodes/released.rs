@@ -309,6 +309,62 @@ fn an_old_cluster_takes_no_work_and_keeps_its_version_until_every_voter_agrees()
     assert_eq!(Person::at(nodes[2].http, "eva").tries("GET", "sign-in/me", "").0, 200);
 }
 
+#[test]
+fn an_operator_converts_without_a_lost_voter_and_can_then_remove_it() {
+    let (folder, nodes) = converted_without_node_3();
+    let operators = nodes.each_ref().map(operator_at);
+    // Only the leader removes members.
+    wait_until("the lost voter is removed", HALF_A_MINUTE, || {
+        operators.iter().any(|Person { at, token }| {
+            let answer =
+                request(*at, "DELETE", "/api/v1/members/3?accept_loss=true", Some(token), "");
+            answer.is_ok_and(|(status, _)| status == 204)
+        })
+    });
+    assert_eq!(as_stored(&folder.join("data1")).0["cdr"].len(), 40);
+}
+
+#[test]
+fn a_voter_that_missed_the_conversion_returns_with_its_recordings() {
+    let (folder, _nodes) = converted_without_node_3();
+    let data = |node: u8| folder.join(format!("data{node}"));
+    let parts: BTreeSet<String> = (1..=3).flat_map(|node| recording_parts(&data(node))).collect();
+    let mut late = member(&folder, 3);
+    late.wait_ready();
+    let admin = Person::at(late.http, "admin");
+    wait_until("the nodes are found equal", HALF_A_MINUTE, || {
+        admin.gets("audit")["covers"].to_string().contains("the rows of nodes 1, 2, 3 are equal")
+    });
+    wait_until("all recordings are in the file store", HALF_A_MINUTE, || {
+        let report = admin.posts("file-store/check", &serde_json::json!({}));
+        report["needed"] == parts.len() && report["under_replicated"] == 0 && report["lost"] == 0
+    });
+}
+
+/// Nodes 1 and 2 of a cluster of version 4, whose recordings are listed only at the nodes that have them.
+fn converted_without_node_3() -> (PathBuf, [Node; 2]) {
+    let folder = unpacked(4, "cluster.tar.xz");
+    let (hold, file) = (folder.join("data1/hold-version"), "convert-without-missing-nodes");
+    std::fs::write(&hold, "").unwrap();
+    std::fs::write(folder.join("data2").join(file), "").unwrap();
+    let mut nodes = [1, 2].map(|node| member(&folder, node));
+    wait_until("the file skips no voter that is up", HALF_A_MINUTE, || {
+        get(nodes[1].http, "/readyz", None).is_ok_and(|(_, why)| why.contains("Still missing: 1. "))
+    });
+    std::fs::remove_file(hold).unwrap();
+    nodes.iter_mut().for_each(Node::wait_ready);
+    assert_eq!(operator_at(&nodes[0]).gets("status")["agreed"], NEWEST);
+    (folder, nodes)
+}
+
+/// The administrator of the stored configuration. `admin` is only in the files, which take effect when all nodes have them.
+fn operator_at(node: &Node) -> Person {
+    let nobody = Person { at: node.http, token: String::new() };
+    let login =
+        nobody.posts("login", &serde_json::json!({ "user": "operator", "password": "drill" }));
+    Person { token: login["token"].as_str().unwrap().to_owned(), ..nobody }
+}
+
 /// Starts a node of `cluster.tar.xz`.
 fn member(folder: &Path, node: u8) -> Node {
     let (config, data) =

@@ -6,6 +6,7 @@
 //!
 //! A new cluster takes the same way, because every log begins at the oldest version. Only the program uses this crate.
 
+use std::path::Path;
 use std::time::Duration;
 
 use tandem_center::version::{OLDEST_SERVED, Reads};
@@ -48,6 +49,8 @@ pub struct Migration<'a, M: Machine> {
     pub replica: &'a ReplicaHandle<M>,
     /// Finds the state in the replica's machine.
     pub center: fn(&M) -> &Center,
+    /// While this file exists, the conversion does not wait for voters that are down. They cannot be removed before it.
+    pub without_missing: &'a Path,
 }
 
 /// What a node does next, once it has caught up.
@@ -121,7 +124,7 @@ impl<M: Machine> Migration<'_, M> {
         let has_data = !self.read(|center| center.directory().is_unset());
         // A new cluster has nothing to back up, so its leader does not wait for the other founders.
         let voters = match (has_data, status.role.leading) {
-            (true, _) => Vec::from_iter(status.members.voters.iter().copied().map(NodeId)),
+            (true, _) => self.awaited(status.members.voters.iter().copied().map(NodeId).collect()),
             (false, true) => vec![self.node],
             (false, false) => return Ok(None),
         };
@@ -136,11 +139,15 @@ impl<M: Machine> Migration<'_, M> {
                 let nodes = Vec::from_iter(nodes.iter().map(ToString::to_string)).join(", ");
                 let why = format!(
                     "the data has format version {version}, and is converted when all voters run this release and have a \
-                     backup. Still missing: {nodes}"
+                     backup. Still missing: {nodes}. If a missing machine is gone for good, create the file {}",
+                    self.without_missing.display()
                 );
                 return Ok(Some(self.with_link_failures(why)));
             }
-            Step::Agree(version) if status.role.leading => {
+            // The operator's file may be at any node.
+            Step::Agree(version)
+                if status.role.leading || voters.len() < status.members.voters.len() =>
+            {
                 Command::Agree { version, nodes: voters }
             }
             Step::Agree(_) => return Ok(None),
@@ -151,6 +158,13 @@ impl<M: Machine> Migration<'_, M> {
             // The next round sees whether it was committed.
             Ok(Ok(_)) | Err(_) => None,
         })
+    }
+
+    /// The voters that must agree: all, or by the operator's choice those that are up, if they are a majority.
+    fn awaited(&self, voters: Vec<NodeId>) -> Vec<NodeId> {
+        let is_up = |node: &NodeId| *node == self.node || self.replica.hears(node.0);
+        let up = Vec::from_iter(voters.iter().copied().filter(is_up));
+        if up.len() * 2 > voters.len() && self.without_missing.exists() { up } else { voters }
     }
 
     async fn catch_up(&self) -> bool {
