@@ -5,7 +5,7 @@
 use std::io::{Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream, UdpSocket};
 use std::path::Path;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use serde_json::json;
 use tandem_sip::auth::{self, Credentials};
@@ -273,9 +273,11 @@ fn baresip_shows_the_voicemail_of_its_agents_queues_until_it_is_handled() {
     let node = Inside::start("127.0.113.51", &entries, &[("voicemail", VOICEMAIL)]);
     let _api = node.serves_http();
     let mut phone = Softphone::of_caller("lamp", "127.0.113.52", node.sip(), 440.0);
-    // baresip loops for ever if it registers in the millisecond in which this module loads. So the account comes later.
+    // This module starts a timer of 1 ms, and baresip 1.0 loops for ever if it has registered before that fires. So the
+    // account is typed when the timer is due.
     phone.types("/insmod mwi.so\n");
     wait_until("the module is loaded", A_MINUTE, || phone.log().contains("loaded module"));
+    std::thread::sleep(Duration::from_millis(2));
     phone.types(&format!("/uanew <sip:ana@{}>;auth_pass=ana;regint=60\n", node.sip()));
     let shows = |text: &str| {
         wait_until(text, A_MINUTE, || {

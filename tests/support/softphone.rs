@@ -110,7 +110,7 @@ impl Softphone {
         let account = format!("<sip:{name}@{node}>;{account}{srtp};audio_codecs=pcma,pcmu\n");
         fs::write(home.join("accounts"), account).unwrap();
         fs::write(home.join("contacts"), "").unwrap();
-        let log = fs::File::create(home.join("log")).unwrap();
+        let log = fs::File::create(home.join("phone.log")).unwrap();
         let words: Vec<_> = within.iter().map(String::as_str).chain(["baresip"]).collect();
         let child = Command::new(words[0])
             .args(&words[1..])
@@ -150,7 +150,7 @@ impl Softphone {
 
     /// How often it has rung.
     pub fn calls_offered(&self) -> usize {
-        fs::read_to_string(self.home.join("log")).unwrap().matches("Incoming call").count()
+        self.log().matches("Incoming call").count()
     }
 
     /// Whether a call that it was in is over, whoever has ended it.
@@ -160,7 +160,7 @@ impl Softphone {
 
     /// What it has printed.
     pub fn log(&self) -> String {
-        fs::read_to_string(self.home.join("log")).unwrap()
+        fs::read_to_string(self.home.join("phone.log")).unwrap()
     }
 
     /// What the present call brought, as baresip writes it; nothing before the first.

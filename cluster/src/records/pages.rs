@@ -238,8 +238,10 @@ mod tests {
                     std::thread::sleep(std::time::Duration::from_micros(300));
                 }
             });
-            let (source, mut last) = (Source::new(&records), -1);
-            for round in 0..100 {
+            let (source, mut last, mut round) = (Source::new(&records), -1, 0);
+            // Either thread may be the faster one.
+            while round < 100 || last <= 100 {
+                round += 1;
                 let mut pages = source.hold().unwrap();
                 let copy = folder.path().join(format!("copy-{round}"));
                 let (mut to, mut part) = (File::create(&copy).unwrap(), vec![0; 10_000]);
@@ -257,7 +259,6 @@ mod tests {
                 std::fs::remove_file(copy).unwrap();
             }
             ends.store(true, Ordering::Relaxed);
-            assert!(last > 100, "{last}");
         });
     }
 }
