@@ -149,6 +149,28 @@ fn the_smallest_example_of_the_manual_is_safe() {
     assert!(is_valid && !said.contains("An upgrade"), "{said}");
 }
 
+#[test]
+fn a_flow_file_that_names_a_missing_channel_runs_and_is_warned_of() {
+    let folder = fresh_directory("references");
+    let (file, data) = (folder.join("node.toml"), folder.join("data"));
+    let text = format!(
+        "[sip]\nudp = ['127.0.0.1:5060']\ntcp = []\n[flows]\ndirectory = 'flows'\n\
+         [[agent]]\nid = 'admin'\nrole = 'administrator'\npassword = '{PASSWORD}'\n"
+    );
+    fs::write(&file, text).unwrap();
+    let flow = "start = 'tell'\nsteps.end = { do = 'hang_up' }\n\
+        steps.tell = { do = 'notify', channel = 'sms', text = 'Hello', next = 'end', on_failure = 'end' }";
+    fs::create_dir(folder.join("flows")).unwrap();
+    fs::write(folder.join("flows/thanks.toml"), flow).unwrap();
+    let warning = "in flow thanks, step tell needs the channel sms, which does not exist";
+
+    let (_node, admin) = start(&file, "127.0.0.1:8080", &data, PASSWORD, NEWEST);
+    let warnings = admin.gets("configuration/warnings").to_string();
+    assert!(warnings.contains(warning) && warnings.contains("thanks/tell"), "{warnings}");
+    let (is_valid, said) = tandem(&["check"], &file, &data);
+    assert!(is_valid && said.contains(warning), "{said}");
+}
+
 fn released(version: u8) -> (PathBuf, PathBuf) {
     let folder = fresh_directory("upgraded");
     let archive = format!("{}/tests/released/{version}/node.tar.xz", env!("CARGO_MANIFEST_DIR"));

@@ -3,11 +3,15 @@
 //! `tandem check`, the log and the desk show this advice. It rejects nothing, because it cannot know every network. Each
 //! warning says what was found and what to configure.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::Path;
+use std::sync::Arc;
 
 use tandem_center::diagnostic::{Diagnostic, Reason};
+use tandem_center::flow::{Flow, FlowName};
+use tandem_host::service::Features;
 use tandem_settings::address::machine::Own;
 use tandem_settings::address::network::Reach;
 use tandem_settings::address::settings::TakeoverMode;
@@ -85,13 +89,36 @@ pub fn in_force(node: &crate::node::Node) -> Vec<Diagnostic> {
     let found = node.unknown_callers.advice().chain(advice(config, &own));
     let found = found.chain(crate::account_advice::of_sign_ins(node, config));
     let flows = node.replica.read_local(|machine| machine.center().directory().flows.clone());
-    let found = found.chain(crate::secret_input::advice(&flows));
+    let found = found.chain(of_flows(&node.features, config, &flows));
     let found =
         found.map(|advice| Diagnostic { message: advice.to_string(), reason: advice.reason });
     let found = found.chain(node.version_hold_warning()).chain(node.trial_warning());
     let found =
         found.chain(config.fraud_advice()).chain(crate::machine_requirements::diagnostics(config));
     found.map(|warning| with_names(config, warning)).collect()
+}
+
+/// The warnings about these flows. Publishing refuses a new broken reference, but a flow from a node's folder or from an
+/// earlier release must keep answering its calls.
+#[must_use]
+pub fn of_flows(
+    features: &Features,
+    config: &Config,
+    flows: &BTreeMap<FlowName, Arc<str>>,
+) -> Vec<Advice> {
+    let mut found = Vec::new();
+    for flow in flows.iter().filter_map(|(name, text)| Flow::parse(name, text).ok()) {
+        found.extend(crate::secret_input::advice(&flow));
+        for (step, mut problem) in features.broken_references(&flow, config) {
+            problem.message = format!("in flow {}, {}", flow.name, problem.message);
+            let params = problem.reason.iter_mut().flat_map(|reason| &mut reason.params);
+            for (_, value) in params.filter(|(param, _)| *param == "step") {
+                *value = format!("{}/{step}", flow.name);
+            }
+            found.push(Advice::new("[flows]", problem));
+        }
+    }
+    found
 }
 
 /// The message keeps the ids of the file, and the parameters get the names that the desk shows.

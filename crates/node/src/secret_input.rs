@@ -4,12 +4,9 @@
 //! call or conversation, its owner.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use reqwest::Url;
-use tandem_center::flow::{
-    FETCHED_SECRET_BYTES_MAX, FeatureRequest, Flow, FlowName, HttpRequest, IvrResult,
-};
+use tandem_center::flow::{FETCHED_SECRET_BYTES_MAX, FeatureRequest, Flow, HttpRequest, IvrResult};
 use tandem_host::steps::UNUSABLE;
 use tandem_outgoing::excerpt;
 
@@ -67,24 +64,21 @@ impl Node {
     }
 }
 
-/// A warning for each step of these flows that seems to ask for a PIN without saying so, or to store a token.
-#[must_use]
-pub fn advice(flows: &BTreeMap<FlowName, Arc<str>>) -> Vec<Advice> {
+/// A warning for each step that seems to ask for a PIN without saying so, or to store a token.
+pub(crate) fn advice(flow: &Flow) -> Vec<Advice> {
     let mut found = Vec::new();
-    for flow in flows.iter().filter_map(|(name, text)| Flow::parse(name, text).ok()) {
-        for step in flow.suspected_secrets() {
-            let text = if flow.masks_answer(step) {
-                advice_secret_masked(step, &flow.name)
-            } else {
-                advice_secret_assumed(step, &flow.name)
-            };
-            found.push(Advice::new("secret_input", text));
-        }
-        for (name, step) in flow.http_steps() {
-            let mut plain = step.save.iter().filter(|(name, _)| !step.secrets.contains(*name));
-            if plain.any(|(_, pointer)| is_token(pointer)) {
-                found.push(Advice::new("save_secret", advice_token_stored(name, &flow.name)));
-            }
+    for step in flow.suspected_secrets() {
+        let text = if flow.masks_answer(step) {
+            advice_secret_masked(step, &flow.name)
+        } else {
+            advice_secret_assumed(step, &flow.name)
+        };
+        found.push(Advice::new("secret_input", text));
+    }
+    for (name, step) in flow.http_steps() {
+        let mut plain = step.save.iter().filter(|(name, _)| !step.secrets.contains(*name));
+        if plain.any(|(_, pointer)| is_token(pointer)) {
+            found.push(Advice::new("save_secret", advice_token_stored(name, &flow.name)));
         }
     }
     found

@@ -13,6 +13,7 @@ use tandem_node::flows::FlowFolder;
 use tandem_settings::config::Config;
 
 use crate::cli::screen;
+use crate::features::FEATURES;
 
 /// Recorded prompts that flows name and that cannot be played: their callers would hear nothing.
 fn silent_prompts(
@@ -48,7 +49,7 @@ pub(super) fn check_flows(config: &Config, folder: &Path) -> anyhow::Result<Vec<
     flows.look(&around)?;
     let mut problems: Vec<String> = flows.errors().iter().map(ToString::to_string).collect();
     let names = flows.texts();
-    for advice in tandem_node::secret_input::advice(&names) {
+    for advice in tandem_node::advice::of_flows(&FEATURES.for_node(), config, &names) {
         screen::say(&format!("advice: {advice}"));
     }
     problems.extend(silent_prompts(&config.input(&config.prompts.directory), &around, &names));
