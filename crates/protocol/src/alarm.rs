@@ -312,7 +312,7 @@ impl Kind {
                 false,
                 15 * 60_000,
                 "See why in the log: the other nodes' HTTP addresses in [[cluster.member]], their \
-                 disks, the clocks. ClientCommand not discard any node's disk meanwhile.",
+                 disks, the clocks. Do not discard any node's disk meanwhile.",
             ),
             Self::ObjectStoreFailing => (
                 "object-store-failing",
