@@ -22,11 +22,12 @@ const CHECK_EVERY: Duration = Duration::from_secs(10);
 pub(super) async fn follow_configuration(node: Weak<Node>) {
     // The configuration that the records last matched, and when that was checked.
     let (mut known, mut checked) = (None, Instant::now());
+    let mut leading_since = None;
     loop {
         tandem_host::workers::tick(POLL_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         if !node.is_job_leader() {
-            known = None;
+            (known, leading_since) = (None, None);
             node.features.problems.lock().unwrap_or_else(PoisonError::into_inner).clear();
             node.metrics.jobs.reset();
             continue;
@@ -35,7 +36,8 @@ pub(super) async fn follow_configuration(node: Weak<Node>) {
         let now = Some((hash, node.in_force().revision, node.agreed_files(), node.version()));
         if now != known || checked.elapsed() > CHECK_EVERY {
             (known, checked) = (now, Instant::now());
-            if let Err(error) = check(&node).await {
+            let has_led = leading_since.get_or_insert(checked).elapsed();
+            if let Err(error) = check(&node, has_led).await {
                 tracing::info!(%error, "the records do not have the configuration yet");
                 known = None;
                 sleep(RETRY_AFTER).await;
@@ -44,7 +46,7 @@ pub(super) async fn follow_configuration(node: Weak<Node>) {
     }
 }
 
-async fn check(node: &Node) -> anyhow::Result<()> {
+async fn check(node: &Node, has_led: Duration) -> anyhow::Result<()> {
     // First, so that damaged records cannot hold it up.
     crate::emergency::configure(node).await?;
     let (services, now) = (node.features.services.clone(), node.replica.log_time().cast_signed());
@@ -56,7 +58,10 @@ async fn check(node: &Node) -> anyhow::Result<()> {
         found.extend(outbox::stuck(db)?.map(|why| (Kind::PartnerUnreached, why)));
         let unprocessed = tandem_store::unprocessed::alarm(db, now)?;
         found.extend(unprocessed.map(|why| (Kind::RecordUnprocessed, why)));
-        found.extend(jobs::trouble(db, now)?.map(|why| (Kind::JobFailing, why)));
+        found.extend(
+            jobs::trouble(db, now, now - has_led.as_millis() as i64)?
+                .map(|why| (Kind::JobFailing, why)),
+        );
         Ok(found)
     };
     let found = node.ask(find).await?;

@@ -203,15 +203,22 @@ pub fn counts(from: &Connection) -> rusqlite::Result<Vec<(String, String, i64)>>
     all(from, "SELECT kind, state, count(*) FROM job GROUP BY 1, 2", [], |row| row.try_into())
 }
 
-/// Describes the job that an operator has to look at, if there is one. `now` is in Unix milliseconds.
+/// Describes the job that an operator has to look at, if there is one. Both times are in Unix milliseconds.
+///
+/// The wait before `leading_since` does not count as being stuck: the nodes may have been stopped, or converting their data.
 ///
 /// A job that was refused for its input is not among them: its owner sees the error and can correct the file.
 ///
 /// # Errors
 /// The file cannot be read.
-pub fn trouble(from: &Connection, now: i64) -> rusqlite::Result<Option<String>> {
-    let mut stuck = runnable(from)?.into_iter().map(|job| job.view);
-    if let Some(JobView { id, kind, .. }) = stuck.find(|job| job.updated < now - STUCK_AFTER_MS) {
+pub fn trouble(
+    from: &Connection,
+    now: i64,
+    leading_since: i64,
+) -> rusqlite::Result<Option<String>> {
+    let is_stuck = |job: &JobView| job.updated.max(leading_since) < now - STUCK_AFTER_MS;
+    let stuck = runnable(from)?.into_iter().map(|job| job.view).find(is_stuck);
+    if let Some(JobView { id, kind, .. }) = stuck {
         return Ok(Some(format!("job {id} ({kind}) is making no progress")));
     }
     let which = "state = 'failed' AND ended_ms > ?1 AND NOT EXISTS (SELECT 1 FROM job AS later

@@ -61,7 +61,7 @@ fn a_failure_before_the_commit_undoes_the_job_and_wakes_no_operator() {
     log.runs();
     let job = log.job(id);
     assert_eq!((job.state, job.error.unwrap().message), (JobState::Failed, "wrong".to_owned()));
-    assert_eq!((log.numbers(), trouble(&log.db, log.now)), (vec![], Ok(None)));
+    assert_eq!((log.numbers(), trouble(&log.db, log.now, 0)), (vec![], Ok(None)));
 }
 
 #[test]
@@ -76,9 +76,12 @@ fn a_committed_job_is_retried_and_raises_the_alarm_when_it_is_stuck() {
     let job = log.job(id);
     assert_eq!((job.state, job.error.is_some()), (JobState::Running, true));
     assert_eq!((is_committed(&log.db, Copying::KIND), log.numbers()), (Ok(true), vec![COMMITS]));
-    assert_eq!(trouble(&log.db, log.now), Ok(None));
-    let stuck = trouble(&log.db, log.now + 2 * MINUTE_MS).unwrap();
+    assert_eq!(trouble(&log.db, log.now, 0), Ok(None));
+    let stuck = trouble(&log.db, log.now + 2 * MINUTE_MS, 0).unwrap();
     assert_eq!(stuck.as_deref(), Some("job 1 (copying) is making no progress"));
+    let restarted = log.now + DAY_MS;
+    assert_eq!(trouble(&log.db, restarted + 4 * MINUTE_MS, restarted), Ok(None));
+    assert_eq!(trouble(&log.db, restarted + 6 * MINUTE_MS, restarted), Ok(stuck));
 }
 
 #[test]
@@ -86,11 +89,11 @@ fn a_job_that_gives_up_after_the_commit_raises_the_alarm_until_another_succeeds(
     let mut log = Log::new();
     log.starts(&[COMMITS, GIVES_UP]).unwrap();
     log.runs();
-    assert_eq!(trouble(&log.db, log.now), Ok(Some("job 1 (copying) has failed".to_owned())));
-    assert_eq!(trouble(&log.db, log.now + DAY_MS), Ok(None));
+    assert_eq!(trouble(&log.db, log.now, 0), Ok(Some("job 1 (copying) has failed".to_owned())));
+    assert_eq!(trouble(&log.db, log.now + DAY_MS, 0), Ok(None));
     log.starts(&[]).unwrap();
     log.runs();
-    assert_eq!(trouble(&log.db, log.now), Ok(None));
+    assert_eq!(trouble(&log.db, log.now, 0), Ok(None));
 }
 
 #[test]
