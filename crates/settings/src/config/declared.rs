@@ -81,6 +81,9 @@ pub struct Section {
     pub references: &'static [(&'static str, &'static str)],
     /// The keys of flow steps that refer to an entry, separated by spaces.
     pub step_keys: &'static str,
+    /// The keys of an entry that the oldest served version lacks, each with the version that has it. The empty key stands for
+    /// the whole section. They are published only when all nodes read them.
+    pub new_keys: &'static [(&'static str, u8)],
 }
 
 /// How a section is written and stored.
@@ -100,7 +103,7 @@ impl Section {
     /// Without secrets and references.
     #[must_use]
     pub const fn new(path: &'static str, form: Form, about: &'static str) -> Self {
-        Self { path, form, about, secrets: &[], references: &[], step_keys: "" }
+        Self { path, form, about, secrets: &[], references: &[], step_keys: "", new_keys: &[] }
     }
 
     /// Those of this program, by path.

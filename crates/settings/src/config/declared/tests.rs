@@ -26,6 +26,7 @@ impl Setting for Partner {
     const SECTION: Section = Section {
         secrets: &["secret"],
         references: &[("queue", "queue")],
+        new_keys: &[("queue", 7)],
         ..Section::new("partner", Form::Objects, "Partners.")
     };
 
@@ -96,4 +97,12 @@ fn its_keys_and_values_count_in_what_a_text_means() {
     assert_ne!(meaning(""), meaning("queue = 'q'"));
     let kind = objects::Kind::named("partner").unwrap();
     assert_eq!(["queue", "queu"].map(|key| kind.has_key(key)), [true, false]);
+}
+
+#[test]
+fn a_declared_new_key_waits_for_its_version() {
+    let unknown = |version, text| crate::config::new_keys::unknown_to(version, text);
+    let text = "partner = [{ id = 'a', queue = 'q' }]";
+    assert_eq!((unknown(6, text), unknown(7, text)), (vec!["partner.queue".to_owned()], vec![]));
+    assert_eq!(unknown(6, "partner = [{ id = 'a' }]"), [""; 0]);
 }
