@@ -37,6 +37,8 @@ pub fn api_config(http: &Http) -> ApiConfig {
 }
 
 #[cfg(test)]
+mod alarms;
+#[cfg(test)]
 mod flows;
 #[cfg(test)]
 mod openapi;

@@ -117,7 +117,7 @@ fn types(command: &str, cluster: &Cluster, node: usize) -> String {
 fn each_alarm_and_each_rule_has_a_section_that_says_three_things() {
     let runbook = Runbook::read();
     let rules = fs::read_to_string(grafana().join("alerts.yml")).unwrap();
-    let mut wanted: BTreeSet<String> = Kind::ALL.map(|kind| kind.facts().name.to_owned()).into();
+    let mut wanted = BTreeSet::from_iter(Kind::all().map(|kind| kind.facts().name.to_owned()));
     for rule in rules.split("- alert: ").skip(1) {
         let name = rule.lines().next().unwrap();
         let url = rule.split("runbook_url: \"").nth(1).and_then(|rest| rest.split('"').next());
@@ -137,7 +137,7 @@ fn each_alarm_and_each_rule_has_a_section_that_says_three_things() {
     let (alarms, _) = runbook.0.split_once(PROCEDURES).unwrap();
     let alarms = Runbook(alarms.to_owned());
     for (anchor, text) in alarms.sections() {
-        let is_alarm = Kind::ALL.iter().any(|kind| kind.facts().name == anchor);
+        let is_alarm = Kind::all().any(|kind| kind.facts().name == anchor);
         let is_of_rule = text.split('`').any(|word| rules.contains(&format!("alert: {word}\n")));
         assert!(is_alarm || is_of_rule, "{anchor} is about nothing that can be alarmed");
     }

@@ -1,5 +1,8 @@
 //! What an operator can be alarmed of, each with how bad it is and what to do. When it is so is for the node to say.
 
+#[doc(hidden)]
+pub use inventory;
+
 pub use self::facts::{Facts, Severity};
 pub use self::view::Alarm;
 
@@ -45,10 +48,6 @@ pub enum Kind {
     EncryptionFailing,
     /// This node's last good backup is too old, or it has none.
     BackupOverdue,
-    /// This node could not take or verify a backup.
-    BackupFailed,
-    /// An API key that is in use ends soon, or has ended.
-    ApiKeyExpiring,
     /// This node cannot use the object store.
     ObjectStoreFailing,
     /// Calls are refused since tasks run late or commits wait.
@@ -65,16 +64,10 @@ pub enum Kind {
     FilesDiffer,
     /// The copy of the records in PostgreSQL does not go on.
     HistoryStopped,
-    /// A work order is due in a year whose holidays its calendar does not have.
-    HolidaysUnknown,
-    /// An open work order was dated by a clock that was ahead.
-    OrdersMisdated,
     /// A feature has failed on a stored record, which may be missing from its reports.
     RecordUnprocessed,
     /// A job has failed, or makes no progress.
     JobFailing,
-    /// Events do not reach a webhook endpoint.
-    EndpointFailing,
     /// Erased data cannot be removed from this node's disk.
     ErasurePending,
     /// Somebody has dialled an emergency number.
@@ -91,14 +84,6 @@ pub enum Kind {
     QueueUnserved,
     /// Callers of a queue wait long, or many hang up.
     CallersWait,
-    /// A running campaign cannot dial until somebody removes the cause.
-    CampaignStalled,
-    /// A campaign's abandoned calls are close to its limit for the day.
-    CampaignAbandons,
-    /// A campaign's list cannot be read from its source, or its results cannot be written back.
-    ListSource,
-    /// A flow's query of a database fails.
-    DatabaseFailing,
     /// A flow's stored credential is rejected, or gets no token.
     CredentialFailing,
     /// The speech process or an outside speech engine fails.
@@ -113,11 +98,24 @@ pub enum Kind {
     RecordsLarge,
     /// Computers may trust an unsafe root of this centre, or a private key of HTTPS cannot be opened.
     HttpsSetupNeeded,
+    /// One that a feature has declared with [`crate::alarms!`].
+    Own(&'static Facts),
+}
+
+inventory::collect!(Kind);
+
+/// Declares a feature's alarms, as constants of [`Kind`], to every program that links its crate.
+#[macro_export]
+macro_rules! alarms {
+    ($($(#[$doc:meta])* $vis:vis $name:ident = $facts:expr;)+) => {$(
+        $(#[$doc])*
+        $vis const $name: $crate::alarm::Kind = $crate::alarm::Kind::Own(&$facts);
+        $crate::alarm::inventory::submit! { $name }
+    )+};
 }
 
 impl Kind {
-    /// All of them.
-    pub const ALL: [Self; 52] = [
+    const OF_CORE: [Self; 43] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodesFlapping,
@@ -136,8 +134,6 @@ impl Kind {
         Self::FilesLost,
         Self::EncryptionFailing,
         Self::BackupOverdue,
-        Self::BackupFailed,
-        Self::ApiKeyExpiring,
         Self::ObjectStoreFailing,
         Self::Overload,
         Self::CallsFull,
@@ -146,11 +142,8 @@ impl Kind {
         Self::CertificateExpires,
         Self::FilesDiffer,
         Self::HistoryStopped,
-        Self::HolidaysUnknown,
-        Self::OrdersMisdated,
         Self::RecordUnprocessed,
         Self::JobFailing,
-        Self::EndpointFailing,
         Self::ErasurePending,
         Self::EmergencyCall,
         Self::CallLimitReached,
@@ -159,10 +152,6 @@ impl Kind {
         Self::ChannelFailing,
         Self::QueueUnserved,
         Self::CallersWait,
-        Self::CampaignStalled,
-        Self::CampaignAbandons,
-        Self::ListSource,
-        Self::DatabaseFailing,
         Self::CredentialFailing,
         Self::SpeechEngineFailed,
         Self::RecordingsOverLimit,
@@ -172,12 +161,18 @@ impl Kind {
         Self::HttpsSetupNeeded,
     ];
 
+    /// Those of this program, in no fixed order.
+    pub fn all() -> impl Iterator<Item = Self> {
+        Self::OF_CORE.into_iter().chain(inventory::iter::<Self>.into_iter().copied())
+    }
+
     /// See [`Facts`].
     #[must_use]
     #[expect(clippy::too_many_lines, reason = "one arm for each kind, each a table's row")]
     pub fn facts(self) -> Facts {
         let (page, ticket) = (Severity::Page, Severity::Ticket);
         let (name, severity, of_cluster, raise_after_ms, action) = match self {
+            Self::Own(facts) => return *facts,
             Self::NodeMissed => (
                 "node-missed",
                 page,
@@ -337,20 +332,6 @@ impl Kind {
                 0,
                 "Check the schedule under Admin, Backups, or the timer that runs `tandem backup`.",
             ),
-            Self::BackupFailed => (
-                "backup-failed",
-                ticket,
-                false,
-                0,
-                "Remove the cause, then press Back up now under Admin, Backups.",
-            ),
-            Self::ApiKeyExpiring => (
-                "api-key-expiring",
-                ticket,
-                false,
-                0,
-                "Create a new key under API keys, give it to the program, and revoke the old one.",
-            ),
             Self::FilesLost => (
                 "files-lost",
                 page,
@@ -448,36 +429,6 @@ impl Kind {
                 0,
                 "Call more agents to the queue, or let it overflow earlier.",
             ),
-            Self::CampaignStalled => (
-                "campaign-stalled",
-                ticket,
-                false,
-                30_000,
-                "Remove the cause that the alarm names; `tandem ctl campaigns` shows it too. The campaign \
-                 then continues by itself.",
-            ),
-            Self::CampaignAbandons => (
-                "campaign-abandons",
-                ticket,
-                false,
-                5 * 60_000,
-                "The limit holds, but the campaign dials more slowly. Add agents, or lower its ratio.",
-            ),
-            Self::ListSource => (
-                "list-source-failing",
-                ticket,
-                false,
-                0,
-                "Open the campaign's list to see the error, and check its [[database]]. Reading and \
-                 writing back are retried.",
-            ),
-            Self::DatabaseFailing => (
-                "database-failing",
-                ticket,
-                false,
-                0,
-                "Check the [[database]] and the query that the alarm names. Until it works, flows go on without its data.",
-            ),
             Self::CredentialFailing => (
                 "credential-failing",
                 ticket,
@@ -491,22 +442,6 @@ impl Kind {
                 false,
                 10_000,
                 "Check the engine that the alarm names. Until it works, callers use keys or hear espeak-ng.",
-            ),
-            Self::HolidaysUnknown => (
-                "holidays-unknown",
-                ticket,
-                false,
-                0,
-                "Add that year's holidays to the calendar and publish it: all open orders are counted again. \
-                 Until then they go by the weekdays alone.",
-            ),
-            Self::OrdersMisdated => (
-                "orders-misdated",
-                ticket,
-                false,
-                0,
-                "It was opened while the clock was ahead, so it is due too late. Deal with it now, or open \
-                 it again and merge it into the new order.",
             ),
             Self::RecordUnprocessed => (
                 "record-unprocessed",
@@ -523,13 +458,6 @@ impl Kind {
                 0,
                 "Open Jobs at the desk, or run `tandem ctl jobs`, to see the error. Remove its cause; a job \
                  that is stuck then continues by itself, and one that has failed can be started again.",
-            ),
-            Self::EndpointFailing => (
-                "endpoint-failing",
-                ticket,
-                false,
-                0,
-                "Open Webhooks at the desk to see the error. Repair the receiver, then replay the failed deliveries.",
             ),
             Self::ErasurePending => (
                 "erasure-pending",
@@ -580,6 +508,3 @@ impl Kind {
         Facts { name, severity, of_cluster, raise_after_ms, action }
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -405,7 +405,7 @@ impl Metrics {
         for party in ["agent", "trunk", "other"] {
             drop(self.audio_mos.with_label_values(&[party]));
         }
-        for kind in Kind::ALL {
+        for kind in Kind::all() {
             self.alarm.with_label_values(&[kind.facts().name]).set(0);
         }
         for (counter, labels) in known {

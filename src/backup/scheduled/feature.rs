@@ -12,7 +12,6 @@ use tandem_host::alarms::Condition;
 use tandem_host::service::Service;
 use tandem_host::workers::{Place, Worker};
 use tandem_node::node::Node;
-use tandem_protocol::alarm::Kind;
 use tandem_settings::config::permissions::SYSTEM;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
@@ -20,6 +19,7 @@ use tandem_store::views::{
 };
 use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
+use super::alarms;
 use super::rows::BackupRules;
 use super::{Backups, Observed, disk, observed, routes, worker};
 
@@ -50,7 +50,7 @@ impl Service for Backups {
 
     fn alarms(&self, node: &dyn Host) -> Vec<Condition> {
         let failed =
-            |detail| Condition { kind: Kind::BackupFailed, about: None, detail, mark: None };
+            |detail| Condition { kind: alarms::BACKUP_FAILED, about: None, detail, mark: None };
         Vec::from_iter(observed(node).alarm.clone().map(failed))
     }
 }

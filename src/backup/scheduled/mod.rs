@@ -4,6 +4,7 @@
 //! `rows`, so the `routes` of any node show them all. A node's `worker` starts each `job` when it is `due`, in a child
 //! process: a share that hangs then holds up no call. `disk` measures how fast the data's disk fills.
 
+mod alarms;
 mod disk;
 mod due;
 mod feature;

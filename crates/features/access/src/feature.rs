@@ -22,6 +22,7 @@ use tandem_store::views::{
 };
 use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
+use crate::alarms;
 use crate::{Access, KeyCommand, key_routes, keys, log_routes};
 
 impl Feature for Access {
@@ -83,7 +84,7 @@ impl Service for Access {
     fn problems(&self, db: &Connection, now: i64) -> rusqlite::Result<Vec<(Kind, String)>> {
         let ending = keys::list(db)?.into_iter().filter(|key| key.needs_replacing(now));
         let names = Vec::from_iter(ending.map(|key| key.name)).join(", ");
-        let problem = (Kind::ApiKeyExpiring, format!("replace these API keys: {names}"));
+        let problem = (alarms::API_KEY_EXPIRING, format!("replace these API keys: {names}"));
         Ok(Vec::from_iter((!names.is_empty()).then_some(problem)))
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! `keys` stores the keys, which `tandem_api::auth::credentials` checks. `log` reads the entries that all features write.
 
+mod alarms;
 mod feature;
 mod key_routes;
 mod keys;

@@ -7,6 +7,7 @@
 //!
 //! [`managing`], [`results`], [`callbacks`] and [`opt_outs`] each have their own commands, tables and routes.
 
+mod alarms;
 pub mod answers;
 pub mod attempts;
 mod audit;

@@ -6,8 +6,8 @@ use std::sync::{Mutex, PoisonError};
 use tandem_center::Millis;
 use tandem_host::Host;
 use tandem_host::alarms::Condition;
-use tandem_protocol::alarm::Kind;
 
+use crate::alarms;
 use crate::answers;
 use crate::callbacks::listing;
 use crate::campaign::{self, Campaign};
@@ -30,7 +30,7 @@ pub(crate) fn alarms(node: &dyn Host) -> Vec<Condition> {
 
 /// Replaces the alarms, and empties the metrics.
 pub(crate) fn reset(node: &dyn Host, stalled: &[String], abandoning: &[String]) {
-    let kinds = [(Kind::CampaignStalled, stalled), (Kind::CampaignAbandons, abandoning)];
+    let kinds = [(alarms::CAMPAIGN_STALLED, stalled), (alarms::CAMPAIGN_ABANDONS, abandoning)];
     let conditions =
         kinds.into_iter().filter(|(_, lines)| !lines.is_empty()).map(|(kind, lines)| {
             let mut detail = lines[..lines.len().min(NAMED_MAX)].join(" ");

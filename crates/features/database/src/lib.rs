@@ -4,6 +4,7 @@
 //! transaction. `pool` bounds connections and time, `postgres` and `mysql` speak to the servers, `step` serves flows and
 //! raises the alarm, and `http` serves the flow editor. Nothing is stored.
 
+mod alarms;
 mod feature;
 mod http;
 mod mysql;

@@ -8,8 +8,8 @@ use tandem_api::database_query::DatabaseQuery;
 use tandem_host::Host;
 use tandem_host::alarms::Condition;
 use tandem_host::steps::{StepError, StepResult, UNUSABLE};
-use tandem_protocol::alarm::Kind;
 
+use crate::alarms;
 use crate::pool::{Pools, locked};
 
 /// How long a failure is shown if its query does not run again, as after the flow was corrected.
@@ -59,5 +59,5 @@ pub(crate) fn alarm(node: &dyn Host) -> Option<Condition> {
         0 => latest.clone(),
         more => format!("{latest} (and {more} more)"),
     };
-    Some(Condition { kind: Kind::DatabaseFailing, about: None, detail, mark: None })
+    Some(Condition { kind: alarms::DATABASE_FAILING, about: None, detail, mark: None })
 }

@@ -16,6 +16,7 @@ use tandem_store::{
     Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction,
 };
 
+use crate::alarms;
 use crate::{FollowUp, http, personal_data, status, worker};
 
 impl Data for FollowUp {
@@ -109,7 +110,7 @@ impl Service for FollowUp {
             count => format!(" (and {} more)", count - 1),
         };
         Ok(Vec::from_iter(
-            failing.first().map(|first| (Kind::ListSource, format!("{first}{more}"))),
+            failing.first().map(|first| (alarms::LIST_SOURCE_FAILING, format!("{first}{more}"))),
         ))
     }
 }

@@ -4,6 +4,7 @@
 //! its pages (from `records` or `postgres`) into a list, [`withdrawal`] takes out the leads that need no call any more, and
 //! [`write_back`] returns the results. [`notice`] writes to the people who were not reached. [`status`] only reads.
 
+mod alarms;
 pub mod command;
 pub mod context;
 mod errors;

@@ -10,7 +10,7 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use tandem_host::Host;
 use tandem_host::workers::POLL_EVERY;
-use tandem_protocol::alarm::Alarm;
+use tandem_protocol::alarm::{Alarm, Facts, Severity};
 use tandem_settings::clock::unix_ms;
 use tandem_store::{all, of_json};
 use tokio::task::JoinHandle;
@@ -20,6 +20,17 @@ use crate::command::Command;
 use crate::endpoint::{self, WebhookEndpoint};
 use crate::events::{Event, given};
 use crate::{Webhooks, sender};
+
+tandem_protocol::alarms! {
+    /// Events do not reach a webhook endpoint.
+    pub(crate) ENDPOINT_FAILING = Facts {
+        name: "endpoint-failing",
+        severity: Severity::Ticket,
+        of_cluster: false,
+        raise_after_ms: 0,
+        action: "Open Webhooks at the desk to see the error. Repair the receiver, then replay the failed deliveries.",
+    };
+}
 
 /// Uncommitted events. Beyond this, the oldest is dropped and counted.
 const WAITING_MAX: usize = 128;

@@ -50,7 +50,9 @@ impl Service for Webhooks {
 
     fn problems(&self, db: &Connection, now: i64) -> rusqlite::Result<Vec<(Kind, String)>> {
         let found: Vec<_> = endpoint::list(db)?.iter().filter_map(|to| to.problem(now)).collect();
-        Ok(Vec::from_iter((!found.is_empty()).then(|| (Kind::EndpointFailing, found.join("; ")))))
+        Ok(Vec::from_iter(
+            (!found.is_empty()).then(|| (alarms::ENDPOINT_FAILING, found.join("; "))),
+        ))
     }
 
     fn alarm_changed(&self, node: &dyn Host, alarm: &Alarm, is_raised: bool) {

@@ -26,6 +26,7 @@ use tandem_store::views::{
 };
 use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
+use crate::alarms;
 use crate::command::OrderCommand;
 use crate::permissions::WORK_ORDERS;
 use crate::settings::Partner;
@@ -172,11 +173,12 @@ impl Service for Orders {
 
     fn problems(&self, db: &Connection, now: i64) -> rusqlite::Result<Vec<(Kind, String)>> {
         let unknown = query::provisional(db)?.map(|order| {
-            (Kind::HolidaysUnknown, format!("order {order} is due in a year without holidays"))
+            (alarms::HOLIDAYS_UNKNOWN, format!("order {order} is due in a year without holidays"))
         });
         // An hour is more than a query waits.
-        let misdated = crate::shared::first_open_after(db, now + 3_600_000)?
-            .map(|order| (Kind::OrdersMisdated, format!("order {order} is dated in the future")));
+        let misdated = crate::shared::first_open_after(db, now + 3_600_000)?.map(|order| {
+            (alarms::ORDERS_MISDATED, format!("order {order} is dated in the future"))
+        });
         Ok(unknown.into_iter().chain(misdated).collect())
     }
 }

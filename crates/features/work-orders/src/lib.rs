@@ -8,6 +8,7 @@
 //! [`query`], [`list`], [`replies`], [`reports`], [`sheets`] and [`audit`] only read.
 
 mod actions;
+mod alarms;
 pub mod audit;
 pub mod bus;
 mod clock;

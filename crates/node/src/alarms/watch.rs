@@ -66,7 +66,7 @@ impl Watch {
     }
 
     fn show(&self, node: &Node) {
-        for kind in Kind::ALL {
+        for kind in Kind::all() {
             let standing = self.board.raised().filter(|(raised, _)| *raised == kind).count();
             node.metrics.alarm.with_label_values(&[kind.facts().name]).set(standing as i64);
         }

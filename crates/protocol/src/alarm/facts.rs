@@ -16,7 +16,7 @@ pub enum Severity {
 }
 
 /// What holds for all alarms of a kind.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Facts {
     /// Its name in metrics, messages and documents.
     pub name: &'static str,
