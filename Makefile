@@ -50,7 +50,7 @@ NEXTEST_VERSION := 0.9.143
 
 help:
 	@echo "make run    build and start a complete single node on loopback"
-	@echo "make release  build the fully optimised program of the package, which takes twice as long"
+	@echo "make release  build a fully optimised program, which takes twice as long"
 	@echo "make test   every check: format, lints, unit tests, simulation, real peers"
 	@echo "make check  lint and test only what your changes touch; BASE=COMMIT says since when"
 	@echo "make test-long  make test, with the repetitions that it leaves out"
@@ -91,15 +91,16 @@ $(DESK): $(DESK_SOURCES) web/client/$(INSTALLED) web/desk/$(INSTALLED)
 $(MANUAL): $(MANUAL_SOURCES) web/manual/$(INSTALLED)
 	npm --prefix web/manual run build
 
+# Packed relocations save 5 MB, and need the C library of Debian 12.
 package:
 	$(call install,$(PACK_PACKAGES))
 	$(MAKE) --no-print-directory $(DESK) $(MANUAL)
-	cargo build --release --locked
-	packaging/build $${CARGO_TARGET_DIR:-target}/release/tandem target/package
+	cargo rustc --profile dist --locked --bin tandem -- -Clink-arg=-Wl,-z,pack-relative-relocs
+	packaging/build $(TARGET)/dist/tandem target/package
 
 IMAGE ?= tandem
 image: package
-	version=$$($(TARGET)/release/tandem --version | cut -d' ' -f2); \
+	version=$$($(TARGET)/dist/tandem --version | cut -d' ' -f2); \
 	  packaging/image target/package/tandem_"$$version"_*.deb $(IMAGE) $(if $(PACKAGES),--build-arg PACKAGES="$(PACKAGES)")
 
 # Not part of `make test`, because Debian has neither Helm nor Kubernetes. No container runs.
