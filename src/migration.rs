@@ -1,9 +1,11 @@
 //! Holds back a node until its data has a format version that it serves: see [`tandem_migrate`].
 
+use std::path::Path;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use anyhow::Context as _;
 use tandem_center::NodeId;
 use tandem_migrate::Migration;
 use tandem_node::actors::replica::CenterMachine;
@@ -32,6 +34,22 @@ pub(crate) async fn run(
     replica: &ReplicaHandle<CenterMachine>,
     metrics: Arc<Metrics>,
 ) -> anyhow::Result<()> {
+    let without_missing = config.node.data.join(WITHOUT_MISSING);
+    wait(config, replica, metrics, &without_missing).await?;
+    // The operator's choice must not hold for the conversion of a later release.
+    if without_missing.exists() {
+        std::fs::remove_file(&without_missing)
+            .with_context(|| format!("{} cannot be deleted", without_missing.display()))?;
+    }
+    Ok(())
+}
+
+async fn wait(
+    config: &Config,
+    replica: &ReplicaHandle<CenterMachine>,
+    metrics: Arc<Metrics>,
+    without_missing: &Path,
+) -> anyhow::Result<()> {
     let (says, backup) = (waiting::Says::default(), Mutex::new(BackupBeforeMigration::new()));
     says.set("reading the log".to_owned());
     let prepare = || async {
@@ -50,7 +68,6 @@ pub(crate) async fn run(
             .await
     };
     let node = NodeId(config.node.id.get().into());
-    let without_missing = &config.node.data.join(WITHOUT_MISSING);
     let migration = Migration { node, replica, center: CenterMachine::center, without_missing };
     let mut migrating = pin!(migration.run(prepare, |why| says.set(why)));
     if let Ok(done) = timeout(REPORT_AFTER, &mut migrating).await {
