@@ -28,7 +28,8 @@ tandem_protocol::alarms! {
         severity: Severity::Ticket,
         of_cluster: false,
         raise_after_ms: 0,
-        action: "Open Webhooks at the desk to see the error. Repair the receiver, then replay the failed deliveries.",
+        action: "Open Webhooks at the desk to see the error. Repair the receiver. Waiting deliveries then follow by \
+                 themselves; replay those that have failed.",
     };
 }
 
