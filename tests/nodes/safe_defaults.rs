@@ -150,7 +150,7 @@ fn the_smallest_example_of_the_manual_is_safe() {
 }
 
 #[test]
-fn a_flow_file_that_names_a_missing_channel_runs_and_is_warned_of() {
+fn the_desk_and_check_warn_of_what_is_missing_for_the_flows_in_force() {
     let folder = fresh_directory("references");
     let (file, data) = (folder.join("node.toml"), folder.join("data"));
     let text = format!(
@@ -162,13 +162,29 @@ fn a_flow_file_that_names_a_missing_channel_runs_and_is_warned_of() {
         steps.tell = { do = 'notify', channel = 'sms', text = 'Hello', next = 'end', on_failure = 'end' }";
     fs::create_dir(folder.join("flows")).unwrap();
     fs::write(folder.join("flows/thanks.toml"), flow).unwrap();
+    fs::write(folder.join("flows/broken.toml"), "start = 'nowhere'").unwrap();
     let warning = "in flow thanks, step tell needs the channel sms, which does not exist";
 
     let (_node, admin) = start(&file, "127.0.0.1:8080", &data, PASSWORD, NEWEST);
     let warnings = admin.gets("configuration/warnings").to_string();
     assert!(warnings.contains(warning) && warnings.contains("thanks/tell"), "{warnings}");
+    assert_eq!(warnings.matches("advice-flow-file-invalid").count(), 1, "{warnings}");
+    fs::remove_file(folder.join("flows/broken.toml")).unwrap();
+    assert!(!admin.gets("configuration/warnings").to_string().contains("broken.toml"));
     let (is_valid, said) = tandem(&["check"], &file, &data);
     assert!(is_valid && said.contains(warning), "{said}");
+
+    // From here on, the published flows count.
+    let present = admin.gets("configuration");
+    let draft = json!({ "text": present["text"], "flows": present["flows"] });
+    let change = json!({ "over": present["revision"], "draft": draft, "note": "" });
+    let (status, answer) = admin.tries("PUT", "configuration", &change.to_string());
+    assert_eq!(status, 200, "{answer}");
+    fs::rename(folder.join("flows/thanks.toml"), folder.join("flows/ignored.toml")).unwrap();
+    wait_until("check reads the published flows", A_MINUTE, || {
+        let (is_valid, said) = tandem(&["check"], &file, &data);
+        is_valid && said.contains(warning) && !said.contains("in flow ignored")
+    });
 }
 
 fn released(version: u8) -> (PathBuf, PathBuf) {

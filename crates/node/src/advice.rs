@@ -21,6 +21,9 @@ use tandem_settings::config::trunk::Trunk;
 use tandem_settings::stations::{ServiceAddress, Station};
 use tandem_sip::wire::{Peer, Transport, Uri};
 
+use crate::flows::FlowFolder;
+use crate::in_force::around;
+
 /// An unassigned public address (RFC 5737). The address advertised to it is the one advertised to all providers.
 const OUTSIDE: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
 
@@ -90,6 +93,7 @@ pub fn in_force(node: &crate::node::Node) -> Vec<Diagnostic> {
     let found = found.chain(crate::account_advice::of_sign_ins(node, config));
     let flows = node.replica.read_local(|machine| machine.center().directory().flows.clone());
     let found = found.chain(of_flows(&node.features, config, &flows));
+    let found = found.chain(invalid_flow_files(node));
     let found =
         found.map(|advice| Diagnostic { message: advice.to_string(), reason: advice.reason });
     let found = found.chain(node.version_hold_warning()).chain(node.trial_warning());
@@ -115,10 +119,22 @@ pub fn of_flows(
             for (_, value) in params.filter(|(param, _)| *param == "step") {
                 *value = format!("{}/{step}", flow.name);
             }
-            found.push(Advice::new("[flows]", problem));
+            found.push(Advice::new("flows", problem));
         }
     }
     found
+}
+
+/// Only while the files are in force. The first change at the desk publishes the valid flows, and leaves these behind.
+fn invalid_flow_files(node: &crate::node::Node) -> Vec<Advice> {
+    let mut folder = FlowFolder::new(node.config.input(&node.config.flows.directory));
+    if node.in_force().revision > 0 || folder.look(&around(&node.config, &node.prompts)).is_err() {
+        return Vec::new();
+    }
+    let mut errors = folder.errors();
+    errors.dedup_by(|one, before| one.path == before.path);
+    let advice = errors.iter().map(|of| advice_flow_file_invalid(of.path.display(), &of.error));
+    advice.map(|text| Advice::new("[flows] directory", text)).collect()
 }
 
 /// The message keeps the ids of the file, and the parameters get the names that the desk shows.
@@ -269,6 +285,9 @@ fn north_american_prefixes(config: &Config) -> Option<Advice> {
 }
 
 tandem_center::diagnostics! {
+    advice_flow_file_invalid(file, error):
+        "{file} is not in use as it stands, and a change at the desk would not take it along. Correct it first: {error}",
+        "流程文件 {file} 有错误，当前内容未生效，在工作台保存更改时也不会被发布。请先更正：{error}";
     advice_container(ip):
         "this is a container, and {ip} is probably known on its machine only: phones would hear nothing. Give the container the machine's network, or write the machine's address here and publish the ports of SIP and audio under the same numbers",
         "节点运行在容器中，{ip} 可能只有宿主机能访问，话机将听不到声音。请运维人员改用宿主机网络，或在 `[sip] advertised` 中填写宿主机地址并按原端口号映射端口";

@@ -33,7 +33,18 @@ fn silent_prompts(
     wrong.collect()
 }
 
-pub(super) fn check_flows(config: &Config, folder: &Path) -> anyhow::Result<Vec<String>> {
+pub(super) fn say_advice(config: &Config, flows: &BTreeMap<FlowName, Arc<str>>) {
+    for advice in tandem_node::advice::of_flows(&FEATURES.for_node(), config, flows) {
+        screen::say(&format!("advice: {advice}"));
+    }
+}
+
+/// Returns the errors. Flows that a published configuration has replaced get no advice.
+pub(super) fn check_flows(
+    config: &Config,
+    folder: &Path,
+    is_ignored: bool,
+) -> anyhow::Result<Vec<String>> {
     let around = Surroundings {
         prompts: Some(speech::files_below(&config.input(&config.prompts.directory))),
         queues: Some(config.queue.iter().map(|queue| queue.id.to_string()).collect()),
@@ -49,8 +60,8 @@ pub(super) fn check_flows(config: &Config, folder: &Path) -> anyhow::Result<Vec<
     flows.look(&around)?;
     let mut problems: Vec<String> = flows.errors().iter().map(ToString::to_string).collect();
     let names = flows.texts();
-    for advice in tandem_node::advice::of_flows(&FEATURES.for_node(), config, &names) {
-        screen::say(&format!("advice: {advice}"));
+    if !is_ignored {
+        say_advice(config, &names);
     }
     problems.extend(silent_prompts(&config.input(&config.prompts.directory), &around, &names));
     let limited = tandem_node::call_limits::limited_flows(config);

@@ -44,11 +44,18 @@ pub(super) fn run(file: Option<&PathBuf>, data: Option<&Path>) -> anyhow::Result
 
     renewal::at_start(&config)?;
     say_advice(&config, in_force)?;
+    if let Some((published, center)) = published.as_ref().zip(center.as_ref()) {
+        flows::say_advice(published, &center.directory().flows);
+    }
     let folder = config.input(&config.flows.directory);
-    let problems = if folder.is_dir() { flows::check_flows(&config, &folder)? } else { Vec::new() };
+    let problems = if folder.is_dir() {
+        flows::check_flows(&config, &folder, published.is_some())?
+    } else {
+        Vec::new()
+    };
     problems.iter().for_each(|problem| screen::say(problem));
     if !problems.is_empty() {
-        bail!("{} problems in the flows", problems.len());
+        bail!("problems in the flows of {}: {}", folder.display(), problems.len());
     }
     tandem_node::files::keyring(&config)?;
     super::object_store::check(&config)?;
