@@ -1,6 +1,6 @@
 // Every alarm that a node can raise has a title and an explanation in both languages.
 
-import { readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { createElement } from "react";
@@ -20,11 +20,17 @@ vi.mock("../src/context", () => ({
   }),
 }));
 
-const source = readFileSync(join(import.meta.dirname, "../../../crates/protocol/src/alarm.rs"), "utf8");
-const names = [...source.matchAll(/Self::\w+ =>[\s{]*\(\s*"([a-z-]+)"/g)].map(([, name]) => name!);
+const ROOT = join(import.meta.dirname, "../../..");
+const read = (file: string) => readFileSync(join(ROOT, file), "utf8");
+const source = read("crates/protocol/src/alarm.rs");
+const ofCore = [...source.matchAll(/Self::\w+ =>[\s{]*\(\s*"([a-z-]+)"/g)].map(([, name]) => name!);
+const ofFeatures = globSync(["crates/features/*/src/alarms.rs", "src/**/alarms.rs"], { cwd: ROOT }).flatMap((file) =>
+  [...read(file).matchAll(/= Facts \{\s*name: "([a-z-]+)"/g)].map(([, name]) => name!),
+);
+const names = [...ofCore, ...ofFeatures];
 
 test("the desk has words for exactly the alarms of the nodes", () => {
-  expect(names).toHaveLength(Number(/ALL: \[Self; (\d+)\]/.exec(source)![1]));
+  expect(ofCore).toHaveLength(Number(/OF_CORE: \[Self; (\d+)\]/.exec(source)![1]));
   expect(Object.keys(ALARMS).sort()).toEqual([...names].sort());
 });
 
