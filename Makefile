@@ -12,7 +12,7 @@ TEST_PACKAGES  := $(RUN_PACKAGES) sip-tester baresip-core opus-tools prometheus 
                   kamailio kamailio-tls-modules kamailio-websocket-modules rtpengine-daemon linphone-cli postgresql pgbouncer mariadb-server-core \
                   dovecot-imapd dovecot-submissiond python3-venv fonts-wqy-zenhei fontconfig img2pdf libtiff-tools \
                   libreoffice-writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui tesseract-ocr tesseract-ocr-chi-sim \
-                  default-jre-headless coturn tinyproxy-bin nginx
+                  sqlite3 default-jre-headless coturn tinyproxy-bin nginx
 PACK_PACKAGES  := $(RUN_PACKAGES) binutils xz-utils python3
 IMAGE_PACKAGES := $(PACK_PACKAGES) buildah mmdebstrap openssl prometheus iproute2 procps uidmap python3
 BENCH_PACKAGES := $(TEST_PACKAGES) etcd-server

@@ -45,6 +45,8 @@ mod openapi;
 #[cfg(test)]
 mod permissions;
 #[cfg(test)]
+mod plans;
+#[cfg(test)]
 mod settings;
 
 #[cfg(test)]

@@ -8,6 +8,7 @@ use anyhow::{Context as _, bail};
 use tandem_api::backend::Backend as _;
 use tandem_audio::speech::{EspeakConfig, EspeakNg, NoVoice, SpeechSynthesizer};
 use tandem_cluster::shared::directory::SharedDirectory;
+use tandem_http::ApiHandle;
 use tandem_http::backend::node::NodeBackend;
 use tandem_http::backend::server_backend::{Readiness, ServerBackend as _};
 use tandem_http::https::front::Front;
@@ -61,29 +62,7 @@ pub async fn run(mut config: Config) -> anyhow::Result<()> {
         told = told_to_end() => return Ok(told?),
     };
     passwords.save();
-    let config = &running.node.config;
-    let listen = config.http.listen;
-    let browser_phones = if config.is_witness() {
-        None
-    } else {
-        Some(BrowserPhones::start(Arc::clone(&running.node))?)
-    };
-    let keyring = Arc::clone(running.node.replica.keyring());
-    let office = Arc::new(Office::new(config, Arc::clone(&running.node.https), keyring));
-    tokio::spawn(renewal::keep(Arc::downgrade(&running.node), Arc::clone(&office)));
-    let mut front = Front::new(config, Arc::clone(&running.node.https), Arc::clone(&office));
-    front.managed = Managed::start(&running.node, office);
-    let key = token_key(config);
-    front.host = Some(Arc::new(Host::new(Arc::clone(&running.node), key.clone())));
-    let api = crate::features::api_config(&config.http);
-    let api = tandem_http::serve_behind(
-        api,
-        front,
-        Arc::new(NodeBackend::new(&running.node).with_browser_phones(browser_phones)),
-        (*running.node.metrics).clone(),
-        key,
-    );
-    let api = api.with_context(|| format!("HTTP cannot listen on {listen}"))?;
+    let api = serve(&running)?;
     log_start(&running, api.address);
     tokio::spawn(tell_ready(NodeBackend::new(&running.node), starting));
     let mut desks_go = running.node.desks_go.subscribe();
@@ -107,6 +86,36 @@ pub async fn run(mut config: Config) -> anyhow::Result<()> {
         tokio::task::spawn_blocking(|| holder.release()).await?;
     }
     refused.map_or(Ok(()), |why| Err(anyhow::Error::msg(why)))
+}
+
+/// Serves the API of all features, the desk and browser phones. It needs a runtime.
+///
+/// # Errors
+/// A port cannot be opened.
+pub fn serve(running: &Running) -> anyhow::Result<ApiHandle> {
+    let config = &running.node.config;
+    let listen = config.http.listen;
+    let browser_phones = if config.is_witness() {
+        None
+    } else {
+        Some(BrowserPhones::start(Arc::clone(&running.node))?)
+    };
+    let keyring = Arc::clone(running.node.replica.keyring());
+    let office = Arc::new(Office::new(config, Arc::clone(&running.node.https), keyring));
+    tokio::spawn(renewal::keep(Arc::downgrade(&running.node), Arc::clone(&office)));
+    let mut front = Front::new(config, Arc::clone(&running.node.https), Arc::clone(&office));
+    front.managed = Managed::start(&running.node, office);
+    let key = token_key(config);
+    front.host = Some(Arc::new(Host::new(Arc::clone(&running.node), key.clone())));
+    let api = crate::features::api_config(&config.http);
+    let api = tandem_http::serve_behind(
+        api,
+        front,
+        Arc::new(NodeBackend::new(&running.node).with_browser_phones(browser_phones)),
+        (*running.node.metrics).clone(),
+        key,
+    );
+    api.with_context(|| format!("HTTP cannot listen on {listen}"))
 }
 
 fn log_start(running: &Running, http: SocketAddr) {

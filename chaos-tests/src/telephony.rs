@@ -1,10 +1,10 @@
-//! What only worlds of version 6 have: forwarding that loops, voicemail, a mobile agent, codes, and phones that get lost.
+//! What only worlds of the newest version have: forwarding that loops, voicemail, mobiles, codes, and phones that get lost.
 //!
 //! It draws from streams of its own, so that the kept schedules of the oldest version stay the same storms.
 
 use std::sync::Arc;
 
-use tandem_center::directory::{Forwarding, MOBILE};
+use tandem_center::directory::{Forwarding, MOBILE, Mobile};
 use tandem_center::{Agent, CallId, Center, Directory, LegNumber, QueueId, Role, Route};
 
 use crate::directory::agent;
@@ -15,7 +15,7 @@ use crate::world::World;
 use crate::{MILLISECOND, SECOND};
 
 /// The first version that has all this.
-pub(crate) const SINCE: u8 = 6;
+pub(crate) const SINCE: u8 = 7;
 
 /// A phone forwards its call (RFC 3261 §21.3.3).
 pub(crate) const MOVED: u16 = 302;
@@ -32,19 +32,29 @@ enum Act {
     Responds(bool),
     /// The other party's trunk asks for a transfer.
     TrunkRefers,
+    /// It transfers to a code.
+    Refers(&'static str),
     Dials(&'static str),
 }
 
 /// Of a thousand looks at the screen, so many lead to this.
 type Acts = &'static [(u64, Act)];
 
-const TALKS: Acts = &[(6, Act::IsLost), (8, Act::Responds(false)), (12, Act::TrunkRefers)];
+const TALKS: Acts = &[
+    (6, Act::IsLost),
+    (8, Act::Responds(false)),
+    (12, Act::TrunkRefers),
+    (4, Act::Refers("*851")),
+    (2, Act::Refers("*98eve")),
+];
 const IS_UNREACHABLE: Acts = &[(15, Act::Responds(true)), (5, Act::IsLost)];
 const IS_IDLE: Acts = &[
     (1, Act::Dials("*45")),
     (1, Act::Dials("*46")),
     (1, Act::Dials("*47")),
     (2, Act::Dials("*97")),
+    (1, Act::Dials("*720123")),
+    (3, Act::Dials("*73")),
 ];
 const HEARS_RINGING: Acts = &[(8, Act::Dials("*8")), (3, Act::Dials("**eve"))];
 const SEES_A_PARKED_CALL: Acts = &[(10, Act::Dials("*85"))];
@@ -55,13 +65,28 @@ pub(crate) fn configure(directory: &mut Directory, version: u64) {
     let to = |name| Some(Route::Agent(agent(name)));
     let sales = QueueId::parse("sales").ok().map(Route::Queue);
     let (outside, voicemail) = (Some(Route::Outside("0123".into())), version.is_multiple_of(2));
-    let ana =
-        Forwarding { busy: to("eve"), no_answer: outside, signed_out: to("eve"), voicemail: false };
-    let eve = Forwarding { busy: to("ana"), no_answer: sales, signed_out: None, voicemail };
+    let ana = Forwarding {
+        busy: to("eve"),
+        no_answer: outside,
+        signed_out: to("eve"),
+        voicemail: false,
+        mobile: None,
+    };
+    let eve =
+        Forwarding { busy: to("ana"), no_answer: sales, signed_out: None, voicemail, mobile: None };
+    let mobile = |rings_together| {
+        (version % 4 < 2).then(|| Mobile { number: "0172".into(), rings_together })
+    };
     for (name, person) in &mut directory.agents {
         match name.as_str() {
-            "ana" => person.forwarding = Some(Box::new(ana.clone())),
-            "eve" => person.forwarding = Some(Box::new(eve.clone())),
+            "ana" => {
+                person.forwarding =
+                    Some(Box::new(Forwarding { mobile: mobile(true), ..ana.clone() }));
+            }
+            "eve" => {
+                person.forwarding =
+                    Some(Box::new(Forwarding { mobile: mobile(false), ..eve.clone() }));
+            }
             "bot2" => person.device = format!("{MOBILE}0171").into(),
             _ => (),
         }
@@ -133,6 +158,7 @@ impl World {
                 let trunk = end_of(call, *parties.iter().find(is_trunk)?);
                 self.phone_asks(trunk, Asks::ReferAsTrunk(to));
             }
+            Act::Refers(code) => self.phone_asks(phone()?, Asks::Refer(code.into())),
             Act::Dials(code) => self.phone_calls(agent.id.clone(), node, code),
         }
         Some(())

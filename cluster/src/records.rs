@@ -13,6 +13,7 @@ pub mod digest;
 mod pages;
 mod purge;
 pub mod quarantine;
+pub mod statements;
 mod written;
 
 use self::digest::Scope;
@@ -54,6 +55,10 @@ const PAGES_AT_ONCE: i32 = 10_000;
 /// Pages in the write-ahead log from which on they are moved into the file. Every command waits while the writer syncs
 /// them, twice, so this bounds the longest wait during an import more than the length of its steps does.
 const CHECKPOINT_PAGES: u32 = 1_000;
+
+/// The most memory for the writer's pages. With SQLite's 2 MB, a large command writes some of its pages twice, and the inner
+/// pages of the indexes are read again and again.
+const CACHE_KIB: i32 = 32 << 10;
 
 /// How long the writer waits for somebody who writes with a tool.
 const BUSY_WAIT: Duration = Duration::from_secs(60);
@@ -276,6 +281,7 @@ fn connect(
              PRAGMA journal_size_limit = 67108864; PRAGMA secure_delete = ON;",
         )
         .and_then(|()| connection.pragma_update(None, "wal_autocheckpoint", CHECKPOINT_PAGES))
+        .and_then(|()| connection.pragma_update(None, "cache_size", -CACHE_KIB))
         .map_err(failed)?;
     // One that reads first and writes then is refused at once if somebody else wrote in between; this one waits.
     connection.set_transaction_behavior(TransactionBehavior::Immediate);
@@ -284,6 +290,7 @@ fn connect(
     sink.prepare(&transaction).map_err(failed)?;
     transaction.commit().map_err(failed)?;
     keep_journals_in_memory(&connection).map_err(failed)?;
+    statements::watch(&mut connection).map_err(failed)?;
     Ok((connection, applied, received))
 }
 

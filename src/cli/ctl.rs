@@ -375,11 +375,18 @@ fn trunks(page: &Page<TrunkView>, now: u64) -> Vec<String> {
 /// What was decided on the way, then where it ends.
 fn way(way: WayView) -> Vec<String> {
     let mut lines = way.why;
-    let call = if way.outbound.is_empty() { "the call" } else { "an inbound call" };
+    let ways_out =
+        [("dialled by staff", way.outbound), ("as a customer's number", way.outbound_to_customer)];
+    let is_inside = ways_out.iter().all(|(_, trunks)| trunks.is_empty());
+    let call = if is_inside { "the call" } else { "an inbound call" };
     lines.push(format!("{call} goes to: {}", way.to));
-    lines.extend(way.outbound.iter().map(|(trunk, sent)| {
-        format!("dialled by a desk or a campaign, it leaves by trunk {trunk} as {sent}")
-    }));
+    for (how, trunks) in ways_out {
+        lines.extend(
+            trunks
+                .iter()
+                .map(|(trunk, sent)| format!("{how}, it leaves by trunk {trunk} as {sent}")),
+        );
+    }
     lines
 }
 

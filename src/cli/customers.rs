@@ -1,6 +1,6 @@
 //! `tandem ctl customers`: brings customers in from files of any program, and takes them out.
 
-use std::fs::{self, File};
+use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
@@ -62,13 +62,19 @@ impl Files {
                 let is_workbook =
                     file.extension().is_some_and(|kind| kind.eq_ignore_ascii_case("xlsx"));
                 let format = if is_workbook { "xlsx" } else { "csv" };
-                let mut to = File::create_new(file).with_context(|| cannot_be_written(file))?;
+                let failed = || cannot_be_written(file);
+                anyhow::ensure!(!file.exists(), "{}: it exists already", failed());
+                // The file gets its name only when it is whole, also if this process is killed.
+                let folder = file.parent().unwrap_or(Path::new("."));
+                let part = tempfile::Builder::new()
+                    .prefix("customers")
+                    .suffix(".part")
+                    .tempfile_in(folder);
+                let mut part = part.with_context(failed)?;
                 let path = format!("/api/v1/customers/export?format={format}");
-                let saved = server.save(&path, &mut to).await;
-                if saved.is_err() {
-                    drop(fs::remove_file(file));
-                }
-                Ok(json!({ "bytes": saved? }))
+                let bytes = server.save(&path, part.as_file_mut()).await?;
+                part.persist_noclobber(file).with_context(failed)?;
+                Ok(json!({ "bytes": bytes }))
             }
         }
     }

@@ -169,7 +169,7 @@ async fn in_bucket(bucket: &Bucket) -> anyhow::Result<ByKey> {
         // A range of an empty object is an error.
         let start = match object.bytes {
             0 => Some(Vec::new()),
-            bytes => bucket.start_of(&object.key, bytes.min(HEADER_BYTES)).await?,
+            bytes => bucket.range_of(&object.key, 0..bytes.min(HEADER_BYTES)).await?,
         };
         anyhow::Ok((object.key, start))
     };

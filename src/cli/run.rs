@@ -140,8 +140,8 @@ fn begin_log(log: &Log) -> anyhow::Result<()> {
     let mut filter = EnvFilter::try_new(&text)
         .with_context(|| format!("{text:?} is no filter for [log] or {LOG_VARIABLE}"))?;
     // The first calls the end that every killed process leaves an error; what is one, the replica says itself. The
-    // second tells of its threads.
-    for (library, level) in [("raft_engine", "off"), ("actix_server", "warn")] {
+    // second tells of its threads. The third opens two spans for each call, which hold only its actor's number.
+    for (library, level) in [("raft_engine", "off"), ("actix_server", "warn"), ("ractor", "warn")] {
         if !text.contains(library) {
             filter = filter.add_directive(format!("{library}={level}").parse()?);
         }

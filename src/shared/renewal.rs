@@ -58,6 +58,7 @@ pub(super) fn renew_data(folder: &Path) -> io::Result<u64> {
     for part in recordings::unfinished(folder).map_err(io::Error::other)? {
         renewal.file(&part, Durable::Yes)?;
     }
+    renewal.folder(&folder.join("recordings").join(recordings::JOURNAL_FOLDER), Durable::Yes)?;
     bytes += renewal.finish()?;
     Ok(bytes)
 }

@@ -14,11 +14,11 @@ const WITHOUT_KEY: [&str; 4] = [
     // They only read.
     "configuration/draft configuration/people knowledge/documents reports/contacts reports/run route",
     // They change a state or remove something, and create nothing.
-    "bots/misunderstood/dismiss call-limits/raise campaigns/calls/{id}/message campaigns/{campaign}/next
-     clock customers/{id}/erase demo/lost-node file-store/accept-loss
+    "bots/misunderstood/dismiss call-limits/raise
+     clock demo/lost-node file-store/accept-loss
      file-store/check jobs/{job}/cancel leader members/{node}/promote nodes/{node}/drain nodes/{node}/resume
      recordings/{id}/transcript records/replace sign-in/accounts/{id}/end-sessions sign-in/accounts/{id}/reset sign-in/link
-     upgrade/finalise",
+     sign-in/forgot-password upgrade/finalise",
     // An id in the body, or the content itself, identifies a repetition.
     "channels/{id}/chat channels/{id}/chat/files channels/{id}/form channels/{id}/hook commands partners/{id}",
     // Each sign-in is a session of its own, and a node has one demonstration.

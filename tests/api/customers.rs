@@ -7,7 +7,7 @@ use tandem_store::Reader;
 use tempfile::TempDir;
 
 use crate::http::is_described;
-use crate::script::Script;
+use crate::script::{Desk, Script};
 
 const ALICE: &str = "00000000000000a1";
 
@@ -257,4 +257,37 @@ async fn who_calls_is_on_the_screen_when_it_rings() {
         (asked["candidates"].as_array().unwrap().len(), &asked["customer"]),
         (2, &json!(null))
     );
+}
+
+#[tokio::test]
+async fn pages_hear_of_a_write_but_not_of_a_read_which_is_recorded_once() {
+    let office = Office::new();
+    let server = office.script.logged_in("ben").await;
+    let mut page = Desk::new(server.connect_at("/cti?written=true").await.unwrap(), "ben");
+    let hello = json!({ "type": "hello", "version": 1, "token": server.token(), "sign_in": false });
+    page.sends(hello).await;
+    page.receives("welcome").await;
+    page.receives("snapshot").await;
+
+    office.has_alice().await;
+    assert_eq!(next_topics(&mut page).await, ["customers"]);
+
+    let written = office.entries().len();
+    for who in ["ana", "ana", "ben", "ana"] {
+        office.gets(who, &format!("customers/{ALICE}")).await;
+    }
+    assert_eq!(office.entries()[written..], ["ana looked", "ben looked"]);
+    office.script.alice_calls("sales");
+    assert_eq!(next_topics(&mut page).await, ["calls"]);
+}
+
+/// Without `system`, under which the audit log has the test's sign-ins.
+async fn next_topics(page: &mut Desk) -> Vec<Value> {
+    loop {
+        let mut topics = page.receives("written").await["topics"].as_array().unwrap().clone();
+        topics.retain(|topic| topic != "system");
+        if !topics.is_empty() {
+            return topics;
+        }
+    }
 }

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use reqwest::StatusCode;
+use reqwest::{Method, StatusCode};
 use serde_json::{Value, json};
 use tandem_api::backend::Backend as _;
 use tandem_audio::media_engine::PortEvent;
@@ -140,6 +140,59 @@ async fn agents_have_their_own_recordings_and_each_download_is_one_entry() {
         "ana listen",
     ];
     assert_eq!(archive.accesses().await, told);
+}
+
+#[tokio::test]
+async fn a_player_is_one_entry_and_its_ticket_admits_one_recording_while_its_session_lasts() {
+    let archive = Archive::new();
+    let script = &archive.script;
+    let (_, of_ana) = archive.call_with("ana").await;
+    let (_, of_ben) = archive.call_with("ben").await;
+    let ticket_of = async |who: &Server| -> String {
+        let given: Value = who.get(&format!("/api/v1/recordings/{of_ana}/playback")).await.unwrap();
+        is_described("/api/v1/recordings/{id}/playback", "get", "200", &given);
+        assert!(!given.to_string().contains(who.token().unwrap().rsplit('.').next().unwrap()));
+        given["ticket"].as_str().unwrap().to_owned()
+    };
+    let sends = async |method, path: &str, ticket: &str| {
+        let url = format!("{}/api/v1/recordings/{path}?ticket={ticket}", script.base());
+        reqwest::Client::new()
+            .request(method, url)
+            .header("range", "bytes=9-")
+            .send()
+            .await
+            .unwrap()
+    };
+    let plays = async |ticket: &str| sends(Method::GET, &of_ana, ticket).await.status();
+    let (ana, root) = (script.logged_in("ana").await, script.logged_in("root").await);
+    let ticket = ticket_of(&ana).await;
+    let played = sends(Method::GET, &of_ana, &ticket).await;
+    assert_eq!(played.status(), StatusCode::PARTIAL_CONTENT);
+    assert_eq!(played.headers()["cache-control"], "no-store");
+    let peaks: Value = ana.get(&format!("/api/v1/recordings/{of_ana}/peaks")).await.unwrap();
+    assert_eq!(peaks, json!({ "left": vec![2; 480], "right": vec![2; 480] }));
+    for route in ["playback", "peaks"] {
+        assert_eq!(
+            archive.get(&ana, &format!("{of_ben}/{route}"), "").await,
+            StatusCode::FORBIDDEN
+        );
+    }
+    assert_eq!(archive.accesses().await, ["ana listen", "!ana listen"]);
+
+    let of_root = ticket_of(&root).await;
+    for (method, path) in [
+        (Method::GET, of_ben.clone()),
+        (Method::DELETE, of_ana.clone()),
+        (Method::GET, format!("{of_ana}/playback")),
+    ] {
+        assert_eq!(sends(method, &path, &of_root).await.status(), StatusCode::UNAUTHORIZED);
+    }
+    assert_eq!(plays(root.token().unwrap()).await, StatusCode::UNAUTHORIZED);
+    let () = ana.delete("/api/v1/session").await.unwrap();
+    assert_eq!(plays(&ticket).await, StatusCode::UNAUTHORIZED);
+    assert_eq!(plays(&of_root).await, StatusCode::PARTIAL_CONTENT);
+    script.backend.advance(15 * 60_000);
+    assert_eq!(plays(&of_root).await, StatusCode::UNAUTHORIZED);
 }
 
 #[tokio::test]

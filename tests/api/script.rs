@@ -1,7 +1,7 @@
 //! The script of a conversation: owns the server, its centre and the clock, plays callers and
 //! phones, and hands out clients.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant};
@@ -164,7 +164,7 @@ impl Script {
     /// A connection that has not said hello.
     pub(crate) async fn connected(&self) -> Desk {
         let cti = Server::new(&self.base()).unwrap().connect().await.unwrap();
-        Desk { cti, waiting: VecDeque::new(), name: String::new() }
+        Desk::new(cti, "")
     }
 
     /// A connection that says hello as `user`, with more fields; the welcome was received.
@@ -190,11 +190,22 @@ impl Script {
     pub(crate) async fn page(&self, user: &str) -> Desk {
         let server = self.logged_in(user).await;
         let cti = server.connect_at("/cti?team=true").await.unwrap();
-        let mut desk = Desk { cti, waiting: VecDeque::new(), name: user.to_owned() };
+        let mut desk = Desk::new(cti, user);
         desk.sends(json!({ "type": "hello", "version": 1, "token": server.token() })).await;
         desk.receives("welcome").await;
         desk.receives("snapshot").await;
         desk
+    }
+
+    /// A connection that gets views and says hello with more fields; the welcome was received.
+    pub(crate) async fn viewer(&self, user: &str, more: Value) -> (Desk, Value) {
+        let server = self.logged_in(user).await;
+        let mut desk = Desk::new(server.connect_at("/cti?views=true").await.unwrap(), user);
+        let mut hello = json!({ "type": "hello", "version": 1, "token": server.token() });
+        hello.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+        desk.sends(hello).await;
+        let welcome = desk.receives("welcome").await;
+        (desk, welcome)
     }
 
     /// A desk whose agent is ready.
@@ -274,9 +285,48 @@ pub(crate) struct Desk {
     cti: Cti,
     waiting: VecDeque<Value>,
     name: String,
+    /// The latest view of each call, and how many views have come outside snapshots.
+    pub(crate) views: BTreeMap<String, Value>,
+    pub(crate) views_received: usize,
 }
 
 impl Desk {
+    pub(crate) fn new(cti: Cti, name: &str) -> Self {
+        let (waiting, views) = (VecDeque::new(), BTreeMap::new());
+        Self { cti, waiting, name: name.to_owned(), views, views_received: 0 }
+    }
+
+    /// Waits until the view of a call has this value at a JSON pointer. A call that is gone is `null`.
+    pub(crate) async fn sees(&mut self, call: CallId, pointer: &str, value: Value) -> Value {
+        loop {
+            let view = self.views.get(&call.to_string()).cloned().unwrap_or_default();
+            if *view.pointer(pointer).unwrap_or(&Value::Null) == value {
+                return view;
+            }
+            println!("{} waits for {pointer} = {value} in {view}", self.name);
+            let frame = self.next_or_views().await.unwrap();
+            if frame["type"] == "events" {
+                self.keep(&frame);
+            }
+        }
+    }
+
+    fn keep_views(&mut self, frame: &Value) {
+        let is_snapshot = frame["type"] == "snapshot";
+        if is_snapshot || frame["is_complete"] == true {
+            self.views.clear();
+        }
+        for view in
+            frame[if is_snapshot { "views" } else { "calls" }].as_array().into_iter().flatten()
+        {
+            self.views.insert(view["id"].as_str().unwrap().to_owned(), view.clone());
+            self.views_received += usize::from(!is_snapshot);
+        }
+        for gone in frame["gone"].as_array().into_iter().flatten() {
+            self.views.remove(gone.as_str().unwrap()).unwrap();
+        }
+    }
+
     pub(crate) async fn sends(&mut self, frame: Value) {
         self.sends_text(frame.to_string()).await;
     }
@@ -285,8 +335,17 @@ impl Desk {
         self.cti.send_text(text).await.unwrap();
     }
 
-    /// The next frame that is no sign of life; checks it against the schema.
     async fn next(&mut self) -> Option<Value> {
+        loop {
+            let frame = self.next_or_views().await?;
+            if frame["type"] != "views" {
+                return Some(frame);
+            }
+        }
+    }
+
+    /// The next frame that is no sign of life; checks it against the schema.
+    async fn next_or_views(&mut self) -> Option<Value> {
         let begun = Instant::now();
         loop {
             // Signs of life go on for ever.
@@ -297,6 +356,7 @@ impl Desk {
             if let Err(error) = SCHEMA.validate(&frame) {
                 panic!("not as the schema says: {error}\n{frame:#}");
             }
+            self.keep_views(&frame);
             if frame["type"] != "pong" {
                 return Some(frame);
             }

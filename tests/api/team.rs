@@ -70,8 +70,17 @@ async fn people_and_numbers_are_found_by_any_part_of_their_names_and_names_by_th
     assert_eq!(column(&get("numbers?q=SALES").await, "number"), json!(["sales"]));
     assert_eq!(column(&get("numbers").await, "number"), json!(["booking", "main", "sales"]));
     assert_eq!(
-        get("names?ids=wei,sales,hal,nobody").await,
-        json!({ "people": { "wei": "张伟" }, "queues": { "sales": "Sales" }, "numbers": { "sales": "Sales" } })
+        get("names?ids=wei,sales,hal,nobody,sold").await,
+        json!({
+            "people": { "wei": "张伟" }, "queues": { "sales": "Sales" }, "numbers": { "sales": "Sales" },
+            "objects": { "agent": { "hal": { "name": "hal" }, "wei": { "name": "张伟" } }, "queue": { "sales": { "name": "Sales" } } },
+            "results": { "sold": { "sales": "Sold" } },
+        })
+    );
+    let handler = script.logged_in("hal").await;
+    assert_eq!(
+        handler.get::<Value>("/api/v1/names?ids=wei,main,sold").await.unwrap(),
+        json!({ "people": {}, "queues": {}, "numbers": {}, "objects": { "agent": { "wei": { "name": "张伟" } } }, "results": {} })
     );
     let many = Vec::from_iter((0..201).map(|id| id.to_string())).join(",");
     let refused = ana.get::<Value>(&format!("/api/v1/names?ids={many}")).await.unwrap_err();

@@ -178,6 +178,25 @@ fn an_attended_transfer_of_the_pbx_goes_back_to_it_with_replaces_3891() {
     assert_eq!(invite.header("Require"), "replaces");
 }
 
+#[test]
+fn the_pbx_hears_of_its_failed_transfer_from_the_node_that_takes_the_call_over() {
+    let (mut cluster, owner) = cluster("");
+    let (mut back, mut phone) = lines(cluster.sip(owner));
+    let mut pbx = Line::new(PBX, cluster.sip(owner));
+    let ports = connect(&mut pbx, &mut phone);
+    pbx.refers(&format!("sip:4711@{PBX}"), "");
+    pbx.is_told(202);
+    let trying = pbx.is_notified();
+    back.is_invited();
+    cluster.nodes[owner - 1].kill();
+    // The next owner repeats the INVITE, and gets this answer again.
+    back.answers(486, "", "");
+    back.is_acked();
+    let outcome = pbx.is_asked("NOTIFY", trying.cseq());
+    assert!(outcome.body().starts_with("SIP/2.0 486"), "{outcome:?}");
+    talk(&mut pbx, &mut phone, ports, 0x21);
+}
+
 /// The T.38 side of a line.
 struct Fax {
     socket: UdpSocket,

@@ -3,6 +3,7 @@
 mod callbacks;
 mod entrances;
 mod mailbox;
+pub(crate) mod network;
 mod survey;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -61,7 +62,7 @@ pub(crate) fn plans(sue: &Person, mut settings: Value, csv: &str) -> String {
     path
 }
 
-fn starts(sue: &Person, campaign: &str) {
+pub(crate) fn starts(sue: &Person, campaign: &str) {
     for state in ["approved", "running"] {
         sue.posts(&format!("{campaign}/state"), &json!({ "state": state }));
     }

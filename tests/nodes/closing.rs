@@ -1,24 +1,27 @@
 //! A queue closes in the second in which the leader dies: who waits is sent on, once.
 
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
+
+use tandem_settings::clock::unix_ms;
 
 use crate::support::cluster::{Cluster, others};
 use crate::support::line::Line;
-use crate::support::wait_until;
+use crate::support::person::{A_MINUTE, Person};
+use crate::support::{SteppedClock, wait_until};
 
 const MINUTE: u64 = 60;
 
-/// A cluster is up and a caller waits well within this time.
-const BEGINS_WITHIN: u64 = 25;
+/// The nodes notice a step of their clocks, and a caller waits, well within this time.
+const BEGINS_WITHIN: u64 = 10;
 
 /// How long before the queue closes the leader dies: no other one leads by then.
 const AHEAD: Duration = Duration::from_millis(100);
 
 #[test]
 fn who_waits_when_the_queue_closes_is_sent_on_though_the_leader_dies() {
-    let closes = (now().as_secs() + BEGINS_WITHIN).div_ceil(MINUTE) * MINUTE;
-    let calendar = calendar(closes);
-    let mut cluster = Cluster::start_with("127.0.1.9", 15, |_, text| {
+    let closes = (unix_ms() / 1_000 / MINUTE + 10) * MINUTE;
+    let (calendar, clock) = (calendar(closes), SteppedClock::new());
+    let mut cluster = Cluster::start_under(&clock.words(), "127.0.1.9", 15, |_, text| {
         let queue = "id = \"support\"\n";
         assert!(text.contains(queue), "the file is as this test knows it");
         let closing = "calendar = \"office\"\noverflow_closed = \"echo\"\nclosing = \"send_on\"\n";
@@ -26,6 +29,13 @@ fn who_waits_when_the_queue_closes_is_sent_on_though_the_leader_dies() {
     });
     let leader = cluster.leader();
     let [carrier, other] = others(leader);
+    let admin = Person::at(cluster.http(leader), "admin");
+    let ahead = closes - BEGINS_WITHIN - unix_ms() / 1_000;
+    let now = || Duration::from_millis(unix_ms() + ahead * 1_000);
+    clock.set_ahead(ahead.cast_signed());
+    wait_until("the cluster's time is shortly before closing", A_MINUTE, || {
+        admin.tries("POST", "clock", "{}").1["to"].as_u64() >= Some((closes - MINUTE) * 1_000)
+    });
     let mut alice = Line::new("127.0.0.201", cluster.sip(carrier));
     let offer = alice.sdp("sendrecv");
     alice.calls("alice", "support", &offer);
@@ -62,8 +72,4 @@ fn calendar(closes: u64) -> String {
         "\n[[calendar]]\nname = \"office\"\nzone = \"{zone}\"\n\
          hours = {{ mon-sun = [\"00:00-{hour:02}:{minute:02}\"] }}\n"
     )
-}
-
-fn now() -> Duration {
-    SystemTime::now().duration_since(UNIX_EPOCH).unwrap()
 }

@@ -1,9 +1,12 @@
 //! Whose call it is, with reassigned, shared and withheld numbers: in the timeline, the history, the export and an erasure.
 
+use std::net::SocketAddr;
+
 use serde_json::{Value, json};
 
 use crate::support::cluster::{Cluster, others};
 use crate::support::fresh_directory;
+use crate::support::inside::Inside;
 use crate::support::line::Line;
 use crate::support::person::{Person, keys_ahead, presses};
 use crate::support::side::picks_up;
@@ -73,22 +76,40 @@ do = "hang_up"
 
 #[test]
 fn calls_stay_with_their_customer_whoever_has_the_number() {
-    let flows = fresh_directory("flows");
-    std::fs::write(flows.join("account.toml"), ACCOUNT).unwrap();
-    let cluster = Cluster::start_with("127.0.61.1", 15, |_, text| {
-        format!("{}[flows]\ndirectory = {flows:?}\n{CENTRE}", text.split_once("[flows]").unwrap().0)
-    });
-    let node = cluster.leader();
-    let admin = Person::at(cluster.http(node), "admin");
+    let node = Inside::serving("127.0.61.11", CENTRE, &[("account", ACCOUNT)]);
+    let centre = Centre { sip: node.sip(), admin: node.person("admin") };
+    let admin = &centre.admin;
     admin.sees("status", "/agreed", tandem_center::version::NEWEST);
     admin.sees("orders/setup", "/types/0/id", "fault");
     admin.sees("conversations/setup", "/channels/0/id", "sms");
-    log_events(&admin, &["call.started", "call.answered", "call.ended", "call.linked"]);
-    let mut centre = Centre { cluster, node, admin };
+    log_events(admin, &["call.started", "call.answered", "call.ended", "call.linked"]);
     a_number_is_reassigned(&centre);
     a_number_is_shared(&centre);
     a_hang_up_in_a_flow_is_not_abandoned(&centre);
-    a_number_is_withheld(&mut centre);
+    a_number_is_withheld(&centre);
+}
+
+#[test]
+fn an_agents_choice_outlives_the_leader_and_another_node_erases_the_call() {
+    let flows = fresh_directory("flows");
+    std::fs::write(flows.join("account.toml"), ACCOUNT).unwrap();
+    let mut cluster = Cluster::start_with("127.0.61.1", 15, |_, text| {
+        format!("{}[flows]\ndirectory = {flows:?}\n{CENTRE}", text.split_once("[flows]").unwrap().0)
+    });
+    let node = cluster.leader();
+    let mut centre =
+        Centre { sip: cluster.sip(node), admin: Person::at(cluster.http(node), "admin") };
+    centre.saves(ALICE, "1", REASSIGNED);
+    let hers = centre.talks("anonymous", |call| {
+        assert_eq!(centre.links("ana", call, Some(ALICE)), 200);
+    });
+    // Otherwise another node adopts the ended call, and the erasure waits half a minute for its last messages.
+    cluster.wait_for_calls(node, 0);
+    cluster.nodes[node - 1].kill();
+    centre.admin = Person::at(cluster.http(others(node)[0]), "admin");
+    centre.admin.sees(&format!("calls/{hers}/customer"), "/chosen_by", "ana");
+    let report = centre.erases(ALICE);
+    assert_eq!([&report["erased"]["calls"], &report["erased"]["recordings"]], [1, 1], "{report}");
 }
 
 fn a_number_is_reassigned(centre: &Centre) {
@@ -154,7 +175,7 @@ fn a_number_is_shared(centre: &Centre) {
     let chosen = centre.talks(SHARED, |call| {
         assert_eq!(["tao", "ana"].map(|who| centre.links(who, call, Some(CY))), [404, 200]);
     });
-    presses(centre.cluster.sip(centre.node), (SHARED, "4001"), "4");
+    presses(centre.sip, (SHARED, "4001"), "4");
     assert_eq!([CY, DI].map(|id| centre.timeline(id)), [["agent"], ["account"]]);
 
     assert_eq!(centre.links("ana", &chosen, Some(BOB)), 404);
@@ -193,21 +214,19 @@ fn a_number_is_shared(centre: &Centre) {
 fn a_hang_up_in_a_flow_is_not_abandoned(centre: &Centre) {
     let (id, number) = ("00000000000000e3", "+49305551609");
     centre.saves(id, "7", number);
-    keys_ahead(centre.cluster.sip(centre.node), (number, "4001"), "").hangs_up();
+    keys_ahead(centre.sip, (number, "4001"), "").hangs_up();
     centre.admin.sees(&format!("customers/{id}/timeline"), "/items/0/state", "left-in-flow");
     let call = centre.admin.gets(&format!("customers/{id}/timeline"))["items"][0]["id"].take();
     let search = format!("search?q={}", call.as_str().unwrap());
     centre.admin.sees(&search, "/0/hits/0/detail", "left-in-flow");
 }
 
-fn a_number_is_withheld(centre: &mut Centre) {
+fn a_number_is_withheld(centre: &Centre) {
     centre.talks("anonymous", |_| ());
     let hers = centre.talks("anonymous", |call| {
         assert_eq!(centre.links("ana", call, Some(ALICE)), 200);
         assert_eq!(centre.erases(ALICE)["reason"]["code"], "customer-in-call");
     });
-    centre.cluster.nodes[centre.node - 1].kill();
-    centre.admin = Person::at(centre.cluster.http(others(centre.node)[0]), "admin");
     centre.admin.sees(&format!("calls/{hers}/customer"), "/chosen_by", "ana");
     let figures = || centre.admin.gets("reports/queues?from=0&to=4000000000000");
     let (before, report) = (figures(), centre.erases(ALICE));
@@ -220,15 +239,14 @@ fn a_number_is_withheld(centre: &mut Centre) {
 }
 
 struct Centre {
-    cluster: Cluster,
-    node: usize,
+    sip: SocketAddr,
     admin: Person,
 }
 
 impl Centre {
     /// A recorded call with Ana. Returns its id.
     fn talks(&self, from: &str, meanwhile: impl FnOnce(&str)) -> String {
-        let sip = self.cluster.sip(self.node);
+        let sip = self.sip;
         let (mut caller, mut phone) =
             (Line::new("127.0.61.8", sip), Line::at("127.0.61.9:5070".parse().unwrap(), sip));
         let offer = caller.sdp("sendrecv");

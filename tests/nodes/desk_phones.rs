@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use tandem_center::{AgentCommand, AgentId, AgentState, CommandId, QueueId};
+use tandem_center::{AgentCommand, AgentId, AgentState, Center, CommandId, QueueId};
 
 use crate::support::inside::Inside;
 use crate::support::line::tones::{PCMU, Stream};
@@ -77,6 +77,10 @@ impl<'a> Ana<'a> {
         });
     }
 
+    fn transfers(&mut self, number: &str) {
+        self.phone.types(&format!("/transfer sip:{number}@{}\n", self.node.sip()));
+    }
+
     fn parks(&self) {
         let call = self.node.looks_at(|center| center.agent(&id("ana")).unwrap().state.call());
         let park = AgentCommand::Park { call: call.unwrap() };
@@ -137,12 +141,53 @@ fn baresip_signs_in_unparks_pauses_picks_up_and_signs_out_by_codes() {
 }
 
 #[test]
+fn baresip_parks_by_transfer_sends_a_caller_to_voicemail_and_forwards_by_codes() {
+    let ip = "127.0.161.9";
+    let bob = agent("bob", (ip, 5071), "extension = '202'\nvoicemail = true");
+    let node = Inside::start(ip, &[QUEUES, ANA, "always_ready = true\n", &bob].concat(), &[]);
+    let (mut ana, mut bob) = (Ana::at(&node, "127.0.161.10"), node.phone_at(5071));
+    let forwards_to = |center: &Center| {
+        center.agent(&id("ana")).unwrap().forwards_to.as_deref().map(String::from)
+    };
+
+    ana.dials("*72202");
+    assert_eq!(node.looks_at(forwards_to).as_deref(), Some("bob"));
+    ana.hangs_up();
+    let caller = node.is_dialled(CUSTOMER, "201");
+    let mut deputy = bob.takes_a_call();
+    caller.gets_through().line.hangs_up();
+    deputy.line.is_hung_up();
+    bob = deputy.line;
+    ana.dials("*73");
+    assert_eq!(node.looks_at(forwards_to), None);
+    ana.hangs_up();
+    assert_eq!(ana.phone.calls_offered(), 0);
+
+    let caller = node.is_dialled(CUSTOMER, "201");
+    wait_until("her phone rings", A_MINUTE, || ana.phone.calls_offered() == 1);
+    ana.phone.types("/accept\n");
+    let mut caller = caller.gets_through();
+    ana.talks_with(&caller);
+    ana.transfers("*851");
+    node.until("it is parked", |center| center.parked_in(Some(1)).is_some());
+    ana.dials("*851");
+    ana.talks_with(&caller);
+
+    ana.transfers("*98202");
+    node.until_a_call("the mailbox answers", |call| call.transfers == 2 && call.act().is_some());
+    caller.line.hangs_up();
+    let mailbox = QueueId::mailbox_of(&id("bob")).unwrap();
+    node.until("bob has an entry", |center| center.messages(&mailbox).count() == 1);
+    assert!(!bob.unasked().iter().any(|request| request.starts_with("INVITE")));
+}
+
+#[test]
 fn a_code_needs_the_phones_password() {
     let ip = "127.0.161.3";
     let ana = format!("{ANA}device = 'sip:ana@{ip}:5070'\n");
     let node = Inside::start(ip, &[QUEUES, &ana].concat(), &[]);
     let mut phone = node.phone_at(5070);
-    for code in ["*45", "*97"] {
+    for code in ["*45", "*97", "*72201", "*73"] {
         phone.dials("ana", code);
         assert_eq!(phone.is_answered().status(), 401, "{code}");
         phone.acks_refusal();
@@ -231,15 +276,24 @@ fn a_transfer_shows_the_customer_whether_the_colleague_has_answered_or_still_rin
 
     let (mut caller, mut ana, mut second) = ana_dials_bob(&node, ana.line);
     let mut bob = bob.line;
-    assert!(bob.rings().header("From").contains("ana"));
+    let invite = bob.rings();
+    assert!(invite.header("From").contains("ana"));
     second.is_told(180);
     transfers(&node, &mut ana.line, &second);
     second.is_refused();
     second.acks_refusal();
-    bob.is_cancelled();
-    let invite = bob.rings();
-    assert!(invite.header("From").contains(CUSTOMER), "{invite:?}");
-    both_hear(&mut caller, &mut bob.accepts(&invite));
+    // His phone rings on, and the answer to that same INVITE connects the customer.
+    node.until_a_call("ana has left", |call| call.rings_for.is_some() && call.legs.len() == 1);
+    caller.hears_a_sound();
+    assert!(!bob.unasked().iter().any(|request| request.starts_with("CANCEL")));
+    let mut bob = bob.accepts(&invite).line;
+    let update = bob.is_told_another_address();
+    assert!(update.header("P-Asserted-Identity").contains(CUSTOMER), "{update:?}");
+    let mut bob = bob.accepts(&update);
+    both_hear(&mut caller, &mut bob);
+    bob.line.hangs_up();
+    caller.line.is_hung_up();
+    node.until_no_call();
 }
 
 #[test]

@@ -188,7 +188,11 @@ pub(crate) fn passes_with(drills: &[&str], options: &[&str]) {
         .unwrap();
     let (says, complains) =
         (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-    assert!(output.status.success(), "{}\n{says}\n{complains}", output.status);
+    // A summary of failures shows only the first lines.
+    let lines = Vec::from_iter(says.lines());
+    let failed = lines.windows(3).filter(|three| three[0].trim_start().starts_with("FAILED"));
+    let failed = Vec::from_iter(failed.flatten().copied()).join("\n");
+    assert!(output.status.success(), "{failed}\n{says}\n{complains}");
     let results = std::fs::read_to_string(folder.join("results.json")).unwrap();
     let results: serde_json::Value = serde_json::from_str(&results).unwrap();
     let kinds = results["kinds"].as_array().unwrap();

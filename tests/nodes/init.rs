@@ -141,7 +141,7 @@ fn a_node_is_ready_when_channels_and_order_types_exist_and_does_not_wait_for_eve
     let has = |cluster: &Cluster, node: usize, table: &str, what: &str| {
         let records = tandem_store::Reader::of_node(&cluster.nodes[node - 1].data);
         let records = records.connect().unwrap();
-        let mut rows = records.prepare(&format!("SELECT * FROM {table}")).unwrap();
+        let mut rows = records.prepare(&format!("SELECT /* test */ * FROM {table}")).unwrap();
         let mut bodies = rows.query_map([], |row| row.get::<_, String>(1)).unwrap();
         bodies.any(|body| body.unwrap().contains(what))
     };

@@ -1,5 +1,7 @@
 //! Jobs on three nodes: an import and an inspection outlive their job leader. An import can be cancelled, and holds up nobody.
 
+mod cost;
+
 use std::net::SocketAddr;
 use std::process::Command;
 use std::time::{Duration, Instant};
@@ -12,7 +14,7 @@ use crate::support::visitor::to_channel;
 use crate::support::{program, request_within, wait_until};
 
 /// The slowest chat message or lookup during an import, in a release build.
-const LATENCY_MAX: Duration = Duration::from_millis(250);
+const LATENCY_MAX: Duration = Duration::from_millis(50);
 
 #[test]
 fn an_import_and_an_inspection_outlive_the_job_leader_and_an_import_is_cancelled() {

@@ -15,7 +15,7 @@ use tandem_sip::wire::{Message, Request};
 use crate::support::cluster::Cluster;
 use crate::support::line::Line;
 use crate::support::person::{A_MINUTE, Person};
-use crate::support::{fresh_directory, wait_until, with_clock};
+use crate::support::{SteppedClock, wait_until};
 
 const BEGAN: u64 = 1_764_000_000_000;
 const HOUR: u64 = 3_600_000;
@@ -264,14 +264,9 @@ fn a_new_file_is_the_last_one_after_the_clock_was_set_back() {
 #[test]
 fn a_node_whose_clock_was_stepped_and_corrected_passes_its_audit() {
     let mut cluster = Cluster::alone("127.0.29.4");
-    let clock = fresh_directory("clock").join("offset");
-    fs::write(&clock, "+0").unwrap();
-    let mut with = with_clock(0);
-    with.retain(|word| !word.starts_with("FAKETIME="));
-    with.push(format!("FAKETIME_TIMESTAMP_FILE={}", clock.display()));
-    with.push("FAKETIME_CACHE_DURATION=1".to_owned());
+    let clock = SteppedClock::new();
     cluster.nodes[0].end();
-    cluster.starts_under(&with, 1);
+    cluster.starts_under(&clock.words(), 1);
     cluster.nodes[0].wait_ready();
     let journal = cluster.nodes[0].data.join("journal");
     let talks = || {
@@ -288,10 +283,8 @@ fn a_node_whose_clock_was_stepped_and_corrected_passes_its_audit() {
             lines(&journal).iter().filter(|line| line.starts_with(word)).count() == count
         });
     };
-    for (steps, offset) in [(1, "+3600"), (2, "+0")] {
-        let next = clock.with_extension("next");
-        fs::write(&next, offset).unwrap();
-        fs::rename(next, &clock).unwrap();
+    for (steps, offset) in [(1, 3_600), (2, 0)] {
+        clock.set_ahead(offset);
         has("step", steps);
         talks().hangs_up();
         has("bye", steps);

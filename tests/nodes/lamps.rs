@@ -14,6 +14,7 @@ use tandem_sip::wire::{HeaderName, Message, Method, Request, Response, Uri};
 use crate::support::cluster::{Cluster, PHONE};
 use crate::support::inside::Inside;
 use crate::support::line::Line;
+use crate::support::office::agent;
 use crate::support::person::{A_MINUTE, Person};
 use crate::support::softphone::Softphone;
 use crate::support::wait_until;
@@ -323,4 +324,35 @@ fn the_lamp_counts_a_persons_own_voicemail_but_not_their_missed_calls() {
     ben.shows("Voice-Message: 1/0");
     let mailbox = tandem_center::QueueId::parse("@ben").unwrap();
     assert_eq!(node.looks_at(|center| center.messages(&mailbox).count()), 2);
+}
+
+#[test]
+fn a_slots_lamp_is_lit_while_a_call_is_parked_there() {
+    let ip = "127.0.113.71";
+    let ben = "[[agent]]\nid = 'ben'\nphone_password = 'ben'\nextension = '202'\n";
+    let node = Inside::start(ip, &(agent("ana", (ip, 5070), "extension = '201'") + ben), &[]);
+    let mut key = Key::at(node.sip());
+    assert_eq!(key.subscribes("*850", DIALOG), 404);
+    assert_eq!(key.subscribes("*852", DIALOG), 200);
+    key.shows("<state>terminated<");
+    let transfers = |ana: &mut Line, number: &str| {
+        ana.refers(&format!("sip:{number}@{ip}"), "Refer-Sub: false\r\n");
+        ana.is_answered().status()
+    };
+
+    let (ana, caller) = (node.phone_at(5070), node.is_dialled("yann", "201"));
+    let mut ana = ana.takes_a_call().line;
+    let mut parked = caller.gets_through().line;
+    assert_eq!(transfers(&mut ana, "*852"), 202);
+    ana.is_hung_up();
+    key.shows("<state>confirmed<");
+
+    node.until_state("ana", "ready");
+    let caller = node.is_dialled("zelda", "201");
+    let mut ana = ana.takes_a_call().line;
+    let _stays = caller.gets_through();
+    assert_eq!(transfers(&mut ana, "*852"), 486, "the slot is taken");
+    assert_eq!(transfers(&mut ana, "202"), 480, "ben is signed out");
+    parked.hangs_up();
+    key.shows("<state>terminated<");
 }

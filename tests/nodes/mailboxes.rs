@@ -9,10 +9,12 @@ use tandem_transcripts::rules::{Command, LiveLine, PassResult};
 use tandem_transcripts::transcript::{Line as Said, Speaker};
 use tokio::time::timeout;
 
+use crate::campaigns::network::tone;
 use crate::channels::sink::Sink;
 use crate::support::cluster::{Cluster, others};
 use crate::support::inside::Inside;
 use crate::support::line::Line;
+use crate::support::line::voice::words;
 use crate::support::person::{A_MINUTE, Person};
 use crate::support::side::Side;
 use crate::support::{download, wait_until};
@@ -226,7 +228,7 @@ fn a_missed_call_reaches_only_its_person_if_they_ask_and_is_erased_with_its_call
 
     // The queue's voicemail is to be mailed, and there is no mail channel.
     let alarm = "voicemail was not mailed to team@example.com: there is no mail channel";
-    wait_until("the alarm", A_MINUTE, || admin.gets("alarms").to_string().contains(alarm));
+    node.skips_until("the alarm", || admin.gets("alarms").to_string().contains(alarm));
 
     let version = json!({ "version": admin.gets(CUSTOMER)["version"] });
     let (status, report) = admin.tries("POST", &format!("{CUSTOMER}/erase"), &version.to_string());
@@ -325,4 +327,32 @@ fn voicemail_is_mailed_once_though_the_job_leader_dies_and_is_played_from_anothe
         assert!(mail.contains(part), "{part} in {mail:.2000}");
     }
     assert!(mail.len() > 16_000, "a second of audio");
+}
+
+#[test]
+fn a_gateways_busy_tone_ends_the_call_and_is_no_message() {
+    // No silence ends these messages within the test.
+    let flow = VOICEMAIL.replace("queue =", "silence_seconds = 60, queue =");
+    let entries = "[[number]]\nnumber = '300'\nflow = 'voicemail'\n[[queue]]\nid = 'support'\n";
+    let node = Inside::start("127.0.9.23", entries, &[("voicemail", &flow)]);
+    let busy = [tone(450.0, 350), tone(0.0, 350)].concat().repeat(30);
+    let messages = || {
+        node.looks_at(|center| {
+            center.message_count(&tandem_center::QueueId::parse("support").unwrap())
+        })
+    };
+
+    let Side { mut line, audio, .. } = node.is_dialled(ZELDA, "300").gets_through();
+    let voice = line.voice(audio);
+    voice.plays(busy.clone());
+    line.is_hung_up();
+    assert_eq!(messages(), 0);
+
+    let Side { mut line, audio, .. } = node.is_dialled(ZELDA, "300").gets_through();
+    let voice = line.voice(audio);
+    voice.plays(words("when-do-you-open").repeat(10));
+    node.until_a_call("the caller has spoken", |call| call.has_spoken());
+    voice.plays(busy);
+    line.is_hung_up();
+    assert_eq!(messages(), 1);
 }

@@ -51,6 +51,7 @@ mod files_differ;
 mod floor;
 mod flow_reload;
 mod follow_up;
+mod forwarding;
 mod fraud;
 mod full_disk;
 mod hanging_disk;

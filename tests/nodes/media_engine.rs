@@ -218,9 +218,7 @@ fn a_recording_holds_both_voices() {
     let site = Site::on(41_070..=41_079);
     let directory = std::env::temp_dir().join(format!("tandem-recording-{}", std::process::id()));
     let path = directory.join("call.wav");
-    let tap = |channel| {
-        Some(RecordTap { path: PathBuf::from(&path), channel, epoch: 0, tells_voice: false })
-    };
+    let tap = |channel| Some(RecordTap { path: PathBuf::from(&path), channel, epoch: 0 });
     let mut plan = site.plan(CodecKind::Pcma, Source::Relay(AGENT));
     plan.record = tap(0);
     let mut caller = site.phone_with(CALLER, plan);

@@ -120,6 +120,9 @@ fn an_old_revision_gets_its_secrets_back_and_revives_nobody() {
     assert_eq!(node.node().in_force().config.trunk[0].password.as_ref().unwrap().reveal(), "hush");
     assert_eq!(signs_in(&root, "ben", "ben").err().unwrap(), "login-wrong");
     let history = root.gets("configuration/objects/trunk/main/versions");
+    let saves = root.gets("configuration/objects/trunk/main/saves?limit=2");
+    assert_eq!(saves["items"][1]["object"]["archived"], true);
+    assert_eq!(saves["next"], history["items"][1]["version"].to_string());
     let archived = history["items"].as_array().unwrap().iter().map(|of| of["archived"].clone());
     assert_eq!(Vec::from_iter(archived), [false, true, false]);
     assert_eq!(

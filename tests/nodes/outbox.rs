@@ -6,8 +6,9 @@ use rusqlite::Connection;
 use serde_json::json;
 use tandem_store::Reader;
 
-use crate::support::person::{A_MINUTE, Person};
-use crate::support::{Node, fresh_directory, wait_until};
+use crate::support::inside::Inside;
+use crate::support::person::A_MINUTE;
+use crate::support::wait_until;
 
 #[test]
 fn a_partner_that_hangs_holds_only_its_own_places() {
@@ -18,19 +19,15 @@ fn a_partner_that_hangs_holds_only_its_own_places() {
             at.local_addr().unwrap()
         )
     };
-    let (http, file) = ("127.0.36.4:8080", fresh_directory("outbox").join("node.toml"));
-    let centre = format!(
-        "[sip]\nudp = ['127.0.36.4:5060']\ntcp = []\n[http]\nlisten = '{http}'\n[[order_type]]\nid = 'fault'\n\
-         [[agent]]\nid = 'sue'\npassword = 'sue'\nrole = 'supervisor'\n"
-    );
-    std::fs::write(&file, centre + &partner("hanging", &hanging) + &partner("other", &other))
-        .unwrap();
-    let node = Node::start(&file, http);
-    let sue = Person::at(node.http, "sue");
+    let centre = "order_type = [{ id = 'fault' }]
+        agent = [{ id = 'sue', password = 'sue', role = 'supervisor' }]";
+    let partners = partner("hanging", &hanging) + &partner("other", &other);
+    let node = Inside::serving("127.0.36.4", &format!("{centre}\n{partners}"), &[]);
+    let sue = node.person("sue");
     sue.sees("orders/setup", "/types/0/id", "fault");
 
     // The other partner's delivery is the last of all. Any command makes the node look at the outbox.
-    let records = Connection::open(Reader::of_node(&node.data).file()).unwrap();
+    let records = Connection::open(Reader::of_node(node.data()).file()).unwrap();
     let backlog = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 2000)
         INSERT INTO outbox SELECT NULL, 1, 'test', i, '', iif(i < 2000, 'hanging', 'other'), '{}', 1, 'waiting', 0, i, '' FROM n";
     records.execute(backlog, []).unwrap();

@@ -571,7 +571,7 @@ fn traces(cluster: &Cluster, node: usize) -> BTreeSet<String> {
         }))
     };
     let has_row = |table: &String| {
-        tandem_store::all(&db, &format!("SELECT * FROM {table}"), [], is_traced)
+        tandem_store::all(&db, &format!("SELECT /* test */ * FROM {table}"), [], is_traced)
             .unwrap()
             .contains(&true)
     };

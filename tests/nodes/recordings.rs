@@ -10,9 +10,11 @@ use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 use tandem_media::wav::{self, PART_HEADER_BYTES};
 
-use crate::support;
+use crate::support::inside::Inside;
 use crate::support::line::Line;
+use crate::support::office::agent;
 use crate::support::person::Person;
+use crate::support::side::talks_through_sales;
 use crate::support::{Node, Sipp, download, fresh_directory, get, request, wait_until};
 use crate::webhooks;
 
@@ -157,27 +159,30 @@ fn a_deletion_reaches_every_node_and_each_access_is_written_down() {
 
 #[test]
 fn what_is_due_is_deleted_by_the_clock_and_what_is_held_stays() {
-    let folder = fresh_directory("due");
-    let http: SocketAddr = "127.0.0.42:8080".parse().unwrap();
-    let config = configured(&folder, "node.toml", &[("127.0.0.1:", "127.0.0.42:")], 5_086);
-    let rule = "\n[[retention]]\nkeep_days = 1\n[[retention]]\nqueue = \"sales\"\nkeep_days = 30\n\
-                [recording]\ndisk_mb_max = 0\nstore_as = \"lossless\"\n";
-    fs::write(&config, fs::read_to_string(&config).unwrap() + rule).unwrap();
-    let mut node = Node::start(&config, &http.to_string());
-    for _ in 0..3 {
-        let (_phone, _desk) = ana(5_086, 8_896, 60_000, http);
-        let mut caller = Line::new("127.0.0.1", "127.0.0.42:5060".parse().unwrap());
-        let audio = is_recorded(&mut caller, http);
-        caller.says(audio, 50);
-        caller.hangs_up();
+    let centre = "number = [{ number = 'sales', queue = 'sales' }]
+        queue = [{ id = 'sales', record = true, wrap_up_seconds = 0 }]
+        retention = [{ keep_days = 1 }, { queue = 'sales', keep_days = 30 }]
+        recording = { disk_mb_max = 0, store_as = 'lossless' }
+        [[agent]]\nid = 'sue'\npassword = 'sue'\nrole = 'supervisor'
+        [[agent]]\nid = 'admin'\npassword = 'admin'\nrole = 'administrator'";
+    let ana = agent("ana", ("127.0.0.42", 5070), "queues = ['sales']\nanswers_on = 'phone'");
+    let node = Inside::serving("127.0.0.42", &format!("{centre}\n{ana}"), &[]);
+    let (http, data) = (node.http(), node.data());
+    for count in 1..=3 {
+        let (_, mut caller, mut ana) = talks_through_sales(&node, 0x10, 0x20);
+        caller
+            .line
+            .talks_until((caller.audio, 0x10), HALF_A_MINUTE, || recordings(data).len() == count);
+        caller.line.hangs_up();
+        ana.line.is_hung_up();
         wait_until("the call is over", HALF_A_MINUTE, || {
             metric(http, "tandem_recordings_active") == Some(0.0)
         });
     }
-    wait_until("the disk limit gives way to the rules", HALF_A_MINUTE * 2, || {
+    node.skips_until("the disk limit gives way to the rules", || {
         metric(http, "tandem_alarm{name=\"recordings-over-limit\"}") == Some(1.0)
     });
-    let all = recordings(&node.data);
+    let all = recordings(data);
     assert_eq!(all.len(), 3);
     let hold = format!("/api/v1/recordings/{}/hold", all[0]);
     let sue = token(http);
@@ -194,18 +199,19 @@ fn what_is_due_is_deleted_by_the_clock_and_what_is_held_stays() {
         let (status, said) = admin.tries("PUT", &path, &body.to_string());
         assert!(status < 300, "{path}: {said}");
     }
-    node.kill();
+    node.until("the centre has let the calls go", |center| center.calls().next().is_none());
 
-    // Thirty-one days later, by the wall clock.
-    let with = support::with_clock(31 * 86_400);
-    let mut node = Node::start_under(&with, &config, &http.to_string(), &node.data.clone());
-    node.wait_ready();
-    // A single node cannot tell that from a wrong clock.
-    assert_eq!(recordings(&node.data), all);
-    Person::at(http, "admin").posts("clock", &serde_json::json!({}));
-    wait_until("one is deleted", HALF_A_MINUTE, || recordings(&node.data).len() == 2);
-    assert_eq!(recordings(&node.data), all[..2]);
-    let accesses = json(http, "/api/v1/access", &token_of("admin", http));
+    node.jumps(Duration::from_hours(31 * 24));
+    let admin = node.person("admin");
+    assert!(
+        node.node().clock_jump().is_some(),
+        "a single node cannot tell that from a wrong clock"
+    );
+    assert_eq!(recordings(data), all);
+    admin.posts("clock", &serde_json::json!({}));
+    node.skips_until("one is deleted", || recordings(data).len() == 2);
+    assert_eq!(recordings(data), all[..2]);
+    let accesses = json(http, "/api/v1/access", &admin.token);
     assert_eq!(accesses["items"][0]["detail"], "retention rule 2: 30 days", "{accesses}");
 }
 

@@ -1,6 +1,7 @@
-//! Records of days ago are deleted on every node once all files say so, also when the node in charge
-//! dies, and the audit misses none of them.
+//! Records of days ago are deleted on every node once all files say so, also when the job leader dies, and the audit
+//! misses none of them. A published rule and the copy in PostgreSQL need only one node.
 
+use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
@@ -9,18 +10,23 @@ use tandem_store::Reader;
 use crate::personal_data::postgres;
 use crate::support;
 use crate::support::cluster::{Cluster, others};
-use crate::support::person::Person;
+use crate::support::inside::Inside;
 use crate::support::{program, wait_until, with_clock};
 
 const A_MINUTE: Duration = Duration::from_secs(60);
+const THREE_DAYS: Duration = Duration::from_hours(3 * 24);
 
 /// Starts a node again, three days later.
 fn starts_later(cluster: &mut Cluster, node: usize) {
-    cluster.starts_under(&with_clock(3 * 86_400), node);
+    cluster.starts_under(&with_clock(THREE_DAYS.as_secs().cast_signed()), node);
 }
 
 fn calls(cluster: &Cluster, node: usize) -> u32 {
-    let records = Reader::of_node(&cluster.nodes[node - 1].data).connect().unwrap();
+    calls_in(&cluster.nodes[node - 1].data)
+}
+
+fn calls_in(data: &Path) -> u32 {
+    let records = Reader::of_node(data).connect().unwrap();
     records.query_row("SELECT count(*) FROM cdr", [], |row| row.get(0)).unwrap()
 }
 
@@ -66,26 +72,32 @@ fn old_calls_go_everywhere_when_all_files_say_so_and_new_ones_stay() {
     assert!(audit.status.success() && said.contains("1 calls from before"), "{said}");
 }
 
+/// A node with these further entries, which has the record of one call.
+fn node_with_a_call(more: &str) -> Inside {
+    let centre = "number = [{ number = 'echo', echo = true }]
+        agent = [{ id = 'admin', password = 'admin', role = 'administrator' }]";
+    let node = Inside::serving("127.0.6.91", &format!("{centre}\n{more}"), &[]);
+    node.is_dialled("alice", "echo").gets_through().line.hangs_up();
+    wait_until("the call has its record", A_MINUTE, || calls_in(node.data()) == 1);
+    node
+}
+
 #[test]
 fn a_published_rule_replaces_those_of_the_files_without_a_restart() {
-    let mut cluster = Cluster::start_with("127.0.6.9", 15, |node, text| {
-        format!("{text}\n[records]\nkeep_days = {node}0\n")
-    });
-    cluster.talks_at(1).finishes(A_MINUTE);
-    (1..=3).for_each(|node| cluster.records_are(node, 1));
-    cluster.nodes.iter_mut().for_each(support::Node::kill);
-    (1..=3).for_each(|node| starts_later(&mut cluster, node));
-    cluster.nodes.iter_mut().for_each(support::Node::wait_ready);
-    assert_eq!(calls(&cluster, 1), 1);
+    let node = node_with_a_call("records.keep_days = 10");
+    // Nodes delete nothing while they report different marks.
+    let mark = || node.looks_at(|center| center.node(node.node().id).unwrap().files.records);
+    wait_until("the file's rule is reported", A_MINUTE, || mark() != 0);
+    let of_the_file = mark();
+    node.skips(THREE_DAYS);
+    let admin = node.person("admin");
+    assert_eq!(calls_in(node.data()), 1);
 
     let rule = r#"{"value": {"entries": {"records": {"keep_days": 2}}}}"#;
-    let answer = Person::at(cluster.nodes[1].http, "admin").tries(
-        "PUT",
-        "configuration/objects/centre/all",
-        rule,
-    );
+    let answer = admin.tries("PUT", "configuration/objects/centre/all", rule);
     assert_eq!(answer.0, 200, "{answer:?}");
-    wait_until("the old call goes", A_MINUTE, || (1..=3).all(|node| calls(&cluster, node) == 0));
+    wait_until("the published rule is reported instead", A_MINUTE, || mark() != of_the_file);
+    node.skips_until("the old call goes", || calls_in(node.data()) == 0);
 }
 
 #[test]
@@ -97,15 +109,9 @@ fn the_retention_period_of_the_records_reaches_the_copy_in_postgresql() {
         let row = runtime.block_on(client.query_one("SELECT count(*) FROM tandem.cdr", &[]));
         row.ok().map(|row| row.get::<_, i64>(0))
     };
-    let mut cluster = Cluster::start_with("127.0.6.19", 15, |_, text| {
-        format!(
-            "{text}\n[records]\nkeep_days = 2\n[history]\naddress = \"{}\"\n",
-            database.address()
-        )
-    });
-    cluster.talks_at(1).finishes(A_MINUTE);
+    let history = format!("history.address = {:?}", database.address());
+    let node = node_with_a_call(&format!("records.keep_days = 2\n{history}"));
     wait_until("the call is copied", A_MINUTE, || copied() == Some(1));
-    cluster.nodes.iter_mut().for_each(support::Node::kill);
-    (1..=3).for_each(|node| starts_later(&mut cluster, node));
-    wait_until("the call leaves the copy", 2 * A_MINUTE, || copied() == Some(0));
+    node.skips(THREE_DAYS);
+    node.skips_until("the call leaves the copy", || copied() == Some(0));
 }

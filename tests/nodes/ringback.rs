@@ -21,6 +21,16 @@ fn a_183_without_packets_gives_the_countrys_ringback_until_early_media_comes_396
     call.both_hear(1_200, PCMU);
 }
 
+#[test]
+fn a_caller_gets_no_rtp_before_an_sdp() {
+    let mut call = Call::begin("127.0.91.47", COUNTRY);
+    call.trunk.answers(180, "", "");
+    call.caller.is_told(180);
+    assert!((0..5).all(|_| call.caller.hears().is_none()), "a tone of ours came after a plain 180");
+    call.is_answered("0");
+    call.both_hear(500, PCMU);
+}
+
 /// <https://github.com/dOpensource/dsiprouter/issues/421>: Microsoft Teams sends a 180, a 183 with
 /// SDP, and a stream of silence.
 #[test]

@@ -4,26 +4,21 @@ use rusqlite::Connection;
 use serde_json::json;
 use tandem_store::Reader;
 
-use crate::support::person::Person;
-use crate::support::{Node, fresh_directory};
+use crate::support::inside::Inside;
 
 #[test]
 fn a_feature_that_fails_is_named_and_the_others_are_found() {
-    let (http, file) = ("127.0.36.3:8080", fresh_directory("search").join("node.toml"));
-    let centre = format!(
-        "[sip]\nudp = ['127.0.36.3:5060']\ntcp = []\n[http]\nlisten = '{http}'\n[[order_type]]\nid = 'fault'\n\
-         [[agent]]\nid = 'sue'\npassword = 'sue'\nrole = 'supervisor'\n"
-    );
-    std::fs::write(&file, centre).unwrap();
-    let node = Node::start(&file, http);
-    let sue = Person::at(node.http, "sue");
+    let centre = "order_type = [{ id = 'fault' }]
+        agent = [{ id = 'sue', password = 'sue', role = 'supervisor' }]";
+    let node = Inside::serving("127.0.36.3", centre, &[]);
+    let sue = node.person("sue");
     sue.sees("orders/setup", "/types/0/id", "fault");
     sue.posts("orders", &json!({ "type": "fault", "text": "Smith has no water" }));
     let customer = json!({ "name": "Alice Smith" }).to_string();
     assert_eq!(sue.tries("PUT", "customers/00000000000000c1", &customer).0, 200);
     sue.sees("search?q=smith", "/1/hits/0/kind", "order");
 
-    let records = Connection::open(Reader::of_node(&node.data).file()).unwrap();
+    let records = Connection::open(Reader::of_node(node.data()).file()).unwrap();
     records.execute("UPDATE work_order SET body = json_set(body, '$.text', 7)", []).unwrap();
     let found = sue.gets("search?q=smith");
     assert_eq!(

@@ -2,6 +2,7 @@
 //!
 //! The callers' words in `speech/words` are synthetic: Kokoro spoke them, and SoX made them G.711.
 
+mod announcements;
 mod complaint;
 mod dialogues;
 mod findings;

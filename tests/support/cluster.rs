@@ -41,6 +41,16 @@ impl Cluster {
         grace_seconds: u64,
         change: impl Fn(usize, String) -> String,
     ) -> Self {
+        Self::start_under(&[], prefix, grace_seconds, change)
+    }
+
+    /// The same, by a program that begins with these words.
+    pub fn start_under(
+        with: &[String],
+        prefix: &str,
+        grace_seconds: u64,
+        change: impl Fn(usize, String) -> String,
+    ) -> Self {
         let folder = fresh_directory("cluster");
         let config = |node| {
             let text = change(node, config(node, prefix, grace_seconds));
@@ -51,7 +61,7 @@ impl Cluster {
         let configs: Vec<_> = (1..=3).map(config).collect();
         let start = |node: usize| {
             let data = fresh_directory("member");
-            Node::start_in(&configs[node - 1], &format!("{prefix}{node}:8080"), &data)
+            Node::start_under(with, &configs[node - 1], &format!("{prefix}{node}:8080"), &data)
         };
         let mut nodes: Vec<_> = (1..=3).map(start).collect();
         nodes.iter_mut().for_each(Node::wait_ready);

@@ -1,23 +1,26 @@
-//! A node inside the test's own process, on an address of its own, for hand-made calls.
+//! A node inside the test's own process, on an address of its own, for hand-made calls and the scenarios of features.
 //!
-//! Its state can be looked at, and nothing else of it is touched from outside.
+//! The test can look at its state and skip time. The clock is that of the process, so such a test has one node.
 
 use std::fs;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use tandem::start::start;
-use tandem_http::backend::node::NodeBackend;
-use tandem_http::{ApiHandle, serve};
+use tandem::start::{serve, start};
+use tandem_center::Command;
+use tandem_http::ApiHandle;
 use tandem_node::node::Node;
 use tandem_node::running::Running;
-use tandem_protocol::token::TokenKey;
+use tandem_settings::clock::unix_ms;
 use tandem_settings::config::Config;
 
 use super::line::Line;
-use super::{CALLS_ABROAD, fresh_directory, wait_until};
+use super::person::{A_MINUTE, Person};
+use super::{CALLS_ABROAD, fresh_directory, get, wait_until};
+
+static LOG: LazyLock<PathBuf> = LazyLock::new(|| fresh_directory("log").join("inside.log"));
 
 /// See the file.
 pub struct Inside {
@@ -25,6 +28,7 @@ pub struct Inside {
     /// Where its flows are.
     pub flows: PathBuf,
     ip: String,
+    api: Option<ApiHandle>,
     // Last, so that the actors end before what they run on.
     runtime: tokio::runtime::Runtime,
 }
@@ -33,6 +37,28 @@ impl Inside {
     /// Starts a node with these entries of the configuration and these flows, and waits until it takes calls.
     pub fn start(ip: &str, entries: &str, flows: &[(&str, &str)]) -> Self {
         Self::start_with(ip, "", entries, flows)
+    }
+
+    /// The same with the API at port 8080, as `tandem run` serves it. It also writes a log.
+    pub fn serving(ip: &str, entries: &str, flows: &[(&str, &str)]) -> Self {
+        let file = fs::File::create(&*LOG).unwrap();
+        let log = tracing_subscriber::fmt().with_env_filter("info,raft_engine=off");
+        drop(log.with_ansi(false).with_writer(file).try_init());
+        // Inline tables end at the first heading, and those of the node come first.
+        let mut entries: toml::Table = entries.parse().unwrap();
+        let mut set = |section: &str, key: &str, value: toml::Value| {
+            let section = entries.entry(section).or_insert_with(|| toml::Table::new().into());
+            section.as_table_mut().unwrap().insert(key.into(), value);
+        };
+        set("http", "listen", format!("{ip}:8080").into());
+        // `tests/isolate` gives real nodes the same, because debug builds share a core.
+        set("limits", "task_delay_ms_max", 900.into());
+        let mut inside = Self::start(ip, &entries.to_string(), flows);
+        inside.api = Some(inside.serves_http());
+        wait_until("the node is ready", A_MINUTE, || {
+            matches!(get(inside.http(), "/readyz", None), Ok((200, _)))
+        });
+        inside
     }
 
     /// The same with further lines in `[sip]`.
@@ -76,7 +102,7 @@ impl Inside {
         let mut runtime = tokio::runtime::Builder::new_multi_thread();
         let runtime = runtime.worker_threads(8).enable_all().build().unwrap();
         let running = runtime.block_on(start(config)).unwrap();
-        let inside = Self { running, flows: place, ip: ip.into(), runtime };
+        let inside = Self { running, flows: place, ip: ip.into(), api: None, runtime };
         // A node's announcement marks all its sessions as lost, so no test may sign in before it.
         wait_until("the node is configured and announced", Duration::from_secs(10), || {
             inside.node().has_joined() && inside.looks_at(|center| !center.directory().is_unset())
@@ -91,9 +117,56 @@ impl Inside {
     /// Serves the interface for desks where the configuration says.
     pub fn serves_http(&self) -> ApiHandle {
         let _inside = self.runtime.enter();
-        let (config, metrics) = (&self.node().config.http, (*self.node().metrics).clone());
-        let backend = Arc::new(NodeBackend::new(&self.running.node));
-        serve(tandem::features::api_config(config), backend, metrics, TokenKey::random()).unwrap()
+        serve(&self.running).unwrap()
+    }
+
+    pub fn http(&self) -> SocketAddr {
+        self.node().config.http.listen
+    }
+
+    /// Signs in somebody whose password is their name.
+    pub fn person(&self, name: &str) -> Person {
+        Person::at(self.http(), name)
+    }
+
+    /// The log of a node that is [`Self::serving`].
+    pub fn log_text(&self) -> String {
+        fs::read_to_string(&*LOG).unwrap()
+    }
+
+    pub fn data(&self) -> &Path {
+        &self.node().config.node.data
+    }
+
+    /// Lets time pass at once, for the wall clock, the log and the workers. The timers of calls and sockets do not notice.
+    pub fn skips(&self, time: Duration) {
+        self.jumps(time);
+        if self.node().clock_jump().is_some() {
+            self.block_on(self.node().set_clock()).unwrap();
+        }
+    }
+
+    /// The same, but more than a week stays unconfirmed, as when a node starts after that long.
+    pub fn jumps(&self, time: Duration) {
+        // The log goes first, because it refuses what a worker finds due too early. `SetClock` would postpone deadlines.
+        let tick = Command::Tick.encode(self.node().version()).unwrap();
+        let to = unix_ms() + time.as_millis() as u64;
+        self.block_on(self.node().replica.propose_time(to, tick)).unwrap();
+        tandem_host::workers::skip(time);
+    }
+
+    /// Runs the clock a hundred times as fast until a condition holds, for workers that need several rounds.
+    pub fn skips_until(&self, what: &str, mut holds: impl FnMut() -> bool) {
+        let sending = "SELECT EXISTS (SELECT 1 FROM outbox WHERE state = 'sending')";
+        wait_until(what, A_MINUTE, || {
+            // Otherwise the lease of a delivery would end while a busy machine sends it.
+            let asked = self.node().ask(move |db| db.query_row(sending, [], |row| row.get(0)));
+            if matches!(self.block_on(asked), Ok(false)) {
+                self.skips(Duration::from_secs(10));
+            }
+            std::thread::sleep(Duration::from_millis(100));
+            holds()
+        });
     }
 
     pub fn block_on<T>(&self, work: impl Future<Output = T>) -> T {

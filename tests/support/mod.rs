@@ -249,6 +249,33 @@ pub fn with_clock(seconds: i64) -> Vec<String> {
     ]
 }
 
+/// The wall clock of real nodes, which a test steps while they run.
+pub struct SteppedClock(PathBuf);
+
+impl SteppedClock {
+    pub fn new() -> Self {
+        let clock = Self(fresh_directory("clock").join("offset"));
+        clock.set_ahead(0);
+        clock
+    }
+
+    /// The words before a program that has this clock.
+    pub fn words(&self) -> Vec<String> {
+        let mut with = with_clock(0);
+        with.retain(|word| !word.starts_with("FAKETIME="));
+        with.push(format!("FAKETIME_TIMESTAMP_FILE={}", self.0.display()));
+        with.push("FAKETIME_CACHE_DURATION=1".to_owned());
+        with
+    }
+
+    /// The nodes notice it within two seconds.
+    pub fn set_ahead(&self, seconds: i64) {
+        let next = self.0.with_extension("next");
+        fs::write(&next, format!("{seconds:+}")).unwrap();
+        fs::rename(next, &self.0).unwrap();
+    }
+}
+
 /// A new, empty directory under `target/tests`.
 pub fn fresh_directory(name: &str) -> PathBuf {
     let unique = format!(

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use tandem_center::desk_view::Customer;
 use tandem_center::event::{Happened, OfferEnd};
 use tandem_center::{AgentId, Call, CallId, Center, Hears, Leg, LegNumber, Phase, SupervisionMode};
 
@@ -23,6 +24,7 @@ pub(super) fn check(step: &Step<'_>, before: &Calls, counts: &mut Talks) -> Resu
             count_changes(before, call, counts);
         }
         who_talk_hear_each_other(step, call)?;
+        each_desk_shows_who_hears_whom(step, call)?;
     }
     for event in step.events() {
         if let Happened::Transferred { agent, call, to } = event {
@@ -153,7 +155,7 @@ fn who_talk_hear_each_other(step: &Step<'_>, call: &Call) -> Result<(), Broken> 
     let supervisor = supervision.map(|supervision| supervision.leg);
     let agent = supervision.and_then(|supervision| call.leg_of(&supervision.of));
     let hears_supervisor = |me: LegNumber| {
-        let is_agent = Some(me) == agent && !holds(call, me);
+        let is_agent = Some(me) == agent && !call.legs[&me].held;
         let hears_agent = agent.is_some_and(|agent| hears(call, me, agent));
         match supervision.map(|supervision| supervision.mode) {
             Some(SupervisionMode::Listen) | None => false,
@@ -184,6 +186,40 @@ fn who_talk_hear_each_other(step: &Step<'_>, call: &Call) -> Result<(), Broken> 
             };
             let why = format!("{}: leg {me} hears {heard:?}, in {:?}", call.id, call.phase);
             return Err(broken(claim, why));
+        }
+    }
+    Ok(())
+}
+
+/// Each agent's view has the voices that the node plays, which the claim above has held against the rooms.
+fn each_desk_shows_who_hears_whom(step: &Step<'_>, call: &Call) -> Result<(), Broken> {
+    let Some((parties, _)) = call.conversation() else { return Ok(()) };
+    let media = crate::mutants::media(step.mutant, call);
+    let answered = || call.legs.iter().filter(|(_, leg)| leg.state.is_answered());
+    let supervisor = call.supervision.as_ref().map(|supervision| supervision.leg);
+    let customer = call.customer_leg.map(|leg| {
+        if !parties.contains(&leg) {
+            Customer::Left
+        } else if holds(call, leg) || room(call, leg) == Some(Room::Aside) {
+            Customer::Holding
+        } else if parties.iter().any(|other| hears(call, leg, *other)) {
+            Customer::Connected
+        } else {
+            Customer::OnHold
+        }
+    });
+    for (me, agent) in answered().filter_map(|(me, leg)| Some((me, leg.role.agent()?))) {
+        let others = answered().map(|(other, _)| *other).filter(|other| Some(*other) != supervisor);
+        let heard_by = others.filter(|other| media[other].voices().any(|voice| voice == *me));
+        let view = call.desk_view(agent);
+        let is_true = view.as_ref().is_some_and(|view| {
+            view.hears.iter().copied().eq(media[me].voices())
+                && view.heard_by.iter().copied().eq(heard_by)
+                && (customer.is_none() || view.customer == customer)
+        });
+        if !is_true {
+            let why = format!("{}: {agent} is shown {view:?}, in {:?}", call.id, call.phase);
+            return Err(broken("each_desk_shows_who_hears_whom", why));
         }
     }
     Ok(())

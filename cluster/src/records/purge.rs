@@ -1,8 +1,9 @@
 //! Removes what deleted rows have left in the database file, in steps of a few milliseconds. No row changes.
 //!
-//! `secure_delete` clears a row where it is deleted, but not the copies that stayed behind when it was moved between pages,
+//! `secure_delete` clears a row where it is deleted, but not every copy that stayed behind when it was moved between pages,
 //! and nothing that an older release deleted. `VACUUM` would clear those, and stop the only writer for minutes. So the unused
-//! bytes are cleared in place, by the [file format](https://www.sqlite.org/fileformat2.html).
+//! bytes are cleared in place, by the [file format](https://www.sqlite.org/fileformat2.html). Every page is read, and only
+//! those that may have such content are written.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -15,9 +16,6 @@ use super::{BUSY_WAIT, Records};
 /// Pages that one step reads, and that one step of a full-text merge writes.
 const PAGES_READ: u32 = 1_000;
 const PAGES_MERGED: i32 = 200;
-
-/// Below this number, the first byte tells a B-tree page from one that begins with a page number. It is 128 GiB.
-const PAGES_MAX: u32 = 1 << 25;
 
 /// How long the writer waits for readers to leave the write-ahead log.
 const CHECKPOINT_WAIT: Duration = Duration::from_millis(50);
@@ -72,17 +70,15 @@ fn merge(db: &Connection, table: u32, has_begun: bool) -> rusqlite::Result<Purge
 
 fn clear_pages(db: &Connection, first: u32) -> rusqlite::Result<PurgeStep> {
     let count: u32 = db.query_row("PRAGMA page_count", [], |row| row.get(0))?;
-    if count >= PAGES_MAX {
-        let why = "free space is not cleared in a database of 128 GiB or more";
-        return Err(rusqlite::Error::ToSqlConversionFailure(why.into()));
-    }
-    let pages = first..(first + PAGES_READ).min(count + 1);
+    let pages = first..first.saturating_add(PAGES_READ).min(count + 1);
     let free = free_pages(db, &pages, count)?;
     for number in pages.clone() {
         let mut page = read(db, number)?;
         let unused = match free.get(&number) {
             Some(&used) => std::iter::once(used..page.len()).collect(),
-            None => unused_in_tree(&page, if number == 1 { 100 } else { 0 }).unwrap_or_default(),
+            None => {
+                unused_in_tree(&page, if number == 1 { 100 } else { 0 }, count).unwrap_or_default()
+            }
         };
         let mut is_changed = false;
         for range in unused {
@@ -127,24 +123,76 @@ fn free_pages(
     Ok(free)
 }
 
-/// The unallocated region and the freeblocks of a B-tree page. None if it is another kind of page.
-fn unused_in_tree(page: &[u8], header: usize) -> Option<Vec<Range<usize>>> {
+/// The parts of a B-tree page that may have old content: the unallocated region and the freeblocks. None if it is another kind of
+/// page. `count` is the number of pages in the file.
+fn unused_in_tree(page: &[u8], header: usize, count: u32) -> Option<Vec<Range<usize>>> {
     let number = |at: usize| Some(usize::from(u16::from_be_bytes(*page.get(at..)?.first_chunk()?)));
-    let pointers = match page[header] {
+    let first_pointer = match page[header] {
         2 | 5 => header + 12,
         10 | 13 => header + 8,
         _ => return None,
     };
-    let (mut unused, mut end) = (Vec::new(), number(header + 5)?);
-    unused.push(pointers + 2 * number(header + 3)?..end);
-    let mut block = number(header + 1)?;
+    let (pointers, content) =
+        (first_pointer..first_pointer + 2 * number(header + 3)?, number(header + 5)?);
+    // Most pages that have lost a cell still have its pointer behind the others. That is an offset, and not worth a write.
+    // It points past itself, though the last one may have lost its low byte.
+    let is_pointer = |at: &usize| {
+        number(*at).is_some_and(|cell| (1..page.len()).contains(&cell) && *at < (cell | 0xff))
+    };
+    let old_pointers = (pointers.end..content).step_by(2).take_while(is_pointer).count();
+    let (mut blocks, mut block, mut end) = (Vec::new(), number(header + 1)?, content);
     while block != 0 {
         let size = number(block + 2).filter(|size| *size >= 4 && block >= end)?;
         end = block + size;
-        unused.push(block + 4..end);
+        blocks.push(block..end);
         block = number(block)?;
     }
-    Some(unused)
+    // An overflow page begins with the number of the next one, which from 128 GiB on can begin like a B-tree page. Such a page
+    // must pass the test of `PRAGMA integrity_check`: cells, freeblocks and fragments fill the content area exactly.
+    if header == 0 && u32::from_be_bytes(*page.first_chunk()?) <= count {
+        let mut used = blocks.clone();
+        for pointer in pointers.clone().step_by(2) {
+            used.push(cell(page, number(pointer)?)?);
+        }
+        used.sort_unstable_by_key(|bytes| bytes.start);
+        let (mut fragments, mut end) = (0, content);
+        for bytes in used {
+            fragments += bytes.start.checked_sub(end)?;
+            end = bytes.end;
+        }
+        fragments += page.len().checked_sub(end)?;
+        if pointers.end > content || fragments != usize::from(page[7]) {
+            return None;
+        }
+    }
+    let unallocated = pointers.end + 2 * old_pointers..content;
+    Some(blocks.into_iter().map(|block| block.start + 4..block.end).chain([unallocated]).collect())
+}
+
+/// The bytes of the cell that begins here, on a B-tree page other than the first (file format, section 1.6).
+fn cell(page: &[u8], start: usize) -> Option<Range<usize>> {
+    let (size, is_interior, is_table) = (page.len(), page[0] < 8, page[0] % 2 == 1);
+    let varint = |at: &mut usize| {
+        let bytes = page.get(*at..)?;
+        let length = 1 + bytes.iter().take(8).take_while(|byte| **byte >= 0x80).count();
+        *at += length;
+        Some(bytes.get(..length)?.iter().fold(0, |sum, byte| sum << 7 | usize::from(byte & 0x7f)))
+    };
+    let mut at = if is_interior { start + 4 } else { start };
+    let payload = if is_interior && is_table { 0 } else { varint(&mut at)? };
+    if is_table {
+        // The rowid, of which only the length matters.
+        varint(&mut at)?;
+    }
+    let most = if is_table { size - 35 } else { (size - 12) * 64 / 255 - 23 };
+    let least = (size - 12) * 32 / 255 - 23;
+    at += if payload <= most {
+        payload
+    } else {
+        let local = least + (payload - least) % (size - 4);
+        4 + if local <= most { local } else { least }
+    };
+    Some(start..at.max(start + 4))
 }
 
 #[cfg(test)]
@@ -200,11 +248,66 @@ mod tests {
         };
         let before = content();
         assert!(has_trace() && before.ends_with("5700ok"));
+        purge(&mut records);
+        assert!(!has_trace());
+        assert!(content() == before);
+    }
+
+    #[test]
+    fn a_purge_writes_few_of_the_pages_that_ordinary_work_has_left() {
+        let (_folder, mut records) = used_records();
+        let before = pages(&records);
+        purge(&mut records);
+        let changed = before.iter().zip(pages(&records)).filter(|(old, new)| *old != new).count();
+        assert!(before.len() > 1_000 && changed < 20, "{changed} of {} pages", before.len());
+    }
+
+    #[test]
+    fn overflow_pages_are_told_from_tree_pages_in_a_file_of_any_size() {
+        let (_folder, records) = used_records();
+        let (mut trees, mut overflows) = (0, 0);
+        for mut page in pages(&records).into_iter().skip(1) {
+            if let Some(unused) = unused_in_tree(&page, 0, 0) {
+                assert_eq!(unused_in_tree(&page, 0, u32::MAX), Some(unused));
+                trees += 1;
+                continue;
+            }
+            for next_page in [2_u32, 5, 10, 13].map(|kind| kind << 24) {
+                page[..4].copy_from_slice(&next_page.to_be_bytes());
+                assert_eq!(unused_in_tree(&page, 0, u32::MAX), None);
+            }
+            overflows += 1;
+        }
+        assert!(trees > 300 && overflows > 300, "{trees} and {overflows}");
+    }
+
+    /// With rows that were added out of order, changed and deleted. Some overflow with text, zeros or small numbers.
+    fn used_records() -> (tempfile::TempDir, Records) {
+        let folder = tempfile::tempdir().unwrap();
+        let records = Records::open(&folder.path().join("records"), Box::new(Nothing)).unwrap();
+        let fill = "CREATE TABLE rows (number INTEGER PRIMARY KEY, name TEXT, content);
+            CREATE INDEX rows_by_name ON rows (name, content);
+            WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20000)
+            INSERT INTO rows SELECT i * 7919 % 20011, 'customer ' || (i * 31 % 20011), CASE i % 200
+                WHEN 0 THEN zeroblob(9000 + i % 7)
+                WHEN 1 THEN replace(hex(zeroblob(3000 + i % 7)), '00', 'bob')
+                WHEN 2 THEN unhex(replace(hex(zeroblob(3000 + i % 7)), '00', '010F02'))
+                ELSE hex(zeroblob(i % 90)) END FROM n;
+            UPDATE rows SET name = name || ' jones' WHERE number % 7 = 0;
+            DELETE FROM rows WHERE number % 11 = 0;";
+        records.connection.execute_batch(fill).unwrap();
+        (folder, records)
+    }
+
+    fn pages(records: &Records) -> Vec<Vec<u8>> {
+        let mut all = records.connection.prepare("SELECT data FROM sqlite_dbpage").unwrap();
+        all.query_map([], |row| row.get(0)).unwrap().map(Result::unwrap).collect()
+    }
+
+    fn purge(records: &mut Records) {
         let mut next = Some(PurgeStep::FIRST);
         while let Some(step) = next {
             next = records.purge(step).unwrap();
         }
-        assert!(!has_trace());
-        assert!(content() == before);
     }
 }

@@ -12,6 +12,7 @@ use tandem_host::service::{Features, Service};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::happened::EventView;
 use tandem_protocol::token::Claims;
+pub use tandem_records::export::CustomerLookup;
 use tandem_settings::config::Config;
 use tandem_store::Catalog;
 
@@ -47,6 +48,11 @@ pub trait Feature: Service {
         _events: &'a mut [EventView],
     ) -> LocalBoxFuture<'a, ()> {
         Box::pin(async {})
+    }
+
+    /// How to find the customers of ended calls, if it has customers and this person may know them.
+    fn customer_lookup(&self, _who: &Principal) -> Option<CustomerLookup> {
+        None
     }
 
     /// What the caller with this number is probably calling about, as far as this person may know it. It ranks articles.
@@ -178,6 +184,12 @@ impl FeatureList {
     /// Their routes.
     pub fn routes(self) -> impl Iterator<Item = &'static Endpoint> {
         self.0.iter().flat_map(|feature| feature.routes()).flatten()
+    }
+
+    /// See [`Feature::customer_lookup`].
+    #[must_use]
+    pub fn customer_lookup(self, who: &Principal) -> Option<CustomerLookup> {
+        self.0.iter().find_map(|feature| feature.customer_lookup(who))
     }
 
     /// Their rules.

@@ -57,7 +57,7 @@ async fn start(count: u64) -> (Server, Node) {
 }
 
 fn count(node: &Node, table: &str) -> i64 {
-    let text = format!("SELECT count(*) FROM {table}");
+    let text = format!("SELECT /* test */ count(*) FROM {table}");
     node.reader.connect().unwrap().query_row(&text, [], |row| row.get(0)).unwrap()
 }
 

@@ -6,6 +6,7 @@
 mod transport;
 
 use std::error::Error;
+use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -175,12 +176,16 @@ impl Bucket {
         Ok(self.download(key, &mut content).await?.then_some(content))
     }
 
-    /// The first `bytes` of an object that has so many. `None` if there is none.
+    /// A range that begins within an object; shorter at its end. `None` if there is no such object.
     ///
     /// # Errors
     /// As [`Self::put`].
-    pub async fn start_of(&self, key: &str, bytes: u64) -> Result<Option<Vec<u8>>, BucketError> {
-        Ok(self.found(self.store.get_range(&Key::from(key), 0..bytes).await)?.map(Vec::from))
+    pub async fn range_of(
+        &self,
+        key: &str,
+        range: Range<u64>,
+    ) -> Result<Option<Vec<u8>>, BucketError> {
+        Ok(self.found(self.store.get_range(&Key::from(key), range).await)?.map(Vec::from))
     }
 
     /// Copies an object of any size. False if there is none.

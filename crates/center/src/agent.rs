@@ -71,6 +71,9 @@ pub struct Agent {
     /// Signed in by a code at the phone, and so there without a session.
     #[serde(default, skip_serializing_if = "std::ops::Not::not", with = "tandem_codec::added")]
     pub at_phone: bool,
+    /// The number to which all their direct calls go. Since version 7.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub forwards_to: Option<Arc<str>>,
 }
 
 /// What an agent did since signing in; one who needs no desk, since being configured.
@@ -256,6 +259,7 @@ impl Agent {
             shift: Shift::default(),
             phone: None,
             at_phone: false,
+            forwards_to: None,
         }
     }
 

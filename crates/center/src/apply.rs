@@ -4,7 +4,11 @@
 //! is late or repeated is no error but [`crate::Reply::Already`]: nodes report what they see, and the
 //! state may have moved on.
 //!
-//! `arrive` begins calls and routes them, `ivr` walks them through flows, `offer` is about agents
+//! Four rules have one place each, which every way of starting or moving a call passes: `resolve` finds where a number leads,
+//! `transfer` moves a call, `availability` (beside this folder) says who can take one, and `recall` what happens when nobody
+//! answers. `version_6` has what they replaced, for logs and clusters of that version.
+//!
+//! `arrive` begins calls and routes them, `enqueue` lets them into queues, `ivr` walks them through flows, `offer` is about agents
 //! and calls finding each other, `bridge` about their talking, `legs` hears what nodes report,
 //! `end` ends calls and writes their records, `after` follows a conversation with the customer and
 //! `wrap_up` with the agent, `desk`, `talk`, `control`, `park` and `dial` obey agents, `phones`
@@ -40,12 +44,16 @@ mod dial;
 mod dialled;
 mod direct;
 mod dispatch;
+mod early_transfer;
 mod elsewhere;
 mod emergency;
+mod emergency_call_back;
 mod end;
+mod enqueue;
 mod entries;
 mod failover;
 mod fax;
+mod follow_me;
 mod fraud;
 mod hours;
 mod invite;
@@ -69,6 +77,7 @@ mod reconnect;
 mod recordings;
 mod refer;
 mod registrations;
+mod resolve;
 mod served;
 mod service;
 mod session;
@@ -78,9 +87,11 @@ mod supervise;
 mod talk;
 mod tasks;
 mod time;
+mod transfer;
 mod trunk_refer;
 mod trunk_status;
 mod trunks;
+mod version_6;
 mod voicemail;
 mod wait;
 mod wrap_up;
@@ -166,6 +177,7 @@ impl Center {
             turn.outcome.touched.results.insert((agent, slot));
         }
         self.settle_supervisions(&mut turn);
+        self.settle_calls(&mut turn);
         self.note_deserted(&mut turn);
         self.take_back(&mut turn);
         self.give_tasks(&mut turn, true);

@@ -5,11 +5,14 @@
 //! a command. The centre decides with whom a leg talks; how that is done on the wire is the
 //! node's business ([`Leg::wire`] is opaque here).
 
+mod reach;
+
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::reach::{Consultation, Offer, Reach, Stage};
 use crate::directory::{Destination, Skills};
 use crate::flow::Variables;
 pub use crate::ids::RecordingId;
@@ -182,6 +185,18 @@ pub struct Call {
     /// It came from an unknown address, so only staff can send it to a person or outside.
     #[serde(default, skip_serializing_if = "std::ops::Not::not", with = "tandem_codec::added")]
     pub is_stranger: bool,
+    /// Its caller has left, and it rings on for the customer of that call. This and the following are since version 7.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub rings_for: Option<CallId>,
+    /// The mobile of the person whom it tries has been called.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not", with = "tandem_codec::added")]
+    pub has_rung_mobile: bool,
+    /// An emergency service calls back, and the route of its number has not been tried yet.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not", with = "tandem_codec::added")]
+    pub returns_emergency_call: bool,
+    /// The leg that was no agent's in its first conversation.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub customer_leg: Option<LegNumber>,
 }
 
 /// What a call is doing.
@@ -262,107 +277,11 @@ pub enum Phase {
         /// A call screening has been told who calls.
         after_screening: bool,
     },
-}
-
-/// A party of a conversation asks somebody else, whom the others do not hear.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Consultation {
-    /// Who asks.
-    pub by: LegNumber,
-    /// Who is asked, and how far that is.
-    pub reach: Reach,
-    /// Who asks is with the one who is asked; else back in the conversation, and the one who is
-    /// asked waits.
-    pub aside: bool,
-}
-
-/// How far the reaching of somebody who is consulted is.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Reach {
-    /// An agent is asked.
-    Offered(Offer),
-    /// A target or a number is called, until its no-answer time-out.
-    Dialing { leg: LegNumber, until: Millis },
-    /// They talk.
-    Talking { leg: LegNumber },
-}
-
-impl Reach {
-    /// The leg, if there is one yet.
-    #[must_use]
-    pub fn leg(&self) -> Option<LegNumber> {
-        match self {
-            Self::Offered(offer) => offer.stage.leg(),
-            Self::Dialing { leg, .. } | Self::Talking { leg } => Some(*leg),
-        }
-    }
-
-    /// The leg, if it answered.
-    #[must_use]
-    pub fn talking(&self) -> Option<LegNumber> {
-        match self {
-            Self::Talking { leg } => Some(*leg),
-            Self::Offered(_) | Self::Dialing { .. } => None,
-        }
-    }
-}
-
-/// A call that an agent is asked to take.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Offer {
-    /// Who is asked.
-    pub agent: AgentId,
-    /// Since when.
-    pub since: Millis,
-    /// The no-answer time-out of the present stage.
-    pub until: Millis,
-    /// How far it is.
-    pub stage: Stage,
-}
-
-/// How far an offer is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Stage {
-    /// The desk rings; the phone is not invited yet.
-    Desk,
-    /// The desk accepted; the phone, this leg, is invited and answers by itself.
-    Accepted(LegNumber),
-    /// The phone, this leg, rings; picking up accepts.
-    Phone(LegNumber),
-    /// The agent is at the phone, and the customer, who was let go, is called back.
-    CallsBack {
-        /// The agent's leg, which is in the call.
-        phone: LegNumber,
-        /// The customer's leg, which is invited.
-        customer: LegNumber,
+    /// It was transferred to whoever rings in a phone's second call. Since version 7.
+    Awaiting {
+        /// That call, whose deadline bounds the wait.
+        other: CallId,
     },
-}
-
-impl Stage {
-    /// The agent's leg, if there is one yet.
-    #[must_use]
-    pub fn leg(self) -> Option<LegNumber> {
-        match self {
-            Self::Desk => None,
-            Self::Accepted(leg) | Self::Phone(leg) | Self::CallsBack { phone: leg, .. } => {
-                Some(leg)
-            }
-        }
-    }
-
-    /// The agent's leg, while a customer is called back.
-    pub(crate) fn calls_back_from(self) -> Option<LegNumber> {
-        self.customer().and_then(|_| self.leg())
-    }
-
-    /// The leg of a customer who is called back.
-    #[must_use]
-    pub fn customer(self) -> Option<LegNumber> {
-        match self {
-            Self::CallsBack { customer, .. } => Some(customer),
-            Self::Desk | Self::Accepted(_) | Self::Phone(_) => None,
-        }
-    }
 }
 
 impl Call {
@@ -377,7 +296,7 @@ impl Call {
             }
             Phase::Queued { offers, .. } if offers.is_empty() => "waiting",
             Phase::Queued { .. } | Phase::Direct { .. } => "offered",
-            Phase::Dialing { .. } => "dialling",
+            Phase::Dialing { .. } | Phase::Awaiting { .. } => "dialling",
             Phase::Bridged { consultation: Some(_), .. } => "consulting",
             Phase::Bridged { parties, .. } if parties.len() > 2 => "in a conference",
             Phase::Bridged { .. } => "connected",
@@ -417,6 +336,7 @@ impl Call {
             Phase::Arriving
             | Phase::Ivr(_)
             | Phase::Bridged { consultation: None, .. }
+            | Phase::Awaiting { .. }
             | Phase::Echo => None,
         }
     }
@@ -443,6 +363,7 @@ impl Call {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. }
             | Phase::Ended { .. } => &[],
         }
@@ -481,6 +402,7 @@ impl Call {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         }
@@ -504,6 +426,7 @@ impl Call {
             | Phase::Dialing { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         }
@@ -512,7 +435,8 @@ impl Call {
     /// The leg of `agent`'s phone, if it is alive.
     #[must_use]
     pub fn leg_of(&self, agent: &AgentId) -> Option<LegNumber> {
-        let mut alive = self.legs.iter().filter(|(_, leg)| leg.state.is_alive());
+        let mut alive =
+            self.legs.iter().filter(|(_, leg)| leg.state.is_alive() && !leg.is_second_phone);
         alive.find(|(_, leg)| leg.role.agent() == Some(agent)).map(|(number, _)| *number)
     }
 

@@ -70,7 +70,7 @@ impl Call {
 impl Phase {
     fn collect_times<'a>(&'a mut self, times: &mut Vec<&'a mut Millis>) {
         match self {
-            Self::Arriving | Self::Echo => (),
+            Self::Arriving | Self::Echo | Self::Awaiting { .. } => (),
             Self::Ivr(place) => times.extend([&mut place.heard_at, &mut place.until]),
             Self::Queued { since, until, offers, widens, closes, meanwhile, .. } => {
                 times.push(since);

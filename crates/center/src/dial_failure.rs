@@ -29,7 +29,7 @@ pub struct DialFailure {
 pub enum FailureReason {
     /// The called party is in another call.
     Busy,
-    /// Nobody answered, or the phone is switched off.
+    /// Nobody answered, or the network gives no other reason.
     NoAnswer,
     /// The number does not exist, has changed or is incomplete.
     InvalidNumber,
@@ -43,6 +43,10 @@ pub enum FailureReason {
     CallLimit,
     /// A call limit has closed the number.
     NumberClosed,
+    /// The network says that the phone is switched off or out of coverage. This and the following are since version 7.
+    SwitchedOff,
+    /// The network says that the line is suspended, as for an unpaid bill.
+    Suspended,
 }
 
 /// A node's report of an INVITE that failed.
@@ -87,7 +91,7 @@ impl DialFailure {
 
 impl FailureReason {
     /// Every reason.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 10] = [
         Self::Busy,
         Self::NoAnswer,
         Self::InvalidNumber,
@@ -96,6 +100,8 @@ impl FailureReason {
         Self::Error,
         Self::CallLimit,
         Self::NumberClosed,
+        Self::SwitchedOff,
+        Self::Suspended,
     ];
 
     /// The word in records.
@@ -110,6 +116,8 @@ impl FailureReason {
             Self::Error => "error",
             Self::CallLimit => "call-limit",
             Self::NumberClosed => "number-closed",
+            Self::SwitchedOff => "switched-off",
+            Self::Suspended => "suspended",
         }
     }
 
@@ -117,11 +125,23 @@ impl FailureReason {
     pub(crate) fn result(self) -> CallResult {
         match self {
             Self::Busy => CallResult::Busy,
-            Self::NoAnswer => CallResult::NoAnswer,
+            Self::NoAnswer | Self::SwitchedOff | Self::Suspended => CallResult::NoAnswer,
             Self::InvalidNumber | Self::Rejected | Self::CallLimit | Self::NumberClosed => {
                 CallResult::Rejected
             }
             Self::Congestion | Self::Error => CallResult::Failed,
+        }
+    }
+
+    /// The SIP status that means the same.
+    #[must_use]
+    pub fn status(self) -> u16 {
+        match self {
+            Self::Busy => 486,
+            Self::NoAnswer | Self::SwitchedOff | Self::Suspended => 480,
+            Self::InvalidNumber => 404,
+            Self::Rejected | Self::CallLimit | Self::NumberClosed => 603,
+            Self::Congestion | Self::Error => 503,
         }
     }
 
@@ -207,7 +227,9 @@ impl InviteFailure {
             | FailureReason::Congestion
             | FailureReason::Error
             | FailureReason::CallLimit
-            | FailureReason::NumberClosed => None,
+            | FailureReason::NumberClosed
+            | FailureReason::SwitchedOff
+            | FailureReason::Suspended => None,
         }
     }
 

@@ -212,6 +212,8 @@ pub enum Answerer {
     Menu,
     /// Special information tones, a busy tone or a fax.
     Unavailable,
+    /// Special information tones that say that the number does not exist. Since version 7.
+    DeadNumber,
 }
 
 impl Answerer {
@@ -222,6 +224,7 @@ impl Answerer {
             Self::Screening => "a call screening",
             Self::Menu => "a voice menu",
             Self::Unavailable => "a tone or a fax",
+            Self::DeadNumber => "the tones of a dead number",
         }
     }
 }

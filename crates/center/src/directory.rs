@@ -14,6 +14,7 @@ mod numbers;
 mod patch;
 mod phone_codes;
 mod plan;
+mod rewrite;
 mod route;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -31,6 +32,7 @@ pub use distribution::{
 pub use patch::{DirectoryPatch, differences};
 pub use phone_codes::{PHONE_CODE_FLOW, PhoneCode};
 pub use plan::{Asked, Choice, Misfit, Plan, Rule};
+pub use rewrite::{REWRITES_MAX, Rewrite};
 pub use route::{NumberPattern, Route};
 
 use crate::calendar::{Calendar, Zone};
@@ -94,6 +96,9 @@ pub struct Directory {
         deserialize_with = "crate::legacy::appended::read"
     )]
     pub services: BTreeMap<ServiceId, ServiceConfig>,
+    /// None if no phone or site has one. Since version 7.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub emergency_caller_ids: Option<Arc<crate::emergency::CallerIds>>,
     /// By what numbers are compared; none: as they are written. Set by [`crate::Command::Number`], and stored
     /// under a key of its own.
     #[serde(skip)]
@@ -298,6 +303,18 @@ pub struct Forwarding {
     pub signed_out: Option<Route>,
     /// Where there is no route, the caller can leave a message.
     pub voicemail: bool,
+    /// Rings before any of that applies, unless the person is busy. Since version 7.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub mobile: Option<Mobile>,
+}
+
+/// A mobile that rings for a person's direct calls.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Mobile {
+    /// As it is dialled.
+    pub number: Arc<str>,
+    /// It rings together with their phone, and not after it.
+    pub rings_together: bool,
 }
 
 impl Forwarding {
@@ -377,6 +394,9 @@ pub struct TrunkConfig {
     pub incoming: Limits,
     /// Bounds of the calls that go out here, on all nodes together.
     pub outgoing: Limits,
+    /// Applied after its prefix. Since version 7.
+    #[serde(default, skip_serializing_if = "Vec::is_empty", with = "tandem_codec::added")]
+    pub rewrites: Vec<Rewrite>,
 }
 
 /// How many calls a trunk carries in one direction.
@@ -508,7 +528,7 @@ impl Directory {
 }
 
 impl OutboundRule {
-    /// The number as the trunk gets it.
+    /// The number with the prefix replaced. [`Directory::sent`] gives what the trunk gets.
     #[must_use]
     pub fn rewrite(&self, number: &str) -> Arc<str> {
         let kept: String = number.chars().skip(self.strip.into()).collect();

@@ -24,6 +24,21 @@ pub(crate) const RECORDED_MAX: usize = 256;
 /// The first format version that takes a [`LocalCallReport`].
 pub const RECORDS_LOCAL_CALLS: u8 = 7;
 
+/// For how long after an emergency call a call back rings the phone that dialled, in seconds.
+pub const CALL_BACK_SECONDS: u32 = 3_600;
+
+/// The variable that a node sets for a trunk's INVITE with `Priority: psap-callback` (RFC 7090).
+pub const PSAP_CALLBACK: &str = "psap_callback";
+
+/// The numbers that emergency calls show, by which the service knows the address.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CallerIds {
+    /// By the name of a shared phone, or of the person whose own phone it is.
+    pub phones: BTreeMap<AgentId, Arc<str>>,
+    /// By site, for phones without one.
+    pub sites: BTreeMap<Arc<str>, Arc<str>>,
+}
+
 /// [`Outside`] is a released type, so an emergency call has this and its caller in place of a trunk's prefix.
 const MARK: &str = "emergency call by ";
 
@@ -54,6 +69,9 @@ pub struct EmergencyCall {
     pub phone: Option<AgentId>,
     /// The number without any prefix.
     pub number: Arc<str>,
+    /// The number that it showed, if a call to it is a call back. Since version 7.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub call_back_number: Option<Arc<str>>,
 }
 
 /// An emergency call that a node connected by itself, because it could not commit it.

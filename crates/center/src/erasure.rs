@@ -56,7 +56,8 @@ impl Center {
             }
         }
         if !self.dialer.campaigns.is_empty() || !self.dialer.ended.is_empty() {
-            self.dialer.void_batches(turn);
+            let cancels_all = self.version() < 7;
+            self.dialer.void_batches(turn, |call| cancels_all || numbers.contains(&call.number));
         }
         let waiting = self.messages.values().flat_map(|messages| messages.values());
         let theirs = waiting.filter(|message| numbers.contains(&message.from.number));

@@ -395,6 +395,13 @@ pub enum Happened {
         /// Who.
         agent: AgentId,
     },
+    /// All direct calls to a person are forwarded, or no longer.
+    ForwardingChanged {
+        /// Whose.
+        agent: AgentId,
+        /// To which number.
+        to: Option<Arc<str>>,
+    },
 }
 
 /// Everything that a screen shows of a call.

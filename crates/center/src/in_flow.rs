@@ -77,6 +77,7 @@ impl Call {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         }
@@ -93,6 +94,7 @@ impl Call {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         }

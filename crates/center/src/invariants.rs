@@ -185,7 +185,18 @@ impl Center {
         if call.in_flow().is_some_and(|place| !self.flows.contains_key(&place.flow)) {
             return Err(Violation::Misplaced { what: "the flow of call", of: of() });
         }
+        let awaits = |id| {
+            self.calls.get(&id).is_some_and(|of| of.phase == Phase::Awaiting { other: call.id })
+        };
+        if call.rings_for.is_some_and(|id| !awaits(id)) {
+            return Err(Violation::Misplaced { what: "the caller of call", of: of() });
+        }
         match &call.phase {
+            Phase::Awaiting { other }
+                if self.calls.get(other).is_none_or(|other| other.rings_for != Some(call.id)) =>
+            {
+                Err(Violation::Misplaced { what: "the ringing for call", of: of() })
+            }
             Phase::Queued { queue, .. } if !self.directory.queues.contains_key(queue) => {
                 Err(Violation::Misplaced { what: "the queue of call", of: of() })
             }
@@ -197,6 +208,7 @@ impl Center {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. }
             | Phase::Ended { .. } => Ok(()),
         }
@@ -254,6 +266,7 @@ impl Center {
             ("flows", fresh.flows == self.flows),
             ("calls on trunks", fresh.trunk_calls == self.trunk_calls),
             ("flow versions", fresh.flow_versions == self.flow_versions),
+            ("other lines", fresh.other_lines == self.other_lines),
             ("phones", fresh.seated == self.seated),
             ("dialled numbers", fresh.dialer == self.dialer),
             ("calls of services", fresh.service_calls == self.service_calls),
@@ -305,16 +318,18 @@ fn check_phase(call: &Call) -> Result<(), Violation> {
     let wrong = || Violation::WrongPhase { call: call.id, phase: call.phase_name() };
     let invited = |state| matches!(state, LegState::Dialing | LegState::Ringing);
     let talking = |state| matches!(state, LegState::Answering | LegState::Answered { .. });
+    let is_away = call.call_back().is_some();
+    if !(is_away || call.rings_for.is_some() || call.has_ended() || call.conversation().is_some()) {
+        needs(call.served, LegState::is_alive)?;
+    }
     match &call.phase {
         Phase::Arriving => Err(wrong()),
-        Phase::Ivr { .. } | Phase::Parked { .. } | Phase::Echo | Phase::Listening { .. } => {
-            needs(call.served, LegState::is_alive)
-        }
+        Phase::Ivr { .. }
+        | Phase::Parked { .. }
+        | Phase::Echo
+        | Phase::Listening { .. }
+        | Phase::Awaiting { .. } => Ok(()),
         Phase::Queued { .. } | Phase::Direct { .. } => {
-            let is_away = call.call_back().is_some();
-            if !is_away {
-                needs(call.served, LegState::is_alive)?;
-            }
             for offer in call.offers() {
                 match offer.stage {
                     Stage::Accepted(leg) | Stage::Phone(leg) => needs(leg, invited)?,
@@ -336,10 +351,7 @@ fn check_phase(call: &Call) -> Result<(), Violation> {
             }
             Ok(())
         }
-        Phase::Dialing { leg, .. } => {
-            needs(call.served, LegState::is_alive)?;
-            needs(*leg, invited)
-        }
+        Phase::Dialing { leg, .. } => needs(*leg, invited),
         Phase::Bridged { parties, consultation, .. } => {
             let (two, unlike) = (parties.len() >= 2, parties.iter().collect::<BTreeSet<_>>());
             if !two || unlike.len() != parties.len() || parties.len() > PARTIES_MAX {

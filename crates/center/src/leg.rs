@@ -48,6 +48,12 @@ pub struct Leg {
     /// The value of the Replaces header in its INVITE (RFC 3891).
     #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
     pub replaces: Option<Arc<str>>,
+    /// It is a mobile that rings beside the phone or desk of its agent's offer. This and the following are since version 7.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not", with = "tandem_codec::added")]
+    pub is_second_phone: bool,
+    /// What the network's tones or announcement said before the answer.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "tandem_codec::added")]
+    pub network_says: Option<crate::FailureReason>,
 }
 
 /// Keys for a far end, sent as telephone-events (RFC 4733).

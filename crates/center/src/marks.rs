@@ -23,6 +23,8 @@ pub(crate) struct CallMarks {
     pub(crate) away: Option<Absent>,
     /// The program outside that has it.
     pub(crate) service: Option<ServiceId>,
+    /// The person whose phone is in it without binding them.
+    pub(crate) other_line: Option<crate::AgentId>,
     /// What it means if it leaves its queue for this state.
     pub(crate) exit: Exit,
 }
@@ -89,6 +91,7 @@ impl CallMarks {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         };
@@ -105,6 +108,7 @@ impl CallMarks {
             | Phase::Dialing { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. }
             | Phase::Ended { .. } => Exit::Overflowed,
         };
@@ -122,10 +126,12 @@ impl CallMarks {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         };
         let service = call.in_flow().and_then(InFlow::service).cloned();
-        Self { deadline: call.deadline(), place, flow, owner, slot, trunks, away, service, exit }
+        let (deadline, other_line) = (call.deadline(), call.other_line_of().cloned());
+        Self { deadline, place, flow, owner, slot, trunks, away, service, other_line, exit }
     }
 }

@@ -105,6 +105,7 @@ impl Center {
     /// Puts a message into its mailbox. Among too many entries without a recording, the oldest gives way.
     pub(crate) fn add_message(&mut self, turn: &mut Turn, message: Message) {
         let (name, queue) = (message.id.clone(), message.queue.clone());
+        self.end_older_entries(turn, &message);
         turn.outcome.records.push(Record::Message(Box::new(message.clone())));
         turn.outcome.touched.messages.insert((queue.clone(), name.clone()));
         let keeps_voicemail = self.version() >= KEEPS_VOICEMAIL;
@@ -122,6 +123,22 @@ impl Center {
             (audience_of(&queue), crate::apply::count(self.message_count(&queue)));
         let what = Happened::MessageLeft { message: name, queue, waiting };
         turn.outcome.events.push(Event { audience, what });
+    }
+
+    /// A customer is to be called back once, so a new message replaces their entries without a recording in its mailbox.
+    fn end_older_entries(&mut self, turn: &mut Turn, new: &Message) {
+        if self.version() < 7 || new.from.is_hidden() {
+            return;
+        }
+        let number = self.directory.number(&new.from.number);
+        let is_theirs = |old: &&Message| {
+            !old.is_voicemail() && number.writings().any(|writing| *writing == *old.from.number)
+        };
+        let older: Vec<_> =
+            self.messages(&new.queue).filter(is_theirs).map(|old| old.id.clone()).collect();
+        for old in older {
+            self.end_message(turn, &new.queue, old, None);
+        }
     }
 
     /// An agent has dealt with a message.

@@ -198,6 +198,17 @@ pub enum Rejected {
     /// An instruction that cannot be done.
     #[error(transparent)]
     Instruction(#[from] InstructionError),
+    /// Another call is parked there.
+    #[error("slot {slot} is taken")]
+    SlotTaken { slot: u16 },
+    /// The agent has a phone or headset, but it is not connected.
+    #[error("no phone or headset of agent {agent} is connected")]
+    PhoneNotConnected { agent: AgentId },
+    /// The number is the person's own, is an emergency number, or leads nowhere.
+    #[error(
+        "calls cannot be forwarded to {number:?}: it is your own or an emergency number, or leads nowhere"
+    )]
+    CannotForward { number: Arc<str> },
 }
 
 fn first_of(errors: &[FlowError]) -> String {

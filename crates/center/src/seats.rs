@@ -7,11 +7,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::availability::Work;
 use crate::directory::{AgentConfig, Member, Strategy, meets};
 use crate::queue::{Pool, Rank};
 use crate::state::Due;
 use crate::turn::Turn;
-use crate::{Agent, AgentId, AgentState, Center, Link, Millis, QueueId};
+use crate::{AgentId, AgentState, Center, Millis, QueueId};
 
 /// A ring of a queue that an agent belongs to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -232,26 +233,12 @@ impl Center {
 
     fn marks_of(&self, id: &AgentId) -> AgentMarks {
         let Some(agent) = self.agents.get(id) else { return AgentMarks::default() };
-        let standing = match agent.state {
-            AgentState::Ready { .. }
-                if self.can_be_offered(agent) && self.has_room_for_call(id) =>
-            {
-                Some(Standing {
-                    idle_since: agent.idle_since,
-                    calls: agent.shift.calls,
-                    talk_ms: agent.shift.talk_ms,
-                    penalty: agent.shift.penalty,
-                })
-            }
-            AgentState::Ready { .. }
-            | AgentState::LoggedOut { .. }
-            | AgentState::NotReady { .. }
-            | AgentState::Reserved { .. }
-            | AgentState::Ringing { .. }
-            | AgentState::Talking { .. }
-            | AgentState::Held { .. }
-            | AgentState::WrapUp { .. } => None,
-        };
+        let standing = self.availability(agent, Work::Queue).is_ok().then_some(Standing {
+            idle_since: agent.idle_since,
+            calls: agent.shift.calls,
+            talk_ms: agent.shift.talk_ms,
+            penalty: agent.shift.penalty,
+        });
         let presence = match agent.state {
             AgentState::LoggedOut { .. } => Presence::Away,
             AgentState::NotReady { .. } => Presence::SignedIn,
@@ -263,15 +250,5 @@ impl Center {
             | AgentState::WrapUp { .. } => Presence::Available,
         };
         AgentMarks { deadline: agent.deadline(), standing, presence }
-    }
-
-    /// Has a phone, and a desk that is there or none that is needed.
-    pub(crate) fn can_be_offered(&self, agent: &Agent) -> bool {
-        let Some(config) = self.config_of(&agent.id) else { return false };
-        let is_there = match agent.session.and_then(|session| self.sessions.get(&session)) {
-            Some(session) => session.link == Link::Live,
-            None => config.always_ready || agent.at_phone,
-        };
-        is_there && self.can_ring(&agent.id)
     }
 }

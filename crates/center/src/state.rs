@@ -94,6 +94,8 @@ pub struct Center {
     pub(crate) seats: BTreeMap<AgentId, Arc<[Seat]>>,
     /// Index: who sits at the phones of desks.
     pub(crate) seated: BTreeMap<AgentId, AgentId>,
+    /// Index: how many calls the phone of each person is in that do not bind them.
+    pub(crate) other_lines: BTreeMap<AgentId, u32>,
     /// Index: the calls on each trunk.
     pub(crate) trunk_calls: BTreeMap<Arc<str>, TrunkCalls>,
     /// Index: the calls that each program outside has.
@@ -399,6 +401,9 @@ impl Center {
             before.away.and_then(|away| self.absent.take(&away));
             after.away.map(|away| self.absent.insert(away));
         }
+        if before.other_line != after.other_line {
+            self.move_other_line(turn, before.other_line, after.other_line);
+        }
         if before.trunks != after.trunks {
             self.move_trunks(&before.trunks, &after.trunks);
         }
@@ -519,6 +524,7 @@ impl Center {
         self.dialer.rebuild_indexes();
         self.parked.clear();
         self.absent.clear();
+        self.other_lines.clear();
         self.agent_marks.clear();
         self.trunk_calls.clear();
         self.service_calls.clear();

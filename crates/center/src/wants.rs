@@ -14,6 +14,7 @@ use crate::call::{
     Act, Call, Cause, Consultation, InFlow, Keys, Leg, LegState, Party, Phase, Reach, RecordingId,
     Role,
 };
+use crate::desk_view::Recording;
 use crate::dialer::Listen;
 use crate::flow::Action;
 use crate::ids::LegNumber;
@@ -178,20 +179,10 @@ impl Call {
     /// Recording goes on as long as two talk, through holds. What is said aside is not for the
     /// caller, who may ask for the recording. A message is a recording of its own.
     fn records(&self) -> Option<RecordingId> {
-        match &self.phase {
-            Phase::Bridged { consultation: Some(consultation), .. } if consultation.aside => None,
-            Phase::Bridged { .. } if self.recording_paused => None,
-            Phase::Bridged { .. } => self.recording.clone(),
-            // Only a flow takes messages.
-            Phase::Arriving
-            | Phase::Ivr { .. }
-            | Phase::Queued { .. }
-            | Phase::Direct { .. }
-            | Phase::Dialing { .. }
-            | Phase::Parked { .. }
-            | Phase::Echo
-            | Phase::Listening { .. }
-            | Phase::Ended { .. } => self.message(),
+        match self.recording_state() {
+            Recording::On => self.recording.clone(),
+            Recording::Paused | Recording::Consultation => None,
+            Recording::Off => self.message(),
         }
     }
 
@@ -223,12 +214,13 @@ impl Call {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. }
             | Phase::Ended { .. } => LegWant::Proceed,
         }
     }
 
-    fn hears(&self, number: LegNumber) -> Hears {
+    pub(crate) fn hears(&self, number: LegNumber) -> Hears {
         let hears = match self.supervised() {
             Some(supervision) => self.hears_supervised(number, supervision),
             None => self.hears_apart(number),
@@ -267,7 +259,9 @@ impl Call {
             }
             Phase::Queued { .. } if self.awaits_first_voice() => Hears::Nothing,
             Phase::Queued { .. } | Phase::Parked { .. } if number == self.served => Hears::Music,
-            Phase::Direct { .. } if number == self.served => Hears::Ringback,
+            Phase::Direct { .. } | Phase::Awaiting { .. } if number == self.served => {
+                Hears::Ringback
+            }
             Phase::Dialing { leg, .. } if number == self.served && *leg != number => {
                 Hears::Ringback
             }
@@ -282,6 +276,7 @@ impl Call {
             | Phase::Dialing { .. }
             | Phase::Parked { .. }
             | Phase::Listening { .. }
+            | Phase::Awaiting { .. }
             | Phase::Ended { .. } => Hears::Nothing,
         }
     }
@@ -346,7 +341,8 @@ impl Call {
             return Hears::these(self.hears_apart(agent).voices().chain([agent]));
         }
         let own = self.hears_apart(me);
-        let is_agent = me == agent && !holds(me);
+        // A hold at the desk leaves the agent's phone connected, and is when they most want advice.
+        let is_agent = me == agent && self.legs.get(&me).is_some_and(|leg| !leg.held);
         let hears_supervisor = match supervision.mode {
             SupervisionMode::Listen => false,
             SupervisionMode::Whisper => is_agent,

@@ -210,6 +210,8 @@ impl Desk {
                 | ServerFrame::AlarmRaised(_)
                 | ServerFrame::AlarmCleared(_)
                 | ServerFrame::Team(_)
+                | ServerFrame::Views(_)
+                | ServerFrame::Written(_)
                 | ServerFrame::Changes(_)
                 | ServerFrame::Pong(_) => (),
             }
@@ -291,6 +293,8 @@ impl Desk {
                     | ServerFrame::AlarmRaised(_)
                     | ServerFrame::AlarmCleared(_)
                     | ServerFrame::Team(_)
+                    | ServerFrame::Views(_)
+                    | ServerFrame::Written(_)
                     | ServerFrame::Changes(_)
                     | ServerFrame::Pong(_),
                 ) => (),

@@ -251,6 +251,8 @@ impl Client {
             | ServerFrame::AlarmRaised(_)
             | ServerFrame::AlarmCleared(_)
             | ServerFrame::Team(_)
+            | ServerFrame::Views(_)
+            | ServerFrame::Written(_)
             | ServerFrame::Changes(_) => (),
         }
         None

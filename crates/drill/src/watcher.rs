@@ -186,6 +186,8 @@ impl Work {
             | ServerFrame::AlarmRaised(_)
             | ServerFrame::AlarmCleared(_)
             | ServerFrame::Team(_)
+            | ServerFrame::Views(_)
+            | ServerFrame::Written(_)
             | ServerFrame::Changes(_)
             | ServerFrame::Closing(_) => (),
         }

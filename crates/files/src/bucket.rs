@@ -4,6 +4,7 @@
 use std::collections::VecDeque;
 use std::fmt::Debug;
 use std::io;
+use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -29,6 +30,9 @@ pub trait Bucket: Debug + Send + Sync {
 
     /// Writes an object to a local file. Fails with [`io::ErrorKind::NotFound`] if there is none.
     fn download<'a>(&'a self, object: &'a str, to: &'a Path) -> Pending<'a, io::Result<()>>;
+
+    /// A range that begins within an object; shorter at its end. Fails with [`io::ErrorKind::NotFound`] if there is none.
+    fn read<'a>(&'a self, object: &'a str, range: Range<u64>) -> Pending<'a, io::Result<Vec<u8>>>;
 
     /// Deletes an object if it exists.
     fn delete<'a>(&'a self, object: &'a str) -> Pending<'a, io::Result<()>>;
@@ -108,6 +112,17 @@ impl Files {
         let own = key.clone();
         self.blocking(move |files| files.rekey_file(&own)).await?;
         bucket.upload(&object(key), &self.disk.path(key)?).await.map(|()| true)
+    }
+
+    /// Bytes of a file's content straight from the bucket; fewer at its end. They cannot be compared with the file's hash.
+    ///
+    /// # Errors
+    /// The file is not there or cannot be decrypted, or it is plain although this node encrypts.
+    pub async fn read_in_bucket(&self, key: &Key, from: u64, bytes: u64) -> io::Result<Vec<u8>> {
+        let (bucket, _) = self.bucket.get().ok_or(io::ErrorKind::NotFound)?;
+        let object = object(key);
+        let stored = |range| bucket.read(&object, range);
+        self.keys().read_remote(Path::new(&object), from..from + bytes, stored).await
     }
 
     /// Brings a file from the bucket to this node's disk. False if there is no bucket, or the file

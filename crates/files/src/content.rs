@@ -12,6 +12,7 @@
 
 use std::fs::File;
 use std::io::{self, Read, Write};
+use std::ops::Range;
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
@@ -77,7 +78,53 @@ fn open_block<'a>(key: &LessSafeKey, number: u64, block: &'a mut [u8]) -> io::Re
     key.open_in_place(nonce(number), Aad::empty(), block).map_err(|_| damaged())
 }
 
+/// A range of an encrypted content of this size. `stored` reads so many bytes of the file at an offset.
+fn open_range(
+    (key, size): (&LessSafeKey, u64),
+    Range { start: from, end }: Range<u64>,
+    stored: impl Fn(u64, u64) -> io::Result<Vec<u8>>,
+) -> io::Result<Vec<u8>> {
+    let mut read = Vec::with_capacity((end - from) as usize);
+    for number in from / BLOCK_BYTES..end.div_ceil(BLOCK_BYTES) {
+        let start = number * BLOCK_BYTES;
+        let length = BLOCK_BYTES.min(size - start);
+        let mut block = stored(encrypted_bytes(start), length + TAG_BYTES)?;
+        let wanted = from.saturating_sub(start) as usize..length.min(end - start) as usize;
+        read.extend_from_slice(&open_block(key, number, &mut block)?[wanted]);
+    }
+    Ok(read)
+}
+
 impl FileKeys {
+    /// A range of the content of a file that is elsewhere, of which `stored` fetches ranges. With a current key, it accepts
+    /// nothing that is plain, because nothing would authenticate that.
+    pub(crate) async fn read_remote<F: Future<Output = io::Result<Vec<u8>>>>(
+        &self,
+        name: &Path,
+        wanted: Range<u64>,
+        stored: impl Fn(Range<u64>) -> F,
+    ) -> io::Result<Vec<u8>> {
+        let header = stored(0..HEADER_BYTES).await?;
+        let Some((id, size)) = parse(name, &header) else {
+            if self.current.is_some() {
+                return Err(damaged());
+            }
+            return if wanted.is_empty() { Ok(Vec::new()) } else { stored(wanted).await };
+        };
+        let key = self.find(id).map_err(io::Error::other)?.file_key(&header);
+        let wanted = wanted.start..wanted.end.min(size);
+        if wanted.is_empty() {
+            return Ok(Vec::new());
+        }
+        let first = encrypted_bytes(wanted.start / BLOCK_BYTES * BLOCK_BYTES);
+        let end = encrypted_bytes(wanted.end.next_multiple_of(BLOCK_BYTES).min(size));
+        let blocks = stored(first..end).await?;
+        open_range((&key, size), wanted, |from, bytes| {
+            let block = blocks.get((from - first) as usize..(from - first + bytes) as usize);
+            block.map(<[u8]>::to_vec).ok_or_else(damaged)
+        })
+    }
+
     /// Opens a stored file.
     ///
     /// # Errors
@@ -190,15 +237,7 @@ impl Content {
         let Some((_, key)) = self.cipher.as_ref().filter(|_| bytes > 0) else {
             return stored(from, bytes);
         };
-        let (end, mut read) = (from + bytes, Vec::with_capacity(bytes as usize));
-        for number in from / BLOCK_BYTES..end.div_ceil(BLOCK_BYTES) {
-            let start = number * BLOCK_BYTES;
-            let length = BLOCK_BYTES.min(self.bytes - start);
-            let mut block = stored(encrypted_bytes(start), length + TAG_BYTES)?;
-            let wanted = from.saturating_sub(start) as usize..length.min(end - start) as usize;
-            read.extend_from_slice(&open_block(key, number, &mut block)?[wanted]);
-        }
-        Ok(read)
+        open_range((key, self.bytes), from..from + bytes, stored)
     }
 
     /// The hash of the content.

@@ -4,10 +4,11 @@ use std::sync::{Arc, LazyLock, Weak};
 use std::time::Duration;
 
 use rusqlite::Connection;
-use tandem_settings::clock::unix_ms;
-use tokio::sync::watch;
+use tandem_settings::clock::{self, unix_ms};
+use tokio::sync::{Notify, watch};
 use tokio::time::{
-    Instant, Interval, MissedTickBehavior, Sleep, interval_at, sleep, sleep_until, timeout_at,
+    Instant, Interval, MissedTickBehavior, Sleep, interval_at, sleep, sleep_until, timeout,
+    timeout_at,
 };
 
 use crate::Host;
@@ -105,6 +106,31 @@ pub async fn when_due<F: Future<Output = anyhow::Result<bool>>>(
             pause = if done.unwrap_or_default() { Duration::ZERO } else { RETRY_AFTER };
         }
     }
+}
+
+static SKIPS: Notify = Notify::const_new();
+
+/// The monotonic time, plus what a test has skipped. Subtract two of these: `elapsed` knows nothing of skips.
+pub fn steady_now() -> Instant {
+    Instant::now() + clock::skipped()
+}
+
+/// Sleeps between two rounds of a worker. Skipped time counts, so this is not for timeouts.
+pub async fn rest(pause: Duration) {
+    let until = steady_now() + pause;
+    loop {
+        // Before the clock is read, so that no skip is missed.
+        let skip = SKIPS.notified();
+        if timeout(until.saturating_duration_since(steady_now()), skip).await.is_err() {
+            return;
+        }
+    }
+}
+
+/// For tests: moves this process's clock forward, and wakes the workers whose [`rest`] is then over.
+pub fn skip(time: Duration) {
+    clock::skip(time);
+    SKIPS.notify_waiters();
 }
 
 /// The common origin of all polling loops. Waking a thread costs more than most polls, so they wake together.

@@ -20,6 +20,7 @@ use tandem_protocol::error::ErrorBody;
 use tandem_protocol::frame::{ClientFrame, ServerFrame};
 use tandem_settings::config::types::Secret;
 use thiserror::Error;
+use tokio::time::error::Elapsed;
 use tokio::time::timeout;
 use tokio_tungstenite::tungstenite::{self, Message};
 
@@ -33,6 +34,9 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How long an audit of all records may take.
 const LONG_TIMEOUT: Duration = Duration::from_secs(600);
+
+/// How long a download may take. It also ends when the node has sent nothing for [`LONG_TIMEOUT`].
+const DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(7 * 86_400);
 
 /// How long a WebSocket may be silent. The node sends a heartbeat every four seconds.
 const SILENCE: Duration = Duration::from_secs(13);
@@ -160,15 +164,18 @@ impl Server {
     /// The request fails or is refused, or the file cannot be written.
     pub async fn save(&self, path: &str, to: &mut File) -> Result<u64, ClientError> {
         let lost = |error: reqwest::Error| unreachable(&self.base, &error);
-        let request = self.request(Method::GET, path).timeout(LONG_TIMEOUT);
-        let mut response = self.send(request).await?;
+        let silent = |error: Elapsed| unreachable(&self.base, &error);
+        let request = self.request(Method::GET, path).timeout(DOWNLOAD_TIMEOUT);
+        let mut response = timeout(LONG_TIMEOUT, self.send(request)).await.map_err(silent)??;
         let status = response.status();
         if !status.is_success() {
             let body = response.bytes().await.map_err(lost)?;
             return Err(self.refusal(status, &body));
         }
         let mut bytes = 0;
-        while let Some(piece) = response.chunk().await.map_err(lost)? {
+        while let Some(piece) =
+            timeout(LONG_TIMEOUT, response.chunk()).await.map_err(silent)?.map_err(lost)?
+        {
             to.write_all(&piece).map_err(|error| ClientError::Unreachable {
                 server: hide_passwords(&self.base).into(),
                 reason: format!("what it sent cannot be written: {error}"),

@@ -170,8 +170,8 @@ fn together() {
     });
 }
 
-/// A minute in which two of the demo's voices take turns, over the noise of a line. They have 8 kHz.
-fn conversation(rate: Rate) -> Vec<i16> {
+/// A minute in which two of the demo's voices take turns, over the noise of a line or with silence between. They have 8 kHz.
+fn conversation(rate: Rate, is_noisy: bool) -> Vec<i16> {
     let voices = ["agent-f-2", "invoice-1"].map(|name| {
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../drill/src/demo/voices");
         let file = std::fs::read(format!("{folder}/{name}.wav")).expect("the demo has this voice");
@@ -191,7 +191,7 @@ fn conversation(rate: Rate) -> Vec<i16> {
         noise = noise.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
         let (frame, side) = (n / 2, n % 2);
         let voice = if frame / turn % 2 == side { voices[side][frame % turn] } else { 0 };
-        voice.saturating_add((noise >> 26) as i16 - 32)
+        voice.saturating_add(if is_noisy { (noise >> 26) as i16 - 32 } else { 0 })
     };
     (0..120 * rate.hz() as usize).map(sample).collect()
 }
@@ -209,8 +209,9 @@ fn storing() {
         "\n{:<33} {:>10} {:>10} {:>10}",
         "a recorded minute", "bytes", "encode, s", "decode, s"
     );
-    for rate in [Rate::Khz8, Rate::Khz16] {
-        let (minute, stamp) = (conversation(rate), Stamp { node: 1, epoch: 0, began_ms: 0 });
+    for (rate, is_noisy) in [(Rate::Khz8, true), (Rate::Khz16, true), (Rate::Khz8, false)] {
+        let (minute, stamp) =
+            (conversation(rate, is_noisy), Stamp { node: 1, epoch: 0, began_ms: 0 });
         let began = cpu_seconds();
         let mut writer = Writer::new(rate.hz(), stamp).expect("every rate is taken");
         (0..MINUTES).for_each(|_| writer.push(&minute).expect("whole frames"));
@@ -223,7 +224,8 @@ fn storing() {
         }
         let [bytes, encode, decode] = [file.len() as f64, encoded - began, cpu_seconds() - encoded]
             .map(|all| all / f64::from(MINUTES));
-        let name = format!("stored as Opus, {} Hz", rate.hz());
+        let name =
+            format!("as Opus, {} Hz{}", rate.hz(), if is_noisy { "" } else { ", silent pauses" });
         println!("{name:<33} {bytes:>10.0} {encode:>10.3} {decode:>10.3}");
     }
 }

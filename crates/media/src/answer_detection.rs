@@ -3,13 +3,18 @@
 //! Audio is judged in windows of 20 ms. `tones` finds beeps and network tones, `speech` measures how
 //! long somebody has talked, and this file turns both into one [`Verdict`]. Whatever is unclear counts
 //! as a person: hanging up on one costs more than giving a mailbox to an agent.
+//!
+//! The same detector listens to early media and to voice messages, for the tones that `network` knows.
 
+mod network;
 mod speech;
 mod tones;
 
 use self::speech::Speech;
+pub use self::speech::sounds_like_speech;
 use self::tones::{Signal, Tones};
-use crate::frame::{FRAME_MS, FRAME_SAMPLES_8K};
+use crate::frame::{FRAME_MS, FRAME_SAMPLES_8K, Rate};
+use crate::voice::VoiceDetector;
 
 /// Silence from the start that counts as a person who has said nothing.
 const INITIAL_SILENCE_MS: u32 = 2_500;
@@ -52,8 +57,16 @@ pub enum Verdict {
     TalksOn,
     /// A long recording without a beep.
     Menu,
-    /// Special information tones, a busy tone or a fax.
+    /// After the answer: a fax, or any tone of the network other than a dead number's.
     Unavailable,
+    /// Special information tones that say that the number does not exist.
+    DeadNumber,
+    /// Before the answer: special information tones that say that the network has failed.
+    Congestion,
+    /// A busy tone, before the answer or in a message.
+    Busy,
+    /// A sound that is no tone, before the answer or in a message. It comes up to twice a second, and the detector goes on.
+    Sound,
 }
 
 /// What is being waited for.
@@ -71,6 +84,10 @@ pub enum Awaited {
     BeepOnly,
     /// Like `Answer`, for a cluster that hangs up on an unsure verdict. That verdict waits longer for a beep.
     AnswerInVersion5,
+    /// The network's tones before the answer. Ringback, music and silence give no final verdict.
+    EarlyMedia,
+    /// A caller's message, and the busy tone that an analogue gateway plays when they have hung up.
+    Message,
 }
 
 /// Listens to the called side of one call. Allocates nothing.
@@ -86,6 +103,7 @@ pub struct AnswerDetector {
     silent_person_ms: u32,
     speech: Speech,
     tones: Tones,
+    voice: VoiceDetector,
     verdict: Option<Verdict>,
 }
 
@@ -101,13 +119,15 @@ impl AnswerDetector {
             silent_person_ms: INITIAL_SILENCE_MS,
             speech: Speech::new(),
             tones: Tones::default(),
+            voice: VoiceDetector::new(Rate::Khz8),
             verdict: None,
         }
     }
 
     /// Takes the next samples at 8 kHz, in pieces of any length. Pass zeros for audio that never
-    /// arrived. Once there is a verdict, this and every later call returns it.
+    /// arrived. Once there is a verdict other than [`Verdict::Sound`], this and every later call returns it.
     pub fn handle_pcm(&mut self, pcm: &[i16]) -> Option<Verdict> {
+        let mut sound = None;
         for sample in pcm {
             if self.verdict.is_some() {
                 break;
@@ -116,11 +136,12 @@ impl AnswerDetector {
             self.filled += 1;
             if self.filled == FRAME_SAMPLES_8K {
                 self.verdict = self.judge_window();
+                sound = self.verdict.take_if(|verdict| *verdict == Verdict::Sound).or(sound);
                 self.samples.copy_within(FRAME_SAMPLES_8K.., 0);
                 self.filled = 0;
             }
         }
-        self.verdict
+        self.verdict.or(sound)
     }
 
     fn judge_window(&mut self) -> Option<Verdict> {
@@ -132,10 +153,23 @@ impl AnswerDetector {
             self.speech.learn_noise(level);
         }
         self.speech.handle_window(level, is_loud, self.now_ms);
-        if matches!(self.awaited, Awaited::BeepOrSpeech | Awaited::BeepOnly) {
-            return self.judge_afterwards(signal);
+        let network = self.tones.network.verdict;
+        match self.awaited {
+            Awaited::EarlyMedia => {
+                return network.or_else(|| self.judge_sound(self.tones.is_sounding()));
+            }
+            Awaited::Message => {
+                let busy = network.filter(|verdict| *verdict == Verdict::Busy);
+                return busy.or_else(|| self.judge_sound(self.tones.may_be_busy()));
+            }
+            Awaited::BeepOrSpeech | Awaited::BeepOnly => return self.judge_afterwards(signal),
+            Awaited::Answer
+            | Awaited::AfterScreening
+            | Awaited::Beep
+            | Awaited::AnswerInVersion5 => (),
         }
         match signal {
+            Some(Signal::Unavailable) if network == Some(Verdict::DeadNumber) => network,
             Some(Signal::LowBeep) if self.awaited == Awaited::Beep => Some(Verdict::Mailbox),
             Some(Signal::Unavailable) => Some(Verdict::Unavailable),
             Some(Signal::Beep) => Some(Verdict::Mailbox),
@@ -151,6 +185,13 @@ impl AnswerDetector {
             None if self.tones.is_undecided() => None,
             None => self.judge_speech(),
         }
+    }
+
+    fn judge_sound(&mut self, is_tone: bool) -> Option<Verdict> {
+        let window: [i16; FRAME_SAMPLES_8K] = std::array::from_fn(|at| {
+            if is_tone { 0 } else { self.samples[FRAME_SAMPLES_8K + at] as i16 }
+        });
+        self.voice.handle_pcm(&window).then_some(Verdict::Sound)
     }
 
     /// After the first verdict, while a message plays.

@@ -8,7 +8,7 @@
 //! it; [`wav`], [`tone`] and [`clip`], what is played; [`dtmf`], [`telephone_event`] and [`heard_keys`],
 //! what is pressed; [`rtp`], [`rtcp`], [`jitter`], [`session`] and [`port`], which move all that; then
 //! [`mix`], [`recording`] and [`voice`], and [`ogg_opus`], as which recordings are stored and downloaded.
-//! [`answer_detection`] finds out who has answered a call, and [`srtp`] encrypts.
+//! [`peaks`] are their waveforms. [`answer_detection`] finds out who has answered a call, and [`srtp`] encrypts.
 
 pub mod answer_detection;
 pub mod clip;
@@ -21,6 +21,7 @@ pub mod heard_keys;
 pub mod jitter;
 pub mod mix;
 pub mod ogg_opus;
+pub mod peaks;
 pub mod port;
 pub mod quality;
 pub mod recording;

@@ -4,13 +4,14 @@
 //! the other, as it would be with joint stereo at such rates. Bytes come out as they are ready.
 //! [`stored`] is the variant in which recordings are kept on disk.
 
+mod side;
 pub mod stored;
 
 use std::fmt;
 
 use ogg::writing::{PacketWriteEndInfo, PacketWriter};
-use opus::{Application, Bitrate, MSEncoder, Signal};
 
+use self::side::SideEncoder;
 use crate::codec::CodecError;
 
 /// Channels of a recording.
@@ -25,9 +26,6 @@ const CLOCK_HZ: u64 = 48_000;
 /// For downloads, at telephone and at higher rates.
 const NARROW: Settings = Settings { bits: 32_000, complexity: 5, packet_ms: 20 };
 const WIDE: Settings = Settings { bits: 48_000, ..NARROW };
-
-/// The largest packet of two streams (RFC 7845 §6 recommends room for so much).
-const PACKET_BYTES_MAX: usize = 2 * 1_276;
 
 /// Which file of a chain this is; there is only one.
 const SERIAL: u32 = 1;
@@ -44,7 +42,7 @@ struct Settings {
 /// See the file.
 pub struct OggOpus {
     packet_ms: usize,
-    encoder: MSEncoder,
+    sides: [SideEncoder; CHANNELS],
     writer: PacketWriter<'static, Vec<u8>>,
     rate_hz: u32,
     /// Samples of both sides that do not fill a packet yet.
@@ -75,16 +73,13 @@ impl OggOpus {
     }
 
     fn with(settings: Settings, rate_hz: u32, comment: &str) -> Result<Self, CodecError> {
-        let Settings { bits, complexity, packet_ms } = settings;
-        let mut encoder = MSEncoder::new(rate_hz, 2, 0, &[0, 1], Application::Voip)?;
-        encoder.set_bitrate(Bitrate::Bits(bits))?;
-        encoder.set_complexity(complexity)?;
-        encoder.set_signal(Signal::Voice)?;
-        let lookahead = u64::try_from(encoder.get_lookahead()?).unwrap_or(0);
+        let mut sides =
+            [SideEncoder::new(settings, rate_hz)?, SideEncoder::new(settings, rate_hz)?];
+        let lookahead = sides[0].lookahead()?;
         let pre_skip = lookahead * CLOCK_HZ / u64::from(rate_hz);
         Ok(Self {
-            packet_ms,
-            encoder,
+            packet_ms: settings.packet_ms,
+            sides,
             writer: headers((rate_hz, pre_skip), comment, &[]),
             rate_hz,
             waiting: Vec::new(),
@@ -134,7 +129,9 @@ impl OggOpus {
     }
 
     fn pack(&mut self, samples: &[i16]) -> Result<(), CodecError> {
-        let packet = self.encoder.encode_vec(samples, PACKET_BYTES_MAX)?;
+        let [left, right] = &mut self.sides;
+        let mut packet = side::self_delimited(left.encode(samples.iter().step_by(CHANNELS))?)?;
+        packet.extend_from_slice(right.encode(samples.iter().skip(1).step_by(CHANNELS))?);
         if let Some(before) = self.last.replace(packet) {
             let at = self.clock(self.packed);
             let end = match at.is_multiple_of(CLOCK_HZ * PAGE_MS as u64 / 1_000) {
@@ -243,6 +240,19 @@ mod tests {
             let (left, right) = (rms(&side(0)), rms(&side(1)));
             assert!(left > 4_000.0 && right < 20.0, "{left} {right}");
         }
+    }
+
+    #[test]
+    fn a_voice_is_whole_after_a_silence_and_the_silence_stays_silent() {
+        let voice = Signal::rate(8_000).tone(700.0, 8_000.0).seconds(1.0);
+        let side = [&voice[..], &[8; 16_000], &voice].concat();
+        let mut file = OggOpus::new(8_000, "").unwrap();
+        file.push(&Vec::from_iter(side.iter().flat_map(|sample| [*sample; 2]))).unwrap();
+        let heard = decoded(file.finish().unwrap(), 8_000);
+        let level = |frames: std::ops::Range<usize>| rms(&heard[frames.start * 2..frames.end * 2]);
+        assert!(level(9_000..23_800) < 4.0, "{}", level(9_000..23_800));
+        let (first, again) = (level(0..400), level(24_000..24_400));
+        assert!(first > 3_000.0 && again > 0.9 * first, "{first} {again}");
     }
 
     #[test]

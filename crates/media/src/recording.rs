@@ -141,16 +141,17 @@ impl Recording {
     }
 
     /// A side said `pcm`, which arrived at `now`; without a timestamp it is placed behind what
-    /// that side said last, or at its arrival after a pause.
+    /// that side said last, or at its arrival after a pause. Returns the position of its first sample in the
+    /// file, unless it is dropped.
     pub fn handle_frame(
         &mut self,
         side: Side,
         timestamp: Option<Timestamp>,
         pcm: &[i16],
         now: Instant,
-    ) {
+    ) -> Option<u64> {
         if self.is_finished || pcm.is_empty() {
-            return;
+            return None;
         }
         self.sweep();
         self.make_due(now);
@@ -171,7 +172,9 @@ impl Recording {
             self.waiting = Some(Waiting { side, position, pcm: pcm.into() });
         } else {
             self.frames_dropped += 1;
+            return None;
         }
+        (end <= self.samples_max()).then_some(position)
     }
 
     /// Time passed: what is old enough goes out although nobody speaks.
@@ -318,8 +321,20 @@ impl Recording {
 }
 
 /// Where a sample stands in the file.
-fn offset(position: u64) -> u64 {
+pub fn offset(position: u64) -> u64 {
     wav::PART_HEADER_BYTES as u64 + position * FRAME_BYTES as u64
+}
+
+/// Puts what a side said into these bytes of a file, wherever that side is silent. Whether any of them changed.
+pub fn fill_silence(bytes: &mut [u8], side: Side, pcm: &[i16]) -> bool {
+    let samples = bytes.as_chunks_mut::<2>().0.iter_mut().skip(side as usize).step_by(2);
+    let mut changed = false;
+    for (sample, said) in samples.zip(pcm) {
+        if *sample == [0; 2] && *said != 0 {
+            (*sample, changed) = (said.to_le_bytes(), true);
+        }
+    }
+    changed
 }
 
 impl Line {

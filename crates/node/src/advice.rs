@@ -67,10 +67,17 @@ impl fmt::Display for Advice {
 /// The warnings about this configuration on a machine with these addresses, such as audio that would not arrive.
 #[must_use]
 pub fn advice(config: &Config, own: &[Own]) -> Vec<Advice> {
+    advice_at_sites(config, own, None)
+}
+
+/// `sites` are those that the nodes have reported, if this node runs.
+fn advice_at_sites(config: &Config, own: &[Own], sites: Option<&[String]>) -> Vec<Advice> {
+    let caller_ids = config.emergency_caller_id_advice(sites).into_iter();
     let is_contained = MARKS_OF_CONTAINERS.iter().any(|mark| Path::new(mark).exists())
         && !has_network_card(Path::new("/sys/class/net"));
     [
         crate::emergency::advice(config),
+        caller_ids.map(|message| Advice::new("emergency_caller_id", message)).collect(),
         crate::admission::advice(config),
         crate::retention::advice::of(config),
         advice_in(config, own, is_contained),
@@ -89,7 +96,12 @@ fn has_network_card(interfaces: &Path) -> bool {
 pub fn in_force(node: &crate::node::Node) -> Vec<Diagnostic> {
     let config = &node.in_force().config;
     let own = tandem_settings::address::machine::addresses().unwrap_or_default();
-    let found = node.unknown_callers.advice().chain(advice(config, &own));
+    let sites = node.replica.read_local(|machine| {
+        let center = machine.center();
+        let sites = center.nodes().filter_map(|(id, _)| center.site_of(id));
+        Vec::from_iter(sites.map(ToString::to_string))
+    });
+    let found = node.unknown_callers.advice().chain(advice_at_sites(config, &own, Some(&sites)));
     let found = found.chain(crate::account_advice::of_sign_ins(node, config));
     let flows = node.replica.read_local(|machine| machine.center().directory().flows.clone());
     let found = found.chain(of_flows(&node.features, config, &flows));
@@ -197,7 +209,7 @@ fn caller_id(trunk: &Trunk) -> Option<Advice> {
 
 /// A 9 is nearly always the digit for an outside line, while a 0 may begin a national number.
 fn outside_line(trunk: &Trunk) -> Option<Advice> {
-    (trunk.prefix == "9" && !trunk.strip_prefix)
+    (trunk.prefix == "9" && !trunk.removes_prefix())
         .then(|| Advice::new("[[trunk]] strip_prefix", advice_outside_line(&trunk.name)))
 }
 
@@ -356,12 +368,13 @@ mod tests {
 
     #[test]
     fn a_trunk_that_keeps_the_digit_for_an_outside_line_gets_a_warning() {
-        let warns = ["'9'", "'9'\nstrip_prefix = true", "'0'"].map(|prefix| {
+        let rewrites = "'9'\nrewrite = [{ pattern = '9.', strip = 1 }]";
+        let warns = ["'9'", "'9'\nstrip_prefix = true", "'0'", rewrites].map(|prefix| {
             said(&format!("{TRUNK}prefix = {prefix}"), &[], false)
                 .concat()
                 .contains("dial prefix 9")
         });
-        assert_eq!(warns, [true, false, false]);
+        assert_eq!(warns, [true, false, false, false]);
     }
 
     #[test]

@@ -3,16 +3,17 @@
 //! The job leader does the work, one short command after the other. Whoever leads next begins with a check, and finds what is left.
 
 use std::sync::{Arc, Mutex, PoisonError, Weak};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use tandem_archive::{Bodies, Log, Missing, Mover, Selection};
+use tandem_host::workers::{rest, steady_now};
 use tandem_postgres_address::Target;
 use tandem_protocol::alarm::Kind;
 use tandem_records::archive::{self, ArchiveCommand, ArchiveReader, ArchiveRules};
 use tandem_records::retention::bytes_used;
 use tandem_settings::clock::unix_ms;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use crate::node::Node;
 
@@ -24,9 +25,6 @@ const MOVE_FOR: Duration = Duration::from_secs(60);
 
 /// How often PostgreSQL is asked for every archived call. While it lacks some, that is repeated after ten times as long as it took.
 const CHECK_EVERY: Duration = Duration::from_secs(86_400);
-
-/// Half of what the purge after an erasure can clear.
-const LARGE_BYTES: u64 = 64 << 30;
 
 const NO_DATABASE: &str =
     "calls are archived in PostgreSQL, and this node has no [history] address";
@@ -102,7 +100,7 @@ struct Work {
 pub(crate) async fn run(node: Weak<Node>) {
     let mut work = Work::default();
     loop {
-        sleep(LOOK_EVERY).await;
+        rest(LOOK_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         let Some(target) = &node.archive.target else { return };
         let mut failure = None;
@@ -130,7 +128,7 @@ impl Work {
         let mut mover = Mover::open(target, &node.records, node).await?;
         let has_newest = mover.has_newest().await?;
         let is_valid = |(missing, due): &(Missing, Instant)| {
-            Instant::now() < *due && (has_newest || missing.new > 0)
+            steady_now() < *due && (has_newest || missing.new > 0)
         };
         let (missing, due) = match checked.filter(is_valid) {
             Some(checked) => checked,
@@ -139,8 +137,7 @@ impl Work {
                 let missing = mover.check(node.config.history.archive_lost_calls).await?;
                 (
                     missing,
-                    Instant::now()
-                        + if missing.new > 0 { began.elapsed() * 10 } else { CHECK_EVERY },
+                    steady_now() + if missing.new > 0 { began.elapsed() * 10 } else { CHECK_EVERY },
                 )
             }
         };
@@ -153,7 +150,7 @@ impl Work {
             missing.new + missing.accepted
         );
         changed.inspect_err(|_| self.checked = None)?;
-        match days.filter(|_| self.next_move.is_none_or(|at| at <= Instant::now())) {
+        match days.filter(|_| self.next_move.is_none_or(|at| at <= steady_now())) {
             Some(days) => self.move_calls(node, &mut mover, days).await,
             None => Ok(()),
         }
@@ -169,6 +166,7 @@ impl Work {
         // The copy has an alarm of its own. It also notices the database of another call centre.
         let is_copying = progress.trouble.is_none() && progress.behind() < MOVE_FOR;
         let Some(copied) = progress.copied.filter(|_| is_copying) else { return Ok(()) };
+        let next_move = steady_now() + MOVE_EVERY;
         let before = unix_ms().saturating_sub(u64::from(days) * 86_400_000);
         let selection = Selection { before: before.cast_signed(), copied: copied.cast_signed() };
         let began = Instant::now();
@@ -182,8 +180,7 @@ impl Work {
                 };
             let Some(next) = mover.move_some(self.after.clone(), selection, is_needed).await?
             else {
-                (self.after, self.next_move) =
-                    (Default::default(), Some(Instant::now() + MOVE_EVERY));
+                (self.after, self.next_move) = (Default::default(), Some(next_move));
                 break;
             };
             self.after = next;
@@ -198,7 +195,7 @@ impl Work {
 /// Runs on every node that has records, also without PostgreSQL.
 pub(crate) async fn watch_size(node: Weak<Node>) {
     loop {
-        sleep(LOOK_EVERY).await;
+        rest(LOOK_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         let read = node
             .records
@@ -218,12 +215,6 @@ pub(crate) async fn watch_size(node: Weak<Node>) {
 
 /// `unenforced_mb` is `[records] disk_mb_max`, where the archive keeps it from deleting.
 fn too_large(bytes: u64, unenforced_mb: Option<u64>) -> Option<String> {
-    if bytes >= LARGE_BYTES {
-        return Some(format!(
-            "the records take {} GiB; an erasure can clear less than 128 GiB",
-            bytes >> 30
-        ));
-    }
     let max = unenforced_mb.filter(|max| bytes >> 20 > *max)?;
     Some(format!(
         "the records exceed {max} MB, and [records] disk_mb_max deletes nothing while calls are archived"
@@ -235,9 +226,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_alarm_comes_at_half_of_what_an_erasure_can_clear_or_past_a_limit_that_deletes_nothing() {
-        assert_eq!(too_large((64 << 30) - 1, None), None);
-        assert!(too_large(64 << 30, None).unwrap().contains("take 64 GiB"));
+    fn the_alarm_comes_past_a_limit_that_deletes_nothing() {
+        assert_eq!(too_large(1 << 40, None), None);
         assert_eq!(too_large(10 << 20, Some(10)), None);
         assert!(too_large(11 << 20, Some(10)).unwrap().contains("exceed 10 MB"));
     }

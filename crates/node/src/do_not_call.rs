@@ -3,14 +3,16 @@
 //!
 //! The list is in the rows, which `center` cannot read. Emergency numbers and our own are never looked up, so they work without
 //! the rows.
+//!
+//! A campaign's customer is checked here too if an agent was connected first, because the rows may have changed meanwhile.
 
 use std::time::Duration;
 
 use rusqlite::Connection;
-use tandem_center::directory::Destination;
+use tandem_center::dialer::Progress;
 use tandem_center::numbering::dial_string;
 use tandem_center::service::Instruction;
-use tandem_center::{AgentCommand, Call, Center, Command, Leg, Seen};
+use tandem_center::{AgentCommand, Call, CallId, Center, Command, Leg, Seen};
 use tandem_protocol::error::Unavailable;
 use tandem_store::contact::{Contact, may_contact};
 
@@ -18,6 +20,12 @@ use crate::node::Node;
 
 /// How long a check waits for the rows to catch up. After that it reads them as they are.
 const ROWS_WAIT: Duration = Duration::from_secs(1);
+
+/// The same for a campaign's customer, who is not called after that.
+const ATTEMPT_WAIT: Duration = Duration::from_secs(5);
+
+/// The first format version in which `center` leaves that check to the node, instead of cancelling all such calls.
+const CHECKS_ATTEMPTS: u8 = 7;
 
 /// No entry of the list is shorter.
 const DIGITS_MIN: usize = 7;
@@ -29,6 +37,8 @@ pub struct OutsideNumber {
     pub dialled: String,
     /// The numbers in E.164 that it may stand for.
     readings: Vec<String>,
+    /// The campaign's call that has to be allowed once more.
+    attempt: Option<CallId>,
 }
 
 impl OutsideNumber {
@@ -53,28 +63,31 @@ impl OutsideNumber {
                 Instruction::Transfer { number } => number,
                 _ => return None,
             },
-            Command::Arrived(arrived) => match center.directory().destination(&arrived.called)? {
-                Destination::Outside(_) => &arrived.called,
-                Destination::Inside(_) => return None,
-            },
+            Command::Arrived(arrived) if center.dials_outside(&arrived.called) => &arrived.called,
             _ => return None,
         };
         Self::of(center, dialled)
     }
 
-    /// The number that this leg calls. Two need no check: a lead's, which the campaign's guard has checked, and the one from which
-    /// a caller has asked for a callback, because that request is newer than any entry.
+    /// The number that this leg calls. Two are not looked up: a lead's, which its campaign judges, and the one from which a caller
+    /// has asked for a callback, because that request is newer than any entry.
     #[must_use]
     pub fn of_leg(center: &Center, call: &Call, leg: &Leg) -> Option<Self> {
-        let attempt = leg.attempt.as_ref().filter(|_| !leg.is_emergency())?;
-        let number = Self::of(center, &attempt.outside.number)?;
-        let lead = center.campaign_call(call.id).map(|of| &of.number);
+        let dialled = &leg.attempt.as_ref().filter(|_| !leg.is_emergency())?.outside.number;
+        let of_campaign = center.campaign_call(call.id);
+        let lead = of_campaign.map(|of| &of.number);
         let allowed = lead.or_else(|| call.call_back().map(|_| &call.caller.number));
-        let is_allowed =
-            allowed.and_then(|allowed| Self::of(center, allowed)).is_some_and(|allowed| {
-                number.readings.iter().any(|reading| allowed.readings.contains(reading))
-            });
-        (!is_allowed).then_some(number)
+        let allowed = allowed.and_then(|allowed| Self::of(center, allowed));
+        let number = Self::of(center, dialled).filter(|number| {
+            allowed.is_none_or(|it| !number.readings.iter().any(|one| it.readings.contains(one)))
+        });
+        let had_agent_first = of_campaign
+            .is_some_and(|of| of.taker.agent().is_some() && of.progress == Progress::Dialing);
+        if !had_agent_first || center.version() < CHECKS_ATTEMPTS {
+            return number;
+        }
+        let readings = number.map(|number| number.readings).unwrap_or_default();
+        Some(Self { dialled: dialled.to_string(), readings, attempt: Some(call.id) })
     }
 
     /// None for a number that cannot be on the list.
@@ -102,7 +115,11 @@ impl OutsideNumber {
             .collect();
         readings.sort();
         readings.dedup();
-        (!readings.is_empty()).then(|| Self { dialled: dialled.to_owned(), readings })
+        (!readings.is_empty()).then(|| Self {
+            dialled: dialled.to_owned(),
+            readings,
+            attempt: None,
+        })
     }
 }
 
@@ -115,6 +132,14 @@ impl Node {
 
     /// Whether the number's owner has not refused all calls. If the list cannot be read, the call must not be made.
     pub async fn may_call(&self, number: &OutsideNumber) -> Result<bool, Unavailable> {
+        if let Some(call) = number.attempt
+            && !self.may_go_on(call).await
+        {
+            return Ok(false);
+        }
+        if number.readings.is_empty() {
+            return Ok(true);
+        }
         let (catalog, readings) = (self.features.catalog.clone(), number.readings.clone());
         let question = move |db: &Connection| -> rusqlite::Result<bool> {
             readings.iter().try_fold(true, |may, number| {
@@ -130,5 +155,22 @@ impl Node {
         let applied = self.replica.read_local(|machine| machine.center().index());
         let _behind = tokio::time::timeout(ROWS_WAIT, self.replica.recorded(applied)).await;
         self.records.ask(question).await
+    }
+
+    /// Whether the customer of this campaign's call may be dialled. Only rows that have all that this node has applied can say yes.
+    async fn may_go_on(&self, call: CallId) -> bool {
+        let applied = self.replica.read_local(|machine| machine.center().index());
+        let caught_up = tokio::time::timeout(ATTEMPT_WAIT, self.replica.recorded(applied)).await;
+        let (catalog, id) = (self.features.catalog.clone(), call.to_string());
+        let question = move |db: &Connection| {
+            may_contact(catalog.features(), db, Contact::Attempt { call: &id })
+        };
+        if matches!(caught_up, Ok(Ok(())))
+            && let Ok(may) = self.records.ask(question).await
+        {
+            return may;
+        }
+        tracing::warn!(%call, "the records are behind or cannot be read, so a campaign's customer is not dialled");
+        false
     }
 }

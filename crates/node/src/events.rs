@@ -3,12 +3,14 @@
 //! Events are pushed here in log order as commands are applied. A subscriber reads the events after the last index that it has
 //! seen. Nothing is queued for it, so a slow subscriber costs nothing and detects by itself that it has fallen too far behind.
 //! The events of one index are read together or not at all, so a client can resume at any index.
+//!
+//! It also lists the calls that commands have changed, with or without an event, for clients that are sent views of calls.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use bytes::{Bytes, BytesMut};
-use tandem_center::{AgentId, Audience, Event, Happened, Index, Millis, ServiceId};
+use tandem_center::{AgentId, Audience, CallId, Center, Event, Happened, Index, Millis, ServiceId};
 use tokio::sync::{Notify, watch};
 
 /// The most events kept: 6,500 calls at ten events each. Beyond it the oldest are dropped, and a client that resumes from
@@ -21,6 +23,9 @@ const PIECE_BYTES: usize = 64 * 1024;
 
 /// The latest events that are also kept decoded, because every supervisor's connection reads each of them.
 const EVENTS_SHARED: usize = 2_048;
+
+/// The most changes of calls that are listed. A client that is further behind compares all calls.
+const CALL_CHANGES_KEPT: usize = 8_192;
 
 /// One event with its place in the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -78,6 +83,14 @@ pub struct ConfigurationChanges {
     of_people: u64,
 }
 
+impl ConfigurationChanges {
+    /// Those of both kinds.
+    #[must_use]
+    pub fn total(self) -> u64 {
+        self.general + self.of_people
+    }
+}
+
 /// The latest events, bounded by [`EVENTS_KEPT`].
 #[derive(Debug, Default)]
 pub struct EventLog {
@@ -104,6 +117,9 @@ struct Inner {
     followers_of_all: Vec<Weak<Follower>>,
     followers_of: BTreeMap<Audience, Vec<Weak<Follower>>>,
     joined_since_sweep: usize,
+    /// The calls of the latest changes, and the count of all changes.
+    changed_calls: VecDeque<CallId>,
+    call_changes: u64,
 }
 
 /// An event, encoded.
@@ -120,6 +136,8 @@ struct EncodedEvent {
 #[derive(Debug)]
 pub struct Follower {
     scope: Scope,
+    /// It also waits for changes of calls.
+    has_views: bool,
     news: Notify,
 }
 
@@ -160,6 +178,42 @@ impl EventLog {
             inner.shared.push_back(Arc::new(Logged { index, at, event }));
         }
         inner.trim();
+    }
+
+    /// A command has changed these calls. Call it before [`Self::push`], whose events wake whoever has left one.
+    pub fn calls_changed(&self, center: &Center, calls: &BTreeSet<CallId>) {
+        if calls.is_empty() {
+            return;
+        }
+        let mut inner = self.lock();
+        inner.call_changes += calls.len() as u64;
+        inner.changed_calls.extend(calls);
+        let excess = inner.changed_calls.len().saturating_sub(CALL_CHANGES_KEPT);
+        inner.changed_calls.drain(..excess);
+        let people = calls.iter().filter_map(|id| center.call(*id)).flat_map(|call| {
+            let offered = call.offers().iter().map(|offer| &offer.agent);
+            call.legs.values().filter_map(|leg| leg.role.agent()).chain(offered)
+        });
+        let own = people.filter_map(|id| inner.followers_of.get(&Audience::Agent(id.clone())));
+        let followers = own.flatten().chain(&inner.followers_of_all).filter_map(Weak::upgrade);
+        for follower in followers.filter(|follower| follower.has_views) {
+            follower.news.notify_one();
+        }
+    }
+
+    /// How often a call has changed.
+    #[must_use]
+    pub fn call_changes(&self) -> u64 {
+        self.lock().call_changes
+    }
+
+    /// The calls that have changed after that many changes. None if they are no longer listed.
+    #[must_use]
+    pub fn calls_after(&self, seen: u64) -> Option<BTreeSet<CallId>> {
+        let inner = self.lock();
+        let missed = usize::try_from(inner.call_changes.checked_sub(seen)?).ok()?;
+        let first = inner.changed_calls.len().checked_sub(missed)?;
+        Some(inner.changed_calls.range(first..).copied().collect())
     }
 
     /// A configuration was published, with these events. Teams and scopes can change while the directory stays the same.
@@ -207,10 +261,23 @@ impl EventLog {
         self.lock().head
     }
 
+    /// The last index that had events.
+    #[must_use]
+    pub fn last_event(&self) -> Index {
+        let inner = self.lock();
+        inner.shared.back().map_or(inner.floor, |logged| logged.index)
+    }
+
     /// Subscribes to new events until the result is dropped.
     #[must_use]
     pub fn follow(&self, scope: Scope) -> Arc<Follower> {
-        let follower = Arc::new(Follower { scope, news: Notify::new() });
+        self.follow_with(scope, false)
+    }
+
+    /// The same, and with `has_views` also to changes of calls.
+    #[must_use]
+    pub fn follow_with(&self, scope: Scope, has_views: bool) -> Arc<Follower> {
+        let follower = Arc::new(Follower { scope, has_views, news: Notify::new() });
         let mut inner = self.lock();
         inner.sweep();
         let followers = match follower.scope.audience() {
@@ -403,132 +470,4 @@ impl Inner {
 }
 
 #[cfg(test)]
-mod tests {
-    use tandem_center::{Happened, NodeId};
-
-    use super::*;
-
-    fn agent(name: &str) -> AgentId {
-        AgentId::parse(name).unwrap()
-    }
-
-    fn event_for(name: Option<&str>) -> Event {
-        let audience = match name {
-            Some(name) => Audience::Agent(agent(name)),
-            None => Audience::Supervisors,
-        };
-        Event { audience, what: Happened::NodeChanged { node: NodeId(1), up: true } }
-    }
-
-    fn indices(log: &EventLog, scope: &Scope, after: Index, max: usize) -> (Vec<Index>, Index) {
-        let (events, complete) = log.read(scope, after, max).unwrap();
-        (events.iter().map(|event| event.index).collect(), complete)
-    }
-
-    #[test]
-    fn an_agent_reads_the_own_events_and_a_supervisor_all_of_them() {
-        let log = EventLog::starting_at(10);
-        log.push(11, Millis(1), vec![event_for(Some("ana")), event_for(None)]);
-        log.push(12, Millis(2), vec![event_for(Some("ben"))]);
-        log.push(13, Millis(3), vec![]);
-        assert_eq!(indices(&log, &Scope::Agent(agent("ana")), 10, 9), (vec![11], 13));
-        assert_eq!(indices(&log, &Scope::Agent(agent("cy")), 10, 9), (vec![], 13));
-        assert_eq!(indices(&log, &Scope::Everything, 10, 9), (vec![11, 11, 12], 13));
-        assert_eq!(indices(&log, &Scope::Everything, 11, 9), (vec![12], 13));
-    }
-
-    #[test]
-    fn what_everybody_sees_stands_among_the_own_events_in_order() {
-        let log = EventLog::default();
-        let common = || Event { audience: Audience::Everybody, ..event_for(None) };
-        log.push(1, Millis(1), vec![common(), event_for(Some("ana"))]);
-        log.push(2, Millis(2), vec![event_for(Some("ana")), event_for(None)]);
-        log.push(3, Millis(3), vec![common()]);
-        log.push(4, Millis(4), vec![event_for(Some("ben")), event_for(Some("ana"))]);
-        let (ana, cy) = (Scope::Agent(agent("ana")), Scope::Agent(agent("cy")));
-        assert_eq!(indices(&log, &ana, 0, 9), (vec![1, 1, 2, 3, 4], 4));
-        assert_eq!(indices(&log, &ana, 0, 1), (vec![1, 1], 1), "one index is not parted");
-        assert_eq!(indices(&log, &cy, 0, 9), (vec![1, 3], 4));
-        assert_eq!(indices(&log, &Scope::Everything, 0, 9), (vec![1, 1, 2, 2, 3, 4, 4], 4));
-        let last = 4 + EVENTS_KEPT as u64;
-        (5..=last).for_each(|index| log.push(index, Millis(1), vec![event_for(None)]));
-        assert_eq!(indices(&log, &cy, last - 1, 9), (vec![], last), "the old ones are forgotten");
-    }
-
-    #[test]
-    fn an_event_is_read_as_it_was_told_whichever_piece_it_lies_in() {
-        let log = EventLog::default();
-        let event = |number: u64| {
-            let name = format!("agent{}", number % 7);
-            let what = Happened::NodeChanged { node: NodeId(number), up: number.is_multiple_of(2) };
-            Event { audience: Audience::Agent(agent(&name)), what }
-        };
-        let last = 20_000; // Of about ten bytes: several pieces.
-        for index in 1..=last {
-            log.push(index, Millis(index), vec![event(index)]);
-        }
-        let (events, _) = log.read(&Scope::Everything, 0, usize::MAX).unwrap();
-        let told = |index| Arc::new(Logged { index, at: Millis(index), event: event(index) });
-        assert_eq!(events, (1..=last).map(told).collect::<Vec<_>>());
-        let (events, _) = log.read(&Scope::Agent(agent("agent3")), 0, 2).unwrap();
-        assert_eq!(events, [told(3), told(10)]);
-    }
-
-    #[test]
-    fn supervisors_share_the_latest_events_and_miss_none_of_an_index_that_is_partly_shared() {
-        let log = EventLog::default();
-        let last = EVENTS_SHARED as u64;
-        log.push(1, Millis(1), vec![event_for(None), event_for(None)]);
-        (2..=last).for_each(|index| log.push(index, Millis(1), vec![event_for(None)]));
-        assert_eq!(indices(&log, &Scope::Everything, 0, 3), (vec![1, 1, 2], 2));
-        assert_eq!(indices(&log, &Scope::Everything, 1, 2), (vec![2, 3], 3));
-        let read = || log.read(&Scope::Everything, last - 1, 9).unwrap().0;
-        assert!(Arc::ptr_eq(&read()[0], &read()[0]));
-    }
-
-    #[test]
-    fn the_events_of_one_index_are_not_parted() {
-        let log = EventLog::default();
-        log.push(1, Millis(1), vec![event_for(None), event_for(None), event_for(None)]);
-        log.push(2, Millis(1), vec![event_for(None)]);
-        assert_eq!(indices(&log, &Scope::Everything, 0, 1), (vec![1, 1, 1], 1));
-        assert_eq!(indices(&log, &Scope::Everything, 1, 1), (vec![2], 2));
-    }
-
-    #[test]
-    fn who_is_too_late_or_too_early_is_told() {
-        let log = EventLog::starting_at(5);
-        assert_eq!(log.read(&Scope::Everything, 4, 1), Err(CannotResume::TooOld));
-        assert_eq!(log.read(&Scope::Everything, 6, 1), Err(CannotResume::NotYet));
-        let last = 5 + EVENTS_KEPT as u64 + 1;
-        for index in 6..=last {
-            log.push(index, Millis(1), vec![event_for(Some("ana"))]);
-        }
-        assert_eq!(log.read(&Scope::Everything, 5, 1), Err(CannotResume::TooOld));
-        let ana = Scope::Agent(agent("ana"));
-        let (events, complete) = log.read(&ana, 6, usize::MAX).unwrap();
-        assert_eq!((events.len(), events[0].index, complete), (EVENTS_KEPT, 7, last));
-        log.restart_at(last + 100);
-        assert_eq!(log.read(&ana, last, 1), Err(CannotResume::TooOld));
-    }
-
-    #[test]
-    fn a_follower_is_woken_by_what_concerns_it_only() {
-        let log = EventLog::default();
-        let ana = log.follow(Scope::Agent(agent("ana")));
-        let all = log.follow(Scope::Everything);
-        let ready = |follower: &Follower| {
-            let mut news = std::pin::pin!(follower.news());
-            let mut context = std::task::Context::from_waker(std::task::Waker::noop());
-            news.as_mut().poll(&mut context).is_ready()
-        };
-        log.push(1, Millis(1), vec![event_for(Some("ben"))]);
-        assert!(!ready(&ana));
-        assert!(ready(&all));
-        log.push(2, Millis(1), vec![event_for(Some("ana"))]);
-        assert!(ready(&ana));
-        drop(ana);
-        log.push(3, Millis(1), vec![event_for(Some("ana"))]);
-        assert!(ready(&all));
-    }
-}
+mod tests;

@@ -482,10 +482,12 @@ impl Node {
     }
 
     /// Keeps what this node's configuration does not decide: known changes of clocks, the numbering, and the nodes' sites.
+    /// Leaves out what some node could not read.
     pub(crate) fn keep_shared_parts(&self, directory: &mut Directory, held: &Directory) {
         directory.zones = zones(directory.calendars.values().map(|calendar| &*calendar.zone));
         directory.keep_zones(held, Millis(unix_ms()), HOLDS_MS_MIN);
         directory.numbering.clone_from(&held.numbering);
+        tandem_settings::config::new_keys::remove_unknown_to(self.version(), directory);
         if !held.is_unset() {
             directory.sites.clone_from(&held.sites); // Each node reports its own.
         }

@@ -86,6 +86,7 @@ fn differences(one: &Directory, other: &Directory) -> Vec<&'static str> {
         ("[[class]]", one.classes == other.classes),
         ("[[calendar]]", one.calendars == other.calendars),
         ("[[phone]]", one.phones == other.phones),
+        ("emergency caller IDs", one.emergency_caller_ids == other.emergency_caller_ids),
         ("[retention]", one.retention == other.retention),
         ("[reasons]", one.reasons == other.reasons),
         ("[http] session_grace_seconds", one.session_grace_seconds == other.session_grace_seconds),

@@ -226,7 +226,7 @@ impl Publisher {
     fn surroundings_of(&self, config: &Config) -> Surroundings {
         let mut around = around(config, &self.node.prompts);
         // Rows that cannot be read raise their own alarm. The files on disk are still valid choices.
-        let uploaded = self.node.records.connect().and_then(|rows| prompts::list(&rows));
+        let uploaded = self.node.records.ask_blocking(prompts::list);
         let names = uploaded.into_iter().flatten().map(|prompt| prompt.name);
         around.prompts.get_or_insert_default().extend(names);
         around

@@ -5,9 +5,9 @@
 use std::sync::{Arc, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
+use tandem_host::workers::rest;
 use tandem_settings::clock::unix_ms;
 use tandem_store::erasure::Purge;
-use tokio::time::sleep;
 
 use crate::node::Node;
 
@@ -29,7 +29,7 @@ type Mark = (i64, i64);
 pub(crate) async fn run(node: Weak<Node>) {
     let mut pause = LOOK_EVERY;
     loop {
-        sleep(pause).await;
+        rest(pause).await;
         let Some(node) = node.upgrade() else { return };
         let result = purge_if_due(&node).await;
         pause = result.as_ref().map_or(RETRY_AFTER, |took| LOOK_EVERY.max(*took * REST_FACTOR));
@@ -55,7 +55,7 @@ async fn purge_if_due(node: &Arc<Node>) -> anyhow::Result<Duration> {
         return Ok(Duration::ZERO);
     }
     node.forget_sip_traces();
-    sleep(LOOK_EVERY).await;
+    rest(LOOK_EVERY).await;
     let began = Instant::now();
     for (hash, at) in files {
         let age = Duration::from_millis(unix_ms().saturating_sub(at.cast_unsigned()));

@@ -11,14 +11,16 @@ mod records;
 
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use tandem_center::recordings::{DELETED_MAX, Doing, Retention, Use};
 use tandem_center::{Center, Command, Directory, Millis, RecordingId};
+use tandem_host::workers::{rest, steady_now};
 use tandem_protocol::error::Unavailable;
 use tandem_records::recordings::{Stop, has_rule, is_kept_if_renamed, overdue};
 use tandem_settings::clock::unix_ms;
 use tandem_store::{Catalog, Reader};
+use tokio::time::Instant;
 
 use crate::node::Node;
 
@@ -34,13 +36,14 @@ const STEP_EVERY: Duration = Duration::from_millis(100);
 /// Enforces the retention of recordings and [`records`] until the node is dropped.
 pub async fn watch(node: Weak<Node>) {
     tokio::spawn(records::watch(node.clone()));
-    // The directory that the last full scan used, and when it ran.
+    // The directory that the last full scan used, and when it began.
     let mut toured: Option<(Arc<Directory>, Instant)> = None;
     if let Some(recordings) = node.upgrade().map(|node| Arc::clone(&node.recordings)) {
         recordings.check_formats().await;
     }
     loop {
-        tokio::time::sleep(LOOK_EVERY).await;
+        rest(LOOK_EVERY).await;
+        let began = steady_now();
         let Some(node) = node.upgrade() else { return };
         let (hash, directory) = node.replica.read_local(|machine| {
             (machine.center().directory_hash(), Arc::clone(machine.center().directory()))
@@ -48,11 +51,11 @@ pub async fn watch(node: Weak<Node>) {
         let is_due = toured.as_ref().is_none_or(|(by, at)| {
             by.retention != directory.retention
                 || !by.queues.keys().eq(directory.queues.keys())
-                || at.elapsed() >= TOUR_EVERY
+                || began - *at >= TOUR_EVERY
         });
         if node.is_job_leader() && is_due && node.clock_jump().is_none() {
             match tour(&node, &directory, hash).await {
-                Ok(()) => toured = Some((Arc::clone(&directory), Instant::now())),
+                Ok(()) => toured = Some((Arc::clone(&directory), began)),
                 Err(error) => tracing::warn!(%error, "recordings are not compared with the rules"),
             }
         }

@@ -324,7 +324,6 @@ fn start_engine(
             | PortEvent::Quiet { key, .. }
             | PortEvent::Died { key }
             | PortEvent::Srtp { key, .. }
-            | PortEvent::Voice { key }
             | PortEvent::Audio { key, .. }
             | PortEvent::Fax { key, .. }
             | PortEvent::Answered { key, .. }

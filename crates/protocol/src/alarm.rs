@@ -404,8 +404,8 @@ impl Kind {
                 ticket,
                 false,
                 0,
-                "From 128 GiB on, an erasure cannot clear the disk. Keep records for fewer days, or \
-                 move old calls to PostgreSQL with [history] archive_after_days.",
+                "Callers notice nothing. Keep records for fewer days, move calls to PostgreSQL \
+                 sooner with [history] archive_after_days, or raise [records] disk_mb_max.",
             ),
             Self::HistoryStopped => (
                 "history-stopped",

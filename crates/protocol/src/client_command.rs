@@ -93,6 +93,20 @@ pub enum ClientCommand {
     /// Leave a note for the colleagues who get the call next: in your own conversation, or as a
     /// supervisor on any call that you can see.
     LeaveNote(LeftNote),
+    /// Forward all of a person's direct calls, or end that. Calls of queues still ring.
+    Forward(Forward),
+}
+
+/// Whose direct calls go where.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Forward {
+    /// The number or colleague; without it the forwarding ends.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// Another agent; for supervisors.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub agent: Option<String>,
 }
 
 /// A note for the next colleague.
@@ -167,7 +181,7 @@ pub struct Asked {
 pub struct Left {
     /// The call's id.
     pub call: String,
-    /// The number; without it: the consulted party.
+    /// The number, or `mailbox:PERSON` for a voicemail; without it: the consulted party.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
 }

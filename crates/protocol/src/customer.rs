@@ -120,6 +120,31 @@ pub enum LinkSource {
     Erased,
 }
 
+/// What one agent last saved about a call.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct AgentResult {
+    /// The agent.
+    pub agent: String,
+    /// The queue from which they got the call, which names its dispositions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub queue: Option<String>,
+    /// Their disposition.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disposition: Option<String>,
+    /// Their note.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
+}
+
+/// A customer's id and present name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct NamedCustomer {
+    /// The id.
+    pub id: String,
+    /// The name.
+    pub name: String,
+}
+
 /// A call that has ended.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PastCall {
@@ -148,4 +173,7 @@ pub struct PastCall {
     /// The agent's note.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
+    /// Each agent's own disposition and note, in the order in which they talked.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub results: Vec<AgentResult>,
 }

@@ -25,7 +25,7 @@ pub struct DialFailure {
 pub enum FailureReason {
     /// The called party is in another call.
     Busy,
-    /// Nobody answered, or the phone is switched off.
+    /// Nobody answered, or the network gives no other reason.
     NoAnswer,
     /// The number does not exist, has changed or is incomplete.
     InvalidNumber,
@@ -39,6 +39,10 @@ pub enum FailureReason {
     CallLimit,
     /// A call limit has closed the number.
     NumberClosed,
+    /// The network says that the phone is switched off or out of coverage.
+    SwitchedOff,
+    /// The network says that the line is suspended, as for an unpaid bill.
+    Suspended,
 }
 
 impl From<center::DialFailure> for DialFailure {
@@ -53,6 +57,8 @@ impl From<center::DialFailure> for DialFailure {
             center::FailureReason::Error => FailureReason::Error,
             center::FailureReason::CallLimit => FailureReason::CallLimit,
             center::FailureReason::NumberClosed => FailureReason::NumberClosed,
+            center::FailureReason::SwitchedOff => FailureReason::SwitchedOff,
+            center::FailureReason::Suspended => FailureReason::Suspended,
         };
         Self { reason, sip_status, q850_cause, rang }
     }

@@ -13,6 +13,7 @@ use serde_json::{Map, Value};
 use tandem_center::Reply;
 
 pub use super::client_command::*;
+use super::desk_view::{DeskCall, ViewsFrame};
 use super::error::{ErrorBody, ErrorCode};
 use super::happened::EventView;
 use super::instructions::WhatNext;
@@ -114,8 +115,19 @@ pub enum ServerFrame {
     Changes(ChangesFrame),
     /// What has changed among colleagues and in the own queues, if the connection was opened as `/cti?team=true`.
     Team(Box<TeamFrame>),
+    /// The calls that look different now, if the connection was opened as `/cti?views=true`.
+    Views(ViewsFrame),
+    /// The kinds of data that anybody has written, if the connection was opened as `/cti?written=true`.
+    Written(WrittenFrame),
     /// The connection ends after this.
     Closing(Closing),
+}
+
+/// The kinds of data that were written since the last such frame. It names no item and no person.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct WrittenFrame {
+    /// `calls`, `configuration`, or a subject of the audit log, such as `orders`.
+    pub topics: Vec<String>,
 }
 
 /// What happened to things in the records.
@@ -162,6 +174,9 @@ pub struct Welcome {
     pub grace_seconds: u32,
     /// The addresses of all nodes, to connect to another one if this one fails.
     pub servers: Vec<String>,
+    /// Whether this connection gets the views of calls. A node of release 1.0.0 sends none.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub views: bool,
 }
 
 /// Everything that a client sees, as of an index.
@@ -175,6 +190,9 @@ pub struct Snapshot {
     pub agents: Vec<Agent>,
     /// Calls: only the own ones, or for supervisors all.
     pub calls: Vec<CallView>,
+    /// The calls in place of `calls`, if this connection gets views.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub views: Option<Vec<DeskCall>>,
     /// Queues: only those that the agent serves, or for supervisors all.
     pub queues: Vec<QueueView>,
     /// Why an agent can be not ready: code and name. Empty: anything.

@@ -372,6 +372,14 @@ pub enum EventView {
         /// Whether it waits no more.
         handled: bool,
     },
+    /// A person's direct calls are forwarded, or no longer. Only for clients that ask for views.
+    ForwardingChanged {
+        /// The person.
+        agent: String,
+        /// The number; missing if the forwarding has ended.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        to: Option<String>,
+    },
 }
 
 impl EventView {
@@ -558,6 +566,10 @@ impl EventView {
                 call: call.to_string(),
                 queue: queue.to_string(),
                 priority: *priority,
+            },
+            Happened::ForwardingChanged { agent, to } => Self::ForwardingChanged {
+                agent: agent.to_string(),
+                to: to.as_deref().map(str::to_owned),
             },
         }
     }

@@ -1,6 +1,6 @@
 //! What people and programs outside are told, and what they say: as JSON, and as metrics.
 //!
-//! [`words`] has every choice that stands in JSON, [`view`] and [`customer`] what is shown, [`happened`] the events,
+//! [`words`] has every choice that stands in JSON, [`view`], [`desk_view`] and [`customer`] what is shown, [`happened`] the events,
 //! [`instructions`] what programs of services say, [`frame`] the WebSocket of all that, [`error`] why something was not
 //! done, [`token`] who asks. [`alarm`] and [`metrics`] are for operators. Programs rely on these forms: they are added
 //! to, and never changed. Asks no node and answers nobody.
@@ -8,6 +8,7 @@
 pub mod alarm;
 mod client_command;
 pub mod customer;
+pub mod desk_view;
 pub mod dial_failure;
 pub mod error;
 pub mod frame;

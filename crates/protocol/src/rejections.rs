@@ -2,10 +2,10 @@
 //!
 //! The English texts here are what a desk shows. The `message` for programs is the error's own.
 
-use tandem_center::Rejected;
 use tandem_center::fraud::{Limited, Reason};
 use tandem_center::numbering::is_number;
 use tandem_center::service::InstructionError;
+use tandem_center::{AgentId, Rejected};
 
 use crate::error::{ErrorBody, SubmitError, Unavailable};
 
@@ -17,6 +17,7 @@ crate::errors! {
     queue_not_found(queue): NotFound, "there is no queue {queue}", "没有队列 {queue}";
     voicemail_not_found(id): NotFound, "no message {id} waits to be handled", "没有待处理的留言 {id}";
     park_slot_empty(slot): NotFound, "nothing is parked in slot {slot}", "驻留位 {slot} 没有通话";
+    park_slot_taken(slot): Conflict, "Another call is parked in slot {slot}. Choose a free slot.", "驻留位 {slot} 已有通话，请选择空闲的驻留位。";
     park_slots_full(max): Conflict, "all {max} slots are taken", "{max} 个驻留位都已占用";
     phone_taken(phone, agent): Conflict, "agent {agent} is using phone {phone}", "坐席 {agent} 正在使用话机 {phone}";
     password_just_changed(agent): Conflict, "the password of {agent} has just been changed", "{agent} 的密码刚刚被修改";
@@ -49,6 +50,12 @@ crate::errors! {
 
     agent_in_wrong_state(agent, state, needed): WrongState,
         "agent {agent} is {state}, the command needs {needed}", "坐席 {agent} 当前的状态不允许此操作";
+    colleague_away(agent): WrongState,
+        "{agent} is signed out or has no phone connected. Choose somebody else, or transfer the call to their voicemail.",
+        "{agent} 未签入或话机未连接。请选择其他同事，或将通话转到其语音信箱。";
+    colleague_busy(agent): WrongState,
+        "{agent} is busy with another call. Choose somebody else, or transfer the call to their voicemail.",
+        "{agent} 正忙于其他通话。请选择其他同事，或将通话转到其语音信箱。";
     call_in_wrong_phase(call, state, needed): WrongPhase,
         "call {call} is {state}, the command needs {needed}", "通话当前的状态不允许此操作";
     call_held_at_phone(call): WrongState, "call {call} is on hold at the phone", "通话已在话机上保持，请在话机上恢复";
@@ -80,6 +87,12 @@ crate::errors! {
     dial_number_closed(name): CannotDial,
         "This number is closed for {name}. An administrator can open it under Call limits.", "{name} 不能呼叫此号码，管理员可在“呼出限额”中开通。";
     dial_no_phone(agent): CannotDial, "agent {agent} has no phone", "坐席 {agent} 没有话机";
+    dial_phone_not_connected(agent): CannotDial,
+        "No phone or headset of {agent} is connected. Connect the headset, or check that the phone is switched on and registered.",
+        "{agent} 的话机或耳机未连接。请连接耳机，或确认话机已开机并已注册。";
+    forwarding_impossible(number): CannotDial,
+        "Calls cannot be forwarded to {number}. Choose a colleague, a queue or a full outside number, but not your own or an emergency number.",
+        "无法将来电转移到 {number}。请选择同事、队列或完整的外线号码，不能是您本人的号码或紧急号码。";
     consult_impossible(number): CannotDial, "{number} cannot be consulted", "无法咨询 {number}";
     trunks_busy(number): Unavailable, "no trunk to {number} takes a call now", "呼叫 {number} 的中继当前都不可用";
     nobody_ready(queue): Unavailable, "no agent of queue {queue} is ready", "队列 {queue} 没有空闲坐席";
@@ -161,6 +174,15 @@ fn of_limit(Limited { account, reason, .. }: &Limited) -> ErrorBody {
     }
 }
 
+/// The refusal of a transfer or consultation is about the colleague, so it says what to do instead.
+fn of_state(agent: &AgentId, is: &str, needs: &str) -> ErrorBody {
+    match (needs, is) {
+        ("to be there and in no call", "logged out" | "not connected") => colleague_away(agent),
+        ("to be there and in no call", _) => colleague_busy(agent),
+        _ => agent_in_wrong_state(agent, is, needs),
+    }
+}
+
 fn coded(rejected: &Rejected) -> ErrorBody {
     use InstructionError::{MayNot, MayNotTransfer};
     use Rejected as R;
@@ -173,6 +195,9 @@ fn coded(rejected: &Rejected) -> ErrorBody {
         R::NoSuchMessage { message } => voicemail_not_found(message),
         R::EmptySlot { slot } => park_slot_empty(slot),
         R::NoSlot { max } => park_slots_full(max),
+        R::CannotForward { number } => forwarding_impossible(number),
+        R::SlotTaken { slot } => park_slot_taken(slot),
+        R::PhoneNotConnected { agent } => dial_phone_not_connected(agent),
         R::PhoneTaken { phone, by } => phone_taken(phone, by),
         R::PasswordChanged { agent } => password_just_changed(agent),
         R::CallExists { call } => call_exists(call),
@@ -195,9 +220,7 @@ fn coded(rejected: &Rejected) -> ErrorBody {
             session_ended().between("signed out", "signed in")
         }
         R::NotYourCall { call, .. } | R::NotWithService { call, .. } => call_not_yours(call),
-        R::WrongState { agent, is, needs } => {
-            agent_in_wrong_state(agent, is, needs).between(*is, *needs)
-        }
+        R::WrongState { agent, is, needs } => of_state(agent, is, needs).between(*is, *needs),
         R::WrongPhase { call, is, needs } => {
             call_in_wrong_phase(call, is, needs).between(*is, *needs)
         }

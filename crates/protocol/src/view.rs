@@ -46,6 +46,9 @@ pub struct Agent {
     /// The shared phone that the agent uses; missing for their own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub phone: Option<String>,
+    /// The number to which all of the person's direct calls are forwarded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forwards_to: Option<String>,
 }
 
 /// A state that an agent changed to.
@@ -114,12 +117,13 @@ impl Agent {
             signed_in: agent.session.is_some(),
             calls: agent.calls,
             phone: agent.phone.as_ref().map(ToString::to_string),
+            forwards_to: agent.forwards_to.as_deref().map(str::to_owned),
         }
     }
 }
 
 /// An outside party.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 pub struct Caller {
     /// The number, empty or `anonymous` when hidden.
     pub number: String,

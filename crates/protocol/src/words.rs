@@ -15,7 +15,8 @@ macro_rules! words {
     ($(#[$doc:meta])* $name:ident { $($(#[$of:meta])* $word:ident,)* }) => {
         $(#[$doc])*
         #[derive(
-            Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+            Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+            JsonSchema,
         )]
         #[serde(rename_all = "kebab-case")]
         pub enum $name {
@@ -23,6 +24,7 @@ macro_rules! words {
         }
     };
 }
+pub(crate) use words;
 
 words!(
     /// The permissions of a person or program. Each role of a person includes those before it.
@@ -326,7 +328,9 @@ impl From<&center::Phase> for Phase {
             center::Phase::Ivr { .. } => Self::Ivr,
             center::Phase::Queued { .. } => Self::Queued,
             center::Phase::Direct { .. } => Self::Offered,
-            center::Phase::Dialing { .. } | center::Phase::Listening { .. } => Self::Dialing,
+            center::Phase::Dialing { .. }
+            | center::Phase::Listening { .. }
+            | center::Phase::Awaiting { .. } => Self::Dialing,
             center::Phase::Bridged { consultation: Some(_), .. } => Self::Consulting,
             center::Phase::Bridged { parties, .. } if parties.len() > 2 => Self::Conference,
             center::Phase::Bridged { .. } => Self::Bridged,

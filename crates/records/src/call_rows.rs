@@ -13,6 +13,17 @@ use tandem_store::{Catalog, all, cluster_version};
 use crate::dial_failures;
 use crate::interaction::{REPEAT_MS, is_known_caller, needs_timeline};
 
+/// The rows of `disposition` that are a note alone, and only repeat the call's last disposition. Since version 7.
+pub(crate) const CARRIED_SCHEMA: &str = "
+CREATE TABLE IF NOT EXISTS disposition_carried (
+    call      TEXT NOT NULL,
+    log_index INTEGER NOT NULL,
+    PRIMARY KEY (call, log_index)
+) WITHOUT ROWID;";
+
+/// Whether the row `its` of `disposition` is one of them.
+pub(crate) const IS_CARRIED: &str = "EXISTS (SELECT 1 FROM disposition_carried WHERE call = its.call AND log_index = its.log_index)";
+
 /// Where the rows of one log entry go.
 #[derive(Clone, Copy)]
 pub(crate) struct Entry<'a> {
@@ -311,6 +322,11 @@ pub(crate) fn write_disposition(entry: Entry<'_>, said: &Disposition) -> rusqlit
         said.at.0 as i64,
     ])?;
     let call = said.call.to_string();
+    if said.disposition.is_empty() && said.note.is_some() && cluster_version(to)? >= 7 {
+        let text = "INSERT OR IGNORE INTO disposition_carried
+                    SELECT call, log_index FROM disposition WHERE log_index = ?1 AND disposition <> ''";
+        to.prepare_cached(text)?.execute([index as i64])?;
+    }
     entry.emit(said.at, &[Event::DispositionSaved { call: &call }, changed(&call)])
 }
 

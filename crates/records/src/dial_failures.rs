@@ -47,19 +47,17 @@ pub fn read(row: &Row<'_>, first: usize) -> rusqlite::Result<Option<DialFailure>
 
 #[cfg(test)]
 mod tests {
-    use std::io::Read as _;
-
-    use jiff::tz::TimeZone;
     use tandem_center::timeline::{Timeline, What};
     use tandem_center::{CallResult, Cause, Cdr, Direction, Record, Side};
 
     use super::*;
     use crate::cdrs;
-    use crate::export::{Form, csv};
+    use crate::export::tests::exported;
     use crate::headings::Language;
     use crate::query::CdrQuery;
     use crate::tests::{cdr, kept};
     use tandem_store::Reader;
+    use tandem_store::sheets::Format;
 
     #[test]
     fn the_status_and_the_cause_come_back_from_the_tables_and_into_exports() {
@@ -72,7 +70,7 @@ mod tests {
         let mut timeline = Timeline::default();
         timeline.note(failed.ended, What::DialFailed { failure });
         timeline.note(failed.ended, What::Ended { by, cause, result });
-        let (folder, path) = kept(&[
+        let (_folder, path) = kept(&[
             Record::Cdr(Box::new(cdr(1))),
             Record::Cdr(Box::new(failed.clone())),
             Record::Timeline(Box::new(Ended {
@@ -82,27 +80,24 @@ mod tests {
             })),
         ]);
         let all = CdrQuery { limit: 10, ..CdrQuery::default() };
-        let rows = cdrs(&Reader::new(&path).connect().unwrap(), &all).unwrap();
+        let db = Reader::new(&path).connect().unwrap();
+        let rows = cdrs(&db, &all).unwrap();
         assert_eq!(rows.iter().map(|row| row.failure).collect::<Vec<_>>(), [Some(failure), None]);
         for (language, headings, fields) in [
             (None, ",failure,sip_status,q850_cause\r\n", ",invalid-number,404,1\r\n"),
             (
                 Some(Language::En),
-                ",Failure,SIP status,Q.850 cause\r\n",
-                ",Invalid number,404,1\r\n",
+                ",Failure,SIP status,Q.850 cause,Customer\r\n",
+                ",Invalid number,404,1,\r\n",
             ),
             (
                 Some(Language::Zh),
-                ",失败原因,SIP 状态码,Q.850 原因值\r\n",
-                ",空号或号码错误,404,1\r\n",
+                ",失败原因,SIP 状态码,Q.850 原因值,客户\r\n",
+                ",空号或号码错误,404,1,\r\n",
             ),
         ] {
-            let form = Form { folder: folder.path(), zone: &TimeZone::UTC, language };
-            let mut text = String::new();
-            csv(&mut rows.iter().cloned().map(Ok), form)
-                .unwrap()
-                .read_to_string(&mut text)
-                .unwrap();
+            let file = exported(&db, all.clone(), language, 1).file(Format::Csv).unwrap();
+            let text = String::from_utf8(file).unwrap();
             assert!(text.contains(headings) && text.contains(fields), "{text}");
             assert!(text.ends_with(",,,\r\n"), "{text}");
         }

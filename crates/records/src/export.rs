@@ -1,38 +1,32 @@
-//! Records as files for spreadsheets: CSV (RFC 4180) and Excel.
+//! Calls as a table for spreadsheets, the newest first.
 //!
-//! Owns the columns, the zone of the times, and that no text from outside becomes a formula. A file in somebody's
-//! language opens by a double click: it has the mark of UTF-8, and times and durations with which spreadsheets compute.
+//! A file in somebody's language opens by a double click: it has the mark of UTF-8, and times and durations with which spreadsheets
+//! compute. It also has names in place of ids, each agent's own result, and the customer.
 //! Without a language it is for programs: columns by their names, times in RFC 3339, and seconds.
-//! Bounded: an export has at most [`ROWS_MAX`] rows, and one with more is refused; it leaves [`FREE_BYTES_MIN`] of the disk.
-//! Rows go from the records to a file one by one, so that a year of calls costs no more memory than an hour. That
-//! file is on the disk of the data, since the system's own folder may lie in memory, and has no name: it goes with
-//! the process.
 
-use std::fs::File;
-use std::io::{self, BufWriter, Seek as _, Write};
-use std::path::Path;
+use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use rusqlite::{Connection, OptionalExtension as _};
 use tandem_center::Millis;
-use tandem_store::sheets::escape::{harmless, quoted};
-use tandem_store::sheets::workbook::{self, Cell, XlsxError};
+use tandem_protocol::customer::{AgentResult, NamedCustomer};
+use tandem_store::Failure;
+use tandem_store::sheets::{Head, Kind, Page, Row, Source};
 
 use super::headings::{Language, word};
 use super::schema::direction_name;
-use crate::query::CdrRow;
+use crate::archive::ArchiveReader;
+use crate::query::{CdrQuery, CdrRow};
+use crate::{archive, search_plan};
 
-/// Rows of one export: what a sheet of Excel holds below its header.
-pub const ROWS_MAX: usize = 1_048_575;
+/// For each row that a page may have, it looks at about so many calls. So a rare condition makes no long query.
+const CALLS_PER_ROW: usize = 20;
 
-/// Bytes of the disk that no export takes: calls need them.
-pub const FREE_BYTES_MIN: u64 = 1 << 30;
-
-/// Rows after which the disk is looked at: some ten million bytes.
-const ROWS_UNSEEN: usize = 10_000;
-
-/// Bytes after which it is, where there are no rows any more.
-const BYTES_UNSEEN: usize = 16 << 20;
+/// The places of times, durations and other numbers among the columns.
+const TIMES: [usize; 3] = [9, 10, 11];
+const DURATIONS: [usize; 3] = [12, 13, 14];
+const NUMBERS: [usize; 4] = [17, 18, 24, 25];
 
 /// The columns, in their order.
 const COLUMNS: [&str; 26] = [
@@ -78,176 +72,167 @@ enum Field {
     Duration(f64),
 }
 
-/// Why there is no file.
-#[derive(Debug, thiserror::Error)]
-pub enum ExportError {
-    /// No sheet has so many rows.
-    #[error("these are more than {ROWS_MAX} records; ask for fewer at a time")]
-    TooMany,
-    /// They cannot be read, or not in time.
-    #[error("the records cannot be read: {0}")]
-    Records(#[from] rusqlite::Error),
-    /// Calls need what is left.
-    #[error("the disk of the data has less than {} MiB free, which calls need", FREE_BYTES_MIN >> 20)]
-    NoRoom,
-    /// The disk takes no file.
-    #[error("the file cannot be written: {0}")]
-    Disk(#[from] io::Error),
-    /// The same, of a workbook.
-    #[error("the workbook cannot be written: {0}")]
-    Workbook(#[from] XlsxError),
+/// What people call the things that records have by id. An id that has no name here stands for itself.
+#[derive(Clone, Debug, Default)]
+pub struct Names {
+    /// By the name of a column, such as `queue`, and an id.
+    pub by_column: BTreeMap<&'static str, BTreeMap<String, String>>,
+    /// The labels of dispositions, by code and queue.
+    pub results: BTreeMap<String, BTreeMap<String, String>>,
 }
 
-/// Records as they come from the disk.
-pub type Rows<'a> = &'a mut dyn Iterator<Item = rusqlite::Result<CdrRow>>;
+impl Names {
+    fn of<'a>(&'a self, column: &str, id: &'a str) -> &'a str {
+        self.by_column.get(column).and_then(|names| names.get(id)).map_or(id, String::as_str)
+    }
+
+    fn result<'a>(&'a self, result: &'a AgentResult) -> Option<&'a str> {
+        let code = result.disposition.as_deref()?;
+        let Some(labels) = self.results.get(code) else { return Some(code) };
+        let own = result.queue.as_ref().and_then(|queue| labels.get(queue));
+        Some(own.or_else(|| labels.values().next()).map_or(code, String::as_str))
+    }
+
+    /// The results or the notes of a call. Each has its author, unless that can only be the call's agent.
+    fn of_each_agent<'a>(
+        &'a self,
+        row: &'a CdrRow,
+        part: impl Fn(&'a AgentResult) -> Option<&'a str>,
+    ) -> String {
+        let last = row.cdr.agent.as_ref().map(|agent| agent.as_str());
+        let is_alone = row.results.iter().all(|of| Some(of.agent.as_str()) == last);
+        let parts = row.results.iter().filter_map(|of| {
+            let (agent, text) = (self.of("agent", &of.agent), part(of)?);
+            Some(if is_alone { text.to_owned() } else { format!("{agent}: {text}") })
+        });
+        Vec::from_iter(parts).join("; ")
+    }
+}
 
 /// How a file is written.
-#[derive(Clone, Copy, Debug)]
-pub struct Form<'a> {
-    /// A folder on the disk of the data.
-    pub folder: &'a Path,
+#[derive(Debug)]
+pub struct Form {
     /// Of the times.
-    pub zone: &'a TimeZone,
+    pub zone: TimeZone,
     /// Of the people who open it; none: it is for programs.
     pub language: Option<Language>,
+    /// Only for people.
+    pub names: Names,
 }
 
-impl Form<'_> {
-    fn counted(
-        &self,
-        (before, row): (usize, rusqlite::Result<CdrRow>),
-    ) -> Result<CdrRow, ExportError> {
-        if before >= ROWS_MAX {
-            return Err(ExportError::TooMany);
-        }
-        if before.is_multiple_of(ROWS_UNSEEN) && !has_room(self.folder)? {
-            return Err(ExportError::NoRoom);
-        }
-        Ok(row?)
+impl Form {
+    fn head(&self) -> Head {
+        let (language, is_for_people) = (self.language, self.language.is_some());
+        let columns = Vec::from_iter(COLUMNS.into_iter().chain(language.map(|_| "customer")));
+        let (time, duration) = match language {
+            Some(_) => (Kind::Second, Kind::Duration),
+            None => (Kind::Escaped, Kind::Number),
+        };
+        let headings = columns.iter().map(|name| word(name, language));
+        let mut head = Head::new(word("Calls", language), headings)
+            .with(Kind::Escaped, 0..columns.len())
+            .with(time, TIMES)
+            .with(duration, DURATIONS)
+            .with(Kind::Number, NUMBERS);
+        (head.has_mark, head.is_wide) = (is_for_people, is_for_people);
+        head
     }
 
-    /// A field as it stands in a workbook.
-    fn cell(&self, field: Field) -> Cell {
-        match (field, self.language) {
-            (Field::Text(text), _) => Cell::Text(text),
-            (Field::Number(number), _) | (Field::Duration(number), None) => Cell::Number(number),
-            (Field::Duration(seconds), Some(_)) => Cell::Duration(seconds / 86_400.0),
-            (Field::Time(at), Some(_)) => at
-                .and_then(|at| clock(at, self.zone))
-                .map_or(Cell::Text(String::new()), Cell::Second),
-            (field @ (Field::Code(..) | Field::Time(_)), _) => Cell::Text(self.text(&field)),
-        }
+    fn row(&self, row: &CdrRow) -> Row {
+        self.fields(row).into_iter().map(|field| self.text(field)).collect()
     }
 
-    /// A field as it stands in a CSV file.
-    fn text(&self, field: &Field) -> String {
+    fn fields(&self, row: &CdrRow) -> Vec<Field> {
+        let (mut fields, names) = (Vec::from(fields(row)), &self.names);
+        if self.language.is_none() {
+            return fields;
+        }
+        for (column, field) in COLUMNS.into_iter().zip(&mut fields) {
+            let Field::Text(text) = field else { continue };
+            match column {
+                "disposition" => *text = names.of_each_agent(row, |of| names.result(of)),
+                "note" => *text = names.of_each_agent(row, |of| of.note.as_deref()),
+                _ => *text = names.of(column, text).to_owned(),
+            }
+        }
+        let customer = row.customer.as_ref().map(|of| of.name.clone());
+        fields.push(Field::Text(customer.unwrap_or_default()));
+        fields
+    }
+
+    fn text(&self, field: Field) -> String {
         match (field, self.language) {
-            (Field::Text(text), _) => harmless(text),
+            (Field::Text(text), _) => text,
             (Field::Duration(seconds), Some(_)) => {
                 let seconds = seconds.round() as u64;
                 format!("{}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60)
             }
             (Field::Number(number) | Field::Duration(number), _) => number.to_string(),
-            (Field::Code(_, code), None) => (*code).to_owned(),
+            (Field::Code(_, code), None) => code.to_owned(),
             (Field::Code(of, code), language) => word(&format!("{of} {code}"), language).to_owned(),
-            (Field::Time(at), None) => written(*at, self.zone, "%Y-%m-%dT%H:%M:%S%.3f%:z"),
-            (Field::Time(at), Some(_)) => written(*at, self.zone, "%Y-%m-%d %H:%M:%S"),
+            (Field::Time(at), None) => written(at, &self.zone, "%Y-%m-%dT%H:%M:%S%.3f%:z"),
+            (Field::Time(at), Some(_)) => written(at, &self.zone, "%Y-%m-%d %H:%M:%S"),
         }
     }
 }
 
-/// The header and the rows, with lines that end in CRLF. The file has no name, and goes with who holds it.
-///
-/// # Errors
-/// As [`ExportError`] says.
-pub fn csv(rows: Rows<'_>, form: Form<'_>) -> Result<File, ExportError> {
-    let mut file = BufWriter::new(Spare::new(form.folder)?);
-    // Spreadsheets do not guess UTF-8. For programs the mark would belong to the name of the first column.
-    let mark = if form.language.is_some() { "\u{feff}" } else { "" };
-    let mut line = mark.to_owned() + &COLUMNS.map(|name| word(name, form.language)).join(",");
-    for row in rows.enumerate() {
-        line.push_str("\r\n");
-        file.write_all(line.as_bytes())?;
-        line.clear();
-        for (column, field) in fields(&form.counted(row)?).iter().enumerate() {
-            if column > 0 {
-                line.push(',');
+/// Finds the customer of an ended call.
+pub type CustomerLookup = fn(&Connection, &CdrRow) -> rusqlite::Result<Option<NamedCustomer>>;
+
+/// The calls of a query, whatever its limit.
+#[derive(Debug)]
+pub struct CallExport {
+    /// Its `to` and `after` move with each page.
+    pub query: CdrQuery,
+    pub form: Form,
+    /// An archived call that cannot be read fails the export.
+    pub archive: ArchiveReader,
+    /// None leaves the column of customers empty.
+    pub customers: Option<CustomerLookup>,
+}
+
+impl CallExport {
+    /// Where the next page stops looking, unless the query's own period ends before.
+    fn floor(&self, db: &Connection, calls: usize) -> rusqlite::Result<Option<Millis>> {
+        let (first, last) = search_plan::period(&self.query);
+        let archived = archive::last_arrival(db)?.map(|_| "archived_call");
+        let mut floor = None;
+        for table in ["cdr"].into_iter().chain(archived) {
+            let mut select = db.prepare_cached(&format!(
+                "SELECT arrived_ms FROM {table} WHERE arrived_ms > ?1 AND arrived_ms < ?2
+                 ORDER BY arrived_ms DESC LIMIT 1 OFFSET ?3"
+            ))?;
+            let found = select.query_row([first, last, calls as i64], |row| row.get::<_, i64>(0));
+            floor = floor.max(found.optional()?);
+        }
+        Ok(floor.map(|at| Millis(at.cast_unsigned())))
+    }
+}
+
+impl Source for CallExport {
+    fn survey(&mut self, _: &Connection, _: usize) -> Result<Option<Head>, Failure> {
+        Ok(Some(self.form.head()))
+    }
+
+    fn page(&mut self, db: &Connection, limit: usize) -> Result<Page, Failure> {
+        let floor = self.floor(db, limit * CALLS_PER_ROW)?;
+        let query = CdrQuery { from: floor.or(self.query.from), limit, ..self.query.clone() };
+        let calls = self.archive.read_whole(|| {
+            let mut calls = crate::cdrs(db, &query)?;
+            if let Some(look_up) = self.customers {
+                for call in &mut calls {
+                    call.customer = look_up(db, call)?;
+                }
             }
-            quoted(&mut line, &form.text(field));
-        }
+            Ok(calls)
+        })?;
+        let after = calls.get(limit - 1).map(|last| (last.cdr.arrived, last.cdr.call));
+        // Of several limits of the time, SQLite begins at the first one, which is `to`.
+        let to = after.map(|(arrived, _)| Millis(arrived.0 + 1)).or(floor);
+        (self.query.to, self.query.after) = (to, after);
+        let rows = calls.iter().map(|call| self.form.row(call)).collect();
+        Ok(Page { rows, is_last: to.is_none() })
     }
-    line.push_str("\r\n");
-    file.write_all(line.as_bytes())?;
-    file.into_inner().map_err(io::IntoInnerError::into_error)?.whole()
-}
-
-fn has_room(folder: &Path) -> io::Result<bool> {
-    let disk = rustix::fs::statvfs(folder)?;
-    Ok(disk.f_bavail.saturating_mul(disk.f_frsize) >= FREE_BYTES_MIN)
-}
-
-/// A file without a name that is written only as long as the disk has room.
-struct Spare<'a> {
-    file: File,
-    folder: &'a Path,
-    unseen: usize,
-}
-
-impl<'a> Spare<'a> {
-    fn new(folder: &'a Path) -> io::Result<Self> {
-        Ok(Self { file: tempfile::tempfile_in(folder)?, folder, unseen: 0 })
-    }
-
-    /// To be read from its beginning.
-    fn whole(mut self) -> Result<File, ExportError> {
-        self.file.rewind()?;
-        Ok(self.file)
-    }
-}
-
-impl Write for Spare<'_> {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.unseen += bytes.len();
-        if self.unseen > BYTES_UNSEEN {
-            self.unseen = 0;
-            if !has_room(self.folder)? {
-                return Err(io::Error::new(io::ErrorKind::StorageFull, ExportError::NoRoom));
-            }
-        }
-        self.file.write(bytes)
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        self.file.flush()
-    }
-}
-
-/// The same as a workbook with one sheet.
-///
-/// # Errors
-/// As [`ExportError`] says.
-pub fn xlsx(rows: Rows<'_>, form: Form<'_>) -> Result<File, ExportError> {
-    let Form { folder, language, .. } = form;
-    let heading = Vec::from(COLUMNS.map(|name| Cell::Text(word(name, language).to_owned())));
-    let rows = rows.enumerate().map(|row| {
-        form.counted(row).map(|row| Vec::from(fields(&row).map(|field| form.cell(field))))
-    });
-    let widths =
-        (0..COLUMNS.len() as u16).filter(|_| language.is_some()).map(|column| (column, WIDTH));
-    let rows = std::iter::once(Ok(heading)).chain(rows);
-    let mut file = Spare::new(folder)?;
-    workbook::write(word("Calls", language), widths, rows, folder, &mut file)?;
-    file.whole()
-}
-
-/// How wide a column is for people, in letters: a date with its time.
-const WIDTH: u8 = 19;
-
-/// What the clocks of a zone show then, as Excel counts: in days since the end of 1899.
-fn clock(ms: u64, zone: &TimeZone) -> Option<f64> {
-    let at = Timestamp::from_millisecond(i64::try_from(ms).ok()?).ok()?;
-    let shown = at.as_millisecond() + i64::from(zone.to_offset(at).seconds()) * 1_000;
-    Some(shown as f64 / 86_400_000.0 + 25_569.0)
 }
 
 fn fields(row: &CdrRow) -> [Field; COLUMNS.len()] {
@@ -297,36 +282,46 @@ fn written(ms: Option<u64>, zone: &TimeZone, form: &str) -> String {
 }
 
 #[cfg(test)]
-mod tests {
-    use std::collections::BTreeMap;
-    use std::io::Read as _;
-    use std::os::fd::AsRawFd as _;
+pub(crate) mod tests {
+    use std::io::Cursor;
 
     use calamine::{Data, Reader as _, Xlsx};
+    use tandem_center::{Cdr, Record};
+    use tandem_store::Reader;
+    use tandem_store::sheets::escape::harmless;
+    use tandem_store::sheets::{Format, InMemory, read_all};
 
     use super::*;
-    use crate::tests::cdr;
+    use crate::archive::Note;
+    use crate::condition::Condition;
+    use crate::tests::{cdr, kept, talks};
 
-    fn form(zone: &TimeZone, language: Option<Language>) -> Form<'_> {
-        Form { folder: Path::new("."), zone, language }
+    fn form(zone: &TimeZone, language: Option<Language>) -> Form {
+        Form { zone: zone.clone(), language, names: Names::default() }
+    }
+
+    fn file(row: &CdrRow, form: &Form, format: Format) -> Vec<u8> {
+        InMemory { head: form.head(), rows: vec![form.row(row)] }.file(format).unwrap()
     }
 
     /// The CSV file of a call.
-    fn text(row: &CdrRow, form: Form<'_>) -> String {
-        let mut text = String::new();
-        let mut file = csv(&mut [Ok(row.clone())].into_iter(), form).unwrap();
-        file.read_to_string(&mut text).unwrap();
-        text
+    fn text(row: &CdrRow, form: Form) -> String {
+        String::from_utf8(file(row, &form, Format::Csv)).unwrap()
+    }
+
+    /// The stored calls of a query, read in pages of this size.
+    pub(crate) fn exported(
+        db: &Connection,
+        query: CdrQuery,
+        language: Option<Language>,
+        limit: usize,
+    ) -> InMemory {
+        let (form, archive) = (form(&TimeZone::UTC, language), ArchiveReader::default());
+        read_all(db, CallExport { query, form, archive, customers: None }, limit).unwrap()
     }
 
     fn row(call: u64) -> CdrRow {
-        CdrRow {
-            cdr: cdr(call),
-            disposition: None,
-            other_notes: Vec::new(),
-            scores: BTreeMap::new(),
-            failure: None,
-        }
+        CdrRow::new(cdr(call), &[], BTreeMap::new(), None)
     }
 
     #[test]
@@ -359,45 +354,83 @@ mod tests {
     }
 
     #[test]
-    fn what_no_sheet_or_disk_holds_is_refused_and_not_cut() {
+    fn people_get_names_and_each_agents_own_result_and_programs_get_ids() {
+        let saved = [
+            ("ben", "repair", "booked", None),
+            ("ana", "sales", "passed", Some("wants a repair")),
+            // A note alone, which is stored with the last disposition of the call.
+            ("ben", "repair", "passed", Some("on Monday")),
+        ];
+        let notes = (1..).zip(saved).map(|(index, (agent, queue, code, note))| Note {
+            index,
+            agent: agent.into(),
+            queue: Some(queue.into()),
+            disposition: code.into(),
+            note: note.map(Into::into),
+            at: 0,
+            is_carried: index == 3,
+        });
+        let mut call = talks(talks(cdr(0), "ana", 9), "ben", 9);
+        call.queue = tandem_center::QueueId::parse("repair").ok();
+        let mut row = CdrRow::new(call, &Vec::from_iter(notes), BTreeMap::new(), None);
+        row.customer = Some(NamedCustomer { id: "7".into(), name: "Alice".into() });
+        let map = |pairs: &[(&str, &str)]| {
+            BTreeMap::from_iter(pairs.iter().map(|&(id, name)| (id.to_owned(), name.to_owned())))
+        };
+        let people = map(&[("ana", "Ana Li"), ("ben", "Ben Wu")]);
+        let names = Names {
+            by_column: [("agent", people), ("queue", map(&[("repair", "Repairs")]))].into(),
+            results: BTreeMap::from([
+                ("booked".into(), map(&[("hotel", "Room booked"), ("repair", "Visit booked")])),
+                ("passed".into(), map(&[("sales", "Passed on")])),
+            ]),
+        };
         let utc = TimeZone::UTC;
-        let form = form(&utc, None);
-        assert!(form.counted((ROWS_MAX - 1, Ok(row(1)))).is_ok());
-        assert!(matches!(form.counted((ROWS_MAX, Ok(row(1)))), Err(ExportError::TooMany)));
-        let full = Form { folder: Path::new("/proc"), ..form };
-        assert!(matches!(full.counted((0, Ok(row(1)))), Err(ExportError::NoRoom)));
-    }
-
-    #[test]
-    fn files_are_written_where_the_data_are_and_leave_nothing() {
-        let data = tempfile::tempdir().unwrap();
-        let utc = TimeZone::UTC;
-        let form = Form { folder: data.path(), ..form(&utc, None) };
-        for write in [csv, xlsx] {
-            let file = write(&mut [Ok(row(1))].into_iter(), form).unwrap();
-            let place = std::fs::read_link(format!("/proc/self/fd/{}", file.as_raw_fd())).unwrap();
-            assert!(place.starts_with(data.path()), "{}", place.display());
-            assert_eq!(std::fs::read_dir(data.path()).unwrap().count(), 0);
+        let file = |language| text(&row, Form { names: names.clone(), ..form(&utc, language) });
+        let (people, programs) = (file(Some(Language::En)), file(None));
+        let own =
+            ",Ana Li: Passed on; Ben Wu: Visit booked,Ana Li: wants a repair; Ben Wu: on Monday,";
+        for said in [",Repairs,Ben Wu,", own, ",Customer\r\n", ",Alice\r\n"] {
+            assert!(people.replace('"', "").contains(said), "{said}: {people}");
+        }
+        for said in [",repair,ben,", ",passed,on Monday,", ",q850_cause\r\n"] {
+            assert!(programs.contains(said), "{said}: {programs}");
         }
     }
 
     #[test]
-    fn a_month_of_calls_is_one_file() {
-        let calls = 21_000;
-        let rows = || (0..calls).map(|call| Ok(row(call)));
-        let files = [
-            csv(&mut rows(), form(&TimeZone::UTC, None)).unwrap(),
-            xlsx(&mut rows(), form(&TimeZone::UTC, Some(Language::En))).unwrap(),
-        ];
-        for file in files {
-            assert!(file.metadata().unwrap().len() > 10 * calls);
+    fn pages_of_any_size_have_each_call_once_also_where_few_match() {
+        let noon = cdr(0).arrived.0;
+        let call = |number: u64| {
+            let (arrived, wait_ms) = (Millis(noon + number / 3), number % 50);
+            Record::Cdr(Box::new(Cdr { arrived, wait_ms, ..cdr(number) }))
+        };
+        let (_folder, path) = kept(&Vec::from_iter((1..=150).map(call)));
+        let db = Reader::new(&path).connect().unwrap();
+        for (condition, count) in [
+            (None, 150),
+            (Some(Condition::WaitAtLeastMs(49)), 3),
+            (Some(Condition::All(vec![Condition::From(noon + 5), Condition::To(noon + 45)])), 120),
+        ] {
+            let query = CdrQuery { condition, limit: 1_000, ..CdrQuery::default() };
+            let listed = crate::cdrs(&db, &query).unwrap();
+            let listed = Vec::from_iter(listed.iter().map(|row| row.cdr.call.to_string()));
+            assert_eq!(listed.len(), count);
+            for limit in [1, 2, 3, 150] {
+                let rows = exported(&db, query.clone(), None, limit).rows;
+                assert_eq!(
+                    Vec::from_iter(rows.iter().map(|row| row[0].clone())),
+                    listed,
+                    "{limit}"
+                );
+            }
         }
     }
 
     /// The cells of a workbook.
     fn cells(row: CdrRow, language: Option<Language>) -> Vec<Vec<Data>> {
         let berlin = TimeZone::get("Europe/Berlin").unwrap();
-        let file = xlsx(&mut [Ok(row)].into_iter(), form(&berlin, language)).unwrap();
+        let file = Cursor::new(file(&row, &form(&berlin, language), Format::Xlsx));
         let mut book: Xlsx<_> = calamine::open_workbook_from_rs(file).unwrap();
         let sheet = book.worksheet_range_at(0).unwrap().unwrap();
         sheet.rows().map(<[Data]>::to_vec).collect()

@@ -16,7 +16,7 @@ pub enum Language {
 }
 
 /// Columns of records, as CSV files name them, and the codes in them.
-const WORDS: [(&str, [&str; 2]); 53] = [
+const WORDS: [(&str, [&str; 2]); 56] = [
     ("call", ["Call", "通话编号"]),
     ("direction", ["Direction", "方向"]),
     ("from_number", ["Caller", "主叫"]),
@@ -43,6 +43,7 @@ const WORDS: [(&str, [&str; 2]); 53] = [
     ("failure", ["Failure", "失败原因"]),
     ("sip_status", ["SIP status", "SIP 状态码"]),
     ("q850_cause", ["Q.850 cause", "Q.850 原因值"]),
+    ("customer", ["Customer", "客户"]),
     ("Calls", ["Calls", "通话"]),
     ("goes inbound", ["Inbound", "呼入"]),
     ("goes outbound", ["Outbound", "呼出"]),
@@ -65,6 +66,8 @@ const WORDS: [(&str, [&str; 2]); 53] = [
     ("fails busy", ["Busy", "占线"]),
     ("fails no-answer", ["No answer", "无人接听"]),
     ("fails invalid-number", ["Invalid number", "空号或号码错误"]),
+    ("fails switched-off", ["Switched off", "关机或无法接通"]),
+    ("fails suspended", ["Suspended", "停机"]),
     ("fails rejected", ["Rejected", "被拒绝"]),
     ("fails congestion", ["Congestion", "线路拥塞"]),
     ("fails call-limit", ["Daily limit reached", "已达每日限额"]),

@@ -7,6 +7,8 @@ use tandem_center::timeline::{Returned, What};
 use tandem_store::all;
 use tandem_store::interaction::{Interaction, QueueEnd, Segment, SegmentKind};
 
+use crate::call_rows::IS_CARRIED;
+
 /// A call counts as resolved unless its caller enters the same queue again within this time.
 pub const REPEAT_MS: i64 = 7 * 86_400_000;
 
@@ -319,8 +321,10 @@ fn add_results_and_ratings(
     call: &str,
     interaction: &mut Interaction,
 ) -> rusqlite::Result<()> {
-    let text = "SELECT agent, disposition FROM disposition WHERE call = ?1 ORDER BY log_index";
-    for (agent, result) in all(db, text, [call], |row| <(String, String)>::try_from(row))? {
+    let text = format!(
+        "SELECT agent, disposition FROM disposition AS its WHERE call = ?1 AND NOT {IS_CARRIED} ORDER BY log_index"
+    );
+    for (agent, result) in all(db, &text, [call], |row| <(String, String)>::try_from(row))? {
         if let Some(segment) = interaction.segment_of(&agent) {
             segment.result = result;
         }

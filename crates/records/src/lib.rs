@@ -2,7 +2,7 @@
 //!
 //! [`schema`] owns the tables of calls, which are stable and documented in `docs/reference/records.md`. This file finds
 //! calls, also by a [`condition`]. [`interaction`] gives a call to reports. [`presence`] and [`adherence`] compute figures, and [`export`]
-//! writes files. [`messages`] are voicemail, [`recordings`] says what became of recordings, and [`revisions`] and [`prompts`]
+//! makes a table of calls. [`messages`] are voicemail, [`recordings`] says what became of recordings, and [`revisions`] and [`prompts`]
 //! hold what was configured. The node itself needs these tables for [`retention`] and the [`audit`], so they lie below it.
 //! Old calls may have moved to the [`archive`], where the same functions find them.
 
@@ -17,6 +17,7 @@ use tandem_store::sql::{Conditions, sql_time};
 
 pub use self::schema::{Row, Sink};
 use crate::archive::lists::Merged;
+use crate::call_rows::IS_CARRIED;
 use crate::condition::Condition;
 use crate::query::{CdrQuery, CdrRow};
 use crate::search_plan::SearchPlan;
@@ -51,6 +52,8 @@ mod search_plan;
 
 /// Rows that one query returns at most; the next page begins after the last of them.
 pub const PAGE_ROWS_MAX: usize = 1_000;
+
+const HAS_RECORDING: &str = "EXISTS (SELECT 1 FROM recording AS its WHERE its.recording = cdr.recording AND its.deleted_ms IS NULL)";
 
 /// The record of a call and what it went through, if it ended. Blocks on the disk.
 ///
@@ -90,45 +93,19 @@ pub fn cdrs(connection: &Connection, query: &CdrQuery) -> rusqlite::Result<Vec<C
 /// # Errors
 /// The file cannot be read.
 pub fn recorded(connection: &Connection, query: &CdrQuery) -> rusqlite::Result<Vec<CdrRow>> {
-    let is_there = "EXISTS (SELECT 1 FROM recording AS its WHERE its.recording = cdr.recording
-                    AND its.deleted_ms IS NULL)";
-    search(connection, query, is_there)
+    search(connection, query, HAS_RECORDING)
 }
 
 fn search(connection: &Connection, query: &CdrQuery, more: &str) -> rusqlite::Result<Vec<CdrRow>> {
-    each(connection, query, more, |rows| rows.collect())?
-}
-
-/// Hands on the records that are asked for, newest first, as the disk gives them. Blocks on it.
-///
-/// # Errors
-/// The file cannot be read.
-pub fn each_cdr<T>(
-    connection: &Connection,
-    query: &CdrQuery,
-    take: impl FnOnce(export::Rows<'_>) -> T,
-) -> rusqlite::Result<T> {
-    each(connection, query, "1", take)
-}
-
-fn each<T>(
-    connection: &Connection,
-    query: &CdrQuery,
-    more: &str,
-    take: impl FnOnce(export::Rows<'_>) -> T,
-) -> rusqlite::Result<T> {
     let _snapshot =
         connection.is_autocommit().then(|| connection.unchecked_transaction()).transpose()?;
     let (conditions, values) = conditions(query, Condition::to_sql);
-    let limit = query.limit.min(export::ROWS_MAX + 1);
     let (failure, join) = (dial_failures::COLUMNS, dial_failures::JOIN);
     let text = |from: &str, end: &str| {
         format!(
-            "SELECT whole, said.disposition, said.note,
-             (SELECT json_group_object(question, score) FROM score WHERE score.call = cdr.call),
-             (SELECT json_group_array(json_array(other.agent, other.note)) FROM disposition AS other
-              WHERE other.call = cdr.call AND other.agent <> said.agent AND other.note <> coalesce(said.note, '') AND other.note <> ''
-              AND other.log_index = (SELECT max(log_index) FROM disposition WHERE call = other.call AND agent = other.agent)),
+            "SELECT whole, (SELECT json_group_object(question, score) FROM score WHERE score.call = cdr.call),
+             (SELECT json_group_array(json_array(its.log_index, its.agent, its.queue, its.disposition, its.note, {IS_CARRIED}))
+              FROM disposition AS its WHERE its.call = cdr.call),
              {failure} FROM cdr {from} {join}
              LEFT JOIN disposition AS said ON said.log_index =
                (SELECT max(log_index) FROM disposition WHERE disposition.call = cdr.call)
@@ -138,11 +115,14 @@ fn each<T>(
     let own = values.len() + 1;
     // One after the other, until there are enough. Then those that no index has, from the latest on.
     let mut one = connection.prepare_cached(&text("", &format!("AND cdr.call = ?{own}")))?;
-    let rest = format!("AND arrived_ms < ?{own} ORDER BY arrived_ms DESC, cdr.call DESC");
-    let mut rest = connection.prepare_cached(&text("INDEXED BY cdr_by_arrival", &rest))?;
+    let by_arrival = search_plan::by_arrival(connection, query, more == HAS_RECORDING)?;
+    let (index, part) = (by_arrival.index, by_arrival.part);
+    let rest =
+        format!("AND {part} AND arrived_ms < ?{own} ORDER BY arrived_ms DESC, cdr.call DESC");
+    let mut rest = connection.prepare_cached(&text(&format!("INDEXED BY {index}"), &rest))?;
     let mut tagged = connection.prepare_cached(search_plan::TAGGED)?;
     let (calls, before): (Box<dyn Iterator<Item = _>>, i64) =
-        match search_plan::choose(connection, query)? {
+        match search_plan::choose(connection, query, by_arrival)? {
             SearchPlan::All => (Box::new(std::iter::empty()), i64::MAX),
             SearchPlan::Calls(calls) => (Box::new(calls.into_iter().map(Ok)), 0),
             SearchPlan::Tagged(values, before) => {
@@ -155,9 +135,7 @@ fn each<T>(
         let values = call.map(|call| params_from_iter(values_of(call.into())));
         values.and_then(|values| one.query_row(values, read_row).optional()).transpose()
     });
-    let query = CdrQuery { limit, ..query.clone() };
-    let mut rows = Merged::new(connection, (query, more), found.chain(rest))?;
-    Ok(take(&mut rows))
+    Merged::new(connection, (query.clone(), more), found.chain(rest))?.collect()
 }
 
 /// Whether any call has ended. Blocks on the disk.
@@ -257,12 +235,14 @@ fn conditions(
 
 fn read_row(row: &rusqlite::Row<'_>) -> rusqlite::Result<CdrRow> {
     let cdr = unpack(&row.get::<_, Vec<u8>>(0)?)?;
-    let disposition: Option<String> = row.get(1)?;
-    let note: Option<String> = row.get(2)?;
-    let disposition = disposition.map(|said| (said.into(), note.map(Into::into)));
-    let scores = serde_json::from_str(&row.get::<_, String>(3)?).unwrap_or_default();
-    let other_notes = tandem_store::of_json(row, 4)?;
-    Ok(CdrRow { cdr, disposition, other_notes, scores, failure: dial_failures::read(row, 5)? })
+    let scores = serde_json::from_str(&row.get::<_, String>(1)?).unwrap_or_default();
+    let note = |(index, agent, queue, disposition, note, is_carried): (_, _, _, _, _, u8)| {
+        archive::Note { index, agent, queue, disposition, note, at: 0, is_carried: is_carried > 0 }
+    };
+    let notes: Vec<_> = tandem_store::of_json(row, 2)?;
+    let mut notes = Vec::from_iter(notes.into_iter().map(note));
+    notes.sort_unstable_by_key(|note| note.index);
+    Ok(CdrRow::new(cdr, &notes, scores, dial_failures::read(row, 3)?))
 }
 
 /// Reads what is under `whole`.

@@ -81,7 +81,8 @@ pub fn messages(from: &Connection, ask: &MessageQuery) -> rusqlite::Result<Vec<M
             format!("recording GLOB '*-{}'", kind.name())
         }
     }));
-    all.add("(handled_ms IS NULL) = ?", ask.waiting.map(i64::from));
+    let waits = |is: bool| format!("handled_ms IS {}", if is { "NULL" } else { "NOT NULL" });
+    all.texts.extend(ask.waiting.map(waits));
     if let Some((left, id)) = &ask.after {
         all.values.extend([Value::from(sql_time(*left)), id.clone().into()]);
         let id = all.values.len();

@@ -3,8 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use tandem_center::record::{Segment, SegmentKind};
 use tandem_center::{AgentId, CallId, CallResult, Cdr, DialFailure, Direction, Millis, QueueId};
+use tandem_protocol::customer::{AgentResult, NamedCustomer};
 
+use super::archive::Note;
 use super::condition::{Annotations, Condition};
 
 /// Which call-detail records are asked for. Every condition that is given must hold.
@@ -43,6 +46,10 @@ pub struct CdrRow {
     pub disposition: Option<(Arc<str>, Option<Arc<str>>)>,
     /// The last note of each of the other agents, the oldest first, with its author.
     pub other_notes: Vec<(String, String)>,
+    /// Each agent's own disposition and note, in the order in which they talked.
+    pub results: Vec<AgentResult>,
+    /// Its customer, where a route has looked them up for somebody who may know them.
+    pub customer: Option<NamedCustomer>,
     /// What the caller thinks of it: scores by question.
     pub scores: BTreeMap<String, u8>,
     /// Why the dialled number was not reached.
@@ -50,6 +57,33 @@ pub struct CdrRow {
 }
 
 impl CdrRow {
+    /// `notes` are all that its agents have saved, the oldest first.
+    pub(crate) fn new(
+        cdr: Cdr,
+        notes: &[Note],
+        scores: BTreeMap<String, u8>,
+        failure: Option<DialFailure>,
+    ) -> Self {
+        let last = notes.last();
+        let latest: BTreeMap<_, _> = notes.iter().map(|of| (&of.agent, of.index)).collect();
+        let other_notes = notes.iter().filter_map(|other| {
+            let (last, note) = (last?, other.note.as_ref()?);
+            let is_other = other.agent != last.agent && last.note.as_ref() != Some(note);
+            (is_other && !note.is_empty() && latest[&other.agent] == other.index)
+                .then(|| (other.agent.clone(), note.clone()))
+        });
+        Self {
+            disposition: last
+                .map(|of| (of.disposition.as_str().into(), of.note.as_deref().map(Into::into))),
+            other_notes: other_notes.collect(),
+            results: results(&cdr, notes),
+            customer: None,
+            cdr,
+            scores,
+            failure,
+        }
+    }
+
     /// The number of the party outside: the caller's, or the one that was dialled.
     #[must_use]
     pub fn customer_number(&self) -> &str {
@@ -58,6 +92,27 @@ impl CdrRow {
             Direction::Outbound => &self.cdr.to,
         }
     }
+}
+
+fn results(cdr: &Cdr, notes: &[Note]) -> Vec<AgentResult> {
+    let mut results = Vec::<AgentResult>::new();
+    for said in notes {
+        let known = results.iter().position(|of| of.agent == said.agent);
+        let earlier = known.and_then(|place| results.remove(place).disposition);
+        let stored = Some(said.disposition.clone()).filter(|code| !code.is_empty());
+        results.push(AgentResult {
+            agent: said.agent.clone(),
+            queue: said.queue.clone(),
+            disposition: if said.is_carried { earlier } else { stored },
+            note: said.note.clone().filter(|note| !note.is_empty()),
+        });
+    }
+    results.retain(|of| of.disposition.is_some() || of.note.is_some());
+    results.sort_by_key(|result| {
+        let is_theirs = |of: &Segment| matches!(&of.kind, SegmentKind::Talk(Some(agent)) if agent.as_str() == result.agent);
+        cdr.segments.iter().position(is_theirs).unwrap_or(usize::MAX)
+    });
+    results
 }
 
 impl CdrQuery {

@@ -46,7 +46,8 @@ const ARCHIVED: Ageing = Ageing {
 };
 
 /// What goes with its call, and has a place of its own in the log.
-const OF_CALLS: [&str; 4] = ["timelines", "disposition", "score", "dial_failure"];
+const OF_CALLS: [&str; 5] =
+    ["timelines", "disposition", "disposition_carried", "score", "dial_failure"];
 
 const AGEING: [Ageing; 11] = [
     CALLS,

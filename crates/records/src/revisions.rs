@@ -110,13 +110,29 @@ pub fn versions(
     let query = "SELECT version, position, is_archived, body, at_ms, agent FROM object_version
                  WHERE kind = ?1 AND id = ?2 AND version < ?3 ORDER BY version DESC LIMIT ?4";
     let before = before.map_or(i64::MAX, |before| before as i64);
-    tandem_store::all(connection, query, (&*key.kind, &*key.id, before, limit as i64), |row| {
-        Ok(ObjectVersion {
-            object: object(row)?,
-            at: row.get::<_, i64>(4)? as u64,
-            by: row.get(5)?,
-        })
+    let values = (&*key.kind, &*key.id, before, limit as i64);
+    tandem_store::all(connection, query, values, object_version)
+}
+
+/// The oldest first, all versions of the objects of one kind that have ever contained a text. Blocks on the disk.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn versions_mentioning(
+    connection: &Connection,
+    kind: &str,
+    text: &str,
+) -> rusqlite::Result<Vec<(ObjectKey, ObjectVersion)>> {
+    let query = "SELECT version, position, is_archived, body, at_ms, agent, id FROM object_version
+                 WHERE kind = ?1 AND id IN (SELECT id FROM object_version WHERE kind = ?1 AND instr(body, ?2) > 0)
+                 ORDER BY version, id";
+    tandem_store::all(connection, query, (kind, text), |row| {
+        Ok((ObjectKey::new(kind, &row.get::<_, String>(6)?), object_version(row)?))
     })
+}
+
+fn object_version(row: &rusqlite::Row<'_>) -> rusqlite::Result<ObjectVersion> {
+    Ok(ObjectVersion { object: object(row)?, at: row.get::<_, i64>(4)? as u64, by: row.get(5)? })
 }
 
 fn objects_at(connection: &Connection, revision: Index) -> rusqlite::Result<Objects> {

@@ -164,6 +164,7 @@ impl RecordSink for Sink {
             transaction.execute_batch(VERSION_5_TRIGGERS)?;
         }
         transaction.execute_batch(dial_failures::SCHEMA)?;
+        transaction.execute_batch(call_rows::CARRIED_SCHEMA)?;
         transaction.execute_batch(crate::customer_links::SCHEMA)?;
         self.0.create_tables(transaction)?;
         transaction.set_prepared_statement_cache_capacity(STATEMENTS_KEPT);

@@ -36,6 +36,9 @@ CREATE INDEX IF NOT EXISTS cdr_by_caller ON cdr (from_number, arrived_ms);
 CREATE INDEX IF NOT EXISTS cdr_by_called ON cdr (to_number, arrived_ms);
 CREATE INDEX IF NOT EXISTS cdr_by_called_end ON cdr (substr(to_number, -4), arrived_ms)
     WHERE direction = 'outbound';
+CREATE INDEX IF NOT EXISTS cdr_unanswered ON cdr (outcome, arrived_ms) WHERE outcome <> 'answered';
+CREATE INDEX IF NOT EXISTS cdr_transferred ON cdr (arrived_ms) WHERE transfers > 0;
+CREATE INDEX IF NOT EXISTS cdr_recorded ON cdr (arrived_ms) WHERE recording IS NOT NULL;
 
 CREATE TABLE IF NOT EXISTS segment (
     call         TEXT NOT NULL,
@@ -90,6 +93,7 @@ CREATE TABLE IF NOT EXISTS score (          -- what callers think of calls
     PRIMARY KEY (call, question)
 ) WITHOUT ROWID;
 CREATE INDEX IF NOT EXISTS score_by_agent ON score (agent, at_ms);
+CREATE INDEX IF NOT EXISTS score_by_value ON score (score);
 
 CREATE TABLE IF NOT EXISTS message (        -- what callers left for the agents of queues
     recording    TEXT PRIMARY KEY NOT NULL,
@@ -104,6 +108,8 @@ CREATE TABLE IF NOT EXISTS message (        -- what callers left for the agents 
     handled_by   TEXT
 ) WITHOUT ROWID;
 CREATE INDEX IF NOT EXISTS message_by_time ON message (left_ms, recording);
+CREATE INDEX IF NOT EXISTS message_by_call ON message (call);
+CREATE INDEX IF NOT EXISTS message_by_number ON message (number);
 CREATE INDEX IF NOT EXISTS message_waiting ON message (left_ms, recording)
     WHERE handled_ms IS NULL;
 CREATE TABLE IF NOT EXISTS recording (     -- one row per recording, also when it is deleted

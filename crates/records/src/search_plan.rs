@@ -1,11 +1,13 @@
-//! Chooses the index for a search of calls: by number, agent, disposition or queue.
+//! Chooses the index for a search of calls: by number, agent, disposition, queue or a rare property.
 //!
 //! An index gives candidates, newest first, which must still be checked against the whole query. If no index applies, the
 //! search scans all calls until it has enough results.
 
 use rusqlite::types::Value;
 use rusqlite::{Connection, params};
-use tandem_store::sql::sql_time;
+use tandem_center::CallResult;
+use tandem_store::json;
+use tandem_store::sql::{few, sql_time};
 
 use super::condition::Condition;
 use super::presence::summed_from;
@@ -14,9 +16,11 @@ use super::query::CdrQuery;
 /// Calls of a number that are sorted at most. Who has more is soon found among all calls.
 const SORTED_MAX: usize = 10_000;
 
-/// Calls that [`TAGGED`] lists: one value of something that is asked for.
+/// Calls that [`TAGGED`] lists: one value of something that is asked for, and perhaps a second.
 pub(super) const TAGGED: &str = "SELECT call FROM call_by WHERE what = ?1 AND name = ?2
-     AND arrived_ms >= ?3 AND arrived_ms <= ?4 ORDER BY arrived_ms DESC, call DESC";
+     AND arrived_ms >= ?3 AND arrived_ms <= ?4 AND (?5 IS NULL OR EXISTS (SELECT 1 FROM call_by AS other
+       WHERE (other.what, other.name, other.arrived_ms, other.call) = (?5, ?6, call_by.arrived_ms, call_by.call)))
+     ORDER BY arrived_ms DESC, call DESC";
 
 /// Calls from numbers in a range, and those to them.
 pub(super) const NUMBERED: [&str; 2] = [
@@ -29,12 +33,12 @@ pub(super) const NUMBERED: [&str; 2] = [
 /// Where a search gets its candidates.
 #[derive(Debug)]
 pub(super) enum SearchPlan {
-    /// No index helps.
+    /// Only [`ByArrival`].
     All,
     /// These, in their order.
     Calls(Vec<String>),
     /// What [`TAGGED`] lists with these values, and those that arrived before then.
-    Tagged([Value; 4], i64),
+    Tagged([Value; 6], i64),
 }
 
 /// The few calls that an id or a number in the query leads to, if it has one. `texts` are like [`NUMBERED`].
@@ -58,20 +62,109 @@ pub(super) fn known_calls(
 }
 
 /// The plan that reads the fewest calls.
-pub(super) fn choose(of: &Connection, query: &CdrQuery) -> rusqlite::Result<SearchPlan> {
+pub(super) fn choose(
+    of: &Connection,
+    query: &CdrQuery,
+    rest: ByArrival,
+) -> rusqlite::Result<SearchPlan> {
     if let Some(calls) = known_calls(of, query, NUMBERED)? {
         return Ok(SearchPlan::Calls(calls));
     }
+    if rest.is_short {
+        return Ok(SearchPlan::All);
+    }
     let all = required(query);
     let between = between(query, &all);
+    for condition in &all {
+        if let Some(calls) = few_calls(of, condition)? {
+            return Ok(SearchPlan::Calls(calls));
+        }
+    }
     let mut tags: Vec<(&str, String)> = all.iter().filter_map(|of| tag(of)).collect();
     tags.extend(query.agent.iter().map(|agent| ("agent", agent.to_string())));
     tags.extend(query.queue.iter().map(|queue| ("queue", queue.to_string())));
     // An agent has fewer calls than a result, and a result fewer than a queue: as in the alphabet.
-    let Some((what, name)) = tags.into_iter().min() else { return Ok(SearchPlan::All) };
+    tags.sort_unstable();
+    tags.dedup();
     let (from, before) = (between.0, summed_from(of)?);
-    let values = [what.to_owned().into(), name.into(), from.max(before).into(), between.1.into()];
+    if let [_, (what, name), ..] = &tags[..] {
+        let text =
+            "SELECT 1 FROM call_by WHERE what = ?1 AND name = ?2 AND arrived_ms BETWEEN ?3 AND ?4";
+        if few::<u8>(of, text, (what, name, from, between.1))?.is_some() {
+            tags.swap(0, 1);
+        }
+    }
+    let mut tags = tags.into_iter().map(|(what, name)| [what.to_owned().into(), name.into()]);
+    let Some([what, name]) = tags.next() else { return Ok(SearchPlan::All) };
+    let [other, other_name] = tags.next().unwrap_or([Value::Null, Value::Null]);
+    let values = [what, name, from.max(before).into(), between.1.into(), other, other_name];
     Ok(SearchPlan::Tagged(values, before))
+}
+
+/// The calls that can meet a condition, if they are few. Many would soon be found among all calls.
+#[expect(clippy::wildcard_enum_match_arm, reason = "no table lists the calls of the others")]
+fn few_calls(of: &Connection, condition: &Condition) -> rusqlite::Result<Option<Vec<String>>> {
+    let (candidates, value): (&str, Value) = match condition {
+        Condition::ScoreAtMost(most) => ("SELECT call FROM score WHERE score <= ?1", (*most).into()),
+        Condition::ScoreAtLeast(least) => ("SELECT call FROM score WHERE score >= ?1", (*least).into()),
+        Condition::Of(supervised) if summed_from(of)? == 0 => (
+            "SELECT call FROM call_by WHERE what = 'queue' AND name IN (SELECT value FROM json_each(?1, '$.queues')) UNION ALL
+             SELECT call FROM call_by WHERE what = 'agent' AND name IN (SELECT value FROM json_each(?1, '$.agents'))",
+            json(supervised).into(),
+        ),
+        _ => return Ok(None),
+    };
+    let Some(calls) = few::<String>(of, candidates, [value])? else { return Ok(None) };
+    let sorted = "SELECT call FROM cdr WHERE call IN (SELECT value FROM json_each(?1)) ORDER BY +arrived_ms DESC, call DESC";
+    tandem_store::all(of, sorted, [json(&calls)], |row| row.get(0)).map(Some)
+}
+
+/// An index that has all calls of a query by their arrival.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ByArrival {
+    pub(super) index: &'static str,
+    /// The condition under which SQLite uses it.
+    pub(super) part: &'static str,
+    is_short: bool,
+}
+
+/// The first such index that has few calls for the query, or else the first.
+pub(super) fn by_arrival(
+    of: &Connection,
+    query: &CdrQuery,
+    are_recorded: bool,
+) -> rusqlite::Result<ByArrival> {
+    let all = required(query);
+    let outcome = all.iter().find_map(|condition| {
+        if let Condition::Outcome(outcome) = condition {
+            Some(CallResult::from(*outcome))
+        } else {
+            None
+        }
+    });
+    let outcome = query.result.or(outcome).filter(|result| *result != CallResult::Answered);
+    let indexes = [
+        outcome.map(|result| {
+            ("cdr_unanswered", "outcome <> 'answered'", format!("outcome = '{}'", result.name()))
+        }),
+        all.contains(&&Condition::Transferred(true))
+            .then(|| ("cdr_transferred", "transfers > 0", "1".into())),
+        (are_recorded || all.contains(&&Condition::Recorded(true)))
+            .then(|| ("cdr_recorded", "cdr.recording IS NOT NULL", "1".into())),
+    ];
+    let mut first = None;
+    for (index, part, value) in indexes.into_iter().flatten() {
+        let text = format!(
+            "SELECT 1 FROM cdr INDEXED BY {index} WHERE {part} AND {value} AND arrived_ms BETWEEN ?1 AND ?2"
+        );
+        let is_short = few::<u8>(of, &text, between(query, &all))?.is_some();
+        let found = ByArrival { index, part, is_short };
+        if is_short {
+            return Ok(found);
+        }
+        first.get_or_insert(found);
+    }
+    Ok(first.unwrap_or(ByArrival { index: "cdr_by_arrival", part: "1", is_short: false }))
 }
 
 /// The conditions that must all hold.

@@ -182,11 +182,12 @@ fn searches_find_what_they_ask_for_by_indices() {
         let values = vec![rusqlite::types::Value::Null; plan.parameter_count()];
         let steps = plan.query_map(rusqlite::params_from_iter(values), |row| row.get(3)).unwrap();
         let steps: Vec<String> = steps.map(Result::unwrap).collect();
-        let [step] = &steps[..] else { panic!("{steps:?}") };
-        assert!(
-            step.starts_with("SEARCH") && step.contains("COVERING") || step.contains("PRIMARY"),
-            "{step}"
-        );
+        for step in steps.iter().filter(|step| !step.contains("SUBQUERY")) {
+            assert!(
+                step.starts_with("SEARCH") && step.contains("COVERING") || step.contains("PRIMARY"),
+                "{step}"
+            );
+        }
     }
     finds(&from, &records);
     sum_latest(&Connection::open(&path).unwrap());
@@ -205,6 +206,14 @@ fn finds(from: &Connection, records: &[Record]) {
         Condition::Queue(text("rest")),
         Condition::Disposition(text("dispute")),
         Condition::Disposition(text("")),
+        Condition::Outcome(tandem_protocol::words::Outcome::Abandoned),
+        Condition::Transferred(true),
+        Condition::Recorded(true),
+        Condition::Of(tandem_protocol::scope::Supervised {
+            queues: [text("rest")].into(),
+            agents: [text("ana")].into(),
+            team_queues: BTreeSet::new(),
+        }),
         Condition::Number(text("01*")),
         Condition::Number(text("0110%*")),
         Condition::Number(text("0_*")),

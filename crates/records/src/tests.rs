@@ -91,7 +91,7 @@ fn waits(number: u64, queue: &str, seconds: u64) -> Cdr {
     then(cdr(number), SegmentKind::Queue(QueueId::parse(queue).unwrap()), seconds)
 }
 
-fn talks(call: Cdr, with: &str, seconds: u64) -> Cdr {
+pub(crate) fn talks(call: Cdr, with: &str, seconds: u64) -> Cdr {
     then(call, SegmentKind::Talk(Some(agent(with))), seconds)
 }
 
@@ -288,6 +288,43 @@ fn a_condition_means_the_same_in_memory_and_in_the_tables() {
         sizes.insert(found.len());
     }
     assert!(sizes.len() > 4, "the conditions tell records apart: {sizes:?}");
+}
+
+#[test]
+fn each_agent_of_a_transferred_call_has_their_own_result_also_in_the_archive() {
+    let said = |name: &str, disposition: &str, note: &str| {
+        Record::Disposition(Disposition {
+            call: CallId(2),
+            agent: agent(name),
+            queue: None,
+            disposition: disposition.into(),
+            note: Some(note.into()),
+            at: Millis(NOON),
+        })
+    };
+    let call = talks(talks(talks(cdr(2), "ana", 9), "ben", 9), "cy", 9);
+    let (_folder, path) = kept(&[
+        Record::Agreed { version: 7 },
+        Record::Cdr(Box::new(call)),
+        said("ben", "sold", "two"),
+        said("ana", "passed", "wants two"),
+        said("cy", "", "listened"),
+        said("ben", "", "two in blue"),
+    ]);
+    let (from, id) = (Reader::new(&path).connect().unwrap(), CallId(2).to_string());
+    let row = crate::cdr(&from, &id).unwrap().unwrap();
+    let own =
+        row.results.iter().map(|of| (&*of.agent, of.disposition.as_deref(), of.note.as_deref()));
+    let expected = [
+        ("ana", Some("passed"), Some("wants two")),
+        ("ben", Some("sold"), Some("two in blue")),
+        ("cy", None, Some("listened")),
+    ];
+    assert_eq!(Vec::from_iter(own), expected);
+    let counted = interaction::of_call(&from, &id, 0).unwrap().unwrap().segments;
+    assert_eq!(Vec::from_iter(counted.iter().map(|of| &*of.result)), ["passed", "sold", ""]);
+    let body = archive::Body::of(&from, &id).unwrap().unwrap();
+    assert_eq!(archive::Body::decode(&body.encode()), Some(body));
 }
 
 #[test]

@@ -13,6 +13,7 @@ use tandem_cluster::{Millis, NodeId};
 
 use tandem_keyring::Keyring;
 use tandem_protocol::metrics::Metrics;
+use tandem_settings::clock::unix_ms;
 
 use super::fatal::Fatal;
 use super::place::Place;
@@ -97,7 +98,7 @@ impl ReplicaConfig {
             kept_entries: 20_000,
             proposal_timeout: Duration::from_secs(5),
             records: None,
-            clock: Arc::new(unix_clock),
+            clock: Arc::new(unix_ms),
             metrics: Arc::default(),
             directory: DirectoryLease::alone(),
             fatal: Arc::new(abort),
@@ -134,11 +135,6 @@ impl std::fmt::Debug for ReplicaConfig {
             .field("data", &self.data)
             .finish_non_exhaustive()
     }
-}
-
-fn unix_clock() -> Millis {
-    let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
-    now.map_or(0, |now| Millis::try_from(now.as_millis()).unwrap_or(Millis::MAX))
 }
 
 fn abort(why: &str) {

@@ -35,7 +35,9 @@ pub fn text(cell: &str) -> String {
 
 /// Whether a word is in a list that spaces separate.
 pub fn is_among(word: &str, list: &str) -> bool {
-    list.split(' ').any(|listed| listed == word)
+    // Imports ask this for every cell, and the first search is many times faster.
+    list.contains(word)
+        && list.as_bytes().split(|byte| *byte == b' ').any(|of| of == word.as_bytes())
 }
 
 /// Whether it is empty, or says that there is nothing, such as `-` and 无.

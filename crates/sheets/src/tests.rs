@@ -222,8 +222,9 @@ fn phone_numbers_under_a_foreign_heading_are_imported_or_pointed_out() {
 #[test]
 fn an_exported_text_is_no_formula_and_is_imported_as_it_was() {
     let texts = ["=HYPERLINK(A1)", "-1+cmd|x", "a;@b", "'=c", "+49 30 5551", "-1.5"];
-    let rows = [vec!["heading"], texts.to_vec()].into_iter();
-    let file = tandem_store::sheets::workbook::of("Sheet", rows, &[], &std::env::temp_dir());
+    let rows = [vec!["heading".to_owned()], texts.map(str::to_owned).to_vec()];
+    let table = tandem_store::sheets::InMemory::new("Sheet", rows);
+    let file = table.file(tandem_store::sheets::Format::Xlsx);
     let sheets = workbook::read(&file.unwrap()).unwrap();
     let shown = Vec::from_iter(sheets[0].rows[1].cells.iter().map(|cell| cell.shown().to_string()));
     assert_eq!(shown, ["'=HYPERLINK(A1)", "'-1+cmd|x", "a;'@b", "''=c", "+49 30 5551", "-1.5"]);

@@ -14,6 +14,8 @@ pub enum Contact<'a> {
     Call { number: &'a str },
     /// A campaign's call, or the message that follows it. Campaigns need not state a purpose.
     Campaign { number: &'a str, purpose: Option<&'a str> },
+    /// The customer of a campaign's call that has begun with connecting its agent.
+    Attempt { call: &'a str },
     /// A message that does not answer one of the recipient's, such as a notice.
     Message { channel: &'a str, address: &'a str },
 }
@@ -27,19 +29,25 @@ pub enum Refusal {
     Purpose(String),
     /// Messages on the channel.
     Messages,
+    /// This attempt: its number, lead or campaign may no longer be called.
+    Attempt,
 }
 
 impl Refusal {
     fn forbids(&self, contact: Contact<'_>) -> bool {
         match (self, contact) {
             (Self::AllCalls, Contact::Call { .. } | Contact::Campaign { .. })
+            | (Self::AllCalls | Self::Purpose(_) | Self::Attempt, Contact::Attempt { .. })
             | (Self::Messages, Contact::Message { .. }) => true,
             (Self::Purpose(refused), Contact::Campaign { purpose, .. }) => {
                 purpose.is_none_or(|purpose| purpose == refused)
             }
-            (Self::AllCalls | Self::Purpose(_), Contact::Message { .. })
+            (Self::AllCalls | Self::Purpose(_) | Self::Attempt, Contact::Message { .. })
             | (Self::Purpose(_), Contact::Call { .. })
-            | (Self::Messages, Contact::Call { .. } | Contact::Campaign { .. }) => false,
+            | (Self::Messages, Contact::Attempt { .. })
+            | (Self::Messages | Self::Attempt, Contact::Call { .. } | Contact::Campaign { .. }) => {
+                false
+            }
         }
     }
 }
@@ -72,13 +80,19 @@ mod tests {
     #[test]
     fn each_refusal_forbids_exactly_its_contacts() {
         let number = "+12125550141";
-        let refusals = [Refusal::AllCalls, Refusal::Purpose("marketing".into()), Refusal::Messages];
+        let refusals = [
+            Refusal::AllCalls,
+            Refusal::Purpose("marketing".into()),
+            Refusal::Messages,
+            Refusal::Attempt,
+        ];
         for (contact, forbidden) in [
-            (Contact::Call { number }, [true, false, false]),
-            (Contact::Campaign { number, purpose: None }, [true, true, false]),
-            (Contact::Campaign { number, purpose: Some("marketing") }, [true, true, false]),
-            (Contact::Campaign { number, purpose: Some("survey") }, [true, false, false]),
-            (Contact::Message { channel: "sms", address: number }, [false, false, true]),
+            (Contact::Call { number }, [true, false, false, false]),
+            (Contact::Campaign { number, purpose: None }, [true, true, false, false]),
+            (Contact::Campaign { number, purpose: Some("marketing") }, [true, true, false, false]),
+            (Contact::Campaign { number, purpose: Some("survey") }, [true, false, false, false]),
+            (Contact::Attempt { call: "1" }, [true, true, false, true]),
+            (Contact::Message { channel: "sms", address: number }, [false, false, true, false]),
         ] {
             let found = refusals.each_ref().map(|refusal| refusal.forbids(contact));
             assert_eq!(found, forbidden, "{contact:?}");

@@ -20,6 +20,10 @@ const KEPT: i64 = 100_000;
 /// Events that are read at a time.
 pub const AT_ONCE: usize = 1_000;
 
+/// The verbs of commands that only record a read. If they counted as writes, pages would refresh each other for ever.
+const READ_VERBS: &str =
+    "'looked', 'searched', 'opened', 'history', 'opt-outs', 'previewed', 'downloaded', 'exported'";
+
 /// Who receives an event.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Audience {
@@ -145,4 +149,24 @@ pub fn after(from: &Connection, number: i64) -> rusqlite::Result<Vec<ChangeEvent
         let change = Change { number, at, subject, about, what, asks_you: false };
         Ok(ChangeEvent { change, audience: of_json(row, 5)? })
     })
+}
+
+/// The subjects whose commands have written something after this log index.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn written_after(from: &Connection, index: i64) -> rusqlite::Result<Vec<String>> {
+    let text = format!(
+        "SELECT DISTINCT subject FROM entry
+         WHERE log_index > ?1 AND NOT refused AND verb NOT IN ({READ_VERBS})"
+    );
+    all(from, &text, [index], |row| row.get(0))
+}
+
+/// The log index of the latest command of any feature.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn latest_command(from: &Connection) -> rusqlite::Result<i64> {
+    from.query_row("SELECT coalesce(max(log_index), 0) FROM entry", [], |row| row.get(0))
 }

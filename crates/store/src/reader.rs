@@ -10,7 +10,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use rusqlite::{Connection, ErrorCode, InterruptHandle, OpenFlags};
-use tandem_cluster::records::quarantine;
+use tandem_cluster::records::{quarantine, statements};
 use tandem_protocol::error::Unavailable;
 use tokio::sync::oneshot;
 
@@ -87,10 +87,30 @@ impl Reader {
     /// The file cannot be opened.
     pub fn connect(&self) -> rusqlite::Result<Connection> {
         let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_NO_MUTEX;
-        let connection = Connection::open_with_flags(&self.file, flags)?;
+        let mut connection = Connection::open_with_flags(&self.file, flags)?;
+        statements::watch(&mut connection)?;
         connection.busy_timeout(BUSY_WAIT)?;
         keep_statements(&connection)?;
         Ok(connection)
+    }
+
+    /// Runs a query on this thread and without a time limit, over an idle connection if there is one. It also reads quarantined rows.
+    ///
+    /// # Errors
+    /// The file cannot be opened, or the query fails.
+    pub fn ask_blocking<T>(
+        &self,
+        question: impl FnOnce(&Connection) -> rusqlite::Result<T>,
+    ) -> rusqlite::Result<T> {
+        let idle = || self.idle.lock().unwrap_or_else(PoisonError::into_inner);
+        // A machine that takes over a shared disk renames the folder. Open connections then have abandoned rows.
+        let left = if self.file.exists() { idle().pop() } else { None };
+        let connection = left.map_or_else(|| self.connect(), Ok)?;
+        let answer = question(&connection);
+        if answer.is_ok() && connection.is_autocommit() && idle().len() < IDLE_MAX {
+            idle().push(connection);
+        }
+        answer
     }
 
     /// Runs a query on a thread that may block, for at most [`QUERY_TIME_MAX`].
@@ -134,17 +154,12 @@ impl Reader {
             stop.interrupt();
         });
         let work = tokio::task::spawn_blocking(move || {
-            let idle = || reader.idle.lock().unwrap_or_else(PoisonError::into_inner);
-            // A machine that takes over a shared disk renames the folder. Open connections then have abandoned rows.
-            let left = if reader.file.exists() { idle().pop() } else { None };
-            let connection = left.map_or_else(|| reader.connect(), Ok)?;
-            drop(sender.send(connection.get_interrupt_handle()));
-            let answer = question(&connection);
-            watch.abort();
-            if answer.is_ok() && connection.is_autocommit() && idle().len() < IDLE_MAX {
-                idle().push(connection);
-            }
-            answer
+            reader.ask_blocking(|connection| {
+                drop(sender.send(connection.get_interrupt_handle()));
+                let answer = question(connection);
+                watch.abort();
+                answer
+            })
         });
         let answer = work.await.map_err(|_| Unavailable::Stopping)?;
         answer.map_err(|error| {

@@ -9,7 +9,7 @@ use tandem_center::Center;
 use tandem_center::directory::DialPlan;
 use tandem_center::numbering::is_number;
 use tandem_center::task::Medium;
-use tandem_protocol::customer::LinkSource;
+use tandem_protocol::customer::{AgentResult, LinkSource};
 use tandem_protocol::dial_failure::DialFailure;
 use tandem_protocol::scope::Scope;
 use tandem_protocol::words::{Role, word};
@@ -138,6 +138,9 @@ pub struct TimelineItem {
     /// The disposition that the agent gave a call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub disposition: Option<String>,
+    /// Of a call: each agent's own disposition and note, in the order in which they talked.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub results: Vec<AgentResult>,
     /// Why a dialled call was not answered.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<DialFailure>,

@@ -377,6 +377,7 @@ impl Desk {
             | EventView::NodeChanged { .. }
             | EventView::ToBeCalledBack { .. }
             | EventView::MailboxChanged { .. }
+            | EventView::ForwardingChanged { .. }
             | EventView::Reconfigured
             | EventView::Prioritised { .. }
             | EventView::Asked(_)

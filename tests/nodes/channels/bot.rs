@@ -7,9 +7,9 @@ use serde_json::{Value, json};
 
 use super::{audit, nodes, services};
 use crate::support::cluster::{Cluster, others};
+use crate::support::inside::Inside;
 use crate::support::person::{A_MINUTE, Person};
 use crate::support::visitor::Visitor;
-use crate::support::{Node, fresh_directory};
 
 const FLOW: &str = r#"
 start = "bot"
@@ -94,14 +94,14 @@ fn a_complaint_with_a_correction_and_a_killed_node_is_one_order() {
 fn a_model_only_proposes_and_sees_no_secret_and_its_failure_loses_no_turn() {
     let model = Model::default();
     let node = start(&model);
-    let admin = Person::at(node.http, "admin");
+    let admin = node.person("admin");
     let articles = json!([
         { "key": "lamp", "en": { "title": "Returning a lamp", "body": "Bring it back." } },
         { "key": "staff", "internal": true, "en": { "title": "Staff discounts", "body": "Half price." } },
     ]);
     let numbers = admin.posts("knowledge/samples", &articles)["numbers"].clone();
     admin.sees("conversations/setup", "/channels/0/id", "chat");
-    let visitor = || Visitor::new("chat", vec![node.http]);
+    let visitor = || Visitor::new("chat", vec![node.http()]);
 
     let mut li = visitor();
     model.answers(&json!({ "article": numbers["lamp"]["en"] }));
@@ -178,14 +178,11 @@ fn talks(visitor: &mut Visitor, turns: &[(&str, &str)]) -> i64 {
     chat
 }
 
-fn start(model: &Model) -> Node {
+fn start(model: &Model) -> Inside {
     let [bank, completions] = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").unwrap());
-    let flows = fresh_directory("flows");
     let flow = FLOW.replace("BANK", &format!("http://{}/", bank.local_addr().unwrap()));
-    std::fs::write(flows.join("written.toml"), flow).unwrap();
     let config = format!(
-        "[sip]\nudp = ['127.0.22.41:5060']\ntcp = []\n[http]\nlisten = '127.0.22.41:8080'\n[flows]\ndirectory = {flows:?}\n\
-         [[queue]]\nid = 'support'\n[[agent]]\nid = 'admin'\npassword = 'admin'\nrole = 'administrator'\n\
+        "[[queue]]\nid = 'support'\n[[agent]]\nid = 'admin'\npassword = 'admin'\nrole = 'administrator'\n\
          [[channel]]\nid = 'chat'\nqueue = 'support'\nflow = 'written'\nchat = {{}}\n\
          [model]\nurl = 'http://{}/chat/completions'\nname = 'small'\nparameters = {{ enable_thinking = false }}\n",
         completions.local_addr().unwrap()
@@ -196,9 +193,7 @@ fn start(model: &Model) -> Node {
     });
     let model = model.clone();
     services::serve_http(completions, move |request| Some(model.complete(request)));
-    let file = fresh_directory("model").join("node.toml");
-    std::fs::write(&file, config).unwrap();
-    Node::start(&file, "127.0.22.41:8080")
+    Inside::serving("127.0.22.41", &config, &[("written", &flow)])
 }
 
 /// A mock that answers what it is told to, and hangs or fails when the customer's message says so.

@@ -7,16 +7,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use serde_json::json;
 
 use super::{ana_comes, answers, services};
-use crate::support::person::Person;
+use crate::support::inside::Inside;
 use crate::support::visitor::Visitor;
-use crate::support::{Node, fresh_directory};
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_finding_waits_for_a_busy_model_and_is_then_decided() {
+#[test]
+fn a_finding_waits_for_a_busy_model_and_is_then_decided() {
     let (model, is_busy) =
         (TcpListener::bind("127.0.0.1:0").unwrap(), Arc::new(AtomicBool::new(true)));
     let config = format!(
-        "[sip]\nudp = ['127.0.22.47:5060']\ntcp = []\n[http]\nlisten = '127.0.22.47:8080'\n[[queue]]\nid = 'support'\n\
+        "[[queue]]\nid = 'support'\n\
          [[agent]]\nid = 'admin'\npassword = 'admin'\nrole = 'administrator'\n\
          [[agent]]\nid = 'ana'\npassword = 'ana'\nqueues = ['support']\n\
          [[channel]]\nid = 'chat'\nqueue = 'support'\nchat = {{}}\n[model]\nurl = 'http://{}/'\nname = 'small'\n",
@@ -28,19 +27,18 @@ async fn a_finding_waits_for_a_busy_model_and_is_then_decided() {
     services::serve_http(model, move |_| {
         Some((if busy.load(Ordering::Relaxed) { 429 } else { 200 }, reply.to_string()))
     });
-    let file = fresh_directory("inspection").join("node.toml");
-    std::fs::write(&file, config).unwrap();
-    let mut node = Node::start(&file, "127.0.22.47:8080");
-    node.wait_ready();
-    let admin = Person::at(node.http, "admin");
+    let node = Inside::serving("127.0.22.47", &config, &[]);
+    let admin = node.person("admin");
     let mut setup = admin.gets("quality/setup");
     setup["rules"] = json!([{ "name": "Promise", "check": "question", "kinds": ["conversation"], "question": "Any promise?" }]);
     assert_eq!(admin.tries("PUT", "quality/setup", &setup.to_string()).0, 200);
 
-    let _desk = ana_comes(&[node.http]).await;
-    let chat = Visitor::new("chat", vec![node.http]).writes("My lamp is broken");
-    answers(&Person::at(node.http, "ana"), chat, "You get a full refund");
+    let _desk = node.block_on(ana_comes(&[node.http()]));
+    let chat = Visitor::new("chat", vec![node.http()]).writes("My lamp is broken");
+    answers(&node.person("ana"), chat, "You get a full refund");
     admin.sees("quality/findings", "/items/0/evidence/detail", "model-waiting");
     is_busy.store(false, Ordering::Relaxed);
-    admin.sees("quality/findings", "/items/0/state", "open");
+    node.skips_until("the finding is decided", || {
+        admin.gets("quality/findings")["items"][0]["state"] == "open"
+    });
 }

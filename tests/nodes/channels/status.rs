@@ -11,7 +11,9 @@ use tandem_channel_settings::mail::Security;
 
 use super::dovecot::Dovecot;
 use super::{PASSWORD, services, shop};
+use crate::support::cluster::metrics::metrics;
 use crate::support::cluster::{Cluster, others};
+use crate::support::inside::Inside;
 use crate::support::person::{A_MINUTE, Person};
 use crate::support::visitor::to_channel;
 use crate::support::wait_until;
@@ -20,37 +22,44 @@ const WRONG: &str = "not the password";
 const KEY: &str = "the-key-of-the-gateway";
 const TOKEN: &str = "0123456789abcdef";
 
-/// Waits until these nodes show a state in the API, the metrics and the alarms. Returns the last error.
-fn shows(cluster: &Cluster, nodes: &[usize], (id, state): (&str, &str)) -> Value {
-    let (is_failing, mut error) = (state == "failing", Value::Null);
-    for node in nodes {
-        let sue = Person::at(cluster.http(*node), "sue");
-        let metric = format!("tandem_channel_failing{{channel=\"{id}\"}}");
-        wait_until(&format!("{id} is {state} at node {node}"), A_MINUTE, || {
-            std::thread::sleep(Duration::from_millis(100));
-            let channels = sue.gets("channels");
-            let channel = channels["items"].as_array().unwrap().iter().find(|of| of["id"] == id);
-            error = channel.unwrap()["last_error"].clone();
-            let alarms = sue.gets("alarms")["items"].to_string();
-            channel.unwrap()["state"] == state
-                && alarms.contains(&format!("channel {id}: ")) == is_failing
-                && cluster.metric(*node, &metric) == Some(f64::from(u8::from(is_failing)))
-        });
-    }
-    error
+const SUE: &str = "[[agent]]\nid = 'sue'\npassword = 'sue'\nrole = 'supervisor'\n";
+
+/// The channel's last error, if her node shows this state in the API, the metrics and the alarms.
+fn shown(sue: &Person, (id, state): (&str, &str)) -> Option<Value> {
+    let is_failing = state == "failing";
+    let metric = format!("\ntandem_channel_failing{{channel=\"{id}\"}} {}\n", u8::from(is_failing));
+    let channels = sue.gets("channels");
+    let channel = channels["items"].as_array().unwrap().iter().find(|of| of["id"] == id).unwrap();
+    let alarms = sue.gets("alarms")["items"].to_string();
+    let is_shown = channel["state"] == state
+        && alarms.contains(&format!("channel {id}: ")) == is_failing
+        && metrics(sue.at).is_ok_and(|text| text.contains(&metric));
+    is_shown.then(|| channel["last_error"].clone())
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_broken_channel_is_failing_at_every_node_until_it_works_again() {
-    let mailbox = Dovecot::start().await;
-    let mail = toml::to_string(&mailbox.settings(Security::Tls)).unwrap();
+/// Waits until these nodes show a state. Returns the last error.
+fn shows(cluster: &Cluster, nodes: &[usize], (id, state): (&str, &str)) -> Value {
+    let mut error = None;
+    for node in nodes {
+        let sue = Person::at(cluster.http(*node), "sue");
+        wait_until(&format!("{id} is {state} at node {node}"), A_MINUTE, || {
+            std::thread::sleep(Duration::from_millis(100));
+            error = shown(&sue, (id, state));
+            error.is_some()
+        });
+    }
+    error.unwrap()
+}
+
+#[test]
+fn a_channel_is_failing_while_its_pushes_or_its_messages_are_refused() {
     let (gateway, accepts) =
         (TcpListener::bind("127.0.0.1:0").unwrap(), Arc::new(AtomicBool::new(false)));
-    let more = format!(
-        "[[agent]]\nid = 'sue'\npassword = 'sue'\nrole = 'supervisor'\n[[template]]\nid = 'hi'\ntext = 'Hi'\n\
+    let centre = format!(
+        "{SUE}[[agent]]\nid = 'admin'\npassword = 'admin'\nrole = 'administrator'\n[[queue]]\nid = 'support'\n\
+         [numbering]\ncountry_code = '86'\nnational_digits = 11\n[[template]]\nid = 'hi'\ntext = 'Hi'\n\
          [[channel]]\nid = 'sms'\nqueue = 'support'\nsecret = '{KEY}'\ntoken = '{TOKEN}'\n\
-         sms = {{ url = 'http://{}/', form = ['to={{to}}', 'text={{text}}', 'key={{secret}}'] }}\n\
-         [[channel]]\nid = 'mail'\nqueue = 'support'\nsecret = '{WRONG}'\n[channel.mail]\n{mail}",
+         sms = {{ url = 'http://{}/', form = ['to={{to}}', 'text={{text}}', 'key={{secret}}'] }}\n",
         gateway.local_addr().unwrap()
     );
     let is_open = Arc::clone(&accepts);
@@ -58,6 +67,46 @@ async fn a_broken_channel_is_failing_at_every_node_until_it_works_again() {
     services::serve_http(gateway, move |body| {
         Some((if is_open.load(SeqCst) { 200 } else { 401 }, String::from_utf8_lossy(body).into()))
     });
+    let node = Inside::serving("127.0.22.71", &centre, &[]);
+    let [sue, admin] = ["sue", "admin"].map(|name| node.person(name));
+    admin.sees("conversations/setup", "/channels/0/id", "sms");
+    assert_eq!(admin.posts("channels/sms/test", &json!({}))["result"], "not-checked");
+    let becomes = |state: &str| {
+        let mut error = None;
+        node.skips_until(state, || {
+            error = shown(&sue, ("sms", state));
+            error.is_some()
+        });
+        error.unwrap()
+    };
+
+    let pushes = |token: &str| {
+        let (path, body) = (format!("sms/hook?token={token}"), "from=13800138000&text=Hello&id=1");
+        to_channel(node.http(), ("POST", &path), "Accept: */*", body).unwrap().0
+    };
+    assert_eq!(pushes("wrong"), 401);
+    let error = becomes("failing");
+    assert_eq!(error["reason"], "a push was answered with 401: the token is missing or wrong");
+    assert_eq!(pushes(TOKEN), 200);
+    assert_eq!(becomes("working"), error, "the last error stays");
+
+    admin.posts("notices", &json!({ "channel": "sms", "to": "13800138000", "template": "hi" }));
+    let error = becomes("failing");
+    let reason = error["reason"].as_str().unwrap();
+    assert!(reason.contains("401") && reason.ends_with("key=…"), "{error}");
+    accepts.store(true, SeqCst);
+    becomes("working");
+    let log = node.log_text();
+    assert!(log.contains("channel sms: ") && !log.contains(KEY) && !log.contains(TOKEN), "{log}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_broken_channel_is_failing_at_every_node_until_it_works_again() {
+    let mailbox = Dovecot::start().await;
+    let mail = toml::to_string(&mailbox.settings(Security::Tls)).unwrap();
+    let more = format!(
+        "{SUE}[[channel]]\nid = 'mail'\nqueue = 'support'\nsecret = '{WRONG}'\n[channel.mail]\n{mail}"
+    );
     let mut cluster = shop("127.0.22.7", &more);
     let leader = cluster.leader();
     let admin = Person::at(cluster.http(leader), "admin");
@@ -72,23 +121,6 @@ async fn a_broken_channel_is_failing_at_every_node_until_it_works_again() {
     has_rights(&cluster, &admin);
     tests_before_saving(&admin);
 
-    let pushes = |token: &str| {
-        let (path, body) = (format!("sms/hook?token={token}"), "from=13800138000&text=Hello&id=1");
-        to_channel(cluster.http(leader), ("POST", &path), "Accept: */*", body).unwrap().0
-    };
-    assert_eq!(pushes("wrong"), 401);
-    let error = shows(&cluster, &[1, 2, 3], ("sms", "failing"));
-    assert_eq!(error["reason"], "a push was answered with 401: the token is missing or wrong");
-    assert_eq!(pushes(TOKEN), 200);
-    assert_eq!(shows(&cluster, &[1, 2, 3], ("sms", "working")), error, "the last error stays");
-
-    admin.posts("notices", &json!({ "channel": "sms", "to": "13800138000", "template": "hi" }));
-    let error = shows(&cluster, &[1, 2, 3], ("sms", "failing"));
-    let reason = error["reason"].as_str().unwrap();
-    assert!(reason.contains("401") && reason.ends_with("key=…"), "{error}");
-    accepts.store(true, SeqCst);
-    shows(&cluster, &[1, 2, 3], ("sms", "working"));
-
     let server = others(cluster.leader()).into_iter().min().unwrap();
     cluster.nodes[server - 1].kill();
     let alive = others(server);
@@ -101,7 +133,7 @@ async fn a_broken_channel_is_failing_at_every_node_until_it_works_again() {
         assert_eq!(test["result"], "passed", "{test}");
     }
     for log in cluster.nodes.iter().map(|node| node.log_text()) {
-        assert!([WRONG, PASSWORD, KEY, TOKEN].iter().all(|secret| !log.contains(secret)), "{log}");
+        assert!([WRONG, PASSWORD].iter().all(|secret| !log.contains(secret)), "{log}");
     }
 }
 
@@ -121,7 +153,6 @@ fn has_rights(cluster: &Cluster, admin: &Person) {
     assert_eq!(sue.tries("POST", "channels/mail/test", "").0, 403);
     assert_eq!(admin.tries("POST", "channels/none/test", "").0, 404);
     assert_eq!(admin.posts("channels/chat/test", &json!({}))["result"], "passed");
-    assert_eq!(admin.posts("channels/sms/test", &json!({}))["result"], "not-checked");
 }
 
 fn corrects_the_password(admin: &Person) {

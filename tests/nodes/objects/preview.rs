@@ -164,8 +164,9 @@ fn the_last_person_who_leaves_a_unit_gets_a_warning() {
 
 #[test]
 fn the_history_of_an_order_names_somebody_who_has_left() {
-    let (_node, _api, [root, ana]) =
-        start("127.0.56.33", "[[order_type]]\nid = 'repair'", ["root", "ana"]);
+    let more = "[[order_type]]\nid = 'repair'\n[[order_type]]\nid = 'leak'\nname = 'Leak'\nname_zh = '漏水'";
+    let (_node, _api, [root, ana]) = start("127.0.56.33", more, ["root", "ana"]);
+    ana.sees("names?ids=leak", "/objects/order_type/leak/name_zh", "漏水");
     ana.sees("orders/setup", "/types/0/id", "repair");
     let opened = ana.posts("orders", &json!({ "type": "repair", "text": "It leaks" }));
     let renamed = [set("agent/ana", json!({ "name": "Ana Ruiz" }))];
@@ -173,6 +174,11 @@ fn the_history_of_an_order_names_somebody_who_has_left() {
     assert_eq!(outcome(sends(&root, "changes", &[archive("agent/ana")])), "done");
     root.sees("team/former", "/people/ana", "Ana Ruiz");
     root.sees(&format!("orders/{}", opened["number"]), "/names/ana", "Ana Ruiz");
+    assert_eq!(outcome(sends(&root, "changes", &[archive("order_type/leak")])), "done");
+    assert_eq!(
+        root.gets("names?ids=ana,leak")["objects"],
+        json!({ "agent": { "ana": { "name": "Ana Ruiz" } }, "order_type": { "leak": { "name": "Leak", "name_zh": "漏水" } } })
+    );
 }
 
 #[test]

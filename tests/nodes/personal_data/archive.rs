@@ -30,7 +30,9 @@ async fn run(database: &postgres::Server, statements: &str) {
 
 fn count(cluster: &Cluster, node: usize, table: &str) -> u32 {
     let records = Reader::of_node(&cluster.nodes[node - 1].data).connect().unwrap();
-    records.query_row(&format!("SELECT count(*) FROM {table}"), [], |row| row.get(0)).unwrap()
+    records
+        .query_row(&format!("SELECT /* test */ count(*) FROM {table}"), [], |row| row.get(0))
+        .unwrap()
 }
 
 async fn count_there(database: &postgres::Server, rows: &str) -> Option<i64> {

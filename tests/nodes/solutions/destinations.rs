@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::support::line::Line;
-use crate::support::person::{A_MINUTE, Person, presses};
+use crate::support::person::{A_MINUTE, Person, keys_ahead};
 use crate::support::{Node, fresh_directory};
 
 const PEOPLE: &str = "agent = [
@@ -62,8 +62,10 @@ fn calls_go_where_the_routing_test_says() {
     // A circle ends, and a variable reaches no destination.
     let sip = "127.0.214.1:5060".parse().unwrap();
     for key in ["2", "3"] {
-        presses(sip, (key, "100"), key);
+        // The failure is announced for nine seconds, which is nearly as long as a line waits for a message.
+        let mut line = keys_ahead(sip, (key, "100"), key);
         admin.sees("cdrs", "/items/0/from/number", key);
+        line.is_hung_up();
         admin.sees("cdrs", "/items/0/outcome", "failed");
     }
     let mut line = Line::new("127.0.0.1", sip);
@@ -82,6 +84,27 @@ fn calls_go_where_the_routing_test_says() {
     let mut line = Line::new("127.0.0.1", sip);
     line.calls("4712", "queue%3Asales", &offer);
     line.repeats_until(&[404], A_MINUTE);
+}
+
+#[test]
+fn the_routing_test_rings_no_suspended_person() {
+    let file = fresh_directory("suspended-destination").join("node.toml");
+    let centre = "agent = [
+      { id = 'admin', password = 'admin', role = 'administrator' },
+      { id = 'cat', extension = '203', suspended = true },
+      { id = 'dan', extension = '204', suspended = true, forward_signed_out = 'queue:sales' },
+    ]
+    [sip]\nudp = ['127.0.214.17:5060']\ntcp = []\n[http]\nlisten = '127.0.214.17:8080'\n[[queue]]\nid = 'sales'\n";
+    std::fs::write(&file, centre).unwrap();
+    let node = Node::start(&file, "127.0.214.17:8080");
+    let admin = Person::at(node.http, "admin");
+    for (number, why, to) in
+        [("203", "cat is suspended", "480"), ("204", "dan is suspended", "sales")]
+    {
+        let way = admin.posts("route", &json!({ "from": "1", "to": number }));
+        assert!(way["why"].as_array().unwrap().contains(&json!(why)), "{way}");
+        assert!(way["to"].as_str().unwrap().contains(to), "{way}");
+    }
 }
 
 fn paths_are_shown(admin: &Person, sue: &Person) {

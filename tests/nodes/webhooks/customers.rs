@@ -7,7 +7,7 @@ use tandem_settings::clock::unix_ms;
 
 use super::logged;
 use super::receiver::Receiver;
-use crate::support::cluster::Cluster;
+use crate::support::inside::Inside;
 use crate::support::person::Person;
 
 const ADA: &str = "00000000000000a1";
@@ -17,8 +17,10 @@ const LOG: &str = "webhooks/1/deliveries";
 
 #[test]
 fn a_crm_edits_customers_and_learns_who_changed_them() {
-    let (cluster, receiver) = (Cluster::alone("127.0.73.5"), Receiver::start());
-    let admin = Person::at(cluster.http(1), "admin");
+    let centre = "queue = [{ id = 'sales' }]
+        agent = [{ id = 'admin', password = 'admin', role = 'administrator' }]";
+    let (node, receiver) = (Inside::serving("127.0.73.5", centre, &[]), Receiver::start());
+    let admin = node.person("admin");
     admin.sees("status", "/agreed", tandem_center::version::NEWEST);
     let key = |name: &str, scope: &str, read_only: bool| {
         let key = admin

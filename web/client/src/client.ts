@@ -7,7 +7,7 @@
 
 import type {
   Alarm, AlarmCleared, Change, ClientFrame, CloseReason, Do, ErrorBody, Events, ReplyFrame, ResultView,
-  ServerFrame, Snapshot, Subscription, TeamFrame, Welcome, WhatNext,
+  ServerFrame, Snapshot, Subscription, TeamFrame, ViewsFrame, Welcome, WhatNext,
 } from "./protocol.js";
 
 export type * from "./protocol.js";
@@ -70,6 +70,10 @@ export interface Options {
   changes?: boolean;
   /** Whether to be told what a desk shows of colleagues and queues. A supervisor then gets events about others in batches. */
   team?: boolean;
+  /** Whether to get each call as a desk shows it, in snapshots and as it changes. Events then come in batches, as with `team`. */
+  views?: boolean;
+  /** Whether to be told which kinds of data anybody has written, so as to read them again. */
+  written?: boolean;
   /** How long a command may be under way before it fails as `unknown`, in milliseconds: 30,000. */
   patienceMs?: number;
   /** Opens a WebSocket; without it the one of the browser. */
@@ -85,6 +89,8 @@ export type News =
   | { is: "events"; events: Events }
   | { is: "changes"; changes: Change[] }
   | { is: "team"; team: TeamFrame }
+  | { is: "views"; views: ViewsFrame }
+  | { is: "written"; topics: string[] }
   | { is: "alarm-raised"; alarm: Alarm }
   | { is: "alarm-cleared"; alarm: AlarmCleared }
   /** The client does not connect again: the desk signed out or in elsewhere, or it may not be there. */
@@ -210,7 +216,8 @@ export class Client {
     }
     if (this.isOver) return;
     const open = this.options.webSocket ?? ((at: string) => new WebSocket(at) as unknown as Socket);
-    const socket = open(server.replace(/^http/, "ws") + (this.options.team ? "/cti?team=true" : "/cti"));
+    const query = (["team", "views", "written"] as const).filter((what) => this.options[what]).map((what) => `${what}=true`).join("&");
+    const socket = open(server.replace(/^http/, "ws") + (query ? `/cti?${query}` : "/cti"));
     this.socket = socket;
     this.hears(socket, CONNECT_MS);
     socket.onopen = () => this.hello();
@@ -289,6 +296,12 @@ export class Client {
         break;
       case "team":
         this.tell({ is: "team", team: frame });
+        break;
+      case "views":
+        this.tell({ is: "views", views: frame });
+        break;
+      case "written":
+        this.tell({ is: "written", topics: frame.topics });
         break;
       case "pong":
         this.index = Math.max(this.index ?? 0, frame.index);

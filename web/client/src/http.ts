@@ -175,6 +175,10 @@ export type Agent = {
    */
   calls: number;
   /**
+   * The number to which all of the person's direct calls are forwarded.
+   */
+  forwards_to?: string | null;
+  /**
    * The name to log in with.
    */
   id: string;
@@ -294,6 +298,28 @@ export type AgentReport = {
    * Milliseconds in wrap-up.
    */
   wrap_up_ms: number;
+};
+
+/**
+ * What one agent last saved about a call.
+ */
+export type AgentResult = {
+  /**
+   * The agent.
+   */
+  agent: string;
+  /**
+   * Their disposition.
+   */
+  disposition?: string | null;
+  /**
+   * Their note.
+   */
+  note?: string | null;
+  /**
+   * The queue from which they got the call, which names its dispositions.
+   */
+  queue?: string | null;
 };
 
 /**
@@ -1403,6 +1429,10 @@ export type AuditLogQuery = {
    * In one of these areas, separated by commas.
    */
   area?: string | null;
+  /**
+   * Of the list: the pages are read for a file, so this request is recorded as an export. Set it for the first page.
+   */
+  export?: boolean | null;
   /**
    * At or after, in Unix milliseconds.
    */
@@ -3261,6 +3291,10 @@ export type CampaignExportQuery = {
    */
   from?: number;
   /**
+   * For people: headings in this language, and names in place of ids and codes. Without it a file is for programs.
+   */
+  language?: CentreLanguage | null;
+  /**
    * Which table; `results` by default.
    */
   sheet?: CampaignSheet;
@@ -3522,7 +3556,8 @@ export type CampaignHandover = {
    */
   offer_seconds?: number;
   /**
-   * The outcomes after which a lead goes to an agent, once its retries are used up.
+   * The outcomes after which a lead goes to an agent, once its retries are used up. `no-answer` includes `switched-off`
+   * and `suspended`.
    */
   outcomes?: Array<CampaignOutcome>;
 };
@@ -3618,6 +3653,10 @@ export type CampaignLeadCall = {
    * The agent whose result counts, or else who talked last.
    */
   agent?: string | null;
+  /**
+   * What counts as its revenue, in hundredths: the sum of its sales orders, or without any, the amount of its result.
+   */
+  amount?: number | null;
   /**
    * The answers to the questions and the form.
    */
@@ -3819,7 +3858,7 @@ export type CampaignOfAgent = {
 /**
  * What came of an attempt. An agentless call that a person answers is `not-heard`, `partial`, or `reached` if complete.
  */
-export type CampaignOutcome = "connected" | "reached" | "abandoned" | "hung-up" | "mailbox" | "message-left" | "screening" | "menu" | "unavailable" | "busy" | "no-answer" | "invalid-number" | "rejected" | "congestion" | "failed" | "not-dialed" | "not-heard" | "partial";
+export type CampaignOutcome = "connected" | "reached" | "abandoned" | "hung-up" | "mailbox" | "message-left" | "screening" | "menu" | "unavailable" | "busy" | "no-answer" | "invalid-number" | "rejected" | "congestion" | "failed" | "not-dialed" | "switched-off" | "suspended" | "not-heard" | "partial";
 
 /**
  * Which page.
@@ -4180,7 +4219,8 @@ export type CampaignSettings = {
   results?: Array<CampaignResult>;
   /**
    * When a lead is called again. A lead is not called again after an outcome without a rule, except that
-   * `not-heard` and `partial` then follow the rule of `hung-up`.
+   * `not-heard` and `partial` then follow the rule of `hung-up`, and `switched-off` and `suspended` that of `no-answer`.
+   * A suspended line then waits at least three days, and is called again only once.
    */
   retries?: {
     abandoned?: CampaignRetry;
@@ -4200,6 +4240,8 @@ export type CampaignSettings = {
     reached?: CampaignRetry;
     rejected?: CampaignRetry;
     screening?: CampaignRetry;
+    suspended?: CampaignRetry;
+    "switched-off"?: CampaignRetry;
     unavailable?: CampaignRetry;
   };
   /**
@@ -4447,6 +4489,10 @@ export type CampaignWorkItem = {
    */
   promised_ms?: number | null;
   /**
+   * The texts of the campaign's spoken questions, by their names.
+   */
+  question_texts: Record<string, string>;
+  /**
    * What to choose from.
    */
   results: Array<CampaignResult>;
@@ -4493,11 +4539,15 @@ export type CdrView = {
    */
   cause: Reason;
   /**
+   * Its customer. Only `GET /api/v1/cdrs` has it, for those who may look up customers.
+   */
+  customer?: NamedCustomer | null;
+  /**
    * The direction of the call.
    */
   direction: CallDirection;
   /**
-   * The disposition that the agent gave.
+   * The disposition that was saved last, by any of its agents.
    */
   disposition?: string | null;
   /**
@@ -4529,7 +4579,7 @@ export type CdrView = {
    */
   node: number;
   /**
-   * The agent's note.
+   * The note that was saved last.
    */
   note?: string | null;
   /**
@@ -4556,6 +4606,10 @@ export type CdrView = {
    * Offers that came back.
    */
   redirects: number;
+  /**
+   * Each agent's own disposition and note, in the order in which they talked.
+   */
+  results?: Array<AgentResult>;
   /**
    * The caller's scores from 0 to 10, by question.
    */
@@ -6211,6 +6265,10 @@ export type CustomerErasureQuery = {
    * Answers 202 with the job as soon as it has started, instead of waiting for the result.
    */
   background?: boolean;
+  /**
+   * An id of 1 to 64 bytes. A request that is repeated with one gets the erasure that you have started, instead of 404.
+   */
+  command?: string | null;
 };
 
 /**
@@ -6897,7 +6955,7 @@ export type Do = {
   call: string;
   do: "transfer";
   /**
-   * The number; without it: the consulted party.
+   * The number, or `mailbox:PERSON` for a voicemail; without it: the consulted party.
    */
   to?: string | null;
 } | {
@@ -7127,6 +7185,16 @@ export type Do = {
    * At most 4,000 characters. It replaces an earlier note; an empty one removes it.
    */
   note: string;
+} | {
+  /**
+   * Another agent; for supervisors.
+   */
+  agent?: string | null;
+  do: "forward";
+  /**
+   * The number or colleague; without it the forwarding ends.
+   */
+  to?: string | null;
 };
 
 /**
@@ -7193,6 +7261,10 @@ export type DoNotCallEntry = {
  * Which entries to export.
  */
 export type DoNotCallExportQuery = {
+  /**
+   * For people: `added_by` has names in place of ids.
+   */
+  language?: CentreLanguage | null;
   /**
    * Only numbers that begin like this, with the country code.
    */
@@ -7785,7 +7857,7 @@ export type ExportQuery = {
    */
   format?: FileFormat;
   /**
-   * For people: headings in this language, and times and durations with which spreadsheets compute; a CSV file opens
+   * For people: headings in this language, names in place of ids, the customer, and times and durations with which spreadsheets compute; a CSV file opens
    * by a double click. Without it a file is for programs: times in RFC 3339, and seconds.
    */
   language?: Language | null;
@@ -7807,7 +7879,7 @@ export type Extension = "asked" | "granted" | "denied";
 /**
  * The kind of failure of an outgoing call.
  */
-export type FailureReason = "busy" | "no-answer" | "invalid-number" | "rejected" | "congestion" | "error" | "call-limit" | "number-closed";
+export type FailureReason = "busy" | "no-answer" | "invalid-number" | "rejected" | "congestion" | "error" | "call-limit" | "number-closed" | "switched-off" | "suspended";
 
 /**
  * An error in a draft.
@@ -9830,6 +9902,10 @@ export type LeadExportQuery = {
    * The kind of file; CSV by default.
    */
   format?: FileFormat;
+  /**
+   * For people: states, outcomes, results and reasons as words of this language. Without it they are codes.
+   */
+  language?: CentreLanguage | null;
 };
 
 /**
@@ -10286,6 +10362,10 @@ export type LearningSamples = {
  * All that trainers have set up, and what waits for them.
  */
 export type LearningSetup = {
+  /**
+   * The articles of courses that were archived, have expired or were deleted. Plans do not require them.
+   */
+  archived_articles?: Array<number>;
   /**
    * The banks.
    */
@@ -11332,6 +11412,20 @@ export type MisunderstoodSentences = {
 };
 
 /**
+ * A customer's id and present name.
+ */
+export type NamedCustomer = {
+  /**
+   * The id.
+   */
+  id: string;
+  /**
+   * The name.
+   */
+  name: string;
+};
+
+/**
  * The names behind some ids. An id that is unknown is in none of the lists.
  */
 export type NamesById = {
@@ -11340,6 +11434,10 @@ export type NamesById = {
    */
   numbers: Record<string, string>;
   /**
+   * Of all objects of the configuration, also removed ones, by kind and id. People are under `agent`.
+   */
+  objects: Record<string, Record<string, ObjectName>>;
+  /**
    * Of colleagues, and of people who have left.
    */
   people: Record<string, string>;
@@ -11347,6 +11445,10 @@ export type NamesById = {
    * Of queues, also removed ones.
    */
   queues: Record<string, string>;
+  /**
+   * The labels of results, by code and queue.
+   */
+  results: Record<string, Record<string, string>>;
 };
 
 /**
@@ -11354,7 +11456,7 @@ export type NamesById = {
  */
 export type NamesQuery = {
   /**
-   * Ids of people or queues, or internal numbers, separated by commas; 200 at most.
+   * Ids of people or other objects, internal numbers or codes of results, separated by commas; 200 at most.
    */
   ids: string;
 };
@@ -11670,6 +11772,10 @@ export type NewReview = {
  */
 export type NewSalesLine = {
   /**
+   * The catalogue's price that the buyer was told, in hundredths. If it has changed, the order is refused.
+   */
+  expected_price?: number | null;
+  /**
    * The price of one in hundredths, instead of the catalogue's. For supervisors.
    */
   price?: number | null;
@@ -11688,7 +11794,7 @@ export type NewSalesLine = {
  */
 export type NewSalesOrder = {
   /**
-   * Where to deliver; by default the customer's address.
+   * Where to deliver. By default it is the address of the call's lead, if that is the buyer, or else the customer's.
    */
   address?: string | null;
   /**
@@ -11696,13 +11802,17 @@ export type NewSalesOrder = {
    */
   at?: number | null;
   /**
-   * The call in which it was sold.
+   * The call in which it was sold. In a campaign, the call's orders are its revenue, and close its lead.
    */
   call?: string | null;
   /**
    * The buyer's id. Without it, `phone` finds the buyer.
    */
   customer?: string | null;
+  /**
+   * With `phone` and without `customer`: adds a customer although others have that number.
+   */
+  is_new_customer?: boolean;
   /**
    * What is bought: 1 to 100 different products.
    */
@@ -12024,6 +12134,50 @@ export type ObjectFault = {
    * The step of a flow.
    */
   step?: string | null;
+};
+
+/**
+ * What people call an object.
+ */
+export type ObjectName = {
+  /**
+   * Its name, or its id if it has none.
+   */
+  name: string;
+  /**
+   * Its name on Chinese pages, if that is another.
+   */
+  name_zh?: string | null;
+};
+
+/**
+ * A revision that changed an object or its members. The newest comes first.
+ */
+export type ObjectSave = {
+  /**
+   * When it was made, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * By whom.
+   */
+  by: string;
+  /**
+   * The members that it added, each with its key that names the object.
+   */
+  joined: Array<ObjectUse>;
+  /**
+   * The members that it removed. A removal also lists the supervisors, teams, units and capacities that it changed.
+   */
+  left: Array<ObjectUse>;
+  /**
+   * The object after it.
+   */
+  object: ObjectView;
+  /**
+   * Its number.
+   */
+  revision: number;
 };
 
 /**
@@ -12924,6 +13078,10 @@ export type OrdersQuery = {
    */
   from?: number | null;
   /**
+   * Of a CSV or Excel file for people: headings and names in this language. Without it, a file has ids and is for programs.
+   */
+  language?: CentreLanguage | null;
+  /**
    * The number of rows, 1,000 at most; 100 by default.
    */
   limit?: number | null;
@@ -13469,6 +13627,20 @@ export type PageOfNumberView = {
 /**
  * A page of a list.
  */
+export type PageOfObjectSave = {
+  /**
+   * The rows.
+   */
+  items: Array<ObjectSave>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
 export type PageOfObjectUse = {
   /**
    * The rows.
@@ -13885,6 +14057,20 @@ export type PasswordLinkOwner = {
 };
 
 /**
+ * The account whose password was forgotten.
+ */
+export type PasswordLinkRequest = {
+  /**
+   * `zh` for a mail in Chinese; otherwise it is in English.
+   */
+  language?: string;
+  /**
+   * Their login or mail address.
+   */
+  user: string;
+};
+
+/**
  * The use of a link.
  */
 export type PasswordLinkUse = {
@@ -13939,6 +14125,10 @@ export type PastCall = {
    */
   queue?: string | null;
   /**
+   * Each agent's own disposition and note, in the order in which they talked.
+   */
+  results?: Array<AgentResult>;
+  /**
    * Milliseconds of conversation.
    */
   talk_ms: number;
@@ -13988,9 +14178,22 @@ export type PersonEntry = {
    */
   email?: string | null;
   /**
+   * The number shown on emergency calls from the person's own phone; without it, that of their site.
+   */
+  emergency_caller_id?: string | null;
+  /**
    * A number that rings this person's phone.
    */
   extension?: string | null;
+  /**
+   * A mobile that rings in addition to the person's phone, for direct calls only, and also while they are signed
+   * out. Write it as an agent would dial it. The person presses 1 to take the call.
+   */
+  follow_me?: string | null;
+  /**
+   * Whether `follow_me` rings only after the phone has rung in vain. Otherwise both ring together.
+   */
+  follow_me_after_phone?: boolean;
   /**
    * Where direct calls go while the person is in another call, or when they decline.
    */
@@ -14016,8 +14219,8 @@ export type PersonEntry = {
    */
   login?: string | null;
   /**
-   * A number outside, as an agent would dial it, at which the person works instead of at a SIP phone. It is called
-   * through a trunk, and the person presses 1 to take each call.
+   * A number outside, as an agent would dial it, that is the person's only phone, for all their calls. It is called
+   * through a trunk, and the person presses 1 to take each call. For a mobile beside a phone, see `follow_me`.
    */
   mobile?: string | null;
   /**
@@ -14096,9 +14299,22 @@ export type PersonEntryChange = {
    */
   email?: string | null;
   /**
+   * The number shown on emergency calls from the person's own phone; without it, that of their site.
+   */
+  emergency_caller_id?: string | null;
+  /**
    * A number that rings this person's phone.
    */
   extension?: string | null;
+  /**
+   * A mobile that rings in addition to the person's phone, for direct calls only, and also while they are signed
+   * out. Write it as an agent would dial it. The person presses 1 to take the call.
+   */
+  follow_me?: string | null;
+  /**
+   * Whether `follow_me` rings only after the phone has rung in vain. Otherwise both ring together.
+   */
+  follow_me_after_phone?: boolean;
   /**
    * Where direct calls go while the person is in another call, or when they decline.
    */
@@ -14124,8 +14340,8 @@ export type PersonEntryChange = {
    */
   login?: string | null;
   /**
-   * A number outside, as an agent would dial it, at which the person works instead of at a SIP phone. It is called
-   * through a trunk, and the person presses 1 to take each call.
+   * A number outside, as an agent would dial it, that is the person's only phone, for all their calls. It is called
+   * through a trunk, and the person presses 1 to take each call. For a mobile beside a phone, see `follow_me`.
    */
   mobile?: string | null;
   /**
@@ -14327,6 +14543,16 @@ export type Plan = {
    * The time zone by its name in the tz database; UTC by default.
    */
   zone?: string | null;
+};
+
+/**
+ * What lets a browser play a recording.
+ */
+export type Playback = {
+  /**
+   * For the parameter `ticket` of `GET /api/v1/recordings/{id}`, at any node. It ends with the token that asked for it.
+   */
+  ticket: string;
 };
 
 /**
@@ -15426,6 +15652,10 @@ export type RecordingQuery = {
    * The format; `wav` by default.
    */
   format?: Format;
+  /**
+   * From `GET /api/v1/recordings/{id}/playback`, in place of the bearer token. A range then has at most 512 KiB.
+   */
+  ticket?: string | null;
 };
 
 /**
@@ -15632,7 +15862,8 @@ export type ReportChoices = {
    */
   mailboxes: Array<string>;
   /**
-   * For each dimension, the names of its known values. Under `field` are the fields of work orders.
+   * For each dimension, the names of its known values. Under `field` are the fields of work orders, and under
+   * `field:NAME` the choices of one.
    */
   names: Record<string, Record<string, string>>;
 };
@@ -16176,7 +16407,7 @@ export type ReviewsQuery = {
 export type RevisionQuery = {
   /**
    * Takes the people, teams and roles from the configuration in force, so that restoring it changes nobody's account.
-   * Newer queues stay if somebody serves them.
+   * Newer queues stay if somebody serves them, and a queue that was removed returns with its agents.
    */
   keep_people?: boolean;
 };
@@ -16283,7 +16514,7 @@ export type RouteStep = {
 /**
  * What happens in a step.
  */
-export type RouteStepKind = "blocked" | "class" | "unknown-number" | "number" | "open" | "closed" | "rule-for-other-times" | "rule-for-other-callers" | "rule-for-other-site" | "rule-matches" | "share" | "flow" | "hears" | "if-key" | "if-no-key" | "if-task" | "depends" | "if-failed" | "queue" | "queue-closed" | "agents" | "no-agents" | "if-unstaffed" | "if-waited" | "if-full" | "person" | "voicemail" | "outside" | "fax" | "echo" | "returns" | "rejected" | "unreachable" | "hang-up";
+export type RouteStepKind = "blocked" | "class" | "unknown-number" | "number" | "open" | "closed" | "rule-for-other-times" | "rule-for-other-callers" | "rule-for-other-site" | "rule-matches" | "share" | "flow" | "hears" | "if-key" | "if-no-key" | "if-task" | "depends" | "if-failed" | "queue" | "queue-closed" | "agents" | "no-agents" | "if-unstaffed" | "if-waited" | "if-full" | "person" | "forwards-all" | "mobile-together" | "mobile-after" | "sent" | "no-trunk" | "voicemail" | "outside" | "fax" | "echo" | "returns" | "rejected" | "unreachable" | "hang-up";
 
 /**
  * Something that is wrong with a row.
@@ -16539,6 +16770,60 @@ export type SalesAction = {
  * Who owes money for a sales order.
  */
 export type SalesBalance = "unpaid" | "refund-due";
+
+/**
+ * A customer who would get a sales order.
+ */
+export type SalesBuyer = {
+  /**
+   * Their account number.
+   */
+  account?: string | null;
+  /**
+   * Their postal address.
+   */
+  address?: string | null;
+  /**
+   * Their id.
+   */
+  id: string;
+  /**
+   * Their name.
+   */
+  name: string;
+};
+
+/**
+ * Who would get a sales order.
+ */
+export type SalesBuyers = {
+  /**
+   * The customers who match, 50 at most. Without one, an order adds a customer.
+   */
+  customers: Array<SalesBuyer>;
+  /**
+   * The address of the call's lead, if that is the buyer. It takes precedence over the customer's.
+   */
+  lead_address?: string | null;
+};
+
+/**
+ * The buyer, as a new sales order would name them.
+ */
+export type SalesBuyersQuery = {
+  /**
+   * The call in which it is sold.
+   */
+  call?: string | null;
+  /**
+   * The buyer's id. Without it, `phone` is required.
+   */
+  customer?: string | null;
+  /**
+   * The buyer's phone number.
+   */
+  phone?: string | null;
+};
 
 /**
  * How to import a file of past sales orders. An order that comes again is skipped.
@@ -17430,6 +17715,14 @@ export type SignInAccount = {
    */
   identity?: string | null;
   /**
+   * Whether their last single sign-on was refused because of their groups.
+   */
+  is_refused: boolean;
+  /**
+   * When the latest link from an administrator expires or expired, in Unix milliseconds, unless it was used.
+   */
+  link_expires?: number | null;
+  /**
    * Their login.
    */
   login: string;
@@ -17451,6 +17744,10 @@ export type SignInAccount = {
  * What the sign-in page offers besides a password.
  */
 export type SignInOptions = {
+  /**
+   * Whether a link can be mailed to somebody who has forgotten their password.
+   */
+  mails_password_links: boolean;
   /**
    * The identity providers.
    */
@@ -18494,6 +18791,10 @@ export type TimelineItem = {
    */
   recordings: Array<string>;
   /**
+   * Of a call: each agent's own disposition and note, in the order in which they talked.
+   */
+  results?: Array<AgentResult>;
+  /**
    * The outcome of a call, or the state of a conversation or order. A closed order has its ending here.
    */
   state: string;
@@ -18714,7 +19015,7 @@ export type TraineePlan = {
    */
   overdue: boolean;
   /**
-   * Its articles and exams.
+   * Its exams, and its articles that are not archived.
    */
   steps: number;
   /**
@@ -18731,6 +19032,10 @@ export type TraineeStep = {
    * Its number.
    */
   article: number;
+  /**
+   * Whether it was archived, has expired or was deleted. Plans do not require it then.
+   */
+  is_archived?: boolean;
   /**
    * When it was read.
    */
@@ -19445,6 +19750,21 @@ export type WaitingItems = {
 export type Waits = "prompts" | "keys" | "web" | "message" | "service";
 
 /**
+ * The loudest sample of each side in each of 480 equal stretches of a recording, from 0 to 255. A long compressed
+ * recording is sampled, so a short sound may be missing.
+ */
+export type Waveform = {
+  /**
+   * The left channel, which has the caller.
+   */
+  left: Array<number>;
+  /**
+   * The right channel.
+   */
+  right: Array<number>;
+};
+
+/**
  * Where a call would go. Present agents and waiting callers are not considered.
  */
 export type WayView = {
@@ -19457,11 +19777,15 @@ export type WayView = {
    */
   is_truncated?: boolean;
   /**
-   * The trunks by which the number is reached when a desk or a campaign dials it, each with the number that it is sent.
+   * The trunks by which the number is reached when staff dial it, each with the number that it is sent.
    */
   outbound?: Record<string, string>;
   /**
-   * The whole path, with its branches. Only administrators see what is inside flows and queues.
+   * The same when it is a customer's number, as in a callback or a campaign. Its first digits are then no dial prefix.
+   */
+  outbound_to_customer?: Record<string, string>;
+  /**
+   * The whole path, with its branches. Only administrators see what is inside flows and queues, and people's outside numbers.
    */
   path?: Array<RouteStep>;
   /**
@@ -20550,8 +20874,8 @@ export interface Routes {
   "GET /articles/{article}/readers": { takes: { path: { article: number; } }; gives: Array<ArticleReader> };
   "GET /attendance": { takes: { query?: { from?: number | null; queue?: string | null; to?: number | null; zone?: string | null; } }; gives: AttendanceReport };
   "GET /audit": { takes: { }; gives: Report };
-  "GET /audit-log": { takes: { query?: { action?: string | null; after?: string | null; area?: string | null; from?: number | null; key?: string | null; limit?: number | null; person?: string | null; q?: string | null; refused?: boolean | null; to?: number | null; } }; gives: PageOfAuditEntry };
-  "GET /audit-log/export": { takes: { query?: { action?: string | null; after?: string | null; area?: string | null; from?: number | null; key?: string | null; limit?: number | null; person?: string | null; q?: string | null; refused?: boolean | null; to?: number | null; } }; gives: undefined };
+  "GET /audit-log": { takes: { query?: { action?: string | null; after?: string | null; area?: string | null; export?: boolean | null; from?: number | null; key?: string | null; limit?: number | null; person?: string | null; q?: string | null; refused?: boolean | null; to?: number | null; } }; gives: PageOfAuditEntry };
+  "GET /audit-log/export": { takes: { query?: { action?: string | null; after?: string | null; area?: string | null; export?: boolean | null; from?: number | null; key?: string | null; limit?: number | null; person?: string | null; q?: string | null; refused?: boolean | null; to?: number | null; } }; gives: undefined };
   "GET /backups": { takes: { }; gives: BackupOverview };
   "POST /backups": { takes: { }; gives: undefined };
   "POST /backups/verify": { takes: { }; gives: undefined };
@@ -20583,7 +20907,7 @@ export interface Routes {
   "GET /campaigns/customer-leads": { takes: { query: { customer: string; } }; gives: PageOfCustomerLead };
   "GET /campaigns/do-not-call": { takes: { query?: { after?: string; prefix?: string; } }; gives: DoNotCallPage };
   "POST /campaigns/do-not-call": { takes: { json: DoNotCallRequest }; gives: DoNotCallEntry };
-  "GET /campaigns/do-not-call/export": { takes: { query?: { prefix?: string; } }; gives: undefined };
+  "GET /campaigns/do-not-call/export": { takes: { query?: { language?: CentreLanguage | null; prefix?: string; } }; gives: undefined };
   "POST /campaigns/do-not-call/import": { takes: { query?: { answers?: string | null; background?: boolean; country_code?: string; dry_run?: boolean; encoding?: string | null; mapping?: string | null; preview?: boolean; purpose?: CallPurpose | null; }; body: Blob }; gives: DoNotCallReport | DoNotCallReport };
   "DELETE /campaigns/do-not-call/{phone}": { takes: { path: { phone: string; }; query?: { only?: string | null; } }; gives: DoNotCallEntry };
   "GET /campaigns/do-not-call/{phone}": { takes: { path: { phone: string; } }; gives: DoNotCallEntry };
@@ -20599,7 +20923,7 @@ export interface Routes {
   "PUT /campaigns/{campaign}/consent-values": { takes: { path: { campaign: number; }; json: ConsentDecision }; gives: CampaignDetails };
   "POST /campaigns/{campaign}/lead-changes": { takes: { path: { campaign: number; }; query?: { background?: boolean; dry_run?: boolean; }; json: LeadChange }; gives: LeadChangeReport | JobView };
   "GET /campaigns/{campaign}/lead-count": { takes: { path: { campaign: number; }; query?: { filter?: string | null; } }; gives: LeadCount };
-  "GET /campaigns/{campaign}/lead-export": { takes: { path: { campaign: number; }; query?: { filter?: string | null; format?: FileFormat; } }; gives: undefined };
+  "GET /campaigns/{campaign}/lead-export": { takes: { path: { campaign: number; }; query?: { filter?: string | null; format?: FileFormat; language?: CentreLanguage | null; } }; gives: undefined };
   "GET /campaigns/{campaign}/leads": { takes: { path: { campaign: number; }; query?: { after?: number | null; filter?: string | null; limit?: number | null; } }; gives: PageOfLeadView };
   "GET /campaigns/{campaign}/leads/{lead}": { takes: { path: { campaign: number; lead: number; } }; gives: LeadDetails };
   "PUT /campaigns/{campaign}/leads/{lead}": { takes: { path: { campaign: number; lead: number; }; json: LeadBody }; gives: LeadDetails };
@@ -20652,6 +20976,7 @@ export interface Routes {
   "GET /configuration/objects/{kind}/{id}": { takes: { path: { kind: string; id: string; } }; gives: ObjectView };
   "PUT /configuration/objects/{kind}/{id}": { takes: { path: { kind: string; id: string; }; json: ObjectEdit }; gives: EntryChanged };
   "POST /configuration/objects/{kind}/{id}/restore": { takes: { path: { kind: string; id: string; }; json: ObjectEdit }; gives: EntryChanged };
+  "GET /configuration/objects/{kind}/{id}/saves": { takes: { path: { kind: string; id: string; }; query?: { after?: number | null; limit?: number | null; } }; gives: PageOfObjectSave };
   "GET /configuration/objects/{kind}/{id}/uses": { takes: { path: { kind: string; id: string; } }; gives: PageOfObjectUse };
   "GET /configuration/objects/{kind}/{id}/versions": { takes: { path: { kind: string; id: string; }; query?: { after?: number | null; limit?: number | null; } }; gives: PageOfObjectVersionView };
   "GET /configuration/people": { takes: { query?: { after?: string | null; limit?: number | null; } }; gives: PageOfPersonEntry };
@@ -20774,10 +21099,10 @@ export interface Routes {
   "POST /notices": { takes: { json: NewNotice }; gives: ConversationResult };
   "GET /numbers": { takes: { query?: { limit?: number | null; q?: string | null; } }; gives: PageOfNumberView };
   "GET /openapi.json": { takes: { }; gives: Record<string, unknown> };
-  "GET /orders": { takes: { query?: { after?: string | null; descending?: boolean; for_customer?: string | null; from?: number | null; limit?: number | null; major?: boolean | null; offset?: number | null; phone?: string | null; q?: string | null; sort?: OrderSort | null; source?: string | null; state?: OrderState | null; to?: number | null; tray?: Tray; type?: string | null; unit?: string | null; zone?: string | null; } }; gives: PageOfWorkOrder };
+  "GET /orders": { takes: { query?: { after?: string | null; descending?: boolean; for_customer?: string | null; from?: number | null; language?: CentreLanguage | null; limit?: number | null; major?: boolean | null; offset?: number | null; phone?: string | null; q?: string | null; sort?: OrderSort | null; source?: string | null; state?: OrderState | null; to?: number | null; tray?: Tray; type?: string | null; unit?: string | null; zone?: string | null; } }; gives: PageOfWorkOrder };
   "POST /orders": { takes: { json: NewOrder }; gives: OrderResult };
-  "GET /orders/counts": { takes: { query?: { after?: string | null; descending?: boolean; for_customer?: string | null; from?: number | null; limit?: number | null; major?: boolean | null; offset?: number | null; phone?: string | null; q?: string | null; sort?: OrderSort | null; source?: string | null; state?: OrderState | null; to?: number | null; tray?: Tray; type?: string | null; unit?: string | null; zone?: string | null; } }; gives: TrayCounts };
-  "GET /orders/export.{format}": { takes: { path: { format: string; }; query?: { after?: string | null; descending?: boolean; for_customer?: string | null; from?: number | null; limit?: number | null; major?: boolean | null; offset?: number | null; phone?: string | null; q?: string | null; sort?: OrderSort | null; source?: string | null; state?: OrderState | null; to?: number | null; tray?: Tray; type?: string | null; unit?: string | null; zone?: string | null; } }; gives: string };
+  "GET /orders/counts": { takes: { query?: { after?: string | null; descending?: boolean; for_customer?: string | null; from?: number | null; language?: CentreLanguage | null; limit?: number | null; major?: boolean | null; offset?: number | null; phone?: string | null; q?: string | null; sort?: OrderSort | null; source?: string | null; state?: OrderState | null; to?: number | null; tray?: Tray; type?: string | null; unit?: string | null; zone?: string | null; } }; gives: TrayCounts };
+  "GET /orders/export.{format}": { takes: { path: { format: string; }; query?: { after?: string | null; descending?: boolean; for_customer?: string | null; from?: number | null; language?: CentreLanguage | null; limit?: number | null; major?: boolean | null; offset?: number | null; phone?: string | null; q?: string | null; sort?: OrderSort | null; source?: string | null; state?: OrderState | null; to?: number | null; tray?: Tray; type?: string | null; unit?: string | null; zone?: string | null; } }; gives: string };
   "POST /orders/import": { takes: { query?: { answers?: string | null; background?: boolean; encoding?: string | null; feedback?: boolean; mapping?: string | null; partner?: string | null; preview?: boolean; type?: string | null; zone?: string | null; }; body: Blob }; gives: OrdersImported | JobView };
   "GET /orders/setup": { takes: { }; gives: OrderSetup };
   "DELETE /orders/views": { takes: { query: { name: string; shared?: boolean; } }; gives: Array<SavedView> };
@@ -20810,10 +21135,12 @@ export interface Routes {
   "POST /recording-compressions": { takes: { json: CompressRecordings }; gives: JobView };
   "GET /recordings": { takes: { query?: { after?: string | null; agent?: string | null; call?: string | null; from?: number | null; limit?: number | null; number?: string | null; outcome?: Outcome | null; queue?: string | null; to?: number | null; where?: string | null; } }; gives: PageOfKept };
   "DELETE /recordings/{id}": { takes: { path: { id: string; }; query?: { reason?: string; } }; gives: undefined };
-  "GET /recordings/{id}": { takes: { path: { id: string; }; query?: { download?: boolean; format?: Format; } }; gives: undefined };
+  "GET /recordings/{id}": { takes: { path: { id: string; }; query?: { download?: boolean; format?: Format; ticket?: string | null; } }; gives: undefined };
   "DELETE /recordings/{id}/hold": { takes: { path: { id: string; } }; gives: undefined };
   "POST /recordings/{id}/hold": { takes: { path: { id: string; }; json: Why }; gives: undefined };
   "GET /recordings/{id}/parts": { takes: { path: { id: string; } }; gives: RecordingView };
+  "GET /recordings/{id}/peaks": { takes: { path: { id: string; } }; gives: Waveform };
+  "GET /recordings/{id}/playback": { takes: { path: { id: string; } }; gives: Playback };
   "GET /recordings/{id}/summary": { takes: { path: { id: string; }; query?: { language?: SummaryLanguage; prose?: boolean; } }; gives: CallSummary };
   "GET /recordings/{id}/transcript": { takes: { path: { id: string; } }; gives: Transcript };
   "POST /recordings/{id}/transcript": { takes: { path: { id: string; } }; gives: Transcript };
@@ -20831,7 +21158,7 @@ export interface Routes {
   "GET /reports/campaigns": { takes: { query?: { by?: CampaignGrouping; campaign?: number | null; campaigns?: string | null; from?: number; to?: number | null; } }; gives: CampaignReport };
   "GET /reports/campaigns/answers": { takes: { query?: { campaign?: number | null; campaigns?: string | null; from?: number; to?: number | null; } }; gives: CampaignAnswerReport };
   "GET /reports/campaigns/compliance": { takes: { query?: { campaign?: number | null; campaigns?: string | null; from?: number; to?: number | null; } }; gives: CampaignComplianceReport };
-  "GET /reports/campaigns/export": { takes: { query?: { by?: CampaignGrouping; campaign?: number | null; campaigns?: string | null; format?: FileFormat; from?: number; sheet?: CampaignSheet; to?: number | null; } }; gives: undefined };
+  "GET /reports/campaigns/export": { takes: { query?: { by?: CampaignGrouping; campaign?: number | null; campaigns?: string | null; format?: FileFormat; from?: number; language?: CentreLanguage | null; sheet?: CampaignSheet; to?: number | null; } }; gives: undefined };
   "GET /reports/choices": { takes: { query?: { language?: string | null; } }; gives: ReportChoices };
   "POST /reports/contacts": { takes: { query?: { after?: string | null; limit?: number | null; }; json: ReportRequest }; gives: PageOfReportContact };
   "GET /reports/conversation-topics": { takes: { query: { from: number; to: number; } }; gives: Array<ConversationTopic> };
@@ -20850,6 +21177,7 @@ export interface Routes {
   "GET /reports/staffing": { takes: { query?: { conversation_seconds?: number; from?: number | null; target_percent?: number; threshold_seconds?: number; to?: number | null; zone?: string | null; } }; gives: PageOfSlot };
   "GET /reports/trends": { takes: { query?: { hours?: number | null; } }; gives: Trends };
   "POST /route": { takes: { json: Trial }; gives: WayView };
+  "GET /sales/buyers": { takes: { query?: { call?: string | null; customer?: string | null; phone?: string | null; } }; gives: SalesBuyers };
   "GET /sales/customers/{id}": { takes: { path: { id: string; } }; gives: ValueProfile };
   "POST /sales/import": { takes: { query?: { answers?: string | null; background?: boolean; encoding?: string | null; mapping?: string | null; preview?: boolean; zone?: string | null; }; body: Blob }; gives: SalesImported | JobView };
   "GET /sales/orders": { takes: { query?: { after?: number | null; balance?: SalesBalance | null; call?: string | null; customer?: string | null; limit?: number | null; state?: SalesState | null; } }; gives: PageOfSalesOrder };
@@ -20880,6 +21208,7 @@ export interface Routes {
   "POST /sign-in/accounts/{id}/reset": { takes: { path: { id: string; } }; gives: undefined };
   "GET /sign-in/accounts/{id}/sessions": { takes: { path: { id: string; } }; gives: PageOfSignInSession };
   "DELETE /sign-in/accounts/{id}/sessions/{session}": { takes: { path: { id: string; session: string; } }; gives: undefined };
+  "POST /sign-in/forgot-password": { takes: { json: PasswordLinkRequest }; gives: undefined };
   "POST /sign-in/link": { takes: { json: PasswordLinkUse }; gives: PasswordLinkOwner };
   "GET /sign-in/me": { takes: { }; gives: SignInAccount };
   "GET /sign-in/me/sessions": { takes: { }; gives: PageOfSignInSession };

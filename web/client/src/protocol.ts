@@ -13,6 +13,10 @@ export type Agent = {
    */
   calls: number;
   /**
+   * The number to which all of the person's direct calls are forwarded.
+   */
+  forwards_to?: string | null;
+  /**
    * The name to log in with.
    */
   id: string;
@@ -56,6 +60,28 @@ export type Agent = {
    * When the state ends by itself: of a wrap-up, and of some that are not ready.
    */
   until?: number | null;
+};
+
+/**
+ * What one agent last saved about a call.
+ */
+export type AgentResult = {
+  /**
+   * The agent.
+   */
+  agent: string;
+  /**
+   * Their disposition.
+   */
+  disposition?: string | null;
+  /**
+   * Their note.
+   */
+  note?: string | null;
+  /**
+   * The queue from which they got the call, which names its dispositions.
+   */
+  queue?: string | null;
 };
 
 /**
@@ -107,6 +133,11 @@ export type AlarmCleared = {
 };
 
 /**
+ * A command for a call, named by its `do`.
+ */
+export type CallAction = "accept" | "decline" | "deflect" | "hang-up" | "hold" | "retrieve" | "mute" | "unmute" | "send-keys" | "pause-recording" | "resume-recording" | "consult" | "alternate" | "reconnect" | "conference" | "drop-party" | "transfer" | "complete-transfer" | "park" | "take-over";
+
+/**
  * A caller who waits to be called back.
  */
 export type CallBackView = {
@@ -128,6 +159,11 @@ export type CallBackView = {
  * The direction of a call.
  */
 export type CallDirection = "inbound" | "outbound";
+
+/**
+ * Why a person is in a call.
+ */
+export type CallPart = "offered" | "waiting" | "party" | "consulted" | "supervisor";
 
 /**
  * One call.
@@ -447,6 +483,11 @@ export type ContactView = {
 };
 
 /**
+ * Where the customer is.
+ */
+export type CustomerState = "connected" | "on-hold" | "holding" | "left";
+
+/**
  * A customer as it is now.
  */
 export type CustomerView = {
@@ -494,6 +535,80 @@ export type CustomerView = {
    * The version, to be sent with an edit that is based on it.
    */
   version: number;
+};
+
+/**
+ * A call as one person's desk shows it.
+ */
+export type DeskCall = {
+  /**
+   * The agent who talks or talked last.
+   */
+  agent?: string | null;
+  /**
+   * When it began.
+   */
+  arrived: number;
+  /**
+   * The number of a caller who is to be called back.
+   */
+  call_back?: string | null;
+  /**
+   * The dialled number.
+   */
+  called: string;
+  /**
+   * The same without a trunk's prefix, if an outbound call was dialled with one.
+   */
+  called_customer?: string | null;
+  /**
+   * The caller.
+   */
+  caller: Caller;
+  /**
+   * The direction of the call.
+   */
+  direction: CallDirection;
+  /**
+   * Its id.
+   */
+  id: string;
+  /**
+   * The agents to whom it is offered.
+   */
+  offered_to: Array<string>;
+  /**
+   * Present if this person is in the call.
+   */
+  own?: OwnView | null;
+  /**
+   * The phase of the call; `offered` also while it rings from a queue.
+   */
+  phase: Phase;
+  /**
+   * The priority; a higher one is served first.
+   */
+  priority: number;
+  /**
+   * The queue that it is or was in last.
+   */
+  queue?: string | null;
+  /**
+   * The queue's name for people.
+   */
+  queue_name?: string | null;
+  /**
+   * The state of its recording.
+   */
+  recording: RecordingState;
+  /**
+   * Since when the agent talks; until then, when it began.
+   */
+  since: number;
+  /**
+   * What the flow has attached for the agent's screen.
+   */
+  variables: Record<string, string>;
 };
 
 /**
@@ -618,7 +733,7 @@ export type Do = {
   call: string;
   do: "transfer";
   /**
-   * The number; without it: the consulted party.
+   * The number, or `mailbox:PERSON` for a voicemail; without it: the consulted party.
    */
   to?: string | null;
 } | {
@@ -848,6 +963,16 @@ export type Do = {
    * At most 4,000 characters. It replaces an earlier note; an empty one removes it.
    */
   note: string;
+} | {
+  /**
+   * Another agent; for supervisors.
+   */
+  agent?: string | null;
+  do: "forward";
+  /**
+   * The number or colleague; without it the forwarding ends.
+   */
+  to?: string | null;
 };
 
 /**
@@ -1459,6 +1584,16 @@ export type EventView = {
    * The queue, if it is in a queue's mailbox.
    */
   queue?: string | null;
+} | {
+  /**
+   * The person.
+   */
+  agent: string;
+  event: "forwarding-changed";
+  /**
+   * The number; missing if the forwarding has ended.
+   */
+  to?: string | null;
 };
 
 /**
@@ -1482,7 +1617,7 @@ export type Events = {
 /**
  * The kind of failure of an outgoing call.
  */
-export type FailureReason = "busy" | "no-answer" | "invalid-number" | "rejected" | "congestion" | "error" | "call-limit" | "number-closed";
+export type FailureReason = "busy" | "no-answer" | "invalid-number" | "rejected" | "congestion" | "error" | "call-limit" | "number-closed" | "switched-off" | "suspended";
 
 /**
  * An instruction that took time has ended.
@@ -1588,9 +1723,131 @@ export type LegView = {
 export type OfferEnded = "no-answer" | "declined" | "phone-refused" | "signed-out" | "reconfigured" | "caller-left" | "call-ended" | "taken-by-another" | "deflected" | "not-reached";
 
 /**
+ * Somebody else in a call.
+ */
+export type OtherParty = {
+  /**
+   * Whether they hear you.
+   */
+  hears_you: boolean;
+  /**
+   * Whether they are consulted, and not in the conversation.
+   */
+  is_consulted: boolean;
+  /**
+   * Whether you hear them.
+   */
+  is_heard: boolean;
+  /**
+   * The leg, for `drop-party`.
+   */
+  leg: number;
+  /**
+   * The agent, or else the number or address.
+   */
+  name: string;
+};
+
+/**
  * The outcome of a call.
  */
 export type Outcome = "answered" | "abandoned" | "rejected" | "busy" | "no-answer" | "ivr-completed" | "waited-too-long" | "queue-full" | "failed" | "closed" | "not-reached" | "left-message";
+
+/**
+ * A consultation in the person's call.
+ */
+export type OwnConsultation = {
+  /**
+   * Whether the consulted party has answered.
+   */
+  answered: boolean;
+  /**
+   * Whether the others wait; otherwise the consulted party does.
+   */
+  aside: boolean;
+  /**
+   * The agent who consults; missing if an outside party does.
+   */
+  by?: string | null;
+  /**
+   * The consulted colleague, or else what was dialled.
+   */
+  to: string;
+};
+
+/**
+ * A call that rings for the person.
+ */
+export type OwnOffer = {
+  /**
+   * Whether it has to be answered at the phone.
+   */
+  at_phone: boolean;
+  /**
+   * Whether the person has transferred or parked the call, and nobody has taken it.
+   */
+  is_returned: boolean;
+  /**
+   * When the offer began.
+   */
+  since: number;
+  /**
+   * When the offer ends.
+   */
+  until: number;
+};
+
+/**
+ * Whom the person supervises.
+ */
+export type OwnSupervision = {
+  /**
+   * Who hears the supervisor.
+   */
+  mode: SupervisionMode;
+  /**
+   * The agent.
+   */
+  of: string;
+};
+
+/**
+ * A person's own part in a call.
+ */
+export type OwnView = {
+  /**
+   * The commands that would change something now.
+   */
+  actions: Array<CallAction>;
+  /**
+   * Present while a party consults somebody.
+   */
+  consultation?: OwnConsultation | null;
+  /**
+   * Missing before a conversation, and between colleagues.
+   */
+  customer?: CustomerState | null;
+  /**
+   * Whether the person is muted.
+   */
+  muted: boolean;
+  /**
+   * Present while the call is offered to the person.
+   */
+  offer?: OwnOffer | null;
+  /**
+   * The other parties of the conversation, and a consulted party who has answered. Never a supervisor.
+   */
+  others: Array<OtherParty>;
+  /**
+   * Why the person is in the call.
+   */
+  part: CallPart;
+  /**
+   * Present if the person supervises the call.
+   */
+  supervision?: OwnSupervision | null;
+};
 
 /**
  * One side of a call.
@@ -1637,6 +1894,10 @@ export type PastCall = {
    * The queue that it was in last.
    */
   queue?: string | null;
+  /**
+   * Each agent's own disposition and note, in the order in which they talked.
+   */
+  results?: Array<AgentResult>;
   /**
    * Milliseconds of conversation.
    */
@@ -1774,6 +2035,11 @@ export type QueueView = {
 export type Reason = "hung-up" | "cancelled" | "refused" | "no-answer" | "lost" | "peer-gone" | "withdrawn" | "flow-ended" | "waited-too-long" | "reconfigured" | "failed" | "transferred";
 
 /**
+ * The state of a call's recording.
+ */
+export type RecordingState = "off" | "on" | "paused" | "consultation";
+
+/**
  * A command was done.
  */
 export type ReplyFrame = {
@@ -1896,6 +2162,10 @@ export type ServerFrame = Welcome & {
   type: "changes";
 } | TeamFrame & {
   type: "team";
+} | ViewsFrame & {
+  type: "views";
+} | WrittenFrame & {
+  type: "written";
 } | Closing & {
   type: "closing";
 };
@@ -1942,6 +2212,10 @@ export type Snapshot = {
    * Why an agent can be not ready: code and name. Empty: anything.
    */
   reasons: Record<string, string>;
+  /**
+   * The calls in place of `calls`, if this connection gets views.
+   */
+  views?: Array<DeskCall> | null;
 };
 
 /**
@@ -2041,6 +2315,24 @@ export type TeamFrame = {
 };
 
 /**
+ * The calls whose views have changed.
+ */
+export type ViewsFrame = {
+  /**
+   * Each replaces the earlier view of its call.
+   */
+  calls: Array<DeskCall>;
+  /**
+   * The calls that have ended, or that this client sees no longer.
+   */
+  gone: Array<string>;
+  /**
+   * Whether these are all calls, so that any other is gone.
+   */
+  is_complete: boolean;
+};
+
+/**
  * The answer to hello.
  */
 export type Welcome = {
@@ -2072,6 +2364,10 @@ export type Welcome = {
    * The version of the protocol.
    */
   version: number;
+  /**
+   * Whether this connection gets the views of calls. A node of release 1.0.0 sends none.
+   */
+  views?: boolean;
 };
 
 /**
@@ -2100,4 +2396,14 @@ export type WhatNext = {
    * When the call continues without the program.
    */
   until: number;
+};
+
+/**
+ * The kinds of data that were written since the last such frame. It names no item and no person.
+ */
+export type WrittenFrame = {
+  /**
+   * `calls`, `configuration`, or a subject of the audit log, such as `orders`.
+   */
+  topics: Array<string>;
 };

@@ -347,6 +347,8 @@ impl Connection {
             ServerFrame::Changes(_)
             | ServerFrame::Pong(_)
             | ServerFrame::Team(_)
+            | ServerFrame::Views(_)
+            | ServerFrame::Written(_)
             | ServerFrame::Unknown => (),
             ServerFrame::Reply(reply) => self.answer(&reply.id, Ok(reply.result)),
             ServerFrame::Error(ErrorFrame { id: None, error }) => self.refusal = Some(error),

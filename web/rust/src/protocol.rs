@@ -17,6 +17,9 @@ pub struct Agent {
     pub call: Option<String>,
     /// Calls taken.
     pub calls: u32,
+    /// The number to which all of the person's direct calls are forwarded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forwards_to: Option<String>,
     /// The name to log in with.
     pub id: String,
     /// The call that was last with this agent; its disposition can still be given.
@@ -43,6 +46,22 @@ pub struct Agent {
     /// When the state ends by itself: of a wrap-up, and of some that are not ready.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until: Option<u64>,
+}
+
+/// What one agent last saved about a call.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AgentResult {
+    /// The agent.
+    pub agent: String,
+    /// Their disposition.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disposition: Option<String>,
+    /// Their note.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
+    /// The queue from which they got the call, which names its dispositions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub queue: Option<String>,
 }
 
 /// An alarm, for people and programs.
@@ -74,6 +93,52 @@ pub struct AlarmCleared {
     pub id: String,
 }
 
+/// A command for a call, named by its `do`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum CallAction {
+    /// Accept the offer.
+    Accept,
+    /// Decline the offer.
+    Decline,
+    /// Send the offered call elsewhere.
+    Deflect,
+    /// Leave the call.
+    HangUp,
+    /// Hold the others.
+    Hold,
+    /// End the hold.
+    Retrieve,
+    /// Mute yourself.
+    Mute,
+    /// End the mute.
+    Unmute,
+    /// Send key tones.
+    SendKeys,
+    /// Pause the recording.
+    PauseRecording,
+    /// Resume the recording.
+    ResumeRecording,
+    /// Consult somebody.
+    Consult,
+    /// Switch between the consulted party and the others.
+    Alternate,
+    /// End the consultation.
+    Reconnect,
+    /// Add the consulted party.
+    Conference,
+    /// Remove a party from the conference.
+    DropParty,
+    /// `transfer` with `to`.
+    Transfer,
+    /// `transfer` without `to`.
+    CompleteTransfer,
+    /// Park the other party.
+    Park,
+    /// Take the supervised call over.
+    TakeOver,
+}
+
 /// A caller who waits to be called back.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CallBackView {
@@ -94,6 +159,22 @@ pub enum CallDirection {
     Inbound,
     /// An agent dialled.
     Outbound,
+}
+
+/// Why a person is in a call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum CallPart {
+    /// It is offered to them.
+    Offered,
+    /// They dial, or wait to be connected.
+    Waiting,
+    /// They are in its conversation.
+    Party,
+    /// A colleague consults them.
+    Consulted,
+    /// They supervise it.
+    Supervisor,
 }
 
 /// One call.
@@ -349,6 +430,20 @@ pub struct ContactView {
     pub channel: Channel,
 }
 
+/// Where the customer is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum CustomerState {
+    /// In the conversation.
+    Connected,
+    /// They hear music.
+    OnHold,
+    /// Their own phone holds the call.
+    Holding,
+    /// They have hung up, and others still talk.
+    Left,
+}
+
 /// A customer as it is now.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CustomerView {
@@ -379,6 +474,51 @@ pub struct CustomerView {
     pub note: Option<String>,
     /// The version, to be sent with an edit that is based on it.
     pub version: u64,
+}
+
+/// A call as one person's desk shows it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeskCall {
+    /// The agent who talks or talked last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub agent: Option<String>,
+    /// When it began.
+    pub arrived: u64,
+    /// The number of a caller who is to be called back.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub call_back: Option<String>,
+    /// The dialled number.
+    pub called: String,
+    /// The same without a trunk's prefix, if an outbound call was dialled with one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub called_customer: Option<String>,
+    /// The caller.
+    pub caller: Caller,
+    /// The direction of the call.
+    pub direction: CallDirection,
+    /// Its id.
+    pub id: String,
+    /// The agents to whom it is offered.
+    pub offered_to: Vec<String>,
+    /// Present if this person is in the call.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub own: Option<OwnView>,
+    /// The phase of the call; `offered` also while it rings from a queue.
+    pub phase: Phase,
+    /// The priority; a higher one is served first.
+    pub priority: u8,
+    /// The queue that it is or was in last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub queue: Option<String>,
+    /// The queue's name for people.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub queue_name: Option<String>,
+    /// The state of its recording.
+    pub recording: RecordingState,
+    /// Since when the agent talks; until then, when it began.
+    pub since: u64,
+    /// What the flow has attached for the agent's screen.
+    pub variables: BTreeMap<String, String>,
 }
 
 /// Why a call to a trunk or a SIP address was not answered.
@@ -478,7 +618,7 @@ pub enum Do {
     Transfer {
         /// The call's id.
         call: String,
-        /// The number; without it: the consulted party.
+        /// The number, or `mailbox:PERSON` for a voicemail; without it: the consulted party.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         to: Option<String>,
     },
@@ -659,6 +799,15 @@ pub enum Do {
         call: String,
         /// At most 4,000 characters. It replaces an earlier note; an empty one removes it.
         note: String,
+    },
+    /// Forward all of a person's direct calls, or end that. Calls of queues still ring.
+    Forward {
+        /// Another agent; for supervisors.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        agent: Option<String>,
+        /// The number or colleague; without it the forwarding ends.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        to: Option<String>,
     },
 }
 
@@ -1119,6 +1268,14 @@ pub enum EventView {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         queue: Option<String>,
     },
+    /// A person's direct calls are forwarded, or no longer. Only for clients that ask for views.
+    ForwardingChanged {
+        /// The person.
+        agent: String,
+        /// The number; missing if the forwarding has ended.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        to: Option<String>,
+    },
     /// Something that a newer node says.
     #[serde(other)]
     Unknown,
@@ -1141,7 +1298,7 @@ pub struct Events {
 pub enum FailureReason {
     /// The called party is in another call.
     Busy,
-    /// Nobody answered, or the phone is switched off.
+    /// Nobody answered, or the network gives no other reason.
     NoAnswer,
     /// The number does not exist, has changed or is incomplete.
     InvalidNumber,
@@ -1155,6 +1312,10 @@ pub enum FailureReason {
     CallLimit,
     /// A call limit has closed the number.
     NumberClosed,
+    /// The network says that the phone is switched off or out of coverage.
+    SwitchedOff,
+    /// The network says that the line is suspended, as for an unpaid bill.
+    Suspended,
 }
 
 /// An instruction that took time has ended.
@@ -1286,6 +1447,21 @@ pub enum OfferEnded {
     NotReached,
 }
 
+/// Somebody else in a call.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OtherParty {
+    /// Whether they hear you.
+    pub hears_you: bool,
+    /// Whether they are consulted, and not in the conversation.
+    pub is_consulted: bool,
+    /// Whether you hear them.
+    pub is_heard: bool,
+    /// The leg, for `drop-party`.
+    pub leg: u16,
+    /// The agent, or else the number or address.
+    pub name: String,
+}
+
 /// The outcome of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -1314,6 +1490,67 @@ pub enum Outcome {
     NotReached,
     /// The caller left a message and did not talk to an agent.
     LeftMessage,
+}
+
+/// A consultation in the person's call.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnConsultation {
+    /// Whether the consulted party has answered.
+    pub answered: bool,
+    /// Whether the others wait; otherwise the consulted party does.
+    pub aside: bool,
+    /// The agent who consults; missing if an outside party does.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub by: Option<String>,
+    /// The consulted colleague, or else what was dialled.
+    pub to: String,
+}
+
+/// A call that rings for the person.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnOffer {
+    /// Whether it has to be answered at the phone.
+    pub at_phone: bool,
+    /// Whether the person has transferred or parked the call, and nobody has taken it.
+    pub is_returned: bool,
+    /// When the offer began.
+    pub since: u64,
+    /// When the offer ends.
+    pub until: u64,
+}
+
+/// Whom the person supervises.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnSupervision {
+    /// Who hears the supervisor.
+    pub mode: SupervisionMode,
+    /// The agent.
+    pub of: String,
+}
+
+/// A person's own part in a call.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnView {
+    /// The commands that would change something now.
+    pub actions: Vec<CallAction>,
+    /// Present while a party consults somebody.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub consultation: Option<OwnConsultation>,
+    /// Missing before a conversation, and between colleagues.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub customer: Option<CustomerState>,
+    /// Whether the person is muted.
+    pub muted: bool,
+    /// Present while the call is offered to the person.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub offer: Option<OwnOffer>,
+    /// The other parties of the conversation, and a consulted party who has answered. Never a supervisor.
+    pub others: Vec<OtherParty>,
+    /// Why the person is in the call.
+    pub part: CallPart,
+    /// Present if the person supervises the call.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub supervision: Option<OwnSupervision>,
 }
 
 /// One side of a call.
@@ -1356,6 +1593,9 @@ pub struct PastCall {
     /// The queue that it was in last.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub queue: Option<String>,
+    /// Each agent's own disposition and note, in the order in which they talked.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub results: Vec<AgentResult>,
     /// Milliseconds of conversation.
     pub talk_ms: u64,
 }
@@ -1495,6 +1735,20 @@ pub enum Reason {
     Transferred,
 }
 
+/// The state of a call's recording.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum RecordingState {
+    /// Nothing is recorded.
+    Off,
+    /// It runs.
+    On,
+    /// An agent has paused it.
+    Paused,
+    /// It rests during a consultation.
+    Consultation,
+}
+
 /// A command was done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplyFrame {
@@ -1606,6 +1860,10 @@ pub enum ServerFrame {
     Changes(ChangesFrame),
     /// What has changed among colleagues and in the own queues, if the connection was opened as `/cti?team=true`.
     Team(TeamFrame),
+    /// The calls that look different now, if the connection was opened as `/cti?views=true`.
+    Views(ViewsFrame),
+    /// The kinds of data that anybody has written, if the connection was opened as `/cti?written=true`.
+    Written(WrittenFrame),
     /// The connection ends after this.
     Closing(Closing),
     /// Something that a newer node says.
@@ -1657,6 +1915,9 @@ pub struct Snapshot {
     pub queues: Vec<QueueView>,
     /// Why an agent can be not ready: code and name. Empty: anything.
     pub reasons: BTreeMap<String, String>,
+    /// The calls in place of `calls`, if this connection gets views.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub views: Option<Vec<DeskCall>>,
 }
 
 /// The state of an agent.
@@ -1754,6 +2015,17 @@ pub struct TeamFrame {
     pub without_phone: Option<Vec<String>>,
 }
 
+/// The calls whose views have changed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ViewsFrame {
+    /// Each replaces the earlier view of its call.
+    pub calls: Vec<DeskCall>,
+    /// The calls that have ended, or that this client sees no longer.
+    pub gone: Vec<String>,
+    /// Whether these are all calls, so that any other is gone.
+    pub is_complete: bool,
+}
+
 /// The answer to hello.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Welcome {
@@ -1772,6 +2044,9 @@ pub struct Welcome {
     pub session: Option<String>,
     /// The version of the protocol.
     pub version: u32,
+    /// Whether this connection gets the views of calls. A node of release 1.0.0 sends none.
+    #[serde(default)]
+    pub views: bool,
 }
 
 /// A program has to say what is next for a call.
@@ -1790,4 +2065,11 @@ pub struct WhatNext {
     pub turn: u32,
     /// When the call continues without the program.
     pub until: u64,
+}
+
+/// The kinds of data that were written since the last such frame. It names no item and no person.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WrittenFrame {
+    /// `calls`, `configuration`, or a subject of the audit log, such as `orders`.
+    pub topics: Vec<String>,
 }

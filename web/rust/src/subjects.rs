@@ -11,6 +11,22 @@ use serde::{Deserialize, Serialize};
 
 use crate::protocol::ErrorBody;
 
+/// What one agent last saved about a call.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AgentResult {
+    /// The agent.
+    pub agent: String,
+    /// Their disposition.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disposition: Option<String>,
+    /// Their note.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
+    /// The queue from which they got the call, which names its dispositions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub queue: Option<String>,
+}
+
 /// An uploaded file under a name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Attachment {
@@ -64,6 +80,16 @@ pub struct BoughtItem {
     pub product: String,
     /// How many.
     pub quantity: i64,
+}
+
+/// A language of the desk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum CentreLanguage {
+    /// English.
+    En,
+    /// Simplified Chinese.
+    Zh,
 }
 
 /// The kind of a number or address.
@@ -513,7 +539,7 @@ pub enum Extension {
 pub enum FailureReason {
     /// The called party is in another call.
     Busy,
-    /// Nobody answered, or the phone is switched off.
+    /// Nobody answered, or the network gives no other reason.
     NoAnswer,
     /// The number does not exist, has changed or is incomplete.
     InvalidNumber,
@@ -527,6 +553,10 @@ pub enum FailureReason {
     CallLimit,
     /// A call limit has closed the number.
     NumberClosed,
+    /// The network says that the phone is switched off or out of coverage.
+    SwitchedOff,
+    /// The network says that the line is suspended, as for an unpaid bill.
+    Suspended,
 }
 
 /// A kind of file.
@@ -814,6 +844,9 @@ pub struct NewOrder {
 /// A line of a new sales order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewSalesLine {
+    /// The catalogue's price that the buyer was told, in hundredths. If it has changed, the order is refused.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expected_price: Option<i64>,
     /// The price of one in hundredths, instead of the catalogue's. For supervisors.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub price: Option<i64>,
@@ -826,18 +859,21 @@ pub struct NewSalesLine {
 /// A sales order to be placed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewSalesOrder {
-    /// Where to deliver; by default the customer's address.
+    /// Where to deliver. By default it is the address of the call's lead, if that is the buyer, or else the customer's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
     /// When a past order was placed, in Unix milliseconds. It is entered as delivered and paid. For supervisors.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<i64>,
-    /// The call in which it was sold.
+    /// The call in which it was sold. In a campaign, the call's orders are its revenue, and close its lead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub call: Option<String>,
     /// The buyer's id. Without it, `phone` finds the buyer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub customer: Option<String>,
+    /// With `phone` and without `customer`: adds a customer although others have that number.
+    #[serde(default)]
+    pub is_new_customer: bool,
     /// What is bought: 1 to 100 different products.
     pub lines: Vec<NewSalesLine>,
     /// The name of that new customer. It also chooses among customers who share the number.
@@ -1661,6 +1697,9 @@ pub struct TimelineItem {
     pub queue: Option<String>,
     /// The recordings and voicemail of a call whose record you may open.
     pub recordings: Vec<String>,
+    /// Of a call: each agent's own disposition and note, in the order in which they talked.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub results: Vec<AgentResult>,
     /// The outcome of a call, or the state of a conversation or order. A closed order has its ending here.
     pub state: String,
     /// The beginning of its note, subject or text. Empty if there is none, or you may not read it.

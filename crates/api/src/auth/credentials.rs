@@ -1,4 +1,4 @@
-//! Authenticates a request by its bearer token or API key, and records refusals and the use of keys.
+//! Authenticates a request by its bearer token, API key or ticket, and records refusals and the use of keys.
 //!
 //! A key always acts as a person: its owner, or somebody that it may act for. It has the permissions that both
 //! that person and its scopes have. A feature stores the keys.
@@ -13,6 +13,7 @@ use tandem_settings::config::permissions::{Area, PHONE, Permission, Permissions}
 use tandem_store::audit::Origin;
 
 use crate::auth::principal::{KeyInUse, Principal};
+use crate::auth::tickets::{Presented, ticket_expired};
 use crate::auth::tokens::{Standing, holder};
 use crate::auth::{audit, staff, up_to_date};
 use crate::backend::{Freshness, read};
@@ -50,6 +51,8 @@ pub struct ApiKey {
 #[expect(missing_debug_implementations, reason = "it holds a token")]
 pub struct Credentials {
     pub token: String,
+    /// It counts only without a token.
+    ticket: Option<Presented>,
     act_as: Option<String>,
     route: String,
     /// A request of a key is recorded with its result, but a WebSocket has none.
@@ -72,7 +75,7 @@ pub fn has_key(request: &HttpRequest) -> bool {
     bearer(request).starts_with(KEY_PREFIX)
 }
 
-fn bearer(request: &HttpRequest) -> String {
+pub(super) fn bearer(request: &HttpRequest) -> String {
     let authorization = header(request, AUTHORIZATION.as_str()).unwrap_or_default();
     in_scheme(&authorization, "Bearer").unwrap_or_default().to_owned()
 }
@@ -87,6 +90,7 @@ impl Credentials {
         let endpoint = token.starts_with(KEY_PREFIX).then(|| api.route_of(request));
         Self {
             scopes: endpoint.flatten().map(scopes_of).unwrap_or_default(),
+            ticket: token.is_empty().then(|| Presented::by(request)).flatten(),
             token,
             is_socket: false,
             act_as: header(request, ACT_AS),
@@ -97,7 +101,8 @@ impl Credentials {
 
     /// For the agents' WebSocket, whose token may come later.
     pub fn of_socket(api: &Api, request: &HttpRequest) -> Self {
-        Self { is_socket: true, scopes: scopes_in(PHONE, Role::Agent), ..Self::of(api, request) }
+        let scopes = scopes_in(PHONE, Role::Agent);
+        Self { is_socket: true, ticket: None, scopes, ..Self::of(api, request) }
     }
 
     pub fn is_key(&self) -> bool {
@@ -106,7 +111,7 @@ impl Credentials {
 
     /// Who this is now, and with which rights.
     pub async fn authenticate(&mut self, api: &Api) -> Result<(Principal, Standing), ErrorBody> {
-        if self.token.is_empty() {
+        if self.token.is_empty() && self.ticket.is_none() {
             return Err(ErrorBody::new(ErrorCode::NotLoggedIn, "there is no bearer token; log in"));
         }
         // The router does this for a request, but a WebSocket's token comes after it.
@@ -122,8 +127,11 @@ impl Credentials {
     async fn check(&mut self, api: &Api) -> Result<(Principal, Standing), ErrorBody> {
         let result = if self.is_key() { self.by_key(api).await } else { self.by_token(api).await };
         let refusal = result.as_ref().err();
-        let is_refused =
-            |error: &ErrorBody| matches!(error.code, ErrorCode::NotLoggedIn | ErrorCode::WrongRole);
+        // A player outlasts its ticket as a matter of course, and then asks for another.
+        let is_refused = |error: &ErrorBody| {
+            matches!(error.code, ErrorCode::NotLoggedIn | ErrorCode::WrongRole)
+                && *error != ticket_expired()
+        };
         if refusal.map_or(self.is_key() && self.is_socket, is_refused) {
             audit::record(api, audit::event(self.origin.clone(), "request", &self.route, refusal))
                 .await;
@@ -144,7 +152,10 @@ impl Credentials {
     }
 
     async fn by_token(&mut self, api: &Api) -> Result<(Principal, Standing), ErrorBody> {
-        let result = holder(api, &self.token).await;
+        let result = match &self.ticket {
+            Some(ticket) => ticket.holder(api).await,
+            None => holder(api, &self.token).await,
+        };
         self.origin.person = match &result {
             Ok((who, _)) => Some(who.agent.clone()),
             // An expired token still says whose it was.

@@ -13,6 +13,7 @@ pub mod recording_access;
 pub mod requester;
 pub mod sign_in;
 pub mod staff;
+pub mod tickets;
 pub mod tokens;
 pub mod up_to_date;
 pub mod who;

@@ -72,6 +72,15 @@ pub async fn of_request(request: &HttpRequest) -> Result<(Principal, Standing), 
 /// A token's holder with their current role, and the directory state that authenticated them.
 pub async fn holder(api: &Api, token: &str) -> Result<(Principal, Standing), ErrorBody> {
     let (claims, mark) = api.key.read(token, api.backend.now()).map_err(not_logged_in)?;
+    holder_of(api, claims, mark).await
+}
+
+/// The same, from what a valid token says: its claims, and the mark of the password.
+pub(super) async fn holder_of(
+    api: &Api,
+    claims: Claims,
+    mark: Option<String>,
+) -> Result<(Principal, Standing), ErrorBody> {
     sign_in::require_unrevoked(api, &claims).await?;
     sign_in::require_running(api, &claims).await?;
     let mut judged = Err(not_logged_in("this user no longer exists"));

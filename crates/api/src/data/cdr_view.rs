@@ -8,6 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center as center;
 use tandem_center::record::{SegmentEnd, SegmentKind};
+use tandem_protocol::customer::{AgentResult, NamedCustomer};
 use tandem_protocol::dial_failure::DialFailure;
 use tandem_protocol::view::{Caller, pairs};
 use tandem_protocol::words::{CallDirection, Outcome, Party, Reason};
@@ -58,15 +59,21 @@ pub struct CdrView {
     /// Why the dialled number was not reached.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failure: Option<DialFailure>,
-    /// The disposition that the agent gave.
+    /// The disposition that was saved last, by any of its agents.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub disposition: Option<String>,
-    /// The agent's note.
+    /// The note that was saved last.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
     /// The notes of the call's other agents, the oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub other_notes: Vec<AgentNote>,
+    /// Each agent's own disposition and note, in the order in which they talked.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub results: Vec<AgentResult>,
+    /// Its customer. Only `GET /api/v1/cdrs` has it, for those who may look up customers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub customer: Option<NamedCustomer>,
     /// The variables that the IVR collected.
     pub variables: BTreeMap<String, String>,
     /// The recording.
@@ -134,7 +141,7 @@ impl CdrView {
     /// What is shown of a record.
     #[must_use]
     pub fn of(row: &CdrRow) -> Self {
-        let CdrRow { cdr, disposition, other_notes, scores, failure } = row;
+        let CdrRow { cdr, disposition, other_notes, results, customer, scores, failure } = row;
         let (disposition, note) = match disposition {
             Some((code, note)) => (given(code), note.as_ref().map(ToString::to_string)),
             None => (None, None),
@@ -165,6 +172,8 @@ impl CdrView {
                 .cloned()
                 .map(|(agent, note)| AgentNote { agent, note })
                 .collect(),
+            results: results.clone(),
+            customer: customer.clone(),
             variables: pairs(cdr.variables.iter().map(|(name, value)| (name, value))),
             recording: cdr.recording.as_ref().map(ToString::to_string),
             redirects: cdr.redirects,

@@ -27,6 +27,9 @@ use crate::state::Api;
 /// Between two commits of the index, each of which syncs several files.
 const INDEXED_EVERY: Duration = Duration::from_millis(300);
 
+/// Between two looks at which subjects were written.
+const WRITES_COUNTED_EVERY: Duration = Duration::from_millis(200);
+
 const INDEX_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// After a failure.
@@ -38,8 +41,23 @@ pub struct Following {
     backend: Arc<dyn Backend>,
     search: OnceLock<Arc<Search>>,
     channels: Mutex<Channels>,
+    written: Mutex<Written>,
     waiting: Arc<Waiting>,
     catalog: Catalog,
+}
+
+/// How often each subject was written since this node started.
+#[derive(Debug, Default)]
+struct Written {
+    /// The log index up to which commands are counted; none before the first look.
+    through: Option<i64>,
+    counts: BTreeMap<String, u64>,
+}
+
+impl Written {
+    fn count(&mut self, subject: &str) {
+        *self.counts.entry(subject.to_owned()).or_default() += 1;
+    }
 }
 
 /// Change events that were read together.
@@ -101,11 +119,12 @@ impl Following {
         let search =
             backend.running().map_or_else(OnceLock::new, |node| Arc::clone(node.search()).into());
         let (backend, waiting) = (Arc::clone(backend), Arc::clone(waiting));
-        let following =
-            Arc::new(Self { backend, search, channels: Mutex::default(), waiting, catalog });
+        let (channels, written) = Default::default();
+        let following = Arc::new(Self { backend, search, channels, written, waiting, catalog });
         if following.backend.serves_desks() {
             tokio::spawn(follow(Arc::downgrade(&following), Self::index));
             tokio::spawn(follow(Arc::downgrade(&following), Self::read_news));
+            tokio::spawn(follow(Arc::downgrade(&following), Self::count_writes));
         }
         following
     }
@@ -133,8 +152,35 @@ impl Following {
         };
         let new = records.ask(new).await?;
         new.iter().for_each(|event| self.waiting.ring(event.item()));
+        // Deadlines and jobs change a feature's rows under a subject of their own.
+        let subjects = BTreeSet::from_iter(new.iter().map(|event| event.item().0));
+        subjects.into_iter().for_each(|subject| self.written().count(subject));
         self.channels().publish(new.into());
         Ok(false)
+    }
+
+    async fn count_writes(self: Arc<Self>, records: Reader) -> anyhow::Result<bool> {
+        let known = self.written().through;
+        let new = move |from: &_| {
+            let latest = events::latest_command(from)?;
+            Ok((latest, events::written_after(from, known.unwrap_or(latest))?))
+        };
+        let (latest, subjects) = records.ask(new).await?;
+        self.written().through = Some(latest);
+        subjects.iter().for_each(|subject| self.written().count(subject));
+        sleep(WRITES_COUNTED_EVERY).await;
+        Ok(false)
+    }
+
+    /// A number for each subject, which grows when the subject is written.
+    #[must_use]
+    pub fn write_counts(&self) -> BTreeMap<String, u64> {
+        self.written().counts.clone()
+    }
+
+    fn written(&self) -> MutexGuard<'_, Written> {
+        // No code that can panic runs under the lock.
+        self.written.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn channels(&self) -> MutexGuard<'_, Channels> {

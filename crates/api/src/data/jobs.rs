@@ -6,12 +6,16 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_center::{Center, Wire};
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_store::jobs::{self, Job, JobCommand, JobState, JobView, Jobs, NewJob, errors};
+use tandem_store::jobs::{
+    self, CHUNK_BYTES, Job, JobCommand, JobState, JobView, Jobs, NewJob, errors,
+};
 use tokio::time::{Instant, sleep};
 
-use super::submit::{done, reader, submit};
+use super::submit::{done, reader, recorded, submit};
 use crate::auth::principal::Principal;
+use crate::backend::{Freshness, read};
 use crate::routing::answer::MaybeJob;
 use crate::routing::request_ids::request_id_reused;
 use crate::state::Api;
@@ -51,13 +55,16 @@ pub struct Upload<'a> {
     input: i64,
     parts: u32,
     chunks: u32,
+    /// The last parts, which wait until they fill a command.
+    unsent: Vec<Wire>,
 }
 
 impl<'a> Upload<'a> {
     /// An empty input.
     #[must_use]
     pub fn new(api: &'a Api, who: &'a Principal) -> Self {
-        Self { api, who, input: rand::random::<i64>() | i64::MIN, parts: 0, chunks: 0 }
+        let input = rand::random::<i64>() | i64::MIN;
+        Self { api, who, input, parts: 0, chunks: 0, unsent: Vec::new() }
     }
 
     /// Adds what one step reads.
@@ -70,11 +77,33 @@ impl<'a> Upload<'a> {
         if self.api.backend.has_no_room() {
             return Err(crate::errors::disk_full());
         }
-        for command in JobCommand::upload(self.input, self.parts, part) {
-            submit::<Jobs>(self.api, Some(self.who), None, &command).await?;
-            self.chunks += 1;
+        if self.unsent.iter().map(|part| part.0.len()).sum::<usize>() + part.len() > CHUNK_BYTES {
+            self.send().await?;
         }
+        self.unsent.push(part.into());
         self.parts += 1;
+        Ok(())
+    }
+
+    async fn send(&mut self) -> Result<(), ErrorBody> {
+        let (input, parts) = (self.input, std::mem::take(&mut self.unsent));
+        let first = self.parts - parts.len() as u32;
+        let version = read(&*self.api.backend, Freshness::Local, Center::version).await?;
+        let mut commands = Vec::new();
+        if version >= 7 && parts.len() > 1 {
+            self.chunks += parts.len() as u32;
+            commands.push(JobCommand::UploadParts { input, first, parts });
+        } else {
+            for (part, content) in (first..).zip(&parts) {
+                commands.extend(JobCommand::upload(input, part, &content.0));
+            }
+            self.chunks += commands.len() as u32;
+        }
+        for command in commands {
+            let index = submit::<Jobs>(self.api, Some(self.who), None, &command).await?;
+            // The log is faster than the writer, which would get megabytes at once. If it is far behind, the upload goes on.
+            let _behind = recorded(self.api, index).await;
+        }
         Ok(())
     }
 
@@ -85,7 +114,8 @@ impl<'a> Upload<'a> {
     }
 
     /// Starts the job and returns its id. If `command` was used before, that is the id of the earlier job.
-    pub async fn start(self, job: NewJob, command: Option<String>) -> Result<i64, ErrorBody> {
+    pub async fn start(mut self, job: NewJob, command: Option<String>) -> Result<i64, ErrorBody> {
+        self.send().await?;
         let start = JobCommand::Start { job, input: self.input, chunks: self.chunks };
         done::<Jobs>(self.api, Some(self.who), command, &start).await
     }

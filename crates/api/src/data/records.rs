@@ -1,20 +1,17 @@
-//! What the handlers that read rows share: the reader, phone numbers, time zones and exported files.
+//! What the handlers that read rows share: the reader, phone numbers, time zones and kinds of files.
 
 use std::path::{Path, PathBuf};
 
-use actix_web::HttpResponse;
-use actix_web::body::MessageBody;
-use actix_web::http::header;
 use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::directory::DialPlan;
 use tandem_center::numbering::is_number;
 use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_store::sheets::Format;
 
 use crate::backend::{Freshness, catch_up, read};
 use crate::errors;
-use crate::routing::answer::Sheet;
 use crate::state::Api;
 
 /// A kind of file.
@@ -34,7 +31,7 @@ pub async fn reader(api: &Api) -> Result<tandem_store::Reader, Unavailable> {
     api.backend.records().ok_or(Unavailable::Store)
 }
 
-/// Where files are written before they are sent: on the disk of the records.
+/// Where temporary files are written: on the disk of the records.
 pub fn beside(reader: &tandem_store::Reader) -> PathBuf {
     reader.file().parent().map_or_else(PathBuf::new, Path::to_owned)
 }
@@ -44,16 +41,12 @@ pub fn not_written(error: &dyn std::fmt::Display) -> ErrorBody {
     Unavailable::Store.into()
 }
 
-impl FileFormat {
-    /// A file of this kind, to be saved under this name.
-    pub fn answer(self, name: &str, file: impl MessageBody + 'static) -> Sheet {
-        let (kind, ending) = match self {
-            Self::Csv => ("text/csv; charset=utf-8; header=present", "csv"),
-            Self::Xlsx => (crate::routing::answer::XLSX, "xlsx"),
-        };
-        let saved = format!("attachment; filename=\"{name}.{ending}\"");
-        let saved = (header::CONTENT_DISPOSITION, saved);
-        Sheet(HttpResponse::Ok().content_type(kind).insert_header(saved).body(file))
+impl From<FileFormat> for Format {
+    fn from(format: FileFormat) -> Self {
+        match format {
+            FileFormat::Csv => Self::Csv,
+            FileFormat::Xlsx => Self::Xlsx,
+        }
     }
 }
 

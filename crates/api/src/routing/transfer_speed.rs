@@ -31,6 +31,12 @@ impl Progress {
         self.bytes += bytes as u64;
     }
 
+    /// Leaves out a time in which the client had to wait for us.
+    #[must_use]
+    pub fn without(self, waited: Duration) -> Self {
+        Self { begun: self.begun + waited, last: self.last + waited, ..self }
+    }
+
     /// When the transfer times out unless more bytes arrive.
     pub fn deadline(&self) -> Instant {
         let earned = Duration::from_millis(self.bytes * 1_000 / BYTES_A_SECOND_MIN);

@@ -47,12 +47,6 @@ pub enum PortEvent {
         /// The port that died.
         key: PortKey,
     },
-    /// Somebody speaks at a port whose [`RecordTap`](super::RecordTap) asks for that.
-    /// Told twice a second at most.
-    Voice {
-        /// The port.
-        key: PortKey,
-    },
     /// A packet's samples at 8 kHz, from a port whose plan streams them.
     Audio {
         /// The port.

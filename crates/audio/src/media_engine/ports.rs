@@ -67,6 +67,19 @@ impl Reservation {
         &self.pair().rtcp
     }
 
+    /// Throws away the RTP that waits ahead of the peer's first packet. Nobody reads a port while its call rings, and the peer
+    /// of the call before may still have been sending.
+    pub(super) fn drop_strays(&self, peer: Option<SocketAddr>) {
+        let next = |flags| rustix::net::recvfrom(self.rtp(), &mut [0_u8; 1], flags).ok()?.2;
+        for _ in 0..DRAIN_MAX {
+            let source = next(RecvFlags::PEEK).and_then(|it| SocketAddr::try_from(it).ok());
+            if source.is_none() || source == peer {
+                return;
+            }
+            next(RecvFlags::empty());
+        }
+    }
+
     fn pair(&self) -> &Pair {
         self.pair.as_ref().expect("the pair leaves in drop only")
     }

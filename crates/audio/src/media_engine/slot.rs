@@ -13,18 +13,11 @@ use tandem_settings::clock::unix_ms;
 use super::encryption::Encryption;
 use super::local::{Local, Shortcut};
 use super::ports::Reservation;
-use super::recorder::{Batch, Recorder, Tap};
+use super::recorder::{Packet, Recorder, Tap};
 
 /// Panics of one port before it is left silent until its next plan: one that dies at every
 /// packet would cost the others their time.
 const DEATHS_MAX: u32 = 16;
-
-/// Recorded bytes that are handed to the recorder however young they are.
-const BATCH_BYTES: usize = 16 * 1024;
-
-/// How old the first packet of a batch becomes before it is handed over: what a crash can take
-/// from a recording begins with this.
-pub(super) const BATCH_AGE: Duration = Duration::from_millis(200);
 
 /// A round that comes this late after the last one, without a lease: the process was stopped, and
 /// what waits in the sockets was said to it then.
@@ -52,15 +45,8 @@ pub(super) struct Slot {
     shortcut: Option<Shortcut>,
     /// The address for which that was looked up.
     remote: Option<SocketAddr>,
-    tap: Option<Tapped>,
+    tap: Option<Tap>,
     deaths: u32,
-}
-
-/// What is being recorded of a port, and what has not been handed over yet.
-#[derive(Debug)]
-struct Tapped {
-    tap: Tap,
-    batch: Batch,
 }
 
 impl Slot {
@@ -109,70 +95,50 @@ impl Slot {
         self.shortcut = remote.and_then(|at| local.connect(self.key, self.sockets.local(), at));
     }
 
-    pub(super) fn apply(&mut self, plan: PortPlan, recorder: &Recorder, now: Instant) {
+    pub(super) fn apply(&mut self, plan: PortPlan, recorder: &mut Recorder, now: Instant) {
         self.deaths = 0;
         self.encryption.follow(&plan, &mut self.port);
         let codec = plan.codec.kind;
         let unchanged = match (&self.tap, &plan.record) {
-            (Some(old), Some(new)) => old.tap.is(new),
+            (Some(old), Some(new)) => old.is(new),
             (None, None) => true,
             (Some(_), None) | (None, Some(_)) => false,
         };
         if !unchanged {
-            self.end_recording(recorder);
-            self.tap =
-                plan.record.as_ref().map(|RecordTap { path, channel, epoch, tells_voice }| {
-                    let tap = Tap {
-                        path: Arc::from(path.as_path()),
-                        channel: *channel,
-                        epoch: *epoch,
-                        tells_voice: *tells_voice,
-                        codec,
-                        key: self.key,
-                    };
-                    recorder.join(&tap, now);
-                    Tapped { tap, batch: Batch::default() }
-                });
+            self.end_recording(recorder, now);
+            self.tap = plan.record.as_ref().map(|RecordTap { path, channel, epoch }| {
+                let tap = Tap {
+                    path: Arc::from(path.as_path()),
+                    channel: *channel,
+                    epoch: *epoch,
+                    codec,
+                    key: self.key,
+                };
+                recorder.join(&tap, now);
+                tap
+            });
         }
         self.port.apply(plan, now);
     }
 
     /// Keeps a packet for the recording.
     pub(super) fn record(
-        &mut self,
+        &self,
         heard: &Heard,
         datagram: &[u8],
-        recorder: &Recorder,
+        recorder: &mut Recorder,
         now: Instant,
     ) {
-        if let (Some(tapped), What::Audio | What::LateAudio) = (&mut self.tap, heard.what) {
-            if tapped.tap.codec != heard.codec {
-                recorder.write(&tapped.tap, std::mem::take(&mut tapped.batch));
-                tapped.tap.codec = heard.codec;
-            }
-            tapped.batch.push(heard, &datagram[heard.payload.clone()], now);
-            if tapped.batch.bytes() >= BATCH_BYTES || tapped.batch.age(now) >= BATCH_AGE {
-                recorder.write(&tapped.tap, std::mem::take(&mut tapped.batch));
-            }
+        if self.tap.is_some() && matches!(heard.what, What::Audio | What::LateAudio) {
+            let (codec, timestamp) = (heard.codec, heard.header.timestamp);
+            let packet = Packet { key: self.key, codec, timestamp, arrived: now };
+            recorder.write(packet, &datagram[heard.payload.clone()]);
         }
     }
 
-    /// Whether it is being recorded.
-    pub(super) fn is_recorded(&self) -> bool {
-        self.tap.is_some()
-    }
-
-    /// Hands over what has been kept.
-    pub(super) fn flush_recording(&mut self, recorder: &Recorder) {
-        if let Some(tapped) = self.tap.as_mut().filter(|tapped| tapped.batch.bytes() > 0) {
-            recorder.write(&tapped.tap, std::mem::take(&mut tapped.batch));
-        }
-    }
-
-    pub(super) fn end_recording(&mut self, recorder: &Recorder) {
-        self.flush_recording(recorder);
-        if let Some(tapped) = self.tap.take() {
-            recorder.leave(&tapped.tap);
+    pub(super) fn end_recording(&mut self, recorder: &mut Recorder, now: Instant) {
+        if self.tap.take().is_some() {
+            recorder.leave(self.key, now);
         }
     }
 

@@ -122,7 +122,44 @@ fn a_call_that_comes_here_waits_for_its_port_until_another_one_leaves_it() {
     site.is_heard();
 }
 
-/// An engine whose only port plays music to a phone.
+#[test]
+fn sockets_that_never_got_a_plan_are_released_though_nothing_else_happens() {
+    let site = Site::on(42_120..=42_129);
+    site.engine.attach(CALLER, site.engine.reserve(HERE).unwrap());
+    site.is_done();
+    site.engine.close(CALLER);
+    let begin = Instant::now();
+    while site.engine.stats().pairs_in_use > 0 {
+        assert!(begin.elapsed() < TIMEOUT, "the sockets are not released");
+        std::thread::sleep(Duration::from_millis(5));
+    }
+}
+
+#[test]
+fn what_another_peer_sent_before_a_port_opened_is_not_heard_but_its_own_peer_is() {
+    let (site, former) = (Site::on(42_130..=42_139), UdpSocket::bind((HERE, 0)).unwrap());
+    let reservation = site.engine.reserve(HERE).unwrap();
+    let port = reservation.local();
+    site.engine.attach(CALLER, reservation);
+    for (peer, ssrc, packets) in [(&former, 7, 20), (&site.phone, 1, 3)] {
+        for sequence in 1..=packets {
+            let header = [0x80, 8, 0, sequence, 0, 0, sequence, 0, 0, 0, 0, ssrc];
+            peer.send_to(&[&header[..], &[ssrc; 160]].concat(), port).unwrap();
+        }
+    }
+    let remote = Some(site.phone.local_addr().unwrap());
+    site.engine.apply(CALLER, PortPlan { source: Source::Echo, remote, ..PortPlan::new(PCMA) });
+    site.phone.set_read_timeout(Some(TIMEOUT)).unwrap();
+    let heard = std::iter::repeat_with(|| {
+        let mut packet = [0; 2_048];
+        site.phone.recv(&mut packet).unwrap();
+        packet[12]
+    });
+    assert_eq!(heard.filter(|byte| *byte <= 7).take(3).collect::<Vec<_>>(), [1, 1, 1]);
+    former.set_nonblocking(true).unwrap();
+    assert!(former.recv(&mut [0; 2_048]).is_err(), "the former peer was answered");
+}
+
 /// Passes on what it receives, or refuses it.
 struct Local(Option<mpsc::Sender<(Weak<Inlet>, Vec<u8>)>>);
 
@@ -173,6 +210,7 @@ fn what_a_peer_in_the_process_refuses_goes_through_the_socket() {
     site.is_heard();
 }
 
+/// An engine whose only port plays music to a phone.
 struct Site {
     engine: Engine,
     lease: Lease,

@@ -19,13 +19,12 @@ use tandem_media::rtp::DATAGRAM_BYTES_MAX;
 
 use super::event::PortEvent;
 use super::local::Packets;
-use super::slot::BATCH_AGE;
 use super::wheel::Beat;
 use super::worker::{Worker, slot_mut};
 
 /// How long the housekeeping takes to visit every port: reports, keep-alives, silent peers.
 const HOUSEKEEPING: Duration = Duration::from_secs(1);
-/// The pieces in which it does so.
+/// The pieces in which it does so. Recorded packets wait for the next piece, and a crash can take them.
 const HOUSEKEEPING_STEPS: u32 = 20;
 
 /// The rates at which somebody may want samples.
@@ -116,26 +115,13 @@ impl Worker {
         buffers.beats = beats;
     }
 
-    /// Hands over what was heard of recorded ports, those too whose peers have fallen silent.
-    fn flush_recordings(&mut self) {
-        if self.flush_due > self.now {
-            return;
-        }
-        self.flush_due = self.now + BATCH_AGE;
-        let Self { recorded, slots, recorder, .. } = self;
-        recorded.retain(|index| {
-            let slot = slot_mut(slots, *index).filter(|slot| slot.is_recorded());
-            slot.map(|slot| slot.flush_recording(recorder)).is_some()
-        });
-    }
-
-    /// Visits some ports: reports, keep-alives, silent peers; and all that are recorded. Whether it was time to.
+    /// Visits some ports: reports, keep-alives, silent peers. Hands over what was recorded. Whether it was time to.
     pub(super) fn keep_house(&mut self, buffers: &mut Buffers) -> bool {
-        self.flush_recordings();
         if self.visit_due > self.now {
             return false;
         }
         self.visit_due = self.now + HOUSEKEEPING / HOUSEKEEPING_STEPS;
+        self.recorder.flush();
         let slots = self.slots.len();
         for _ in 0..slots.div_ceil(HOUSEKEEPING_STEPS as usize) {
             self.visited = (self.visited + 1) % slots;
@@ -189,7 +175,7 @@ impl Worker {
         };
         self.round.packets_in += 1;
         self.round.lost += u64::from(heard.lost);
-        slot.record(&heard, datagram, &self.recorder, self.now);
+        slot.record(&heard, datagram, &mut self.recorder, self.now);
         slot.port.handle_voice(&heard, &datagram[heard.payload.clone()], self.now);
         let listens = slot.port.needs_samples() && heard.what == What::Audio;
         // Back in place below; after a panic the call is linked anew.

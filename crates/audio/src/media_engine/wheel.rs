@@ -57,9 +57,10 @@ impl Wheel {
         }
     }
 
-    /// When [`Wheel::take_due`] has something.
+    /// When [`Wheel::take_due`] has a beat. Nobody needs to wake for the empty slots before it.
     pub(super) fn next_due(&self) -> Option<Instant> {
-        (self.beats > 0).then_some(self.due)
+        let empty = (0..SLOTS).find(|step| !self.slots[(self.next + step) % SLOTS].is_empty())?;
+        Some(self.due + SLOT * empty as u32)
     }
 
     /// The beats of the next slot that is due, into `beats`. False when none is.
@@ -102,6 +103,24 @@ mod tests {
             assert!(now <= 2, "{now} at once");
         }
         assert_eq!(counts, [50; 20]);
+    }
+
+    #[test]
+    fn each_wake_up_has_a_beat_and_each_beat_keeps_its_pace() {
+        let start = Instant::now();
+        let mut wheel = Wheel::new(start);
+        (0..3).for_each(|port| wheel.add(Beat::Port(port), start));
+        wheel.remove(Beat::Port(1));
+        let (mut beats, mut woken) = (Vec::new(), Vec::new());
+        for _ in 0..5 {
+            let (now, mut due) = (wheel.next_due().unwrap(), Vec::new());
+            while wheel.take_due(now, &mut beats) {
+                due.extend_from_slice(&beats);
+            }
+            woken.push(((now - start).as_millis(), due));
+        }
+        let expected = [(0, 0), (4, 2), (20, 0), (24, 2), (40, 0)];
+        assert_eq!(woken, expected.map(|(ms, port)| (ms, vec![Beat::Port(port)])));
     }
 
     #[test]

@@ -10,7 +10,7 @@
 //! its plan. This file is the life of the thread and of its ports; what happens to packets is
 //! in `traffic`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io;
 use std::mem;
 use std::os::fd::OwnedFd;
@@ -80,13 +80,12 @@ pub(super) struct Worker {
     free: Vec<u32>,
     pub(super) links: Links,
     waiting: BTreeMap<PortKey, Waiting>,
+    /// Sockets that wait for their plan, as those of a call that rings.
+    unplanned: BTreeMap<PortKey, Reservation>,
     pub(super) wheel: Wheel,
     /// The slot that the housekeeping visits next, and when it goes on.
     pub(super) visited: usize,
     pub(super) visit_due: Instant,
-    /// The slots that are recorded, and when their batches are looked at.
-    pub(super) recorded: BTreeSet<u32>,
-    pub(super) flush_due: Instant,
     pub(super) round: Round,
     /// When the round began.
     pub(super) now: Instant,
@@ -96,12 +95,11 @@ pub(super) struct Worker {
     clock: (Instant, u64),
 }
 
-/// The halves of a port that came first.
+/// What has come for a port that is not open yet, apart from its sockets.
 #[derive(Debug, Default)]
 struct Waiting {
     plan: Option<Described>,
     state: Option<PortState>,
-    sockets: Option<Reservation>,
 }
 
 /// What a round found.
@@ -143,13 +141,12 @@ impl Worker {
             free: Vec::new(),
             links: Links::default(),
             waiting: BTreeMap::new(),
+            unplanned: BTreeMap::new(),
             holding: BTreeMap::new(),
             hold_due: now,
             wheel: Wheel::new(now),
             visited: 0,
             visit_due: now,
-            recorded: BTreeSet::new(),
-            flush_due: now,
             round: Round::default(),
             now,
             working: 0,
@@ -229,7 +226,9 @@ impl Worker {
 
     /// Waits, then reads every ready socket until none has anything left.
     fn take_ready(&mut self, ready: &mut Vec<epoll::Event>, buffers: &mut Buffers) -> Ready {
-        let visit = (!self.links.is_empty()).then_some(self.visit_due);
+        // Closing a port does not wake the thread, so it looks by itself for as long as it has any sockets.
+        let has_sockets = !self.links.is_empty() || !self.unplanned.is_empty();
+        let visit = has_sockets.then_some(self.visit_due);
         let hold = (!self.holding.is_empty()).then_some(self.hold_due);
         let due = [self.wheel.next_due(), visit, hold].into_iter().flatten().min();
         let mut timeout = due.map(|due| {
@@ -285,7 +284,7 @@ impl Worker {
             self.holding.remove(&key);
         }
         if resume.is_some() || attach.is_some() || plan.is_some() {
-            self.handle_change(key, Waiting { plan, state: resume, sockets: attach });
+            self.handle_change(key, Waiting { plan, state: resume }, attach);
         }
         let index = self.links.index(key);
         if let Some(index) = index.filter(|_| !keys.is_empty()) {
@@ -306,8 +305,7 @@ impl Worker {
     /// moment: one that a woken process began while its address was another node's, which chose
     /// ports on it as well.
     fn hold(&mut self, key: PortKey, hold: Hold) -> Option<Reservation> {
-        let waits = self.waiting.get(&key).is_some_and(|waiting| waiting.sockets.is_some());
-        if waits || self.links.index(key).is_some() {
+        if self.unplanned.contains_key(&key) || self.links.index(key).is_some() {
             return None;
         }
         let Hold { ip, rtp_port, tries } = hold;
@@ -334,14 +332,14 @@ impl Worker {
         self.hold_due = self.now + HOLD_EVERY;
         for (key, hold) in mem::take(&mut self.holding) {
             if let Some(sockets) = self.hold(key, hold) {
-                self.handle_change(key, Waiting { sockets: Some(sockets), ..Waiting::default() });
+                self.handle_change(key, Waiting::default(), Some(sockets));
             }
         }
     }
 
     /// A new plan for an open port, or halves of one that is to be opened.
-    fn handle_change(&mut self, key: PortKey, change: Waiting) {
-        let Waiting { plan, state, sockets } = change;
+    fn handle_change(&mut self, key: PortKey, change: Waiting, sockets: Option<Reservation>) {
+        let Waiting { plan, state } = change;
         if let Some(index) = self.links.index(key) {
             if let Some(sockets) = sockets {
                 self.move_to(key, sockets);
@@ -352,32 +350,24 @@ impl Worker {
             }
             return;
         }
-        let waiting = self.waiting.entry(key).or_default();
-        waiting.plan = plan.or(waiting.plan.take());
-        waiting.state = state.or(waiting.state.take());
-        waiting.sockets = sockets.or(waiting.sockets.take());
-        if let (Some(_), Some(_)) = (&waiting.plan, &waiting.sockets)
-            && let Some(Waiting { plan: Some(described), state, sockets: Some(sockets) }) =
-                self.waiting.remove(&key)
-        {
-            self.open(key, described.plan.clone(), state, sockets);
-            if let Some(index) = self.links.index(key) {
-                self.settle_doubt(index, &described);
+        let before = self.waiting.remove(&key).unwrap_or_default();
+        let (plan, state) = (plan.or(before.plan), state.or(before.state));
+        match (plan, sockets.or(self.unplanned.remove(&key))) {
+            (Some(described), Some(sockets)) => {
+                self.open(key, described.plan.clone(), state, sockets);
+                if let Some(index) = self.links.index(key) {
+                    self.settle_doubt(index, &described);
+                }
             }
-        }
-        if self.waiting.len() > WAITING_MAX {
-            self.forget_plan();
-        }
-    }
-
-    /// Drops the oldest call's plan that waits for its sockets.
-    fn forget_plan(&mut self) {
-        let without = |(key, waiting): (&PortKey, &Waiting)| match waiting.sockets {
-            Some(_) => None,
-            None => Some(*key),
-        };
-        if let Some(key) = self.waiting.iter().find_map(without) {
-            self.waiting.remove(&key);
+            (plan, sockets) => {
+                self.unplanned.extend(sockets.map(|sockets| (key, sockets)));
+                if plan.is_some() || state.is_some() {
+                    self.waiting.insert(key, Waiting { plan, state });
+                }
+                if self.waiting.len() > WAITING_MAX {
+                    self.waiting.pop_first();
+                }
+            }
         }
     }
 
@@ -398,6 +388,7 @@ impl Worker {
             self.tell(PortEvent::Died { key });
             return;
         }
+        sockets.drop_strays(plan.remote);
         let port = new_port(key, plan.clone(), state, self.now);
         let mut slot = Slot::new(key, sockets, port);
         if !self.lease.holds() {
@@ -427,10 +418,7 @@ impl Worker {
         self.guard(index, |worker| {
             if let Some(slot) = slot_mut(&mut worker.slots, index) {
                 slot.connect(plan.remote, &worker.local);
-                slot.apply(plan, &worker.recorder, worker.now);
-                if slot.is_recorded() {
-                    worker.recorded.insert(index);
-                }
+                slot.apply(plan, &mut worker.recorder, worker.now);
             }
         });
         let Some(key) = self.slot(index).map(|slot| slot.key) else {
@@ -450,6 +438,7 @@ impl Worker {
 
     pub(super) fn close(&mut self, key: PortKey, how: Close) {
         self.waiting.remove(&key);
+        self.unplanned.remove(&key);
         self.holding.remove(&key);
         let Some(index) = self.links.index(key) else {
             return;
@@ -460,7 +449,7 @@ impl Worker {
         let Some(mut slot) = self.slots[index as usize].take() else {
             return;
         };
-        slot.end_recording(&self.recorder);
+        slot.end_recording(&mut self.recorder, self.now);
         self.tell_quality(&slot);
         for socket in [slot.sockets.rtp(), slot.sockets.rtcp()] {
             // Its number may be given out again at once, so it must not stay watched.

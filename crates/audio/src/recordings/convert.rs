@@ -188,6 +188,8 @@ impl Default for Converting {
 #[derive(Debug)]
 pub(super) struct Converter {
     pub(super) folder: PathBuf,
+    /// The folder of the parts' peaks, which has a limit of its own.
+    pub(super) peaks: PathBuf,
     pub(super) config: Converting,
     turns: Semaphore,
     aside: AtomicU64,
@@ -202,13 +204,21 @@ impl Converter {
                 File::open(path).and_then(|file| Content::plain(file)?.read_at(0, HEADER_BYTES));
             start.is_ok_and(|start| key_of(path, &start) == keys.current())
         };
-        let left = fs::read_dir(&folder).into_iter().flatten().filter_map(Result::ok);
+        let peaks = folder.join("peaks");
+        let left = [&folder, &peaks].into_iter().flat_map(fs::read_dir).flatten().flatten();
         for path in
             left.map(|entry| entry.path()).filter(|path| is_unfinished(path) || !is_current(path))
         {
             drop(fs::remove_file(path));
         }
-        Self { folder, config, turns: Semaphore::new(CONVERSIONS_MAX), aside: AtomicU64::new(0) }
+        let (turns, aside) = (Semaphore::new(CONVERSIONS_MAX), AtomicU64::new(0));
+        Self { folder, peaks, config, turns, aside }
+    }
+
+    /// A name under which this file can be written until it is whole.
+    pub(super) fn aside(&self, path: &Path) -> PathBuf {
+        let number = self.aside.fetch_add(1, Ordering::Relaxed);
+        path.with_extension(format!("{number}.{SUFFIX_ASIDE}"))
     }
 
     /// Says in the log what cannot be converted here.
@@ -284,8 +294,7 @@ async fn made(download: Download, format: Format, path: PathBuf) -> Result<Conte
         return Ok(file);
     }
     fs::create_dir_all(&converter.folder)?;
-    let number = converter.aside.fetch_add(1, Ordering::Relaxed);
-    let aside = path.with_extension(format!("{number}.{SUFFIX_ASIDE}"));
+    let aside = converter.aside(&path);
     let within = converter.config.within + Duration::from_secs(download.bytes() / BYTES_A_SECOND);
     let work = async {
         match format.options() {
@@ -309,7 +318,11 @@ async fn made(download: Download, format: Format, path: PathBuf) -> Result<Conte
 }
 
 /// The file is whole: it is encrypted and gets its name. Opened before others may remove it.
-fn keep(own: &Recordings, id: &str, (aside, path): (&Path, &Path)) -> io::Result<Content> {
+pub(super) fn keep(
+    own: &Recordings,
+    id: &str,
+    (aside, path): (&Path, &Path),
+) -> io::Result<Content> {
     let keys = own.files.keys();
     if keys.current().is_some() {
         let plain = Content::plain(File::open(aside)?)?;

@@ -3,7 +3,7 @@
 use std::io;
 use std::sync::Arc;
 
-use tandem_media::ogg_opus::stored::{HEADER_BYTES_MAX, Header};
+use tandem_media::ogg_opus::stored::{Block, HEADER_BYTES_MAX, Header};
 use tokio::task::spawn_blocking;
 
 use super::joined::FRAME_BYTES;
@@ -27,13 +27,10 @@ impl Recordings {
         (from, bytes): (u64, u64),
         last: &mut Option<Decoded>,
     ) -> io::Result<Vec<u8>> {
-        let damaged = || io::Error::other(format!("{} cannot be decoded", part.id));
         let mut decoded = match last.take().filter(|last| last.part == part.id) {
             Some(decoded) => decoded,
             None => {
-                let bytes = HEADER_BYTES_MAX.min(part.bytes);
-                let start = self.read_from(sources, &part.id, 0, bytes).await?;
-                let header = Arc::new(Header::read(&start).ok_or_else(damaged)?);
+                let header = self.opus_header((part, sources)).await?;
                 Decoded { part: part.id.clone(), header, from: 0, audio: Vec::new() }
             }
         };
@@ -41,12 +38,8 @@ impl Recordings {
         while (read.len() as u64) < bytes {
             let at = from + read.len() as u64;
             if !(decoded.from..decoded.from + decoded.audio.len() as u64).contains(&at) {
-                let (header, frame) = (Arc::clone(&decoded.header), at / FRAME_BYTES);
-                let range = header.bytes_for(frame).ok_or_else(damaged)?;
-                let length = range.end.saturating_sub(range.start);
-                let pages = self.read_from(sources, &part.id, range.start, length).await?;
-                let block = spawn_blocking(move || header.decode(frame, &pages)).await?;
-                let block = block.ok_or_else(damaged)?;
+                let frame = at / FRAME_BYTES;
+                let block = self.opus_block((part, sources), &decoded.header, frame, 1).await?;
                 decoded.from = block.frames.start * FRAME_BYTES;
                 decoded.audio = block.samples.into_iter().flat_map(i16::to_le_bytes).collect();
             }
@@ -56,4 +49,32 @@ impl Recordings {
         *last = Some(decoded);
         Ok(read)
     }
+
+    pub(super) async fn opus_header(
+        &self,
+        (part, sources): (&Part, &[u64]),
+    ) -> io::Result<Arc<Header>> {
+        let start = self.read_part((part, sources), 0, HEADER_BYTES_MAX.min(part.bytes)).await?;
+        Header::read(&start).map(Arc::new).ok_or_else(|| damaged(part))
+    }
+
+    /// The block that has this frame, as [`Header::skim`] gives it.
+    pub(super) async fn opus_block(
+        &self,
+        (part, sources): (&Part, &[u64]),
+        header: &Arc<Header>,
+        frame: u64,
+        one_in: u64,
+    ) -> io::Result<Block> {
+        let range = header.bytes_for(frame).ok_or_else(|| damaged(part))?;
+        let length = range.end.saturating_sub(range.start);
+        let pages = self.read_part((part, sources), range.start, length).await?;
+        let header = Arc::clone(header);
+        let block = spawn_blocking(move || header.skim(frame, &pages, one_in)).await?;
+        block.ok_or_else(|| damaged(part))
+    }
+}
+
+fn damaged(part: &Part) -> io::Error {
+    io::Error::other(format!("{} cannot be decoded", part.id))
 }

@@ -1,8 +1,8 @@
 //! Recordings that were deleted: whatever this node has of them goes, and does not come back.
 //!
 //! The records say what was deleted, on every node; this node's files follow them, a second later or
-//! when it is started again. Parts, copies, half copies, what was set aside as damaged and what was
-//! converted are all named after their recording. Decides nothing.
+//! when it is started again. Parts, copies, half copies, what was set aside as damaged, what was
+//! converted and peaks are all named after their recording. Decides nothing.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -123,9 +123,8 @@ impl Recordings {
     /// Every file that is of some recording.
     fn paths(&self) -> io::Result<Vec<PathBuf>> {
         let mut files = Vec::new();
-        for folder in
-            [&self.folder.path, &self.folder.path.join("incoming"), &self.converter.folder]
-        {
+        let (parts, converter) = (&self.folder.path, &self.converter);
+        for folder in [parts, &parts.join("incoming"), &converter.folder, &converter.peaks] {
             let entries = match fs::read_dir(folder) {
                 Ok(entries) => entries,
                 Err(error) if error.kind() == io::ErrorKind::NotFound => continue,

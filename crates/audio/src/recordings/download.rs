@@ -40,7 +40,7 @@ pub struct Download {
     parts: Arc<[Part]>,
     /// Some of it is still being written.
     is_growing: bool,
-    /// For each part, the nodes that have it.
+    /// For each part, the nodes that have it. One that is lost, or still on its way from the bucket, has none.
     sources: Arc<[Vec<u64>]>,
     etag: Arc<str>,
     form: Form,
@@ -117,6 +117,16 @@ impl Download {
             Form::Stored => self.parts[0].bytes,
             Form::File(file) => file.size(),
         }
+    }
+
+    /// Samples of each channel.
+    pub(super) fn frames(&self) -> u64 {
+        self.samples() / 2
+    }
+
+    /// What the linear file consists of.
+    pub(super) fn pieces(&self) -> &[Piece] {
+        &self.layout.pieces
     }
 
     /// Samples of both channels together.
@@ -213,11 +223,38 @@ impl Download {
             let mut last = self.decoded.lock().await;
             return self.recordings.decode((part, sources), (from, bytes), &mut last).await;
         }
-        self.recordings.read_from(sources, &part.id, from + PART_HEADER_BYTES as u64, bytes).await
+        self.recordings.wav_audio((part, sources), from, bytes).await
     }
 }
 
 impl Recordings {
+    /// Exactly these bytes of the audio of a WAV part.
+    pub(super) async fn wav_audio(
+        &self,
+        part: (&Part, &[u64]),
+        from: u64,
+        bytes: u64,
+    ) -> io::Result<Vec<u8>> {
+        self.read_part(part, from + PART_HEADER_BYTES as u64, bytes).await
+    }
+
+    /// Exactly these bytes of a part's file. One that no node had is read from the bucket until its copy is here.
+    pub(super) async fn read_part(
+        &self,
+        (part, sources): (&Part, &[u64]),
+        from: u64,
+        bytes: u64,
+    ) -> io::Result<Vec<u8>> {
+        let Some(key) = part.key().filter(|_| sources.is_empty()) else {
+            return self.read_from(sources, &part.id, from, bytes).await;
+        };
+        let read = match self.files.read_here(&key, from, bytes).await? {
+            Some(read) => read,
+            None => self.files.read_in_bucket(&key, from, bytes).await?,
+        };
+        if read.len() as u64 == bytes { Ok(read) } else { Err(io::ErrorKind::UnexpectedEof.into()) }
+    }
+
     /// Exactly these bytes of a part's file, from the first of these nodes that gives them.
     pub(super) async fn read_from(
         &self,

@@ -12,11 +12,15 @@ use futures_util::future::join_all;
 use tandem_center::RecordingId;
 use tandem_files::MissingKey;
 use tokio::task::spawn_blocking;
+use tokio::time::timeout;
 
 use super::{Download, NoRecording, Part, PartId, Recordings};
 
 /// How long the others may take to say what they have.
 const ASK_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// The same while somebody waits to hear the recording, who would wait for a dead node again at every seek.
+const ASK_AT_ONCE_TIMEOUT: Duration = Duration::from_millis(200);
 
 /// What each node that answered knows of a recording. This node is first.
 type Answers = Vec<(u64, Vec<Part>)>;
@@ -27,6 +31,23 @@ impl Recordings {
     /// # Errors
     /// Nobody has it, or those who may have it do not answer.
     pub async fn get(self: &Arc<Self>, id: &RecordingId) -> Result<Download, NoRecording> {
+        self.find(id, false).await
+    }
+
+    /// The same for a player. It does not wait for slow members, nor for whole parts from the bucket, so the first bytes
+    /// from there are not verified against their part's hash.
+    ///
+    /// # Errors
+    /// As [`Self::get`], which may still succeed.
+    pub async fn get_at_once(self: &Arc<Self>, id: &RecordingId) -> Result<Download, NoRecording> {
+        self.find(id, true).await
+    }
+
+    async fn find(
+        self: &Arc<Self>,
+        id: &RecordingId,
+        is_urgent: bool,
+    ) -> Result<Download, NoRecording> {
         let (own, name) = (Arc::clone(self), Arc::clone(&id.0));
         let here = spawn_blocking(move || {
             let known = own.known(&name);
@@ -35,7 +56,7 @@ impl Recordings {
             Some((own.folder.catalog.parts(&name).unwrap_or_default(), known.ok()?))
         });
         let (listed, known) = here.await.ok().flatten().ok_or(NoRecording::Index)?;
-        let (mut answers, silent) = self.ask_others(id).await;
+        let (mut answers, silent) = self.ask_others(id, is_urgent).await;
         answers.insert(0, (self.files.node(), known));
         let (parts, mut sources) = merge(listed, &answers, &silent, self.files.has_bucket());
         if parts.is_empty() {
@@ -47,7 +68,7 @@ impl Recordings {
         let mut lost = Vec::new();
         for (at, part) in parts.iter().enumerate() {
             self.require_key(part, &mut sources[at]).await?;
-            if !sources[at].is_empty() {
+            if !sources[at].is_empty() || (is_urgent && self.begin_restore(part).await) {
                 continue;
             }
             if self.restore(part).await? {
@@ -97,15 +118,32 @@ impl Recordings {
         })
     }
 
+    /// Whether ranges of a part can be read from the object store. If so, it is fetched in the background.
+    async fn begin_restore(&self, part: &Part) -> bool {
+        let Some(key) = part.key() else { return false };
+        if self.files.read_in_bucket(&key, 0, 0).await.is_err() {
+            return false;
+        }
+        let files = Arc::clone(&self.files);
+        tokio::spawn(async move {
+            if let Err(error) = files.download(&key).await {
+                tracing::warn!(part = %key, %error, "a part is not fetched from the object store");
+            }
+        });
+        true
+    }
+
     /// The answers of the other members, and those who do not answer.
-    async fn ask_others(&self, id: &RecordingId) -> (Answers, BTreeSet<u64>) {
+    async fn ask_others(&self, id: &RecordingId, is_urgent: bool) -> (Answers, BTreeSet<u64>) {
         let (peers, target) = (self.files.peers(), format!("/node/v1/recordings/{id}"));
         let others = peers.others();
-        let asked: Vec<_> =
-            others.iter().map(|node| peers.call(*node, &target, None, ASK_TIMEOUT)).collect();
+        // A member that only misses the short limit does not count as silent for the file store.
+        let within = if is_urgent { ASK_AT_ONCE_TIMEOUT } else { Duration::MAX };
+        let ask = |node: &u64| timeout(within, peers.call(*node, &target, None, ASK_TIMEOUT));
+        let asked: Vec<_> = others.iter().map(ask).collect();
         let (mut answers, mut silent) = (Vec::new(), BTreeSet::new());
         for (node, answer) in others.into_iter().zip(join_all(asked).await) {
-            let parts = answer.map_err(io::Error::from);
+            let parts = answer.map_err(io::Error::from).and_then(|answer| Ok(answer?));
             match parts.and_then(|(_, body)| Ok(serde_json::from_slice::<Vec<Part>>(&body)?)) {
                 Ok(mut parts) => {
                     parts.retain(|part| part.id.recording == id.0);

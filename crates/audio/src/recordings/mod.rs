@@ -1,9 +1,10 @@
 //! Recordings: parts in the file store, served as one file.
 //!
 //! Read [`part`] first: a recording has one part for each node that carried the call. The recorder
-//! (in the media engine) writes them. `sealing` completes them, `listing` puts their names into the
-//! replicated rows (`catalog`), and the file store keeps two copies of each in the nodes' `folder`.
-//! `finding`, `joined` and `download` make one file of them, and `convert` makes other formats.
+//! (in the media engine) writes them. After a crash, `recovery` adds their last seconds. `sealing` completes them,
+//! `listing` puts their names into the replicated rows (`catalog`), and the file store keeps two copies of each in the
+//! nodes' `folder`.
+//! `finding`, `joined` and `download` make one file of them, `convert` makes other formats, and `peaks` a waveform.
 //! `deletion` removes what the rows say was deleted, and nothing else.
 //!
 //! `compressing` replaces a finished part by an Opus file, for the new recordings in the `backlog` or
@@ -22,6 +23,8 @@ mod index;
 mod joined;
 mod listing;
 pub mod part;
+mod peaks;
+pub(crate) mod recovery;
 mod refusal;
 mod replaced;
 mod sealing;
@@ -39,6 +42,7 @@ use tandem_files::{Files, MissingKey};
 use thiserror::Error;
 use tokio::sync::{Notify, Semaphore};
 
+pub use crate::journal::FOLDER as JOURNAL_FOLDER;
 pub use backlog::Backlog;
 pub use catalog::{Catalog, Standing};
 pub use compressing::Outcome;
@@ -92,6 +96,8 @@ pub struct Recordings {
     files: Arc<Files>,
     folder: Arc<PartFolder>,
     converter: Converter,
+    /// The journal that a former process has left, until it is replayed.
+    left_segments: Mutex<Vec<PathBuf>>,
     /// The recorder has begun or ended a part.
     recorded: Notify,
     /// A part waits to be published.
@@ -103,6 +109,8 @@ pub struct Recordings {
     backlog: Mutex<Backlog>,
     /// One permit for each thread that may compress.
     encoders: Semaphore,
+    /// One permit for each part whose peaks may be measured.
+    measurements: Semaphore,
     /// Recordings that were compressed since the start.
     compressed: AtomicU64,
 }
@@ -146,8 +154,9 @@ impl Recordings {
         let index = Index::open(&file, files.node());
         let index = index.map_err(|error| OpenError::Index { file: file.clone(), error })?;
         let complete = index.complete_here().map_err(|error| OpenError::Index { file, error })?;
-        let left = left(&folder, &complete);
-        let left = left.map_err(|error| OpenError::Folder { folder: folder.clone(), error })?;
+        let unusable = |error| OpenError::Folder { folder: folder.clone(), error };
+        let left = left(&folder, &complete).map_err(unusable)?;
+        let left_segments = Mutex::new(crate::journal::segments(&folder).map_err(unusable)?);
         let folder = Arc::new(PartFolder {
             node: files.node(),
             path: folder,
@@ -168,12 +177,14 @@ impl Recordings {
             files,
             folder,
             converter,
+            left_segments,
             recorded: Notify::new(),
             sealed: Notify::new(),
             copied: AtomicU64::new(0),
             fresh: Mutex::default(),
             backlog: Mutex::default(),
             encoders: Semaphore::new(compressing::threads()),
+            measurements: Semaphore::new(peaks::MEASUREMENTS_MAX),
             compressed: AtomicU64::new(0),
         }))
     }
@@ -212,7 +223,6 @@ impl Recordings {
             | PortEvent::Died { .. }
             | PortEvent::Closed { .. }
             | PortEvent::Srtp { .. }
-            | PortEvent::Voice { .. }
             | PortEvent::Fax { .. }
             | PortEvent::Audio { .. }
             | PortEvent::Answered { .. }

@@ -26,6 +26,10 @@ const STILL_LOOKS_MAX: u32 = 3;
 
 impl Recordings {
     pub(super) async fn follow_recorder(self: &Arc<Self>) {
+        let own = Arc::clone(self);
+        if let Err(error) = spawn_blocking(move || own.recover()).await {
+            tracing::error!(%error, "the journal of recordings was not replayed");
+        }
         let mut looked = Instant::now();
         loop {
             let is_look_due = looked.elapsed() >= LOOK_EVERY;

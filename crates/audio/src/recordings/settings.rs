@@ -29,7 +29,9 @@ impl Recordings {
             Converting { sox, bytes_max, store_as, compress_after, ..Converting::default() };
         let folder = config.recordings();
         if !folder.starts_with(data) {
-            private::close_folder(&folder, |name| PartId::parse(name).is_ok());
+            private::close_folder(&folder, |name| {
+                name == crate::journal::FOLDER || PartId::parse(name).is_ok()
+            });
         }
         Self::open(files, catalog, folder, data, converting)
     }

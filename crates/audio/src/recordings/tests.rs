@@ -1,8 +1,10 @@
 //! Recordings of one node: parts joined, and cut by crashes.
 
 mod compression;
+mod crash;
 mod encryption;
 mod formats;
+mod playback;
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -121,12 +121,17 @@ impl Center {
         let (End(by, cause, result), id, at) = (end, call.id, turn.at);
         let is_lead =
             matches!(self.progress_of(id), Some(Progress::Reached | Progress::Connected { .. }));
+        let sent_by = self.sender_of_customer(call).cloned();
+        // A customer whom an agent has called and then sent on hears what a caller would.
+        let is_outside = call.legs.get(&call.served).is_some_and(|leg| leg.role.is_outside());
+        let is_lead = is_lead || self.version() >= 7 && is_outside && call.has_talked();
         let announcement =
             call.announcement_for(cause, result, is_lead).filter(|_| self.version() >= 6);
         let Some(announcement) = announcement else { return false };
         self.leave_message(turn, id, (false, at));
         self.edit_call(turn, id, |call| {
             call.close_ring(at);
+            call.missed_by = call.missed_by.take().or(sent_by);
             call.timeline.note(at, What::EndAnnounced { by, cause, result });
             // Until the flow begins, within this command.
             (call.phase, call.recall, call.beep) = (Phase::Arriving, None, None);

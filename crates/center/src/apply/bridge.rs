@@ -16,6 +16,9 @@ use crate::{
 impl Center {
     /// Two legs talk now.
     pub(super) fn bridge(&mut self, turn: &mut Turn, id: CallId, a: LegNumber, b: LegNumber) {
+        if let Some(waiting) = self.calls.get(&id).and_then(|call| call.rings_for) {
+            return self.answered_for(turn, waiting, (id, b));
+        }
         self.answer(turn, id);
         if let Some(taken_by) = self.calls.get(&id).and_then(|call| call.offer_at(b)).cloned() {
             self.withdraw_others(turn, id, &taken_by.agent);
@@ -32,17 +35,23 @@ impl Center {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         };
-        let is_recorded = self.is_recorded(&call, b);
+        let is_recorded = self.version() < 7 && self.is_recorded(&call, b);
+        let customer = call.first_customer_of(&[a, b]).filter(|_| self.version() >= 7);
         let at = turn.at;
         let talker = agents.first().cloned();
         self.enter(turn, id, SegmentKind::Talk(talker.clone()), |call| {
             call.timeline.note(at, What::Bridged { a, b });
-            if is_recorded && call.recording.is_none() {
-                call.recording = Some(RecordingId(call.id.to_string().into()));
+            if is_recorded {
+                call.begin_recording();
             }
+            if call.customer_leg.is_none() || call.called_back.is_some() {
+                call.customer_leg = customer;
+            }
+            call.returns_emergency_call = false;
             if call.direction == Direction::Outbound && call.answered.is_none() {
                 call.answered = Some(at);
             }
@@ -56,10 +65,25 @@ impl Center {
         if let Some(live) = from_queue.and_then(|queue| self.queues.get_mut(&queue)) {
             live.totals.answered_wait_ms += call.wait_ms(at);
         }
+        // Before its agents are told.
+        self.settle_recording(turn, id);
         for agent in &agents {
             self.begin_talk(turn, id, agent);
         }
         self.settle_holds(turn, id);
+    }
+
+    /// A conversation is recorded from the moment when that holds for one of its parties.
+    pub(super) fn settle_recording(&mut self, turn: &mut Turn, id: CallId) {
+        let call =
+            self.calls.get(&id).filter(|call| self.version() >= 7 && call.recording.is_none());
+        let Some((call, (parties, _))) = call.and_then(|call| Some((call, call.conversation()?)))
+        else {
+            return;
+        };
+        if parties.iter().any(|leg| self.is_recorded(call, *leg)) {
+            self.edit_call(turn, id, Call::begin_recording);
+        }
     }
 
     /// An agent talks with the customer now.
@@ -135,6 +159,10 @@ impl Center {
 }
 
 impl Call {
+    fn begin_recording(&mut self) {
+        self.recording.get_or_insert_with(|| RecordingId(self.id.to_string().into()));
+    }
+
     /// The agent to whom the time of the conversation belongs.
     pub(super) fn served_by(&self) -> Option<&AgentId> {
         match &self.segments.last()?.kind {

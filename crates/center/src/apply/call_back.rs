@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use super::end::End;
 use super::invite::Invitation;
+use super::resolve::Origin;
 use crate::call::{CallBack, FlowKey, Meanwhile, Stage};
 use crate::directory::{CallBacks, Destination};
 use crate::event::{Happened, OfferEnd};
@@ -55,7 +56,12 @@ impl Center {
     /// queue, hide their number, call from an unknown address, no trunk leads there, or a call limit forbids it.
     fn lets_go(&mut self, turn: &mut Turn, id: CallId, number: Option<String>) -> bool {
         let Some(call) = self.calls.get(&id) else { return false };
-        let number = number.map(Into::into).or_else(|| call.number_of_served());
+        let mut number = number.map(Into::into).or_else(|| call.number_of_served());
+        // The number of a customer whom we have called is already as it was dialled.
+        let dialled = call.legs.get(&call.served).and_then(|leg| leg.attempt.as_ref());
+        if self.version() >= 7 && dialled.map(|it| &it.outside.number) != number.as_ref() {
+            number = number.and_then(|it| self.dial_string_of_call_back(&it, &call.caller.number));
+        }
         let (Phase::Queued { queue, .. }, Some(number)) = (&call.phase, number) else {
             return false;
         };
@@ -87,7 +93,10 @@ impl Center {
     }
 
     fn leads_to_customer(&self, number: &str) -> bool {
-        match self.destination(number).filter(|_| self.emergency_route(number).is_none()) {
+        match self
+            .resolve(Origin::Settings, number)
+            .filter(|_| self.emergency_route(number).is_none())
+        {
             Some(Destination::Outside(_) | Destination::Inside(Route::Target(_))) => true,
             Some(Destination::Inside(
                 Route::Flow(_)
@@ -139,7 +148,7 @@ impl Center {
     }
 
     fn way_to_customer(&self, at: Millis, call: &Call, number: &str) -> Option<Invitation> {
-        match self.destination(number)? {
+        match self.resolve(Origin::Settings, number)? {
             Destination::Outside(outside) => self.way_out(
                 at,
                 call,

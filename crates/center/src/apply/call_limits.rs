@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use super::resolve::Origin;
 use crate::dialer::{Progress, Taker};
 use crate::directory::{Destination, Directory, OutboundRule, Outside};
 use crate::fraud::{Account, Limit, Limited, Limits, Reason, Scope, is_emergency, number_sent};
@@ -125,7 +126,15 @@ impl Center {
         dialled: &str,
     ) -> Result<Bill, Limited> {
         let numbering = self.directory.numbering.clone().unwrap_or_default();
-        let number = number_sent(rule, dialled, &numbering, self.version());
+        let mut number = number_sent(rule, dialled, &numbering, self.version());
+        // A trunk's pattern may make another number of it, unless it only adds a routing code.
+        let sent = self.directory.sent(rule, dialled);
+        if sent != rule.rewrite(dialled) {
+            let normal = numbering.normal(&sent);
+            if normal.starts_with('+') && !normal.starts_with("+0") {
+                number = sent;
+            }
+        }
         self.within_limits(at, payers.clone().by_trunk(&rule.trunk), &number)
     }
 
@@ -205,7 +214,7 @@ impl Center {
         number: &str,
     ) -> Option<Limited> {
         let Destination::Outside(outside) =
-            self.named_queue(number).or_else(|| self.destination(number))?
+            self.named_queue(number).or_else(|| self.resolve(Origin::Settings, number))?
         else {
             return None;
         };

@@ -48,6 +48,19 @@ impl Center {
         true
     }
 
+    /// The node has found that the customer may no longer be called. False if this is no campaign's call on its way there.
+    pub(super) fn withdraws_attempt(&mut self, turn: &mut Turn, id: CallId) -> bool {
+        if self.progress_of(id) != Some(Progress::Dialing) {
+            return false;
+        }
+        self.dialer.advance(turn, id, Progress::Preparing);
+        self.dialer.edit(turn, id, |call| call.dial_by = Millis(0));
+        let text = "the customer may no longer be called, and was not".into();
+        self.note(turn, id, What::Warning { text });
+        self.end_call(turn, id, End(Side::System, Cause::Withdrawn, CallResult::Failed));
+        true
+    }
+
     /// The far end has answered a call for which no agent is on the line.
     pub(super) fn lead_answered(&mut self, turn: &mut Turn, id: CallId) {
         let at = turn.at;
@@ -103,7 +116,9 @@ impl Center {
             (Answerer::Screening, None) | (Answerer::Menu, _) => {
                 self.take_leave(turn, id, answerer);
             }
-            (Answerer::Unavailable, _) => self.machine_answered(turn, id, answerer, None),
+            (Answerer::Unavailable | Answerer::DeadNumber, _) => {
+                self.machine_answered(turn, id, answerer, None);
+            }
             (Answerer::Mailbox, _) => self.mailbox_answered(turn, id),
             // Speech that stops after the introduction may well be the customer's.
             (Answerer::Person | Answerer::Screening, _) => self.person_answered(turn, id, greeted),
@@ -321,6 +336,7 @@ impl Center {
         };
         let is_sign = |what: &What| {
             matches!(what, What::Rings { leg } if *leg != LegNumber::FIRST)
+                || matches!(what, What::NetworkSays { reason, .. } if reason.result() != CallResult::Failed)
                 || matches!(what, What::DialFailed { failure } if failure.rang
                     || failure.sip_status.is_some() && failure.reason.result() != CallResult::Failed)
         };
@@ -400,6 +416,8 @@ fn outcome(
                 AttemptOutcome::Congestion
             }
             Some(FailureReason::Error) => AttemptOutcome::Failed,
+            Some(FailureReason::SwitchedOff) => AttemptOutcome::SwitchedOff,
+            Some(FailureReason::Suspended) => AttemptOutcome::Suspended,
         },
         Progress::Listening | Progress::Waiting | Progress::Machine(Answerer::Person) => {
             AttemptOutcome::HungUp
@@ -412,5 +430,6 @@ fn outcome(
         Progress::Screened | Progress::Machine(Answerer::Screening) => AttemptOutcome::Screening,
         Progress::Machine(Answerer::Menu) => AttemptOutcome::Menu,
         Progress::Machine(Answerer::Unavailable) => AttemptOutcome::Unavailable,
+        Progress::Machine(Answerer::DeadNumber) => AttemptOutcome::InvalidNumber,
     }
 }

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use super::call_limits::Bill;
+use super::resolve::Origin;
 use super::{at_most, check_text};
 use crate::dialer::{
     AttemptEvent, Batch, CAMPAIGNS_MAX, CampaignCall, CampaignId, DialerCommand, Key, Progress,
@@ -32,6 +33,13 @@ impl Center {
                 self.leave_to_mailbox(turn, call, &agent)
             }
         }
+    }
+
+    /// The rows may now forbid somebody's call, and only they know whose. From version 7 on, the node asks them again before
+    /// it calls the customer of an agent who was being connected.
+    pub(super) fn guards_have_changed(&mut self, turn: &mut Turn) {
+        let cancels_all = self.version() < 7;
+        self.dialer.void_batches(turn, |_| cancels_all);
     }
 
     fn set_terms(
@@ -115,10 +123,11 @@ impl Center {
         require(has_budget || ticket.taker != Taker::Queue, Refusal::Budget)?;
         require(terms.lines_max == 0 || campaign.lines < terms.lines_max, Refusal::LinesFull)?;
         require(campaign.rate.has_room(at, terms.calls_per_second), Refusal::Rate)?;
-        require(self.can_take(terms, &ticket.taker), Refusal::NobodyToTalk)?;
+        require(self.has_taker(terms, &ticket.taker), Refusal::NobodyToTalk)?;
         self.check_new_call(ticket.call, ticket.owner).map_err(|_| Refusal::NoNode)?;
 
-        let Some(Destination::Outside(outside)) = self.destination(&ticket.number) else {
+        let Some(Destination::Outside(outside)) = self.resolve(Origin::Customer, &ticket.number)
+        else {
             return Err(Refusal::NoRoute);
         };
         let (_, trunks) = terms.egress(ticket.egress.as_ref());
@@ -141,11 +150,11 @@ impl Center {
         Ok(Destination::Outside(outside))
     }
 
-    fn can_take(&self, terms: &Terms, taker: &Taker) -> bool {
+    fn has_taker(&self, terms: &Terms, taker: &Taker) -> bool {
         let can_dial = |agent| {
             self.config_of(agent).is_some()
                 && self.can_dial(agent).is_ok()
-                && self.device_of(agent).is_some()
+                && self.connected_phone(agent).is_ok()
         };
         match taker {
             Taker::Queue => {

@@ -96,6 +96,10 @@ impl Center {
             self.drain_agents(turn);
         }
         self.heal_agents(turn, &people);
+        self.end_forwardings(turn, |center, _, to| {
+            old.is_ours(to) != center.directory.is_ours(to)
+                || center.forwarding_destination(to).is_err()
+        });
         self.settle_rings(turn);
         self.settle_closings(turn);
         turn.restaffed.extend(self.queues.keys().cloned());

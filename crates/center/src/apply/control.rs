@@ -3,14 +3,15 @@
 
 use std::sync::Arc;
 
+use super::at_most;
 use super::offer::CONNECT_SECONDS;
-use super::{at_most, check_text};
-use crate::call::{KEYS_MAX, Keys, Stage};
+use super::transfer::Onward;
+use crate::call::{KEYS_MAX, Keys, Offer, Stage};
 use crate::event::{Happened, OfferEnd};
 use crate::flow::{Limit, VARIABLES_MAX};
 use crate::timeline::What;
 use crate::turn::Turn;
-use crate::{AgentId, CallId, Cause, Center, LegNumber, Phase, Rejected, Reply};
+use crate::{AgentId, Call, CallId, Cause, Center, LegNumber, Phase, Rejected, Reply};
 
 /// The variables with the note for the next colleague, and who left it.
 pub(super) const NOTE: &str = "handover_note";
@@ -54,11 +55,7 @@ impl Center {
         }
         let number = self.talking_leg(agent, id)?;
         let call = self.looked_up(id)?;
-        let hearers = call.legs.keys().filter(|leg| **leg != number && !call.is_supervisor(**leg));
-        let hearers: Vec<LegNumber> = hearers
-            .copied()
-            .filter(|leg| call.hears_apart(*leg).voices().any(|voice| voice == number))
-            .collect();
+        let hearers = call.hearers_of_keys(number);
         if hearers.is_empty() {
             let (is, needs) = (call.phase_name(), "another party who can hear the keys");
             return Err(Rejected::WrongPhase { call: id, is, needs });
@@ -137,18 +134,18 @@ impl Center {
         id: CallId,
         to: Arc<str>,
     ) -> Result<Reply, Rejected> {
-        check_text(&to)?;
         let offer = self.offer_to(agent, id)?;
         let call = self.looked_up(id)?;
-        let is_accepted = matches!(offer.stage, Stage::Accepted(_) | Stage::CallsBack { .. });
-        if is_accepted || call.conversation().is_some() || call.call_back().is_some() {
+        if !call.can_be_deflected(&offer) {
             let needs = "a ringing call with a caller on the line, not a consultation";
             let is = call.phase_name();
             return Err(Rejected::WrongPhase { call: id, is, needs });
         }
-        let destination = self.destination_for(agent, &to);
-        let destination = destination.ok_or_else(|| Rejected::NoWayTo { number: to.clone() })?;
-        self.check_limits(turn.at, agent, &to)?;
+        let onward = self.onward(turn.at, agent, &to)?;
+        // It may not even be answered yet.
+        if let Onward::Slot(_) = onward {
+            return Err(Rejected::NoWayTo { number: to });
+        }
         self.withdraw_others(turn, id, agent);
         let at = turn.at;
         self.edit_call(turn, id, |call| {
@@ -167,19 +164,13 @@ impl Center {
             Happened::OfferEnded { agent: agent.clone(), call: id, why, failure: None },
         );
         self.release_agent(turn, agent, None);
-        self.send_to(turn, id, destination);
-        self.forget_recall_if_arrived(turn, id);
+        self.send_on(turn, (agent, id), onward);
         Ok(Reply::Done)
     }
 
     /// An offer to an agent who has said that they take it: the phone is invited, and answers by
     /// itself where it can.
-    pub(super) fn invite_at_once(
-        &mut self,
-        turn: &mut Turn,
-        id: CallId,
-        agent: &AgentId,
-    ) -> crate::call::Offer {
+    pub(super) fn invite_at_once(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId) -> Offer {
         let seconds = self.time_to_answer(agent, CONNECT_SECONDS);
         let leg = self.invite_phone(turn, id, agent, seconds);
         self.edit_call(turn, id, |call| {
@@ -189,6 +180,22 @@ impl Center {
         });
         let until = turn.at.plus_seconds(seconds);
         let (agent, since) = (agent.clone(), turn.at);
-        crate::call::Offer { agent, since, until, stage: Stage::Accepted(leg) }
+        Offer { agent, since, until, stage: Stage::Accepted(leg) }
+    }
+}
+
+impl Call {
+    /// The legs that get the keys of this one.
+    pub(crate) fn hearers_of_keys(&self, number: LegNumber) -> Vec<LegNumber> {
+        let others =
+            self.legs.keys().copied().filter(|leg| *leg != number && !self.is_supervisor(*leg));
+        others.filter(|leg| self.hears_apart(*leg).voices().any(|voice| voice == number)).collect()
+    }
+
+    /// Whether it still rings, with a caller on the line.
+    pub(crate) fn can_be_deflected(&self, offer: &Offer) -> bool {
+        matches!(offer.stage, Stage::Desk | Stage::Phone(_))
+            && self.conversation().is_none()
+            && self.call_back().is_none()
     }
 }

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use super::check_text;
 use super::invite::Invitation;
 use super::offer::CONNECT_SECONDS;
+use super::resolve::Origin;
 use crate::agent::{Disposal, LastCall};
 use crate::directory::{AnswersOn, Destination};
 use crate::event::Happened;
@@ -34,12 +35,10 @@ impl Center {
         check_text(&to)?;
         let config = self.config_of(&id).cloned();
         let config = config.ok_or_else(|| Rejected::NoSuchAgent { agent: id.clone() })?;
-        let emergency = self.check_dial(&id, call, &to)?;
-        let Some(device) = self.device_of(&id).cloned() else {
-            return Err(Rejected::NoDevice { agent: id });
-        };
-        let Some(then) = self.named_queue(&to).or(emergency).or_else(|| self.destination(&to))
-        else {
+        let device = self.phone_for_dialling(&id, call, &to)?;
+        let origin =
+            if self.progress_of(call).is_some() { Origin::Customer } else { Origin::Staff(&id) };
+        let Some(then) = self.resolve(origin, &to) else {
             return Err(Rejected::NoWayTo { number: to });
         };
         self.check_new_call(call, owner)?;
@@ -101,22 +100,22 @@ impl Center {
         Ok(Reply::Dialing { call })
     }
 
-    /// Whether the agent may dial now, and the emergency route if the call takes it. That needs neither a sign-in nor a
-    /// disposition. A campaign's lead never takes it.
-    fn check_dial(
+    /// The agent's phone, if they may dial now. An emergency call needs neither a sign-in nor a disposition, and tries a
+    /// phone that seems to be gone. A campaign's call is never one.
+    fn phone_for_dialling(
         &self,
         id: &AgentId,
         call: CallId,
         to: &str,
-    ) -> Result<Option<Destination>, Rejected> {
-        let emergency =
-            self.emergency_destination(id, to).filter(|_| self.progress_of(call).is_none());
-        if emergency.is_none() {
+    ) -> Result<Arc<str>, Rejected> {
+        if self.emergency_route(to).is_none() || self.progress_of(call).is_some() {
             self.can_dial(id)?;
-        } else if !matches!(self.agent_of(id)?.state, AgentState::LoggedOut { .. }) {
+            return self.connected_phone(id).cloned();
+        }
+        if self.agent_of(id)?.is_signed_in() {
             self.in_no_call(id)?;
         }
-        Ok(emergency)
+        self.device_of(id).cloned().ok_or_else(|| Rejected::NoDevice { agent: id.clone() })
     }
 
     /// Refuses who is not there, is in a call, or has to say what the last one came to.

@@ -1,59 +1,23 @@
-//! Numbers in commands, as people wrote and pasted them and phones and trunks sent them, and where they lead.
+//! Sends a call to the destination of a number, and tidies the numbers in commands. `resolve` finds the destination.
 
 use std::sync::Arc;
 
 use super::call_limits::Bill;
-use crate::directory::Destination;
+use super::resolve::Origin;
+use crate::directory::{Destination, Outside};
 use crate::leg::Attempt;
-use crate::numbering::dial_string;
 use crate::service::Instruction;
 use crate::timeline::What;
 use crate::turn::Turn;
 use crate::{
     AgentCommand, CallId, Center, Command, InviteFailure, LegNumber, LegState, Rejected, Reply,
-    Route, Seen,
+    Seen,
 };
 
 impl Center {
-    /// Where a number leads that a desk, a flow or a service dials, or that is called back.
-    ///
-    /// From version 5 on, a customer's number needs no trunk prefix, and text that is no number never
-    /// reaches a trunk. Calls that phones dial use [`crate::Directory::destination`] alone, by which
-    /// the node decides whether to ask for the phone's password.
-    pub(super) fn destination(&self, number: &str) -> Option<Destination> {
-        if self.version() < 5 || self.directory.is_ours(number) {
-            return self.directory.destination(number);
-        }
-        let number = dial_string(number)?;
-        let with_prefix = || self.directory.outside_with_prefix(&number).map(Destination::Outside);
-        let as_written = self.directory.destination(&number);
-        if matches!(&as_written, Some(Destination::Outside(way)) if self.truncates_emergency_number(way))
-        {
-            return None;
-        }
-        if matches!(&as_written, Some(Destination::Outside(way)) if self.directory.garbles(way)) {
-            return with_prefix().or(as_written);
-        }
-        as_written.or_else(with_prefix)
-    }
-
-    /// Where a flow's transfer leads. Version 5 knows only numbers.
-    #[must_use]
-    pub fn transfer_target(&self, number: &str, named: Option<&Route>) -> Option<Destination> {
-        match named.filter(|_| self.version() >= 6) {
-            Some(route) => self.leads_somewhere(route).then(|| Destination::Inside(route.clone())),
-            None => self.destination(number),
-        }
-    }
-
-    /// Staff reach a queue as `queue:ID`, because one behind a menu may have no number.
-    pub(super) fn named_queue(&self, dialled: &str) -> Option<Destination> {
-        let route = Route::named(dialled).filter(|_| self.version() >= 6)?;
-        self.directory.queues.contains_key(route.queue()?).then_some(Destination::Inside(route))
-    }
-
     /// Sends a call to a number that was dialled here.
     pub(super) fn send_to(&mut self, turn: &mut Turn, id: CallId, destination: Destination) {
+        let id = self.call_with_caller(turn, id);
         match destination {
             Destination::Inside(route) => self.route(turn, id, &route),
             Destination::Outside(outside)
@@ -96,6 +60,9 @@ impl Center {
         };
         let text =
             format!("{} is on the do-not-call list, and was not called", attempt.outside.number);
+        if self.withdraws_attempt(turn, id) {
+            return Ok(Reply::Done);
+        }
         self.note(turn, id, What::Warning { text: text.into() });
         // 603 is final, so no other trunk is tried (RFC 3261 §21.6.2).
         self.leg_failed(turn, (id, number), InviteFailure::of_status(603, 603))
@@ -111,14 +78,21 @@ impl Center {
     /// the number is closed are left out.
     #[must_use]
     pub fn trunks_to(&self, number: &str) -> Vec<(Arc<str>, Arc<str>)> {
-        let Some(Destination::Outside(outside)) = self.destination(number) else {
+        let Some(Destination::Outside(outside)) = self.resolve(Origin::Settings, number) else {
             return Vec::new();
         };
+        self.trunks_of_way(&outside)
+    }
+
+    /// The same for a way out that is known.
+    #[must_use]
+    pub fn trunks_of_way(&self, outside: &Outside) -> Vec<(Arc<str>, Arc<str>)> {
         let ways = self.directory.ways(&outside.prefix).filter(|(rule, _)| {
             let limited = self.bill(self.at, &Bill::default(), rule, &outside.number).err();
             limited.is_none_or(|limited| limited.reason.is_daily())
         });
-        ways.map(|(rule, _)| (Arc::clone(&rule.trunk), rule.rewrite(&outside.number))).collect()
+        ways.map(|(rule, _)| (Arc::clone(&rule.trunk), self.directory.sent(rule, &outside.number)))
+            .collect()
     }
 
     /// What a call's timeline says of a number that leads nowhere. It is part of the replicated state,
@@ -140,15 +114,7 @@ impl Center {
     )]
     pub(super) fn tidied(&self, mut command: Command) -> Command {
         let tidy = |number: &mut Arc<str>| *number = self.directory.tidied(number);
-        let dialled = |number: &mut Arc<str>| {
-            tidy(number);
-            if self.version() >= 5
-                && !self.directory.is_ours(number)
-                && let Some(clean) = dial_string(number)
-            {
-                *number = clean.into();
-            }
-        };
+        let dialled = |number: &mut Arc<str>| *number = self.as_dialled(number);
         match &mut command {
             Command::Arrived(arrived) => {
                 tidy(&mut arrived.caller.number);
@@ -159,6 +125,7 @@ impl Center {
                     AgentCommand::Dial { to, .. }
                     | AgentCommand::Consult { to, .. }
                     | AgentCommand::Deflect { to, .. }
+                    | AgentCommand::Forward { to: Some(to), .. }
                     | AgentCommand::Transfer { to: Some(to), .. },
                 ..
             }

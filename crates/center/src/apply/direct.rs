@@ -7,13 +7,15 @@ use std::sync::Arc;
 use super::check_text;
 use super::end::End;
 use super::offer::{RING_SECONDS, result_of};
+use super::resolve::Origin;
+use crate::availability::{Unavailable, Work};
 use crate::directory::{Destination, Forwarding};
 use crate::event::{Happened, OfferEnd};
 use crate::record::SegmentKind;
 use crate::timeline::{Returned, What, Why};
 use crate::turn::Turn;
 use crate::{
-    AgentId, AgentState, Call, CallId, CallResult, Cause, Center, InviteFailure, LegNumber, Phase,
+    Agent, AgentId, Call, CallId, CallResult, Cause, Center, InviteFailure, LegNumber, Phase,
     Rejected, Reply, Route, Side,
 };
 
@@ -53,6 +55,13 @@ impl Miss {
         }
     }
 
+    fn of_person(why: Unavailable) -> Self {
+        match why {
+            Unavailable::Away => Self::SignedOut,
+            Unavailable::Paused | Unavailable::Busy => Self::Busy,
+        }
+    }
+
     fn route(self, forwarding: &Forwarding) -> Option<&Route> {
         match self {
             Self::Busy => forwarding.busy.as_ref(),
@@ -63,6 +72,15 @@ impl Miss {
 }
 
 impl Call {
+    /// It is now a call for this person, so their forwarding applies.
+    pub(super) fn tries_person(&mut self, person: &AgentId) {
+        self.tried_people.push(person.clone());
+        self.missed_by.get_or_insert_with(|| person.clone());
+        self.has_rung_mobile = self.legs.values().any(|leg| {
+            leg.is_second_phone && leg.state.is_alive() && leg.role.agent() == Some(person)
+        });
+    }
+
     /// Whether this person has forwarded it, and it is on its way out or connected there.
     fn is_outside_for(&self, person: &AgentId) -> bool {
         let is_theirs =
@@ -91,36 +109,45 @@ impl Center {
             if let Some(why) = self.calls.get(&id).and_then(|call| call.forwarding_loop(agent)) {
                 return self.end_forwarding_loop(turn, id, agent, why);
             }
-            self.edit_call(turn, id, |call| {
-                call.tried_people.push(agent.clone());
-                call.missed_by.get_or_insert_with(|| agent.clone());
-            });
+            self.edit_call(turn, id, |call| call.tries_person(agent));
         }
-        let (miss, status, result) = match &found.state {
-            AgentState::Ready { .. } | AgentState::NotReady { .. }
-                if self.can_be_offered(&found) =>
-            {
-                return self.ring_person(turn, id, agent, Why::Called);
-            }
-            AgentState::Ready { .. }
-            | AgentState::NotReady { .. }
-            | AgentState::LoggedOut { .. } => (Miss::SignedOut, UNAVAILABLE, CallResult::NoAnswer),
-            AgentState::Reserved { .. }
-            | AgentState::Ringing { .. }
-            | AgentState::Talking { .. }
-            | AgentState::Held { .. }
-            | AgentState::WrapUp { .. } => (Miss::Busy, 486, CallResult::Busy),
+        if self.forwards_all(turn, id, agent) {
+            return;
+        }
+        let miss = match self.availability(&found, Work::Direct) {
+            Ok(()) => return self.ring_person(turn, id, agent, Why::Called),
+            Err(Unavailable::Away) if self.rings_mobile(turn, id, agent) => return,
+            Err(why) => Miss::of_person(why),
         };
         if !self.forwards(turn, id, agent, miss) {
+            let (status, result) = match miss {
+                Miss::Busy => (486, CallResult::Busy),
+                Miss::NoAnswer | Miss::SignedOut => (UNAVAILABLE, CallResult::NoAnswer),
+            };
             self.end_call(turn, id, End(Side::System, Cause::Refused { status }, result));
         }
     }
 
+    /// Whether anything would answer for a person who is unavailable for this reason.
+    pub(super) fn has_stand_in(&self, person: &Agent, why: Unavailable) -> bool {
+        let forwarding = self.config_of(&person.id).and_then(|config| config.forwarding.as_ref());
+        person.forwards_to.is_some()
+            || forwarding.is_some_and(|forwarding| {
+                forwarding.voicemail
+                    || Miss::of_person(why).route(forwarding).is_some()
+                    || why == Unavailable::Away && forwarding.mobile.is_some()
+            })
+    }
+
     /// Asks one agent to take the call, without a queue.
     pub(super) fn ring_person(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId, why: Why) {
+        let is_called = why == Why::Called;
         self.note_offer(turn, id, agent.clone(), why);
         let offer = self.make_offer(turn, id, agent, RING_SECONDS);
         self.enter(turn, id, SegmentKind::Ringing, |_| Phase::Direct { offer });
+        if is_called {
+            self.ring_mobile_too(turn, id, agent);
+        }
         self.hold_agent_for(turn, id, agent);
     }
 
@@ -134,7 +161,11 @@ impl Center {
     ) {
         // One command may end many offers, and no route leads back here.
         turn.routes = 0;
-        if self.forwards(turn, id, agent, Miss::of(why)) || self.reconnects_elsewhere(turn, id) {
+        let miss = Miss::of(why);
+        if !matches!(miss, Miss::Busy) && self.rings_mobile(turn, id, agent)
+            || self.forwards(turn, id, agent, miss)
+            || self.reconnects_elsewhere(turn, id)
+        {
             return;
         }
         let (by, cause, result) = match why {
@@ -186,7 +217,7 @@ impl Center {
     }
 
     /// Whether the person's call limits allow this number. If not, the timeline says so.
-    fn may_forward_to(
+    pub(super) fn may_forward_to(
         &mut self,
         turn: &mut Turn,
         id: CallId,
@@ -197,7 +228,7 @@ impl Center {
             self.note_limited(turn, id, limited);
             return false;
         }
-        if !matches!(self.destination(number), Some(Destination::Outside(_))) {
+        if !matches!(self.resolve(Origin::Settings, number), Some(Destination::Outside(_))) {
             return true;
         }
         let forwarded =
@@ -214,7 +245,13 @@ impl Center {
     }
 
     /// The call is about to be routed, within this command.
-    fn stop_ringing(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId, to: Arc<str>) {
+    pub(super) fn stop_ringing(
+        &mut self,
+        turn: &mut Turn,
+        id: CallId,
+        agent: &AgentId,
+        to: Arc<str>,
+    ) {
         let at = turn.at;
         self.edit_call(turn, id, |call| {
             call.timeline.note(at, What::Forwarded { agent: agent.clone(), to });
@@ -229,16 +266,7 @@ impl Center {
     /// The caller gets the voicemail of the first person on the way who has one.
     fn end_forwarding_loop(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId, why: Arc<str>) {
         self.note(turn, id, What::NotForwarded { agent: agent.clone(), why });
-        let has_voicemail = |person: &&AgentId| {
-            self.config_of(person)
-                .and_then(|config| config.forwarding.as_ref())
-                .is_some_and(|of| of.voicemail)
-        };
-        match self
-            .calls
-            .get(&id)
-            .and_then(|call| call.tried_people.iter().find(has_voicemail).cloned())
-        {
+        match self.calls.get(&id).and_then(|call| self.first_with_voicemail(&call.tried_people)) {
             Some(person) => self.take_voicemail(turn, id, &person),
             None => {
                 let cause = Cause::Refused { status: LOOP_DETECTED };
@@ -288,16 +316,26 @@ impl Center {
         } else if call.tried_people.last() != Some(agent) {
             return Err("a phone forwards only direct calls".into());
         }
+        self.forwarding_destination(to)
+    }
+
+    /// Where a number leads that a person has set for forwarding, or why it is not followed.
+    ///
+    /// # Errors
+    /// It leads nowhere, or to an emergency service.
+    pub fn forwarding_destination(&self, to: &str) -> Result<Destination, Arc<str>> {
         let is_emergency =
             self.trunks_to(to).iter().any(|(_, sent)| self.is_emergency_number(sent));
         if is_emergency || self.is_emergency_number(to) && !self.directory.is_ours(to) {
             return Err("no call is forwarded to an emergency number".into());
         }
-        self.destination(to).ok_or_else(|| "the phone's forwarding number leads nowhere".into())
+        self.resolve(Origin::Settings, to)
+            .ok_or_else(|| "the phone's forwarding number leads nowhere".into())
     }
 
     /// Whether a trunk that is sent this number reaches an emergency service.
-    pub(super) fn is_emergency_number(&self, sent: &str) -> bool {
+    #[must_use]
+    pub fn is_emergency_number(&self, sent: &str) -> bool {
         crate::fraud::is_emergency(sent) || self.emergency_route(sent).is_some()
     }
 

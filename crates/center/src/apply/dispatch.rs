@@ -124,6 +124,7 @@ impl Center {
             AgentCommand::MoveToQueue { call, queue } => {
                 self.move_to_queue(turn, &agent, call, &queue)
             }
+            AgentCommand::Forward { of, to } => self.forward_all(turn, (&agent, &of), to),
             AgentCommand::EndCall { call } => self.end_by_hand(turn, &agent, call),
         }
     }
@@ -181,6 +182,10 @@ impl Center {
                 self.referred_by_trunk(turn, (call, leg), to, replaces)
             }
             Seen::OnDoNotCallList { leg } => self.leg_is_listed(turn, (call, leg)),
+            Seen::NetworkSays { leg, reason } => self.network_says(turn, (call, leg), reason),
+            Seen::ReferredVariables { leg, variables } => {
+                self.referred_variables(turn, (call, leg), &variables)
+            }
             Seen::FaxTone => self.fax_tone(turn, call),
             Seen::HandedOver => Ok(self.handed_over(turn, call)),
         }

@@ -41,7 +41,7 @@ impl Center {
             let at = turn.at;
             self.edit_call(&mut turn, *id, |call| {
                 // It does not go back to who sent it away.
-                (call.recall, call.cut_off_from) = (None, None);
+                (call.recall, call.cut_off_from, call.rings_for) = (None, None, None);
                 call.timeline.note(at, What::EndedByHand { by: by.clone() });
             });
             let end = End(Side::System, Cause::Lost, CallResult::Failed);

@@ -64,13 +64,6 @@ impl Center {
         self.emergency_destination(phone, &arrived.called)
     }
 
-    /// Where a number leads that an agent has chosen.
-    pub(super) fn destination_for(&self, agent: &AgentId, dialled: &str) -> Option<Destination> {
-        self.named_queue(dialled)
-            .or_else(|| self.emergency_destination(agent, dialled))
-            .or_else(|| self.destination(dialled))
-    }
-
     /// Whether an ordinary route would take the first digits of an emergency number for its prefix.
     pub(super) fn truncates_emergency_number(&self, to: &Outside) -> bool {
         self.emergency_route(&to.number).is_some_and(|route| {
@@ -90,7 +83,9 @@ impl Center {
         self.note(turn, call, What::Emergency { by: by.clone(), number: Arc::clone(&number) });
         let phone = self.agents.get(&by).and_then(|agent| agent.phone.clone());
         let (index, at) = (turn.index, turn.at);
-        self.emergency.note(EmergencyCall { index, at, call, by, phone, number });
+        let call_back_number =
+            self.calls.get(&call).and_then(|it| self.call_back_number(&by, it.owner));
+        self.emergency.note(EmergencyCall { index, at, call, by, phone, number, call_back_number });
         turn.outcome.touched.emergency = true;
     }
 
@@ -115,7 +110,8 @@ impl Center {
                 (is_remote, is_silent, !self.takes_one_out(at, name, config), config.priority)
             })?;
         attempt.tried.push(Arc::clone(name));
-        let own = self.config_of(by).and_then(|agent| agent.shows.clone());
+        let own = self.emergency_caller_id(by, call.owner).cloned();
+        let own = own.or_else(|| self.config_of(by)?.shows.clone());
         Some(Invitation {
             shows: own.or_else(|| config.shows.clone()),
             ring_seconds: RING_SECONDS,

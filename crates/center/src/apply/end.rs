@@ -26,10 +26,7 @@ impl Center {
         };
         let end = call.announced_end().filter(|_| end.1 != Cause::Transferred).unwrap_or(end);
         let End(by, cause, result) = end;
-        if let (Phase::Dialing { leg, .. }, Cause::NoAnswer) = (&call.phase, cause) {
-            self.dial_timed_out(turn, id, *leg);
-        }
-        if self.comes_back(turn, &call, cause) || self.announces_end(turn, &call, end) {
+        if self.goes_on_instead(turn, &call, end) {
             return;
         }
         let (cause, result) = if result == CallResult::NoAnswer && self.never_left(id) {
@@ -91,8 +88,24 @@ impl Center {
         // The opt-out covers the person's other numbers, which a batch may be about to dial.
         let opts_out = ended.variables.get(OPT_OUT).is_some_and(|value| !value.is_empty());
         if opts_out && self.version() >= 6 {
-            self.dialer.void_batches(turn);
+            self.guards_have_changed(turn);
         }
+    }
+
+    /// Whether a call that was to end so goes on: by the chain for unanswered calls, or with an announcement.
+    fn goes_on_instead(&mut self, turn: &mut Turn, call: &Call, end: End) -> bool {
+        if let (Phase::Dialing { leg, .. }, Cause::NoAnswer) = (&call.phase, end.1) {
+            self.dial_timed_out(turn, call.id, *leg);
+        }
+        if call.rings_for.is_some() {
+            let waiting = self.call_with_caller(turn, call.id);
+            self.end_call(turn, waiting, end);
+            return true;
+        }
+        if let Phase::Awaiting { other } = call.phase {
+            self.stop_awaiting(turn, (call.id, other), end.0);
+        }
+        self.falls_back(turn, call, end) || self.announces_end(turn, call, end)
     }
 
     /// Frees everybody whom a call held before it ended.
@@ -212,6 +225,7 @@ impl Call {
             | Phase::Dialing { .. }
             | Phase::Parked { .. }
             | Phase::Listening { .. }
+            | Phase::Awaiting { .. }
             | Phase::Ended { .. } => CallResult::Abandoned,
         }
     }
@@ -271,6 +285,7 @@ impl Call {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. } => (Side::System, Cause::Failed, CallResult::Failed),
         };
         let talks = || self.segments.iter().filter(|s| matches!(s.kind, SegmentKind::Talk(_)));

@@ -29,7 +29,7 @@ impl Center {
         let entered = Entered { at, role: entry.by.as_ref().map(role), entry };
         let subject = &*entered.entry.subject;
         if subject == GUARDS || self.version() >= 6 && MORE_GUARDS.contains(&subject) {
-            self.dialer.void_batches(turn);
+            self.guards_have_changed(turn);
         }
         turn.outcome.records.push(Record::Entry(Box::new(entered)));
         Ok(Reply::Recorded { index: turn.index })

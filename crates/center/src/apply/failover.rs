@@ -17,8 +17,8 @@ use crate::target_set::{Target, TargetSet};
 use crate::timeline::What;
 use crate::turn::Turn;
 use crate::{
-    Call, CallId, CallResult, Cause, Center, Elsewhere, Leg, LegNumber, LegState, Millis, Role,
-    Side,
+    Call, CallId, CallResult, Cause, Center, Elsewhere, Leg, LegNumber, LegState, Millis, Rejected,
+    Reply, Role, Side,
 };
 
 impl Center {
@@ -37,6 +37,7 @@ impl Center {
         targets.failed(Target { role: leg.role.clone(), address: leg.target.clone() }, report.rang);
         targets.add(report.alternatives.iter().filter_map(|to| target_of(leg, to)));
         let mut failure = DialFailure { rang: targets.rang, ..report.classified() };
+        failure.reason = leg.network_says.unwrap_or(failure.reason);
         while let Some(to) =
             targets.take(|to| self.bill_of_redirect(turn.at, (&call, number), to).is_err())
             && let Err(limited) = self.bill_of_redirect(turn.at, (&call, number), &to)
@@ -125,17 +126,48 @@ impl Center {
     /// still waits for its final response.
     pub(super) fn dial_timed_out(&mut self, turn: &mut Turn, id: CallId, number: LegNumber) {
         let leg = self.calls.get(&id).and_then(|call| call.legs.get(&number));
-        let Some(state) = leg.filter(|leg| leg.role.is_outside()).map(|leg| leg.state) else {
-            return;
-        };
+        let outside = leg.filter(|leg| leg.role.is_outside());
+        let Some((state, heard)) = outside.map(|leg| (leg.state, leg.network_says)) else { return };
         if matches!(state, LegState::Dialing | LegState::Ringing) {
             let rang = state == LegState::Ringing;
             let is_silent = self.never_left(id);
             let reason =
                 if is_silent { FailureReason::Congestion } else { FailureReason::NoAnswer };
-            let failure = DialFailure::without_response(reason, rang);
+            let failure = DialFailure::without_response(heard.unwrap_or(reason), rang);
             self.give_up_dialling(turn, id, failure);
         }
+    }
+
+    /// The network has said why a leg will not be answered. A person who listens to it decides when to give up, and an
+    /// emergency call never does.
+    pub(super) fn network_says(
+        &mut self,
+        turn: &mut Turn,
+        (id, number): (CallId, LegNumber),
+        reason: FailureReason,
+    ) -> Result<Reply, Rejected> {
+        let call = self.looked_up(id)?;
+        let is_news = |leg: &&Leg| {
+            matches!(leg.state, LegState::Dialing | LegState::Ringing)
+                && leg.role.is_outside()
+                && leg.network_says.is_none()
+        };
+        let Some(leg) = call.legs.get(&number).filter(is_news) else { return Ok(Reply::Already) };
+        let is_automatic = call.served == number
+            || self.progress_of(id) == Some(crate::dialer::Progress::Dialing)
+            || call.offer_calling(number).is_some();
+        let ends = is_automatic && !leg.is_emergency();
+        let at = turn.at;
+        self.edit_call(turn, id, |call| {
+            call.legs.entry(number).and_modify(|leg| leg.network_says = Some(reason));
+            call.timeline.note(at, What::NetworkSays { leg: number, reason });
+        });
+        if ends {
+            // Early media came, so the trunk works and the attempt counts. Otherwise its retries would have no limit.
+            self.give_up_dialling(turn, id, DialFailure::without_response(reason, true));
+            self.invitation_failed(turn, id, number, Cause::Refused { status: reason.status() });
+        }
+        Ok(Reply::Done)
     }
 
     /// Every trunk to a number is full, has asked for a pause, or is forbidden by this limit. Returns how such a call ends.

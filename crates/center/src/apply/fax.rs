@@ -3,6 +3,7 @@
 use super::call_limits::Bill;
 use super::campaigns::CUSTOMER;
 use super::check_text;
+use super::resolve::Origin;
 use crate::call::FlowKey;
 use crate::directory::Destination;
 use crate::event::Happened;
@@ -16,8 +17,9 @@ impl Center {
     /// Where a fax to this number goes: to a trunk by the rules for calls, or to a SIP address such as a fax adapter.
     #[must_use]
     pub fn fax_destination(&self, number: &str) -> Option<Destination> {
-        let destination =
-            self.destination(number).filter(|_| self.emergency_route(number).is_none());
+        let destination = self
+            .resolve(Origin::Settings, number)
+            .filter(|_| self.emergency_route(number).is_none());
         destination.filter(|to| {
             matches!(to, Destination::Outside(_) | Destination::Inside(Route::Target(_)))
         })

@@ -47,12 +47,17 @@ impl Center {
         self.route(turn, id, &route);
     }
 
-    /// Where a number leads that is dialled in a call now.
-    pub(super) fn destination_now(&self, at: Millis, call: &Call, to: &str) -> Option<Destination> {
-        match self.destination(to)? {
+    /// Where a destination leads a call now, once its plan has chosen.
+    pub(super) fn destination_now(
+        &self,
+        at: Millis,
+        call: &Call,
+        to: Destination,
+    ) -> Option<Destination> {
+        match to {
             Destination::Inside(Route::Plan(number)) => {
                 let choice = self.planned(at, call, &number)?;
-                self.directory.leads(choice.route)
+                self.destination_of(choice.route)
             }
             other @ (Destination::Inside(_) | Destination::Outside(_)) => Some(other),
         }

@@ -72,6 +72,7 @@ impl Center {
             // The arriving leg's dialog among them comes with its answer.
             call.answer_ready |= wires.iter().any(|(number, _)| *number == LegNumber::FIRST);
             call.keep_wires(wires);
+            call.go_on_with_second_phone(number);
             call.set_leg(number, LegState::Answered { at });
             call.timeline.note(at, What::Answered { leg: number });
             if state == LegState::Answering {
@@ -127,6 +128,7 @@ impl Center {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. }
             | Phase::Ended { .. } => {
                 self.edit_call(turn, id, |call| call.drop_leg(number, Cause::Withdrawn));
@@ -203,6 +205,11 @@ impl Center {
         });
         if call.is_supervisor(number) {
             return self.supervision_ends(turn, id, cause);
+        }
+        if call.legs.values().any(|leg| leg.is_second_phone)
+            && self.edit_call(turn, id, |call| call.rings_on_without(number))
+        {
+            return;
         }
         if let Some(offer) = call.offer_at(number) {
             self.edit_call(turn, id, |call| call.legs.remove(&number));

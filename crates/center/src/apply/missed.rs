@@ -21,17 +21,33 @@ impl Center {
         let is_lost = cause == Cause::Lost
             && !matches!(call.phase, Phase::Ivr(_))
             && (by == Side::Caller || by == Side::Called && call.has_talked());
-        let (kind, mailbox) = if let Some(person) = &call.missed_by {
+        let is_cut_off = call.cut_off_from.is_some();
+        // A flow or an overflow has sent them to an outside number in vain.
+        let is_unconnected = self.version() >= 7
+            && call.last_dial_failure.is_some()
+            && call.announced_end().is_some();
+        let (kind, mailbox) = if let Some(person) =
+            call.missed_by.as_ref().or(self.sender_of_customer(call))
+        {
             (MessageKind::MissedCall, QueueId::mailbox_of(person))
-        } else if (is_lost || call.cut_off_from.is_some()) && !call.customer().is_hidden() {
+        } else if (is_lost || is_cut_off || is_unconnected) && !call.customer().is_hidden() {
             let queue = call.queue.clone().filter(|queue| self.queues.contains(queue));
-            (MessageKind::CutOff, queue.or_else(|| QueueId::mailbox_of(call.agent.as_ref()?)))
+            let kind =
+                if is_lost || is_cut_off { MessageKind::CutOff } else { MessageKind::MissedCall };
+            (kind, queue.or_else(|| QueueId::mailbox_of(call.agent.as_ref()?)))
         } else {
             return;
         };
         let Some(queue) = mailbox else { return };
         let (id, from, left) = (kind.entry_of(call.id), call.customer(), turn.at);
         self.add_message(turn, Message { id, call: call.id, queue, from, left, length_ms: 0 });
+    }
+
+    /// The agent who has transferred or parked this customer, until somebody else takes them.
+    pub(super) fn sender_of_customer<'a>(&self, call: &'a Call) -> Option<&'a AgentId> {
+        let is_staff = call.legs.get(&call.served).is_some_and(|leg| leg.role.agent().is_some());
+        let waits = self.version() >= 7 && !is_staff && call.conversation().is_none();
+        call.recall.as_ref().filter(|_| waits)
     }
 
     /// An agent talks with this call's customer, so nobody in their queues has to call back.

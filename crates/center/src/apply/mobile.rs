@@ -5,6 +5,7 @@
 
 use super::call_limits::Bill;
 use super::invite::Invitation;
+use super::resolve::Origin;
 use crate::call::{LEG_NUMBERS_MAX, Stage};
 use crate::directory::{Destination, MOBILE};
 use crate::leg::Attempt;
@@ -13,7 +14,7 @@ use crate::turn::Turn;
 use crate::{AgentId, CallId, Center, LegNumber, LegState};
 
 /// A mobile network takes seconds to find the phone, and the agent has to hear the notice.
-const RING_SECONDS_MIN: u32 = 30;
+pub(super) const RING_SECONDS_MIN: u32 = 30;
 
 impl Center {
     /// How long this agent's phone rings where others ring for `seconds`.
@@ -32,7 +33,7 @@ impl Center {
         let number = to.target.strip_prefix(MOBILE).filter(|_| to.role.agent().is_some());
         let (Some(number), Some(call)) = (number, self.calls.get(&id)) else { return to };
         let payers = Bill::default();
-        if let Some(Destination::Outside(outside)) = self.destination(number)
+        if let Some(Destination::Outside(outside)) = self.resolve(Origin::Settings, number)
             && let Some(way) = self.way_out(turn.at, call, Attempt::first(outside, None), &payers)
         {
             return Invitation { role: to.role, ring_seconds: to.ring_seconds, ..way };
@@ -61,7 +62,8 @@ impl Center {
                     .trunks
                     .get(leg.trunk()?)
                     .filter(|trunk| trunk.failover.contains(&status))?;
-                let agent = call.offer_at(number)?.agent.clone();
+                let offered = call.offer_at(number).is_some() || leg.is_second_phone;
+                let agent = leg.role.agent().filter(|_| offered)?.clone();
                 let way =
                     self.way_out(turn.at, call, leg.attempt.as_deref()?.clone(), &Bill::default())?;
                 Some((
@@ -74,8 +76,9 @@ impl Center {
         let until = turn.at.plus_seconds(invitation.ring_seconds);
         let new = self.invite(turn, id, invitation);
         self.edit_call(turn, id, |call| {
-            call.legs.remove(&number);
-            if let Some(offer) = call.offer_to_mut(&agent)
+            if call.legs.remove(&number).is_some_and(|leg| leg.is_second_phone) {
+                call.legs.entry(new).and_modify(|leg| leg.is_second_phone = true);
+            } else if let Some(offer) = call.offer_to_mut(&agent)
                 && let Stage::Accepted(leg) | Stage::Phone(leg) = &mut offer.stage
             {
                 (*leg, offer.until) = (new, until);

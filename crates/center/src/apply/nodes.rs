@@ -313,6 +313,11 @@ impl Center {
             return Reply::Already;
         }
         self.version = version;
+        for person in
+            Vec::from_iter(self.other_lines.keys().cloned()).iter().filter(|_| version >= 7)
+        {
+            self.move_agent(turn, person);
+        }
         turn.outcome.touched.version = true;
         turn.outcome.records.push(crate::Record::Agreed { version });
         Reply::Done

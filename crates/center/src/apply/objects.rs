@@ -103,6 +103,8 @@ impl Center {
             self.log_out(turn, session, SessionEnd::Reconfigured, reasons::SIGNED_OUT);
         }
         self.sign_out_of_phone(turn, &person, reasons::SIGNED_OUT);
+        // Customers must not reach the private phone of somebody who has left, nor be sent to their empty desk.
+        self.end_forwardings(turn, |_, by, to| *by == person || to == person.as_str());
         if self.registrations.remove(&person).is_some() {
             turn.outcome.touched.registrations.insert(person.clone());
             self.move_agent(turn, &person);

@@ -224,7 +224,8 @@ impl Center {
                 | Returned::Declined
                 | Returned::Refused { status: 480 | 486 | 600 | 603 }
         );
-        if is_direct && is_choice {
+        let is_mobile = self.calls.get(&call).is_some_and(|call| call.has_rung_mobile);
+        if is_direct && (is_choice || is_mobile) {
             return self.release_agent(turn, id, None);
         }
         if why == Returned::NoAnswer
@@ -289,6 +290,7 @@ impl Center {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         }

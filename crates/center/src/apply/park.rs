@@ -1,13 +1,21 @@
 //! Calls are parked in numbered slots, and picked up from there by any agent.
 
-use crate::call::{LEG_NUMBERS_MAX, PARK_SECONDS, PARK_SLOTS_MAX};
-use crate::event::Happened;
+use super::transfer::Onward;
+use crate::availability::Work;
+use crate::call::LEG_NUMBERS_MAX;
 use crate::record::SegmentKind;
 use crate::timeline::What;
 use crate::turn::Turn;
-use crate::{Agent, AgentId, AgentState, CallId, Center, LegNumber, Phase, Rejected, Reply};
+use crate::{Agent, AgentId, AgentState, CallId, Center, Phase, Rejected, Reply};
 
 impl Center {
+    /// The call that is parked in this slot, or else in the lowest.
+    #[must_use]
+    pub fn parked_in(&self, slot: Option<u16>) -> Option<(u16, CallId)> {
+        let mut parked = self.parked.iter().map(|(slot, id)| (*slot, *id));
+        parked.find(|(of, _)| slot.is_none_or(|slot| slot == *of))
+    }
+
     /// The agent leaves, and the other party waits in the lowest free slot, with music. If nobody
     /// picks it up in time it goes back to the agent.
     pub(super) fn park(
@@ -16,23 +24,9 @@ impl Center {
         agent: &AgentId,
         id: CallId,
     ) -> Result<Reply, Rejected> {
-        let leg = self.talking_leg(agent, id)?;
-        let call = self.looked_up(id)?;
-        let others = call.conversation().map(|(parties, asked)| {
-            let others = parties.iter().copied().filter(|number| *number != leg);
-            (others.collect::<Vec<LegNumber>>(), asked.is_some())
-        });
-        let Some(([served], false)) = others.as_ref().map(|(all, asked)| (&all[..], *asked)) else {
-            let needs = "a conversation of two without a consultation";
-            return Err(Rejected::WrongPhase { call: id, is: call.phase_name(), needs });
-        };
-        let slot = (1..=PARK_SLOTS_MAX).find(|slot| !self.parked.contains_key(slot));
-        let slot = slot.ok_or(Rejected::NoSlot { max: PARK_SLOTS_MAX })?;
-        let until = turn.at.plus_seconds(PARK_SECONDS);
-        turn.tell(agent, Happened::Parked { agent: agent.clone(), call: id, slot });
-        self.depart(turn, id, leg, (*served, None));
-        self.note(turn, id, What::Parked { by: agent.clone(), slot });
-        self.enter(turn, id, SegmentKind::Park, |_| Phase::Parked { slot, until });
+        let talk = self.talk_of(agent, id)?;
+        let (served, slot) = (self.other_of_two(id, &talk)?, self.free_slot(None)?);
+        self.send_away(turn, (agent, id), (talk.leg, served), (None, Onward::Slot(slot)));
         Ok(Reply::Parked { slot })
     }
 
@@ -45,7 +39,7 @@ impl Center {
     ) -> Result<Reply, Rejected> {
         let state = self.agent_of(agent)?.state.clone();
         let id = *self.parked.get(&slot).ok_or(Rejected::EmptySlot { slot })?;
-        if !self.can_take_over(agent, id) {
+        if !self.can_take(agent, Work::Handover(id)) {
             let (is, needs) = (state.name(), "to be signed in, with a phone, and in no call");
             return Err(Rejected::WrongState { agent: agent.clone(), is, needs });
         }

@@ -24,12 +24,29 @@ const SIGN_IN_FIRST: Announcement = Announcement {
     english: "You are not signed in. Dial star 4 5 first.",
     chinese: "您尚未签入，请先拨星号 4 5。",
 };
+const FORWARDED: Announcement = Announcement {
+    name: "forwarded",
+    english: "Your calls are now forwarded. Dial star 7 3 to turn that off.",
+    chinese: "呼叫转移已开启，拨星号 7 3 可以取消。",
+};
+const NOT_FORWARDED: Announcement = Announcement {
+    name: "not_forwarded",
+    english: "Your calls are no longer forwarded.",
+    chinese: "呼叫转移已取消。",
+};
+const CANNOT_FORWARD: Announcement = Announcement {
+    name: "cannot_forward",
+    english: "Your calls cannot be forwarded there. Dial star 7 2 and the number in one go.",
+    chinese: "无法转移到该号码，请连续拨星号 7 2 和号码。",
+};
 
 impl Center {
     /// The code that an arriving call has dialled, and whose phone that was.
     pub(super) fn phone_code(&self, call: &Call) -> Option<(AgentId, PhoneCode)> {
         let agent = call.dialled_by.as_ref().filter(|_| self.version() >= 6)?;
-        Some((agent.clone(), self.directory.phone_code(&call.called)?))
+        let code = self.directory.phone_code(&call.called)?;
+        let is_new = matches!(code, PhoneCode::LeaveMessage(_) | PhoneCode::Forward(_));
+        (self.version() >= 7 || !is_new).then(|| (agent.clone(), code))
     }
 
     pub(super) fn run_phone_code(
@@ -48,6 +65,11 @@ impl Center {
         let is_signed_in = self.agents.get(agent).is_some_and(|agent| agent.is_signed_in());
         let said = match code {
             PhoneCode::Voicemail => return self.play_next_voicemail(turn, id),
+            PhoneCode::LeaveMessage(person) => return self.take_voicemail(turn, id, &person),
+            PhoneCode::Forward(to) => {
+                let done = if to.is_some() { FORWARDED } else { NOT_FORWARDED };
+                self.forward_all(turn, (agent, agent), to).map_or(CANNOT_FORWARD, |_| done)
+            }
             PhoneCode::Ready => self.ready_by_code(turn, agent),
             PhoneCode::SignOut if !is_always_ready => self.sign_out_by_code(turn, agent),
             _ if !is_signed_in => SIGN_IN_FIRST,
@@ -56,7 +78,7 @@ impl Center {
                 PAUSED
             }
             PhoneCode::PickUp(of) => return self.pick_up_ringing(turn, id, agent, of.as_ref()),
-            PhoneCode::Unpark(slot) => return self.pick_up_parked(turn, id, agent, slot),
+            PhoneCode::Slot(slot) => return self.pick_up_parked(turn, id, agent, slot),
         };
         self.announce(turn, id, &said);
     }

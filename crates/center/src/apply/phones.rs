@@ -18,6 +18,16 @@ impl Center {
         desk.or(own).filter(|device| !device.is_empty())
     }
 
+    /// The phone that is called first when an agent dials or supervises.
+    pub(super) fn connected_phone(&self, agent: &AgentId) -> Result<&Arc<str>, Rejected> {
+        let device =
+            self.device_of(agent).ok_or_else(|| Rejected::NoDevice { agent: agent.clone() })?;
+        if self.version() >= 7 && !self.can_ring(agent) {
+            return Err(Rejected::PhoneNotConnected { agent: agent.clone() });
+        }
+        Ok(device)
+    }
+
     /// Who calls from the phone of this name, and what that phone is called by: whoever sits at it, or
     /// the agent whose own it is.
     #[must_use]

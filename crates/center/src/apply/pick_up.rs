@@ -3,6 +3,7 @@
 //! The phone's leg moves into that call, as in `refer`, and the call that dialled the code ends.
 
 use super::announcement::Announcement;
+use crate::availability::Work;
 use crate::call::{LEG_NUMBERS_MAX, Offer, Stage};
 use crate::event::OfferEnd;
 use crate::timeline::What;
@@ -69,8 +70,8 @@ impl Center {
         by: &AgentId,
         slot: Option<u16>,
     ) {
-        let parked = self.parked.iter().find(|(of, _)| slot.is_none_or(|slot| slot == **of));
-        let found = parked.map(|(slot, id)| (*id, What::PickedUp { by: by.clone(), slot: *slot }));
+        let found =
+            self.parked_in(slot).map(|(slot, id)| (id, What::PickedUp { by: by.clone(), slot }));
         self.take_into_phone(turn, dialled, by, found);
     }
 
@@ -82,8 +83,9 @@ impl Center {
         found: Option<(CallId, What)>,
     ) {
         let found = found.and_then(|(id, what)| Some((self.calls.get(&id).cloned()?, what)));
-        let found = found
-            .filter(|(call, _)| call.next_leg < LEG_NUMBERS_MAX && self.can_take_over(by, call.id));
+        let found = found.filter(|(call, _)| {
+            call.next_leg < LEG_NUMBERS_MAX && self.can_take(by, Work::PickUp(call.id))
+        });
         let Some((call, what)) = found else { return self.announce(turn, dialled, &NO_CALL) };
         self.answer(turn, dialled);
         let moved =

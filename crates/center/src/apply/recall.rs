@@ -1,13 +1,21 @@
-//! What becomes of a call that did not arrive where an agent sent it: nobody is hung up on because a
-//! transfer failed, a deflection or a parked call that nobody picks up.
+//! The one chain for a call that nobody answers: after a transfer, a deflection, parking or a forwarding.
 //!
-//! The agent gets it back, if they are in no other call. Else it goes back to its queue, to the place
-//! that it had there. Without one it waits in a slot, where anybody can pick it up, and the agent is
-//! tried again as long as they are signed in.
+//! 1. An emergency service's call back takes the route of its number.
+//! 2. The voicemail of the first person who was called and has one.
+//! 3. The agent who sent it away, if they are in no other call.
+//! 4. Its queue, at the place that it had there.
+//! 5. A slot, where anybody can pick it up, while that agent is signed in and has not been tried.
+//! 6. That agent's voicemail.
+//! 7. An apology, and an entry to call back (`announcement`, `missed`).
+//!
+//! Before version 7, only 3 to 5 apply.
 
-use super::arrive::closed_or_deserted;
+use std::sync::Arc;
+
 use super::end::End;
-use crate::call::{LEG_NUMBERS_MAX, PARK_SLOTS_MAX};
+use super::enqueue::closed_or_deserted;
+use crate::availability::Work;
+use crate::call::LEG_NUMBERS_MAX;
 use crate::directory::RING_SECONDS_DEFAULT;
 use crate::event::Happened;
 use crate::record::SegmentKind;
@@ -21,6 +29,14 @@ use crate::{
 /// How long a call waits in a slot for an agent before they are tried again, in seconds.
 const TRY_AGAIN_SECONDS: u32 = 10;
 
+/// The next step of the chain.
+enum Fallback {
+    Number,
+    Voicemail(AgentId),
+    /// Towards the agent who sent it away.
+    Back(AgentId, WayBack),
+}
+
 /// Where a call goes that comes back.
 enum WayBack {
     /// To the agent who sent it away.
@@ -32,14 +48,58 @@ enum WayBack {
 }
 
 impl Center {
-    /// Lets a call come back instead of ending. False if it is to end: nobody sent it away, nobody is
-    /// on the line any more, or there is nobody to wait for.
-    pub(super) fn comes_back(&mut self, turn: &mut Turn, call: &Call, cause: Cause) -> bool {
-        let Some(agent) = call.recall.clone() else { return false };
-        let Some(way) = self.way_back(turn.at, call, &agent) else { return false };
+    /// Lets a call go on that was about to end so. False if the chain has nothing more for it.
+    pub(super) fn falls_back(
+        &mut self,
+        turn: &mut Turn,
+        call: &Call,
+        End(by, cause, _): End,
+    ) -> bool {
+        let has_failed = by == Side::Called
+            || matches!(
+                cause,
+                Cause::Refused { .. }
+                    | Cause::NoAnswer
+                    | Cause::Failed
+                    | Cause::WaitedTooLong
+                    | Cause::Reconfigured
+            );
+        let is_unanswered = self.version() >= 7
+            && has_failed
+            && call.conversation().is_none()
+            && call.legs.get(&call.served).is_some_and(|leg| leg.state.is_alive());
+        let voicemail_of = |people: &[AgentId]| {
+            self.first_with_voicemail(people).filter(|_| is_unanswered).map(Fallback::Voicemail)
+        };
+        let back = |agent: &AgentId| {
+            Some(Fallback::Back(agent.clone(), self.way_back(turn.at, call, agent)?))
+        };
+        let next = (is_unanswered && call.returns_emergency_call)
+            .then_some(Fallback::Number)
+            .or_else(|| voicemail_of(&call.tried_people))
+            .or_else(|| back(call.recall.as_ref()?))
+            .or_else(|| voicemail_of(call.recall.as_slice()));
+        let Some(next) = next else { return false };
         self.release_others(turn, call, cause);
-        self.goes_back(turn, call.id, &agent, way);
+        let (id, at) = (call.id, turn.at);
+        if !matches!(next, Fallback::Back(..)) {
+            self.edit_call(turn, id, |call| {
+                call.close_ring(at);
+                // Until it is routed, within this command.
+                (call.phase, call.returns_emergency_call) = (Phase::Arriving, false);
+            });
+        }
+        match next {
+            Fallback::Number => self.leads_on(turn, id, &Arc::clone(&call.called)),
+            Fallback::Voicemail(person) => self.take_voicemail(turn, id, &person),
+            Fallback::Back(agent, way) => self.goes_back(turn, id, &agent, way),
+        }
         true
+    }
+
+    pub(super) fn first_with_voicemail(&self, people: &[AgentId]) -> Option<AgentId> {
+        let forwarding = |person| self.config_of(person)?.forwarding.as_ref();
+        people.iter().find(|person| forwarding(person).is_some_and(|of| of.voicemail)).cloned()
     }
 
     /// Ends every leg but the served one, and frees the agents who were on them or had an offer.
@@ -68,7 +128,7 @@ impl Center {
         let can_wait = is_answered || place.is_some();
         if !was_asked
             && can_wait
-            && self.can_take_over(agent, call.id)
+            && self.can_take(agent, Work::Handover(call.id))
             && call.next_leg < LEG_NUMBERS_MAX
         {
             return Some(WayBack::Agent);
@@ -77,7 +137,7 @@ impl Center {
             return Some(WayBack::Queue(queue.clone(), place));
         }
         let is_there = self.agents.get(agent).is_some_and(|agent| agent.is_signed_in());
-        let free = || (1..=PARK_SLOTS_MAX).find(|slot| !self.parked.contains_key(slot));
+        let free = || self.free_slot(None).ok();
         let slot = call.slot().or_else(free).filter(|_| is_there && is_answered && !was_asked);
         slot.map(WayBack::Slot)
     }
@@ -142,7 +202,10 @@ impl Center {
     /// A call that has arrived where calls wait is not the concern of who sent it there any more.
     pub(super) fn forget_recall_if_arrived(&mut self, turn: &mut Turn, id: CallId) {
         self.edit_call(turn, id, |call| {
-            let is_on_its_way = matches!(call.phase, Phase::Dialing { .. } | Phase::Direct { .. });
+            let is_on_its_way = matches!(
+                call.phase,
+                Phase::Dialing { .. } | Phase::Direct { .. } | Phase::Awaiting { .. }
+            );
             // In a slot it waits for the agent who sent it away.
             if !is_on_its_way && !matches!(call.phase, Phase::Parked { .. }) {
                 call.recall = None;

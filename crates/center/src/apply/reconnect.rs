@@ -8,6 +8,7 @@ use std::sync::Arc;
 use super::control::{NOTE, NOTE_BY};
 use super::end::End;
 use crate::agent::{ALWAYS_READY_PAUSE_SECONDS, After, reasons};
+use crate::availability::Work;
 use crate::call::LEG_NUMBERS_MAX;
 use crate::timeline::{What, Why};
 use crate::turn::Turn;
@@ -165,7 +166,7 @@ impl Center {
         }
         if !is_paused
             && !is_again
-            && self.can_take_over(agent, id)
+            && self.can_take(agent, Work::Handover(id))
             && before.next_leg < LEG_NUMBERS_MAX
         {
             self.ring_person(turn, id, agent, Why::LastAgent);

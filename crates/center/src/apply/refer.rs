@@ -9,19 +9,19 @@
 //! Joining the audio of two calls instead would need two owners who agree for as long as the
 //! conversation lasts.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::count;
 use super::end::End;
-use super::talk::{Talk, transferred};
-use crate::call::{LEG_NUMBERS_MAX, Meanwhile, Phase};
-use crate::event::Happened;
-use crate::queue::Place;
+use super::enqueue::QueueEntry;
+use super::transfer::{Onward, transferred};
+use crate::call::{Consultation, LEG_NUMBERS_MAX, Phase, Reach};
+use crate::event::{Happened, OfferEnd};
 use crate::record::SegmentKind;
 use crate::timeline::What;
 use crate::turn::Turn;
 use crate::{
-    AgentId, Call, CallId, CallResult, Cause, Center, Index, Leg, LegNumber, LegState, Millis,
+    AgentId, CallId, CallResult, Cause, Center, Leg, LegNumber, LegState, PERSONAL_VOICEMAIL,
     QueueId, Rejected, Reply, Role, Side,
 };
 
@@ -30,7 +30,9 @@ enum Reached {
     /// This leg, which talks with it.
     Somebody(LegNumber),
     /// A place in a queue.
-    Place { queue: QueueId, ticket: Index, since: Millis, until: Option<Millis>, priority: u8 },
+    Place(QueueEntry),
+    /// A phone that rings.
+    Ringing,
     /// What answers at the number that was dialled.
     Number,
 }
@@ -63,20 +65,48 @@ impl Center {
             let (what, max) = ("number of legs", usize::from(LEG_NUMBERS_MAX));
             return Err(Rejected::TooLarge { what, size: max, max });
         }
+        let (by, legs) = ((&agent, id), (number, served));
         match reached {
-            Reached::Somebody(asked) => {
-                self.joins(turn, (&agent, id), (number, served), (other, asked));
+            Reached::Somebody(asked) if self.version() < 7 => {
+                self.join_in_version_6(turn, by, legs, (other, asked));
             }
-            Reached::Place { .. } => {
+            Reached::Somebody(asked) => self.leave_to_reached(turn, by, number, (other, asked)),
+            Reached::Ringing => self.transfer_early(turn, by, legs, other),
+            Reached::Place(entry) => {
                 turn.tell(&agent, transferred(id, &agent, None));
                 let to = self.looked_up(other)?.called.clone();
                 self.depart(turn, id, number, (served, Some(to)));
-                self.gives_up(turn, id, other, CallResult::Abandoned);
-                self.takes_place(turn, id, reached);
-                self.forget_recall_if_arrived(turn, id);
+                if self.version() >= 7 {
+                    self.stop_ringing_for(turn, id, other);
+                } else {
+                    self.gives_up(turn, id, other, CallResult::Abandoned);
+                }
+                self.take_place(turn, id, entry, Vec::new());
             }
-            Reached::Number => return self.sent_after(turn, (&agent, id), &talk, other),
+            Reached::Number => self.send_after(turn, by, legs, other)?,
         }
+        Ok(Reply::Done)
+    }
+
+    /// Keeps what the headers of a REFER say. The node has checked that a trunk is trusted.
+    pub(super) fn referred_variables(
+        &mut self,
+        turn: &mut Turn,
+        (id, number): (CallId, LegNumber),
+        variables: &BTreeMap<String, String>,
+    ) -> Result<Reply, Rejected> {
+        if !self.looked_up(id)?.legs.get(&number).is_some_and(|leg| leg.state.is_answered()) {
+            return Ok(Reply::Already);
+        }
+        let at = turn.at;
+        self.edit_call(turn, id, |call| {
+            for (name, value) in variables {
+                if !call.variables.set(name, value) {
+                    let text = "a header of the transfer did not fit into the variables".into();
+                    call.timeline.note(at, What::Warning { text });
+                }
+            }
+        });
         Ok(Reply::Done)
     }
 
@@ -101,6 +131,16 @@ impl Center {
             |leg: LegNumber| call.legs.get(&leg).is_some_and(|leg| leg.state.is_answered());
         let rings =
             call.legs.get(&LegNumber::FIRST).is_some_and(|leg| leg.state == LegState::Arriving);
+        if self.version() >= 7 && call.other_line_of().is_some() && call.served == LegNumber::FIRST
+        {
+            let is_offered = call.conversation().is_none() && !call.offers().is_empty();
+            if is_offered || matches!(call.phase, Phase::Dialing { .. }) {
+                return Ok(Reached::Ringing);
+            }
+            if let Some(entry) = call.queue_entry() {
+                return Ok(Reached::Place(entry));
+            }
+        }
         if rings && self.version() >= 6 {
             return Ok(Reached::Number);
         }
@@ -116,71 +156,103 @@ impl Center {
                     (_, _) => Err(wrong("a conversation of two without a consultation")),
                 }
             }
-            Phase::Queued { queue, ticket, since, until, .. } => {
-                let (queue, ticket, since, until) = (queue.clone(), *ticket, *since, *until);
-                Ok(Reached::Place { queue, ticket, since, until, priority: call.priority })
-            }
+            Phase::Queued { .. } => Ok(call.queue_entry().map_or(Reached::Number, Reached::Place)),
             Phase::Ivr { .. }
             | Phase::Direct { .. }
             | Phase::Dialing { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. } => Ok(Reached::Number),
             Phase::Arriving | Phase::Ended { .. } => Err(wrong("to go on")),
         }
     }
 
-    /// The leg of who was reached moves into the call, and takes the agent's place.
-    fn joins(
+    /// The party that the phone has reached becomes the consulted party of this call, and gets it as from a desk.
+    fn leave_to_reached(
         &mut self,
         turn: &mut Turn,
         (agent, id): (&AgentId, CallId),
-        (number, served): (LegNumber, LegNumber),
-        (other, asked): (CallId, LegNumber),
+        number: LegNumber,
+        from: (CallId, LegNumber),
     ) {
-        let Some(before) = self.calls.get(&id).cloned() else { return };
-        let moved = self.moves_out(turn, id, (other, asked), CallResult::Answered);
-        let Some(mut leg) = moved else { return };
-        if self.version() >= 6 && leg.role.agent().is_some() {
-            leg.shows = before.customer();
+        let Some((leg, queue)) = self.move_leg(turn, id, from, CallResult::Answered) else {
+            return;
+        };
+        let consultation = Consultation::new(number, Reach::Talking { leg });
+        self.set_consultation(turn, id, Consultation { queue, ..consultation });
+        self.leave_to_asked(turn, id, number, Cause::Transferred);
+        // The agent gets the call back if the far end does not follow it here.
+        let talker = self.edit_call(turn, id, |call| {
+            call.recall = Some(agent.clone());
+            call.agents_of([leg].iter()).pop()
+        });
+        if let Some(talker) = talker {
+            self.settle_recording(turn, id);
+            self.comes_to_talk(turn, id, &talker);
+            self.settle_holds(turn, id);
         }
-        turn.tell(agent, transferred(id, agent, None));
-        self.move_charge(turn, (other, asked), (id, LegNumber(before.next_leg)));
-        let (at, talker) = (turn.at, leg.role.agent().cloned());
-        self.edit_call(turn, id, |call| {
-            call.let_go(number, Cause::Transferred);
-            call.transfers = call.transfers.saturating_add(1);
-            call.timeline.note(at, What::Transfers { leg: number, to: None });
-            call.close_hold(at);
-            call.begin_segment(SegmentKind::Talk(talker.clone()), at);
+    }
+
+    /// Moves an answered leg from a phone's second call, which ends, into this one. Returns its new number, and the queue
+    /// that had found it.
+    pub(super) fn move_leg(
+        &mut self,
+        turn: &mut Turn,
+        id: CallId,
+        (other, asked): (CallId, LegNumber),
+        result: CallResult,
+    ) -> Option<(LegNumber, Option<QueueId>)> {
+        let customer = self.calls.get(&id)?.customer();
+        let was_talking = self.calls.get(&other)?.conversation().is_some();
+        let mut leg = self.take_leg(turn, (other, asked))?;
+        let queue = self.forget_queue_visit(turn, other);
+        self.gives_up(turn, id, other, result);
+        if let Some(talker) = leg.role.agent() {
+            leg.shows = customer;
+            if was_talking {
+                turn.tell(talker, moved_on(talker, other));
+            }
+        }
+        let at = turn.at;
+        let new = self.edit_call(turn, id, |call| {
             if let Role::Trunk(trunk) = &leg.role {
                 call.trunk = Some(trunk.clone());
             }
             let new = call.add_leg(leg);
             call.timeline.note(at, What::CameFrom { leg: new, call: other });
-            if talker.is_some() {
-                call.agent = talker.clone();
-            }
-            call.served = served;
-            // Who does not follow to this call has not been reached: the agent gets it back.
-            call.recall = Some(agent.clone());
-            let parties = vec![served, new];
-            call.phase = Phase::Bridged { parties, held_since: None, consultation: None };
+            new
         });
-        self.freed_by_leaving(turn, &before, number, Cause::Transferred);
-        if let Some(talker) = talker {
-            let cleared = Happened::Cleared {
-                agent: talker.clone(),
-                call: other,
-                by: Side::Caller,
-                cause: Cause::Transferred,
-                wrap_up_until: None,
-                failure: None,
-            };
-            turn.tell(&talker, cleared);
-            self.begin_talk(turn, id, &talker);
+        self.move_charge(turn, (other, asked), (id, new));
+        Some((new, queue))
+    }
+
+    /// A phone's second call is about to end. If it waits in a queue or was answered there, that counts for the customer
+    /// instead. Returns that queue.
+    pub(super) fn forget_queue_visit(&mut self, turn: &mut Turn, other: CallId) -> Option<QueueId> {
+        let call = self.calls.get(&other)?;
+        let (queue, waits) = (call.queue.clone()?, call.is_queued());
+        let position = call.segments.len().checked_sub(if waits { 1 } else { 2 })?;
+        let is_there = waits || call.conversation().is_some();
+        if !is_there || call.segments[position].kind != SegmentKind::Queue(queue.clone()) {
+            return None;
         }
-        self.settle_holds(turn, id);
+        if waits {
+            self.withdraw_all(turn, other, OfferEnd::CallEnded);
+        }
+        self.edit_call(turn, other, |call| {
+            (call.queue, call.segments[position].kind) = (None, SegmentKind::Ringing);
+            if waits {
+                // Until it ends, within this command.
+                call.phase = Phase::Arriving;
+            }
+        });
+        let totals = &mut self.queues.get_mut(&queue)?.totals;
+        let exits = if waits { &mut totals.overflowed } else { &mut totals.answered };
+        *exits = exits.checked_sub(1)?;
+        totals.entered -= 1;
+        turn.outcome.touched.queues.insert(queue.clone());
+        Some(queue)
     }
 
     /// Takes a leg out of its call, which ends. Its dialog goes on where it goes.
@@ -191,14 +263,18 @@ impl Center {
         (other, asked): (CallId, LegNumber),
         result: CallResult,
     ) -> Option<Leg> {
-        let leg = self.edit_call(turn, other, |call| {
+        let leg = self.take_leg(turn, (other, asked));
+        self.gives_up(turn, id, other, result);
+        leg
+    }
+
+    fn take_leg(&mut self, turn: &mut Turn, (other, asked): (CallId, LegNumber)) -> Option<Leg> {
+        self.edit_call(turn, other, |call| {
             call.moved = Some(asked);
             let leg = call.legs.remove(&asked)?;
             let lives_elsewhere = leg.lives_elsewhere.saturating_add(call.epoch).saturating_add(1);
             Some(Leg { lives_elsewhere, muted: false, held_at_desk: false, keys: None, ..leg })
-        });
-        self.gives_up(turn, id, other, result);
-        leg
+        })
     }
 
     /// A call is over whose phone, or place, goes on in another one.
@@ -211,7 +287,7 @@ impl Center {
     ) {
         let at = turn.at;
         self.edit_call(turn, other, |call| {
-            call.recall = None;
+            (call.recall, call.rings_for) = (None, None);
             call.timeline.note(at, What::WentTo { call: id });
         });
         // Not by the caller, so that the queue does not count it as given up.
@@ -219,67 +295,33 @@ impl Center {
         self.end_call(turn, other, End(by, Cause::Transferred, result));
     }
 
-    /// The call takes the place of the phone in a queue.
-    fn takes_place(&mut self, turn: &mut Turn, id: CallId, reached: Reached) {
-        let Reached::Place { queue, ticket, since, until, priority } = reached else { return };
-        let directory = Arc::clone(&self.directory);
-        let (Some(config), Some(live)) =
-            (directory.queues.get(&queue), self.queues.get_mut(&queue))
-        else {
-            return;
-        };
-        let (at, distribution) = (turn.at, &config.distribution);
-        live.totals.entered += 1;
-        let place = Place::new(priority, ticket, id).aged(since, distribution.age_seconds);
-        let ahead = count(live.ahead_of(place));
-        turn.outcome.touched.queues.insert(queue.clone());
-        // Whom the phone waited for in person is not whom the caller knows.
-        let ((ring, widens), wanted) = (distribution.ring_at(since, at), None);
-        let closes = config.closes(&directory, at);
-        self.enter(turn, id, SegmentKind::Queue(queue.clone()), |call: &mut Call| {
-            call.priority = priority;
-            call.queue = Some(queue.clone());
-            call.timeline.note(at, What::Enqueued { queue: queue.clone(), ahead });
-            let (queue, offers) = (queue.clone(), Vec::new());
-            let meanwhile = Meanwhile::Music;
-            Phase::Queued {
-                queue,
-                ticket,
-                since,
-                until,
-                offers,
-                ring,
-                wanted,
-                widens,
-                closes,
-                meanwhile,
-            }
-        });
-        turn.announce(Happened::CallQueued { call: id, queue, ahead });
-        self.begin_waiting_flow(turn, id);
-    }
-
-    /// Nobody talks with the phone there: the other party is sent to the number that it dialled.
-    fn sent_after(
+    /// Nobody talks with the phone there: the other party is sent to the number that it dialled, or to the mailbox that it
+    /// has reached.
+    fn send_after(
         &mut self,
         turn: &mut Turn,
         (agent, id): (&AgentId, CallId),
-        talk: &Talk,
+        legs: (LegNumber, LegNumber),
         other: CallId,
-    ) -> Result<Reply, Rejected> {
-        let to = self.looked_up(other)?.called.clone();
-        if self.destination_for(agent, &to).is_none() {
-            return Err(Rejected::NoWayTo { number: to });
-        }
-        self.check_limits(turn.at, agent, &to)?;
-        // Before that, so that an agent who rings there is free to be asked again.
-        let rings = self.version() >= 6 && self.looked_up(other)?.answered.is_none();
-        self.gives_up(
-            turn,
-            id,
-            other,
-            if rings { CallResult::NoAnswer } else { CallResult::IvrCompleted },
-        );
-        self.transfer_to(turn, (agent, id), talk, to)
+    ) -> Result<(), Rejected> {
+        let call = self.looked_up(other)?;
+        let (to, rings) = (call.called.clone(), self.version() >= 6 && call.answered.is_none());
+        let in_voicemail =
+            call.in_flow().is_some_and(|place| &*place.flow.name == PERSONAL_VOICEMAIL);
+        let onward = match call.missed_by.clone().filter(|_| in_voicemail && self.version() >= 7) {
+            Some(person) => Onward::Voicemail(person),
+            None => self.onward(turn.at, agent, &to)?,
+        };
+        // First, so that an agent who rings there is free to be asked again.
+        let result = if rings { CallResult::NoAnswer } else { CallResult::IvrCompleted };
+        self.gives_up(turn, id, other, result);
+        self.send_away(turn, (agent, id), legs, (Some(to), onward));
+        Ok(())
     }
+}
+
+/// Tells an agent that the call in which they were consulted is over, because they get the customer's.
+pub(super) fn moved_on(agent: &AgentId, call: CallId) -> Happened {
+    let (agent, by, cause) = (agent.clone(), Side::Caller, Cause::Transferred);
+    Happened::Cleared { agent, call, by, cause, wrap_up_until: None, failure: None }
 }

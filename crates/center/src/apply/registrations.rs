@@ -182,9 +182,9 @@ pub(crate) mod tests {
             center.apply(center.index() + 1, Millis(at), command).unwrap().reply
         };
         nowhere(&mut center, 10);
-        assert!(!center.can_be_offered(center.agent(&ana).unwrap()));
+        assert!(!center.is_reachable(center.agent(&ana).unwrap()));
         register(&mut center, 20, "ana", b"here").unwrap();
-        assert!(center.can_be_offered(center.agent(&ana).unwrap()));
+        assert!(center.is_reachable(center.agent(&ana).unwrap()));
         assert_eq!(nowhere(&mut center, 30), Reply::Already, "it came meanwhile");
         assert!(center.can_ring(&ana));
     }

@@ -7,6 +7,7 @@
 //! Each question has a number, and an answer to that number is done once: two processes of one program
 //! can stand in for each other without knowing of each other.
 
+use super::resolve::Origin;
 use crate::call::{Act, FlowKey, InFlow, Meanwhile};
 use crate::event::{Audience, Event, Happened};
 use crate::flow::{Action, Again, HangUpCause, IvrResult, Next, Position};
@@ -62,7 +63,9 @@ impl Center {
             Instruction::Enqueue { queue, .. } if !self.directory.queues.contains_key(queue) => {
                 Err(Rejected::NoSuchQueue { queue: queue.clone() })
             }
-            Instruction::Transfer { number } if self.destination(number).is_none() => {
+            Instruction::Transfer { number }
+                if self.resolve(Origin::Settings, number).is_none() =>
+            {
                 Err(Rejected::NoWayTo { number: number.clone() })
             }
             Instruction::Play { .. }

@@ -3,7 +3,7 @@
 //! Its caller may be a customer whose provider is not listed, or somebody who wants free calls. So the rule holds on
 //! the whole way, also behind a menu or an overflow, until a member of staff has taken the call.
 
-use crate::directory::Outside;
+use crate::directory::{Destination, Outside};
 use crate::timeline::What;
 use crate::turn::Turn;
 use crate::{Call, CallId, Center, Leg, Route};
@@ -36,8 +36,8 @@ impl Center {
                 true
             }
             Route::Agent(_) | Route::Target(_) => false,
-            Route::Outside(number) => {
-                self.directory.outside(number).is_some_and(|to| self.reaches_emergency_service(&to))
+            Route::Outside(_) => {
+                matches!(self.destination_of(route), Some(Destination::Outside(to)) if self.reaches_emergency_service(&to))
             }
         }
     }
@@ -46,7 +46,8 @@ impl Center {
     pub(super) fn reaches_emergency_service(&self, to: &Outside) -> bool {
         let mut ways = self.directory.ways(&to.prefix).peekable();
         ways.peek().is_some()
-            && ways.all(|(rule, _)| self.is_emergency_number(&rule.rewrite(&to.number)))
+            && ways
+                .all(|(rule, _)| self.is_emergency_number(&self.directory.sent(rule, &to.number)))
     }
 
     pub(super) fn refuse_stranger(&mut self, turn: &mut Turn, id: CallId) {

@@ -26,7 +26,7 @@ use crate::{
 
 impl Center {
     /// A higher role than the other's, and one of the supervised queues in common, if there are any.
-    fn check_supervisor(&self, by: &AgentId, of: &AgentId) -> Result<(), Rejected> {
+    pub(super) fn check_supervisor(&self, by: &AgentId, of: &AgentId) -> Result<(), Rejected> {
         self.agent_of(of)?;
         let configs = (self.config_of(by), self.config_of(of));
         let (Some(one), Some(other)) = configs else {
@@ -164,9 +164,9 @@ impl Center {
     /// How the phone of a supervisor is called, who must be there and in no call.
     fn own_phone(&self, by: &AgentId, of: &AgentId) -> Result<Invitation, Rejected> {
         self.can_dial(by)?;
-        let phone = self.config_of(by).zip(self.device_of(by));
-        let (config, device) = phone.ok_or_else(|| Rejected::NoDevice { agent: by.clone() })?;
-        let auto_answer = config.answers_on != AnswersOn::Phone;
+        let device = self.connected_phone(by)?;
+        let auto_answer =
+            self.config_of(by).is_some_and(|config| config.answers_on != AnswersOn::Phone);
         Ok(Invitation {
             shows: Some(of.as_str().into()),
             auto_answer,
@@ -352,6 +352,7 @@ impl Center {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. }
             | Phase::Ended { .. } => {
                 let needs = "a call that waits in a queue and is not being offered";

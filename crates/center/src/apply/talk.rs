@@ -1,4 +1,4 @@
-//! Who is in a conversation changes: somebody is consulted, joins, leaves, or gets the call.
+//! Who is in a conversation changes: somebody is consulted, joins or leaves. `transfer` moves the call.
 //!
 //! A call keeps its id, its place in the log and its owner through all of this, so a consultation
 //! or a conference survives the loss of a node as any other call does. There is no second call
@@ -15,21 +15,25 @@ use super::desk::GIVEN_UP;
 use super::end::End;
 use super::invite::Invitation;
 use super::offer::RING_SECONDS;
+use super::resolve::Origin;
+use crate::availability::{Unavailable, Work};
 use crate::call::{Consultation, LEG_NUMBERS_MAX, LegState, PARTIES_MAX, Reach};
 use crate::directory::Destination;
 use crate::event::Happened;
 use crate::leg::Attempt;
-use crate::record::SegmentKind;
 use crate::timeline::{Returned, What, Why};
 use crate::turn::Turn;
 use crate::{
-    AgentId, AgentState, Call, CallId, Cause, Center, LegNumber, Millis, Phase, Rejected, Reply,
-    Role, Route, Side,
+    AgentId, Call, CallId, Cause, Center, LegNumber, Millis, Phase, QueueId, Rejected, Reply, Role,
+    Route, Side,
 };
 
 /// Who can be consulted: somebody who answers a phone.
 enum Person {
-    Agent(AgentId),
+    /// With the queue that has chosen them.
+    Agent(AgentId, Option<QueueId>),
+    /// A colleague who is away from the desk and has a mobile.
+    Mobile(AgentId),
     Phone(Invitation),
 }
 
@@ -103,28 +107,40 @@ impl Center {
             return Err(Rejected::TooLarge { what, size: max, max });
         }
         let person = self.person(turn.at, agent, call, &to)?;
-        let (at, by) = (turn.at, talk.leg);
+        let (at, by, was_held) = (turn.at, talk.leg, call.legs[&talk.leg].held_at_desk);
         self.edit_call(turn, id, |call| {
             if let Some(leg) = call.legs.get_mut(&by) {
                 leg.held_at_desk = false;
             }
             call.timeline.note(at, What::Consults { leg: by, to: to.clone() });
         });
+        if was_held {
+            self.tell_hold(turn, id, by, false);
+        }
         turn.tell(agent, Happened::Consulting { agent: agent.clone(), call: id, to });
         match person {
-            Person::Agent(asked) => {
+            Person::Agent(asked, queue) => {
                 self.note_offer(turn, id, asked.clone(), Why::Consulted);
                 let offer = self.make_offer(turn, id, &asked, RING_SECONDS);
-                self.set_consultation(turn, id, by, Reach::Offered(offer));
+                let (is_by_name, queue) = (queue.is_none(), queue.filter(|_| self.version() >= 7));
+                let consultation = Consultation::new(by, Reach::Offered(offer));
+                self.set_consultation(turn, id, Consultation { queue, ..consultation });
+                if is_by_name {
+                    self.ring_mobile_too(turn, id, &asked);
+                }
                 self.hold_agent_for(turn, id, &asked);
+            }
+            Person::Mobile(asked) => {
+                if let Some(offer) = self.offer_on_mobile(turn, id, &asked, Why::Consulted) {
+                    self.set_consultation(turn, id, Consultation::new(by, Reach::Offered(offer)));
+                    self.hold_agent_for(turn, id, &asked);
+                }
             }
             Person::Phone(invitation) => {
                 if let Some(attempt) = &invitation.attempt {
                     self.note_emergency(turn, id, &attempt.outside);
                 }
-                let until = at.plus_seconds(invitation.ring_seconds);
-                let leg = self.invite(turn, id, invitation);
-                self.set_consultation(turn, id, by, Reach::Dialing { leg, until });
+                self.dial_consulted(turn, (id, by), invitation, false);
             }
         }
         self.settle_holds(turn, id);
@@ -139,29 +155,44 @@ impl Center {
         call: &Call,
         to: &Arc<str>,
     ) -> Result<Person, Rejected> {
-        match self.emergency_destination(asks, to).or_else(|| self.destination_now(at, call, to)) {
-            None => Err(Rejected::NoWayTo { number: to.clone() }),
+        let is_known = self.version() >= 7 || self.named_queue(to).is_none();
+        let found = self.resolve(Origin::Staff(asks), to).filter(|_| is_known);
+        let mut found = found.and_then(|found| self.destination_now(at, call, found));
+        let (mut to, mut payer) = (Arc::clone(to), asks.clone());
+        if let Some(Destination::Inside(Route::Agent(person))) = &found
+            && let Some(number) = self.forwarding_number(call, person)
+            && let Ok(instead) = self.forwarding_destination(&number)
+        {
+            (to, payer) = (number, person.clone());
+            found = self.destination_now(at, call, instead);
+        }
+        match found {
+            None => Err(Rejected::NoWayTo { number: to }),
             Some(Destination::Inside(Route::Agent(agent))) => {
                 let found = self.agent_of(&agent)?;
-                if !self.can_take_over(&agent, call.id) {
-                    let (is, needs) = (found.state.name(), "to be there and in no call");
-                    return Err(Rejected::WrongState { agent, is, needs });
+                match self.availability(found, Work::Handover(call.id)) {
+                    Ok(()) => Ok(Person::Agent(agent, None)),
+                    Err(Unavailable::Away)
+                        if self.mobile_of(&agent).is_some() && found.state.call().is_none() =>
+                    {
+                        Ok(Person::Mobile(agent))
+                    }
+                    Err(_) => Err(self.unavailable(found)),
                 }
-                Ok(Person::Agent(agent))
             }
-            Some(Destination::Inside(Route::Queue(queue))) => {
-                let agent = self.next_of(&queue, call);
-                agent.map(Person::Agent).ok_or(Rejected::NobodyReady { queue })
-            }
+            Some(Destination::Inside(Route::Queue(queue))) => match self.next_of(&queue, call) {
+                Some(agent) => Ok(Person::Agent(agent, Some(queue))),
+                None => Err(Rejected::NobodyReady { queue }),
+            },
             Some(Destination::Inside(Route::Target(uri))) => {
                 Ok(Person::Phone(Invitation::to(Role::Target, uri)))
             }
             Some(Destination::Outside(outside)) => {
                 let own = self.config_of(asks).and_then(|config| config.shows.clone());
-                self.check_limits(at, asks, &outside.number)?;
-                let payers = Bill::of(Some(asks), None);
+                self.check_limits(at, &payer, &outside.number)?;
+                let payers = Bill::of(Some(&payer), None);
                 let way = self.way_out(at, call, Attempt::first(outside, own), &payers);
-                way.map(Person::Phone).ok_or_else(|| Rejected::NoTrunkFree { number: to.clone() })
+                way.map(Person::Phone).ok_or(Rejected::NoTrunkFree { number: to })
             }
             Some(Destination::Inside(
                 Route::Flow(_)
@@ -169,32 +200,31 @@ impl Center {
                 | Route::Reject(_)
                 | Route::Plan(_)
                 | Route::Outside(_),
-            )) => Err(Rejected::NotAPerson { number: to.clone() }),
+            )) => Err(Rejected::NotAPerson { number: to }),
         }
     }
 
-    /// Has a phone, is there, and is in no call: wrap-up and not being ready do not keep an agent
-    /// from being asked by name. What they still have to say of a call keeps them from all others.
-    pub(super) fn can_take_over(&self, agent: &AgentId, id: CallId) -> bool {
-        let Some(found) = self.agents.get(agent) else { return false };
-        match &found.state {
-            AgentState::WrapUp { call, .. } if *call == id => self.can_be_offered(found),
-            AgentState::Ready { .. } | AgentState::NotReady { .. } | AgentState::WrapUp { .. } => {
-                self.can_be_offered(found) && self.check_disposed(found).is_ok()
-            }
-            AgentState::LoggedOut { .. }
-            | AgentState::Reserved { .. }
-            | AgentState::Ringing { .. }
-            | AgentState::Talking { .. }
-            | AgentState::Held { .. } => false,
-        }
+    /// Calls the party whom `by` consults. `is_transfer`: see [`Consultation::is_transfer`].
+    pub(super) fn dial_consulted(
+        &mut self,
+        turn: &mut Turn,
+        (id, by): (CallId, LegNumber),
+        invitation: Invitation,
+        is_transfer: bool,
+    ) -> LegNumber {
+        let until = turn.at.plus_seconds(invitation.ring_seconds);
+        let leg = self.invite(turn, id, invitation);
+        let consultation =
+            Consultation { is_transfer, ..Consultation::new(by, Reach::Dialing { leg, until }) };
+        self.set_consultation(turn, id, consultation);
+        leg
     }
 
-    fn set_consultation(&mut self, turn: &mut Turn, id: CallId, by: LegNumber, reach: Reach) {
+    pub(super) fn set_consultation(&mut self, turn: &mut Turn, id: CallId, new: Consultation) {
         self.edit_call(turn, id, |call| {
             call.tried_people.clear();
             if let Phase::Bridged { consultation, .. } = &mut call.phase {
-                *consultation = Some(Consultation { by, reach, aside: true });
+                *consultation = Some(new);
             }
         });
     }
@@ -215,6 +245,9 @@ impl Center {
         }
         if let Some(agent) = agent {
             self.comes_to_talk(turn, id, &agent);
+        }
+        if let Some(by) = self.calls.get(&id).and_then(|call| call.transferring_leg()) {
+            self.leave_to_asked(turn, id, by, Cause::Transferred);
         }
     }
 
@@ -301,8 +334,9 @@ impl Center {
         agent: &AgentId,
         id: CallId,
     ) -> Result<Reply, Rejected> {
-        let (_, asked) = self.consulting(agent, id)?;
+        let (talk, asked) = self.consulting(agent, id)?;
         let at = turn.at;
+        self.count_in_queue(turn, id, talk.consultation.and_then(|it| it.queue).as_ref());
         let joining = self.looked_up(id)?.agents_of([asked].iter()).pop();
         if let Some(joining) = &joining {
             self.serves(turn, id, joining);
@@ -323,20 +357,6 @@ impl Center {
         Ok(Reply::Done)
     }
 
-    pub(super) fn transfer(
-        &mut self,
-        turn: &mut Turn,
-        agent: &AgentId,
-        id: CallId,
-        to: Option<Arc<str>>,
-    ) -> Result<Reply, Rejected> {
-        let talk = self.talk_of(agent, id)?;
-        match to {
-            Some(to) => self.transfer_to(turn, (agent, id), &talk, to),
-            None => self.transfer_to_asked(turn, id, &talk),
-        }
-    }
-
     /// The other one of two who talk, while nobody else is asked.
     pub(super) fn other_of_two(&self, id: CallId, talk: &Talk) -> Result<LegNumber, Rejected> {
         let mut others = talk.parties.iter().filter(|leg| **leg != talk.leg);
@@ -350,46 +370,6 @@ impl Center {
                 Err(Rejected::WrongPhase { call: id, is, needs })
             }
         }
-    }
-
-    /// Sends the other party where a number leads, unseen.
-    pub(super) fn transfer_to(
-        &mut self,
-        turn: &mut Turn,
-        (agent, id): (&AgentId, CallId),
-        talk: &Talk,
-        to: Arc<str>,
-    ) -> Result<Reply, Rejected> {
-        check_text(&to)?;
-        let served = self.other_of_two(id, talk)?;
-        let Some(destination) = self.destination_for(agent, &to) else {
-            return Err(Rejected::NoWayTo { number: to });
-        };
-        self.check_limits(turn.at, agent, &to)?;
-        turn.tell(agent, transferred(id, agent, Some(to.clone())));
-        self.depart(turn, id, talk.leg, (served, Some(to)));
-        self.send_to(turn, id, destination);
-        self.forget_recall_if_arrived(turn, id);
-        Ok(Reply::Done)
-    }
-
-    /// Leaves the call to the one who was asked; if that phone still rings, the other party waits
-    /// for it in the agent's place.
-    fn transfer_to_asked(
-        &mut self,
-        turn: &mut Turn,
-        id: CallId,
-        talk: &Talk,
-    ) -> Result<Reply, Rejected> {
-        let call = self.looked_up(id)?;
-        let own = talk.consultation.as_ref().filter(|consultation| consultation.by == talk.leg);
-        let can = own.is_some_and(|own| own.reach.talking().is_some() || talk.parties.len() == 2);
-        if !can {
-            let needs = "a consulted party, or a number";
-            return Err(Rejected::WrongPhase { call: id, is: call.phase_name(), needs });
-        }
-        self.leave_to_asked(turn, id, talk.leg, Cause::Transferred);
-        Ok(Reply::Done)
     }
 
     /// A party left, at the phone or by command; `number` has been ended. The others go on if at
@@ -422,8 +402,7 @@ impl Center {
             if consultation.reach.leg() == Some(number) {
                 return self.consultation_ends(turn, id, cause);
             }
-            let can = consultation.reach.talking().is_some() || parties.len() == 2;
-            if consultation.by == number && can {
+            if call.can_leave_to_asked(number) {
                 return self.leave_to_asked(turn, id, number, cause);
             }
             if consultation.by == number {
@@ -481,80 +460,6 @@ impl Center {
         self.settle_holds(turn, id);
     }
 
-    /// Who asked leaves, and who was asked takes the place.
-    fn leave_to_asked(&mut self, turn: &mut Turn, id: CallId, number: LegNumber, cause: Cause) {
-        let Some(before) = self.calls.get(&id).cloned() else { return };
-        let Some((parties, Some(consultation))) = before.conversation() else { return };
-        if let Some(agent) = before.legs.get(&number).and_then(|leg| leg.role.agent()) {
-            turn.tell(agent, transferred(id, agent, None));
-        }
-        let Some(asked) = consultation.reach.talking() else {
-            return self.leave_to_ringing(turn, &before, number);
-        };
-        let takes_place = |leg: &LegNumber| if *leg == number { asked } else { *leg };
-        let parties: Vec<LegNumber> = parties.iter().map(takes_place).collect();
-        let talker = before.legs.get(&asked).and_then(|leg| leg.role.agent()).cloned();
-        let at = turn.at;
-        if let Some(talker) = &talker {
-            self.serves(turn, id, talker);
-        }
-        self.edit_call(turn, id, |call| {
-            call.let_go(number, cause);
-            call.transfers = call.transfers.saturating_add(1);
-            call.timeline.note(at, What::Transfers { leg: number, to: None });
-            call.close_hold(at);
-            call.is_served_by(talker, at);
-            call.served = parties.first().copied().unwrap_or(call.served);
-            call.phase = Phase::Bridged { parties, held_since: None, consultation: None };
-        });
-        self.freed_by_leaving(turn, &before, number, cause);
-        self.settle_holds(turn, id);
-    }
-
-    /// Who asked leaves while the phone of who was asked rings: the other party waits for it.
-    fn leave_to_ringing(&mut self, turn: &mut Turn, before: &Call, number: LegNumber) {
-        let Some((parties, Some(consultation))) = before.conversation() else { return };
-        let Some(served) = parties.iter().copied().find(|leg| *leg != number) else { return };
-        let reach = consultation.reach.clone();
-        self.depart(turn, before.id, number, (served, None));
-        self.enter(turn, before.id, SegmentKind::Ringing, |_| match reach {
-            Reach::Offered(offer) => Phase::Direct { offer },
-            // Who talks does not ring.
-            Reach::Dialing { leg, until } => Phase::Dialing { leg, until, then: None },
-            Reach::Talking { leg } => {
-                Phase::Bridged { parties: vec![served, leg], held_since: None, consultation: None }
-            }
-        });
-    }
-
-    /// An agent leaves for good, and the other party waits to be connected. If that comes to
-    /// nothing, the agent gets the call back.
-    pub(super) fn depart(
-        &mut self,
-        turn: &mut Turn,
-        id: CallId,
-        number: LegNumber,
-        (served, to): (LegNumber, Option<Arc<str>>),
-    ) {
-        let Some(before) = self.calls.get(&id).cloned() else { return };
-        let at = turn.at;
-        self.edit_call(turn, id, |call| {
-            call.close_hold(at);
-            call.recall = call.legs.get(&number).and_then(|leg| leg.role.agent()).cloned();
-            call.let_go(number, Cause::Transferred);
-            call.transfers = call.transfers.saturating_add(1);
-            call.timeline.note(at, What::Transfers { leg: number, to });
-            call.served = served;
-            call.tried_people.clear();
-            if let Some(leg) = call.legs.get_mut(&served) {
-                leg.held_at_desk = false;
-            }
-            // Until it is routed, within this very command.
-            call.phase = Phase::Arriving;
-        });
-        self.freed_by_leaving(turn, &before, number, Cause::Transferred);
-    }
-
     /// Frees the agent of a leg that left a call which goes on.
     pub(super) fn freed_by_leaving(
         &mut self,
@@ -570,11 +475,14 @@ impl Center {
     }
 }
 
-pub(super) fn transferred(call: CallId, agent: &AgentId, to: Option<Arc<str>>) -> Happened {
-    Happened::Transferred { agent: agent.clone(), call, to }
-}
-
 impl Call {
+    /// The leg of a trunk whose REFER waits for the target's answer. When that ends and the leg is still there, the transfer
+    /// has failed.
+    #[must_use]
+    pub fn transferring_leg(&self) -> Option<LegNumber> {
+        self.conversation()?.1.filter(|it| it.is_transfer).map(|it| it.by)
+    }
+
     /// Ends a leg of a call that goes on. One that has ended by itself is not kept.
     pub(super) fn let_go(&mut self, number: LegNumber, cause: Cause) {
         self.drop_leg(number, cause);

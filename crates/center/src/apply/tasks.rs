@@ -4,8 +4,8 @@
 
 use std::sync::Arc;
 
-use super::arrive::closed_or_deserted;
 use super::at_most;
+use super::enqueue::closed_or_deserted;
 use crate::agent::reasons;
 use crate::directory::{OVERFLOWS_MAX, SKILLS_MAX};
 use crate::task::{

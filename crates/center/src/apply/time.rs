@@ -85,6 +85,7 @@ impl Center {
             Phase::Arriving
             | Phase::Ivr { .. }
             | Phase::Bridged { consultation: None, .. }
+            | Phase::Awaiting { .. }
             | Phase::Echo => {}
         }
     }

@@ -10,8 +10,9 @@ use super::check_text;
 use super::invite::Invitation;
 use crate::directory::Outside;
 use crate::leg::Attempt;
+use crate::timeline::What;
 use crate::turn::Turn;
-use crate::{Call, CallId, Center, LegNumber, Millis, Phase, Rejected, Reply, Role};
+use crate::{Call, CallId, Center, LegNumber, Millis, Rejected, Reply, Role, Route};
 
 /// Two systems could otherwise hand a call back and forth for ever.
 const TRANSFERS_MAX: u16 = 20;
@@ -53,18 +54,28 @@ impl Center {
         let served = if a == number { b } else { a };
         let ours =
             self.directory.route_of(&self.directory.tidied(&to)).filter(|_| replaces.is_none());
-        if let Some(route) = ours.cloned() {
+        let invitation = match ours.cloned() {
+            Some(Route::Target(uri)) if self.version() >= 7 => Invitation::to(Role::Target, uri),
+            Some(route) => {
+                self.check_answers(&route, &to)?;
+                self.depart(turn, id, number, (served, Some(to)));
+                self.route(turn, id, &route);
+                return Ok(Reply::Done);
+            }
+            None => self.back_through(turn.at, call, trunk, &to)?,
+        };
+        let leg = LegNumber(call.next_leg);
+        if self.version() >= 7 {
+            // The trunk stays until the target answers, so that the conversation can go on if it does not.
+            self.note(turn, id, What::Consults { leg: number, to });
+            self.dial_consulted(turn, (id, number), invitation, true);
+            self.settle_holds(turn, id);
+        } else {
             self.depart(turn, id, number, (served, Some(to)));
-            self.route(turn, id, &route);
-            return Ok(Reply::Done);
+            self.dial_leg(turn, id, invitation);
         }
-        let invitation = self.back_through(turn.at, call, trunk, &to)?;
-        self.depart(turn, id, number, (served, Some(to)));
-        self.dial_leg(turn, id, invitation);
         self.edit_call(turn, id, |call| {
-            if let Phase::Dialing { leg, .. } = call.phase
-                && let Some(leg) = call.legs.get_mut(&leg)
-            {
+            if let Some(leg) = call.legs.get_mut(&leg) {
                 leg.replaces = replaces;
             }
         });

@@ -123,7 +123,7 @@ impl Center {
             point = left.unwrap_or(point);
             left.is_none()
         })?;
-        let number = rule.rewrite(&attempt.outside.number);
+        let number = self.directory.sent(rule, &attempt.outside.number);
         let mut invitation = Invitation::to(Role::Trunk(rule.trunk.clone()), number);
         invitation.bill = bill(rule)?;
         invitation.shows = attempt.own.clone().or_else(|| config.shows.clone());

@@ -46,8 +46,12 @@ const NONE: Announcement =
 impl Center {
     /// Lets the caller leave a message for this person.
     pub(super) fn take_voicemail(&mut self, turn: &mut Turn, id: CallId, person: &AgentId) {
+        let (id, version) = (self.call_with_caller(turn, id), self.version());
         self.edit_call(turn, id, |call| {
             (call.missed_by, call.recall) = (Some(person.clone()), None);
+            if version >= 7 {
+                call.tried_people.clear();
+            }
         });
         let [greeting, saved, not_saved] =
             [GREETING, SAVED, NOT_SAVED].map(|of| of.steps(&self.directory, false));

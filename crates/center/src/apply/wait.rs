@@ -106,6 +106,7 @@ impl Center {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Awaiting { .. }
             | Phase::Listening { .. }
             | Phase::Ended { .. } => false,
         });

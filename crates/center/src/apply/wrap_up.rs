@@ -18,7 +18,7 @@ impl Center {
     }
 
     /// Refuses what would end a wrap-up whose disposition is missing.
-    pub(super) fn check_disposed(&self, agent: &Agent) -> Result<(), Rejected> {
+    pub(crate) fn check_disposed(&self, agent: &Agent) -> Result<(), Rejected> {
         match agent.state {
             AgentState::WrapUp { call, .. } if self.awaits_disposition(agent, call).is_some() => {
                 Err(Rejected::DispositionMissing { agent: agent.id.clone(), call })

@@ -5,10 +5,12 @@
 //! only, and trusts neither the indexes of the state nor its counters: it adds up for itself.
 //! Where the evidence comes from, and what is on the wire, is the node's business.
 
+mod desks;
 mod ledger;
 mod record;
 mod state;
 
+pub use desks::check_desks;
 pub use ledger::{Ledger, Row};
 pub use record::check_record;
 pub use state::check_state;

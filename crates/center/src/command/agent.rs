@@ -97,6 +97,10 @@ pub enum AgentCommand {
     MoveToQueue { call: CallId, queue: QueueId },
     /// A supervisor ends a call, whatever it is doing.
     EndCall { call: CallId },
+
+    // Since version 7.
+    /// All direct calls to a person go to this number, or no longer. The person or their supervisor says so.
+    Forward { of: AgentId, to: Option<Arc<str>> },
 }
 
 /// What an agent may ask to be.

@@ -129,8 +129,12 @@ pub enum Seen {
     ReferredByTrunk { leg: LegNumber, to: Arc<str>, replaces: Option<Arc<str>> },
 
     // Since version 7.
-    /// The leg was not invited, because its number is on the do-not-call list.
+    /// The leg was not invited, because its number is on the do-not-call list, or its campaign may no longer call it.
     OnDoNotCallList { leg: LegNumber },
+    /// Before the answer, the network's tones or announcement say why the called party cannot be reached.
+    NetworkSays { leg: LegNumber, reason: crate::FailureReason },
+    /// The headers of a REFER on this leg give these variables. The report of the transfer follows.
+    ReferredVariables { leg: LegNumber, variables: BTreeMap<String, String> },
 }
 
 impl Seen {

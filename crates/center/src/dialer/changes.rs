@@ -107,15 +107,19 @@ impl Dialer {
         }
     }
 
-    /// Something may forbid a call from now on. Nothing that was read before is dialled, even if its agent's phone is
-    /// already being connected.
-    pub(crate) fn void_batches(&mut self, turn: &mut Turn) {
+    /// Something may forbid a call from now on. No batch that was read before is dialled. Of the calls whose agent's phone is
+    /// already being connected, those that `cancels` are not dialled either.
+    pub(crate) fn void_batches(
+        &mut self,
+        turn: &mut Turn,
+        cancels: impl Fn(&CampaignCall) -> bool,
+    ) {
         self.horizon = turn.index;
         turn.outcome.touched.dialer.insert(Key::Horizon);
         self.forget_ended(turn);
-        for (id, call) in
-            self.calls.iter_mut().filter(|(_, call)| call.progress == Progress::Preparing)
-        {
+        let is_cancelled =
+            |call: &CampaignCall| call.progress == Progress::Preparing && cancels(call);
+        for (id, call) in self.calls.iter_mut().filter(|(_, call)| is_cancelled(call)) {
             call.dial_by = Millis(0);
             turn.outcome.touched.dialer.insert(Key::Call(*id));
         }
@@ -133,7 +137,7 @@ impl Dialer {
             }
         }
         if !self.campaigns.is_empty() {
-            self.void_batches(turn);
+            self.void_batches(turn, |_| true);
         }
     }
 

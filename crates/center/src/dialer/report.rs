@@ -88,6 +88,10 @@ pub enum AttemptOutcome {
     Failed,
     /// The customer was not dialled: the agent's phone did not answer, no trunk was free, or the agent hung up before it rang.
     NotDialed,
+    /// The network said that the phone is switched off or out of coverage. This and the following are since version 7.
+    SwitchedOff,
+    /// The network said that the line is suspended.
+    Suspended,
 }
 
 impl AttemptRecord {

@@ -167,7 +167,7 @@ impl Center {
             seats.iter().any(|seat| seat.ring == 0 && seat.queue == *queue)
         };
         let agents = self.agents.values().filter(|agent| agent.is_signed_in());
-        agents.filter(move |agent| serves(&agent.id) && self.can_be_offered(agent))
+        agents.filter(move |agent| serves(&agent.id) && self.is_reachable(agent))
     }
 
     /// The queues that any of these agents serves.

@@ -207,6 +207,12 @@ impl Directory {
                 let from = format!("the outbound rule for {:?}", rule.prefix);
                 return Err(DirectoryError::NoSuchTrunk { from, trunk: rule.trunk.clone() });
             }
+            let rewrites = self.trunks[&rule.trunk].rewrites.len();
+            at_most(
+                format_args!("the rewriting of {}", rule.trunk),
+                rewrites,
+                super::REWRITES_MAX,
+            )?;
             let what = format!("the prefix {:?}", rule.prefix);
             at_most(&what, self.ways(&rule.prefix).count(), TRUNKS_OF_PREFIX_MAX)?;
         }

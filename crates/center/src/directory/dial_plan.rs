@@ -8,7 +8,9 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::{Directory, Outside};
-use crate::numbering::{DIGITS_MIN, Numbering, digits};
+use crate::fraud::number_sent;
+use crate::numbering::{DIGITS_MIN, Numbering, dial_string, digits};
+use crate::version::NEWEST;
 
 /// Prefixes that are considered when records are searched; each costs a look at an index for every
 /// notation of the number. Calls dialled with a further prefix are found by the dialled number only.
@@ -81,6 +83,15 @@ impl DialPlan {
     }
 }
 
+/// Whether these digits behind +86 are a mobile, a 400 or 800 number, or a service number such as 95588.
+fn has_no_chinese_area_code(number: &str) -> bool {
+    match number.len() {
+        11 => number.starts_with('1'),
+        10 => number.starts_with("400") || number.starts_with("800"),
+        length => length <= 8 && number.starts_with(['1', '9']),
+    }
+}
+
 impl Directory {
     /// The plan of these trunks in a country with this numbering.
     #[must_use]
@@ -100,6 +111,73 @@ impl Directory {
             let is_normal = self.numbering.as_ref().is_none_or(|rule| rule.normal(&sent) == *sent);
             rule.add.starts_with('+') && (sent.rfind('+') != Some(0) || !is_normal)
         })
+    }
+
+    /// The way out by the prefix of the number, or of another of its notations, unless that would spoil it. A Chinese mobile
+    /// gets no 0 in front: whether it needs one depends on its town, which a trunk's patterns know.
+    fn usual_way(&self, number: &str) -> Option<Outside> {
+        let way = self.outside(number).filter(|way| !self.garbles(way))?;
+        let without_zero = || {
+            let normal = self.numbering.as_ref().filter(|_| *way.number != *number)?.normal(number);
+            let bare = normal.strip_prefix("+86").filter(|it| has_no_chinese_area_code(it))?;
+            let prefix = way.number.strip_suffix(bare)?.strip_suffix('0')?;
+            let dialled = format!("{prefix}{bare}");
+            self.outside(&dialled).filter(|it| it.prefix == way.prefix && *it.number == *dialled)
+        };
+        without_zero().or(Some(way))
+    }
+
+    /// The way out for what staff have dialled: by the prefix that it begins with, or else as a customer's number. The
+    /// centre's own codes have none.
+    #[must_use]
+    pub fn way_of_dialled(&self, dialled: &str) -> Option<Outside> {
+        let number = dial_string(dialled).filter(|number| !self.is_phone_code(number))?;
+        let as_written = self.usual_way(&number);
+        as_written.or_else(|| self.way_to_customer(&number))
+    }
+
+    /// The customer's number in what staff have dialled. None unless they have put a trunk's prefix before it.
+    #[must_use]
+    pub fn customer_behind_prefix(&self, dialled: &str) -> Option<String> {
+        let way = self.usual_way(dialled).filter(|way| *way.number == *dialled)?;
+        let (rule, _) = self.ways(&way.prefix).next().filter(|_| !self.is_ours(dialled))?;
+        let numbering = self.numbering.as_deref().cloned().unwrap_or_default();
+        let sent = number_sent(rule, dialled, &numbering, NEWEST);
+        (*sent != *dialled && sent.len() >= DIGITS_MIN).then(|| sent.to_string())
+    }
+
+    /// The way out by which the provider connects exactly this number.
+    pub(crate) fn way_to_customer(&self, written: &str) -> Option<Outside> {
+        let number = digits(written).filter(|number| number.len() >= DIGITS_MIN)?;
+        let numbering = self.numbering.as_deref().cloned().unwrap_or_default();
+        let normal = numbering.normal(&number);
+        let rule_of = |way: &Outside| self.ways(&way.prefix).next().map(|(rule, _)| rule);
+        let is_same = |way: &Outside| {
+            rule_of(way).is_some_and(|rule| {
+                let sent = number_sent(rule, &way.number, &numbering, NEWEST);
+                let bare = normal.strip_prefix("+86").filter(|it| has_no_chinese_area_code(it));
+                numbering.normal(&sent) == normal
+                    || numbering.country == "86" && bare == Some(&*sent)
+            })
+        };
+        let as_written = self.usual_way(&number);
+        let behind_routing_code = || {
+            let notations = numbering.with_prefix(&normal);
+            let notation = notations.iter().find(|notation| !notation.starts_with('+'))?;
+            let prefixes = self.ways_out().into_iter();
+            let ways = prefixes.filter_map(|prefix| self.outside(&format!("{prefix}{notation}")));
+            let mut ways = ways.filter(is_same);
+            ways.next().filter(|_| ways.next().is_none())
+        };
+        // Without a country, nobody can tell whether `0` for `+49` keeps the number. The operator has meant it to.
+        let adds_country = |way: &Outside| {
+            !normal.starts_with('+') && rule_of(way).is_some_and(|rule| rule.add.starts_with('+'))
+        };
+        (as_written.clone().filter(is_same))
+            .or_else(|| self.usual_way(&normal).filter(is_same))
+            .or_else(|| self.outside_with_prefix(&number))
+            .or_else(behind_routing_code)
+            .or(as_written.filter(adds_country))
     }
 
     /// The way out for a number that lacks the trunk's prefix, such as a customer's. None if it is as

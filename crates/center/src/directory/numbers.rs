@@ -132,7 +132,7 @@ impl Directory {
     }
 
     /// What is dialled to get outside, and taken off the front again.
-    fn ways_out(&self) -> BTreeSet<String> {
+    pub(super) fn ways_out(&self) -> BTreeSet<String> {
         let rules = self.outbound.iter().filter(|rule| rule.strip > 0);
         rules.map(|rule| rule.prefix.chars().take(rule.strip.into()).collect()).collect()
     }

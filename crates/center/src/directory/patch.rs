@@ -70,6 +70,7 @@ impl Directory {
             ranges: self.ranges.clone(),
             retention: self.retention.clone(),
             services: self.services.clone(),
+            emergency_caller_ids: self.emergency_caller_ids.clone(),
         }
     }
 }

@@ -70,7 +70,7 @@ impl Script {
     }
 
     /// One lead, as the records have it now.
-    fn batch(&mut self, lead: i64, taker: Taker) -> Batch {
+    pub(crate) fn batch(&mut self, lead: i64, taker: Taker) -> Batch {
         let ticket = Ticket {
             call: self.new_call(),
             salt: 3,
@@ -89,7 +89,7 @@ impl Script {
     }
 
     /// Proposes a batch of one ticket. The state must also survive a snapshot.
-    fn proposes(&mut self, batch: &Batch) -> Result<CallId, Refusal> {
+    pub(crate) fn proposes(&mut self, batch: &Batch) -> Result<CallId, Refusal> {
         let reply = self.gives(Command::Dialer(DialerCommand::Dial(Box::new(batch.clone()))));
         let loaded = Center::load(&self.center.save()).expect("it loads");
         assert_eq!(loaded.state_hash(), self.center.state_hash());
@@ -104,7 +104,7 @@ impl Script {
         self.proposes(&batch)
     }
 
-    fn forbids_something(&mut self, subject: &str) {
+    pub(crate) fn forbids_something(&mut self, subject: &str) {
         let (id, bytes) = (self.next_command(), Default::default());
         let entry = Entry::new(None, id, Care::Repeatable, subject.into(), bytes);
         self.gives(Command::Entry(Box::new(entry)));

@@ -10,7 +10,12 @@ use tandem_center::{
 use crate::script::{NODE, Script, agent, directory, leg, queue};
 
 impl Script {
-    fn refers(&mut self, call: CallId, number: u16, to: &str) -> Result<Reply, Rejected> {
+    pub(crate) fn refers(
+        &mut self,
+        call: CallId,
+        number: u16,
+        to: &str,
+    ) -> Result<Reply, Rejected> {
         self.tries(Seen::Referred { leg: leg(number), to: to.into() }.of(call))
     }
 

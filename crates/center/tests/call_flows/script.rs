@@ -26,6 +26,10 @@ pub(crate) struct Script {
     pub(crate) last: Outcome,
     /// The auditor's account. Every step of every test is audited.
     pub(crate) ledger: Ledger,
+    /// The commands that were taken.
+    pub(crate) given: Vec<Command>,
+    /// The state is not stored and loaded after each command, which would take most of a large table's time.
+    pub(crate) skips_formats: bool,
     commands: u32,
     calls: u16,
 }
@@ -122,6 +126,8 @@ impl Script {
             now: START,
             last: Outcome::default(),
             ledger: Ledger::default(),
+            given: Vec::new(),
+            skips_formats: false,
             commands: 0,
             calls: 0,
         };
@@ -153,13 +159,20 @@ impl Script {
         self.index += 1;
         let before = self.center.state_hash();
         crate::formats::check_command(&command);
-        match self.center.apply(self.index, self.now, command) {
+        match self.center.apply(self.index, self.now, command.clone()) {
             Ok(outcome) => {
+                self.given.push(command);
                 self.last = outcome;
                 self.ledger.applied(&self.center, &self.last);
                 let faults = [audit::check_state(&self.center), self.ledger.faults().to_vec()];
                 assert_eq!(faults.concat(), []);
-                crate::formats::check_state(&self.center);
+                if self.center.version() >= 7 && self.center.directory().numbers.contains_key("30")
+                {
+                    assert_eq!(audit::check_desks(&self.center, "30"), [""; 0]);
+                }
+                if !self.skips_formats {
+                    crate::formats::check_state(&self.center);
+                }
                 Ok(self.last.reply)
             }
             Err(rejected) => {

@@ -180,7 +180,7 @@ fn a_supervisor_hears_what_the_agent_says_aside_and_the_caller_does_not_hear_her
     assert_eq!(hears(&script, call), [Some(Hears::Music), both(2, 3), both(1, 3)]);
     assert_eq!(script.hears(call, 3), both(1, 2));
     script.holds("ana", call).unwrap();
-    assert_eq!(hears(&script, call)[1..], [Some(Hears::Nothing), one(1)]);
+    assert_eq!(hears(&script, call)[1..], [one(2), one(1)]);
 }
 
 #[test]

@@ -50,6 +50,11 @@ fn a_complaint_is_corrected_confirmed_and_filed_once() {
 }
 
 #[test]
+fn a_choice_of_the_suggested_task_accepts_the_suggestion() {
+    call("car").talks("听闻 => Do you mean this: News\n交通 => keyword");
+}
+
+#[test]
 fn only_an_unreserved_yes_confirms() {
     let mut asked = chat("etc");
     asked.talks(DISPUTE);

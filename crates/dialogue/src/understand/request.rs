@@ -1,5 +1,6 @@
 //! A sentence while no task is open: a task, a follow-up to the last one, or a question.
 
+use tandem_center::flow::SlotKind;
 use tandem_understanding::classifier::{LEAD, POSSIBLE, SURE};
 use tandem_understanding::cues::{Cues, mentions};
 
@@ -246,7 +247,17 @@ impl Turn<'_> {
         if cues.no || cues.declines {
             return (!matches!(pending, Pending::Which(_))).then(|| vec![Command::No]);
         }
-        cues.yes.then(|| self.with_details(self.agreement()))
+        let agreement = self.agreement();
+        (cues.yes || self.is_choice_of(&agreement, cues)).then(|| self.with_details(agreement))
+    }
+
+    /// "Do you want the news?" "Traffic." The whole answer is a choice of the suggested task, and so agrees.
+    fn is_choice_of(&self, agreement: &Command, cues: &Cues) -> bool {
+        let Command::Start(task) = agreement else { return false };
+        let slots = self.bot.task(task).map_or(&[][..], |of| &of.slots);
+        let extracted = self.extract(&cues.rest, slots, None, None);
+        extracted.found.iter().any(|of| slots[of.field].kind == SlotKind::Choice)
+            && bare(&extracted.rest).is_empty()
     }
 
     /// A choice, with the details of this sentence too.

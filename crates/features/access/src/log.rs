@@ -64,6 +64,8 @@ pub(crate) struct AuditLogQuery {
     pub(crate) limit: Option<usize>,
     /// The `next` of the previous page.
     pub(crate) after: Option<String>,
+    /// Of the list: the pages are read for a file, so this request is recorded as an export. Set it for the first page.
+    pub(crate) export: Option<bool>,
 }
 
 /// Who did what, or was refused.

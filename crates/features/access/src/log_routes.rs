@@ -2,24 +2,25 @@
 
 use std::time::{Duration, Instant};
 
-use actix_web::web;
+use actix_web::{HttpRequest, web};
 use jiff::Timestamp;
-use tandem_api::data::records::{FileFormat, reader};
+use rusqlite::Connection;
+use tandem_api::auth::audit;
+use tandem_api::data::export::Table;
+use tandem_api::data::records::reader;
 use tandem_api::routing::answer::{Answer, Sheet};
 use tandem_api::routing::endpoint::{Endpoint, get};
 use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
-use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::permissions::ADMINISTER;
-use tandem_store::QUERY_TIME_MAX;
-use tandem_store::sheets::csv;
+use tandem_store::sheets::{self, Format, Head, Source};
+use tandem_store::{Failure, QUERY_TIME_MAX};
 
-use crate::log::{self, AuditEntry, AuditLogQuery};
+use crate::log::{self, AuditEntry, AuditLogQuery, Cursor};
 
 const PAGE_TIME: Duration = Duration::from_secs(2);
-const EXPORT_TIME: Duration = Duration::from_secs(45);
-const EXPORT_ROWS_MAX: usize = 200_000;
 const HEADINGS: [&str; 10] =
     ["id", "time", "person", "key", "address", "area", "action", "about", "result", "error"];
 
@@ -33,36 +34,54 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         .media_types(&["text/csv"]),
 ];
 
-async fn list(api: web::Data<Api>, query: web::Query<AuditLogQuery>) -> Answer<Page<AuditEntry>> {
-    let limit = rows(query.limit);
-    Ok(Json(page(&api, query.0, limit, PAGE_TIME).await?))
+async fn list(
+    api: web::Data<Api>,
+    request: HttpRequest,
+    query: web::Query<AuditLogQuery>,
+) -> Answer<Page<AuditEntry>> {
+    let (limit, is_export) = (rows(query.limit), query.export == Some(true));
+    let (after, records) = (cursor(&query)?, reader(&api).await?);
+    let found = records.ask_within(PAGE_TIME + QUERY_TIME_MAX, move |db| {
+        log::read(db, (&query.0, after), limit, Instant::now() + PAGE_TIME)
+    });
+    let (items, next) = found.await?;
+    if is_export {
+        audit::done(&api, &request, None, "export", &audit::route_of(&request)).await;
+    }
+    Ok(Json(Page { items, next }))
 }
 
 async fn export(api: web::Data<Api>, query: web::Query<AuditLogQuery>) -> Result<Sheet, ErrorBody> {
-    let Page { items, next } = page(&api, query.0, EXPORT_ROWS_MAX, EXPORT_TIME).await?;
-    if next.is_some() {
-        return Err(audit_export_too_large(EXPORT_ROWS_MAX));
-    }
-    let rows =
-        [HEADINGS.map(String::from).to_vec()].into_iter().chain(items.into_iter().map(cells));
-    let file = web::block(move || csv(rows)).await.map_err(|_| Unavailable::Stopping)?;
-    Ok(FileFormat::Csv.answer("audit-log", file))
+    let entries = AuditExport { after: cursor(&query)?, query: query.0 };
+    let table = Table::survey(reader(&api).await?, Box::new(entries)).await?;
+    table.send(Format::Csv, "audit-log").await
 }
 
-async fn page(
-    api: &Api,
+fn cursor(query: &AuditLogQuery) -> Result<Option<Cursor>, ErrorBody> {
+    query
+        .after
+        .as_deref()
+        .map(|text| log::cursor(text).ok_or_else(audit_cursor_invalid))
+        .transpose()
+}
+
+struct AuditExport {
     query: AuditLogQuery,
-    limit: usize,
-    time: Duration,
-) -> Result<Page<AuditEntry>, ErrorBody> {
-    let after =
-        query.after.as_deref().map(|text| log::cursor(text).ok_or_else(audit_cursor_invalid));
-    let (after, records) = (after.transpose()?, reader(api).await?);
-    let found = records.ask_within(time + QUERY_TIME_MAX, move |db| {
-        log::read(db, (&query, after), limit, Instant::now() + time)
-    });
-    let (items, next) = found.await?;
-    Ok(Page { items, next })
+    after: Option<Cursor>,
+}
+
+impl Source for AuditExport {
+    fn survey(&mut self, _: &Connection, _: usize) -> Result<Option<Head>, Failure> {
+        Ok(Some(Head::new("Audit log", HEADINGS)))
+    }
+
+    fn page(&mut self, db: &Connection, limit: usize) -> Result<sheets::Page, Failure> {
+        // With no time to spare, it reads one window of the log.
+        let (entries, next) =
+            log::read(db, (&self.query, self.after.take()), limit, Instant::now())?;
+        self.after = next.as_deref().and_then(log::cursor);
+        Ok(sheets::Page { rows: entries.into_iter().map(cells).collect(), is_last: next.is_none() })
+    }
 }
 
 fn cells(entry: AuditEntry) -> Vec<String> {
@@ -77,5 +96,4 @@ fn cells(entry: AuditEntry) -> Vec<String> {
 
 tandem_protocol::errors! {
     audit_cursor_invalid(): BadRequest, "`after` must be the `next` of a page of the audit log", "`after` 须为审计日志上一页的 `next`";
-    audit_export_too_large(max): TooLarge, "this is too much for one file, which has at most {max} entries; choose a shorter period", "内容过多（每个文件最多 {max} 条），请缩短时间范围";
 }

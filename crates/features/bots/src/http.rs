@@ -8,16 +8,17 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
-use tandem_api::data::records::{FileFormat, beside, not_written, reader};
+use tandem_api::data::export::Table;
+use tandem_api::data::records::reader;
 use tandem_api::data::submit::done;
 use tandem_api::routing::answer::{Answer, NoContent, Sheet};
 use tandem_api::routing::body::{LongJson, json};
 use tandem_api::routing::endpoint::{Endpoint, get, post};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
-use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::permissions::{ADMINISTER, READ_REPORTS};
-use tandem_store::sheets::{csv, workbook};
+use tandem_store::sheets::{InMemory, Kind};
 
 use crate::misunderstood::{self, LISTED_MAX, MisunderstoodSentences};
 use crate::report::{BotTaskQuery, BotTaskReport, NUMBER_COLUMNS};
@@ -86,14 +87,10 @@ async fn export(
     who: Who,
     query: web::Query<BotTaskQuery>,
 ) -> Result<Sheet, ErrorBody> {
-    let (name, format, folder) = ("bot-tasks", query.format, beside(&reader(&api).await?));
+    let (name, format) = ("bot-tasks", query.format);
     let rows = report(&api, &who, query.into_inner()).await?.cells();
-    let file = tokio::task::spawn_blocking(move || match format {
-        FileFormat::Csv => Ok(csv(rows).into_bytes()),
-        FileFormat::Xlsx => workbook::with_numbers(name, rows, (&[], &NUMBER_COLUMNS), &folder),
-    });
-    let file = file.await.map_err(|_| Unavailable::Stopping)?;
-    Ok(format.answer(name, file.map_err(|error| not_written(&error))?))
+    let rows = InMemory::new(name, rows).with(Kind::Number, NUMBER_COLUMNS);
+    Table::survey(reader(&api).await?, Box::new(rows)).await?.send(format.into(), name).await
 }
 
 /// Sentences come from every queue. That is within the scope of whoever may change the configuration, which includes roles.

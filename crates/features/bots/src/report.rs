@@ -33,7 +33,7 @@ const HEADINGS: [&str; 11] = [
 ];
 
 /// The columns of an export that hold numbers.
-pub(crate) const NUMBER_COLUMNS: [u16; 5] = [6, 7, 8, 9, 10];
+pub(crate) const NUMBER_COLUMNS: [usize; 5] = [6, 7, 8, 9, 10];
 
 /// Which attempts are counted, and how.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]

@@ -50,6 +50,7 @@ pub(crate) fn page(
             queue: call.queue,
             agent: call.agent,
             disposition: call.disposition,
+            results: call.results,
             failure: call.failure,
             link: link(db, query.subject, &row)?,
             note: (note != text).then_some(note),

@@ -84,10 +84,7 @@ pub fn blocks(
 }
 
 /// The entries of whoever is about to be called.
-pub(crate) fn refusals(db: &Connection, contact: Contact<'_>) -> rusqlite::Result<Vec<Refusal>> {
-    let (Contact::Call { number } | Contact::Campaign { number, .. }) = contact else {
-        return Ok(Vec::new());
-    };
+pub(crate) fn refusals(db: &Connection, number: &str) -> rusqlite::Result<Vec<Refusal>> {
     let sql = "SELECT NULL FROM do_not_call WHERE phone = ?1
         UNION ALL SELECT purpose FROM do_not_call_purpose WHERE phone = ?1";
     all(db, sql, [number], |row| {

@@ -58,7 +58,16 @@ impl Data for Campaigns {
     }
 
     fn refusals(&self, db: &Connection, contact: Contact<'_>) -> rusqlite::Result<Vec<Refusal>> {
-        crate::do_not_call::refusals(db, contact)
+        match contact {
+            Contact::Call { number } | Contact::Campaign { number, .. } => {
+                crate::do_not_call::refusals(db, number)
+            }
+            Contact::Attempt { call } => {
+                let is_allowed = crate::last_check::allows(db, call)?;
+                Ok(Vec::from_iter((!is_allowed).then_some(Refusal::Attempt)))
+            }
+            Contact::Message { .. } => Ok(Vec::new()),
+        }
     }
 
     fn repeat_decisions(&self, restore: &mut Restore<'_>) -> Result<(), Failure> {

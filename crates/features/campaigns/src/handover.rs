@@ -28,7 +28,8 @@ const OFFERS_MAX: usize = 32;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct CampaignHandover {
-    /// The outcomes after which a lead goes to an agent, once its retries are used up.
+    /// The outcomes after which a lead goes to an agent, once its retries are used up. `no-answer` includes `switched-off`
+    /// and `suspended`.
     pub outcomes: BTreeSet<CampaignOutcome>,
     /// The answers after which it does so at once, by the names of their questions.
     pub answers: BTreeMap<String, Vec<String>>,
@@ -68,11 +69,9 @@ impl CampaignHandover {
     }
 
     pub(crate) fn after_outcome(&self, outcome: CampaignOutcome) -> Option<LeadHandover> {
-        self.outcomes.contains(&outcome).then_some(LeadHandover {
-            outcome,
-            question: None,
-            answer: None,
-        })
+        let is_named = self.outcomes.contains(&outcome)
+            || outcome.is_announced() && self.outcomes.contains(&CampaignOutcome::NoAnswer);
+        is_named.then_some(LeadHandover { outcome, question: None, answer: None })
     }
 
     pub(crate) fn after_answers(

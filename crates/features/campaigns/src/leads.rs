@@ -1,7 +1,9 @@
 //! Leads: the people whom a campaign is to call.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
+use rusqlite::types::Value;
 use rusqlite::{Connection, OptionalExtension as _, Row, params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -133,25 +135,42 @@ fn read(row: &Row<'_>) -> rusqlite::Result<CampaignLead> {
 
 /// Adds a lead that is due at once, and answers its number. Fails if there is no such list, or the lead has no number.
 pub fn insert(tx: &Transaction<'_>, list: i64, lead: &NewLead) -> rusqlite::Result<i64> {
-    let zones: BTreeSet<&str> = lead.zones.iter().map(String::as_str).collect();
-    tx.run(
-        "INSERT INTO campaign_lead
-           (campaign, list, phone, phones, name, zones, consent, fields, reference, state, due_ms, attempts)
-         VALUES ((SELECT campaign FROM campaign_list WHERE number = ?1), ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, 'waiting', 0, 0)",
-        params![
-            list,
-            lead.phones.first(),
-            json(&lead.phones),
-            lead.name,
-            Vec::from_iter(zones).join(","),
-            lead.consent,
-            json(&lead.fields),
-            lead.reference
-        ],
+    Ok(*insert_all(tx, list, std::slice::from_ref(lead))?.start())
+}
+
+/// The same for one lead or more, whose numbers follow each other.
+pub(crate) fn insert_all(
+    tx: &Transaction<'_>,
+    list: i64,
+    leads: &[NewLead],
+) -> rusqlite::Result<RangeInclusive<i64>> {
+    let sql = "SELECT campaign FROM campaign_list WHERE number = ?1";
+    let campaign: Option<i64> = all(tx.db, sql, [list], |row| row.get(0))?.pop();
+    let row = |lead: &NewLead| -> [Value; 12] {
+        let zones: BTreeSet<&str> = lead.zones.iter().map(String::as_str).collect();
+        [
+            campaign.into(),
+            list.into(),
+            lead.phones.first().cloned().into(),
+            json(&lead.phones).into(),
+            lead.name.clone().into(),
+            Vec::from_iter(zones).join(",").into(),
+            lead.consent.clone().into(),
+            json(&lead.fields).into(),
+            lead.reference.clone().into(),
+            Value::Text("waiting".to_owned()),
+            Value::Integer(0),
+            Value::Integer(0),
+        ]
+    };
+    tx.insert_all(
+        "campaign_lead (campaign, list, phone, phones, name, zones, consent, fields, reference, state, due_ms, attempts)",
+        &Vec::from_iter(leads.iter().map(row)),
     )?;
-    let number = tx.db.last_insert_rowid();
-    managing::inherit(tx, number)?;
-    Ok(number)
+    let last = tx.db.last_insert_rowid();
+    let numbers = last + 1 - leads.len() as i64..=last;
+    managing::inherit(tx, numbers.clone())?;
+    Ok(numbers)
 }
 
 /// The lead of this number.

@@ -30,6 +30,7 @@ mod flows;
 pub mod handover;
 pub mod holds;
 mod http;
+mod last_check;
 pub mod leads;
 pub mod lists;
 pub mod live;

@@ -5,7 +5,6 @@
 
 use std::collections::{HashMap, HashSet};
 
-use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use namba::{Format, PhoneNumber, Region, TimeZones};
 use tandem_center::numbering::{Numbering, is_number};
@@ -115,7 +114,7 @@ impl<'a> Numbers<'a> {
         if let Some((_, zones)) = self.zones.iter().find(|(known, _)| *known == found) {
             return zones.clone();
         }
-        let now = Timestamp::now();
+        let now = tandem_settings::clock::now();
         let known = |name: &str| {
             Some((name.to_owned(), TimeZone::get(name).ok()?.to_offset(now).seconds()))
         };

@@ -27,5 +27,12 @@ macro_rules! outcomes {
 
 outcomes! {
     Connected, Reached, Abandoned, HungUp, Mailbox, MessageLeft, Screening, Menu, Unavailable, Busy, NoAnswer,
-    InvalidNumber, Rejected, Congestion, Failed, NotDialed
+    InvalidNumber, Rejected, Congestion, Failed, NotDialed, SwitchedOff, Suspended
+}
+
+impl CampaignOutcome {
+    /// Whether it is an unanswered call whose reason the network has announced. Only version 7 can read these.
+    pub(crate) fn is_announced(self) -> bool {
+        matches!(self, Self::SwitchedOff | Self::Suspended)
+    }
 }

@@ -67,7 +67,8 @@ pub struct CampaignSettings {
     /// What agents choose from after a call. Empty: one of each kind, in the campaign's language.
     pub results: Vec<CampaignResult>,
     /// When a lead is called again. A lead is not called again after an outcome without a rule, except that
-    /// `not-heard` and `partial` then follow the rule of `hung-up`.
+    /// `not-heard` and `partial` then follow the rule of `hung-up`, and `switched-off` and `suspended` that of `no-answer`.
+    /// A suspended line then waits at least three days, and is called again only once.
     pub retries: BTreeMap<CampaignOutcome, CampaignRetry>,
     /// Which leads go to an agent.
     pub handover: CampaignHandover,
@@ -229,6 +230,9 @@ pub struct CampaignRetry {
     pub other_time_of_day: bool,
 }
 
+/// A line is usually suspended for an unpaid bill, which takes days to settle.
+const SUSPENDED_MINUTES: u32 = 3 * 1_440;
+
 /// The outcomes of an agentless call that was cut short.
 const INCOMPLETE: [CampaignOutcome; 2] = [CampaignOutcome::NotHeard, CampaignOutcome::Partial];
 
@@ -237,6 +241,14 @@ impl CampaignSettings {
     #[must_use]
     pub fn retry_rule(&self, outcome: CampaignOutcome) -> Option<CampaignRetry> {
         self.retries.get(&outcome).copied().or_else(|| {
+            if outcome.is_announced() {
+                let mut rule = *self.retries.get(&CampaignOutcome::NoAnswer)?;
+                if outcome == CampaignOutcome::Suspended {
+                    rule.after_minutes = rule.after_minutes.max(SUSPENDED_MINUTES);
+                    rule.max = rule.max.min(1);
+                }
+                return Some(rule);
+            }
             let rule = self.retries.get(&CampaignOutcome::HungUp)?;
             INCOMPLETE.contains(&outcome).then_some(CampaignRetry { next_number: false, ..*rule })
         })

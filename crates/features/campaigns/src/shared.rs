@@ -28,6 +28,12 @@ pub fn names(db: &Connection) -> rusqlite::Result<Vec<(i64, String)>> {
     all(db, "SELECT number, settings ->> 'name' FROM campaign", [], |row| row.try_into())
 }
 
+/// The code and label of every campaign's results, those of later campaigns last.
+pub fn result_labels(db: &Connection) -> rusqlite::Result<Vec<(String, String)>> {
+    let sql = "SELECT value ->> 'code', value ->> 'label' FROM campaign, json_each(settings, '$.results') ORDER BY number";
+    all(db, sql, [], |row| row.try_into())
+}
+
 /// A campaign's time zone, and whether it is not finished.
 pub fn zone_and_is_open(
     db: &Connection,

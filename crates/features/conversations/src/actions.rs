@@ -358,6 +358,7 @@ impl ConversationUpdate<'_> {
             target.adopt_deadlines(self)?;
         }
         self.borrow_customer(&target)?;
+        self.lifecycle.shares_answers = self.needs_answers_of(&target)?;
         target.save("changed")?;
         self.becomes(State::Closed);
         self.it.merged_into = Some(into);

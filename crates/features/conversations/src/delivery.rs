@@ -6,7 +6,8 @@ use tandem_center::flow::{FeatureRequest, HttpRequest};
 use tandem_channel_api::Outgoing;
 use tandem_store::{all, of_json};
 
-use super::conversation::{Message, MessageFile, MessageSource};
+use super::conversation::{Conversation, Message, MessageFile, MessageSource};
+use super::identity::with_current_name;
 use super::outgoing::filled;
 use super::sealed::{self, Sealed};
 use super::setup::ChannelSettings;
@@ -77,7 +78,7 @@ pub fn outgoing(
     let found: Option<(Message, _)> =
         all(from, text, [number], |row| Ok((of_json(row, 0)?, of_json(row, 1)?)))?.pop();
     let Some((mut message, template)) = found else { return Ok(None) };
-    let Some((mut it, _)) = update::read(from, message.conversation)? else { return Ok(None) };
+    let Some(mut it) = addressed(from, message.conversation)? else { return Ok(None) };
     if let Some(Sealed { text, subject, files }) = sealed::open(from, number)? {
         (message.text, message.files, it.subject) = (text, files, subject.unwrap_or(it.subject));
     }
@@ -141,6 +142,13 @@ pub fn outgoing(
         template,
     };
     Ok(Some((it.channel, outgoing, message.files)))
+}
+
+/// A conversation with the name by which its customer is addressed.
+fn addressed(db: &Connection, number: i64) -> rusqlite::Result<Option<Conversation>> {
+    let Some((it, lifecycle)) = update::read(db, number)? else { return Ok(None) };
+    // An older link may rest on a typed address, whose writer must not learn the customer's name.
+    if lifecycle.is_classified { with_current_name(db, it).map(Some) } else { Ok(Some(it)) }
 }
 
 /// A signature without `{agent}`, and without the punctuation that sets it off.

@@ -410,6 +410,9 @@ pub(crate) fn merge(tx: &Transaction<'_>, duplicate: &str, kept: &str) -> Result
     for number in &numbers {
         let mut update = ConversationUpdate::load(&tx, *number)?;
         update.it.who.customer = Some(kept.to_owned());
+        if tx.version()? >= 7 {
+            tx.reindex(*number)?;
+        }
         update.save("changed")?;
     }
     Ok(numbers.len() < CONVERSATIONS_MAX)

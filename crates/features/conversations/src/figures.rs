@@ -12,6 +12,11 @@ use super::command::VisibleQueues;
 /// Rows of the report of labels and results.
 const TOPICS_MAX: usize = 500;
 
+/// The conversations that began from `?1` and before `?2`, in the queues `?3`.
+const OF_PERIOD: &str =
+    "FROM conversation INDEXED BY conversation_figures WHERE body <> '' AND began_ms >= ?1 AND began_ms < ?2
+    AND body ->> 'is_spam' IS NULL AND (?3 = 'null' OR queue IN (SELECT value FROM json_each(?3)))";
+
 /// A period.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -123,6 +128,29 @@ pub fn figures_of(
     })
 }
 
+/// Only the counts of messages of [`figures_of`].
+///
+/// # Errors
+/// The rows cannot be read.
+pub fn messages_of(
+    db: &Connection,
+    queues: &VisibleQueues,
+    (from, to): (i64, i64),
+) -> rusqlite::Result<Vec<ChannelFigures>> {
+    // The index has `who`, so only our own messages are read.
+    let text = format!(
+        "SELECT channel, sum(who = 'customer'), sum(who IN ('agent', 'bot', 'notice')), sum(fate IS 'failed'), sum(fate IS 'unknown')
+         FROM (SELECT channel, who, iif(who IN ('customer', 'event'), NULL,
+                 coalesce((SELECT state FROM outbox WHERE outbox.number = letter), nullif(body ->> 'fate', 'unknown'))) AS fate
+               FROM (SELECT number AS its, channel {OF_PERIOD}) CROSS JOIN said ON conversation = its LIMIT -1)
+         GROUP BY channel"
+    );
+    all(db, &text, (from, to, json(queues)), |row| {
+        let (channel, received, sent, failed, unknown) = row.try_into()?;
+        Ok(ChannelFigures { channel, received, sent, failed, unknown, ..ChannelFigures::default() })
+    })
+}
+
 /// The 500 most frequent labels and results in these queues.
 ///
 /// # Errors
@@ -133,10 +161,9 @@ pub fn topics(
     (from, to): (i64, i64),
 ) -> rusqlite::Result<Vec<TopicFigures>> {
     let text = format!(
-        "WITH counted AS (SELECT body, state <> 'closed' AS open FROM conversation WHERE began_ms >= ?1 AND began_ms < ?2
-                            AND body ->> 'is_spam' IS NULL AND (?3 = 'null' OR queue IN (SELECT value FROM json_each(?3))))
-         SELECT 'label', value, count(*), sum(open) FROM counted, json_each(body, '$.labels') GROUP BY 2 UNION ALL
-         SELECT 'result', body ->> 'result', count(*), sum(open) FROM counted WHERE body ->> 'result' NOT NULL GROUP BY 2
+        "WITH counted AS MATERIALIZED (SELECT body ->> 'labels' AS labels, body ->> 'result' AS result, state <> 'closed' AS open {OF_PERIOD})
+         SELECT 'label', value, count(*), sum(open) FROM counted, json_each(labels) GROUP BY 2 UNION ALL
+         SELECT 'result', result, count(*), sum(open) FROM counted WHERE result NOT NULL GROUP BY 2
          ORDER BY 3 DESC, 1, 2 LIMIT {TOPICS_MAX}"
     );
     all(db, &text, (from, to, json(queues)), |row| {

@@ -13,7 +13,7 @@ use tandem_store::{DataSubject, all, json, of_json};
 use super::conversation::{
     CALLER, Conversation, CustomerContact, CustomerHistory, SUBJECT, Writer,
 };
-use super::identity::{confirmed, contacts, is_about_sender, name_of, owners};
+use super::identity::{confirmed, contacts, is_about_sender, name_of, owners, with_current_name};
 use super::query::Viewer;
 use super::timeline::theirs;
 use super::update::{self, Lifecycle};
@@ -47,6 +47,7 @@ impl Viewer<'_> {
     /// The file cannot be read.
     pub fn writer(&self, number: i64) -> rusqlite::Result<Option<(Writer, String, String)>> {
         let Some((it, lifecycle)) = update::read(self.from, number)? else { return Ok(None) };
+        let it = with_current_name(self.from, it)?;
         Ok(if !self.may_read(&it)? {
             None
         } else if is_about_sender(self.from, &it, &lifecycle)? {

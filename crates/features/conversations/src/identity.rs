@@ -46,6 +46,16 @@ pub(crate) fn is_about_sender(
     Ok(!has_other_address || it.kind != ChannelKind::Mail && !lifecycle.is_identified)
 }
 
+/// A linked conversation is shown under the name that its customer has now. The stored one is what was known at the time.
+pub(crate) fn with_current_name(
+    db: &Connection,
+    mut it: Conversation,
+) -> rusqlite::Result<Conversation> {
+    let current = it.who.customer.as_ref().map(|id| name_of(db, id)).transpose()?.flatten();
+    it.who.name = current.filter(|name| !name.is_empty()).or(it.who.name);
+    Ok(it)
+}
+
 impl Conversation {
     /// Whether its customer's record has this address.
     pub(crate) fn has_contact(&self, db: &Connection, address: &str) -> rusqlite::Result<bool> {

@@ -112,7 +112,10 @@ fn take(
     }
     update.it.unread += 1;
     update.it.typing.remove("");
-    update.visitor_writes()?;
+    // A visitor who replies by mail has not come back to the page.
+    if terms.kind != ChannelKind::Mail || update.it.kind != ChannelKind::Chat {
+        update.visitor_writes()?;
+    }
     let trigger = if is_new { Trigger::New } else { Trigger::Message };
     if update.run_rules(trigger, !is_automatic && update.is_customer(&from))? {
         return update.save("changed");

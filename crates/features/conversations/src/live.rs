@@ -83,9 +83,10 @@ pub fn live(
     from: i64,
     now: i64,
 ) -> rusqlite::Result<LiveConversations> {
+    // Without the limit, SQLite merges the two queries and sorts the conversations' whole bodies.
     let text = format!(
-        "SELECT queue, kind, sum(is_in_time IS 1), sum(is_in_time IS 0) FROM ({}) GROUP BY queue, kind",
-        first_answers("INDEXED BY conversation_by_beginning WHERE began_ms >= ?2")
+        "SELECT queue, kind, sum(is_in_time IS 1), sum(is_in_time IS 0) FROM ({} LIMIT -1) GROUP BY queue, kind",
+        first_answers("INDEXED BY conversation_figures WHERE body <> '' AND began_ms >= ?2")
     );
     let service = all(db, &text, (json(queues), from.max(now - PERIOD_MAX_MS), now), |row| {
         let (queue, kind, in_time, late) = row.try_into()?;

@@ -105,6 +105,7 @@ impl ConversationUpdate<'_> {
         let number = self.add(message, how.known_as.as_deref())?;
         if self.it.kind == ChannelKind::Chat {
             self.mail_unread_answers()?;
+            self.share_answer(number)?;
             return Ok(number);
         }
         let (tx, body) = (self.tx, json(&OutboxTask::Send(number)));

@@ -44,7 +44,8 @@ pub(super) fn needs_renewal(
     visitor: (&str, &str),
     now: i64,
 ) -> rusqlite::Result<bool> {
-    let text = "SELECT state <> 'closed' AND coalesce(course ->> 'present_until', 0) < ?3 FROM conversation
+    let text = "SELECT (state <> 'closed' OR merged_into IS NOT NULL AND course ->> 'shares_answers' IS NOT NULL)
+                AND coalesce(course ->> 'present_until', 0) < ?3 FROM conversation
                 WHERE channel = ?1 AND address = ?2 ORDER BY number DESC LIMIT 1";
     let values = (visitor.0, visitor.1, now + PRESENT_MS - RENEW_AFTER_MS);
     Ok(all(db, text, values, |row| row.get(0))?.pop().unwrap_or(false))

@@ -10,8 +10,10 @@ use super::command::{ConversationList, ConversationsQuery, VisibleQueues};
 use super::conversation::{
     ChatView, Conversation, ConversationDetail, ConversationState, Message, MessageSource, SUBJECT,
 };
+use super::identity::with_current_name;
+use super::merged_chats::IS_COPY;
 use super::setup::ChannelSettings;
-use super::{presence, update};
+use super::{presence, threads, update};
 use crate::settings::ChannelKind;
 
 /// Messages that a desk gets at a time; a visitor gets half.
@@ -27,8 +29,9 @@ pub(super) const MERGED: &str = "conversation IN (WITH RECURSIVE merged (number)
 /// The conversations with the mark that follows.
 const MARKED: &str = "SELECT conversation FROM conversation_mark WHERE mark =";
 
-/// What a visitor `?2` of the chat `?1` sees.
-const OF_VISITOR: &str = "conversation IN (SELECT number FROM conversation WHERE channel = ?1 AND address = ?2) AND who NOT IN ('whisper', 'event')";
+/// What a visitor `?2` of the chat `?1` sees. Replies by mail are left out, because the address may be somebody else's.
+const OF_VISITOR: &str = "conversation IN (SELECT number FROM conversation WHERE channel = ?1 AND address = ?2) AND who NOT IN ('whisper', 'event')
+    AND body ->> 'from' IS NULL";
 
 /// The number of the last message of a conversation that is so; 0 if there is none.
 pub(super) fn last_of(from: &Connection, number: i64, condition: &str) -> rusqlite::Result<i64> {
@@ -91,6 +94,7 @@ fn file_of(
 
 pub(super) fn document(from: &Connection, number: i64) -> rusqlite::Result<Option<Document>> {
     let Some((it, _)) = update::read(from, number)? else { return Ok(None) };
+    let it = with_current_name(from, it)?;
     let messages = messages(from, "conversation = ?1 AND who <> 'event'", [number])?;
     // A reply to a confidential notice quotes it.
     let has_secret = messages.iter().any(|message| message.is_sealed);
@@ -180,7 +184,8 @@ impl Viewer<'_> {
             Some(text) => self.search(search, (text, query), limit)?,
             None => self.listed(query, limit)?,
         };
-        found.into_iter().map(|it| with_first_text(self.from, it)).collect()
+        let named = found.into_iter().map(|it| with_current_name(self.from, it));
+        named.map(|it| with_first_text(self.from, it?)).collect()
     }
 
     fn listed(
@@ -213,8 +218,8 @@ impl Viewer<'_> {
             Some(_) => format!("number IN ({MARKED} 'label ' || :label)"),
             None => ":label IS NULL".to_owned(),
         };
-        let text = format!(
-            "SELECT body FROM conversation WHERE (:channel IS NULL OR channel = :channel) AND (:queue IS NULL OR queue = :queue)
+        let rows = format!(
+            "(:channel IS NULL OR channel = :channel) AND (:queue IS NULL OR queue = :queue)
              AND (:reach IS NULL OR coalesce(queue, (SELECT body ->> 'queue' FROM channel_setup WHERE name = 'channel ' || channel))
                                     IN (SELECT value FROM json_each(:reach))
                   OR agent = :me OR number IN (SELECT conversation FROM conversation_person WHERE person = :me))
@@ -222,11 +227,45 @@ impl Viewer<'_> {
         );
         let ((due, number), reach) =
             (query.place().unwrap_or((0, first)), self.reach.as_ref().map(json));
-        let values = named_params! {
-            ":channel": query.channel, ":queue": query.queue, ":reach": reach, ":me": self.person,
-            ":label": query.label, ":agent": query.agent, ":due": due, ":number": number, ":limit": limit as i64,
-        };
-        all(self.from, &text, values, |row| of_json(row, 0))
+        let mut numbers: Vec<i64> = Vec::new();
+        for (way, value) in self.ways(query)? {
+            let values = named_params! {
+                ":channel": query.channel, ":queue": query.queue, ":reach": reach, ":me": self.person, ":way": value,
+                ":label": query.label, ":agent": query.agent, ":due": due, ":number": number, ":limit": limit as i64,
+            };
+            let text = format!("SELECT number FROM conversation WHERE {way} AND {rows}");
+            numbers.append(&mut all(self.from, &text, values, |row| row.get(0))?);
+        }
+        if query.list == ConversationList::Closed {
+            numbers.sort_unstable_by(|one, other| other.cmp(one));
+            numbers.dedup();
+        }
+        let read = |number| Ok(update::read(self.from, number)?.map(|(it, _)| it));
+        numbers.into_iter().take(limit).map(read).filter_map(Result::transpose).collect()
+    }
+
+    /// Conditions with their values of `:way`, which together lead to the whole list. Each has an index in the order of closed ones.
+    fn ways(&self, query: &ConversationsQuery) -> rusqlite::Result<Vec<(&str, String)>> {
+        const IN_HOME: &str = "coalesce(queue, 'channel ' || channel) = :way";
+        const OF_AGENT: &str = "agent = :way";
+        const MENTIONS: &str =
+            "number IN (SELECT conversation FROM conversation_person WHERE person = :way)";
+        let any = vec![(":way = ''", String::new())];
+        if query.list != ConversationList::Closed || query.label.is_some() {
+            return Ok(any);
+        }
+        let filters =
+            [(OF_AGENT, &query.agent), (IN_HOME, &query.queue), ("channel = :way", &query.channel)];
+        if let Some(way) = filters.into_iter().find_map(|(way, value)| Some((way, value.clone()?)))
+        {
+            return Ok(vec![way]);
+        }
+        let Some(queues) = self.reach else { return Ok(any) };
+        let homes = "SELECT value FROM json_each(?1) UNION ALL SELECT name FROM channel_setup
+                     WHERE name GLOB 'channel *' AND body ->> 'queue' IN (SELECT value FROM json_each(?1))";
+        let mut ways = all(self.from, homes, [json(queues)], |row| Ok((IN_HOME, row.get(0)?)))?;
+        ways.extend([OF_AGENT, MENTIONS].map(|way| (way, self.person.to_owned())));
+        Ok(ways)
     }
 
     fn search(
@@ -277,7 +316,7 @@ impl Viewer<'_> {
         let Some((conversation, lifecycle)) = self.read(number)? else { return Ok(None) };
         let mut messages = messages(
             self.from,
-            &format!("{MERGED} AND number < ?2"),
+            &format!("{MERGED} AND number < ?2 AND (conversation = ?1 OR NOT {IS_COPY})"),
             [number, before.unwrap_or(i64::MAX)],
         )?;
         // A web chat has no outbox: its visitor reads the records.
@@ -305,7 +344,7 @@ impl Viewer<'_> {
         }
         let messages = messages.into_iter().map(Into::into).collect();
         Ok(Some(ConversationDetail {
-            conversation: conversation.into(),
+            conversation: with_current_name(self.from, conversation)?.into(),
             messages,
             has_more,
             position: None,
@@ -339,7 +378,14 @@ pub fn of_visitor(
     let last = update::latest(from, channel, address)?
         .map(|number| update::read(from, number))
         .transpose()?;
-    let (it, lifecycle) = last.flatten().unwrap_or_default();
+    let (mut it, lifecycle) = last.flatten().unwrap_or_default();
+    // For its visitor, a merged chat goes on.
+    if lifecycle.shares_answers
+        && let Some(target) = threads::last_target(from, &it)?
+        && target.kind == ChannelKind::Chat
+    {
+        (it.state, it.queue, it.due_since) = (target.state, target.queue, target.due_since);
+    }
     let mut messages = messages(
         from,
         &format!("{OF_VISITOR} AND number < ?3"),

@@ -1,6 +1,6 @@
 //! Asks the customer to rate a conversation that an agent has answered and closed.
 //!
-//! The answer is a digit, so it works on every channel and needs no link.
+//! The answer is a digit, so it works on every channel and needs no link. A web chat shows buttons instead.
 
 use tandem_store::Failure;
 use tandem_store::words::{narrow, squeezed};
@@ -12,6 +12,7 @@ use super::courtesy;
 use super::help_desk::HelpDesk;
 use super::outgoing::SendOptions;
 use super::update::{ConversationUpdate, Lifecycle, Step};
+use crate::settings::ChannelKind;
 
 /// For how long a digit counts as a rating.
 const ANSWER_WITHIN_MS: i64 = 7 * 86_400_000;
@@ -20,6 +21,11 @@ const QUESTION: [&str; 2] = [
     "How satisfied are you with our service? Reply with a number.",
     "请问您对本次服务是否满意？请回复数字。",
 ];
+
+const QUESTION_WITH_BUTTONS: [&str; 2] =
+    ["How satisfied are you with our service?", "请问您对本次服务是否满意？"];
+
+const THANKS: [&str; 2] = ["Thank you for your feedback.", "感谢您的评价。"];
 
 const SCORES: [(u8, [&str; 2]); 5] = [
     (5, ["Very satisfied", "非常满意"]),
@@ -65,9 +71,10 @@ impl ConversationUpdate<'_> {
             key: score.to_string(),
             label: labels[language].to_owned(),
         });
+        let text = if self.has_rating_buttons()? { QUESTION_WITH_BUTTONS } else { QUESTION };
         let question = Message {
             by: MessageSource::Bot,
-            text: QUESTION[language].to_owned(),
+            text: text[language].to_owned(),
             choices: choices.into(),
             ..Message::default()
         };
@@ -87,6 +94,15 @@ impl ConversationUpdate<'_> {
             turn.rating = Some(score);
         }
         self.event(format!("rated {score}"))?;
-        Ok(courtesy::is_all(rest, self.it.who.name.as_deref().unwrap_or_default()))
+        let is_all = courtesy::is_all(rest, self.it.who.name.as_deref().unwrap_or_default());
+        if is_all && self.has_rating_buttons()? {
+            let text = THANKS[usize::from(self.it.language == "zh")].to_owned();
+            self.machine_says(Message { text, ..Message::default() })?;
+        }
+        Ok(is_all)
+    }
+
+    fn has_rating_buttons(&self) -> rusqlite::Result<bool> {
+        Ok(self.it.kind == ChannelKind::Chat && self.tx.version()? >= 7)
     }
 }

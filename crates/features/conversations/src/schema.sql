@@ -34,6 +34,14 @@ CREATE INDEX IF NOT EXISTS conversation_by_email ON conversation (email) WHERE e
 CREATE INDEX IF NOT EXISTS conversation_merged ON conversation (merged_into) WHERE merged_into IS NOT NULL;
 CREATE INDEX IF NOT EXISTS conversation_open
     ON conversation (coalesce(due_ms, 9e15), number, state, queue, channel) WHERE state <> 'closed';
+CREATE INDEX IF NOT EXISTS conversation_closed_in ON conversation (coalesce(queue, 'channel ' || channel)) WHERE state = 'closed';
+CREATE INDEX IF NOT EXISTS conversation_closed_by ON conversation (agent) WHERE state = 'closed';
+CREATE INDEX IF NOT EXISTS conversation_closed_on ON conversation (channel) WHERE state = 'closed';
+-- What `live.rs` and `figures.rs` need of each conversation of a period, so that they read no JSON.
+-- A new row is empty for a moment, also under 1.0.0, to which a node can go back.
+CREATE INDEX IF NOT EXISTS conversation_figures ON conversation (began_ms, answered_ms, channel, state, queue, merged_into,
+    course ->> '$.turns[0].queue', body ->> 'kind', body ->> '$.service.answer_by', body ->> 'closed', body ->> 'is_spam',
+    body ->> 'labels', body ->> 'result') WHERE body <> '';
 
 CREATE TABLE IF NOT EXISTS conversation_person ( -- who has or follows one that is not closed
     person       TEXT NOT NULL,

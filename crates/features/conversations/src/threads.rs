@@ -3,6 +3,7 @@
 //! A mail names its conversation by our signed token, or by the id of an earlier mail. On the other channels a message
 //! continues the sender's latest conversation.
 
+use rusqlite::Connection;
 use tandem_center::erasure::ERASED;
 use tandem_store::{Transaction, all, json};
 
@@ -34,12 +35,20 @@ pub(super) fn continued_by(
     };
     for number in named {
         let Some((mut it, lifecycle)) = update::read(tx.db, number)? else { continue };
+        if is_mail && was_mailed_to(tx, &it, &message.from)? {
+            return Ok(Some(number));
+        }
         if it.channel != terms.id || !may_continue(tx, (&it, &lifecycle), message)? {
             continue;
         }
         if let Some(target) = merge_target(tx, &it)? {
             if target.channel == it.channel && (is_mail || target.address == it.address) {
                 it = target;
+            } else if lifecycle.shares_answers
+                && target.kind == ChannelKind::Chat
+                && target.state != State::Closed
+            {
+                return Ok(Some(number));
             } else if !is_mail {
                 // Answers in the other conversation would not reach this sender.
                 continue;
@@ -53,6 +62,15 @@ pub(super) fn continued_by(
         }
     }
     Ok(None)
+}
+
+/// Whether this is a chat whose answer went to an address by mail, because its visitor had left.
+fn was_mailed_to(tx: &Transaction<'_>, it: &Conversation, address: &str) -> rusqlite::Result<bool> {
+    let text =
+        "SELECT 1 FROM said WHERE conversation = ?1 AND who = 'agent' AND body ->> 'to' = ?2";
+    Ok(it.kind == ChannelKind::Chat
+        && tx.version()? >= 7
+        && tx.db.prepare_cached(text)?.exists((it.number, address))?)
 }
 
 fn named_by_mail(
@@ -101,12 +119,17 @@ pub(super) fn merge_target(
     tx: &Transaction<'_>,
     it: &Conversation,
 ) -> rusqlite::Result<Option<Conversation>> {
+    if it.merged_into.is_none() || tx.version()? < 5 { Ok(None) } else { last_target(tx.db, it) }
+}
+
+/// Follows a conversation's merges to their end.
+pub(super) fn last_target(
+    db: &Connection,
+    it: &Conversation,
+) -> rusqlite::Result<Option<Conversation>> {
     let (mut next, mut target) = (it.merged_into, None);
-    if next.is_none() || tx.version()? < 5 {
-        return Ok(None);
-    }
     for _ in 0..MERGES_MAX {
-        let found = next.map(|number| update::read(tx.db, number)).transpose()?.flatten();
+        let found = next.map(|number| update::read(db, number)).transpose()?.flatten();
         let Some((it, _)) = found.filter(|(it, _)| it.address != ERASED) else { break };
         (next, target) = (it.merged_into, Some(it));
     }

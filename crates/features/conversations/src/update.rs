@@ -121,6 +121,9 @@ pub(super) struct Lifecycle {
     /// Who has answered it, in order. Since version 6.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) turns: Vec<Turn>,
+    /// While it is merged, its visitor gets the other chat's answers. Since version 7.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) shares_answers: bool,
 }
 
 /// One conversation at work.

@@ -4,7 +4,6 @@ tandem_protocol::errors! {
     pub(crate) call_link_erased(): Conflict, "this call's personal data was erased, so it cannot be linked to a customer", "此通话的个人数据已清除，无法关联客户";
     pub(crate) call_link_not_found(call): NotFound, "there is no call {call} that you may open", "没有您可以查看的通话 {call}";
     pub(crate) customer_cursor_unknown(): Conflict, "this cursor is from another cluster, or from before a backup was restored; start again without `after`", "此游标来自其他集群，或产生于恢复备份之前；请去掉 `after` 重新开始";
-    pub(crate) customer_export_too_large(): TooLarge, "these are too many customers for a file; read them in pages", "客户过多，无法导出为一个文件";
     pub(crate) customer_merged(id, into): NotFound, "customer {id} was merged into {into}", "客户 {id} 已合并到 {into}";
     pub(crate) customer_name_missing(): BadRequest, "a customer needs a name", "请填写客户姓名";
     pub(crate) customer_number_invalid(text): BadRequest, "{text:?} is no telephone number", "“{text}”不是电话号码";

@@ -1,16 +1,17 @@
 //! Customers as a table that spreadsheets read and [`super::import`] takes back.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 
+use rusqlite::Connection;
 use tandem_sheets::{Layout as _, Meaning, headings};
-use tandem_store::sheets::workbook::{self, Cell, XlsxError};
+use tandem_store::sheets::{Head, Kind, Page, Row, Source, export_columns_changed, field_names};
+use tandem_store::{Failure, all, json};
 
 use super::cells::BETWEEN;
-use super::command::Channel;
+use super::command::{Channel, Customer};
 use super::fields::name_of;
 use super::layout::CustomerLayout;
-use super::rows::StoredCustomer;
+use super::rows::{self, Lookup};
 use crate::settings::CustomerField;
 
 /// Columns before those of contacts and fields.
@@ -22,81 +23,96 @@ const FIELD_COLUMNS_MAX: usize = 100;
 /// The column of all other fields, as a JSON object.
 pub(super) const OTHERS: &str = "other fields";
 
-/// The header and the rows, with lines that end in CRLF. Several numbers of one kind stand in one
+/// Names of fields that are counted. Those that come later are among the others.
+const COUNTED_MAX: usize = 10_000;
+
+/// The customers that exist when the export begins, in the order in which they were added. Several numbers of one kind stand in one
 /// cell, with semicolons between them.
-#[must_use]
-pub fn csv(customers: &[StoredCustomer], defined: &[CustomerField]) -> String {
-    tandem_store::sheets::csv(rows(customers, defined))
+#[derive(Debug, Default)]
+pub struct CustomerExport {
+    defined: Vec<CustomerField>,
+    /// How many customers have each field.
+    counts: BTreeMap<String, usize>,
+    /// The numbers of the last customer that was surveyed, and of the last one that was sent.
+    surveyed: i64,
+    sent: i64,
+    /// The keys of the fields with a column, and whether there is a column for the others.
+    keys: Vec<String>,
+    has_others: bool,
 }
 
-/// The same as a workbook. Its rows pass through a file in `folder`.
-///
-/// # Errors
-/// That cannot be written.
-pub fn xlsx(
-    customers: &[StoredCustomer],
-    defined: &[CustomerField],
-    folder: &Path,
-) -> Result<Vec<u8>, XlsxError> {
-    let rows = rows(customers, defined).map(|row| Ok(row.into_iter().map(Cell::Text).collect()));
-    let mut file = Vec::new();
-    workbook::write("Customers", std::iter::empty(), rows, folder, &mut file).map(|()| file)
-}
+impl CustomerExport {
+    /// With the centre's fields, which always get a column.
+    #[must_use]
+    pub fn new(defined: Vec<CustomerField>) -> Self {
+        Self { defined, ..Self::default() }
+    }
 
-fn rows<'a>(
-    customers: &'a [StoredCustomer],
-    defined: &'a [CustomerField],
-) -> impl Iterator<Item = Vec<String>> {
-    let (names, has_others) = field_columns(customers, defined);
-    let others = has_others.then_some(OTHERS);
-    let channels = Channel::ALL.map(Channel::name);
-    let head = COLUMNS
-        .into_iter()
-        .chain(channels)
-        .chain(names.iter().map(|key| name_of(defined, key)))
-        .chain(others);
-    let head: Vec<String> = head.map(str::to_owned).collect();
-    let row = move |stored: &StoredCustomer| {
-        let mut row = cells(stored, &names);
-        if has_others {
-            let fields = stored.customer.fields.iter();
-            let others: BTreeMap<_, _> =
-                fields.filter(|(name, _)| !names.contains(name.as_str())).collect();
-            let others = (!others.is_empty()).then(|| serde_json::to_string(&others));
-            row.push(others.and_then(Result::ok).unwrap_or_default());
+    fn head(&mut self) -> Head {
+        let (keys, has_others) = field_columns(&self.counts, &self.defined);
+        self.keys = keys.into_iter().map(str::to_owned).collect();
+        self.has_others |= has_others;
+        let fields = self.keys.iter().map(|key| name_of(&self.defined, key));
+        let headings = COLUMNS.into_iter().chain(Channel::ALL.map(Channel::name)).chain(fields);
+        let head = Head::new("Customers", headings.chain(self.has_others.then_some(OTHERS)));
+        let columns = 0..head.headings.len();
+        head.with(Kind::Escaped, columns)
+    }
+
+    fn row(&self, customer: Customer) -> Result<Row, Failure> {
+        let Customer { id, account, name, address, class, note, contacts, mut fields } = customer;
+        let own = [Some(id.to_string()), account, Some(name), address, class, note];
+        let mut cells = Vec::from(own.map(Option::unwrap_or_default));
+        cells.extend(Channel::ALL.map(|channel| {
+            let of = contacts.iter().filter(|contact| contact.channel == channel);
+            of.map(|contact| contact.address.as_str()).collect::<Vec<_>>().join(BETWEEN)
+        }));
+        cells.extend(self.keys.iter().map(|key| fields.remove(key).unwrap_or_default()));
+        if self.has_others {
+            cells.push(if fields.is_empty() { String::new() } else { json(&fields) });
+        } else if !fields.is_empty() {
+            return Err(export_columns_changed().into());
         }
-        row
-    };
-    [head].into_iter().chain(customers.iter().map(row))
+        Ok(cells)
+    }
 }
 
-fn cells(StoredCustomer { customer, .. }: &StoredCustomer, names: &BTreeSet<&str>) -> Vec<String> {
-    let text = |text: &Option<String>| text.clone().unwrap_or_default();
-    let mut cells = vec![
-        customer.id.to_string(),
-        text(&customer.account),
-        customer.name.clone(),
-        text(&customer.address),
-        text(&customer.class),
-        text(&customer.note),
-    ];
-    cells.extend(Channel::ALL.map(|channel| {
-        let of = customer.contacts.iter().filter(|contact| contact.channel == channel);
-        of.map(|contact| contact.address.as_str()).collect::<Vec<_>>().join(BETWEEN)
-    }));
-    cells.extend(names.iter().map(|name| customer.fields.get(*name).cloned().unwrap_or_default()));
-    cells
+impl Source for CustomerExport {
+    fn survey(&mut self, db: &Connection, limit: usize) -> Result<Option<Head>, Failure> {
+        let select = "SELECT number, fields FROM customer_current WHERE number > ?1 ORDER BY number LIMIT ?2";
+        let found = all(db, select, [self.surveyed, limit as i64], |row| {
+            Ok((row.get(0)?, field_names(row, 1).unwrap_or_default()))
+        })?;
+        let is_last = found.len() < limit;
+        for (number, names) in found {
+            self.surveyed = number;
+            for name in names {
+                if self.counts.len() < COUNTED_MAX || self.counts.contains_key(&name) {
+                    *self.counts.entry(name).or_default() += 1;
+                } else {
+                    self.has_others = true;
+                }
+            }
+        }
+        Ok(is_last.then(|| self.head()))
+    }
+
+    fn page(&mut self, db: &Connection, limit: usize) -> Result<Page, Failure> {
+        let mut found = rows::find(db, &Lookup::All, (self.sent, limit))?;
+        found.retain(|stored| stored.number <= self.surveyed);
+        self.sent = found.last().map_or(self.sent, |last| last.number);
+        let is_last = found.len() < limit;
+        let rows = found.into_iter().map(|stored| self.row(stored.customer));
+        Ok(Page { rows: rows.collect::<Result<_, _>>()?, is_last })
+    }
 }
 
 /// Keys of fields that get a column, and whether there are others.
 fn field_columns<'a>(
-    customers: &'a [StoredCustomer],
+    counts: &'a BTreeMap<String, usize>,
     defined: &'a [CustomerField],
 ) -> (BTreeSet<&'a str>, bool) {
-    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    for name in customers.iter().flat_map(|stored| stored.customer.fields.keys()) {
-        *counts.entry(name).or_default() += 1;
-    }
+    let mut counts = BTreeMap::from_iter(counts.iter().map(|(key, count)| (key.as_str(), *count)));
     counts.extend(defined.iter().map(|field| (field.key(), usize::MAX)));
     let all = counts.len();
     // An import would take the column of such a free field for the defined one.

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
-use tandem_api::feature::Feature;
+use tandem_api::auth::principal::Principal;
+use tandem_api::feature::{CustomerLookup, Feature};
 use tandem_api::routing::endpoint::{Area, Endpoint};
 use tandem_api::state::Api;
 use tandem_center::Center;
@@ -179,6 +180,11 @@ impl Feature for Customers {
             http::call_customer::ROUTES,
             http::holds::ROUTES,
         ]
+    }
+
+    fn customer_lookup(&self, who: &Principal) -> Option<CustomerLookup> {
+        let look_up: CustomerLookup = crate::links::named_customer;
+        who.may(crate::permissions::EDIT_CUSTOMERS).then_some(look_up)
     }
 
     fn introduce<'a>(

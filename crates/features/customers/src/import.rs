@@ -2,6 +2,8 @@
 //!
 //! Nothing is written here. The plan names the versions that it was compared with, and lists the rows that have errors.
 
+use std::collections::HashSet;
+
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -83,6 +85,14 @@ pub fn plan(
     defined: &[CustomerField],
     mut new_id: impl FnMut() -> CustomerId,
 ) -> Result<Plan, Failure> {
+    // Otherwise each of several queries for a row locks and unlocks the file.
+    let _snapshot = tandem_store::snapshot(connection)?;
+    let mut made = HashSet::new();
+    let mut new_id = || {
+        let id = new_id();
+        made.insert(id.0);
+        id
+    };
     let mut matcher = Matcher::new(connection, numbering, defined);
     let (mut plan, mut changes) = (Plan::default(), Vec::new());
     file.read::<_, Failure>(&CustomerLayout(defined), |table, row, checked| {
@@ -134,5 +144,18 @@ pub fn plan(
     changes.sort_by_key(|(place, ..)| *place);
     plan.customers =
         changes.into_iter().map(|(_, customer, version)| (customer, version)).collect();
+    sort_ids(&mut plan.customers, &made);
     Ok(plan)
+}
+
+/// Deals out the random ids of new customers again, in rising order. Each step of the job then writes a few pages of the index
+/// of ids, and not one for each customer.
+fn sort_ids(customers: &mut [(Customer, Index)], made: &HashSet<u64>) {
+    let ids = customers.iter_mut().map(|(customer, _)| &mut customer.id);
+    let places: Vec<&mut CustomerId> = ids.filter(|id| made.contains(&id.0)).collect();
+    let mut sorted: Vec<CustomerId> = places.iter().map(|id| **id).collect();
+    sorted.sort_unstable();
+    for (place, id) in places.into_iter().zip(sorted) {
+        *place = id;
+    }
 }

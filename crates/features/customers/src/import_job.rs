@@ -105,9 +105,10 @@ impl Job for CustomerImport {
             prepare(tx, step, cursor)?;
             return Ok(Next::Continue);
         }
-        let moved = pending::move_first(tx, cursor.batch)?;
+        let limit = cursor.batch * step.take_all();
+        let moved = pending::move_first(tx, limit)?;
         step.done += moved as i64;
-        if moved == cursor.batch {
+        if moved == limit {
             return Ok(Next::Continue);
         }
         pending::finish_published(tx)?;
@@ -115,8 +116,9 @@ impl Job for CustomerImport {
     }
 
     fn undo(tx: &Transaction<'_>, _: i64, cursor: &mut ImportCursor) -> Result<bool, Failure> {
-        // Deleting is much cheaper than indexing.
-        let is_empty = pending::discard_first(tx, 5 * cursor.batch)? == 0;
+        // Below version 7, no words are deleted here, which is the expensive part.
+        let batches = if tx.version()? >= 7 { 1 } else { 5 };
+        let is_empty = pending::discard_first(tx, batches * cursor.batch)? == 0;
         if is_empty {
             pending::finish(tx)?;
         }
@@ -124,7 +126,7 @@ impl Job for CustomerImport {
     }
 }
 
-/// Prepares the next part, or publishes the import after the last.
+/// Prepares the next parts, or publishes the import after the last.
 fn prepare(
     tx: &Transaction<'_>,
     step: &mut Step<'_>,
@@ -133,9 +135,16 @@ fn prepare(
     let part: Option<Vec<(Customer, Index)>> = step.part(tx, cursor.part)?;
     let refusal = match (pending::conflict(tx.db)?, part) {
         (Some(refusal), _) => refusal,
-        (None, Some(customers)) => {
-            customers.iter().try_for_each(|(of, _)| of.check()).map_err(ErrorBody::from)?;
+        (None, Some(mut customers)) => {
             cursor.part += 1;
+            // Together they make one segment of the index of words, which saves merges.
+            for _ in 1..step.take_all() {
+                let more: Option<Vec<(Customer, Index)>> = step.part(tx, cursor.part)?;
+                let Some(more) = more else { break };
+                customers.extend(more);
+                cursor.part += 1;
+            }
+            customers.iter().try_for_each(|(of, _)| of.check()).map_err(ErrorBody::from)?;
             step.done += customers.len() as i64;
             match pending::add(tx, step.job, &customers)? {
                 Ok(()) => return Ok(()),

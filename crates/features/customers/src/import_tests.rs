@@ -43,6 +43,66 @@ fn readers_see_nothing_and_then_everything() {
 }
 
 #[test]
+fn new_customers_are_indexed_once_from_version_7_and_still_appear_together() {
+    // The version may also rise during the import.
+    for (steps_in_6, indexed_twice) in [(0, 1), (1, 100), (3, COUNT as i64)] {
+        let mut node = Node::with_alice();
+        let before = node.sees();
+        node.appends(&Record::Agreed { version: 6 });
+        let id = node.imports();
+        node.steps(steps_in_6);
+        node.appends(&Record::Agreed { version: 7 });
+        node.steps(3 - steps_in_6);
+        let misspelt = |node: &Node| {
+            crate::search::matches(&node.db, &DialPlan::default(), "person249", 5).unwrap().len()
+        };
+        assert_eq!((node.sees(), misspelt(&node)), (before, 0));
+        assert_eq!(node.count("pending_words"), indexed_twice);
+        node.steps(1);
+        let published = node.sees();
+        assert_eq!((published[6].len(), published[7].len()), (0, COUNT));
+        while node.job(id).state == JobState::Running {
+            node.steps(1);
+            assert_eq!(node.sees(), published);
+        }
+        assert_eq!((node.count("words"), node.leftovers(), misspelt(&node)), (COUNT as i64, 0, 1));
+    }
+}
+
+#[test]
+fn one_command_prepares_or_moves_several_parts_and_a_cancellation_removes_their_words() {
+    let mut node = Node::with_alice();
+    let before = node.sees();
+    for version in [6, 7] {
+        node.appends(&Record::Agreed { version });
+    }
+    let does = |node: &mut Node, id, count| {
+        let steps = JobCommand::steps(&jobs::read(&node.db, id).unwrap().unwrap(), count);
+        node.sends::<Jobs>(&steps).unwrap();
+        node.job(id).done
+    };
+    let id = node.imports();
+    assert_eq!((does(&mut node, id, 2), node.count("words")), (200, 200));
+    node.sends::<Jobs>(&JobCommand::Cancel { job: id }).unwrap();
+    node.steps(100);
+    assert_eq!((node.count("words"), node.leftovers(), node.sees()), (1, 0, before));
+
+    let id = node.imports();
+    assert_eq!([8, 8, 2, 8].map(|count| does(&mut node, id, count)), [250, 250, 450, 500]);
+    assert_eq!((node.job(id).state, node.sees()[7].len()), (JobState::Done, COUNT));
+}
+
+#[test]
+fn new_ids_rise_in_the_order_of_the_file_and_given_ones_stay() {
+    let file = "id,name\n,Bob\n0000000000000005,Carol\n,Dan\n0000000000000001,Alicia\n,Eve\n";
+    let (node, mut ids) = (Node::with_alice(), [9, 3, 7].map(CustomerId).into_iter());
+    let file = &mut Import::of(file);
+    let plan = plan(&node.db, file, &Numbering::default(), &[], || ids.next().unwrap()).unwrap();
+    let made = Vec::from_iter(plan.customers.iter().map(|(of, _)| (of.id.0, &*of.name)));
+    assert_eq!(made, [(1, "Alicia"), (3, "Bob"), (5, "Carol"), (7, "Dan"), (9, "Eve")]);
+}
+
+#[test]
 fn the_end_of_an_import_does_not_write_its_whole_index() {
     let mut node = Node::with_alice();
     node.appends(&Record::Agreed { version: 6 });
@@ -231,8 +291,8 @@ impl Node {
         let plan = plan.unwrap();
         assert_eq!(plan.refused, 0);
         let (parts, total, cursor) = CustomerImport::input(&plan);
-        let commands =
-            JobCommand::whole(NewJob::of::<CustomerImport>("", total, &cursor), -1, &parts);
+        let job = NewJob::of::<CustomerImport>("", total, &cursor);
+        let commands = JobCommand::whole(job, -(self.index as i64), &parts);
         commands.iter().map(|command| self.sends::<Jobs>(command).unwrap()).fold(0, i64::max)
     }
 
@@ -269,12 +329,14 @@ impl Node {
         ]
     }
 
+    fn count(&self, table: &str) -> i64 {
+        let text = format!("SELECT count(*) FROM customer_{table}");
+        self.db.query_row(&text, [], |row| row.get(0)).unwrap()
+    }
+
     fn leftovers(&self) -> i64 {
-        let count = |table: &str| -> i64 {
-            let text = format!("SELECT count(*) FROM customer_{table}");
-            self.db.query_row(&text, [], |row| row.get(0)).unwrap()
-        };
-        ["import", "pending", "pending_contact", "pending_words"].map(count).iter().sum()
+        let tables = ["import", "pending", "pending_contact", "pending_words"];
+        tables.map(|table| self.count(table)).iter().sum()
     }
 
     /// What the access log says about imports.

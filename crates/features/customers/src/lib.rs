@@ -11,6 +11,7 @@
 //! What an edit is stands in [`command`]; who may make it is the API's.
 
 mod aliases;
+pub mod bus;
 pub mod cells;
 mod changes;
 pub mod command;

@@ -2,7 +2,7 @@
 //!
 //! Importing the same file again changes nothing, as long as each row has one of these.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
 use rusqlite::Connection;
@@ -14,7 +14,7 @@ use crate::command::{Channel, Contact, Customer};
 use crate::row::RowValues;
 use crate::rows::{self, Lookup, Refusal, StoredCustomer};
 use crate::settings::CustomerField;
-use crate::{aliases, errors};
+use crate::{aliases, errors, subject};
 
 /// Customers with one number among whom a name is looked for.
 const CANDIDATES_MAX: usize = 50;
@@ -42,8 +42,8 @@ pub(crate) struct Matcher<'a> {
     numbering: &'a Numbering,
     defined: &'a [CustomerField],
     /// The line of each customer and of each account number so far.
-    lines: BTreeMap<CustomerId, String>,
-    account_lines: BTreeMap<String, String>,
+    lines: HashMap<CustomerId, String>,
+    account_lines: HashMap<String, String>,
     /// The name and contacts of each row that has neither id nor account number, and a hash of its other cells.
     unnumbered: BTreeMap<(String, Vec<Contact>), u64>,
 }
@@ -153,12 +153,9 @@ impl<'a> Matcher<'a> {
         let has_phone = values.contacts().any(|contact| contact.channel == Channel::Phone);
         let is_named = |name: &str| name.to_lowercase() == values.name.to_lowercase();
         for contact in values.contacts().filter(|contact| contact.channel != Channel::Fax) {
-            // Most rows of a large file are new, and this is much cheaper than reading customers.
-            let text = "SELECT 1 FROM customer_contact_current WHERE address = ?1";
-            let mut stored = self.db.prepare_cached(text)?;
-            let mut is_known = stored.exists([&contact.address])?;
+            let mut is_known = subject::is_known(self.db, &contact.address)?;
             for form in self.numbering.writings(&contact.address).iter().skip(1) {
-                is_known = is_known || stored.exists([form])?;
+                is_known = is_known || subject::is_known(self.db, form)?;
             }
             if !is_known {
                 continue;

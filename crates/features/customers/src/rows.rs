@@ -21,7 +21,7 @@ use super::changes::{self, Removal};
 use super::command::{Channel, Contact, Customer, Edit, Reading};
 use super::import_job::CustomerImport;
 use super::links::handover;
-use super::pending::{self, NEXT_NUMBER};
+use super::pending::{self, NEXT_NUMBER, WORDS_ARE_CURRENT};
 use super::{aliases, patch, words};
 
 /// How long the parts of an import that is not completed are kept: its node died.
@@ -209,9 +209,17 @@ pub(crate) fn put(
     customer: &Customer,
     over: Index,
 ) -> rusqlite::Result<EditResult> {
+    let id = customer.id.to_string();
+    let former = crate::shared::name_of(tx.db, &id)?.filter(|former| *former != customer.name);
     let result = write(tx, customer, over)?;
     if let Ok(EditCounts { added, .. }) = result {
-        tx.emit(Event::CustomerSaved { customer: &customer.id.to_string(), is_new: added > 0 })?;
+        tx.emit(Event::CustomerSaved { customer: &id, is_new: added > 0 })?;
+        if let Some(former) = former
+            && tx.version()? >= 7
+        {
+            let name = customer.name.clone();
+            tx.emit(Event::Own(&crate::bus::CustomerRenamed { customer: id, former, name }))?;
+        }
     }
     Ok(result)
 }
@@ -412,7 +420,8 @@ pub fn list(
             return list(connection, &forms, order, (after, limit as usize));
         }
         Lookup::AnyNumber(forms) => {
-            (with_phone("address IN (SELECT value FROM json_each(?1))"), tandem_store::json(forms))
+            let holders = with_phone("address IN (SELECT value FROM json_each(?1))");
+            (among(&[holders]), tandem_store::json(forms))
         }
         Lookup::Contact(Contact { channel, address }) => {
             values.push(Value::from(channel.name().to_owned()));
@@ -425,13 +434,16 @@ pub fn list(
             values.push(Value::from(words::trigram_question("names", text)));
             // As soon as there are enough, the indexes are read no further.
             let enough = "AND rowid > ?2 ORDER BY rowid LIMIT ?3 + 0";
-            (with_words(if order == SortBy::Added { enough } else { "" }), question)
+            (among(&[with_words(if order == SortBy::Added { enough } else { "" })]), question)
         }
         Lookup::Digits { text, last, normal } => {
             let names = words::trigram_question("names", text);
-            values.extend([names, format!("%{last}"), normal.clone()].map(Value::from));
-            let phone = with_phone("address LIKE ?5 OR address = ?6");
-            (format!("({} OR {phone})", with_words("")), words::question(text).unwrap_or_default())
+            values.extend([names, last.clone(), normal.clone()].map(Value::from));
+            // The index has the last four digits, and somebody may type three.
+            let ends = "substr(address, -length(?5)) = ?5 AND substr(address, -4) IN
+                        (SELECT substr(value || ?5, -4) FROM json_each(json_array(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, '+', '')))";
+            let ways = [with_words(""), with_phone(ends), with_phone("address = ?6")];
+            (among(&ways), words::question(text).unwrap_or_default())
         }
         Lookup::Among(numbers) => {
             ("number IN (SELECT value FROM json_each(?1))".to_owned(), numbers.clone())
@@ -443,8 +455,16 @@ pub fn list(
     values[0] = Value::from(value);
     let order = match order {
         SortBy::Added => "AND number > ?2 ORDER BY number LIMIT ?3 + 0",
-        SortBy::Newest => "AND (?2 = 0 OR number < ?2) ORDER BY number DESC LIMIT ?3 + 0",
-        SortBy::Name => "ORDER BY name COLLATE NOCASE, number LIMIT ?3 + 0 OFFSET ?2",
+        SortBy::Newest => "AND number < iif(?2, ?2, 1 << 62) ORDER BY number DESC LIMIT ?3 + 0",
+        // Those before the page are skipped in the index, without reading their rows.
+        SortBy::Name if *lookup == Lookup::All => {
+            "AND number IN (SELECT number FROM (
+               SELECT name COLLATE NOCASE, number FROM customer WHERE number NOT IN customer_published UNION ALL
+               SELECT name COLLATE NOCASE, number FROM customer_pending WHERE number IN customer_published
+               ORDER BY 1, 2 LIMIT ?3 + 0 OFFSET ?2))
+             ORDER BY +name COLLATE NOCASE, number"
+        }
+        SortBy::Name => "ORDER BY +name COLLATE NOCASE, number LIMIT ?3 + 0 OFFSET ?2",
     };
     let mut statement = connection.prepare_cached(&format!(
         "SELECT number, id, version, account, name, address, class, fields, note, changed_ms,
@@ -465,23 +485,27 @@ pub fn list(
     Ok(found)
 }
 
+/// The condition that one of these queries gives a customer's number.
+fn among(queries: &[String]) -> String {
+    format!("number IN ({})", queries.join(" UNION ALL "))
+}
+
 fn with_phone(address: &str) -> String {
     format!(
-        "number IN (SELECT customer FROM customer_contact_current
-                    WHERE channel IN ('phone', 'fax') AND ({address}))"
+        "SELECT customer FROM customer_contact_current WHERE channel IN ('phone', 'fax') AND {address}"
     )
 }
 
-/// The condition that a customer's words match `?1`, or their trigrams `?4`. A published import has an index of its own until it ends.
+/// The customers whose words match `?1`, or whose trigrams `?4`. A published import has an index of its own until it ends.
 fn with_words(limit: &str) -> String {
     let is_published = "EXISTS (SELECT 1 FROM customer_published WHERE number = words.rowid)";
     format!(
-        "number IN (SELECT * FROM (SELECT rowid FROM customer_words AS words
-                                   WHERE customer_words MATCH ?1 AND NOT {is_published} {limit})
+        "SELECT * FROM (SELECT rowid FROM customer_words AS words
+                                   WHERE customer_words MATCH ?1 AND {WORDS_ARE_CURRENT} {limit})
           UNION ALL SELECT * FROM (SELECT rowid FROM tandem_customer_text AS words
                                    WHERE tandem_customer_text MATCH ?4 AND NOT {is_published} {limit})
           UNION ALL SELECT * FROM (SELECT rowid FROM customer_pending_words AS words
-                                   WHERE customer_pending_words MATCH ?1 AND {is_published} {limit}))"
+                                   WHERE customer_pending_words MATCH ?1 AND {is_published} {limit})"
     )
 }
 

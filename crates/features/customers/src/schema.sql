@@ -12,6 +12,7 @@ CREATE TABLE IF NOT EXISTS customer (
     changed_by   TEXT NOT NULL
 );
 CREATE INDEX IF NOT EXISTS customer_by_log ON customer (version);
+CREATE INDEX IF NOT EXISTS customer_by_name ON customer (name COLLATE NOCASE);
 
 -- For the change feed. It holds no data of the person, and never expires, so neither does a cursor.
 CREATE TABLE IF NOT EXISTS customer_removed (
@@ -112,7 +113,7 @@ CREATE TABLE IF NOT EXISTS customer_pending_contact (
 ) WITHOUT ROWID;
 CREATE INDEX IF NOT EXISTS customer_pending_by_address ON customer_pending_contact (address, channel);
 
--- It is emptied at the end of the import, so until then it also has customers that were moved.
+-- It is emptied at the end of the import, so until then it also has customers that were moved. From version 7 on, it has no new ones.
 CREATE VIRTUAL TABLE IF NOT EXISTS customer_pending_words USING fts5(tokens, content = '', prefix = '1 2');
 
 CREATE VIEW IF NOT EXISTS customer_published AS -- the pending customers that readers see

@@ -6,6 +6,7 @@ use tandem_center::numbering::is_number;
 use tandem_store::words::{folded, squeezed};
 use tandem_store::{all, json};
 
+use crate::pending::WORDS_ARE_CURRENT;
 use crate::rows::{self, Lookup};
 use crate::words;
 
@@ -68,14 +69,14 @@ pub(crate) fn matches(
     if add(&|| by_lookup(Lookup::Words(text.clone())))? == 0 {
         add(&|| {
             words::other_spellings(&text)
-                .map_or(Ok(Vec::new()), |question| by_sql(OTHER_SPELLINGS, &question))
+                .map_or(Ok(Vec::new()), |question| by_sql(&by_words(), &question))
         })?;
     }
     if text.chars().count() >= LAST_DIGITS_MIN && text.contains(char::is_alphabetic) {
         add(&|| {
             by_sql(
                 &format!(
-                    "{contacts} address > ?1 AND address < ?1 || char(1114111) AND channel = 'email'"
+                    "{contacts} address > ?1 AND address < ?1 || char(1114111) AND +channel = 'email'"
                 ),
                 &text,
             )
@@ -88,7 +89,11 @@ pub(crate) fn matches(
 const IN_FIELDS: &str =
     "SELECT rowid FROM tandem_customer_text WHERE tandem_customer_text MATCH ?1";
 
-const OTHER_SPELLINGS: &str = "SELECT rowid FROM customer_words WHERE customer_words MATCH ?1";
+fn by_words() -> String {
+    format!(
+        "SELECT rowid FROM customer_words AS words WHERE customer_words MATCH ?1 AND {WORDS_ARE_CURRENT}"
+    )
+}
 
 /// The same, as something to list.
 pub(crate) fn lookup(

@@ -17,12 +17,21 @@ pub(crate) fn customer(
     Ok(rows::find(db, &Lookup::Id(id), (0, 1))?.pop())
 }
 
+/// Whether anybody has a number or an address. Most of those in a large file are new, and this is much cheaper than reading customers.
+pub(crate) fn is_known(db: &Connection, address: &str) -> rusqlite::Result<bool> {
+    db.prepare_cached("SELECT 1 FROM customer_contact_current WHERE address = ?1")?
+        .exists([address])
+}
+
 /// The customers who have a number or an address.
 pub(crate) fn owners(
     db: &Connection,
     address: &str,
     limit: usize,
 ) -> rusqlite::Result<Vec<CustomerId>> {
+    if !is_known(db, address)? {
+        return Ok(Vec::new());
+    }
     let text = "SELECT id FROM customer_current WHERE number IN
                 (SELECT customer FROM customer_contact_current WHERE address = ?1) LIMIT ?2";
     let ids: Vec<String> = all(db, text, (address, limit as i64), |row| row.get(0))?;

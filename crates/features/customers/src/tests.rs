@@ -10,7 +10,7 @@ use tandem_cluster::records::Records;
 use tandem_protocol::error::ErrorBody;
 use tandem_records::{Row, Sink};
 use tandem_store::Reader;
-use tandem_store::{outcome, record};
+use tandem_store::{outcome, record, sheets};
 
 use super::command::{Channel, Contact, Customer, Edit, Reading};
 use super::export;
@@ -338,11 +338,12 @@ fn an_export_comes_back_as_it_was() {
     }
     node.puts(named_like_columns(), 0).unwrap();
     let all = node.finds(Lookup::All);
-    let file = export::csv(&all, &[]);
+    let db = Reader::new(&node.path).connect().unwrap();
+    let table = sheets::read_all(&db, export::CustomerExport::new(Vec::new()), 2).unwrap();
+    let file = String::from_utf8(table.file(sheets::Format::Csv).unwrap()).unwrap();
     assert!(file.contains("'=1+1") && file.contains("'+49301234567; '+49307654321"), "{file}");
     assert!(file.contains("'quoted' ;'=2+2;\n'-x; ''@y"), "{file}");
-    let folder = node.path.parent().unwrap();
-    for file in [file.into_bytes(), export::xlsx(&all, &[], folder).unwrap()] {
+    for file in [file.into_bytes(), table.file(sheets::Format::Xlsx).unwrap()] {
         assert_eq!(node.compares(&file), (vec![], 8));
         // Into another cluster, under the same ids.
         let restored = Node::new().plans_file(&file).unwrap().customers;

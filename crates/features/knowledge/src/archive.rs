@@ -4,18 +4,19 @@
 //! An article that is there already, by its key, is left as it is. So an import that broke off is simply repeated.
 //! Readings, figures and suggestions are about people, and stay behind.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
-use std::io::{self, BufRead as _, BufReader, BufWriter, Read, Seek as _, Write as _};
+use std::io::{self, BufRead as _, BufReader, Read, Write as _};
 use std::path::Path;
 
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
-use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::words::Role;
 use tandem_store::files::{self, FILE_BYTES_MAX, StoredFile};
+use tandem_store::sheets::Pieces;
 use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
-use zip::write::SimpleFileOptions;
+use zip::write::{SimpleFileOptions, StreamWriter};
 use zip::{CompressionMethod, ZipArchive, ZipWriter};
 
 use super::article::{
@@ -76,59 +77,101 @@ pub fn scratch(folder: &Path) -> io::Result<File> {
     tempfile::tempfile_in(folder)
 }
 
-/// An archive that has its articles, and still needs their files.
-#[derive(Debug)]
-pub struct Export {
-    zip: ZipWriter<BufWriter<File>>,
-    /// The hashes of the files to add.
-    pub files: BTreeSet<String>,
+/// An archive that is being written: first its articles, then their files. Each step returns the next bytes.
+pub struct ArchiveWriter {
+    zip: ZipWriter<StreamWriter<Pieces>>,
+    pieces: Pieces,
+    /// The last article that was written; none after all of them.
+    after: Option<i64>,
+    /// The libraries of every step, because one may be removed after its articles were written.
+    libraries: BTreeMap<i64, Library>,
+    /// The hashes of the files that are still to be added.
+    files: BTreeSet<String>,
 }
 
-impl Export {
+impl std::fmt::Debug for ArchiveWriter {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        formatter.write_str("ArchiveWriter")
+    }
+}
+
+impl ArchiveWriter {
+    /// Begins an archive.
+    pub fn new() -> Result<Self, ErrorBody> {
+        let pieces = Pieces::default();
+        let mut zip = ZipWriter::new_stream(pieces.clone());
+        let options = SimpleFileOptions::default().large_file(true);
+        zip.start_file("articles.jsonl", options).map_err(not_written)?;
+        let (libraries, files) = Default::default();
+        Ok(Self { zip, pieces, after: Some(0), libraries, files })
+    }
+
+    /// Whether [`Self::add_articles`] has more to do.
+    #[must_use]
+    pub fn lacks_articles(&self) -> bool {
+        self.after.is_some()
+    }
+
+    /// Adds the next articles, and after the last ones the libraries.
+    pub fn add_articles(&mut self, from: &Connection) -> Result<Vec<u8>, Failure> {
+        self.libraries.extend(library::every(from)?.into_iter().map(|of| (of.number, of)));
+        let select = "SELECT head FROM article WHERE number > ?1 ORDER BY number LIMIT ?2";
+        let heads: Vec<Article> =
+            all(from, select, (self.after.take(), BATCH_ARTICLES as i64), |row| of_json(row, 0))?;
+        let mut bytes = 0;
+        for (place, head) in (1..).zip(heads) {
+            let (number, revisions) = (head.number, 1..=head.latest);
+            let revisions: Vec<_> = revisions
+                .map(|of| article::revision(from, number, of))
+                .collect::<Result<_, _>>()?;
+            let files = revisions.iter().flat_map(|(_, of)| &of.files);
+            self.files.extend(files.map(|file| file.hash.clone()));
+            let (steps, learnt) = (article::steps(from, number)?, article::learnt(from, number)?);
+            let article = Article { lock: None, ..head };
+            let line = json(&ArchivedArticle { article, revisions, steps, learnt });
+            writeln!(self.zip, "{line}").map_err(not_written)?;
+            bytes += line.len();
+            if place == BATCH_ARTICLES || bytes >= BATCH_BYTES {
+                self.after = Some(number);
+                return Ok(self.pieces.take());
+            }
+        }
+        let libraries = json(&Vec::from_iter(self.libraries.values()));
+        Ok(self.add("libraries.json", CompressionMethod::Deflated, libraries.as_bytes())?)
+    }
+
+    /// The hash of the next file to add.
+    pub fn next_file(&mut self) -> Option<String> {
+        self.files.pop_first()
+    }
+
     /// Adds one of the files.
-    ///
-    /// # Errors
-    /// It cannot be written.
-    pub fn add(&mut self, hash: &str, content: &[u8]) -> anyhow::Result<()> {
-        let stored = SimpleFileOptions::default().compression_method(CompressionMethod::Stored);
-        self.zip.start_file(format!("files/{hash}"), stored)?;
-        Ok(self.zip.write_all(content)?)
+    pub fn add_file(&mut self, hash: &str, content: &[u8]) -> Result<Vec<u8>, ErrorBody> {
+        self.add(&format!("files/{hash}"), CompressionMethod::Stored, content)
     }
 
-    /// The archive, ready to be read.
-    ///
-    /// # Errors
-    /// It cannot be written.
-    pub fn finish(self) -> anyhow::Result<File> {
-        let mut file = self.zip.finish()?.into_inner()?;
-        file.rewind()?;
-        Ok(file)
+    fn add(
+        &mut self,
+        name: &str,
+        method: CompressionMethod,
+        content: &[u8],
+    ) -> Result<Vec<u8>, ErrorBody> {
+        let options = SimpleFileOptions::default().compression_method(method);
+        self.zip.start_file(name, options).map_err(not_written)?;
+        self.zip.write_all(content).map_err(not_written)?;
+        Ok(self.pieces.take())
+    }
+
+    /// Ends the archive.
+    pub fn finish(self) -> Result<Vec<u8>, ErrorBody> {
+        self.zip.finish().map_err(not_written)?;
+        Ok(self.pieces.take())
     }
 }
 
-/// All articles as they are at one moment, in a [`scratch`] file.
-///
-/// # Errors
-/// The records cannot be read, or the file not be written.
-pub fn export(from: &Connection, folder: &Path) -> anyhow::Result<Export> {
-    let _moment = from.unchecked_transaction()?;
-    let (mut zip, packed) =
-        (ZipWriter::new(BufWriter::new(scratch(folder)?)), SimpleFileOptions::default());
-    zip.start_file("libraries.json", packed)?;
-    zip.write_all(json(&library::every(from)?).as_bytes())?;
-    zip.start_file("articles.jsonl", packed.large_file(true))?;
-    let (mut hashes, mut heads) =
-        (BTreeSet::new(), from.prepare("SELECT head FROM article ORDER BY number")?);
-    for article in heads.query_map([], |row| of_json(row, 0))? {
-        let article = Article { lock: None, ..article? };
-        let (number, revisions) = (article.number, 1..=article.latest);
-        let revisions: Vec<_> =
-            revisions.map(|of| article::revision(from, number, of)).collect::<Result<_, _>>()?;
-        hashes.extend(revisions.iter().flat_map(|(_, of)| &of.files).map(|file| file.hash.clone()));
-        let (steps, learnt) = (article::steps(from, number)?, article::learnt(from, number)?);
-        writeln!(zip, "{}", json(&ArchivedArticle { article, revisions, steps, learnt }))?;
-    }
-    Ok(Export { zip, files: hashes })
+pub(super) fn not_written(error: impl std::fmt::Display) -> ErrorBody {
+    tracing::error!(%error, "an archive of knowledge cannot be written");
+    Unavailable::Store.into()
 }
 
 /// Checks all of an archive, and then hands on its pieces for as long as they are taken.

@@ -120,6 +120,17 @@ pub fn title(from: &Connection, article: i64) -> rusqlite::Result<Option<String>
     title.query_row([article], |row| row.get(0)).optional()
 }
 
+/// Whether readers have lost an article: it was archived, has expired, or was deleted.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn is_archived(from: &Connection, number: i64) -> rusqlite::Result<bool> {
+    Ok(match article::read(from, number)? {
+        Some(article) => article.was_published && article.published.is_none(),
+        None => number < article::next_number(from)?,
+    })
+}
+
 /// Whether somebody has opened an article, or a translation of it, while it was published.
 ///
 /// # Errors

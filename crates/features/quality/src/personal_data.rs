@@ -94,7 +94,7 @@ pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Resu
          WHERE number > (SELECT max(number) FROM quality_comment) - {SEARCHED_MAX}
            AND (instr(lower(text), lower(?1)) OR instr(replace(lower(text), '-', ''), nullif(lower(?3), '')))
            AND EXISTS (SELECT 1 FROM quality_review WHERE number = comment.review AND NOT is_calibration AND {})
-         GROUP BY review ORDER BY review DESC LIMIT ?2",
+         GROUP BY +review ORDER BY +review DESC LIMIT ?2",
         Viewer::of(query.requester).sql()
     );
     all(db, &text, (query.text, query.limit as i64, matching::unhyphenated(query.text)), |row| {

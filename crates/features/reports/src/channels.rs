@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use rusqlite::Connection;
 use tandem_conversations::command::VisibleQueues;
-use tandem_conversations::figures::{ChannelFigures, figures_of};
+use tandem_conversations::figures::{ChannelFigures, figures_of, messages_of};
 use tandem_store::all;
 use tandem_store::interaction::Source;
 
@@ -30,17 +30,11 @@ pub(crate) fn of(
     period: (i64, i64),
 ) -> rusqlite::Result<Vec<ChannelFigures>> {
     let _snapshot = tandem_store::snapshot(db)?;
-    let found = figures_of(db, queues, period)?;
     if tandem_store::cluster_version(db)? < 6 || !counting::is_done(db)? {
-        return Ok(found);
+        return figures_of(db, queues, period);
     }
-    let mut channels = BTreeMap::new();
-    for ChannelFigures { channel, received, sent, failed, unknown, .. } in found {
-        channels.insert(
-            channel,
-            ChannelFigures { received, sent, failed, unknown, ..ChannelFigures::default() },
-        );
-    }
+    let messages = messages_of(db, queues, period)?.into_iter();
+    let mut channels = BTreeMap::from_iter(messages.map(|row| (row.channel.clone(), row)));
     let (sql, columns) = (Sql::of(db, &ReportDefinition::default(), asker)?, Columns::of(MEASURES));
     let sums = || columns.sums.iter().enumerate();
     let text = format!(

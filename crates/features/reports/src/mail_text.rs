@@ -1,15 +1,17 @@
 //! The names of a report's keys, and a report as the text and the spreadsheet of a mail, in English or Chinese.
 
 use std::collections::BTreeMap;
-use std::path::Path;
 
 use jiff::tz::TimeZone;
 use rusqlite::Connection;
 use tandem_api::auth::staff::Staff;
+use tandem_center::objects::Objects;
 use tandem_conversations::settings::Channel;
-use tandem_host::configuration::InForce;
 use tandem_records::grain::Grain;
-use tandem_store::sheets::workbook::with_numbers;
+use tandem_settings::config::Config;
+use tandem_settings::config::objects::of_kind;
+use tandem_settings::config::published::entries;
+use tandem_store::sheets::{Format, InMemory, Kind};
 use tandem_work_orders::settings::OrderType;
 
 use crate::definition::{CONFIDENTIAL, ReportDefinition};
@@ -51,57 +53,106 @@ const FIXED: [(&str, &str, &str, &str); 26] = [
     ("outcome", "cancelled", "Cancelled", "已取消"),
 ];
 
+/// Where reports have the ids of a kind of object: the dimension, and the prefix of its keys.
+type Place<'a> = (&'a str, &'a str);
+
+const QUEUE: Place<'_> = ("queue", "");
+const CHANNEL: Place<'_> = ("channel", "conversation:");
+const ORDER_TYPE: Place<'_> = ("channel", "order:");
+const UNIT: Place<'_> = ("unit", "");
+
 /// What people call the known values of each dimension.
 #[derive(Debug, Default)]
 pub(crate) struct Names {
-    pub(crate) by_dimension: BTreeMap<&'static str, BTreeMap<String, String>>,
+    pub(crate) by_dimension: BTreeMap<String, BTreeMap<String, String>>,
     is_chinese: bool,
 }
 
 impl Names {
+    /// `objects` has what was removed from the configuration.
     pub(crate) fn read(
         db: &Connection,
         staff: &Staff,
-        in_force: Option<&InForce>,
+        (config, objects): (Option<&Config>, &Objects),
         is_chinese: bool,
     ) -> rusqlite::Result<Self> {
+        let mut names = Self { is_chinese, ..Self::default() };
+        for (dimension, key, en, zh) in FIXED {
+            names.add(dimension, key, names.pick((en, zh)));
+        }
+        names.add_removed(objects);
         let [people, teams] = crate::teams::names(db, staff)?;
-        let archived = in_force.iter().flat_map(|of| &of.config.archive.queue);
-        let archived = archived.filter_map(|of| Some((of.id.to_string(), of.name.clone()?)));
-        let queues = archived.chain(staff.queues.clone()).collect();
-        let mut by_dimension =
-            BTreeMap::from([("agent", people), ("team", teams), ("queue", queues)]);
-        let mut add = |dimension, key: String, name: String| {
-            by_dimension.entry(dimension).or_default().insert(key, name);
-        };
-        FIXED.into_iter().for_each(|(dimension, key, en, zh)| {
-            add(dimension, key.to_owned(), if is_chinese { zh } else { en }.to_owned());
-        });
+        for (dimension, known) in
+            [("agent", people), ("team", teams), ("queue", staff.queues.clone())]
+        {
+            names.by_dimension.entry(dimension.to_owned()).or_default().extend(known);
+        }
         for (number, name) in tandem_campaigns::shared::names(db)? {
-            add("channel", format!("campaign:{number}"), name);
+            names.add("channel", &format!("campaign:{number}"), &name);
         }
-        let pick = |id: &dyn ToString, en: &Option<String>, zh: &Option<String>| {
-            zh.clone().filter(|_| is_chinese).or(en.clone()).unwrap_or_else(|| id.to_string())
-        };
-        if let Some(InForce { config, .. }) = in_force {
-            config.all::<Channel>().iter().for_each(|of| {
-                add("channel", format!("conversation:{}", of.id), pick(&of.id, &of.name, &None));
-            });
-            config.all::<OrderType>().iter().for_each(|of| {
-                add("channel", format!("order:{}", of.id), pick(&of.id, &of.name, &of.name_zh));
-            });
-            config
-                .all::<tandem_work_orders::settings::Unit>()
-                .iter()
-                .for_each(|of| add("unit", of.id.to_string(), pick(&of.id, &of.name, &of.name_zh)));
-            let fields = config.all::<OrderType>().iter().flat_map(|of| &of.field);
-            fields.for_each(|of| {
-                add("field", of.id.to_string(), pick(&of.id, &of.name, &of.name_zh));
-            });
-            let results = config.queue.iter().flat_map(|queue| &queue.dispositions);
-            results.for_each(|(code, name)| add("result", code.to_string(), name.clone()));
+        for (code, label) in tandem_campaigns::shared::result_labels(db)? {
+            names.add("result", &code, &label);
         }
-        Ok(Self { by_dimension, is_chinese })
+        if let Some(config) = config {
+            names.add_configured(config);
+        }
+        Ok(names)
+    }
+
+    fn add(&mut self, dimension: &str, key: &str, name: &str) {
+        let names = self.by_dimension.entry(dimension.to_owned()).or_default();
+        names.insert(key.to_owned(), name.to_owned());
+    }
+
+    /// Adds an object with its English and Chinese names. Its key is its id after a prefix.
+    fn add_object(
+        &mut self,
+        (dimension, prefix): Place<'_>,
+        id: &str,
+        [en, zh]: [Option<&str>; 2],
+    ) {
+        let name = zh.filter(|_| self.is_chinese).or(en).unwrap_or(id);
+        self.add(dimension, &format!("{prefix}{id}"), name);
+    }
+
+    fn add_removed(&mut self, objects: &Objects) {
+        let kinds =
+            [("queue", QUEUE), ("channel", CHANNEL), ("order_type", ORDER_TYPE), ("unit", UNIT)];
+        for (kind, place) in kinds {
+            for (key, object) in of_kind(objects, kind).filter(|(_, of)| of.is_archived) {
+                let entry = &entries(&object.body.0)[kind][0];
+                self.add_object(place, &key.id, ["name", "name_zh"].map(|key| entry[key].as_str()));
+            }
+        }
+    }
+
+    fn add_configured(&mut self, config: &Config) {
+        for of in config.all::<Channel>() {
+            self.add_object(CHANNEL, of.id.as_str(), [of.name.as_deref(), None]);
+        }
+        for of in config.all::<tandem_work_orders::settings::Unit>() {
+            self.add_object(UNIT, of.id.as_str(), [of.name.as_deref(), of.name_zh.as_deref()]);
+        }
+        for of in config.all::<OrderType>() {
+            let names = [of.name.as_deref(), of.name_zh.as_deref()];
+            self.add_object(ORDER_TYPE, of.id.as_str(), names);
+        }
+        for field in config.all::<OrderType>().iter().flat_map(|of| &of.field) {
+            let id = field.id.as_str();
+            self.add_object(("field", ""), id, [field.name.as_deref(), field.name_zh.as_deref()]);
+            for (at, value) in field.values.iter().enumerate() {
+                let names = [None, field.values_zh.get(at).map(String::as_str)];
+                self.add_object((&format!("field:{id}"), ""), value, names);
+                if id == "area" {
+                    self.add_object((id, ""), value, names);
+                }
+            }
+        }
+        for queue in config.archive.queue.iter().chain(&config.queue) {
+            for (code, label) in &queue.dispositions {
+                self.add("result", code.as_str(), label);
+            }
+        }
     }
 
     fn pick(&self, (en, zh): (&'static str, &'static str)) -> &'static str {
@@ -236,13 +287,12 @@ fn written(measure: Measure, value: Option<f64>) -> String {
     }
 }
 
-/// The name and the content of a workbook with all rows and the total. `folder` takes temporary files.
+/// The name and the content of a workbook with all rows and the total.
 pub(crate) fn workbook(
     report: &ReportDefinition,
     result: &ReportResult,
     names: &Names,
     zone: &TimeZone,
-    folder: &Path,
 ) -> anyhow::Result<(String, Vec<u8>)> {
     let time = |ms, form: &str| {
         local(ms, zone).map(|at| at.strftime(form).to_string()).unwrap_or_default()
@@ -276,13 +326,14 @@ pub(crate) fn workbook(
         }));
         cells
     };
-    let numbers = Vec::from_iter(first as u16..head.len() as u16);
+    let numbers = first..head.len();
     let rows = result.rows.iter().map(|row| line(time(row.from, "%Y-%m-%d %H:%M:%S"), row));
     let rows = [head]
         .into_iter()
         .chain(rows)
         .chain([line(names.pick(("Total", "合计")).to_owned(), &result.total)]);
-    let content = with_numbers(names.pick(("Report", "报表")), rows, (&[0], &numbers), folder)?;
+    let table = InMemory::new(names.pick(("Report", "报表")), rows);
+    let content = table.with(Kind::Minute, [0]).with(Kind::Number, numbers).file(Format::Xlsx)?;
     Ok((time(result.total.from, "report-%Y-%m-%d.xlsx"), content))
 }
 

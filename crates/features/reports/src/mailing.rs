@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use rusqlite::Connection;
 use tandem_api::auth::staff::{Staff, scopes_of_holders};
-use tandem_api::data::records::{beside, not_written, read_zone};
+use tandem_api::data::records::{not_written, read_zone};
 use tandem_conversations::conversation::MessageFile;
 use tandem_host::Host;
 use tandem_host::workers::when_due;
@@ -64,15 +64,20 @@ pub(crate) async fn write(
         .ok_or_else(|| errors::report_owner_gone(&owner))?;
     let (in_force, zone) = (node.in_force(), read_zone(Some(&schedule.zone))?);
     let period = saved.period.at(at, &zone).ok_or_else(errors::report_period_invalid)?;
-    let directory = node.read(|center| center.directory().clone());
+    let (directory, objects) =
+        node.read(|center| (center.directory().clone(), center.published().objects.clone()));
     let staff = Staff::of(&directory, Some(&in_force.config), &Scope::Everybody);
     let asker = Asker::new(scope, staff, zone, unix_ms().cast_signed());
-    let (asker, folder) = (asker.supervising(&owner, &in_force.config), beside(node.records()));
+    let asker = asker.supervising(&owner, &in_force.config);
     let written = node.records().ask_within(REPORT_TIMEOUT, move |db| {
-        let names = Names::read(db, &asker.staff, Some(&in_force), schedule.is_chinese)?;
+        let names = Names::read(
+            db,
+            &asker.staff,
+            (Some(&in_force.config), &*objects),
+            schedule.is_chinese,
+        )?;
         Ok(asker.run(db, &saved.report, period)?.map(|result| {
-            let workbook =
-                mail_text::workbook(&saved.report, &result, &names, &asker.zone, &folder);
+            let workbook = mail_text::workbook(&saved.report, &result, &names, &asker.zone);
             (mail_text::of(&saved, &result, &names, &asker.zone), workbook)
         }))
     });

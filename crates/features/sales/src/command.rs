@@ -46,11 +46,14 @@ pub struct NewSalesOrder {
     pub phone: Option<String>,
     /// The name of that new customer. It also chooses among customers who share the number.
     pub name: Option<String>,
-    /// Where to deliver; by default the customer's address.
+    /// With `phone` and without `customer`: adds a customer although others have that number.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_new_customer: bool,
+    /// Where to deliver. By default it is the address of the call's lead, if that is the buyer, or else the customer's.
     pub address: Option<String>,
     /// The seller's note.
     pub note: Option<String>,
-    /// The call in which it was sold.
+    /// The call in which it was sold. In a campaign, the call's orders are its revenue, and close its lead.
     pub call: Option<String>,
     /// What the sender calls it. An order that comes again with the same reference is not placed again.
     pub reference: Option<String>,
@@ -68,6 +71,9 @@ pub struct NewSalesLine {
     pub quantity: u32,
     /// The price of one in hundredths, instead of the catalogue's. For supervisors.
     pub price: Option<i64>,
+    /// The catalogue's price that the buyer was told, in hundredths. If it has changed, the order is refused.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expected_price: Option<i64>,
 }
 
 /// A line of a return.

@@ -8,6 +8,7 @@ tandem_protocol::errors! {
     pub(crate) sales_products_too_many(max): TooLarge, "the catalogue has room for {max} products", "商品目录最多容纳 {max} 种商品";
     pub(crate) sales_product_unknown(id): NotFound, "there is no product {id}", "商品 {id} 不存在";
     pub(crate) sales_product_retired(name): WrongState, "{name} is no longer sold", "{name} 已停售";
+    pub(crate) sales_price_changed(name, price): Conflict, "{name} now costs {price}; check the order and place it again", "{name} 的价格已改为 {price}，请核对后重新下单";
     pub(crate) sales_category_unknown(category): NotFound, "no product has the category {category}", "没有属于类别 {category} 的商品";
     pub(crate) sales_lines_invalid(lines, quantity): BadRequest, "give 1 to {lines} lines, each with a different product and a quantity from 1 to {quantity}", "请填写 1 至 {lines} 行，每行商品不能重复，数量须为 1 至 {quantity}";
     pub(crate) sales_total_too_large(max): TooLarge, "the total of an order is at most {max}", "订单总额不能超过 {max}";

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use tandem_api::auth::level::Level as _;
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
-use tandem_api::data::submit::{EditQuery, done, reader, submit};
-use tandem_api::errors::bad_request;
+use tandem_api::data::submit::{EditQuery, done, reader};
+use tandem_api::data::versions::require_version_7;
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
 use tandem_api::routing::endpoint::{Endpoint, delete, get, post, put};
@@ -15,10 +15,9 @@ use tandem_api::routing::json::Json;
 use tandem_api::routing::page::{Page, rows};
 use tandem_api::state::Api;
 use tandem_campaigns::permissions::{CAMPAIGNS, MANAGE_CAMPAIGNS, WORK_IN_CAMPAIGNS};
-use tandem_center::{CallId, CustomerId};
-use tandem_customers::command::{Channel, Edit, Reading};
-use tandem_customers::rows::Customers;
-use tandem_customers::validation::contact;
+use tandem_center::CustomerId;
+use tandem_customers::command::{Channel, Reading};
+use tandem_customers::http::note;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::read_only::Edited;
 use tandem_work_orders::sales::is_visible;
@@ -28,7 +27,7 @@ use crate::order::{self, SalesOrder, SalesOrdersQuery};
 use crate::products::{self, Product, ProductInput};
 use crate::segments::{self, Member, SegmentRule, SegmentSize};
 use crate::value::{self, CustomerValue, ValueProfile, ValueThresholds};
-use crate::{Sales, errors};
+use crate::{Sales, buyers, errors, placing};
 
 /// Bytes of a request.
 const BODY: (usize, &str) = (64 << 10, "a sales request");
@@ -90,6 +89,9 @@ pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/sales/orders", "Places a sales order", &place)
         .named("placeSalesOrder")
         .needs(WORK_IN_CAMPAIGNS),
+    get("/api/v1/sales/buyers", "Who would get a sales order, and at which address", &buyers::list)
+        .named("listSalesBuyers")
+        .needs(WORK_IN_CAMPAIGNS),
     get("/api/v1/sales/orders/{order}", "A sales order", &get_order)
         .named("getSalesOrder")
         .for_any_person(CAMPAIGNS),
@@ -135,11 +137,6 @@ async fn save(
     Ok(Json(SalesSaved {}))
 }
 
-/// Writes into the customers' access log that somebody reads them.
-async fn note(api: &Api, who: &Principal, how: Reading, question: String) -> Result<(), ErrorBody> {
-    submit::<Customers>(api, Some(who), None, &Edit::Read { how, question }).await.map(drop)
-}
-
 async fn list_products(api: web::Data<Api>) -> Answer<ProductCatalogue> {
     let products = reader(&api, false).await?.ask(products::list).await?;
     Ok(Json(ProductCatalogue { products }))
@@ -174,14 +171,29 @@ async fn place(
     payload: LongJson<Box<NewSalesOrder>>,
 ) -> Answer<SalesOrder> {
     let mut order = json(&who, payload, BODY).await?;
-    let numbering = api.numbering();
-    let phone = given(order.phone.as_deref()).map(|of| contact(Channel::Phone, of, &numbering));
-    order.phone = phone.transpose().map_err(|error| bad_request(&error))?.map(|of| of.address);
-    let call = given(order.call.as_deref()).map(CallId::parse).transpose()?;
-    order.call = call.map(|call| call.to_string());
+    buyers::normalise(&api, &mut order)?;
+    if given(order.address.as_deref()).is_none() {
+        order.address = buyers::lead_address(&api, &who, &order).await?;
+    }
+    if order.is_new_customer {
+        require_version_7(&api).await?;
+    } else if require_version_7(&api).await.is_err() {
+        take_expected_prices(&api, &mut order).await?;
+    }
     let command = SalesCommand::Place { order, new_customer: CustomerId(rand::random()) };
     let number = execute(&api, &who, query.0, command).await?;
     show(&api, who, number.unwrap_or_default()).await
+}
+
+/// Version 6 cannot read expected prices, so they are checked before the order is proposed, and removed.
+async fn take_expected_prices(api: &Api, order: &mut NewSalesOrder) -> Result<(), ErrorBody> {
+    let catalogue = reader(api, true).await?.ask(products::list).await?;
+    for line in &mut order.lines {
+        let product = catalogue.iter().find(|product| product.id == line.product);
+        product.map_or(Ok(()), |product| placing::check_expected_price(line, product))?;
+        line.expected_price = None;
+    }
+    Ok(())
 }
 
 async fn get_order(
@@ -262,7 +274,7 @@ async fn list_members(
     check_id(&id)?;
     let after = query.after.as_deref().map(CustomerId::parse).transpose()?;
     let after = after.map(|id| id.to_string()).unwrap_or_default();
-    note(&api, &who, Reading::Search, format!("segment {id}")).await?;
+    note(&api, &who, Reading::Search, &format!("segment {id}")).await?;
     let (segment, limit, now) = (id.clone(), rows(query.limit), api.backend.now().0 as i64);
     let records = reader(&api, false).await?;
     let found = records.ask(move |db| segments::members(db, &segment, now, &after, limit + 1));

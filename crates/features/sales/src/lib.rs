@@ -4,7 +4,9 @@
 //! `fulfilment` change it, and [`products`] is the catalogue. Every change updates the buyer's totals in [`value`]. Scores and
 //! [`segments`] are never stored: they are computed from those totals when asked, so they follow the clock and the thresholds.
 
+mod address;
 mod audit;
+mod buyers;
 pub mod command;
 mod errors;
 mod feature;

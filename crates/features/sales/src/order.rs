@@ -3,7 +3,9 @@
 use rusqlite::{Connection, params, params_from_iter};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_campaigns::results::orders::{CallOrdersChanged, Ordered};
 use tandem_protocol::words::word;
+use tandem_store::bus::Event;
 use tandem_store::sql::Conditions;
 use tandem_store::{Transaction, all, json, of_json};
 
@@ -114,6 +116,11 @@ impl SalesOrder {
         ![SalesState::Returned, SalesState::Cancelled].contains(&self.state)
     }
 
+    /// What it adds to the sum of its call.
+    fn worth(&self) -> (i64, bool) {
+        (self.net, self.counts())
+    }
+
     /// The lines of which the buyer keeps something, each with that quantity.
     pub(crate) fn kept(&self) -> impl Iterator<Item = (&SalesLine, i64)> {
         let lines = self.lines.iter().filter(|line| self.counts() && line.returned < line.quantity);
@@ -149,13 +156,35 @@ pub(crate) fn save(
         ],
     )?;
     before.map_or(Ok(()), |before| value::tally(tx, before, -1))?;
-    value::tally(tx, &order, 1)
+    value::tally(tx, &order, 1)?;
+    match (&order.call, before.and_then(|before| before.call.as_ref())) {
+        (Some(call), _) if before.is_none_or(|before| before.worth() != order.worth()) => {
+            report_call(tx, call, false)
+        }
+        (None, Some(call)) => report_call(tx, call, true),
+        (Some(_) | None, _) => Ok(()),
+    }
+}
+
+/// Tells campaigns the sum of a call's orders. `is_forgotten`: one has expired or was erased, which changes no revenue.
+fn report_call(tx: &Transaction<'_>, call: &str, is_forgotten: bool) -> rusqlite::Result<()> {
+    if tx.version()? < 7 {
+        return Ok(());
+    }
+    let select = "SELECT sum(net), max(counts) FROM sales_order WHERE call = ?1 GROUP BY call";
+    let read = |row: &rusqlite::Row<'_>| Ok(Ordered { amount: row.get(0)?, is_sale: row.get(1)? });
+    let ordered = all(tx.db, select, [call], read)?.pop();
+    if is_forgotten && ordered.is_some() {
+        return Ok(());
+    }
+    tx.emit(Event::Own(&CallOrdersChanged { call: call.to_owned(), ordered }))
 }
 
 /// Deletes an order, and takes it out of all totals.
 pub(crate) fn delete(tx: &Transaction<'_>, order: &SalesOrder) -> rusqlite::Result<()> {
     tx.run("DELETE FROM sales_order WHERE number = ?1", [order.number])?;
-    value::tally(tx, order, -1)
+    value::tally(tx, order, -1)?;
+    order.call.as_ref().map_or(Ok(()), |call| report_call(tx, call, true))
 }
 
 /// The order with this number.

@@ -68,15 +68,17 @@ pub(crate) fn follow_work_order(
     number: i64,
     what: &str,
 ) -> Result<(), Failure> {
-    let Some(before) = order::read(tx.db, number)? else { return Ok(()) };
+    let Some(mut before) = order::read(tx.db, number)? else { return Ok(()) };
     if what == EXPIRED {
         return Ok(order::delete(tx, &before)?);
     }
-    let mut order = without_buyer(&before);
-    if [SalesState::Open, SalesState::Shipped].contains(&order.state) {
-        order.state = SalesState::Cancelled;
+    // It is cancelled while it still names its call, whose revenue follows.
+    if [SalesState::Open, SalesState::Shipped].contains(&before.state) {
+        let cancelled = SalesOrder { state: SalesState::Cancelled, net: 0, ..before.clone() };
+        order::save(tx, Some(&before), cancelled.clone())?;
+        before = cancelled;
     }
-    order::save(tx, Some(&before), order)?;
+    order::save(tx, Some(&before), without_buyer(&before))?;
     Ok(tx.request_purge()?)
 }
 

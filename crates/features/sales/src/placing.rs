@@ -10,8 +10,9 @@ use tandem_store::{Failure, Rules as _, Transaction};
 use tandem_work_orders::order::Reporter;
 use tandem_work_orders::sales::{self as work_order, Opening};
 
-use crate::command::{NewSalesOrder, given};
+use crate::command::{NewSalesLine, NewSalesOrder, given};
 use crate::order::{self, SalesLine, SalesOrder, SalesState, decimal};
+use crate::products::Product;
 use crate::{errors, products};
 
 /// Lines of an order or a return.
@@ -27,7 +28,7 @@ const TOTAL_MAX: i64 = 1_000_000_000_000;
 const EARLIEST_MS: i64 = 315_532_800_000;
 
 /// Customers with one phone number among whom a name chooses.
-const SHARERS_MAX: usize = 50;
+pub(crate) const SHARERS_MAX: usize = 50;
 
 /// Returns the order's number.
 pub(crate) fn place(
@@ -101,6 +102,17 @@ pub(crate) fn check_lines<'a>(
     Err(errors::sales_lines_invalid(LINES_MAX, QUANTITY_MAX))
 }
 
+/// Refuses a line whose sender has seen another price in the catalogue.
+pub(crate) fn check_expected_price(
+    line: &NewSalesLine,
+    product: &Product,
+) -> Result<(), ErrorBody> {
+    if line.expected_price.is_some_and(|expected| expected != product.price) {
+        return Err(errors::sales_price_changed(&product.name, decimal(product.price)));
+    }
+    Ok(())
+}
+
 fn priced_lines(tx: &Transaction<'_>, new: &NewSalesOrder) -> Result<Vec<SalesLine>, Failure> {
     check_lines(new.lines.iter().map(|line| (&*line.product, line.quantity)))?;
     let mut lines = Vec::new();
@@ -109,6 +121,7 @@ fn priced_lines(tx: &Transaction<'_>, new: &NewSalesOrder) -> Result<Vec<SalesLi
         if product.retired && new.at.is_none() {
             return Err(errors::sales_product_retired(product.name).into());
         }
+        check_expected_price(line, &product)?;
         lines.push(SalesLine {
             product: product.id,
             name: product.name,
@@ -149,7 +162,9 @@ fn buyer(
     }
     let phone = new.phone.as_ref().ok_or_else(errors::sales_buyer_missing)?;
     let name = given(new.name.as_deref()).unwrap_or(phone);
-    if let Some(customer) = find_buyer(tx.db, phone, Some(name))? {
+    if !new.is_new_customer
+        && let Some(customer) = find_buyer(tx.db, phone, Some(name))?
+    {
         return Ok(customer);
     }
     let customer = Customer {

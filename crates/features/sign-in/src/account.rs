@@ -28,6 +28,9 @@ pub(crate) struct Credentials {
     /// The latest invitation or password link.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) link: Option<crate::links::Link>,
+    /// The links that were asked for on the sign-in page. Anybody can ask, so they never replace `link` or each other.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) requested_links: Vec<crate::links::Link>,
 }
 
 impl Credentials {

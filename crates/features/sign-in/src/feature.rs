@@ -136,7 +136,7 @@ impl Feature for SignIn {
     }
 
     fn routes(&self) -> Vec<&'static [Endpoint]> {
-        vec![http::ROUTES, crate::links::ROUTES]
+        vec![http::ROUTES, crate::links::ROUTES, crate::forgotten::ROUTES]
     }
 
     fn pages(&self, config: &mut web::ServiceConfig) {

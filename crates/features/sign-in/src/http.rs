@@ -18,7 +18,7 @@ use tandem_settings::config::permissions::{ADMINISTER, SYSTEM};
 use crate::account::Credentials;
 use crate::provider::Provider;
 use crate::settings::IdentityProvider;
-use crate::{second_factor, sso};
+use crate::{forgotten, second_factor, sso};
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get(sso::OPTIONS_PATH, "What the sign-in page offers", &options).public(),
@@ -57,6 +57,8 @@ struct SignInOptions {
     providers: Vec<ProviderName>,
     /// Why this browser's last single sign-on failed.
     refusal: Option<ErrorBody>,
+    /// Whether a link can be mailed to somebody who has forgotten their password.
+    mails_password_links: bool,
 }
 
 /// An identity provider.
@@ -96,6 +98,10 @@ struct SignInAccount {
     identity: Option<String>,
     /// Whether they have a password.
     has_password: bool,
+    /// When the latest link from an administrator expires or expired, in Unix milliseconds, unless it was used.
+    link_expires: Option<u64>,
+    /// Whether their last single sign-on was refused because of their groups.
+    is_refused: bool,
     /// Their unused recovery codes, if they have a second factor.
     recovery_codes_left: Option<usize>,
 }
@@ -106,7 +112,7 @@ struct SignInAccount {
 enum AccountState {
     /// They were sent an invitation, and have not chosen a password yet.
     Invited,
-    /// Neither invited nor suspended.
+    /// Neither invited nor suspended. They can sign in only with a password or an identity.
     Active,
     /// An administrator has suspended them.
     Suspended,
@@ -128,8 +134,9 @@ async fn options(api: web::Data<Api>, request: HttpRequest) -> WithHeaders<SignI
     let mut response = HttpResponse::Ok();
     let refusal = sso::take_refusal(&api, &request, &mut response);
     let providers = configured(&api).iter().map(named).collect();
+    let mails_password_links = forgotten::desk_address(&api, &request).is_some();
     response.insert_header((CACHE_CONTROL, "no-store"));
-    WithHeaders::new(&mut response, &SignInOptions { providers, refusal })
+    WithHeaders::new(&mut response, &SignInOptions { providers, refusal, mails_password_links })
 }
 
 async fn providers(api: web::Data<Api>, request: HttpRequest) -> Answer<Vec<ProviderStatus>> {
@@ -157,6 +164,8 @@ fn list(api: &Api, only: Option<&str>) -> Vec<SignInAccount> {
             Ok(account) if account.link.is_some() && !has_password => AccountState::Invited,
             Ok(_) | Err(_) => AccountState::Active,
         };
+        let link_expires = account.as_ref().ok().and_then(|of| Some(of.link.as_ref()?.expires));
+        let is_refused = account.as_ref().is_ok_and(|of| of.is_refused);
         let factor = account.map(|account| account.factor);
         Some(SignInAccount {
             id: person.id.to_string(),
@@ -166,6 +175,8 @@ fn list(api: &Api, only: Option<&str>) -> Vec<SignInAccount> {
             name: person.display_name().to_owned(),
             identity: person.identity.clone(),
             has_password,
+            link_expires,
+            is_refused,
             // An unreadable account needs the same reset as a lost second factor.
             recovery_codes_left: factor
                 .map_or(Some(0), |factor| Some(factor?.recovery_codes_left())),

@@ -8,6 +8,7 @@ mod account;
 mod errors;
 mod factor;
 mod feature;
+mod forgotten;
 mod http;
 mod id_token;
 mod linking;

@@ -45,10 +45,10 @@ tandem_protocol::errors! {
 }
 
 /// What an account keeps of its link.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Link {
-    digest: String,
-    expires: u64,
+    pub(crate) digest: String,
+    pub(crate) expires: u64,
 }
 
 /// How a link is sent.
@@ -90,15 +90,15 @@ struct PasswordLinkOwner {
 }
 
 /// A person who may set a password, as of now.
-struct Owner {
-    id: AgentId,
+pub(crate) struct Owner {
+    pub(crate) id: AgentId,
     person: Agent,
-    password: PasswordHash,
+    pub(crate) password: PasswordHash,
     account: Credentials,
 }
 
 impl Owner {
-    async fn of(api: &Api, id: &str) -> Result<Self, ErrorBody> {
+    pub(crate) async fn of(api: &Api, id: &str) -> Result<Self, ErrorBody> {
         let (id, in_force) = (AgentId::parse(id)?, crate::sso::newest(api).await?);
         let person = in_force.config.agent.iter().find(|person| person.id.as_str() == id.as_str());
         let person = person.ok_or_else(|| Rejected::NoSuchAgent { agent: id.clone() })?.clone();
@@ -123,21 +123,31 @@ impl Owner {
         hex::encode(digest::digest(&digest::SHA256, bound.as_bytes()).as_ref())
     }
 
-    fn mail(&self, url: &str, hours: u32, language: &str) -> Option<SecretMail> {
+    /// A new link on the desk at `address`: its URL, and what the account has to keep.
+    pub(crate) fn new_link(&self, address: &str, expires: u64) -> (String, Link) {
+        let secret = hex::encode(rand::random::<[u8; 16]>());
+        let token = format!("{}.{LINK_SECRET_PREFIX}{secret}", self.id);
+        // In the fragment, the token reaches no proxy's log.
+        (format!("{address}/#/set-password/{token}"), Link { digest: self.digest(&token), expires })
+    }
+
+    pub(crate) fn mail(&self, url: &str, hours: u32, language: &str) -> Option<SecretMail> {
         let (name, login) = (self.person.display_name(), self.person.login());
         let (subject, text) = match language {
             "zh" => (
                 "设置您的 Tandem 密码",
                 format!(
                     "{name}，您好：\n\n您的登录名是 {login}。请在此设置密码：\n\n{url}\n\n\
-                     该链接 {hours} 小时内有效，只能使用一次。请勿转发或回复本邮件。\n"
+                     该链接 {hours} 小时内有效，只能使用一次。请勿转发或回复本邮件。\n\
+                     如果您不需要该链接，请忽略本邮件，您的账号不会有任何变化。\n"
                 ),
             ),
             _ => (
                 "Choose your Tandem password",
                 format!(
                     "Hello {name},\n\nYour login is {login}. Choose your password here:\n\n{url}\n\n\
-                     The link works once, within {hours} hours. Do not forward or answer this mail.\n"
+                     The link works once, within {hours} hours. Do not forward or answer this mail.\n\
+                     If you do not need it, ignore this mail. Your account then stays as it is.\n"
                 ),
             ),
         };
@@ -159,16 +169,14 @@ async fn create(
     let owner = Owner::of(&api, &id).await?;
     let hours = if owner.password.0.is_empty() { INVITATION_HOURS } else { RESET_HOURS };
     let expires = api.backend.now().plus_seconds(hours * 3600).0;
-    let token = format!("{id}.{LINK_SECRET_PREFIX}{}", hex::encode(rand::random::<[u8; 16]>()));
+    let (url, stored) = owner.new_link(&api.url_of(&request), expires);
     let store = |account: &mut Credentials| {
-        account.link = Some(Link { digest: owner.digest(&token), expires });
+        account.link = Some(stored.clone());
         Ok(())
     };
     Credentials::change(&api, &owner.id, store).await?;
     audit::done(&api, &request, Some(&who.agent), "create-password-link", &id).await;
 
-    // In the fragment, the token reaches no proxy's log.
-    let url = format!("{}/#/set-password/{token}", api.url_of(&request));
     let mail = owner.mail(&url, hours, &body.language);
     let mut link = PasswordLink { url, expires, mailed_to: None, mail_problem: None };
     if let Some(mail) = &mail
@@ -192,11 +200,8 @@ async fn redeem(
     let PasswordLinkUse { token, password } = body.into_inner();
     let (token, now) = (token.reveal(), api.backend.now().0);
     let is_valid = |owner: &Owner| {
-        owner
-            .account
-            .link
-            .as_ref()
-            .is_some_and(|link| link.expires > now && link.digest == owner.digest(token))
+        let mut links = owner.account.link.iter().chain(&owner.account.requested_links);
+        links.any(|link| link.expires > now && link.digest == owner.digest(token))
     };
     let owner = match Owner::of(&api, token.rsplit_once('.').unwrap_or_default().0).await {
         Ok(owner) if is_valid(&owner) => owner,
@@ -219,7 +224,11 @@ async fn redeem(
             .await?;
         audit::done(&api, &request, Some(owner.id.as_str()), ACTION, "").await;
         // Otherwise the link would work again if an administrator brought the old hash back.
-        Credentials::change(&api, &owner.id, |account| Ok(account.link.take())).await?;
+        let forget = |account: &mut Credentials| {
+            (account.link, account.requested_links) = (None, Vec::new());
+            Ok(())
+        };
+        Credentials::change(&api, &owner.id, forget).await?;
     }
     Ok(Json(PasswordLinkOwner { login }))
 }

@@ -19,6 +19,8 @@ tandem_protocol::errors! {
     pub(crate) training_item_not_found(kind, number): NotFound, "there is no {kind} {number}", "编号为 {number} 的内容不存在";
     pub(crate) training_item_changed(): Conflict, "somebody else has changed this meanwhile", "其他人刚刚修改了此内容，请刷新后重试";
     pub(crate) training_item_in_use(user): Conflict, "{user} needs this", "仍被使用，不能删除：{user}";
+    pub(crate) training_item_in_exam(exam): Conflict, "the exam “{exam}” needs this", "考试“{exam}”仍在使用它，不能删除";
+    pub(crate) training_item_in_plan(plan): Conflict, "the plan “{plan}” needs this", "培训计划“{plan}”仍在使用它，不能删除";
     pub(crate) course_article_not_found(article): NotFound, "the course has no article {article}", "课程中没有文章 {article}";
     pub(crate) question_answer_missing(): BadRequest, "the answer is missing", "缺少答案";
     pub(crate) question_answer_ambiguous(answer): BadRequest, "the answer {answer} can mean two options: write the letter", "答案 {answer} 可能指两个选项，请填写字母";

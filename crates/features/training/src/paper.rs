@@ -124,7 +124,10 @@ pub fn read(
         places.iter().filter(|of| sitting.score.is_some() && of.got < Some(of.question.points));
     let mut to_read = Vec::new();
     for article in missed.filter_map(|of| of.question.article).collect::<BTreeSet<_>>() {
-        to_read.extend(articles::title(from, article)?.map(|title| CourseStep { article, title }));
+        if !articles::is_archived(from, article)? {
+            to_read
+                .extend(articles::title(from, article)?.map(|title| CourseStep { article, title }));
+        }
     }
     let show = |place: Place| {
         let (right, Place { question, shown, answer, got, marker, comment, .. }) =

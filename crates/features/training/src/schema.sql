@@ -39,6 +39,7 @@ CREATE TABLE IF NOT EXISTS exam_sitting (
 );
 CREATE INDEX IF NOT EXISTS exam_sitting_by_person ON exam_sitting (person, exam);
 CREATE INDEX IF NOT EXISTS exam_sitting_by_exam ON exam_sitting (exam);
+CREATE INDEX IF NOT EXISTS exam_sitting_by_time ON exam_sitting (handed_ms);
 CREATE INDEX IF NOT EXISTS exam_sitting_to_mark ON exam_sitting (number) WHERE state = 'marking';
 
 CREATE TABLE IF NOT EXISTS exam_answer (    -- a paper: a row for each question, from the start

@@ -1,5 +1,7 @@
 //! Keeps what trainers set up, so that nothing names what is not there, and which articles people have read.
 
+use std::collections::BTreeSet;
+
 use rusqlite::{Connection, OptionalExtension as _, Row};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -26,6 +28,9 @@ pub struct LearningSetup {
     pub banks: Vec<Stored<ExamBank>>,
     /// The courses.
     pub courses: Vec<Stored<Course>>,
+    /// The articles of courses that were archived, have expired or were deleted. Plans do not require them.
+    #[serde(default)]
+    pub archived_articles: BTreeSet<i64>,
     /// The exams.
     pub exams: Vec<Stored<Exam>>,
     /// The plans.
@@ -42,9 +47,11 @@ pub fn read(from: &Connection, scope: &Scope) -> rusqlite::Result<LearningSetup>
     let people = scope.limits().map(|only| json(&only.agents));
     let within = "(?1 IS NULL OR person IN (SELECT value FROM json_each(?1)))";
     let to_mark = format!("state = 'marking' AND {within} ORDER BY number LIMIT {TO_MARK_MAX}");
+    let courses = courses(from)?;
     Ok(LearningSetup {
         banks: every(from)?,
-        courses: courses(from)?,
+        archived_articles: articles::archived(from, &courses)?,
+        courses,
         exams: every(from)?,
         plans: every(from)?,
         to_mark: attempt::those(from, &to_mark, [people])?,
@@ -165,10 +172,14 @@ pub(super) fn remove(tx: &Transaction<'_>, number: i64) -> Result<i64, Failure> 
     let exams = exams.filter(|exam| exam.parts.iter().any(|part| part.bank == number));
     let plans = every::<LearningPlan>(tx.db)?.into_iter().map(|plan| plan.it);
     let plans = plans.filter(|plan| plan.courses.contains(&number) || plan.exams.contains(&number));
-    let mut users = (exams.map(|exam| format!("the exam “{}”", exam.title)))
-        .chain(plans.map(|plan| format!("the plan “{}”", plan.title)));
-    if let Some(user) = users.next() {
-        return Err(errors::training_item_in_use(user).into());
+    let mut users = (exams.map(|exam| errors::training_item_in_exam(exam.title)))
+        .chain(plans.map(|plan| errors::training_item_in_plan(plan.title)));
+    if let Some(mut error) = users.next() {
+        // Nodes of the earlier release store one error for both, whose parameter is English.
+        if tx.version()? < 7 {
+            error = errors::training_item_in_use(error.message.trim_end_matches(" needs this"));
+        }
+        return Err(error.into());
     }
     let gone = "DELETE FROM learning_thing WHERE number = ?1 AND kind NOT GLOB 'samples *'";
     if tx.db.execute(gone, [number])? == 0 {

@@ -3,7 +3,7 @@
 //! Plans are not handed out: they are looked at, so who joins or changes their role has theirs at once. The
 //! configuration says who there is, and the caller of these functions who may see them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::Connection;
 use schemars::JsonSchema;
@@ -11,11 +11,11 @@ use serde::{Deserialize, Serialize};
 use tandem_protocol::words::Role;
 use tandem_store::all;
 
-use super::DAY_MS;
 use super::attempt::{self, Sitting, SittingState};
 use super::certificate::{self, Certificate, CertificateState};
 use super::items::{Course, Exam, LearningPlan, Stored};
 use super::setup::{courses, every};
+use super::{DAY_MS, articles};
 
 /// So long before a certificate expires its exam may be sat again, so that no calls are missed in between.
 const RENEWAL_MS: i64 = 30 * DAY_MS;
@@ -72,7 +72,7 @@ pub struct TraineePlan {
     pub exams: Vec<i64>,
     /// By when.
     pub due: Option<i64>,
-    /// Its articles and exams.
+    /// Its exams, and its articles that are not archived.
     pub steps: usize,
     /// Those that are read or passed.
     pub done: usize,
@@ -100,6 +100,9 @@ pub struct TraineeStep {
     pub title: String,
     /// When it was read.
     pub read: Option<i64>,
+    /// Whether it was archived, has expired or was deleted. Plans do not require it then.
+    #[serde(default)]
+    pub is_archived: bool,
 }
 
 /// An exam, and where somebody stands with it.
@@ -178,6 +181,7 @@ pub struct Files<'a> {
     now: i64,
     plans: Vec<Stored<LearningPlan>>,
     courses: BTreeMap<i64, Course>,
+    archived: BTreeSet<i64>,
     exams: BTreeMap<i64, Stored<Exam>>,
 }
 
@@ -194,9 +198,11 @@ impl<'a> Files<'a> {
     /// # Errors
     /// The file cannot be read.
     pub fn new(from: &'a Connection, now: i64) -> rusqlite::Result<Self> {
-        let courses = courses(from)?.into_iter().map(|of| (of.number, of.it)).collect();
+        let courses = courses(from)?;
+        let archived = articles::archived(from, &courses)?;
+        let courses = courses.into_iter().map(|of| (of.number, of.it)).collect();
         let exams = every::<Exam>(from)?.into_iter().map(|of| (of.number, of)).collect();
-        Ok(Self { from, now, plans: every(from)?, courses, exams })
+        Ok(Self { from, now, plans: every(from)?, courses, archived, exams })
     }
 
     /// One person's.
@@ -212,6 +218,7 @@ impl<'a> Files<'a> {
                 article: step.article,
                 title: step.title.clone(),
                 read: read.get(&(*number, step.article)).copied(),
+                is_archived: self.archived.contains(&step.article),
             });
             TraineeCourse { number: *number, title: course.title.clone(), steps: steps.collect() }
         };
@@ -249,6 +256,7 @@ impl<'a> Files<'a> {
         let plan = |Stored { number, it: plan, .. }: &Stored<LearningPlan>| {
             let read = plan.courses.iter().flat_map(|course| {
                 let steps = self.courses.get(course).into_iter().flat_map(|of| &of.steps);
+                let steps = steps.filter(|step| !self.archived.contains(&step.article));
                 steps.map(|step| progress.read.contains_key(&(*course, step.article)))
             });
             let passed = (plan.exams.iter().filter_map(|exam| self.exams.get(exam))).map(|of| {

@@ -6,6 +6,7 @@
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_center::erasure::ERASED;
+use tandem_customers::shared::name_of;
 use tandem_store::bus::Event;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason};
 use tandem_store::interaction::Source;
@@ -191,7 +192,13 @@ pub(crate) fn merge(tx: &Transaction<'_>, duplicate: &str, kept: &str) -> Result
     let (update, orders) =
         (OrderUpdate::of(&tx)?, order::those(tx.db, theirs, (duplicate, ORDERS_MAX as i64))?);
     let is_last = orders.len() < ORDERS_MAX;
+    let names = name_of(tx.db, duplicate)?.zip(name_of(tx.db, kept)?);
     for mut order in orders {
+        if let Some((former, name)) = &names
+            && tx.version()? >= 7
+        {
+            order.follow_name(former, name);
+        }
         (order.reporter.customer, order.version) = (Some(kept.to_owned()), tx.index);
         update.save(&mut order)?;
     }

@@ -19,7 +19,7 @@ tandem_protocol::errors! {
     pub(crate) order_return_too_late(): WrongState, "the time to return it is over: ask a dispatcher to retract it", "已超过退单期限，请联系派单员撤回";
     pub(crate) order_extension_too_late(): WrongState, "more time is asked for before the time is over", "须在期限届满前申请延期";
     pub(crate) order_text_too_long(what, characters, max): TooLarge, "{what} has {characters} characters, at most {max} are kept", "内容有 {characters} 个字符，最多 {max} 个";
-    pub(crate) order_export_too_large(limit): TooLarge, "a file has at most {limit} orders", "一个文件最多 {limit} 张工单";
+    pub(crate) order_export_too_large(limit): TooLarge, "the search finds more than {limit} orders; export them by filters instead", "搜索结果超过 {limit} 张工单，请改用筛选条件导出";
     pub(crate) order_import_partial(taken, lines): Conflict, "{taken} lines were imported, but not these\n{lines}", "已导入 {taken} 行，以下各行未导入：\n{lines}";
     pub(crate) order_parts_invalid(limit): BadRequest, "2 to {limit} parts are needed, each with a text", "须拆分为 2 至 {limit} 张子工单，且每张都要填写内容";
     pub(crate) order_forbidden(who, verb): WrongRole, "{who} may {verb} this order", "您无权对此工单执行该操作";

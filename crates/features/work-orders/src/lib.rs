@@ -19,6 +19,7 @@ pub mod due;
 mod erasure;
 mod errors;
 mod events;
+mod export;
 mod feature;
 mod fields;
 mod holds;

@@ -7,11 +7,14 @@ use rusqlite::types::Value;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::words::word;
+use tandem_settings::config::centre::Language;
 use tandem_store::matching::Typed;
 use tandem_store::search::{Question, Search};
-use tandem_store::{all, json, of_json, words};
+use tandem_store::sheets::field_names;
+use tandem_store::sql::few;
+use tandem_store::{all, json, words};
 
-use super::order::{OrderState, SUBJECT, WorkOrder};
+use super::order::{self, OrderState, SUBJECT, WorkOrder};
 use super::query::Viewer;
 use crate::settings::Office;
 
@@ -23,6 +26,18 @@ const HITS_MAX: usize = 1_000;
 
 /// What is due within this time is due soon.
 const SOON_MS: i64 = 86_400_000;
+
+/// As in the index `order_by_state`.
+const STATE: &str = "iif(holder IS NULL, 'closed', body ->> 'state')";
+
+const MAJOR: &str = "SELECT number FROM work_order INDEXED BY order_major WHERE body ->> 'major'";
+
+const OPEN: &str = "SELECT number FROM work_order INDEXED BY order_open WHERE holder IS NOT NULL";
+
+const OF_SOURCE: &str = "reference > ? || ' ' AND reference < ? || '!'";
+
+/// See [`Viewer::outlines`].
+pub(super) type Outline = (i64, Value, Vec<String>);
 
 /// A list of work orders.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -89,6 +104,9 @@ pub struct OrdersQuery {
     pub to: Option<i64>,
     /// Of a file: the time zone of its times; by default the centre's, or else UTC.
     pub zone: Option<String>,
+    /// Of a CSV or Excel file for people: headings and names in this language. Without it, a file has ids and is for programs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub language: Option<Language>,
     /// The number of rows, 1,000 at most; 100 by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub limit: Option<usize>,
@@ -111,6 +129,19 @@ pub enum OrderSort {
     Unit,
     /// The name of the state.
     State,
+}
+
+impl OrderSort {
+    /// Its value, and the index that is in that order.
+    fn sql(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Number => ("number", ""),
+            Self::Due => ("next_due_ms", "INDEXED BY order_by_due"),
+            Self::Type => ("type", "INDEXED BY order_by_type"),
+            Self::Unit => ("unit", "INDEXED BY order_by_any_unit"),
+            Self::State => (STATE, "INDEXED BY order_by_state"),
+        }
+    }
 }
 
 /// How many work orders each list has. Counting stops at 100,000.
@@ -168,20 +199,19 @@ impl Viewer<'_> {
     ) -> rusqlite::Result<Vec<WorkOrder>> {
         let hits = query.q.as_deref().filter(|text| !text.trim().is_empty());
         let hits = hits.map(|text| self.hits(search, text, query, limit)).transpose()?;
+        let among = if hits.is_some() { hits.clone() } else { self.few(query)? };
         if let Some(sort) = query.sort {
-            return self.sorted(query, sort, hits.as_deref(), limit);
+            return self.sorted(query, sort, among.as_deref(), limit);
         }
-        let (condition, values) = self.conditions(query, hits.as_deref());
-        let (is_all, index) = (query.tray == Tray::All, index(query, hits.is_some()));
+        let (condition, values) = self.conditions(query, among.as_deref());
+        let (is_all, index) = (query.tray == Tray::All, index(query, among.is_some()));
         let order = if is_all { "number DESC" } else { "next_due_ms, number" };
         let most = hits.as_ref().map_or(limit, Vec::len);
         let mut found: Vec<WorkOrder> = Vec::new();
         // One way at a time: each has an index that is in the right order.
         for way in self.ways() {
-            let text = format!(
-                "SELECT body FROM work_order {index} WHERE {way} AND {condition} ORDER BY {order} LIMIT {most}"
-            );
-            found.extend(all(self.from, &text, params_from_iter(&values), |row| of_json(row, 0))?);
+            let rows = format!("{index} WHERE {way} AND {condition} ORDER BY {order} LIMIT {most}");
+            found.extend(self.orders(&rows, &values)?);
         }
         match &hits {
             Some(hits) => {
@@ -195,8 +225,49 @@ impl Viewer<'_> {
         shown.take(limit).collect()
     }
 
+    /// Selects numbers first, so that the orders which are skipped or sorted out are not read.
+    fn orders(&self, rows: &str, values: &[Value]) -> rusqlite::Result<Vec<WorkOrder>> {
+        let text = format!("SELECT number FROM work_order {rows}");
+        let numbers: Vec<i64> = all(self.from, &text, params_from_iter(values), |row| row.get(0))?;
+        numbers
+            .into_iter()
+            .filter_map(|number| order::read(self.from, number).transpose())
+            .collect()
+    }
+
+    /// The orders of the first filter that few of all orders pass.
+    fn few(&self, query: &OrdersQuery) -> rusqlite::Result<Option<Vec<i64>>> {
+        if query.phone.is_some() || query.is_of_open() {
+            return Ok(None);
+        }
+        let period = query.from.or(query.to).map(|_| {
+            let (from, to) = (query.from.unwrap_or(i64::MIN + 1), query.to.unwrap_or(i64::MAX));
+            format!("opened_ms >= {from} AND opened_ms < {to}")
+        });
+        let sight = self.reach().map(|_| self.ways().join(" OR "));
+        let major = (query.major == Some(true)).then(|| format!("number IN ({MAJOR})"));
+        let mut filters =
+            Vec::from_iter([major, sight, period].into_iter().flatten().map(|text| (text, None)));
+        for (text, value) in
+            [(OF_SOURCE, &query.source), ("unit = ?", &query.unit), ("type = ?", &query.kind)]
+        {
+            filters.extend(value.as_ref().map(|value| (text.replace('?', "?1"), Some(value))));
+        }
+        for (filter, value) in filters {
+            let text = format!("SELECT number FROM work_order WHERE {filter}");
+            if let Some(numbers) = few(self.from, &text, params_from_iter(value))? {
+                return Ok(Some(numbers));
+            }
+        }
+        Ok(None)
+    }
+
     /// An order as they may see it. None if they found it by something that is hidden from them.
-    fn shown(&self, order: WorkOrder, query: &OrdersQuery) -> rusqlite::Result<Option<WorkOrder>> {
+    pub(super) fn shown(
+        &self,
+        order: WorkOrder,
+        query: &OrdersQuery,
+    ) -> rusqlite::Result<Option<WorkOrder>> {
         let hidden = self.person().hidden(self.from, &order)?;
         let is_of_other = query.for_customer.as_ref().is_some_and(|id| {
             hidden.has_reporter
@@ -217,8 +288,8 @@ impl Viewer<'_> {
     fn conditions(&self, query: &OrdersQuery, hits: Option<&[i64]>) -> (String, Vec<Value>) {
         let mut all = tandem_store::sql::Conditions::default();
         all.texts.push(match query.tray {
-            Tray::All => "1".to_owned(),
-            Tray::Open => "holder IS NOT NULL".to_owned(),
+            Tray::All if !query.is_of_open() => "1".to_owned(),
+            Tray::All | Tray::Open => "holder IS NOT NULL".to_owned(),
             Tray::Inbox => format!("holder IS NOT NULL AND {}", self.inbox()),
             Tray::Back => format!("holder IS NOT NULL AND came_back AND {}", self.inbox()),
             Tray::Due => format!(
@@ -230,12 +301,14 @@ impl Viewer<'_> {
         all.add("phone = ? AND parent IS NULL", query.phone.clone());
         all.add("type = ?", query.kind.clone());
         all.add("unit = ?", query.unit.clone());
-        all.add("reference > ? || ' ' AND reference < ? || '!'", query.source.clone());
-        all.add(
-            "iif(holder IS NULL, 'closed', body ->> 'state') = ?",
-            query.state.as_ref().map(word),
-        );
-        all.add("body ->> 'major' = ?", query.major);
+        all.add(OF_SOURCE, query.source.clone());
+        // Most orders are closed, so the index of states would narrow nothing.
+        match query.state {
+            Some(OrderState::Closed) => all.texts.push(format!("number NOT IN ({OPEN})")),
+            state => all.add(&format!("{STATE} = ?"), state.as_ref().map(word)),
+        }
+        let is_major = |is| format!("number {} ({MAJOR})", if is { "IN" } else { "NOT IN" });
+        all.texts.extend(query.major.map(is_major));
         all.add("opened_ms >= ?", query.from);
         all.add("opened_ms < ?", query.to);
         all.texts.extend(query.place().map(|(due, number)| match query.tray == Tray::All {
@@ -245,7 +318,7 @@ impl Viewer<'_> {
         (all.texts.join(" AND "), all.values)
     }
 
-    fn hits(
+    pub(super) fn hits(
         &self,
         search: &Search,
         text: &str,
@@ -273,8 +346,9 @@ impl Viewer<'_> {
     pub fn counts(&self, query: &OrdersQuery) -> rusqlite::Result<TrayCounts> {
         let count = |tray| {
             let query = OrdersQuery { tray, after: None, ..query.clone() };
-            let (condition, values) = self.conditions(&query, None);
-            let (index, ways) = (index(&query, false), self.ways().join(" OR "));
+            let among = self.few(&query)?;
+            let (condition, values) = self.conditions(&query, among.as_deref());
+            let (index, ways) = (index(&query, among.is_some()), self.ways().join(" OR "));
             let text = format!(
                 "SELECT count(*) FROM (SELECT 1 FROM work_order {index} WHERE ({ways}) AND {condition} LIMIT {COUNTED_MAX})"
             );
@@ -282,6 +356,38 @@ impl Viewer<'_> {
         };
         let (inbox, due, back) = (count(Tray::Inbox)?, count(Tray::Due)?, count(Tray::Back)?);
         Ok(TrayCounts { inbox, due, back, open: count(Tray::Open)?, all: count(Tray::All)? })
+    }
+
+    /// For an export: some matching orders up to a number, and whether more follow. Each has its number, the value by which the list
+    /// sorts it, and the names of its fields.
+    pub(super) fn outlines(
+        &self,
+        (query, hits): (&OrdersQuery, Option<&[i64]>),
+        until: i64,
+        limit: usize,
+    ) -> rusqlite::Result<(Vec<Outline>, bool)> {
+        let few = if hits.is_some() { None } else { self.few(query)? };
+        let among = hits.or(few.as_deref());
+        let (condition, values) = self.conditions(query, among);
+        let own = if query.tray == Tray::All { "-number" } else { "next_due_ms" };
+        let (key, ways) = (query.sort.map_or(own, |sort| sort.sql().0), self.ways().join(" OR "));
+        // Open orders and a caller's are few too, and are not found in the order of their numbers.
+        let is_paged = among.is_none() && !query.is_of_open() && query.phone.is_none();
+        let (index, page) = match is_paged {
+            true => ("NOT INDEXED", format!("ORDER BY number DESC LIMIT {limit}")),
+            false => (index(query, among.is_some()), String::new()),
+        };
+        let text = format!(
+            "SELECT number, {key}, body -> 'fields' FROM work_order {index}
+             WHERE number <= ?{} AND ({ways}) AND {condition} {page}",
+            values.len() + 1
+        );
+        let values = params_from_iter(values.into_iter().chain([until.into()]));
+        let found = all(self.from, &text, values, |row| {
+            Ok((row.get(0)?, row.get(1)?, field_names(row, 2)?))
+        })?;
+        let has_more = is_paged && found.len() == limit;
+        Ok((found, has_more))
     }
 
     /// The conditions by which they see an order.
@@ -300,22 +406,17 @@ impl Viewer<'_> {
         hits: Option<&[i64]>,
         limit: usize,
     ) -> rusqlite::Result<Vec<WorkOrder>> {
-        let column = match sort {
-            OrderSort::Number => "number",
-            OrderSort::Due => "next_due_ms",
-            OrderSort::Type => "type",
-            OrderSort::Unit => "unit",
-            OrderSort::State => "iif(holder IS NULL, 'closed', body ->> 'state')",
-        };
+        let (column, in_order) = sort.sql();
         let (condition, values) = self.conditions(query, hits);
         let (index, ways) = (index(query, hits.is_some()), self.ways().join(" OR "));
+        let index = if index.is_empty() { in_order } else { index };
         let (direction, offset) =
             (if query.descending { "DESC" } else { "" }, query.offset.unwrap_or_default());
-        let text = format!(
-            "SELECT body FROM work_order {index} WHERE ({ways}) AND {condition}
+        let rows = format!(
+            "{index} WHERE ({ways}) AND {condition}
              ORDER BY {column} {direction}, number {direction} LIMIT {limit} OFFSET {offset}"
         );
-        let found = all(self.from, &text, params_from_iter(values), |row| of_json(row, 0))?;
+        let found = self.orders(&rows, &values)?;
         found.into_iter().filter_map(|order| self.shown(order, query).transpose()).collect()
     }
 }
@@ -328,8 +429,9 @@ fn index(query: &OrdersQuery, has_hits: bool) -> &'static str {
     match (has_hits, &query.phone) {
         (true, _) => "NOT INDEXED",
         (false, Some(_)) => "INDEXED BY order_by_phone",
-        (false, None) if query.tray == Tray::All => "",
-        (false, None) => "INDEXED BY order_open",
+        (false, None) if query.is_of_open() => "INDEXED BY order_open",
+        (false, None) if query.from.or(query.to).is_some() => "INDEXED BY order_figures",
+        (false, None) => "",
     }
 }
 
@@ -338,6 +440,11 @@ fn number_in(text: &str) -> Option<i64> {
 }
 
 impl OrdersQuery {
+    /// Whether only open orders can match, which are few.
+    fn is_of_open(&self) -> bool {
+        self.tray != Tray::All || self.state.is_some_and(|state| state != OrderState::Closed)
+    }
+
     /// What `after` says, if it is the [`place`] of an order.
     #[must_use]
     pub fn place(&self) -> Option<(i64, i64)> {

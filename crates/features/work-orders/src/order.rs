@@ -232,6 +232,19 @@ impl WorkOrder {
         has_room || !is_new
     }
 
+    /// Gives the reporter a customer's new name if they have the former one. Any other is somebody's who reports for the customer.
+    /// Returns whether it has changed.
+    pub(crate) fn follow_name(&mut self, former: &str, name: &str) -> bool {
+        let before = self.reporter.clone();
+        // Texts may have the former name, which must stay masked.
+        let has_room = self.former_reporters.len() < FORMER_REPORTERS_MAX;
+        if before.name.as_deref() != Some(former) || former == name || !has_room {
+            return false;
+        }
+        self.reporter.name = Some(name.to_owned());
+        self.remember_reporter(before)
+    }
+
     /// What is concealed is not in the index, where a unit could try names.
     pub(super) fn document(&self) -> Document {
         let (mut document, seen) = (self.document_in_version_4(), self.clone().for_unit());

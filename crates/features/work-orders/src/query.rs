@@ -111,7 +111,7 @@ pub struct Viewer<'a> {
     pub(super) setup: Setup,
     pub(super) now: i64,
     pub(super) id: String,
-    role: Role,
+    pub(super) role: Role,
     _moment: Option<rusqlite::Transaction<'a>>,
 }
 

@@ -43,6 +43,17 @@ pub(super) fn moved(tx: &Transaction<'_>, number: i64, moved: &Moved) -> Step {
     Ok(tx.publish(number, "given", &Audience { asked, ..Audience::default() })?)
 }
 
+/// Whether the order was given to this person, who has not opened it since.
+pub(crate) fn is_offered_to(
+    db: &rusqlite::Connection,
+    number: i64,
+    person: &str,
+) -> rusqlite::Result<bool> {
+    Ok(tasks::asked(db, TaskId::Order(number))?.is_some_and(|(ask, holder)| {
+        holder.as_deref() == Some(person) && !matches!(ask.whom, Whom::Held(_))
+    }))
+}
+
 /// Who opens what they were given keeps it.
 pub(super) fn looked_at(tx: &Transaction<'_>, number: i64) -> rusqlite::Result<()> {
     let Some((ask, Some(holder))) = tasks::asked(tx.db, TaskId::Order(number))? else {

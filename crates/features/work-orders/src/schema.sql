@@ -40,7 +40,11 @@ CREATE INDEX IF NOT EXISTS order_open
 CREATE INDEX IF NOT EXISTS order_unanswered ON work_order (provisional) WHERE answered_ms IS NULL;
 CREATE INDEX IF NOT EXISTS order_by_log ON work_order (log_index);
 CREATE INDEX IF NOT EXISTS order_by_type ON work_order (type);
-CREATE INDEX IF NOT EXISTS order_by_unit ON work_order (unit) WHERE unit IS NOT NULL;
+DROP INDEX IF EXISTS order_by_unit;        -- of 1.0.0, without the orders that have no unit
+CREATE INDEX IF NOT EXISTS order_by_any_unit ON work_order (unit);
+CREATE INDEX IF NOT EXISTS order_by_due ON work_order (next_due_ms);
+CREATE INDEX IF NOT EXISTS order_by_state ON work_order (iif(holder IS NULL, 'closed', body ->> 'state'));
+CREATE INDEX IF NOT EXISTS order_major ON work_order (number) WHERE body ->> 'major';
 CREATE INDEX IF NOT EXISTS order_by_phone ON work_order (phone) WHERE phone IS NOT NULL;
 CREATE INDEX IF NOT EXISTS order_by_email ON work_order (lower(body ->> '$.reporter.email'))
     WHERE lower(body ->> '$.reporter.email') IS NOT NULL;
@@ -84,3 +88,4 @@ CREATE TABLE IF NOT EXISTS order_past (     -- orders that were already closed w
     work_order   INTEGER PRIMARY KEY NOT NULL,
     known_times  INTEGER NOT NULL           -- 2: opening and closing; 1: one of them, which stands for both; 0: neither
 );
+CREATE INDEX IF NOT EXISTS order_past_by_times ON order_past (known_times);

@@ -1,14 +1,19 @@
 //! Keeps a customer's orders with them when one of their numbers or addresses changes hands, or a conversation is linked to them.
+//! Orders in a customer's name follow when that name changes.
 
 use tandem_conversations::conversation::{SUBJECT as CONVERSATION, Writer};
 use tandem_conversations::sealed::writer_of;
-use tandem_customers::shared::owner_among;
-use tandem_store::Transaction;
+use tandem_customers::bus::CustomerRenamed;
+use tandem_customers::shared::{contacts, owner_among};
 use tandem_store::bus::Event;
+use tandem_store::{DataSubject, Transaction};
 
 use crate::order::{self, Reporter};
 use crate::timeline::reported_by;
 use crate::update::OrderUpdate;
+
+/// The newest orders of a customer that follow a change of name. Older ones keep theirs, because a command must be short.
+const RENAMED_MAX: usize = 100;
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "a subscriber picks its events")]
 pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result<()> {
@@ -18,7 +23,7 @@ pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result
         Event::ChangePublished { subject: CONVERSATION, about, .. } => {
             return follow_conversation(tx, about);
         }
-        _ => return Ok(()),
+        _ => return event.of().map_or(Ok(()), |renamed| follow_name(tx, renamed)),
     };
     for (_, number) in reported_by(tx.db, &owners[0])? {
         let unlinked =
@@ -30,6 +35,27 @@ pub(crate) fn handle(tx: &Transaction<'_>, event: Event<'_>) -> rusqlite::Result
         order.is_unclaimed = customer.is_none() && (phone.is_some() || email.is_some());
         order.version = tx.index;
         OrderUpdate::of(tx)?.save(&mut order)?;
+    }
+    Ok(())
+}
+
+fn follow_name(tx: &Transaction<'_>, renamed: &CustomerRenamed) -> rusqlite::Result<()> {
+    let CustomerRenamed { customer, former, name } = renamed;
+    let mut person =
+        DataSubject { customer: customer.clone(), name: former.clone(), ..DataSubject::default() };
+    for (channel, address) in contacts(tx.db, customer)? {
+        match channel.as_str() {
+            "phone" | "fax" => person.numbers.insert(address),
+            "email" => person.addresses.insert(address.to_lowercase()),
+            _ => person.addresses.insert(address),
+        };
+    }
+    for (_, number) in reported_by(tx.db, &person)?.into_iter().rev().take(RENAMED_MAX) {
+        let Some(mut order) = order::read(tx.db, number)? else { continue };
+        if order.follow_name(former, name) {
+            order.version = tx.index;
+            OrderUpdate::of(tx)?.save(&mut order)?;
+        }
     }
     Ok(())
 }

@@ -24,6 +24,40 @@ fn key_on_disk(data: &Path, hash: Hash) -> Option<KeyId> {
     key_of(&path(data, hash), &fs::read(path(data, hash)).ok()?)
 }
 
+#[tokio::test]
+async fn any_range_is_read_from_a_bucket_but_nothing_changed_and_nothing_plain_that_should_not_be()
+{
+    let (folder, bucket) = (tempfile::tempdir().unwrap(), Arc::new(MemoryBucket::default()));
+    let plain: Vec<u8> = (0..140_000).map(|at| (at % 251) as u8).collect();
+    let key = Key { name: Some("r.0.wav".into()), hash: Hash::of(&plain) };
+    let stores =
+        |object: Vec<u8>| lock(&bucket.objects).insert("recordings/r.0.wav".into(), object);
+    let node = |current| {
+        let files = Files::alone(folder.path());
+        files.use_keys(keyring(current, ""));
+        files.use_bucket(bucket.clone(), Duration::ZERO);
+        files
+    };
+    let edges = [0, 1, 65_535, 65_536, 65_537, 131_072, 139_999];
+    for files in [node(None), node(Some('a'))] {
+        stores(encrypted(files.keys(), Path::new("r.0.wav"), &plain));
+        for (from, bytes) in edges.iter().flat_map(|from| edges.map(|bytes| (*from, bytes))) {
+            let read = files.read_in_bucket(&key, from as u64, bytes as u64).await.unwrap();
+            assert!(read == plain[from..(from + bytes).min(plain.len())], "{from} {bytes}");
+        }
+    }
+    let refusal = node(None).read_in_bucket(&key, 0, 0).await.unwrap_err();
+    assert!(MissingKey::behind(&refusal).is_some());
+    let files = node(Some('a'));
+    let mut changed = encrypted(files.keys(), Path::new("r.0.wav"), &plain);
+    changed[100] ^= 1;
+    for object in [changed, plain] {
+        stores(object);
+        let refusal = files.read_in_bucket(&key, 0, 10).await.unwrap_err();
+        assert_eq!(refusal.kind(), io::ErrorKind::InvalidData);
+    }
+}
+
 #[test]
 fn any_range_of_any_length_is_read_back() {
     let (keys, folder) = (keyring(Some('a'), ""), tempfile::tempdir().unwrap());

@@ -220,6 +220,17 @@ impl Bucket for MemoryBucket {
         self.with(|all| std::fs::write(to, all.get(object).ok_or(io::ErrorKind::NotFound)?))
     }
 
+    fn read<'a>(
+        &'a self,
+        object: &'a str,
+        range: std::ops::Range<u64>,
+    ) -> Pending<'a, io::Result<Vec<u8>>> {
+        self.with(|all| {
+            let content = all.get(object).ok_or(io::ErrorKind::NotFound)?;
+            Ok(content[range.start as usize..content.len().min(range.end as usize)].to_vec())
+        })
+    }
+
     fn delete<'a>(&'a self, object: &'a str) -> Pending<'a, io::Result<()>> {
         self.with(|all| {
             all.remove(object);

@@ -130,6 +130,7 @@ impl MemoryBackend {
             if !outcome.touched.sessions.is_empty() {
                 self.agents.sessions_changed();
             }
+            self.events.calls_changed(&state.center, &outcome.touched.calls);
             events = std::mem::take(&mut outcome.events);
             outcome.records.drain(..).for_each(|record| state.keep(record));
         }
@@ -267,6 +268,8 @@ impl State {
         let row = |cdr: &Cdr| CdrRow {
             cdr: cdr.clone(),
             other_notes: Vec::new(),
+            results: Vec::new(),
+            customer: None,
             disposition: self.said.get(&cdr.call).cloned(),
             scores: self.scores.get(&cdr.call).cloned().unwrap_or_default(),
             failure: self.ended.get(&cdr.call).and_then(|ended| ended.failure),

@@ -5,7 +5,7 @@
 use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use tandem_api::backend::{
     Answer, Applied, Backend, Cluster, Freshness, Member, Reader, catch_up, read,
@@ -126,8 +126,7 @@ impl Backend for NodeBackend {
     }
 
     fn now(&self) -> Millis {
-        let now = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |now| now.as_millis());
-        Millis(u64::try_from(now).unwrap_or(u64::MAX))
+        Millis(unix_ms())
     }
 
     fn submit(&self, command: Command) -> Answer<'_, Result<Applied, SubmitError>> {

@@ -141,8 +141,8 @@ async fn asset(name: web::Path<String>) -> Result<HttpResponse, ErrorBody> {
         .body(file.data))
 }
 
-/// The Content-Security-Policy. Scripts come only from this origin and are never inline, and connections go to the cluster's
-/// nodes. The components write styles at run time.
+/// The Content-Security-Policy. Scripts come only from this origin and are never inline, and connections and audio go to the
+/// cluster's nodes. The components write styles at run time.
 pub(crate) fn policy(api: &Api, request: &HttpRequest, ancestors: &str) -> String {
     let framed: BTreeSet<String> =
         embedding::call_pages(api).iter().filter_map(|page| origin_of(&page.url)).collect();
@@ -155,7 +155,7 @@ pub(crate) fn policy(api: &Api, request: &HttpRequest, ancestors: &str) -> Strin
         .collect();
     format!(
         "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' blob: data:; \
-         font-src 'self' data:; media-src 'self' blob: data:; worker-src 'self' blob:; \
+         font-src 'self' data:; media-src 'self' blob: data:{nodes}; worker-src 'self' blob:; \
          connect-src 'self'{nodes}; frame-src {framed}; base-uri 'none'; form-action 'none'; frame-ancestors {ancestors}"
     )
 }

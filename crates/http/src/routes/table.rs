@@ -16,9 +16,9 @@ use crate::routes::accounts::{browser_session, login, own_password};
 use crate::routes::cluster::{file_store, members, nodes};
 use crate::routes::configuration::{drafts, prompts};
 use crate::routes::monitoring::status;
-use crate::routes::recordings::{self, access_log, download, list};
+use crate::routes::recordings::{self, access_log, download, list, playback};
 use crate::routes::telephony::{
-    calls, phones, registrations, route_trial, team, trunks, voicemail,
+    calls, names, phones, registrations, route_trial, team, trunks, voicemail,
 };
 use crate::sockets::{cti, phone};
 
@@ -223,6 +223,14 @@ static TABLE: &[Endpoint] = &[
         &download::parts,
     )
     .needs(READ_OWN_CALLS),
+    get(
+        "/api/v1/recordings/{id}/playback",
+        "A ticket with which a browser's audio element plays a recording; not for API keys",
+        &playback::playback,
+    )
+    .needs(READ_OWN_CALLS),
+    get("/api/v1/recordings/{id}/peaks", "The waveform of a recording", &playback::peaks)
+        .needs(READ_OWN_CALLS),
     delete(
         "/api/v1/recordings/{id}",
         "Deletes a recording on every node, unless it is protected or its call is still in \
@@ -279,10 +287,10 @@ static TABLE: &[Endpoint] = &[
     get("/api/v1/team", "Colleagues, and whether they are free", &team::team)
         .named("listColleagues")
         .needs(LIST_COLLEAGUES),
-    get("/api/v1/names", "The names of some people, queues and numbers", &team::names)
+    get("/api/v1/names", "The names of some people, other objects and results", &names::names)
         .named("getNames")
         .tagged("team")
-        .needs(LIST_COLLEAGUES),
+        .for_any_person(SYSTEM),
     get("/api/v1/team/former", "The names of former colleagues and queues", &team::former)
         .named("getFormerNames")
         .needs(LIST_COLLEAGUES),

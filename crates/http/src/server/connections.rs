@@ -2,12 +2,13 @@
 //!
 //! The HTTP library limits the time for the first request's headers, and the idle time between requests. The watchdog covers the
 //! rest: later headers that never end, the remainder of an unwanted body, and a buffered response that is read a few bytes at a
-//! time. Time spent in a handler does not count against the client. `body` limits how long a request's body may take.
+//! time. Time spent in a handler, or in making a streamed response, does not count against the client.
+//! `body` limits how long a request's body may take.
 
 use std::os::fd::{AsFd, OwnedFd};
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
-use std::task::{Context, Poll, ready};
+use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
 use actix_web::body::{BodySize, MessageBody};
@@ -147,7 +148,7 @@ pub(crate) async fn attend<B: MessageBody>(
                 connection.locked().answer = Some(Progress::new(Instant::now()));
             }
         }
-        Answer { body: Box::pin(body), rest: Bytes::new(), served }
+        Answer { body: Box::pin(body), rest: Bytes::new(), served, paused: None }
     }))
 }
 
@@ -157,6 +158,20 @@ pub(crate) struct Answer<B> {
     /// What is left of a part that was larger than a piece.
     rest: Bytes,
     served: Option<Served>,
+    /// Since when the client waits for the body's next part, and its progress until then.
+    paused: Option<(Instant, Progress)>,
+}
+
+impl<B> Answer<B> {
+    /// Stops the client's clock while the body has nothing to send.
+    fn set_waiting(&mut self, is_waiting: bool) {
+        let Some(Served(connection)) = &self.served else { return };
+        if !is_waiting && let Some((since, progress)) = self.paused.take() {
+            connection.locked().answer = Some(progress.without(since.elapsed()));
+        } else if is_waiting && let Some(progress) = connection.locked().answer.take() {
+            self.paused = Some((Instant::now(), progress));
+        }
+    }
 }
 
 impl<B: MessageBody> MessageBody for Answer<B> {
@@ -171,10 +186,11 @@ impl<B: MessageBody> MessageBody for Answer<B> {
         context: &mut Context<'_>,
     ) -> Poll<Option<Result<Bytes, B::Error>>> {
         if self.rest.is_empty() {
-            self.rest = match ready!(self.body.as_mut().poll_next(context)) {
-                Some(Ok(bytes)) => bytes,
-                Some(Err(error)) => return Poll::Ready(Some(Err(error))),
-                None => return Poll::Ready(None),
+            let next = self.body.as_mut().poll_next(context);
+            self.set_waiting(next.is_pending());
+            self.rest = match next {
+                Poll::Ready(Some(Ok(bytes))) => bytes,
+                Poll::Ready(Some(Err(_)) | None) | Poll::Pending => return next,
             };
         }
         let length = self.rest.len().min(PIECE_BYTES);
@@ -216,6 +232,22 @@ mod tests {
         assert!(!is_closed(&ours));
         drop(theirs);
         assert!(is_closed(&ours));
+    }
+
+    #[test]
+    fn the_time_in_which_a_client_waits_for_a_streamed_body_does_not_count() {
+        let (ours, _theirs) = UnixStream::pair().unwrap();
+        let long_ago = Instant::now() - Duration::from_secs(120);
+        let answer = Some(Progress::new(long_ago));
+        let state = State { socket: Some(ours.into()), requests: 0, idle_since: long_ago, answer };
+        let connection = Arc::new(Connection(Mutex::new(state)));
+        let served = Some(Served::new(&connection));
+        let mut body = Answer { body: Box::pin(()), rest: Bytes::new(), served, paused: None };
+        body.set_waiting(true);
+        assert!(connection.look().is_some());
+        body.paused = body.paused.map(|(_, progress)| (long_ago, progress));
+        body.set_waiting(false);
+        assert!(connection.locked().answer.is_some() && connection.look().is_some());
     }
 
     #[test]

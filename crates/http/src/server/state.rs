@@ -15,6 +15,7 @@ use tandem_protocol::error::ErrorBody;
 
 use crate::backend::server_backend::ServerBackend;
 use crate::routes::configuration::directory::{Changes, put_person};
+use crate::routes::telephony::names::TextObjects;
 use crate::server::client_limits::Guests;
 use crate::sockets::roster::Roster;
 
@@ -24,6 +25,7 @@ pub(crate) struct ServerState {
     pub(crate) guests: Guests,
     pub(crate) entry_changes: Changes,
     pub(crate) roster: Roster,
+    pub(crate) text_objects: TextObjects,
     /// Open WebSockets.
     pub(crate) connections: AtomicUsize,
 }
@@ -35,6 +37,7 @@ impl ServerState {
             guests: Guests::default(),
             entry_changes: Changes::default(),
             roster: Roster::default(),
+            text_objects: TextObjects::default(),
             connections: AtomicUsize::new(0),
         }
     }

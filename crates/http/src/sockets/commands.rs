@@ -7,6 +7,7 @@ use tandem_api::auth::mailbox_access::{heard_by, may_open_mailbox_of};
 use tandem_api::auth::principal::Principal;
 use tandem_api::backend::{Applied, Freshness, read};
 use tandem_api::data::submit::command_id;
+use tandem_api::data::versions::require_version_7;
 use tandem_api::routing::request_ids::for_center;
 use tandem_api::state::Api;
 use tandem_center::{
@@ -14,7 +15,7 @@ use tandem_center::{
     Rejected, Reply, SessionId, WantedState,
 };
 use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::frame::{ClientCommand, CommandFrame, NotReady, ReplyFrame, Whom};
+use tandem_protocol::frame::{ClientCommand, CommandFrame, Forward, NotReady, ReplyFrame, Whom};
 use tandem_protocol::instructions;
 use tandem_protocol::view::StateChange;
 use tandem_protocol::words::{Role, word};
@@ -91,6 +92,9 @@ async fn try_run(
         }
         Role::Handler | Role::Agent | Role::Supervisor | Role::Administrator => {
             who.require(USE_PHONE)?;
+            if needs_version_7(&frame.command) {
+                require_version_7(api).await?;
+            }
             let id = for_center(api, who, (&frame.id, frame.after), &frame.command).await?;
             order(api, who, &frame.command).await?.by(who.agent_id(), id)
         }
@@ -160,6 +164,7 @@ async fn order(
         Client::ResumeRecording(of) => Agent::PauseRecording { call: id(&of.call)?, paused: false },
         Client::Deflect(of) => Agent::Deflect { call: id(&of.call)?, to: text(&of.to) },
         Client::LeaveNote(of) => Agent::LeaveNote { call: id(&of.call)?, note: text(&of.note) },
+        Client::Forward(said) => forward(who, said)?,
         Client::Park(of) => Agent::Park { call: id(&of.call)? },
         Client::PickUp(of) => Agent::PickUp { slot: of.slot },
         Client::HandleMessage(of) => {
@@ -182,13 +187,25 @@ async fn order(
     })
 }
 
+fn forward(who: &Principal, Forward { to, agent }: &Forward) -> Result<AgentCommand, ErrorBody> {
+    let of = AgentId::parse(agent.as_ref().unwrap_or(&who.agent))?;
+    Ok(AgentCommand::Forward { of, to: to.as_deref().map(Arc::from) })
+}
+
+fn needs_version_7(command: &ClientCommand) -> bool {
+    if let ClientCommand::Transfer(of) = command {
+        return of.to.as_ref().is_some_and(|to| to.starts_with("mailbox:"));
+    }
+    matches!(command, ClientCommand::Forward(_))
+}
+
 fn only_for_services(who: &Principal) -> ErrorBody {
     let error =
         ErrorBody::new(ErrorCode::WrongRole, "only a program of a service gives this instruction");
     error.between(word(&who.role), word(&Role::Service))
 }
 
-/// A desk turns its phone on before it dials. A program cannot, and would get the id of a call that fails at once.
+/// A desk turns its phone on before it dials. A program cannot, and has its own error for that.
 fn require_phone(api: &Api, who: &Principal) -> Result<(), ErrorBody> {
     let node = api.node().filter(|_| who.key.is_some());
     let is_off =
@@ -276,6 +293,7 @@ fn supervised<'a>(who: &Principal, effect: &'a ClientCommand) -> Option<&'a str>
     match effect {
         ClientCommand::Ready(Whom { agent })
         | ClientCommand::SignOut(Whom { agent })
+        | ClientCommand::Forward(Forward { agent, .. })
         | ClientCommand::NotReady(NotReady { agent, .. }) => {
             agent.as_deref().filter(|agent| *agent != who.agent)
         }

@@ -5,6 +5,8 @@
 //! its session on any node. Nothing is queued for a client that does not read: its frames wait in the socket until the send
 //! timeout, and it resumes later.
 
+mod news;
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -19,16 +21,15 @@ use tandem_api::data::change_feed::Feed;
 use tandem_api::routing::answer::WebSocket;
 use tandem_api::routing::body::RawBody;
 use tandem_api::state::Api;
-use tandem_center::{Happened, Index};
+use tandem_center::Index;
 use tandem_node::actors::agent::{Desk, DeskId, Notice};
-use tandem_node::events::{CannotResume, ConfigurationChanges, Logged, Scope};
+use tandem_node::events::{CannotResume, ConfigurationChanges, Scope};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::frame::{
-    ClientFrame, CloseReason, Closing, ErrorFrame, Events, FRAME_BYTES_MAX, Hello, Pong,
-    ServerFrame, VERSION, Welcome,
+    ClientFrame, CloseReason, Closing, ErrorFrame, FRAME_BYTES_MAX, Hello, Pong, ServerFrame,
+    VERSION, Welcome,
 };
-use tandem_protocol::happened::EventView;
-use tandem_protocol::words::{Role, SessionEnded, word};
+use tandem_protocol::words::{Role, word};
 use tandem_settings::config::permissions::PHONE;
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
@@ -36,11 +37,11 @@ use tokio::time::{Instant, timeout};
 use super::alarm_feed::AlarmFeed;
 use super::commands;
 use super::event_watch::EventWatch;
-use super::snapshot::snapshot;
 use super::socket::{End, Socket, close_code, next_frame, ticks};
 use super::subscription::{Wanted, resolve};
 use super::team_feed::TeamFeed;
-use crate::routes::telephony::voicemail::is_told;
+use super::view_feed::ViewFeed;
+use super::written_feed::WrittenFeed;
 use crate::server::client_limits::Guest;
 use crate::server::state::ServerApi as _;
 use crate::sockets::desk_sessions::sign_in;
@@ -49,9 +50,6 @@ use crate::sockets::frame_limits;
 /// Invalid frames that a connection may send. One more closes it.
 const ERRORS_MAX: u32 = 20;
 
-/// Events that are read from the log at a time.
-const EVENTS_AT_ONCE: usize = 256;
-
 /// How often a connection checks whether its node is cut off, whether a probe was answered, and its team's state.
 const LOOKS_AROUND_EVERY: Duration = Duration::from_secs(1);
 
@@ -59,6 +57,8 @@ const LOOKS_AROUND_EVERY: Duration = Duration::from_secs(1);
 struct Upgrade {
     credentials: Credentials,
     has_team: bool,
+    has_views: bool,
+    has_written: bool,
     servers: Vec<String>,
 }
 
@@ -78,11 +78,13 @@ pub(crate) async fn upgrade(
     let guest = Guest::new(&api).await?;
     let credentials = Credentials::of_socket(&api, &request);
     // In the query, because a node of an earlier version refuses a hello with an unknown field.
-    let has_team = request.query_string().split('&').any(|part| part == "team=true");
+    let asks_for = |what| request.query_string().split('&').any(|part| part == what);
+    let (has_team, has_views) = (asks_for("team=true"), asks_for("views=true"));
     let (response, session, frames, gauge) =
         frame_limits::open(&request, body, FRAME_BYTES_MAX).await?;
     let socket = Socket { session, gauge, heard: Instant::now() };
-    let upgrade = Upgrade { credentials, has_team, servers: api.servers_for(&request) };
+    let (has_written, servers) = (asks_for("written=true"), api.servers_for(&request));
+    let upgrade = Upgrade { credentials, has_team, has_views, has_written, servers };
     actix_web::rt::spawn(serve(api, guest, socket, frames, upgrade));
     Ok(WebSocket(response))
 }
@@ -192,6 +194,8 @@ struct Conversation {
     wanted: Option<Wanted>,
     events: EventWatch,
     team: Option<TeamFeed>,
+    views: Option<ViewFeed>,
+    written: Option<WrittenFeed>,
     alarms: Option<AlarmFeed>,
     changes: Option<Feed>,
     desk: Option<Desk>,
@@ -208,7 +212,7 @@ impl Conversation {
         api: &Arc<Api>,
         guest: &mut Guest,
         hello: Hello,
-        Upgrade { mut credentials, has_team, servers }: Upgrade,
+        Upgrade { mut credentials, has_team, has_views, has_written, servers }: Upgrade,
     ) -> Result<(Self, Welcome, Option<Index>), ErrorBody> {
         if hello.version != VERSION {
             let message = format!("version {} is asked for", hello.version);
@@ -238,7 +242,7 @@ impl Conversation {
         } else {
             (None, false)
         };
-        let scope = scope_of(&who);
+        let (scope, has_views) = (scope_of(&who), has_views && who.role != Role::Service);
         let grace = read(&*api.backend, Freshness::Local, |center| {
             center.directory().session_grace_seconds
         });
@@ -250,9 +254,10 @@ impl Conversation {
             resumed,
             grace_seconds: grace.await?,
             servers,
+            views: has_views,
         };
-        let events =
-            EventWatch::new(api.state().backend.events(), &scope, has_team.then(|| who.agent_id()));
+        let page = (has_team || has_views).then(|| who.agent_id());
+        let events = EventWatch::new(api.state().backend.events(), &scope, page, has_views);
         let alarms = AlarmFeed::for_scope(&scope, api.state().backend.alarms());
         let conversation = Self {
             api: Arc::clone(api),
@@ -266,6 +271,8 @@ impl Conversation {
             wanted,
             events,
             team: has_team.then(TeamFeed::default),
+            views: has_views.then(ViewFeed::default),
+            written: has_written.then(|| WrittenFeed::new(api)),
             alarms,
             changes,
             desk,
@@ -293,16 +300,6 @@ impl Conversation {
             _ => self.send_snapshot(socket).await?,
         }
         self.send_alarms(socket).await
-    }
-
-    async fn send_snapshot(&mut self, socket: &mut Socket) -> Result<(), End> {
-        let (scope, wanted) = (self.scope.clone(), self.wanted.clone());
-        let snapshot = read(&*self.api.backend, Freshness::Local, move |center| {
-            snapshot(center, &scope, wanted.as_ref())
-        });
-        let snapshot = snapshot.await.map_err(|_| End::Close(CloseReason::GoingAway))?;
-        self.sent = snapshot.index;
-        socket.send(&self.api, &ServerFrame::Snapshot(Box::new(snapshot))).await
     }
 
     /// Whether the events after `from` are available; waits for them if this node is behind.
@@ -405,47 +402,6 @@ impl Conversation {
         Ok(ServerFrame::Error(error))
     }
 
-    /// Sends the events after the last one sent.
-    async fn send_news(&mut self, socket: &mut Socket) -> Result<(), End> {
-        loop {
-            let events = self.api.state().backend.events();
-            let (events, complete) = events
-                .read(&self.scope, self.sent, EVENTS_AT_ONCE)
-                .map_err(|_| End::Close(CloseReason::TooSlow))?;
-            // After the read, so that no event is newer than the rights.
-            // An agent only sees the own events, among which is how the session ended.
-            if self.who.role != Role::Agent {
-                self.mind_rights(socket).await?;
-            }
-            for at_index in events.chunk_by(|left, right| left.index == right.index) {
-                let (wants_changes, wanted) = (self.changes.is_some(), self.wanted.as_ref());
-                let mut told =
-                    frame_of(at_index, |what| is_told(&self.who, wants_changes, wanted, what));
-                self.sees_anew |=
-                    told.events.iter().any(|of| matches!(of, EventView::Reconfigured));
-                if !told.events.is_empty() && self.who.role != Role::Handler {
-                    for feature in self.api.config.features.0 {
-                        feature.introduce(&self.api, &self.who.agent, &mut told.events).await;
-                    }
-                    socket.send(&self.api, &ServerFrame::Events(told)).await?;
-                }
-                self.sent = at_index[0].index;
-                self.api.metrics.cti_events_total.inc_by(at_index.len() as u64);
-                if let Some(why) = self.session_ended(at_index) {
-                    return Err(End::Close(SessionEnded::from(why).into()));
-                }
-            }
-            self.sent = complete;
-            self.mind_rights(socket).await?;
-            if std::mem::take(&mut self.sees_anew) {
-                self.send_snapshot(socket).await?;
-            }
-            if events.len() < EVENTS_AT_ONCE {
-                return Ok(());
-            }
-        }
-    }
-
     /// Handles a directory change, which may alter the queues, people and reasons, change the client's scope, or revoke its
     /// login.
     async fn mind_rights(&mut self, socket: &mut Socket) -> Result<(), End> {
@@ -491,39 +447,6 @@ impl Conversation {
         }
     }
 
-    /// Sends the change events of the records.
-    async fn send_changes(&mut self, socket: &mut Socket) -> Result<(), End> {
-        let Some(feed) = &mut self.changes else { return Ok(()) };
-        match feed
-            .next(&self.api, &self.who)
-            .await
-            .map_err(|_| End::Close(CloseReason::GoingAway))?
-        {
-            Some(changes) => socket.send(&self.api, &ServerFrame::Changes(changes)).await,
-            None => Ok(()),
-        }
-    }
-
-    /// Sends the alarms that began or ended.
-    async fn send_alarms(&mut self, socket: &mut Socket) -> Result<(), End> {
-        let sees_everybody = self.who.scope().limits().is_none();
-        let news = self.alarms.as_mut().map(|feed| feed.news(sees_everybody)).unwrap_or_default();
-        for frame in news {
-            socket.send(&self.api, &frame).await?;
-        }
-        Ok(())
-    }
-
-    fn session_ended(&self, events: &[Arc<Logged>]) -> Option<tandem_center::event::SessionEnd> {
-        let own = self.desk.as_ref()?.session();
-        events.iter().find_map(|logged| {
-            let Happened::SessionEnded { session, why, .. } = &logged.event.what else {
-                return None;
-            };
-            (*session == own).then_some(*why)
-        })
-    }
-
     /// Sends a heartbeat, and disconnects a client that has been silent for too long.
     async fn beat(&mut self, socket: &mut Socket) -> Result<(), End> {
         if socket.heard.elapsed() > self.api.config.patience.silence {
@@ -560,14 +483,11 @@ impl Conversation {
         {
             socket.send(&self.api, &frame).await?;
         }
+        if let Some(frame) = self.written.as_mut().and_then(|feed| feed.next(&self.api)) {
+            socket.send(&self.api, &frame).await?;
+        }
         Ok(())
     }
-}
-
-fn frame_of(at_index: &[Arc<Logged>], is_told: impl Fn(&Happened) -> bool) -> Events {
-    let told = at_index.iter().filter(|logged| is_told(&logged.event.what));
-    let events = told.map(|logged| EventView::of(&logged.event));
-    Events { index: at_index[0].index, at: at_index[0].at.0, events: events.collect() }
 }
 
 fn scope_of(who: &Principal) -> Scope {

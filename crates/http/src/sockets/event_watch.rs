@@ -24,10 +24,15 @@ pub(crate) struct EventWatch {
 
 impl EventWatch {
     /// `page` is the person, if the client is a page.
-    pub(crate) fn new(log: &EventLog, scope: &Scope, page: Option<AgentId>) -> Self {
+    pub(crate) fn new(
+        log: &EventLog,
+        scope: &Scope,
+        page: Option<AgentId>,
+        has_views: bool,
+    ) -> Self {
         let own = page.filter(|_| *scope == Scope::Everything);
-        let own = own.map(|agent| log.follow(Scope::Agent(agent)));
-        Self { all: log.follow(scope.clone()), own, next_batch: Instant::now() }
+        let own = own.map(|agent| log.follow_with(Scope::Agent(agent), has_views));
+        Self { all: log.follow_with(scope.clone(), has_views), own, next_batch: Instant::now() }
     }
 
     /// Ends when it is time to read. Cancelling it loses nothing.

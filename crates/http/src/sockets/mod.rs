@@ -12,3 +12,5 @@ pub(crate) mod snapshot;
 pub(crate) mod socket;
 pub(crate) mod subscription;
 pub(crate) mod team_feed;
+pub(crate) mod view_feed;
+pub(crate) mod written_feed;

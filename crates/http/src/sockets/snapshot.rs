@@ -12,11 +12,17 @@ use super::subscription::Wanted;
 
 /// Calls in a snapshot. More are left out, the latest ones; `GET /api/v1/calls` pages through
 /// all of them.
-const CALLS_MAX: usize = 2_000;
+pub(crate) const CALLS_MAX: usize = 2_000;
 
-/// What `scope` sees of the centre. Only somebody who sees all agents causes a pass over them.
+/// What `scope` sees of the centre. Only somebody who sees all agents causes a pass over them. A client that gets views
+/// needs no `calls`.
 #[must_use]
-pub(crate) fn snapshot(center: &Center, scope: &Scope, wanted: Option<&Wanted>) -> Snapshot {
+pub(crate) fn snapshot(
+    center: &Center,
+    scope: &Scope,
+    wanted: Option<&Wanted>,
+    has_views: bool,
+) -> Snapshot {
     let own = match scope {
         Scope::Agent(agent) => Some(agent),
         Scope::Everything => None,
@@ -54,7 +60,7 @@ pub(crate) fn snapshot(center: &Center, scope: &Scope, wanted: Option<&Wanted>) 
         at: center.at().0,
         agents: agents.map(|agent| Agent::of(agent, center)).collect(),
         calls: calls
-            .take(CALLS_MAX)
+            .take(if has_views { 0 } else { CALLS_MAX })
             .map(|call| match own {
                 Some(own) => CallView::of_own(call, own, center),
                 None => CallView::of(call, center),
@@ -63,6 +69,7 @@ pub(crate) fn snapshot(center: &Center, scope: &Scope, wanted: Option<&Wanted>) 
         queues: queues.map(|queue| QueueView::of(queue, center)).collect(),
         reasons: reasons.map(|(code, name)| (code.to_string(), name.to_string())).collect(),
         asked: Vec::new(),
+        views: None,
     }
 }
 
@@ -85,6 +92,7 @@ fn of_service(center: &Center, service: &ServiceId) -> Snapshot {
         at: center.at().0,
         agents: Vec::new(),
         calls: calls.take(CALLS_MAX).map(|call| without_legs(call)).collect(),
+        views: None,
         queues: Vec::new(),
         reasons: BTreeMap::new(),
         asked: center.calls_of_service(service).filter_map(asked).take(CALLS_MAX).collect(),

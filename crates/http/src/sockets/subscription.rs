@@ -185,6 +185,7 @@ impl Wanted {
         match what {
             Happened::AgentChanged { agent: of, .. }
             | Happened::PersonChanged { agent: of }
+            | Happened::ForwardingChanged { agent: of, .. }
             | Happened::SignedIn { agent: of, .. }
             | Happened::SessionEnded { agent: of, .. }
             | Happened::StateForced { agent: of, .. } => agent(of),

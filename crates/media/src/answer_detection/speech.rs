@@ -1,6 +1,7 @@
 //! Tells speech from the noise of a line by its level, and measures the speech. Levels are in dBm0.
 
-use crate::frame::FRAME_MS;
+use super::level;
+use crate::frame::{FRAME_MS, FRAME_SAMPLES_8K};
 
 /// The noise floor is the lowest level of so many windows: 2 s, in which any speaker pauses.
 const FLOOR_WINDOWS: usize = 100;
@@ -20,6 +21,20 @@ const SYLLABLE_MS: u32 = 60;
 const GAP_MS: u32 = 250;
 /// The share of a recording, in percent, that is phrases and not pauses.
 const FLUENT_PERCENT: u32 = 60;
+/// Speech falls this many dB below its peak between words and before consonants, at least so often in two seconds.
+const DIP: f32 = 18.0;
+const DIPS_MIN: usize = 2;
+
+/// Whether about two seconds at 8 kHz may be speech without music behind it. Music has no dips, and a click little sound.
+#[must_use]
+pub fn sounds_like_speech(pcm: &[i16]) -> bool {
+    let (windows, _) = pcm.as_chunks::<FRAME_SAMPLES_8K>();
+    let levels = || windows.iter().map(|window| level(&window.map(f32::from)));
+    let background = (levels().fold(f32::MIN, f32::max) - DIP).max(THRESHOLD_MIN);
+    let is_loud = || levels().map(|level| level >= background);
+    let dips = is_loud().zip(is_loud().skip(1)).filter(|(before, now)| *before && !now).count();
+    dips >= DIPS_MIN && is_loud().filter(|is_loud| *is_loud).count() * 4 >= windows.len()
+}
 
 #[derive(Clone, Debug)]
 pub(super) struct Speech {

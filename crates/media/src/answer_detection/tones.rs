@@ -6,6 +6,7 @@
 use std::f32::consts::TAU;
 use std::ops::RangeInclusive;
 
+use super::network::Network;
 use super::{energy, level};
 use crate::frame::{FRAME_MS, FRAME_SAMPLES_8K};
 
@@ -29,13 +30,13 @@ const BEEP_END_MS: u32 = 100;
 /// The frequencies of beeps. Call progress tones lie below.
 const BEEP_HZ: RangeInclusive<f32> = 520.0..=2_600.0;
 /// The three special information tones, each ± 50 Hz (ITU-T E.180).
-const SPECIAL_HZ: [f32; 3] = [950.0, 1_400.0, 1_800.0];
+pub(super) const SPECIAL_HZ: [f32; 3] = [950.0, 1_400.0, 1_800.0];
 /// A fax or modem answers with this tone (ITU-T T.30, V.25).
 const FAX_HZ: f32 = 2_100.0;
 /// The shortest ring.
 const RING_MS: u32 = 320;
 /// The longest burst of a busy tone, and the longest pause in it.
-const BUSY_MS_MAX: u32 = 800;
+pub(super) const BUSY_MS_MAX: u32 = 800;
 /// Bursts that make a busy tone. A double ring has two.
 const BUSY_BURSTS: u32 = 3;
 /// No ring and no beep lasts as long: it is the continuous tone of an unobtainable number.
@@ -56,15 +57,15 @@ pub(super) enum Signal {
 
 /// A steady tone.
 #[derive(Clone, Copy, Debug)]
-struct Tone {
-    start_ms: u32,
-    end_ms: u32,
+pub(super) struct Tone {
+    pub(super) start_ms: u32,
+    pub(super) end_ms: u32,
     /// The means of its windows.
-    hz: f32,
+    pub(super) hz: f32,
     level: f32,
     windows: f32,
     /// It began out of silence.
-    is_abrupt: bool,
+    pub(super) is_abrupt: bool,
 }
 
 /// Bursts of a call progress tone that follow each other closely.
@@ -91,10 +92,11 @@ pub(super) struct Tones {
     low_end_ms: u32,
     /// When the line was last quiet.
     quiet_ms: u32,
+    pub(super) network: Network,
 }
 
 impl Tone {
-    fn length_ms(&self) -> u32 {
+    pub(super) fn length_ms(&self) -> u32 {
         self.end_ms - self.start_ms
     }
 
@@ -148,7 +150,12 @@ impl Tones {
         let progress = Tone::follow(&mut self.progress, progress, now_ms);
         if let Some(tone) = pure {
             self.pure_tone_ended(tone, is_quiet);
+            self.network.pure_tone_ended(tone);
         }
+        if let Some(burst) = progress {
+            self.network.burst_ended(burst);
+        }
+        self.network.handle_window(is_loud && self.progress.is_none());
         let ring = progress.and_then(|tone| self.burst_ended(tone, is_quiet));
         if self.is_unavailable() {
             return Some(Signal::Unavailable);
@@ -159,6 +166,11 @@ impl Tones {
     /// Whether the last window may be part of a tone.
     pub(super) fn is_sounding(&self) -> bool {
         self.pure.is_some() || self.progress.is_some()
+    }
+
+    /// Whether the last window may be part of a busy tone.
+    pub(super) fn may_be_busy(&self) -> bool {
+        self.progress.is_some_and(|tone| tone.length_ms() <= BUSY_MS_MAX)
     }
 
     /// Whether a tone sounds, or has ended and is not classified yet.

@@ -25,6 +25,9 @@ pub const HEADER_BYTES_MAX: u64 = 16 << 10;
 
 const BLOCK_PAGES: usize = 16;
 
+/// What [`Header::skim`] decodes in one go. A new decoder needs about half of it to reach the full level.
+const RUN_MS: u64 = 180;
+
 /// The lowest bit of the first byte asks editors to preserve the data (RFC 7845 §5.2).
 const MAGIC: &[u8] = b"\x01tandem-part";
 
@@ -143,20 +146,37 @@ impl Header {
 
     /// The block that has this frame. `None` if the bytes are damaged.
     pub fn decode(&self, frame: u64, bytes: &[u8]) -> Option<Block> {
+        self.skim(frame, bytes, 1)
+    }
+
+    /// The same block, of which only one short run in so many is decoded. The others are silent.
+    pub fn skim(&self, frame: u64, bytes: &[u8], one_in: u64) -> Option<Block> {
+        // These two count the decoder's frames, which include the skipped ones.
+        let begin = self.block_of(frame)? * self.block_frames();
+        let decoded_from = begin.saturating_sub(self.block_frames() / BLOCK_PAGES as u64);
+        let run_frames = u64::from(self.rate_hz) * RUN_MS / 1_000;
         let mut reader = PacketReader::new(Cursor::new(bytes));
         // After a seek the reader does not expect the first page of the stream.
         reader.seek_bytes(SeekFrom::Start(0)).ok()?;
         let mut decoder = MSDecoder::new(self.rate_hz, 2, 0, &[0, 1]).ok()?;
         let mut pcm = vec![0; self.rate_hz as usize * SETTINGS.packet_ms / 1_000 * CHANNELS];
-        let mut samples = Vec::new();
+        let (mut samples, mut has_state) = (Vec::new(), false);
         for _ in 0..(BLOCK_PAGES + 1) * PAGE_MS / SETTINGS.packet_ms {
             let Some(packet) = reader.read_packet().ok()? else { break };
+            let run = (decoded_from + (samples.len() / CHANNELS) as u64) / run_frames;
+            if !run.is_multiple_of(one_in.max(1)) {
+                // With the state of the last run, the next one would begin with its echo.
+                if std::mem::take(&mut has_state) {
+                    decoder.reset_state().ok()?;
+                }
+                let frames = opus::packet::get_nb_samples(&packet.data, self.rate_hz).ok()?;
+                samples.resize(samples.len() + frames * CHANNELS, 0);
+                continue;
+            }
+            has_state = true;
             let frames = decoder.decode(&packet.data, &mut pcm, false).ok()?;
             samples.extend_from_slice(pcm.get(..frames * CHANNELS)?);
         }
-        // These two count the decoder's frames, which include the skipped ones.
-        let begin = self.block_of(frame)? * self.block_frames();
-        let decoded_from = begin.saturating_sub(self.block_frames() / BLOCK_PAGES as u64);
         let end = (begin + self.block_frames() - self.skipped).min(self.frames);
         let frames = begin.saturating_sub(self.skipped)..end;
         let at = |frame: u64| (frame + self.skipped - decoded_from) as usize * CHANNELS;
@@ -224,6 +244,25 @@ mod tests {
             let worst = difference.chunks(320).map(rms).fold(0.0, f64::max);
             assert!(worst * 100.0 < rms(&whole), "{worst} of {}", rms(&whole));
         }
+    }
+
+    #[test]
+    fn a_skimmed_block_has_the_levels_of_its_runs_and_no_echo_in_a_pause() {
+        let mut samples = voices(8_000, 8_000 * 6);
+        samples[8_000 * 2 * 3..].fill(0);
+        let file = stored(8_000, &samples);
+        let header = Header::read(&file).unwrap();
+        let bytes = &file[header.bytes_for(0).unwrap().start as usize..];
+        let (whole, skimmed) =
+            (header.decode(0, bytes).unwrap(), header.skim(0, bytes, 5).unwrap());
+        assert_eq!(skimmed.frames, whole.frames);
+        let peak = |samples: &[i16]| samples.iter().map(|sample| sample.unsigned_abs()).max();
+        let seconds = |block: &Block| Vec::from_iter(block.samples.chunks(16_000).filter_map(peak));
+        let (exact, sampled) = (seconds(&whole), seconds(&skimmed));
+        assert!((0..3).all(|at| sampled[at].abs_diff(exact[at]) < exact[at] / 2), "{sampled:?}");
+        assert!(sampled[3..].iter().all(|peak| *peak < 128), "{sampled:?}");
+        let decoded = skimmed.samples.iter().filter(|sample| **sample != 0).count();
+        assert!(decoded * 4 < samples.len(), "{decoded}");
     }
 
     #[test]

@@ -72,7 +72,9 @@ impl Port {
     }
 
     fn decide(&mut self, verdict: Verdict, now: Instant) {
-        self.detection = Detection::Decided(verdict, now);
+        if verdict != Verdict::Sound {
+            self.detection = Detection::Decided(verdict, now);
+        }
         self.tell_verdict(verdict);
     }
 

@@ -56,7 +56,7 @@ pub struct PortPlan {
     /// Whether keys are looked for in the audio, too. Costs a decoder and a filter bank; a port on
     /// which a telephone-event has arrived stops doing so.
     pub hears_tones: bool,
-    /// Whether to find out who has answered. The detector starts afresh whenever this changes.
+    /// What the answer detector listens for. The detector starts afresh whenever this changes.
     pub detects: Option<Awaited>,
     /// Whether the call is given the samples of what the peer says.
     pub streams: bool,
@@ -247,8 +247,6 @@ pub struct RecordTap {
     pub channel: u8,
     /// The call's epoch, for the file's stamp.
     pub epoch: u32,
-    /// Whoever records is to say when somebody speaks.
-    pub tells_voice: bool,
 }
 
 impl Source {

@@ -14,7 +14,7 @@ use tandem_media::wav;
 const EN: &str = "en-us";
 const ZH: &str = "cmn-latn-pinyin";
 
-const PEOPLE: [(&str, &str); 10] = [
+pub(crate) const PEOPLE: [(&str, &str); 10] = [
     (EN, "Hello?"),
     (EN, "Yes?"),
     (EN, "Hello, who is this?"),
@@ -26,7 +26,7 @@ const PEOPLE: [(&str, &str); 10] = [
     (ZH, "ni3 hao3, wo3 shi4 wang2 ming2."),
     (ZH, "en4, shei2 a1?"),
 ];
-const MAILBOXES: [(&str, &str); 2] = [
+pub(crate) const MAILBOXES: [(&str, &str); 2] = [
     (
         EN,
         "Hi, this is Anna. I can't take your call right now. Please leave a message after the tone.",
@@ -65,9 +65,9 @@ const VOICES: [(&str, u32, u32); 4] =
     [("", 40, 150), ("+f2", 60, 175), ("+m3", 25, 190), ("+f4", 90, 160)];
 
 /// The peak of the speech, and the level of the noise in dBm0.
-const LINES: [(f32, f32); 3] = [(20_000.0, -60.0), (4_000.0, -50.0), (12_000.0, -38.0)];
+pub(crate) const LINES: [(f32, f32); 3] = [(20_000.0, -60.0), (4_000.0, -50.0), (12_000.0, -38.0)];
 
-type Sound = Vec<f32>;
+pub(crate) type Sound = Vec<f32>;
 
 /// Scales speech to a peak of 1, and cuts off the silence around it.
 fn trimmed(file: &[u8]) -> Sound {
@@ -90,33 +90,39 @@ fn say((language, text): (&str, &str), (variant, pitch, speed): (&str, u32, u32)
     trimmed(&output.stdout)
 }
 
-fn in_all_voices(texts: &[(&str, &str)]) -> Vec<Sound> {
+pub(crate) fn in_all_voices(texts: &[(&str, &str)]) -> Vec<Sound> {
     texts.iter().flat_map(|text| VOICES.map(|voice| say(*text, voice))).collect()
 }
 
-fn pause(ms: usize) -> Sound {
+pub(crate) fn pause(ms: usize) -> Sound {
     vec![0.0; ms * 8]
 }
 
-fn tone(frequencies: &[f32], ms: usize) -> Sound {
+pub(crate) fn tone(frequencies: &[f32], ms: usize) -> Sound {
     let wave = |at: usize| -> f32 {
         frequencies.iter().map(|hz| (TAU * (hz * at as f32 / 8_000.0).fract()).sin()).sum()
     };
     (0..ms * 8).map(|at| 0.4 * wave(at) / frequencies.len() as f32).collect()
 }
 
-/// The verdict on a sound and the 8 s after it, and how many ms after the sound's end it came.
-fn hear(awaited: Awaited, sound: &[f32], (peak, noise): (f32, f32)) -> Option<(Verdict, i32)> {
-    let mut detector = AnswerDetector::new(awaited);
+/// A sound and the endless noise after it, as the packets of a line.
+pub(crate) fn frames(sound: &[f32], (peak, noise): (f32, f32)) -> impl Iterator<Item = [i16; 160]> {
     let noise = 16_080.0 * 10_f32.powf(noise / 20.0) * 3_f32.sqrt();
     let mut random = sound.len() as u32;
-    (0..sound.len() / 160 + 400).find_map(|frame| {
-        let pcm: [i16; 160] = std::array::from_fn(|at| {
+    (0..).map(move |frame: usize| {
+        std::array::from_fn(|at| {
             random = random.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
             let sample = sound.get(frame * 160 + at).unwrap_or(&0.0) * peak
                 + random as i32 as f32 / i32::MAX as f32 * noise;
             g711::alaw_decode(g711::alaw_encode(sample as i16))
-        });
+        })
+    })
+}
+
+/// The verdict on a sound and the 8 s after it, and how many ms after the sound's end it came.
+fn hear(awaited: Awaited, sound: &[f32], line: (f32, f32)) -> Option<(Verdict, i32)> {
+    let mut detector = AnswerDetector::new(awaited);
+    frames(sound, line).take(sound.len() / 160 + 400).enumerate().find_map(|(frame, pcm)| {
         let after_ms = (frame as i32 + 1) * 20 - sound.len() as i32 / 8;
         detector.handle_pcm(&pcm).map(|verdict| (verdict, after_ms))
     })
@@ -211,7 +217,7 @@ fn a_recording_without_a_beep_is_unsure_or_a_menu() {
 }
 
 #[test]
-fn network_tones_and_a_fax_are_unavailable() {
+fn network_tones_and_a_fax_are_a_dead_number_or_unavailable() {
     let cadence = |hz: &[f32], on, off| [tone(hz, on), pause(off)].concat().repeat(4);
     let sounds = [
         [tone(&[950.0], 330), pause(30), tone(&[1_400.0], 330), pause(30), tone(&[1_800.0], 330)]
@@ -228,7 +234,9 @@ fn network_tones_and_a_fax_are_unavailable() {
         tone(&[400.0], 5_000),
         tone(&[2_100.0], 3_000),
     ];
-    assert_eq!(measure("unavailable", &sounds, |verdict| verdict == Verdict::Unavailable).0, 1.0);
+    let (dead, others) = sounds.split_at(2);
+    assert_eq!(measure("dead numbers", dead, |verdict| verdict == Verdict::DeadNumber).0, 1.0);
+    assert_eq!(measure("unavailable", others, |verdict| verdict == Verdict::Unavailable).0, 1.0);
 }
 
 #[test]

@@ -5,7 +5,7 @@
 //! same response again (RFC 3261 §8.2.7, §17.2.2), because its nonce count is already used.
 
 use std::sync::Arc;
-use std::time::{Instant, SystemTime, UNIX_EPOCH};
+use std::time::Instant;
 
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tandem_center::{AgentId, Command, Millis};
@@ -111,8 +111,7 @@ impl State {
             Some(Answer::Pending) => return,
             None => (),
         }
-        let now = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |now| now.as_millis());
-        let now_ms = u64::try_from(now).unwrap_or(u64::MAX);
+        let now_ms = tandem_settings::clock::unix_ms();
         if self.node.lacks_tls(&peer, None) {
             self.refused(request, peer, now_ms, "TLS is required".to_owned());
             return self.node.refuse_plain(request, &peer, None);

@@ -164,6 +164,7 @@ impl Machine for CenterMachine {
                 if records.iter().any(|record| matches!(record, Record::Published(_))) {
                     self.events.published(&events);
                 }
+                self.events.calls_changed(&self.center, &touched.calls);
                 self.events.push(entry.index, Millis(entry.at), events);
                 Applied { reply: Ok(reply), records: rows }
             }

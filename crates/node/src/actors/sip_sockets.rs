@@ -19,7 +19,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard};
 use std::time::Duration;
 
-use tokio::net::{TcpListener, TcpStream, UdpSocket};
+use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::task::JoinHandle;
@@ -29,7 +29,7 @@ use crate::sip_tls::TlsClient;
 use streams::bind_tcp;
 use tandem_settings::dscp::Dscp;
 use tandem_sip::wire::{Malformed, Message, Peer, Transport};
-use udp::{bind_udp, read_udp};
+use udp::{Udp, bind_udp, read_udp};
 
 /// The most open connections. Beyond it the oldest one that has sent nothing is closed, or the new one if there is none.
 const CONNECTIONS_MAX: usize = 4_096;
@@ -101,8 +101,8 @@ pub struct SipSockets {
 #[derive(Debug, Clone)]
 struct Bound {
     address: SocketAddr,
-    udp: Arc<UdpSocket>,
-    priority: Arc<UdpSocket>,
+    udp: Arc<Udp>,
+    priority: Arc<Udp>,
     listeners: Vec<Listener>,
 }
 
@@ -205,7 +205,7 @@ impl SipSockets {
             let (udp, priority) = bind_udp(address, self.shared)?;
             priority::steer(&udp, &numbers);
             self.dscp.mark(&udp);
-            let address = udp.local_addr()?;
+            let address = udp.get_ref().local_addr()?;
             let has_tls =
                 self.bound().iter().chain(&new).any(|bound| bound.address.ip() == address.ip());
             let tls = self.tls_port.filter(|_| !has_tls).map(|port| (Transport::Tls, port));
@@ -331,7 +331,7 @@ impl SipSockets {
         let bound = self.bound();
         let socket = bound.iter().find(|bound| bound.address == local);
         let Some(Bound { udp, .. }) = socket.or_else(|| bound.first()) else { return };
-        if let Err(error) = udp.try_send_to(bytes, remote) {
+        if let Err(error) = udp.get_ref().send_to(bytes, remote) {
             self.dropped.fetch_add(1, Ordering::Relaxed);
             debug!(%remote, %error, "message not sent");
         }

@@ -6,8 +6,9 @@
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use tandem_host::workers::{steady_now, ticks};
 use tandem_protocol::alarm::{Alarm, Kind, Severity};
 use tandem_settings::clock::unix_ms;
 
@@ -30,12 +31,12 @@ pub async fn watch(node: Weak<Node>) {
         members: BTreeSet::new(),
     };
     drop(first);
-    let began = Instant::now();
-    let mut ticks = tandem_host::workers::ticks(LOOK_EVERY);
+    let began = steady_now();
+    let mut ticks = ticks(LOOK_EVERY);
     loop {
         ticks.tick().await;
         let Some(node) = node.upgrade() else { return };
-        let now = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
+        let now = u64::try_from((steady_now() - began).as_millis()).unwrap_or(u64::MAX);
         watch.turn(&node, now);
     }
 }

@@ -4,6 +4,7 @@
 //! a second node without waiting for a timeout.
 
 use std::io;
+use std::ops::Range;
 use std::path::Path;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -115,6 +116,13 @@ impl tandem_files::Bucket for ObjectStore {
             let mut file = tokio::fs::File::create(to).await?;
             let is_there = self.request(self.bucket.download(object, &mut file)).await?;
             if is_there { Ok(()) } else { Err(io::ErrorKind::NotFound.into()) }
+        })
+    }
+
+    fn read<'a>(&'a self, object: &'a str, range: Range<u64>) -> Pending<'a, io::Result<Vec<u8>>> {
+        Box::pin(async move {
+            let read = self.request(self.bucket.range_of(object, range)).await?;
+            read.ok_or_else(|| io::ErrorKind::NotFound.into())
         })
     }
 

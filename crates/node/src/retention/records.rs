@@ -4,11 +4,12 @@
 //! never expires records that the PostgreSQL copy may lack, and passes that copy its own retention period.
 
 use std::sync::Weak;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use tandem_center::record::Period;
 use tandem_center::{Command, Millis, Reply};
 use tandem_history::expiry::Retention;
+use tandem_host::workers::{rest, steady_now};
 use tandem_records::retention::{bytes_used, first_part};
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::sections::Records;
@@ -25,10 +26,11 @@ const COPY_BEHIND_MAX: Duration = Duration::from_secs(600);
 
 /// Enforces the retention of records until the node is dropped.
 pub(super) async fn watch(node: Weak<Node>) {
-    let (mut from, mut next_tour, mut differed) = (None, Instant::now(), false);
+    let (mut from, mut next_tour, mut differed) = (None, steady_now(), false);
     let mut rule = 0;
     loop {
-        tokio::time::sleep(if from.is_some() { STEP_EVERY } else { LOOK_EVERY }).await;
+        rest(if from.is_some() { STEP_EVERY } else { LOOK_EVERY }).await;
+        let began = steady_now();
         let Some(node) = node.upgrade() else { return };
         let differ = node.agree_on_records() == Some(false);
         if !std::mem::replace(&mut differed, differ) && differ {
@@ -41,15 +43,15 @@ pub(super) async fn watch(node: Weak<Node>) {
         }
         let now = node.own_marks().records;
         if std::mem::replace(&mut rule, now) != now {
-            (from, next_tour) = (None, Instant::now());
+            (from, next_tour) = (None, began);
         }
         let begins = from.take().unwrap_or_default();
-        if Instant::now() < next_tour || !is_job_leader(&node) || node.clock_jump().is_some() {
+        if began < next_tour || !is_job_leader(&node) || node.clock_jump().is_some() {
             continue;
         }
         match step(&node, begins).await {
             Ok(Some(next)) => from = Some(next),
-            Ok(None) => next_tour = Instant::now() + TOUR_EVERY,
+            Ok(None) => next_tour = began + TOUR_EVERY,
             Err(error) => tracing::warn!(%error, "old records are not deleted now"),
         }
     }

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
+use tandem_center::directory::PhoneCode;
 use tandem_center::{AgentId, Center, Direction, LegNumber, QueueId, Role, Route};
 
 /// The event packages, for Allow-Events.
@@ -12,7 +13,7 @@ pub(crate) const EVENTS: &str = "dialog, message-summary";
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) enum Topic {
-    /// The calls of an extension, an agent or a shared phone (RFC 4235).
+    /// The calls of an extension, an agent or a shared phone, or the call in a park slot (RFC 4235).
     Dialog(String),
     /// The voicemail of this phone's user, and of the queues that they may hear (RFC 3842).
     Voicemail(String),
@@ -50,7 +51,7 @@ pub(super) fn busy_agents(center: &Center) -> BTreeMap<&AgentId, Busy> {
 }
 
 impl Topic {
-    /// None if there is no such extension or phone.
+    /// None if there is no such extension, phone or slot.
     pub(super) fn lamp(&self, center: &Center, busy: &BTreeMap<&AgentId, Busy>) -> Option<Lamp> {
         let directory = center.directory();
         let user_of = |name: &str| {
@@ -58,6 +59,11 @@ impl Topic {
             Some(center.user_of(&phone).map(|(agent, _)| agent))
         };
         match self {
+            Self::Dialog(name) if let Some(PhoneCode::Slot(slot)) = directory.phone_code(name) => {
+                // As an answered call: a lamp that shows ringing makes its key dial the pickup code.
+                let parked = Lamp::Busy(Busy { is_answered: true, is_caller: false });
+                (slot != Some(0)).then(|| center.parked_in(slot).map_or(Lamp::Idle, |_| parked))
+            }
             Self::Dialog(name) => {
                 let agent = if let Some(Route::Agent(agent)) = directory.route_of(name) {
                     Some(agent)

@@ -24,6 +24,7 @@ use std::time::{Duration, Instant};
 use accounts::Accounts;
 use diagnosis::Tests;
 pub use diagnosis::{TrunkFinding, TrunkStep, TrunkTest, TrunkTestStep, TrunkTester};
+pub(crate) use headers::header_of_refer;
 pub use inbound::Brought;
 pub use probe::{Asked, Pace, Probe};
 use reports::Reports;

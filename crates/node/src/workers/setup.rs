@@ -8,7 +8,7 @@ use tandem_center::Command;
 use tandem_center::entry::Entry;
 use tandem_center::task::Roster;
 use tandem_host::service::Configured;
-use tandem_host::workers::{POLL_EVERY, RETRY_AFTER};
+use tandem_host::workers::{POLL_EVERY, RETRY_AFTER, steady_now};
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::Unavailable;
 use tandem_store::{jobs, outbox};
@@ -21,7 +21,7 @@ const CHECK_EVERY: Duration = Duration::from_secs(10);
 
 pub(super) async fn follow_configuration(node: Weak<Node>) {
     // The configuration that the records last matched, and when that was checked.
-    let (mut known, mut checked) = (None, Instant::now());
+    let (mut known, mut checked) = (None, steady_now());
     let mut leading_since = None;
     loop {
         tandem_host::workers::tick(POLL_EVERY).await;
@@ -34,9 +34,9 @@ pub(super) async fn follow_configuration(node: Weak<Node>) {
         }
         let hash = node.replica.read_local(|machine| machine.center().directory_hash());
         let now = Some((hash, node.in_force().revision, node.agreed_files(), node.version()));
-        if now != known || checked.elapsed() > CHECK_EVERY {
-            (known, checked) = (now, Instant::now());
-            let has_led = leading_since.get_or_insert(checked).elapsed();
+        if now != known || steady_now() - checked > CHECK_EVERY {
+            (known, checked) = (now, steady_now());
+            let has_led = leading_since.get_or_insert_with(Instant::now).elapsed();
             if let Err(error) = check(&node, has_led).await {
                 tracing::info!(%error, "the records do not have the configuration yet");
                 known = None;

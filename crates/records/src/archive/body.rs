@@ -1,8 +1,6 @@
 //! All rows of one call as one value. Its bytes are stored for years and the rules hash them, so this form never changes: a new one
 //! gets the next number.
 
-use std::collections::BTreeMap;
-
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
@@ -10,11 +8,15 @@ use tandem_center::record::Ended;
 use tandem_center::{Cdr, DialFailure, Direction};
 use tandem_store::all;
 
+use crate::call_rows::IS_CARRIED;
 use crate::query::CdrRow;
 use crate::{dial_failures, unpack};
 
 /// The first byte of a body.
 const FORM: u8 = 1;
+
+/// The same, followed by the places of the notes that are carried. Only a body with such notes has this form.
+const FORM_WITH_CARRIED: u8 = 2;
 
 /// A call as PostgreSQL has it. Its segments and the other columns of `cdr` and `timelines` follow from it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,6 +45,9 @@ pub struct Note {
     pub note: Option<String>,
     /// When, in Unix milliseconds.
     pub at: i64,
+    /// The agent saved a note alone, so the disposition may be a colleague's. Unknown below version 7.
+    #[serde(skip)]
+    pub is_carried: bool,
 }
 
 /// A row of `score`.
@@ -63,10 +68,12 @@ pub fn digest(bytes: &[u8]) -> i64 {
 }
 
 pub(super) fn notes(db: &Connection, call: &str) -> rusqlite::Result<Vec<Note>> {
-    let text = "SELECT log_index, agent, queue, disposition, note, at_ms FROM disposition WHERE call = ?1 ORDER BY log_index";
-    all(db, text, [call], |row| {
-        let (index, agent, queue, disposition, note, at) = row.try_into()?;
-        Ok(Note { index, agent, queue, disposition, note, at })
+    let text = format!(
+        "SELECT log_index, agent, queue, disposition, note, at_ms, {IS_CARRIED} FROM disposition AS its WHERE call = ?1 ORDER BY log_index"
+    );
+    all(db, &text, [call], |row| {
+        let (index, agent, queue, disposition, note, at, is_carried) = row.try_into()?;
+        Ok(Note { index, agent, queue, disposition, note, at, is_carried })
     })
 }
 
@@ -97,13 +104,24 @@ impl Body {
     /// Its bytes.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
-        pack(&(FORM, self))
+        let carried =
+            Vec::from_iter(self.notes.iter().filter(|of| of.is_carried).map(|of| of.index));
+        if carried.is_empty() {
+            pack(&(FORM, self))
+        } else {
+            pack(&(FORM_WITH_CARRIED, self, carried))
+        }
     }
 
     /// None if the bytes are damaged, or of a newer form.
     #[must_use]
     pub fn decode(bytes: &[u8]) -> Option<Self> {
-        postcard::from_bytes(bytes.strip_prefix(&[FORM])?).ok()
+        let Some(rest) = bytes.strip_prefix(&[FORM_WITH_CARRIED]) else {
+            return postcard::from_bytes(bytes.strip_prefix(&[FORM])?).ok();
+        };
+        let (mut body, carried): (Self, Vec<i64>) = postcard::from_bytes(rest).ok()?;
+        body.notes.iter_mut().for_each(|note| note.is_carried = carried.contains(&note.index));
+        Some(body)
     }
 
     /// Removes the customer, as an erasure does on the nodes. It may be repeated.
@@ -128,21 +146,7 @@ impl Body {
 
     /// What [`crate::cdrs`] finds of the same call on the nodes.
     pub(super) fn row(&self) -> rusqlite::Result<CdrRow> {
-        let last = self.notes.last();
-        let latest: BTreeMap<_, _> = self.notes.iter().map(|of| (&of.agent, of.index)).collect();
-        let other_notes = self.notes.iter().filter_map(|other| {
-            let (last, note) = (last?, other.note.as_ref()?);
-            let is_other = other.agent != last.agent && last.note.as_ref() != Some(note);
-            (is_other && !note.is_empty() && latest[&other.agent] == other.index)
-                .then(|| (other.agent.clone(), note.clone()))
-        });
-        Ok(CdrRow {
-            cdr: unpack(&self.record)?,
-            disposition: last
-                .map(|of| (of.disposition.as_str().into(), of.note.as_deref().map(Into::into))),
-            other_notes: other_notes.collect(),
-            scores: self.scores.iter().map(|of| (of.question.clone(), of.score)).collect(),
-            failure: self.failure,
-        })
+        let scores = self.scores.iter().map(|of| (of.question.clone(), of.score)).collect();
+        Ok(CdrRow::new(unpack(&self.record)?, &self.notes, scores, self.failure))
     }
 }

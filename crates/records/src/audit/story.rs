@@ -191,6 +191,8 @@ impl Fold {
             | What::Step { .. }
             | What::ActionFailed { .. }
             | What::Warning { .. }
+            | What::EmergencyCallBack { .. }
+            | What::NetworkSays { .. }
             | What::QueueFull { .. }
             | What::WaitsFor { .. }
             | What::Widened { .. }
@@ -258,6 +260,8 @@ impl Fold {
             | What::Step { .. }
             | What::ActionFailed { .. }
             | What::Warning { .. }
+            | What::EmergencyCallBack { .. }
+            | What::NetworkSays { .. }
             | What::SentOn { .. }
             | What::Recalled { .. }
             | What::Reconnects { .. }

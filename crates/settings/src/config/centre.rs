@@ -1,5 +1,7 @@
 //! The settings that all nodes share: the centre's name, country, time zone and retention.
 
+use std::collections::BTreeMap;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -7,7 +9,7 @@ use super::Config;
 use super::check::Checker;
 use super::numbering::Numbering;
 use super::sections::Records;
-use super::types::ZoneName;
+use super::types::{Dialled, Name, ZoneName};
 
 /// Settings of the whole centre. Once published, they apply to all nodes without a restart.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
@@ -33,6 +35,10 @@ pub struct Centre {
     pub setting_up: bool,
     /// Names and terms that speech recognition should know, the most important first. At most 200.
     pub vocabulary: Vec<VocabularyTerm>,
+    /// The number that emergency calls show, by site, as `{ north = "+49305550112" }`. The site is the person's, or else
+    /// that of the call's node. A phone's own `emergency_caller_id` comes first.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub emergency_caller_ids: BTreeMap<Name, Dialled>,
 }
 
 /// A name or term that speech recognition should know.

@@ -213,6 +213,10 @@ impl<'a> Checker<'a> {
         for (index, key, message) in config.service_problems() {
             self.note(("service", Some(index), key), message);
         }
+        self.check_rewrites(config);
+        if self.problems.is_empty() {
+            self.check_follow_me(config);
+        }
     }
 
     /// A witness calls nobody.

@@ -29,7 +29,7 @@ pub const VOICEMAIL: &str = "voicemail:";
 const KINDS: [&str; 4] = ["queue:", "person:", "flow:", VOICEMAIL];
 
 /// Shorter numbers are never sent to a trunk: they are mistyped or removed extensions, or emergency numbers.
-const OUTSIDE_DIGITS_MIN: usize = 7;
+pub(super) const OUTSIDE_DIGITS_MIN: usize = 7;
 
 /// Own numbers that may lead to each other in a row.
 const CHAIN_MAX: usize = 8;
@@ -40,7 +40,7 @@ const ADDRESSES_MAX: usize = 10;
 tandem_center::diagnostics! {
     mobile_beside_device():
         "a person has either a mobile number or a phone's address: remove one", "手机号码和话机地址只能填写一个";
-    mobile_not_outside(number):
+    pub(super) mobile_not_outside(number):
         "{number} is a number of this centre: a mobile number must lead outside", "{number} 是本中心的号码：手机号码须为外线号码";
     music_invalid(file): "\"{file}\" is not the name of a file among the prompts", "{file} 不是有效的提示音文件名";
     voicemail_addresses_invalid(max):
@@ -185,6 +185,7 @@ impl Config {
             no_answer: route(&person.forward_no_answer),
             signed_out: route(&person.forward_signed_out),
             voicemail: person.voicemail,
+            mobile: person.second_phone(),
         };
         (forwarding != Forwarding::default()).then(|| Box::new(forwarding))
     }

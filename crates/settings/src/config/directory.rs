@@ -30,6 +30,7 @@ use super::distribution::{Class, Member, Ring, pattern, skills};
 use super::entries::{self, Agent, Queue, ScreenAction};
 use super::services::{May, Service};
 use super::trunk::Trunk;
+use super::trunk_rewrite::RewriteRule;
 use super::types::{
     CallsPerSecond, Dialled, KeepDays, Name, Penalty, ServiceCallsMax, SipUri, TrunkCallsMax,
 };
@@ -133,6 +134,7 @@ impl Config {
                 .iter()
                 .map(|service| (service.service_id(), service.config()))
                 .collect(),
+            emergency_caller_ids: self.emergency_caller_ids().map(Arc::new),
             numbering: Some(Arc::new(self.numbering().rule())),
         }
     }
@@ -356,6 +358,7 @@ fn trunk_config(trunk: &Trunk) -> TrunkConfig {
         failover: trunk.failover.iter().map(|status| status.get()).collect(),
         incoming: limits(trunk.calls_in_max, trunk.calls_in_per_second),
         outgoing: limits(trunk.calls_out_max, trunk.calls_out_per_second),
+        rewrites: trunk.rewrite.iter().map(RewriteRule::of_directory).collect(),
     }
 }
 

@@ -376,10 +376,17 @@ pub struct Agent {
     pub queues: Vec<Name>,
     /// The phone's address; without it, the place from which `id` registered.
     pub device: Option<SipUri>,
-    /// A number outside, as an agent would dial it, at which the person works instead of at a SIP phone. It is called
-    /// through a trunk, and the person presses 1 to take each call.
+    /// A number outside, as an agent would dial it, that is the person's only phone, for all their calls. It is called
+    /// through a trunk, and the person presses 1 to take each call. For a mobile beside a phone, see `follow_me`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mobile: Option<Dialled>,
+    /// A mobile that rings in addition to the person's phone, for direct calls only, and also while they are signed
+    /// out. Write it as an agent would dial it. The person presses 1 to take the call.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub follow_me: Option<Dialled>,
+    /// Whether `follow_me` rings only after the phone has rung in vain. Otherwise both ring together.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub follow_me_after_phone: bool,
     /// Where direct calls go while the person is in another call, or when they decline.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub forward_busy: Option<Destination>,
@@ -397,6 +404,9 @@ pub struct Agent {
     pub voicemail_by_email: bool,
     /// The number shown to people whom this person calls; without it, the trunk's.
     pub shows: Option<Dialled>,
+    /// The number shown on emergency calls from the person's own phone; without it, that of their site.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub emergency_caller_id: Option<Dialled>,
     /// What takes an offered call.
     #[serde(default)]
     pub answers_on: AnswersOn,
@@ -430,6 +440,9 @@ pub struct Phone {
     pub password_file: Option<PathBuf>,
     /// Its address; without it, the place from which it registered.
     pub device: Option<SipUri>,
+    /// The number shown on emergency calls from this phone, whoever uses it; without it, that of the site.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub emergency_caller_id: Option<Dialled>,
 }
 
 /// Agents with numbered names, as for a load test: `prefix = "agent"`, `first = 1`,
@@ -495,12 +508,15 @@ impl AgentRange {
                 queues: self.queues.clone(),
                 device: device.transpose().ok()?,
                 mobile: None,
+                follow_me: None,
+                follow_me_after_phone: false,
                 forward_busy: None,
                 forward_no_answer: None,
                 forward_signed_out: None,
                 voicemail: false,
                 voicemail_by_email: false,
                 shows: None,
+                emergency_caller_id: None,
                 answers_on: self.answers_on,
                 always_ready: self.always_ready,
                 skills: self.skills.clone(),

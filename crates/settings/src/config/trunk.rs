@@ -11,6 +11,7 @@ use super::media::Codec;
 use super::messages;
 use super::spoken::asks_for_tls;
 use super::trunk_headers::{Header, headers_in, headers_out};
+use super::trunk_rewrite::RewriteRule;
 use super::types::{
     AccountSeconds, CallsPerSecond, Dialled, EmergencyNumber, Host, Name, ProbeMisses,
     ProbeSeconds, RefuseStatus, ResponseSeconds, RingSeconds, Secret, SipUri, Source,
@@ -179,6 +180,9 @@ pub struct Trunk {
     /// What is put in front of the number after that, such as `+`.
     #[serde(default)]
     pub add_prefix: String,
+    /// Rules that then change the number by pattern.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub rewrite: Vec<RewriteRule>,
     /// The emergency numbers that this provider connects, such as `["112", "110"]`. Staff reach them with or without
     /// `prefix`, whatever the limits, and supervisors are alerted. If no trunk lists any, Tandem guesses and warns.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -204,7 +208,8 @@ pub struct Trunk {
     #[serde(default)]
     pub identity: Identity,
     /// How the provider is told which number forwards a call from outside: `diversion`,
-    /// `history-info`, or `unsaid`. Many show the original caller's number only with it.
+    /// `history-info`, or `unsaid`. With the first two, such a call shows the original caller's
+    /// number in place of `shows`.
     #[serde(default)]
     pub forwarded: Forwarded,
     /// How keys are sent to it: `agreed` by its SDP, as telephone-events or else as tones; or `info`,
@@ -224,7 +229,7 @@ pub struct Trunk {
     /// desk shows them to administrators.
     #[serde(default)]
     pub headers: Vec<Header>,
-    /// Headers of its incoming calls that become variables of the flow, as `{ "X-Customer" = "customer" }`: at most 8.
+    /// Headers of its incoming calls, and of its REFERs, that become variables of the call, as `{ "X-Customer" = "customer" }`: at most 8.
     /// User-to-User is decoded to text. A value of more than 256 bytes is dropped and logged.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "headers_in")]
     pub headers_in: BTreeMap<String, String>,

@@ -72,7 +72,7 @@ fn canonical(name: HeaderName, text: &str) -> String {
     if name == HeaderName::Other { text } else { name.as_str() }.to_owned()
 }
 
-fn is_end_to_end(name: HeaderName) -> bool {
+pub(crate) fn is_end_to_end(name: HeaderName) -> bool {
     matches!(
         name,
         HeaderName::AcceptLanguage

@@ -135,6 +135,13 @@ impl Leg {
         self.line.release_ack();
     }
 
+    /// After [`Self::restore`]: the far end may still wait for the ACK of its answer, and would refuse a re-INVITE until then.
+    pub fn repeat_ack(&mut self) {
+        if let Some(talking) = talking(&mut self.phase) {
+            self.line.repeat_ack(&talking.dialog);
+        }
+    }
+
     /// Answers the far end's BYE.
     pub fn accept_bye(&mut self, now: Instant) -> Result<(), WrongState> {
         let now = self.clock.read(now);

@@ -146,6 +146,8 @@ pub struct Refer {
     pub replaces: Option<Replaces>,
     /// The value of `Referred-By` (RFC 3892).
     pub referred_by: Option<String>,
+    /// What it says for the new call: the headers in the URI, and then those of the REFER that are not about its own dialog.
+    pub headers: Vec<(String, Vec<u8>)>,
 }
 
 /// The value of a Replaces header (RFC 3891).

@@ -11,6 +11,7 @@ use super::{
     line::{Draft, Line, Purpose},
 };
 use crate::{
+    b2bua::is_end_to_end,
     dialog::Dialog,
     transaction::{Moment, TransactionKey},
     wire::{Abilities, HeaderName, Method, NameAddr, Request, reason_phrase, validate_request},
@@ -151,8 +152,8 @@ impl Transfer {
         let (key, request) = asked;
         let refer = match self {
             // One at a time.
-            Self::Asked { .. } => Err(491),
-            Self::None | Self::Accepted => refer(request).ok_or(400),
+            Self::Asked { .. } | Self::Accepted => Err(491),
+            Self::None => refer(request).ok_or(400),
         };
         match refer {
             Ok(refer) => {
@@ -205,7 +206,8 @@ impl Transfer {
             return false;
         }
         let state = if status < 200 {
-            "active;expires=60"
+            // Longer than a target rings, also after a failover to another trunk.
+            "active;expires=300"
         } else {
             *self = Self::None;
             "terminated;reason=noresource"
@@ -237,10 +239,16 @@ fn refer(request: &Request) -> Option<Refer> {
     let uri = NameAddr::parse(value).ok()?.uri();
     // One that cannot be read is not as if there were none: that is another transfer.
     let replaces = match uri.headers().find(|(name, _)| name.eq_ignore_ascii_case("Replaces")) {
-        Some((_, value)) => Some(parse_replaces(&unescape(value))?),
+        Some((_, value)) => Some(parse_replaces(&text(&unescape(value)))?),
         None => None,
     };
+    let in_uri = uri.headers().map(|(name, value)| (text(&unescape(name)), unescape(value)));
+    let own = request.headers().filter(|(name, ..)| {
+        matches!(name, HeaderName::Other | HeaderName::ReferredBy) || is_end_to_end(*name)
+    });
+    let own = own.map(|(_, name, value)| (name.to_owned(), value.to_vec()));
     Some(Refer {
+        headers: in_uri.chain(own).collect(),
         target: uri.without_headers().as_str().to_owned(),
         replaces,
         referred_by: request.header(HeaderName::ReferredBy).map(text),
@@ -268,7 +276,7 @@ pub(super) fn parse_replaces(value: &str) -> Option<Replaces> {
 }
 
 /// Resolves `%xx`. What is no escape stays.
-fn unescape(text: &str) -> String {
+fn unescape(text: &str) -> Vec<u8> {
     let mut out = Vec::with_capacity(text.len());
     let mut rest = text.as_bytes();
     while let [first, after @ ..] = rest {
@@ -279,5 +287,5 @@ fn unescape(text: &str) -> String {
         out.push(escaped.unwrap_or(*first));
         rest = if escaped.is_some() { &after[2..] } else { after };
     }
-    compose::text(&out)
+    out
 }

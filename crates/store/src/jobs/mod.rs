@@ -2,8 +2,9 @@
 //!
 //! A job is a row with a cursor. The job leader proposes one step after the other and keeps nothing, so any node can
 //! continue. A feature implements [`Job`] and lists it in [`crate::Rules::JOBS`]. `rules` has the commands and the
-//! states of a job, and `query` reads jobs. Jobs exist from cluster version 5.
+//! states of a job, `query` reads jobs, and `pace` decides how many steps one command does. Jobs exist from cluster version 5.
 
+mod pace;
 mod query;
 mod rules;
 #[cfg(test)]
@@ -13,11 +14,12 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tandem_center::directory::Role;
 
+pub use self::pace::Pace;
 pub use self::query::{
     JobRow, JobState, JobView, ask_between_imports, counts, is_committed, list, next_step, read,
     runnable, trouble, unfinished,
 };
-pub use self::rules::{JobCommand, Jobs, NewJob};
+pub use self::rules::{CHUNK_BYTES, JobCommand, Jobs, NewJob};
 use crate::{Failure, Transaction, all, json};
 
 /// The first version of the cluster that has jobs.
@@ -39,7 +41,8 @@ pub trait Job: 'static {
     /// The result, which the owner and administrators can read.
     type Output: Serialize + DeserializeOwned;
 
-    /// Does one step, in the name of the job's owner. Bound it by counts, to about 50 ms.
+    /// Does one step, in the name of the job's owner. Bound it by counts, to a few milliseconds. While steps raise
+    /// [`Step::done`], one command may do several of them, so they cannot count on a log index of their own.
     ///
     /// # Errors
     /// Before the commit, the job is undone and fails. After it, the step is rolled back and retried, except that
@@ -97,9 +100,18 @@ pub struct Step<'a> {
     pub prepared: &'a [u8],
     input: Option<i64>,
     is_committed: bool,
+    /// The steps that the command has left, including this one, and how many of them this one does.
+    left: u32,
+    taken: u32,
 }
 
 impl Step<'_> {
+    /// Returns how many steps the command has left, including this one, for a job that is faster if it does them all at once.
+    pub fn take_all(&mut self) -> usize {
+        self.taken = self.left;
+        self.left as usize
+    }
+
     /// Marks the point of no return: from here on the job cannot be cancelled, and runs to its end.
     pub fn commit(&mut self) {
         self.is_committed = true;

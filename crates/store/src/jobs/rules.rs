@@ -17,7 +17,7 @@ use crate::events::Audience;
 use crate::{Failure, Rules, Transaction, json};
 
 /// Bytes of input in one command. Each chunk delays the call commands behind it in the log.
-const CHUNK_BYTES: usize = 256 << 10;
+pub const CHUNK_BYTES: usize = 256 << 10;
 
 /// Chunks of input that one command deletes.
 const CHUNKS_DELETED_MAX: usize = 64;
@@ -54,6 +54,10 @@ pub enum JobCommand {
     Cancel { job: i64 },
     /// Records in the access log that somebody reads one job, or the list.
     Read { job: Option<i64> },
+    /// Like `Step`, but does up to `count` steps, for which nothing is prepared. Since version 7.
+    Steps { job: i64, steps: i64, count: u32 },
+    /// Stores parts of an input that are one chunk each, from the part `first` on. Since version 7.
+    UploadParts { input: i64, first: u32, parts: Vec<Wire> },
 }
 
 /// A job that is to be started.
@@ -77,6 +81,12 @@ impl JobCommand {
     #[must_use]
     pub fn step(job: &JobRow, prepared: &[u8]) -> Self {
         Self::Step { job: job.view.id, steps: job.steps, prepared: prepared.into() }
+    }
+
+    /// The next steps of a job, for which nothing is prepared. Since version 7.
+    #[must_use]
+    pub fn steps(job: &JobRow, count: u32) -> Self {
+        Self::Steps { job: job.view.id, steps: job.steps, count }
     }
 
     /// The commands that upload one part of an input, which is JSON.
@@ -109,7 +119,9 @@ impl Rules for Jobs {
         match command {
             JobCommand::Start { .. } => Care::Once,
             JobCommand::Upload { .. }
+            | JobCommand::UploadParts { .. }
             | JobCommand::Step { .. }
+            | JobCommand::Steps { .. }
             | JobCommand::Stalled { .. }
             | JobCommand::Cancel { .. }
             | JobCommand::Read { .. } => Care::Repeatable,
@@ -118,9 +130,11 @@ impl Rules for Jobs {
 
     fn describe(command: &JobCommand) -> (String, String) {
         let (verb, about) = match command {
-            JobCommand::Upload { .. } => ("upload", String::new()),
+            JobCommand::Upload { .. } | JobCommand::UploadParts { .. } => ("upload", String::new()),
             JobCommand::Start { job, .. } => ("start", format!("{} {}", job.kind, job.about)),
-            JobCommand::Step { job, .. } => ("step", job.to_string()),
+            JobCommand::Step { job, .. } | JobCommand::Steps { job, .. } => {
+                ("step", job.to_string())
+            }
             JobCommand::Stalled { job, .. } => ("stalled", job.to_string()),
             JobCommand::Cancel { job } => ("cancel", job.to_string()),
             JobCommand::Read { job: Some(job) } => ("looked", job.to_string()),
@@ -132,18 +146,17 @@ impl Rules for Jobs {
     fn apply(tx: &Transaction<'_>, command: JobCommand) -> Result<i64, Failure> {
         match command {
             JobCommand::Upload { input, part, chunk, content } => {
-                let text = "INSERT OR IGNORE INTO job_input VALUES (NULL, ?1, ?2, ?3, ?4)";
-                tx.run(text, (input, part, chunk, &*content.0))?;
-                // A chunk that was proposed twice may arrive after the start.
-                if !tx.db.prepare_cached("SELECT 1 FROM job WHERE input = ?1")?.exists([input])? {
-                    delete_input_at(tx, input, tx.at + INPUT_KEPT_MS)?;
-                }
-                Ok(0)
+                store(tx, input, [(part, chunk, content)])
+            }
+            JobCommand::UploadParts { input, first, parts } => {
+                store(tx, input, (first..).zip(parts).map(|(part, content)| (part, 0, content)))
             }
             JobCommand::Start { job, input, chunks } => start_upload(tx, &job, input, chunks),
             JobCommand::Step { job, steps, prepared } => {
-                let row = query::read(tx.db, job)?.filter(|row| row.steps == steps);
-                row.map_or(Ok(()), |row| advance(tx, row, &prepared.0)).map(|()| job)
+                advance(tx, (job, steps), &prepared.0, 1).map(|()| job)
+            }
+            JobCommand::Steps { job, steps, count } => {
+                advance(tx, (job, steps), &[], count).map(|()| job)
             }
             JobCommand::Stalled { job, why } => {
                 let text = "UPDATE job SET error = ?2 WHERE id = ?1 AND state = 'running'";
@@ -196,6 +209,23 @@ impl Transaction<'_> {
         })?;
         if has_succeeded { Ok(()) } else { Ok(undone?) }
     }
+}
+
+/// Each chunk comes with its part and its place in that part.
+fn store(
+    tx: &Transaction<'_>,
+    input: i64,
+    chunks: impl IntoIterator<Item = (u32, u32, Wire)>,
+) -> Result<i64, Failure> {
+    for (part, chunk, content) in chunks {
+        let text = "INSERT OR IGNORE INTO job_input VALUES (NULL, ?1, ?2, ?3, ?4)";
+        tx.run(text, (input, part, chunk, &*content.0))?;
+    }
+    // A chunk that was proposed twice may arrive after the start.
+    if !tx.db.prepare_cached("SELECT 1 FROM job WHERE input = ?1")?.exists([input])? {
+        delete_input_at(tx, input, tx.at + INPUT_KEPT_MS)?;
+    }
+    Ok(0)
 }
 
 fn start_upload(
@@ -262,7 +292,15 @@ fn cancel(tx: &Transaction<'_>, id: i64) -> Result<(), Failure> {
     }
 }
 
-fn advance(tx: &Transaction<'_>, mut job: JobRow, prepared: &[u8]) -> Result<(), Failure> {
+fn advance(
+    tx: &Transaction<'_>,
+    (id, steps): (i64, i64),
+    prepared: &[u8],
+    count: u32,
+) -> Result<(), Failure> {
+    let Some(mut job) = query::read(tx.db, id)?.filter(|job| job.steps == steps) else {
+        return Ok(());
+    };
     let (rules, kind) = kind_of(tx, &job.view.kind)?;
     let owner = job.view.owner.clone();
     let own = Transaction { by: owner.as_deref().zip(job.role), ..tx.of_feature(rules) };
@@ -270,14 +308,34 @@ fn advance(tx: &Transaction<'_>, mut job: JobRow, prepared: &[u8]) -> Result<(),
     let is_waiting = tx.db.prepare_cached(older)?.exists((kind.name, job.view.id))?;
     let obstacle = match job.view.state {
         JobState::Running if is_waiting => return Ok(()),
-        JobState::Running => run(&own, kind, &mut job, prepared)?,
+        JobState::Running => run_several(&own, kind, &mut job, prepared, count)?,
         JobState::Undoing => undo(&own, kind, &mut job)?,
         JobState::Done | JobState::Failed | JobState::Cancelled => return Ok(()),
     };
-    job.steps += 1;
     save(tx, &job)?;
     // The job leader pauses after a refusal.
     obstacle.map_or(Ok(()), |error| Err(Failure::Noted(error)))
+}
+
+/// Does up to `count` steps. It stops where the work may change its kind and cost: at the commit, and at a step without progress.
+fn run_several(
+    tx: &Transaction<'_>,
+    kind: &JobKind,
+    job: &mut JobRow,
+    prepared: &[u8],
+    count: u32,
+) -> rusqlite::Result<Option<ErrorBody>> {
+    let end = job.steps + i64::from(count.max(1));
+    loop {
+        let (done, was_committed, left) = (job.view.done, job.is_committed, end - job.steps);
+        let obstacle = run(tx, kind, job, prepared, left as u32)?;
+        let goes_on = job.view.state == JobState::Running
+            && job.view.done > done
+            && job.is_committed == was_committed;
+        if !goes_on || job.steps >= end {
+            return Ok(obstacle);
+        }
+    }
 }
 
 /// Returns the error of a step that has to be repeated.
@@ -286,16 +344,26 @@ fn run(
     kind: &JobKind,
     job: &mut JobRow,
     prepared: &[u8],
+    left: u32,
 ) -> rusqlite::Result<Option<ErrorBody>> {
-    let JobRow { view, input, is_committed, cursor, .. } = job;
-    let (done, total, input) = (view.done, view.total, *input);
-    let mut step = Step { job: view.id, done, total, prepared, input, is_committed: *is_committed };
+    let JobRow { view, input, is_committed, cursor, steps, .. } = job;
+    let mut step = Step {
+        job: view.id,
+        done: view.done,
+        total: view.total,
+        prepared,
+        input: *input,
+        is_committed: *is_committed,
+        left,
+        taken: 1,
+    };
     let mut is_final = false;
     let next = tx.atomically(|| {
         let next = (kind.step)(tx, &mut step, cursor);
         is_final = matches!(next, Err(Failure::Noted(_)));
         next
     })?;
+    *steps += i64::from(step.taken);
     match next {
         Ok(next) => {
             (view.done, view.total, view.error) = (step.done, step.total.max(step.done), None);
@@ -330,6 +398,7 @@ fn undo(
         0 => Ok(true),
         _ => tx.atomically(|| (kind.undo)(tx, view.id, cursor))?,
     };
+    *steps += 1;
     match is_undone {
         Ok(false) => view.updated = tx.at,
         Ok(true) if view.error.is_some() => (view.state, view.updated) = (JobState::Failed, tx.at),

@@ -1,5 +1,7 @@
 //! A job that copies numbers from its input into a table, through every state.
 
+use std::time::Duration;
+
 use rusqlite::Connection;
 use serde_json::json;
 use tandem_center::{AgentId, Millis, Record};
@@ -29,6 +31,42 @@ fn a_job_runs_step_by_step_and_a_repeated_step_is_done_once() {
     assert_eq!((job.state, job.result, job.error), (JobState::Done, Some(json!("sue")), None));
     assert_eq!((log.numbers(), counts(&log.db).unwrap().len()), (vec![1, 2], 1));
     assert_eq!(log.sends("sue", &JobCommand::Cancel { job: id }), Err(errors::job_finished()));
+}
+
+#[test]
+fn a_command_does_several_steps_once_and_stops_at_the_commit_at_an_error_and_at_the_end() {
+    let mut log = Log::new();
+    let id = log.starts(&[1, 2, 3, 4, COMMITS, 5, 6, FAILS]).unwrap();
+    let next = |log: &Log| JobCommand::steps(&log.row(id), 3);
+    let first = next(&log);
+    assert_eq!([log.sends("", &first), log.sends("", &first)], [Ok(id), Ok(id)]);
+    assert_eq!(log.numbers(), [1, 2, 3]);
+    log.sends("", &next(&log)).unwrap();
+    assert_eq!(log.numbers(), [1, 2, 3, 4, COMMITS]);
+    assert_eq!(log.sends("", &next(&log)).unwrap_err().message, "wrong");
+    assert_eq!((log.numbers(), log.job(id).done), (vec![1, 2, 3, 4, COMMITS, 5, 6], 7));
+
+    let mut log = Log::new();
+    let parts = vec![b"1".to_vec().into(), b"2".to_vec().into()];
+    log.sends("sue", &JobCommand::UploadParts { input: -1, first: 0, parts }).unwrap();
+    let start = JobCommand::Start { job: NewJob::of::<Copying>("", 2, &0), input: -1, chunks: 2 };
+    let id = log.sends("sue", &start).unwrap();
+    log.sends("", &JobCommand::steps(&log.row(id), 8)).unwrap();
+    assert_eq!((log.numbers(), log.job(id).state), (vec![1, 2], JobState::Done));
+}
+
+#[test]
+fn the_number_of_steps_follows_the_time_of_the_last_command() {
+    let mut log = Log::new();
+    let id = log.starts(&[]).unwrap();
+    let before = log.row(id);
+    let next = |steps, ms, is_committed| {
+        let now = JobRow { steps, is_committed, ..before.clone() };
+        Pace::new(&before, Duration::from_millis(ms)).steps(&now)
+    };
+    let after = [(0, 0), (1, 0), (1, 18), (3, 2), (4, 20), (4, 40), (4, 900), (8, 2)];
+    assert_eq!(after.map(|(steps, ms)| next(steps, ms, false)), [1, 2, 1, 6, 4, 2, 1, 8]);
+    assert_eq!(next(8, 2, true), 1);
 }
 
 #[test]
@@ -240,8 +278,12 @@ impl Log {
         self.applies::<Deadlines>("", &()).unwrap();
     }
 
+    fn row(&self, id: i64) -> JobRow {
+        read(&self.db, id).unwrap().unwrap()
+    }
+
     fn job(&self, id: i64) -> JobView {
-        read(&self.db, id).unwrap().unwrap().view
+        self.row(id).view
     }
 
     fn numbers(&self) -> Vec<i64> {

@@ -1,115 +1,130 @@
-//! Writes every workbook (XLSX) that Tandem exports.
+//! Writes every workbook (XLSX) that Tandem exports. Rows are compressed as they come, and a full sheet continues on the next one.
 
-use std::io::Write;
-use std::path::Path;
-
-pub use rust_xlsxwriter::XlsxError;
-use rust_xlsxwriter::{ExcelDateTime, Format, Workbook};
+use rust_xlsxwriter::{ExcelDateTime, Format, Workbook, XlsxError};
+use tandem_protocol::error::{ErrorBody, Unavailable};
 
 use super::escape::harmless;
+use super::export_cell_too_long;
+use super::source::{Head, Kind, Row};
+use super::writer::Pieces;
 
-/// A cell. Times and durations are in days, and times count from the end of 1899.
-#[derive(Debug)]
-pub enum Cell {
-    /// A workbook never computes a text, but people copy it or save it as CSV. So it is made [`harmless`].
-    Text(String),
-    /// A phone number or an amount, as a text that keeps its sign without an apostrophe.
-    Digits(String),
-    /// A number that a spreadsheet can add up.
-    Number(f64),
-    /// A time that is shown to the minute.
-    Minute(f64),
-    /// A time that is shown to the second.
-    Second(f64),
-    /// Hours, minutes and seconds.
-    Duration(f64),
+/// The rows of a sheet in Excel, with the headings.
+const SHEET_ROWS_MAX: u32 = 1_048_576;
+
+/// The XML of a sheet. From 4 GiB on it would need ZIP64, which not all spreadsheets read.
+const SHEET_BYTES_MAX: u64 = 7 << 29;
+
+/// The XML around a cell's text, at most.
+const CELL_XML_BYTES: usize = 90;
+
+/// Faster than the default, and the level that Excel uses.
+const COMPRESSION_LEVEL: u8 = 3;
+
+/// In characters: a date with its time.
+const WIDTH: u8 = 19;
+
+pub(super) struct Book {
+    workbook: Workbook,
+    pieces: Pieces,
+    head: Head,
+    /// For headings, texts, minutes, seconds and durations.
+    formats: [Format; 5],
+    sheets: usize,
+    /// What the last sheet has, and what it may have: rows and bytes.
+    used: (u32, u64),
+    pub(super) room: (u32, u64),
 }
 
-/// Writes a workbook of one sheet, whose first row is its heading. `widths` has columns and their characters. Rows go to a
-/// file without a name in `folder` as they come.
-///
-/// # Errors
-/// That of a row, or a file cannot be written.
-pub fn write<E: From<XlsxError>>(
-    name: &str,
-    widths: impl Iterator<Item = (u16, u8)>,
-    rows: impl Iterator<Item = Result<Vec<Cell>, E>>,
-    folder: &Path,
-    to: impl Write + Send,
-) -> Result<(), E> {
-    let mut workbook = Workbook::new();
-    workbook.set_tempdir(folder)?;
-    let sheet = workbook.add_worksheet_with_constant_memory()?;
-    sheet.set_name(name)?;
-    sheet.set_freeze_panes(1, 0)?;
-    for (column, width) in widths {
-        sheet.set_column_width(column, width)?;
+impl Book {
+    pub(super) fn new(head: Head) -> Result<Self, ErrorBody> {
+        let (mut workbook, pieces) = (Workbook::new(), Pieces::default());
+        workbook.set_zip_compression_level(COMPRESSION_LEVEL);
+        workbook.save_to_writer_start(pieces.clone()).map_err(not_written)?;
+        let [text, minute, second, duration] =
+            ["@", "yyyy-mm-dd hh:mm", "yyyy-mm-dd hh:mm:ss", "[h]:mm:ss"]
+                .map(|code| Format::new().set_num_format(code));
+        let formats = [Format::new().set_bold(), text, minute, second, duration];
+        let room = (SHEET_ROWS_MAX, SHEET_BYTES_MAX);
+        let mut book = Self { workbook, pieces, head, formats, sheets: 0, used: (0, 0), room };
+        book.add_sheet().map_err(not_written)?;
+        Ok(book)
     }
-    let bold = Format::new().set_bold();
-    let [words, minute, second, duration] =
-        ["@", "yyyy-mm-dd hh:mm", "yyyy-mm-dd hh:mm:ss", "[h]:mm:ss"]
-            .map(|code| Format::new().set_num_format(code));
-    for (line, row) in (0..).zip(rows) {
-        let words = if line == 0 { &bold } else { &words };
-        for (column, cell) in (0..).zip(row?) {
-            match cell {
-                Cell::Text(text) | Cell::Digits(text) if text.is_empty() => continue,
-                Cell::Text(text) => sheet.write_with_format(line, column, harmless(&text), words),
-                Cell::Digits(text) => sheet.write_with_format(line, column, text, words),
-                Cell::Number(number) => sheet.write_number(line, column, number),
-                Cell::Minute(days) => sheet.write_with_format(line, column, days, &minute),
-                Cell::Second(days) => sheet.write_with_format(line, column, days, &second),
-                Cell::Duration(days) => sheet.write_with_format(line, column, days, &duration),
-            }?;
+
+    pub(super) fn write(&mut self, rows: &[Row], is_last: bool) -> Result<Vec<u8>, ErrorBody> {
+        for row in rows {
+            let bytes = row.iter().map(|text| xml_bytes(text) as u64).sum::<u64>();
+            if self.used.0 == self.room.0 || self.used.1 + bytes > self.room.1 {
+                self.add_sheet().map_err(not_written)?;
+            }
+            for (column, text) in (0..).zip(row).filter(|(_, text)| !text.is_empty()) {
+                self.add_cell(column, text).map_err(|error| {
+                    if matches!(error, XlsxError::MaxStringLengthExceeded) {
+                        let heading = &self.head.headings[usize::from(column)];
+                        export_cell_too_long(self.used.0 + 1, heading)
+                    } else {
+                        not_written(error)
+                    }
+                })?;
+            }
+            self.used = (self.used.0 + 1, self.used.1 + bytes);
         }
+        if is_last {
+            self.workbook.save_to_writer_finish().map_err(not_written)?;
+        }
+        Ok(self.pieces.take())
     }
-    Ok(workbook.save_to_writer(to)?)
-}
 
-/// A workbook of one sheet in which every cell is a text, so that no number loses its zeros, but
-/// for the columns of `times`, written as `2026-12-24 08:00`. The first row is its heading. Rows
-/// go to a file without a name in `folder` as they come.
-///
-/// # Errors
-/// That file cannot be written.
-pub fn of(
-    name: &str,
-    rows: impl Iterator<Item = Vec<impl AsRef<str>>>,
-    times: &[u16],
-    folder: &Path,
-) -> Result<Vec<u8>, XlsxError> {
-    with_numbers(name, rows, (times, &[]), folder)
-}
-
-/// The same, with some columns as numbers that a spreadsheet can add up.
-///
-/// # Errors
-/// The file for the rows cannot be written.
-pub fn with_numbers(
-    name: &str,
-    rows: impl Iterator<Item = Vec<impl AsRef<str>>>,
-    (times, numbers): (&[u16], &[u16]),
-    folder: &Path,
-) -> Result<Vec<u8>, XlsxError> {
-    let cell = |line: usize, column: u16, text: &str| {
-        if line > 0
-            && times.contains(&column)
-            && let Ok(time) = ExcelDateTime::parse_from_str(text)
-        {
-            Cell::Minute(time.to_excel())
-        } else if numbers.contains(&column)
-            && let Ok(number) = text.parse()
-        {
-            Cell::Number(number)
-        } else if text.chars().all(|c| c.is_ascii_digit() || "+-.,%() ".contains(c)) {
-            Cell::Digits(text.to_owned())
-        } else {
-            Cell::Text(text.to_owned())
+    fn add_sheet(&mut self) -> Result<(), XlsxError> {
+        (self.sheets, self.used) = (self.sheets + 1, (1, 0));
+        let Head { title, headings, kinds, is_wide, .. } = &self.head;
+        let sheet = self.workbook.add_worksheet_with_streaming()?;
+        let name =
+            if self.sheets == 1 { title.clone() } else { format!("{title} {}", self.sheets) };
+        sheet.set_name(name)?.set_freeze_panes(1, 0)?;
+        for (column, kind) in (0..).zip(kinds) {
+            if *is_wide || matches!(kind, Kind::Minute | Kind::Second) {
+                sheet.set_column_width(column, WIDTH)?;
+            }
         }
-    };
-    let rows = rows.enumerate().map(|(line, row)| {
-        Ok((0..).zip(row).map(|(column, text)| cell(line, column, text.as_ref())).collect())
-    });
-    let mut file = Vec::new();
-    write(name, times.iter().map(|column| (*column, 17)), rows, folder, &mut file).map(|()| file)
+        for (column, heading) in (0..).zip(headings) {
+            sheet.write_with_format(0, column, harmless(heading), &self.formats[0])?;
+        }
+        Ok(())
+    }
+
+    fn add_cell(&mut self, column: u16, text: &str) -> Result<(), XlsxError> {
+        let (line, sheet) = (self.used.0, self.workbook.worksheet_from_index(self.sheets - 1)?);
+        let [_, words, minute, second, duration] = &self.formats;
+        let time = || ExcelDateTime::parse_from_str(text).ok().map(|time| time.to_excel());
+        let kind = self.head.kinds.get(usize::from(column)).copied().unwrap_or(Kind::Text);
+        let (number, format) = match kind {
+            Kind::Text | Kind::Escaped => (None, None),
+            Kind::Number => (text.parse::<f64>().ok(), None),
+            Kind::Minute => (time(), Some(minute)),
+            Kind::Second => (time(), Some(second)),
+            Kind::Duration => (time(), Some(duration)),
+        };
+        let is_digits = || text.chars().all(|c| c.is_ascii_digit() || "+-.,%() ".contains(c));
+        match (number, format) {
+            (Some(number), Some(format)) => sheet.write_with_format(line, column, number, format),
+            (Some(number), None) => sheet.write_number(line, column, number),
+            (None, _) if kind != Kind::Escaped && is_digits() => {
+                sheet.write_with_format(line, column, text, words)
+            }
+            // A workbook never computes a text, but people copy it or save it as CSV.
+            (None, _) => sheet.write_with_format(line, column, harmless(text), words),
+        }
+        .map(drop)
+    }
+}
+
+/// At most what a cell takes in a sheet. An escaped character has up to seven bytes.
+fn xml_bytes(text: &str) -> usize {
+    let escaped = text.bytes().filter(|byte| *byte < b' ' || b"&<>_;".contains(byte)).count();
+    if text.is_empty() { 0 } else { CELL_XML_BYTES + text.len() + 6 * escaped }
+}
+
+fn not_written(error: XlsxError) -> ErrorBody {
+    tracing::error!(%error, "a workbook cannot be written");
+    Unavailable::Store.into()
 }

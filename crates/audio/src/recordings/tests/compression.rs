@@ -5,14 +5,14 @@ use tandem_files::{FileKeys, key_of};
 use super::*;
 
 /// A node that compresses at once. Its workers run only while a test waits for something.
-fn node(data: &Path, rows: &Arc<Rows>, store_as: StoreAs) -> Arc<Recordings> {
+pub(super) fn node(data: &Path, rows: &Arc<Rows>, store_as: StoreAs) -> Arc<Recordings> {
     let (files, key) = (Files::alone(data), data.join("key"));
     files.use_keys(FileKeys::read(key.exists().then_some(&*key), &[]).unwrap());
     let converting = Converting { store_as, compress_after: Duration::ZERO, ..Default::default() };
     Recordings::open(files, rows.clone(), data.join("r"), data, converting).unwrap()
 }
 
-async fn runs_until(node: &Arc<Recordings>, mut holds: impl FnMut() -> bool) {
+pub(super) async fn runs_until(node: &Arc<Recordings>, mut holds: impl FnMut() -> bool) {
     tokio::select! {
         () = Arc::clone(node).maintain() => (),
         () = until(|| node.folder.unlisted() == 0 && holds()) => (),
@@ -29,7 +29,7 @@ fn files(data: &Path) -> String {
 }
 
 /// A buzz on one channel, and silence on the other.
-fn buzz(rate_hz: usize, seconds: usize, side: usize) -> Vec<i16> {
+pub(super) fn buzz(rate_hz: usize, seconds: usize, side: usize) -> Vec<i16> {
     let sample = |n: usize| (n / 2 * 125 % rate_hz * 8_000 / rate_hz) as i16 - 4_000;
     (0..rate_hz * seconds * 2).map(|n| if n % 2 == side { sample(n) } else { 0 }).collect()
 }
@@ -40,7 +40,7 @@ fn records(node: &Recordings, data: &Path, name: &str) {
     node.hear(&PortEvent::RecordingEnded { key, path });
 }
 
-async fn compresses(node: &Arc<Recordings>) -> io::Result<Outcome> {
+pub(super) async fn compresses(node: &Arc<Recordings>) -> io::Result<Outcome> {
     node.compress_all(&["r".to_owned()]).await.remove(0)
 }
 

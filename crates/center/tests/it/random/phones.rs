@@ -3,7 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use tandem_center::directory::Forwarding;
+use tandem_center::audit::check_desks;
+use tandem_center::directory::{Forwarding, Mobile};
 use tandem_center::flow::IvrResult;
 use tandem_center::version::NEWEST;
 use tandem_center::{
@@ -18,8 +19,13 @@ const SEEDS: u64 = 12;
 const SEEDS_MAX: u64 = 200;
 const STEPS: u64 = 1_500;
 
-const CODES: [&str; 10] = ["*45", "*45", "*46", "*47", "*8", "*8", "**bob", "*85", "*851", "*97"];
-const TO_REACH: [&str; 10] = [
+const CODES: [&str; 14] = [
+    "*45", "*45", "*46", "*47", "*8", "*8", "**bob", "*85", "*851", "*97", "*98bob", "*72bob",
+    "*73", "*73",
+];
+const TO_REACH: [&str; 12] = [
+    "rang on for a customer",
+    "answered on a second phone",
     "kept for a queue",
     "unreachable",
     "forwarded",
@@ -38,10 +44,25 @@ fn with_phones(mut all: Directory) -> Directory {
     let (to, sales) = (|name| Some(Route::Agent(agent(name))), Some(Route::Queue(queue("sales"))));
     let (outside, voicemail) = (Some(Route::Outside("0123".into())), all.phones.len() > 1);
     for (name, forwarding) in [
-        ("ana", Forwarding { busy: to("bob"), no_answer: sales, signed_out: to("bob"), voicemail }),
+        (
+            "ana",
+            Forwarding {
+                busy: to("bob"),
+                no_answer: sales,
+                signed_out: to("bob"),
+                voicemail,
+                mobile: None,
+            },
+        ),
         (
             "bob",
-            Forwarding { busy: to("ana"), no_answer: outside, signed_out: to("cyd"), voicemail },
+            Forwarding {
+                busy: to("ana"),
+                no_answer: outside,
+                signed_out: to("cyd"),
+                voicemail,
+                mobile: None,
+            },
         ),
         ("cyd", Forwarding { voicemail: true, ..Forwarding::default() }),
     ] {
@@ -49,6 +70,9 @@ fn with_phones(mut all: Directory) -> Directory {
         person.forwarding = Some(Box::new(forwarding));
         if name == "cyd" {
             person.device = "tel:0171".into();
+        } else if let Some(forwarding) = &mut person.forwarding {
+            forwarding.mobile =
+                Some(Mobile { number: "0172".into(), rings_together: name == "ana" });
         }
     }
     all.trunks.values_mut().for_each(|trunk| trunk.failover = vec![503]);
@@ -95,9 +119,9 @@ impl World {
     }
 
     fn phone(&mut self) -> Option<Command> {
-        let to = (*self.dice.pick(&NUMBERS)).into();
+        let to: std::sync::Arc<str> = (*self.dice.pick(&NUMBERS)).into();
         let rings = |call: &Call| call.offers().first()?.stage.leg();
-        Some(match self.dice.below(16) {
+        Some(match self.dice.below(19) {
             0..=3 => {
                 let (code, by): (_, AgentId) = (*self.dice.pick(&CODES), self.any_agent());
                 self.arrives(code, Some(by))
@@ -142,6 +166,7 @@ impl World {
                 Seen::ReferredByTrunk { leg, to, replaces }.of(call)
             }
             13 => self.transfers_early()?,
+            14..=16 => self.second_line_or_phone(&to)?,
             _ => {
                 let built_in = |call: &Call| {
                     let place = call.in_flow()?;
@@ -151,6 +176,33 @@ impl World {
                 let digits = IvrResult::Digits { digits: "7".into() };
                 let result = if self.dice.one_in(6) { digits } else { IvrResult::Finished };
                 Seen::Ivr { seq, result }.of(call)
+            }
+        })
+    }
+
+    fn second_line_or_phone(&mut self, to: &str) -> Option<Command> {
+        Some(match self.dice.below(3) {
+            0 => {
+                let talker =
+                    |call: &Call| call.legs[&customer_and_agent(call)?.1].role.agent().cloned();
+                let (_, by) = self.any_of(talker)?;
+                self.arrives(to, Some(by))
+            }
+            1 => {
+                let second = |call: &Call| {
+                    let mut legs = call.legs.iter().filter(|(_, leg)| leg.state.is_alive());
+                    legs.find(|(_, leg)| leg.is_second_phone).map(|(number, _)| *number)
+                };
+                let (call, leg) = self.any_of(second)?;
+                if self.dice.one_in(2) {
+                    return Some(Seen::LegFailed { leg, status: 503 }.of(call));
+                }
+                self.reached.push("answered on a second phone");
+                Seen::LegAnswered { leg, wires: Vec::new() }.of(call)
+            }
+            _ => {
+                let (call, (_, leg)) = self.any_of(customer_and_agent)?;
+                Seen::Referred { leg, to: (*self.dice.pick(&CODES)).into() }.of(call)
             }
         })
     }
@@ -197,6 +249,11 @@ impl World {
             }
             if self.dice.one_in(3) {
                 self.now = self.now.plus_ms(self.dice.below(2_000));
+            }
+            let rings_on = self.center.calls().any(|call| call.rings_for.is_some());
+            self.reached.extend(rings_on.then_some("rang on for a customer"));
+            if step % 10 == 0 {
+                assert_eq!(check_desks(&self.center, "service"), [""; 0]);
             }
             if step % 50 == 0 {
                 self.check();

@@ -1,6 +1,5 @@
 //! Reads the dates in a consent value, to tell whether the consent has begun and whether it has ended.
 
-use jiff::Timestamp;
 use jiff::civil::Date;
 use jiff::tz::Offset;
 use tandem_sheets::cells::is_among;
@@ -49,12 +48,20 @@ pub(super) fn is_current(text: &str) -> bool {
 }
 
 fn is_future(date: Date) -> bool {
-    date > Offset::constant(14).to_datetime(Timestamp::now()).date()
+    date > today()
+}
+
+/// The latest date anywhere on earth.
+pub(super) fn today() -> Date {
+    Offset::constant(14).to_datetime(tandem_settings::clock::now()).date()
 }
 
 /// Each date, and whether it follows "to". If day and month can be swapped, it is the earlier reading.
 fn dates(text: &str) -> Vec<(Date, bool)> {
     use Token::{Month, Number};
+    if !text.contains(char::is_numeric) {
+        return Vec::new();
+    }
     let date = |year, month: i16, day: i16| {
         Date::new(year, month.try_into().ok()?, day.try_into().ok()?).ok()
     };

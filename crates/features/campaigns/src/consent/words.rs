@@ -1,8 +1,10 @@
 //! What the words of a list say about calling a person. Only known words are a yes, so a refusal in unknown words is never one.
 
-use std::collections::BTreeMap;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::LazyLock;
 
+use jiff::civil::Date;
 use tandem_sheets::cells::{is_among, is_placeholder};
 use tandem_store::words::squeezed;
 
@@ -22,6 +24,10 @@ pub enum Reading {
     /// The same, and its numbers belong on the do-not-call list.
     DoNotCall,
 }
+
+/// Texts whose reading a thread remembers, and the longest of them. Beyond that number, it begins again.
+const REMEMBERED_MAX: usize = 1_000;
+const REMEMBERED_BYTES_MAX: usize = 200;
 
 const TRUE: &str = "yes y true t 1 x ✓ ✔ √ ja wahr oui si sí 是 是的 有";
 const FALSE: &str = "no n false f 0 nein falsch non 否 不 不是";
@@ -87,6 +93,28 @@ const CONSENT: &str = "consent optin optedin consentstatus optinstatus marketing
 /// What a cell of a consent column says.
 #[must_use]
 pub fn read(text: &str) -> Reading {
+    // An import asks several times for each row, and its rows repeat each other.
+    thread_local! {
+        static KNOWN: RefCell<HashMap<String, (Date, Reading)>> = RefCell::default();
+    }
+    let today = dates::today();
+    let known = KNOWN.with_borrow(|known| known.get(text).copied());
+    if let Some((_, reading)) = known.filter(|(day, _)| *day == today) {
+        return reading;
+    }
+    let reading = read_anew(text);
+    if text.len() <= REMEMBERED_BYTES_MAX {
+        KNOWN.with_borrow_mut(|known| {
+            if known.len() >= REMEMBERED_MAX {
+                known.clear();
+            }
+            known.insert(text.to_owned(), (today, reading));
+        });
+    }
+    reading
+}
+
+fn read_anew(text: &str) -> Reading {
     let text = bare(text);
     if is_false(&text) {
         return Reading::No;

@@ -40,7 +40,8 @@ pub(crate) static ROUTES: &[Endpoint] = &[
     .needs(WORK_IN_CAMPAIGNS),
     post("/api/v1/campaigns/{campaign}/next", "Takes your next lead, for ten minutes", &next)
         .named("takeNextLead")
-        .needs(WORK_IN_CAMPAIGNS),
+        .needs(WORK_IN_CAMPAIGNS)
+        .stores_answer(),
     get(
         "/api/v1/campaigns/{campaign}/choices",
         "The due leads that you can choose from in manual mode",

@@ -9,6 +9,7 @@ use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::{EditQuery, reader};
+use tandem_api::data::versions::require_version_7;
 use tandem_api::routing::answer::Answer;
 use tandem_api::routing::body::{LongJson, json};
 use tandem_api::routing::endpoint::{Endpoint, delete, get, post, put};
@@ -219,6 +220,9 @@ async fn checked(
     }
     settings.translate_default_results();
     checks::check(&settings)?;
+    if settings.retries.keys().chain(&settings.handover.outcomes).any(|it| it.is_announced()) {
+        require_version_7(api).await?;
+    }
     if let Some(queue) = settings.unknown_queue(&directory) {
         return Err(errors::campaign_queue_unknown(format_args!("{queue:.64}")));
     }

@@ -69,6 +69,8 @@ struct CampaignWorkItem {
     can_leave_message: bool,
     /// While the call lasts: what the lead answered before a survey transferred them.
     survey_answers: BTreeMap<String, String>,
+    /// The texts of the campaign's spoken questions, by their names.
+    question_texts: BTreeMap<String, String>,
     /// If the calling rules forbid a callback right now: the earliest time for one.
     callback_from_ms: Option<i64>,
     /// The time of the lead's open callback. It is personal if the lead's state is `callback`.
@@ -277,6 +279,9 @@ impl Viewer {
                 && texts::can_speak(&settings.mailbox_text, &lead)
                 && calling_rules::allows_recording(db, &settings, &lead)?,
             survey_answers: self.calls.answers(id),
+            question_texts: BTreeMap::from_iter(
+                settings.questions.iter().map(|of| (of.name.clone(), of.text.clone())),
+            ),
             callback_from_ms: earliest.filter(|due| *due > self.now),
             promised_ms: promised_ms(db, lead.number)?.filter(|_| earliest.is_some()),
             attempts: ended.map(|other| earlier(&settings, other)).collect(),

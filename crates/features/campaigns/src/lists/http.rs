@@ -262,10 +262,14 @@ async fn checked<T: Send + 'static>(
 ) -> Result<(MutexGuard<'static, ()>, T), ErrorBody> {
     let alone = timeout(TIMEOUT, ONE_FILE.lock()).await.map_err(|_| Unavailable::Busy)?;
     let records = reader(api, true).await?;
-    let checked = records.ask_within(TIMEOUT, move |db| match check(db) {
-        Ok(checked) => Ok(Ok(checked)),
-        Err(Failure::Refused(error) | Failure::Noted(error)) => Ok(Err(error)),
-        Err(Failure::Store(error)) => Err(error),
+    let checked = records.ask_within(TIMEOUT, move |db| {
+        // Otherwise each of several queries for a row locks and unlocks the file.
+        let _snapshot = tandem_store::snapshot(db)?;
+        match check(db) {
+            Ok(checked) => Ok(Ok(checked)),
+            Err(Failure::Refused(error) | Failure::Noted(error)) => Ok(Err(error)),
+            Err(Failure::Store(error)) => Err(error),
+        }
     });
     Ok((alone, checked.await??))
 }

@@ -3,6 +3,8 @@
 //! Each step looks again for duplicates and forbidden numbers, which may have been added since the check. New leads
 //! come first, and cancelling removes them. Once the job has changed anything else, it runs to its end.
 
+use std::collections::HashSet;
+
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_center::directory::Role;
@@ -151,24 +153,35 @@ fn add_leads(
 ) -> Result<(), Failure> {
     require_open(tx.db, cursor.campaign)?;
     let LoadedList { list, counts } = &mut cursor.result;
+    let (mut accepted, mut phones) = (Vec::new(), HashSet::new());
     for lead in leads {
-        if let Some(reason) = recheck(tx.db, cursor.campaign, &lead, Repeats::Never)? {
+        // The leads before it in this step are not in the rows yet.
+        let is_repeated = lead.phones.first().is_some_and(|first| phones.contains(first));
+        let reason = recheck(tx.db, cursor.campaign, &lead, Repeats::Never)?;
+        if let Some(reason) = reason.or(is_repeated.then_some(RowSkipReason::AlreadyInCampaign)) {
             counts.loaded -= 1;
             *counts.skipped(reason) += 1;
         } else {
-            let number = match *list {
-                Some(number) => number,
-                None => {
-                    let sql = "INSERT INTO campaign_list (campaign, name, weight, state) VALUES (?1, ?2, ?3, 'loading')";
-                    tx.run(sql, (cursor.campaign, &cursor.name, cursor.weight))?;
-                    *list.insert(tx.db.last_insert_rowid())
-                }
-            };
-            let number = leads::insert(tx, number, &lead)?;
-            if counts.called_before > 0 {
-                let sql = "UPDATE campaign_lead SET attempts = max(attempts, ?2) WHERE number = ?1";
-                tx.run(sql, (number, called_count(&lead.fields)))?;
-            }
+            phones.extend(lead.phones.iter().cloned());
+            accepted.push(lead);
+        }
+    }
+    if accepted.is_empty() {
+        return Ok(());
+    }
+    let list = match *list {
+        Some(number) => number,
+        None => {
+            let sql = "INSERT INTO campaign_list (campaign, name, weight, state) VALUES (?1, ?2, ?3, 'loading')";
+            tx.run(sql, (cursor.campaign, &cursor.name, cursor.weight))?;
+            *list.insert(tx.db.last_insert_rowid())
+        }
+    };
+    let numbers = leads::insert_all(tx, list, &accepted)?;
+    if counts.called_before > 0 {
+        for (number, lead) in numbers.zip(&accepted) {
+            let sql = "UPDATE campaign_lead SET attempts = max(attempts, ?2) WHERE number = ?1";
+            tx.run(sql, (number, called_count(&lead.fields)))?;
         }
     }
     Ok(())

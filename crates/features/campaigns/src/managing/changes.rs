@@ -1,6 +1,7 @@
 //! Edits, resets, moves and removes one lead.
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use rusqlite::params;
 use tandem_store::bus::Event;
@@ -69,7 +70,7 @@ pub fn edit(tx: &Transaction<'_>, lead: i64, data: &NewLead) -> rusqlite::Result
         leads::update(tx, &lead)?;
     }
     if lead.phones != before.phones {
-        inherit(tx, lead.number)?;
+        inherit(tx, lead.number..=lead.number)?;
     }
     Ok(true)
 }
@@ -114,7 +115,7 @@ pub(super) fn move_to(
         callbacks::cancel(tx, lead.number)?;
         restart(tx, &mut lead)?;
     }
-    inherit(tx, lead.number)
+    inherit(tx, lead.number..=lead.number)
 }
 
 pub(super) fn remove(tx: &Transaction<'_>, mut lead: CampaignLead) -> rusqlite::Result<()> {
@@ -150,12 +151,13 @@ fn depart(
     )
 }
 
-/// Gives a lead the attempts, the sale and the opt-out of those that had one of its numbers and have left its campaign.
-pub(crate) fn inherit(tx: &Transaction<'_>, number: i64) -> rusqlite::Result<()> {
-    let select = "SELECT known.lead FROM campaign_lead AS own CROSS JOIN json_each(own.phones)
+/// Gives each lead the attempts, the sale and the opt-out of those that had one of its numbers and have left its campaign.
+pub(crate) fn inherit(tx: &Transaction<'_>, numbers: RangeInclusive<i64>) -> rusqlite::Result<()> {
+    let select = "SELECT own.number, known.lead FROM campaign_lead AS own CROSS JOIN json_each(own.phones)
         CROSS JOIN campaign_lead_phone AS known CROSS JOIN campaign_lead_departure AS gone
-        WHERE own.number = ?1 AND known.phone = value AND gone.lead = known.lead AND gone.campaign = own.campaign";
-    for earlier in all(tx.db, select, [number], |row| row.get(0))? {
+        WHERE own.number BETWEEN ?1 AND ?2 AND known.phone = value AND gone.lead = known.lead AND gone.campaign = own.campaign";
+    let pairs: Vec<(i64, i64)> = all(tx.db, select, numbers.into_inner(), |row| row.try_into())?;
+    for (number, earlier) in pairs {
         let Some((earlier, mut lead)) = leads::get(tx.db, earlier)?.zip(leads::get(tx.db, number)?)
         else {
             continue;

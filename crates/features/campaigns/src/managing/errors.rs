@@ -12,7 +12,4 @@ tandem_protocol::errors! {
         "a move needs `to` with either `list` or `name`, and other actions take no `to`", "移动须在 `to` 中提供 `list` 或 `name` 之一，其他操作不能提供 `to`";
     pub(super) lead_destination_has_source(): WrongState,
         "leads cannot be moved to a list that is filled from a source", "不能把记录移到由来源自动填充的名单";
-    pub(super) lead_export_too_large(rows, columns, size): TooLarge,
-        "an export has at most {rows} leads, {columns} fields and {size} MiB; narrow the filter",
-        "一次最多导出 {rows} 条记录、{columns} 个字段、{size} MiB，请缩小筛选范围";
 }

@@ -9,9 +9,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
+use tandem_api::data::export::Table;
 use tandem_api::data::jobs;
-use tandem_api::data::records::{FileFormat, beside, not_written, reader};
+use tandem_api::data::records::{FileFormat, reader};
 use tandem_api::data::submit::{done, submit};
+use tandem_api::data::versions::require_version_7;
 use tandem_api::routing::answer::{Answer, MaybeJob, Sheet};
 use tandem_api::routing::body::{LongJson, json, whole};
 use tandem_api::routing::endpoint::{Endpoint, get, post, put};
@@ -22,13 +24,12 @@ use tandem_api::state::Api;
 use tandem_customers::permissions::EDIT_CUSTOMERS;
 use tandem_protocol::error::ErrorBody;
 use tandem_store::Failure;
-use tandem_store::sheets::{csv, workbook};
-use tokio::sync::Mutex;
 
+use super::export::LeadExport;
 use super::filter::LeadFilter;
 use super::job::{LeadChange, LeadChangeJob, LeadChangeReport};
 use super::view::{self, LeadCustomer, LeadView, LeadViews};
-use super::{LeadCommand, Managing, errors, export};
+use super::{LeadCommand, Managing, errors};
 use crate::campaign;
 use crate::errors::campaign_has_no_lead;
 use crate::http::{BODY, CampaignQueues, now, planned};
@@ -37,12 +38,10 @@ use crate::lists::check_name_and_weight;
 use crate::lists::plan::{self, LeadBody, Target};
 use crate::permissions::MANAGE_CAMPAIGNS;
 use crate::reports::http::Exports;
+use crate::reports::readable::{Language, Wording};
 
 /// How long a query may take.
 const TIMEOUT: Duration = Duration::from_secs(120);
-
-/// A file is in memory, so one is made at a time.
-static ONE_FILE: Mutex<()> = Mutex::const_new(());
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/campaigns/{campaign}/leads", "The leads of a campaign that match a filter", &list)
@@ -122,6 +121,8 @@ struct LeadExportQuery {
     filter: Option<String>,
     /// The kind of file; CSV by default.
     format: FileFormat,
+    /// For people: states, outcomes, results and reasons as words of this language. Without it they are codes.
+    language: Option<Language>,
 }
 
 /// How to change leads.
@@ -263,21 +264,12 @@ async fn download(
 ) -> Result<Sheet, ErrorBody> {
     let (campaign, now) = (planned(&api, &who, *campaign).await?, now(&api));
     let (filter, format) = (parse(&api, query.filter.as_deref())?, query.format);
-    let (folder, alone) = (beside(&reader(&api).await?), ONE_FILE.lock().await);
-    let number = campaign.number;
-    let written = ask(&api, move |db| {
-        let _alone = alone;
-        export::table(db, &campaign, &filter, now, |rows| match format {
-            FileFormat::Csv => Ok(csv(rows).into_bytes()),
-            FileFormat::Xlsx => {
-                workbook::of("leads", rows, &[], &folder).map_err(|error| not_written(&error))
-            }
-        })
-    });
-    let (count, file) = written.await?;
-    let (file, what) = (file?, serde_json::json!({ "campaign": number, "leads": count }));
+    let (number, wording) = (campaign.number, Wording::of(&api, query.language).await?);
+    let leads = Box::new(LeadExport::new(campaign, filter, now, wording));
+    let table = Table::survey(reader(&api).await?, leads).await?;
+    let what = serde_json::json!({ "campaign": number, "leads": table.count() });
     submit::<Exports>(&api, Some(&who), None, &what.to_string()).await?;
-    Ok(format.answer("leads", file))
+    table.send(format.into(), "leads").await
 }
 
 async fn preview(
@@ -302,6 +294,9 @@ async fn change(
     let body = time_filters::in_json(&api, &whole(&who, payload, BODY).await?, &times)?;
     let change = parse(&body)?;
     change.filter.check()?;
+    if change.filter.outcomes.iter().any(|outcome| outcome.is_announced()) {
+        require_version_7(&api).await?;
+    }
     if let Some(to) = &change.to {
         planned(&api, &who, to.campaign).await?;
         to.name.iter().try_for_each(|name| check_name_and_weight(name, None, query.dry_run))?;

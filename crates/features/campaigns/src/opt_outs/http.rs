@@ -1,14 +1,13 @@
 //! The routes of opt-outs, and the export of the do-not-call list.
 
-use std::time::Duration;
-
 use actix_web::web;
 use jiff::Timestamp;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_api::auth::who::Who;
-use tandem_api::data::records::{FileFormat, dial_plan};
+use tandem_api::data::export::Table;
+use tandem_api::data::records::dial_plan;
 use tandem_api::data::submit::{done, reader, submit};
 use tandem_api::routing::answer::{Answer, Sheet};
 use tandem_api::routing::body::{LongJson, json};
@@ -18,9 +17,8 @@ use tandem_api::state::Api;
 use tandem_center::CallId;
 use tandem_customers::http::outside_number;
 use tandem_protocol::error::ErrorBody;
-use tandem_store::sheets::csv;
-use tandem_store::{all, of_json};
-use tokio::sync::Mutex;
+use tandem_store::sheets::{Format, Head, Page, Source};
+use tandem_store::{Failure, all, of_json};
 
 use super::person::Person;
 use super::{CallPurpose, OptOutCommand, OptOuts};
@@ -30,15 +28,9 @@ use crate::http::do_not_call::{normal, range};
 use crate::numbers::Numbers;
 use crate::permissions::{MANAGE_CAMPAIGNS, WORK_IN_CAMPAIGNS};
 use crate::reports::http::Exports;
-
-/// Entries in one file. It is made in memory, one at a time.
-const EXPORT_MAX: usize = 1_000_000;
-static ONE_FILE: Mutex<()> = Mutex::const_new(());
+use crate::reports::readable::{Language, Wording};
 
 tandem_protocol::errors! {
-    do_not_call_export_too_large(limit): TooLarge,
-        "a file holds {limit} entries: export the list in parts, by the beginning of the numbers",
-        "单个文件最多 {limit} 条：请按号码前缀分批导出";
     opt_out_dismissal_forbidden(): WrongRole,
         "an opt-out covers every team's campaigns, so only a manager of all teams may dismiss it",
         "退订适用于所有团队的活动，因此只有可管理全部团队的人员才能忽略";
@@ -124,6 +116,8 @@ struct DoNotCallExportQuery {
     /// Only numbers that begin like this, with the country code.
     #[serde(default)]
     prefix: String,
+    /// For people: `added_by` has names in place of ids.
+    language: Option<Language>,
 }
 
 async fn given(api: &Api, phone: Option<String>) -> Result<Option<String>, ErrorBody> {
@@ -183,32 +177,42 @@ async fn export(
     query: web::Query<DoNotCallExportQuery>,
 ) -> Result<Sheet, ErrorBody> {
     let (numbers, records) = (range(&query.prefix)?, reader(&api, true).await?);
-    let _alone = ONE_FILE.lock().await;
-    let (file, count) =
-        records.ask_within(Duration::from_secs(60), move |db| write_file(db, numbers)).await?;
-    crate::ensure(count <= EXPORT_MAX, || do_not_call_export_too_large(EXPORT_MAX))?;
-    let what = serde_json::json!({ "do_not_call": count }).to_string();
+    let wording = Wording::of(&api, query.language).await?;
+    let table = Table::survey(records, Box::new(DoNotCallExport { numbers, wording })).await?;
+    let what = serde_json::json!({ "do_not_call": table.count() }).to_string();
     submit::<Exports>(&api, Some(&who), None, &what).await?;
-    Ok(FileFormat::Csv.answer("do-not-call", file))
+    table.send(Format::Csv, "do-not-call").await
 }
 
-/// The file and the number of its entries, of which there is one too many if the list is too long.
-fn write_file(db: &Connection, numbers: (String, String)) -> rusqlite::Result<(String, usize)> {
-    let (mut select, mut count, mut failure) = (db.prepare(BETWEEN)?, 0, None);
-    let rows =
-        select.query_map(numbers, do_not_call::read)?.take(EXPORT_MAX + 1).map_while(|row| {
-            let DoNotCallEntry { phone, at_ms, added_by, source, purpose } = match row {
-                Ok(entry) => entry,
-                Err(error) => {
-                    failure = Some(error);
-                    return None;
-                }
-            };
-            count += 1;
+struct DoNotCallExport {
+    /// The first and the last number that are still to be sent.
+    numbers: (String, String),
+    wording: Option<Wording>,
+}
+
+impl Source for DoNotCallExport {
+    fn survey(&mut self, db: &Connection, _: usize) -> Result<Option<Head>, Failure> {
+        let select = "SELECT (SELECT count(*) FROM do_not_call WHERE phone BETWEEN ?1 AND ?2)
+            + (SELECT count(*) FROM do_not_call_purpose WHERE phone BETWEEN ?1 AND ?2)";
+        let count: i64 = db.query_row(select, self.numbers.clone(), |row| row.get(0))?;
+        let head = Head::new("Do not call", ["phone", "purpose", "added", "added_by", "source"]);
+        Ok(Some(head.counting(count as usize)))
+    }
+
+    /// A page has all entries of its numbers.
+    fn page(&mut self, db: &Connection, limit: usize) -> Result<Page, Failure> {
+        let (mut select, mut rows) = (db.prepare_cached(BETWEEN)?, Vec::<Vec<String>>::new());
+        for entry in select.query_map(self.numbers.clone(), do_not_call::read)? {
+            let DoNotCallEntry { phone, at_ms, added_by, source, purpose } = entry?;
+            if rows.len() >= limit && rows.last().is_some_and(|last| last[0] != phone) {
+                self.numbers.0 = phone;
+                return Ok(Page { rows, is_last: false });
+            }
             let added = Timestamp::from_millisecond(at_ms).unwrap_or_default().to_string();
-            Some(vec![phone, scope(purpose), added, added_by.unwrap_or_default(), source])
-        });
-    let headings = ["phone", "purpose", "added", "added_by", "source"].map(str::to_owned);
-    let file = csv(std::iter::once(headings.to_vec()).chain(rows));
-    failure.map_or(Ok((file, count)), Err)
+            let id = added_by.unwrap_or_default();
+            let who = self.wording.as_ref().map(|wording| wording.person(&id)).unwrap_or(id);
+            rows.push(vec![phone, scope(purpose), added, who, source]);
+        }
+        Ok(Page { rows, is_last: true })
+    }
 }

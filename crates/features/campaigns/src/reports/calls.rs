@@ -1,20 +1,22 @@
 //! The table of calls that a business passes on: each with its lead, the agent's result, the answers and the lead's fields.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use rusqlite::Connection;
-use tandem_protocol::error::ErrorBody;
-use tandem_store::{all, of_json};
+use tandem_store::sheets::{FieldColumns, Row, field_names};
+use tandem_store::{Failure, all, of_json};
 
-use super::sheets::{ATTEMPTS_MAX, Table, campaign_export_too_large};
+use super::readable::Wording;
 use super::{Period, Reported, timestamp};
 use crate::results::CALLS;
 
 /// The columns that a workbook holds as times, and as numbers.
-pub(super) const TIMES: [u16; 1] = [0];
-pub(super) const NUMBERS: [u16; 3] = [9, 10, 13];
+pub(super) const TIMES: [usize; 1] = [0];
+pub(super) const NUMBERS: [usize; 3] = [9, 10, 13];
+/// A table for people has no `result_code`.
+pub(super) const READABLE_NUMBERS: [usize; 3] = [9, 10, 12];
 
-const HEADINGS: [&str; 15] = [
+pub(super) const HEADINGS: [&str; 15] = [
     "started",
     "campaign",
     "list",
@@ -32,50 +34,55 @@ const HEADINGS: [&str; 15] = [
     "other_results",
 ];
 
-/// Cells in one file, which is made in memory. With many columns, it holds fewer calls.
-const CELLS_MAX: usize = 6_000_000;
-
 const WITHIN: &str =
     "attempt.campaign = ?1 AND started_ms >= ?2 AND started_ms < ?3 AND outcome IS NOT NULL";
 
 /// A call's fixed cells, and its answers and fields by their headings.
 type Call = (Vec<String>, BTreeMap<String, String>);
 
-/// The ended attempts and the returned calls of the period. The inner error says that they are too many.
+/// What the headings of answers and of the lead's fields begin with.
+const PREFIXES: [&str; 2] = ["answer", "lead"];
+
+/// Gives the answers and fields of a period's calls their columns, and counts the calls.
+pub(super) fn survey(
+    db: &Connection,
+    campaign: &Reported,
+    (from, to): Period,
+    fields: &mut FieldColumns,
+) -> Result<usize, Failure> {
+    let select = format!(
+        "SELECT answers, coalesce(fields, '{{}}') FROM {CALLS} AS attempt
+         LEFT JOIN campaign_lead AS lead ON lead.number = attempt.lead WHERE {WITHIN}"
+    );
+    let calls = all(db, &select, (campaign.number, from, to), |row| {
+        Ok([field_names(row, 0)?, field_names(row, 1)?])
+    })?;
+    for (prefix, names) in calls.iter().flat_map(|call| PREFIXES.iter().zip(call)) {
+        fields.add(names.iter().map(|name| format!("{prefix}: {name}")))?;
+    }
+    Ok(calls.len())
+}
+
+/// The ended attempts and the returned calls of a period.
 pub(super) fn rows(
     db: &Connection,
-    campaigns: &[Reported],
-    (from, to): Period,
-) -> rusqlite::Result<Result<Table, ErrorBody>> {
-    let counting = format!("SELECT count(*) FROM {CALLS} AS attempt WHERE {WITHIN}");
-    let count =
-        |of: &Reported| db.query_row(&counting, (of.number, from, to), |row| row.get::<_, i64>(0));
-    let count = campaigns.iter().map(count).sum::<rusqlite::Result<i64>>()?;
-    if count > ATTEMPTS_MAX {
-        return Ok(Err(campaign_export_too_large(count, ATTEMPTS_MAX)));
-    }
-    let mut calls = Vec::new();
-    for campaign in campaigns {
-        calls.extend(calls_of(db, campaign, (from, to))?);
-    }
-    let names: BTreeSet<String> =
-        calls.iter().flat_map(|(_, values)| values.keys().cloned()).collect();
-    let room = CELLS_MAX / (HEADINGS.len() + names.len());
-    if calls.len() > room {
-        return Ok(Err(campaign_export_too_large(count, room)));
-    }
-    let headings = HEADINGS.into_iter().map(str::to_owned).chain(names.iter().cloned()).collect();
-    let row = |(mut cells, mut values): Call| {
-        cells.extend(names.iter().map(|name| values.remove(name).unwrap_or_default()));
-        cells
+    campaign: &Reported,
+    period: Period,
+    fields: &FieldColumns,
+    wording: Option<&Wording>,
+) -> Result<Vec<Row>, Failure> {
+    let row = |(mut cells, values): Call| {
+        cells.extend(fields.cells(values)?);
+        Ok(cells)
     };
-    Ok(Ok([headings].into_iter().chain(calls.into_iter().map(row)).collect()))
+    calls_of(db, campaign, period, wording)?.into_iter().map(row).collect()
 }
 
 fn calls_of(
     db: &Connection,
     campaign: &Reported,
     (from, to): Period,
+    wording: Option<&Wording>,
 ) -> rusqlite::Result<Vec<Call>> {
     let select = format!(
         "SELECT started_ms, list.name, lead.name, attempt.phone, reference, attempt.agent, outcome, result, amount, talk_ms,
@@ -104,10 +111,10 @@ fn calls_of(
             text(10)?,
             text(7)?,
             (row.get::<_, i64>(13)? / 1_000).to_string(),
-            other_results(db, campaign, &text(14)?)?,
+            other_results(db, campaign, &text(14)?, wording)?,
         ]);
         let mut values = BTreeMap::new();
-        for (prefix, column) in [("answer", 11), ("lead", 12)] {
+        for (prefix, column) in PREFIXES.into_iter().zip(11..) {
             let named = of_json::<BTreeMap<String, String>>(row, column)?.into_iter();
             values.extend(named.map(|(name, value)| (format!("{prefix}: {name}"), value)));
         }
@@ -116,12 +123,18 @@ fn calls_of(
 }
 
 /// A line for each agent whose result does not count for the call, such as `ana: Passed on: wants two`.
-fn other_results(db: &Connection, campaign: &Reported, call: &str) -> rusqlite::Result<String> {
+fn other_results(
+    db: &Connection,
+    campaign: &Reported,
+    call: &str,
+    wording: Option<&Wording>,
+) -> rusqlite::Result<String> {
     let results = crate::results::rows::results(db, call)?;
     let lines =
         results.iter().filter(|result| result.is_current && !result.decides).map(|result| {
+            let agent = wording.map_or_else(|| result.agent.clone(), |of| of.person(&result.agent));
             let mut parts =
-                vec![result.agent.as_str(), campaign.settings.result_label(&result.saved.result)];
+                vec![agent.as_str(), campaign.settings.result_label(&result.saved.result)];
             parts.extend(result.saved.note.as_deref());
             parts.join(": ")
         });

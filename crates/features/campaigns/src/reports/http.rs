@@ -8,30 +8,28 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_api::auth::who::Who;
-use tandem_api::data::records::{FileFormat, beside, not_written, reader};
+use tandem_api::data::export::Table;
+use tandem_api::data::records::{FileFormat, reader};
 use tandem_api::data::submit::submit;
 use tandem_api::routing::answer::{Answer, Sheet};
 use tandem_api::routing::endpoint::{Endpoint, get};
 use tandem_api::routing::json::Json;
 use tandem_api::state::Api;
-use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_store::sheets::{csv, workbook};
+use tandem_protocol::error::ErrorBody;
 use tandem_store::sql::sql_time;
 use tandem_store::{Failure, Rules, Transaction};
-use tokio::sync::Mutex;
 
 use super::compliance::{CampaignCompliance, compliance};
+use super::export::ReportExport;
+use super::readable::{Language, Wording};
 use super::results::{CampaignAnswers, CampaignGrouping, CampaignReport, answers, results};
-use super::sheets::{CampaignSheet, table};
-use super::{Period, Reported, calls, reported};
+use super::sheets::CampaignSheet;
+use super::{Period, Reported, reported};
 use crate::http::CampaignQueues;
 use crate::permissions::MANAGE_CAMPAIGNS;
 
 /// How long a report may take. After that it is stopped and refused.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
-
-/// The cells of a file are in memory, so one is made at a time.
-static ONE_FILE: Mutex<()> = Mutex::const_new(());
 
 tandem_protocol::errors! {
     campaign_report_not_found(number): NotFound, "you supervise no campaign {number}", "您管理的外呼任务中没有 {number}";
@@ -117,6 +115,8 @@ query!(CampaignExportQuery {
     by: CampaignGrouping,
     /// The kind of file; CSV by default.
     format: FileFormat,
+    /// For people: headings in this language, and names in place of ids and codes. Without it a file is for programs.
+    language: Option<Language>,
 });
 
 /// The answers in campaigns.
@@ -211,29 +211,17 @@ async fn export(
     who: Who,
     query: web::Query<CampaignExportQuery>,
 ) -> Result<Sheet, ErrorBody> {
-    let CampaignExportQuery { campaign, from, to, sheet, by, format, .. } = *query;
-    let alone = ONE_FILE.lock().await;
-    let compute = move |db: &Connection, campaigns: &[Reported], period| {
-        table(db, campaigns, period, sheet, by)
+    let CampaignExportQuery { campaign, from, to, sheet, by, format, language, .. } = *query;
+    let wording = Wording::of(&api, language).await?;
+    let begin = move |_: &Connection, campaigns: &[Reported], period| {
+        Ok(ReportExport::new(campaigns.to_vec(), period, (sheet, by), wording))
     };
-    let rows = report(&api, &who, query.choice()?, compute).await??.into_iter();
-    if matches!(sheet, CampaignSheet::Attempts | CampaignSheet::Calls) && rows.len() > 1 {
-        let what = serde_json::json!({ "campaign": campaign, "campaigns": query.campaigns, "from": from, "to": to, "attempts": rows.len() - 1 });
+    let source = Box::new(report(&api, &who, query.choice()?, begin).await?);
+    let table = Table::survey(reader(&api).await?, source).await?;
+    // An attempt may begin after the survey, so an empty table is recorded too.
+    if matches!(sheet, CampaignSheet::Attempts | CampaignSheet::Calls) {
+        let what = serde_json::json!({ "campaign": campaign, "campaigns": query.campaigns, "from": from, "to": to, "attempts": table.count() });
         submit::<Exports>(&api, Some(&who.0), None, &what.to_string()).await?;
     }
-    let (folder, name) =
-        (beside(&reader(&api).await?), format!("campaign-{sheet:?}").to_lowercase());
-    let title = name.clone();
-    let file = tokio::task::spawn_blocking(move || {
-        let _alone = alone;
-        match format {
-            FileFormat::Csv => Ok(csv(rows).into_bytes()),
-            FileFormat::Xlsx if sheet == CampaignSheet::Calls => {
-                workbook::with_numbers(&title, rows, (&calls::TIMES, &calls::NUMBERS), &folder)
-            }
-            FileFormat::Xlsx => workbook::of(&title, rows, &[], &folder),
-        }
-    });
-    let file = file.await.map_err(|_| Unavailable::Stopping)?;
-    Ok(format.answer(&name, file.map_err(|error| not_written(&error))?))
+    table.send(format.into(), &sheet.file_name()).await
 }

@@ -4,9 +4,12 @@
 
 mod calls;
 pub mod compliance;
+pub mod export;
 pub(crate) mod http;
+pub mod readable;
 pub mod results;
 pub mod sheets;
+pub(crate) mod words;
 
 use jiff::Timestamp;
 use jiff::civil::DateTime;

@@ -4,20 +4,12 @@ use rusqlite::Connection;
 use rusqlite::types::ValueRef;
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_protocol::error::ErrorBody;
 
-use super::compliance::{CampaignCompliance, FURTHER_HEADINGS, compliance, whole_days};
+use super::compliance::{CampaignCompliance, FURTHER_HEADINGS, compliance};
 use super::results::{
     CampaignAnswers, CampaignFigures, CampaignGrouping, CampaignReport, answers, results,
 };
 use super::{OUTCOME, Period, Reported, timestamp};
-
-/// Attempts in one file, which is made in memory. More are refused.
-pub(super) const ATTEMPTS_MAX: i64 = 100_000;
-
-tandem_protocol::errors! {
-    pub(super) campaign_export_too_large(count, limit): TooLarge, "the period has {count} attempts, and a file holds {limit}: choose a shorter period or one campaign", "该时段有 {count} 次呼叫，单个文件最多 {limit} 次：请缩短时段或只选一个外呼任务";
-}
 
 /// Which table.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
@@ -34,10 +26,17 @@ pub enum CampaignSheet {
     Rules,
     /// Refusals to dial, by rule.
     Refusals,
-    /// Every attempt, 100,000 at most.
+    /// Every attempt.
     Attempts,
-    /// Every ended attempt and returned call with its lead, result, answers and note, 100,000 at most.
+    /// Every ended attempt and returned call with its lead, result, answers and note.
     Calls,
+}
+
+impl CampaignSheet {
+    /// The name of its file and of its sheet.
+    pub(super) fn file_name(self) -> String {
+        format!("campaign-{self:?}").to_lowercase()
+    }
 }
 
 /// Rows of cells, beginning with the headings.
@@ -47,23 +46,23 @@ macro_rules! cells {
     ($($cell:expr),* $(,)?) => { vec![$($cell.to_string()),*] };
 }
 
-/// One table. The inner error says that it is too large.
-pub fn table(
+/// A table of figures. Of the tables of attempts and calls, which are read in pages, it has no rows.
+pub(super) fn table(
     db: &Connection,
     campaigns: &[Reported],
     period: Period,
     sheet: CampaignSheet,
     by: CampaignGrouping,
-) -> rusqlite::Result<Result<Table, ErrorBody>> {
-    Ok(Ok(match sheet {
+) -> rusqlite::Result<Table> {
+    Ok(match sheet {
         CampaignSheet::Results => result_rows(results(db, campaigns, period, by)?),
         CampaignSheet::Answers => answer_rows(&answers(db, campaigns, period)?),
         CampaignSheet::Days => day_rows(&compliance(db, campaigns, period)?),
         CampaignSheet::Rules => rule_rows(campaigns, &compliance(db, campaigns, period)?),
         CampaignSheet::Refusals => refusal_rows(&compliance(db, campaigns, period)?),
-        CampaignSheet::Attempts => return attempt_rows(db, campaigns, period),
-        CampaignSheet::Calls => return super::calls::rows(db, campaigns, period),
-    }))
+        CampaignSheet::Attempts => headed(ATTEMPT_HEADINGS, []),
+        CampaignSheet::Calls => vec![super::calls::HEADINGS.map(str::to_owned).to_vec()],
+    })
 }
 
 fn headed(headings: &str, rows: impl IntoIterator<Item = Vec<String>>) -> Table {
@@ -204,50 +203,43 @@ fn refusal_rows(reports: &[CampaignCompliance]) -> Table {
     headed("campaign name rule refusals", rows)
 }
 
-/// The same whole days as in the compliance report, so that its figures can be counted again from these rows.
-fn attempt_rows(
+const ATTEMPT_HEADINGS: &str = "started answered greeted connected ended call campaign list lead phone time_zones consent caller_id agent
+    outcome sip_status abandoned counts_for_caps talk_seconds result";
+
+const WITHIN: &str = "attempt.campaign = ?1 AND started_ms >= ?2 AND started_ms < ?3";
+
+pub(super) fn count_attempts(
     db: &Connection,
-    campaigns: &[Reported],
-    period: Period,
-) -> rusqlite::Result<Result<Table, ErrorBody>> {
-    const WITHIN: &str = "attempt.campaign = ?1 AND started_ms >= ?2 AND started_ms < ?3";
-    let values = |campaign: &Reported| {
-        let (from, to) = whole_days(&campaign.zone, period);
-        (campaign.number, from, to)
-    };
-    let mut count = db.prepare_cached(&format!(
-        "SELECT count(*) FROM campaign_attempt AS attempt WHERE {WITHIN}"
-    ))?;
-    let counts = campaigns
-        .iter()
-        .map(|campaign| count.query_row(values(campaign), |row| row.get::<_, i64>(0)));
-    let count = counts.sum::<rusqlite::Result<i64>>()?;
-    if count > ATTEMPTS_MAX {
-        return Ok(Err(campaign_export_too_large(count, ATTEMPTS_MAX)));
-    }
-    let mut select = db.prepare_cached(&format!(
+    campaign: &Reported,
+    (from, to): Period,
+) -> rusqlite::Result<usize> {
+    let select = format!("SELECT count(*) FROM campaign_attempt AS attempt WHERE {WITHIN}");
+    let mut select = db.prepare_cached(&select)?;
+    select.query_row((campaign.number, from, to), |row| Ok(row.get::<_, i64>(0)? as usize))
+}
+
+pub(super) fn attempt_rows(
+    db: &Connection,
+    campaign: &Reported,
+    (from, to): Period,
+) -> rusqlite::Result<Vec<Vec<String>>> {
+    let select = format!(
         "SELECT started_ms, answered_ms, greeted_ms, connected_ms, ended_ms, call, attempt.campaign, attempt.list, lead,
            attempt.phone, coalesce((SELECT zones FROM campaign_attempt_context WHERE call = attempt.call), zones),
            attempt.consent, caller_id, attempt.agent, {OUTCOME}, sip_status, iif(abandoned, 'true', 'false'),
            iif(counts, 'true', 'false'), talk_ms / 1000, result
          FROM campaign_attempt AS attempt LEFT JOIN campaign_lead ON number = lead WHERE {WITHIN} ORDER BY started_ms"
-    ))?;
-    let headings = "started answered greeted connected ended call campaign list lead phone time_zones consent caller_id agent
-        outcome sip_status abandoned counts_for_caps talk_seconds result";
-    let (mut table, columns) = (headed(headings, []), select.column_count());
-    for campaign in campaigns {
-        let mut rows = select.query(values(campaign))?;
-        while let Some(row) = rows.next()? {
-            let cell = |column: usize| {
-                Ok(match row.get_ref(column)? {
-                    ValueRef::Null => String::new(),
-                    ValueRef::Integer(at) if column < 5 => time(campaign, at),
-                    ValueRef::Integer(number) => number.to_string(),
-                    ValueRef::Real(_) | ValueRef::Text(_) | ValueRef::Blob(_) => row.get(column)?,
-                })
-            };
-            table.push((0..columns).map(cell).collect::<rusqlite::Result<_>>()?);
-        }
-    }
-    Ok(Ok(table))
+    );
+    let columns = ATTEMPT_HEADINGS.split_whitespace().count();
+    tandem_store::all(db, &select, (campaign.number, from, to), |row| {
+        let cell = |column: usize| {
+            Ok(match row.get_ref(column)? {
+                ValueRef::Null => String::new(),
+                ValueRef::Integer(at) if column < 5 => time(campaign, at),
+                ValueRef::Integer(number) => number.to_string(),
+                ValueRef::Real(_) | ValueRef::Text(_) | ValueRef::Blob(_) => row.get(column)?,
+            })
+        };
+        (0..columns).map(cell).collect()
+    })
 }

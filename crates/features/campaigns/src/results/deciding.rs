@@ -8,8 +8,8 @@ use tandem_center::directory::Role;
 use tandem_store::bus::Event;
 use tandem_store::{Transaction, all, json};
 
-use super::CALLS;
 use super::rows::{self, CampaignLeadCall, CampaignSavedResult};
+use super::{CALLS, orders};
 use crate::bus::CampaignEvent;
 use crate::leads::{self, CampaignLead, LeadState};
 use crate::outcome::CampaignOutcome;
@@ -40,6 +40,10 @@ pub(crate) fn settle(tx: &Transaction<'_>, id: &str) -> rusqlite::Result<()> {
     });
     let new = ranked.last().copied().filter(|result| result.kind != PassedOn || !awaits_closer);
     write_call(tx, &call, &ranked, new, owing)?;
+    // There is none below version 7.
+    let ordered = orders::of_call(tx.db, id)?;
+    ordered.map_or(Ok(()), |ordered| orders::write(tx, &call, ordered))?;
+    let has_ordered = ordered.is_some_and(|ordered| ordered.is_sale);
     if new != call.deciding() {
         tx.run(
             "UPDATE campaign_result SET decides = number IS ?2, log_index = ?3 WHERE call = ?1",
@@ -56,7 +60,16 @@ pub(crate) fn settle(tx: &Transaction<'_>, id: &str) -> rusqlite::Result<()> {
         {
             result.kind = Done;
         }
-        decide_lead(tx, &call, new.as_ref())?;
+        // A buyer is not dialled again, unless that was promised.
+        if let Some(result) =
+            new.as_mut().filter(|of| matches!(of.kind, Retry | Mailbox | PassedOn))
+            && has_ordered
+        {
+            result.kind = Done;
+        }
+        if new.is_some() || !has_ordered {
+            decide_lead(tx, &call, new.as_ref())?;
+        }
     }
     Ok(())
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
 use tandem_api::data::submit::{EditQuery, done, reader};
@@ -25,6 +26,7 @@ use crate::callbacks::http::{prepare, saved};
 use crate::command::CampaignCommand;
 use crate::http::work_view::{CampaignWork, Shown, agent_calls, view};
 use crate::http::{BODY, CampaignQueues, execute, find, now, planned};
+use crate::leads::CampaignLead;
 use crate::permissions::{MANAGE_CAMPAIGNS, WORK_IN_CAMPAIGNS};
 use crate::settings::CampaignResultKind;
 use crate::work::CampaignCallResult;
@@ -50,7 +52,8 @@ pub(crate) static ROUTES: &[Endpoint] = &[
         &leave_message,
     )
     .named("leaveCampaignMessage")
-    .needs(WORK_IN_CAMPAIGNS),
+    .needs(WORK_IN_CAMPAIGNS)
+    .stores_answer(),
     get(
         "/api/v1/campaigns/{campaign}/leads/{lead}/calls",
         "A lead's calls with their results and corrections",
@@ -80,6 +83,25 @@ struct CampaignLeadCalls {
 async fn live_agents(api: &Api, call: String) -> Result<BTreeSet<String>, ErrorBody> {
     Ok(read(&*api.backend, Freshness::Local, move |center| transfers::live_agents(center, &call))
         .await?)
+}
+
+/// The lead of an attempt, or of a returned call in which this person has talked.
+pub async fn lead_of_call(
+    api: &Api,
+    who: &Principal,
+    call: String,
+) -> Result<Option<CampaignLead>, ErrorBody> {
+    let (calls, scope) = (agent_calls(api, who).await?, CampaignQueues::of(api, who).await?);
+    let (records, now) = (reader(api, false).await?, now(api));
+    let found = records.ask(move |db| {
+        let lead = if let Some(known) = rows::get(db, &call)? {
+            Some(known.lead)
+        } else {
+            calls.returned(db, &call, |settings| scope.works_in(settings), now)?.map(|of| of.lead)
+        };
+        lead.map_or(Ok(None), |lead| leads::get(db, lead))
+    });
+    Ok(found.await?)
 }
 
 async fn save(

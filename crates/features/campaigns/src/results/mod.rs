@@ -2,11 +2,12 @@
 //!
 //! Each agent in a call has a result of their own ([`rows`]). `saving` checks and stores one, and `deciding` picks the one
 //! that counts for the call and its lead. `returned` recognises a lead in a call that the campaign did not dial, and `busy`
-//! keeps the dialer away from that lead meanwhile.
+//! keeps the dialer away from that lead meanwhile. The sales [`orders`] of a call overrule the amounts of its results.
 
 mod busy;
 pub(crate) mod deciding;
 pub(crate) mod http;
+pub mod orders;
 pub(crate) mod retired;
 mod returned;
 pub mod rows;
@@ -21,6 +22,7 @@ use tandem_store::bus::{Event, Subscriber};
 use tandem_store::{Failure, Rules, Transaction};
 
 pub use self::busy::Busy;
+pub use self::http::lead_of_call;
 pub use self::returned::{AgentCalls, ReturnedCall};
 use crate::work::CampaignCallResult;
 use crate::{DAY_MS, MINUTE_MS};
@@ -70,6 +72,9 @@ impl Rules for Results {
     const NAME: &str = "campaign-results";
     const SCHEMA: &str = include_str!("schema.sql");
     const SUBSCRIBER: Option<Subscriber> = Some(|tx, event| {
+        if let Some(changed) = event.of::<orders::CallOrdersChanged>() {
+            return orders::follow(tx, changed);
+        }
         let Event::CallEnded { call, .. } = event else { return Ok(()) };
         transfers::keep_talks(tx, call)?;
         if saving::complete_return(tx, call)? { deciding::settle(tx, call) } else { Ok(()) }

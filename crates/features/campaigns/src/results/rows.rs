@@ -34,6 +34,9 @@ pub struct CampaignLeadCall {
     pub is_returned: bool,
     /// The agent whose result counts, or else who talked last.
     pub agent: Option<String>,
+    /// What counts as its revenue, in hundredths: the sum of its sales orders, or without any, the amount of its result.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub amount: Option<i64>,
     /// The answers to the questions and the form.
     pub answers: BTreeMap<String, String>,
     /// Its agents' results and their corrections, the oldest first.
@@ -140,6 +143,7 @@ fn select(
             outcome: row.get(6)?,
             is_returned: row.get(7)?,
             agent: row.get(8)?,
+            amount: row.get(11)?,
             answers: of_json(row, 9)?,
             results: results(db, row.get_ref(0)?.as_str()?)?,
         };

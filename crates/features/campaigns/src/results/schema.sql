@@ -38,3 +38,9 @@ CREATE TABLE IF NOT EXISTS campaign_retired (campaign INTEGER PRIMARY KEY, resul
 CREATE TABLE IF NOT EXISTS campaign_former_costs (
   campaign INTEGER NOT NULL, until_ms INTEGER NOT NULL, costs TEXT NOT NULL, PRIMARY KEY (campaign, until_ms)
 ) WITHOUT ROWID;
+
+-- The sum of the sales orders of each call that has some, also outside campaigns: a returned call is recognised only later.
+-- `is_sale`: one of them is neither cancelled nor returned in full. Since version 7.
+CREATE TABLE IF NOT EXISTS campaign_ordered (
+  call TEXT PRIMARY KEY NOT NULL, amount INTEGER NOT NULL, is_sale INTEGER NOT NULL
+) WITHOUT ROWID;

@@ -285,9 +285,8 @@ fn a_chinese_workbook_is_read() {
     let mut office = Office::new(china());
     let rows = [["姓名", "手机号", "同意"], ["王小明", "13800138000", "2026-03-01 门店"]];
     let rows = rows.into_iter().map(|row| row.map(str::to_owned).to_vec());
-    office.load(
-        tandem_store::sheets::workbook::of("名单", rows, &[], &std::env::temp_dir()).unwrap(),
-    );
+    let table = tandem_store::sheets::InMemory::new("名单", rows);
+    office.load(table.file(tandem_store::sheets::Format::Xlsx).unwrap());
     let lead = office.texts("SELECT name || phone || zones || consent FROM campaign_lead");
     assert_eq!(lead, ["王小明+8613800138000Asia/Shanghai2026-03-01 门店"]);
 }

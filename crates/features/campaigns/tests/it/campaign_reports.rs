@@ -8,12 +8,15 @@ use rusqlite::{Connection, params};
 use serde_json::{Value, json};
 use tandem_campaigns::Campaigns;
 use tandem_campaigns::reports::compliance::compliance;
+use tandem_campaigns::reports::export::ReportExport;
+use tandem_campaigns::reports::readable::{Language, Wording};
 use tandem_campaigns::reports::results::{CampaignGrouping as By, answers, results};
-use tandem_campaigns::reports::sheets::{CampaignSheet as Sheet, table};
+use tandem_campaigns::reports::sheets::CampaignSheet as Sheet;
 use tandem_campaigns::reports::{Period, Reported, reported};
 use tandem_protocol::scope::{Scope, Supervised};
 use tandem_protocol::words::Role;
 use tandem_store::search::Search;
+use tandem_store::sheets::{InMemory, read_all};
 use tandem_store::views::{Requester, SearchQuery, TimelineItem, TimelineQuery};
 use tandem_store::{Catalog, Data as _, DataSubject, PersonalData, all, testing};
 
@@ -128,9 +131,12 @@ impl Rows {
     }
 
     fn sheet(&self, period: Period, sheet: Sheet, by: By) -> Vec<String> {
-        let rows = table(&self.db, &self.campaigns(), period, sheet, by).unwrap().unwrap();
-        assert!(rows.iter().all(|row| row.len() == rows[0].len()), "{sheet:?}");
-        rows[1..].iter().map(|row| row.join("|")).collect()
+        let export = ReportExport::new(self.campaigns(), period, (sheet, by), None);
+        let InMemory { head, rows } = read_all(&self.db, export, 7).unwrap();
+        assert!(rows.iter().all(|row| row.len() == head.headings.len()), "{sheet:?}");
+        let is_counted = matches!(sheet, Sheet::Attempts | Sheet::Calls);
+        assert_eq!(head.count, if is_counted { rows.len() } else { 0 }, "{sheet:?}");
+        rows.iter().map(|row| row.join("|")).collect()
     }
 
     /// The results' cells in these columns.
@@ -307,6 +313,45 @@ fn the_compliance_report_covers_whole_days_with_the_rules_of_their_time() {
         rows.findings(),
         ["campaign 1 abandoned 1 of 1 answered calls on 2026-12-02, more than 1 %"]
     );
+}
+
+#[test]
+fn tables_for_people_have_names_and_words_of_their_language() {
+    let rows = Rows::new();
+    rows.set_rules(
+        &json!({ "regions": [{ "regions": ["US-FL"], "caps": [{ "attempts": 3, "days": 7 }] }] }),
+    );
+    rows.dial(1, TEN, "connected");
+    rows.run(&format!(
+        r#"UPDATE campaign SET settings = json_patch(settings, '{{"results": [{{"code": "r1", "label": "成交", "kind": "sale"}}]}}');
+           UPDATE campaign_attempt SET result = 'r1', answers = '{{"colour":"red"}}';
+           INSERT INTO campaign_refusal VALUES (1, 1, '+49', {TEN}, 'too-soon')"#
+    ));
+    let wording =
+        Wording { language: Language::Zh, people: [("ana".into(), "安娜".into())].into() };
+    for (sheet, expected) in [
+        (
+            Sheet::Calls,
+            "|Winter offer|Odd|Name 1|+49305550001|K1|安娜|已与坐席通话|成交||40||40||red",
+        ),
+        (
+            Sheet::Attempts,
+            "|Winter offer|Odd|Name 1|+49305550001|Europe/Berlin|form 1|+4930100|安娜|已与坐席通话||否|是|40|成交",
+        ),
+        (Sheet::Results, "安娜|1|1|1|0|"),
+        (Sheet::Answers, "Winter offer|Which colour?|red|1"),
+        (Sheet::Days, "Winter offer|2026-12-01|1|0|1|0|0.00|3.00|是"),
+        (Sheet::Rules, "|US-FL: 7 天内 3 次"),
+        (Sheet::Refusals, "Winter offer|距上次呼叫太近|1"),
+    ] {
+        let wording = Some(wording.clone());
+        let export = ReportExport::new(rows.campaigns(), ALWAYS, (sheet, By::Agent), wording);
+        let table = read_all(&rows.db, export, 1).unwrap();
+        let table = [vec![table.head.headings], table.rows].concat();
+        assert!(table[1].join("|").contains(expected), "{:?}", table[1]);
+        let english = table[0].iter().map(String::as_str).filter(|heading| heading.is_ascii());
+        assert!(english.eq((sheet == Sheet::Calls).then_some("Which colour?")), "{:?}", table[0]);
+    }
 }
 
 #[test]

@@ -16,9 +16,10 @@ use serde::Deserialize;
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
+use tandem_api::data::access_log::record_read;
 use tandem_api::data::attachments::{download, require_attachable};
 use tandem_api::data::records::normalise;
-use tandem_api::data::submit::{EditQuery, done, reader, recorded, submit};
+use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::routing::answer::{Answer, Download};
 use tandem_api::routing::body::{LongJson, json};
 use tandem_api::routing::endpoint::{Endpoint, get, post};
@@ -137,7 +138,7 @@ async fn ask<T: Send + 'static>(
 /// Writes down that somebody reads, and answers with records that have all that was acknowledged before.
 async fn noted(api: &Api, who: &Principal, how: &str, about: String) -> Result<Reader, ErrorBody> {
     let entry = ConversationCommand::Read { how: how.to_owned(), about };
-    recorded(api, submit::<Conversations>(api, Some(who), None, &entry).await?).await
+    record_read::<Conversations>(api, who, &entry).await
 }
 
 async fn position(api: &Api, number: i64) -> Option<usize> {

@@ -177,6 +177,24 @@ fn a_conversation_ends_with_a_result_and_is_rated_once() {
 }
 
 #[test]
+fn a_web_chat_is_rated_with_buttons_and_thanked_from_version_7() {
+    let old = ["How satisfied are you with our service? Reply with a number.", "Satisfied"];
+    let new =
+        ["How satisfied are you with our service?", "Satisfied", "Thank you for your feedback."];
+    for (version, expected) in [(6, &old[..]), (7, &new[..])] {
+        let (mut shop, visitor) = (Shop::at_version(version), ("chat", "visitor"));
+        shop.sets("rated_channels", json!(["chat"])).unwrap();
+        let number = shop.writes(visitor, "Hello");
+        shop.says("ana", number, "Done").unwrap();
+        shop.acts("ana", number, json!({ "verb": "close" })).unwrap();
+        shop.writes(visitor, "Satisfied");
+        assert_eq!(&shop.texts(visitor)[2..], expected);
+        let it = shop.it(number);
+        assert_eq!((it.rating, &*it.last_text, &*shop.is(number)), (Some(4), "Done", "closed ana"));
+    }
+}
+
+#[test]
 fn a_sentence_that_begins_with_a_digit_is_no_rating() {
     let read = |text| crate::rating::read(text).map(|(score, _)| score);
     assert_eq!(

@@ -39,7 +39,7 @@ impl Shop {
         self.listed(who, &ConversationsQuery { list, ..Default::default() })
     }
 
-    fn found(&self, words: &str) -> Vec<i64> {
+    pub(super) fn found(&self, words: &str) -> Vec<i64> {
         self.listed("sue", &ConversationsQuery { q: Some(words.into()), ..Default::default() })
     }
 }
@@ -271,4 +271,16 @@ fn the_mails_of_a_merged_sender_stay_theirs() {
         shop.sent()[0].quoted,
         "From: tom@example.com\nDate: 2054-03-02 02:00 UTC\nSubject: Fridge\nTo: sales@example.org\n> Mine"
     );
+}
+
+#[test]
+fn answers_inside_outlooks_quote_are_part_of_the_text() {
+    let mut shop = Shop::new();
+    let number = shop.writes(LI, "A lamp, please");
+    shop.replies(number, "Red or blue?\nWhich size?", json!({}));
+    let quoted = "From: Sales\nSent: Monday\nSubject: Lamp\n\nRed or blue?\nBlue\nWhich size?";
+    let mail = json!({ "text": "See below", "quoted": quoted, "conversation": number });
+    let text =
+        crate::inline_answers::with_answers(&shop.from, &serde_json::from_value(mail).unwrap());
+    assert_eq!(text.unwrap(), "See below\n\n> Red or blue?\nBlue");
 }

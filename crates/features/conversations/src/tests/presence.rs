@@ -15,6 +15,10 @@ impl Shop {
         self.tries("", json!({ "presence": command })).unwrap();
     }
 
+    pub(super) fn texts(&self, visitor: (&str, &str)) -> Vec<String> {
+        self.sees(visitor).messages.into_iter().map(|message| message.text).collect()
+    }
+
     fn medium(&self, number: i64) -> Medium {
         self.center
             .tasks()
@@ -77,4 +81,57 @@ fn who_only_greets_the_bot_was_not_helped_by_it() {
     shop.after(HOUR);
     let report = figures(&shop.from, (0, i64::MAX)).unwrap().remove(0);
     assert_eq!((report.conversations, report.by_bot), (2, 1));
+}
+
+#[test]
+fn a_reply_to_a_mailed_answer_joins_the_chat_from_version_7() {
+    for version in [6, 7] {
+        let mut shop = Shop::at_version(version);
+        let number = shop.writes(VISITOR, "Is it in stock?");
+        shop.page_says(&json!({ "email": "li@example.com" }));
+        shop.page_says(&json!("leaving"));
+        shop.after(MINUTE);
+        shop.says("ana", number, "It is").unwrap();
+        let named = json!({ "conversation": shop.sent()[0].conversation });
+        assert_ne!(shop.gets(("mail", "eve@example.com"), "Me too", named.clone()), number);
+        assert_eq!(shop.sent()[0].to, "eve@example.com", "her new conversation is acknowledged");
+        let joined = shop.gets(("mail", "li@example.com"), "Two, please", named);
+        assert_eq!(joined == number, version == 7);
+        if version == 7 {
+            assert_eq!(
+                (&*shop.is(number), &*shop.it(number).last_text),
+                ("waiting", "Two, please")
+            );
+            shop.says("ana", number, "On their way").unwrap();
+            assert_eq!(shop.sent()[0].to, "li@example.com");
+            assert_eq!(shop.texts(VISITOR), ["Is it in stock?", "It is", "On their way"]);
+        }
+    }
+}
+
+#[test]
+fn both_visitors_of_merged_chats_get_the_answer_from_version_7() {
+    for version in [6, 7] {
+        let (mut shop, other) = (Shop::at_version(version), ("chat", "other"));
+        let (kept, merged) = (shop.writes(VISITOR, "One"), shop.writes(other, "Two"));
+        shop.says("ana", kept, "Before").unwrap();
+        shop.acts("sue", merged, json!({ "verb": "merge", "into": kept })).unwrap();
+        let seen = shop.sees(other).version;
+        shop.says("ana", kept, "Answer").unwrap();
+        assert_eq!(shop.texts(VISITOR), ["One", "Before", "Answer"]);
+        if version == 6 {
+            assert_eq!(shop.texts(other), ["Two"]);
+            continue;
+        }
+        assert_eq!(shop.texts(other), ["Two", "Answer"]);
+        assert!(shop.sees(other).version > seen && shop.sees(other).state == shop.it(kept).state);
+        assert_eq!(shop.writes(other, "Three"), merged);
+        assert!(shop.it(kept).due_since.is_some());
+        let messages = shop.detail(kept).messages;
+        let count = |text| messages.iter().filter(|message| message.text == text).count();
+        assert_eq!(["Answer", "Three"].map(count), [1, 1]);
+        shop.acts("sue", merged, json!({ "verb": "take" })).unwrap();
+        shop.says("ana", kept, "Only for one").unwrap();
+        assert_eq!(shop.texts(other), ["Two", "Answer", "Three"]);
+    }
 }

@@ -301,3 +301,32 @@ fn an_order_made_before_its_chat_had_a_customer_is_erased_with_that_customer() {
     shop.brings_wants();
     shop.loses_customers();
 }
+
+#[test]
+fn a_conversation_has_its_customers_name_after_a_rename_and_a_merge() {
+    use tandem_store::Data as _;
+
+    let (mut shop, catalog) = (Shop::new(), super::catalog());
+    shop.has_customer("wang", &[("email", "wang@example.com")]);
+    shop.has_customer("zhao", &[]);
+    let number = shop.writes(("mail", "wang@example.com"), "Hello");
+    assert_eq!(shop.found("WANG"), [number]);
+    let is_named = |name: &str| {
+        let query = ConversationsQuery {
+            list: crate::command::ConversationList::Open,
+            ..Default::default()
+        };
+        let listed = shop.asks("sue", |viewer| viewer.list(&shop.search, &query, 1)).remove(0);
+        for who in [listed.who, shop.it(number).who, shop.history(number).who] {
+            assert_eq!(who.name.as_deref(), Some(name));
+        }
+        assert_eq!(shop.found(name), [number]);
+    };
+    shop.from.execute("UPDATE customer SET name = 'Marigold' WHERE id = 'wang'", []).unwrap();
+    let saved = tandem_store::bus::Event::CustomerSaved { customer: "wang", is_new: false };
+    catalog.emit(&shop.from, (1_000, shop.now), &[saved]).unwrap();
+    is_named("Marigold");
+    let tx = transaction(&shop.from, &catalog, shop.now);
+    crate::Conversations::WITHOUT_ADAPTERS.merge(&tx, "wang", "zhao").unwrap();
+    is_named("ZHAO");
+}

@@ -269,7 +269,7 @@ async fn received(node: &dyn Host, mut message: Incoming) -> anyhow::Result<Rece
         files.push(MessageFile { name: line(&name), hash: file.hash, ..MessageFile::default() });
     }
     let others = message.envelope.as_ref().map(|envelope| others(node, envelope, &message.from));
-    Ok(Received {
+    let mut received = Received {
         quoted,
         others: others.unwrap_or_default(),
         envelope: message.envelope,
@@ -286,5 +286,10 @@ async fn received(node: &dyn Host, mut message: Incoming) -> anyhow::Result<Rece
         is_aside: message.is_aside,
         budget: message.budget,
         ..Received::default()
-    })
+    };
+    if received.conversation.is_some() && !received.quoted.is_empty() && !received.is_aside {
+        let mail = received.clone();
+        received.text = node.ask(move |db| crate::inline_answers::with_answers(db, &mail)).await?;
+    }
+    Ok(received)
 }

@@ -77,6 +77,7 @@ fn past(row: &CdrRow) -> PastCall {
         queue: cdr.queue.as_ref().map(ToString::to_string),
         disposition: said.and_then(|(code, _)| given(code)),
         note: said.and_then(|(_, note)| note.as_ref()).map(ToString::to_string),
+        results: row.results.clone(),
     }
 }
 

@@ -1,6 +1,7 @@
 //! The routes that merge two customers and erase one.
 
 use actix_web::web;
+use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_api::auth::who::Who;
@@ -17,6 +18,7 @@ use tandem_protocol::customer::CustomerView;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_records::customer_links;
 use tandem_store::erasure::ErasureReport;
+use tandem_store::jobs::{self, Job as _};
 
 use super::by_id;
 use super::callers::Party;
@@ -29,6 +31,9 @@ use crate::subject;
 
 /// Commands of one merge. After so many the request fails as busy, and a repetition continues.
 const MERGE_COMMANDS_MAX: usize = 1_000;
+
+/// A person's latest jobs, among which a repeated erasure finds its own. After more, it gets 404.
+const JOBS_COMPARED_MAX: usize = 1_000;
 
 pub(crate) static ROUTES: &[Endpoint] = &[
     post("/api/v1/customers/{id}/merge", "Merges a duplicate into this customer", &merge)
@@ -70,6 +75,8 @@ struct CustomerErasureRequest {
 struct CustomerErasureQuery {
     /// Answers 202 with the job as soon as it has started, instead of waiting for the result.
     background: bool,
+    /// An id of 1 to 64 bytes. A request that is repeated with one gets the erasure that you have started, instead of 404.
+    command: Option<String>,
 }
 
 async fn merge(
@@ -103,6 +110,13 @@ async fn merge(
     Err(Unavailable::Busy.into())
 }
 
+/// The job with which somebody has lately erased a customer.
+fn started_erasure(db: &Connection, agent: &str, id: CustomerId) -> rusqlite::Result<Option<i64>> {
+    let mut latest = jobs::list(db, Some(agent), i64::MAX, JOBS_COMPARED_MAX)?.into_iter();
+    let found = latest.find(|job| job.kind == CustomerErasure::KIND && job.about == id.to_string());
+    Ok(found.map(|job| job.id))
+}
+
 async fn erase(
     api: web::Data<Api>,
     Who(who): Who,
@@ -119,7 +133,14 @@ async fn erase(
         let shared_with: Vec<String> = shared.iter().map(|(_, other)| other.to_string()).collect();
         Ok(Some((subject::of(db, &catalog, &plan, stored.customer)?, shared_with)))
     });
-    let (subject, shared_with) = found.await?.ok_or_else(|| customer_not_found(id))?;
+    let Some((subject, shared_with)) = found.await? else {
+        let started = match query.command {
+            Some(_) => records.ask(move |db| started_erasure(db, &who.agent, id)).await?,
+            None => None,
+        };
+        let job = started.ok_or_else(|| customer_not_found(id))?;
+        return answer::<CustomerErasure>(&api, job, query.background).await;
+    };
     let live = |center: &Center| {
         Vec::from_iter(center.calls().filter(|call| !call.has_ended()).map(|call| Party::of(call)))
     };
@@ -147,7 +168,7 @@ async fn erase(
         subject: Box::new(subject),
         shared_with,
     };
-    match done::<CustomerData>(&api, Some(&who), None, &command).await? {
+    match done::<CustomerData>(&api, Some(&who), query.command.clone(), &command).await? {
         Outcome::Job(job) => answer::<CustomerErasure>(&api, job, query.background).await,
         Outcome::Merging | Outcome::Merged | Outcome::Done => Err(Unavailable::Store.into()),
     }

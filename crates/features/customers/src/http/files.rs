@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use actix_web::web;
-use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
+use tandem_api::data::export::Table;
 use tandem_api::data::jobs::{self, Upload};
-use tandem_api::data::records::{FileFormat, beside, not_written};
+use tandem_api::data::records::FileFormat;
 use tandem_api::data::submit::reader;
 use tandem_api::routing::answer::{MaybeJob, Sheet};
 use tandem_api::routing::body::{RawBody, whole};
@@ -23,10 +23,9 @@ use tokio::time::timeout;
 
 use super::{defined_fields, note};
 use crate::command::Reading;
-use crate::import::{self, CUSTOMERS_MAX, ColumnUse, FirstRow};
+use crate::export::CustomerExport;
+use crate::import::{self, ColumnUse, FirstRow};
 use crate::import_job::CustomerImport;
-use crate::rows::{self, Lookup, StoredCustomer};
-use crate::{errors, export};
 
 /// Bytes of a file. A hundred thousand customers have about ten million.
 const FILE_BYTES_MAX: usize = 32 << 20;
@@ -34,12 +33,8 @@ const FILE_BYTES_MAX: usize = 32 << 20;
 /// How long reading a file and comparing it may take, and how long writing it.
 const TIMEOUT: Duration = Duration::from_secs(120);
 
-/// The customers of a file are in memory while they are compared or written: one at a time, in or out.
+/// The customers of a file are in memory while they are compared: one at a time.
 static ONE_FILE: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
-
-/// Bytes of the customers of a file that goes out, and how many are read at a time.
-const EXPORTED_BYTES_MAX: usize = 256 << 20;
-const READ_AT_ONCE: usize = 1_000;
 
 /// How to import a file.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
@@ -218,38 +213,8 @@ pub(super) async fn exported(
     who: Who,
     query: web::Query<CustomersExportQuery>,
 ) -> Result<Sheet, ErrorBody> {
-    let _alone = ONE_FILE.try_lock().map_err(|_| Unavailable::Busy)?;
     note(&api, &who.0, Reading::Export, "").await?;
-    let (format, defined) = (query.format, defined_fields(&api));
-    let reader = reader(&api, false).await?;
-    let folder = beside(&reader);
-    let file = reader.ask_within(TIMEOUT, move |from| {
-        let customers = all(from)?;
-        Ok(customers.map(|customers| match format {
-            FileFormat::Csv => Ok(export::csv(&customers, &defined).into_bytes()),
-            FileFormat::Xlsx => export::xlsx(&customers, &defined, &folder),
-        }))
-    });
-    let too_many = || errors::customer_export_too_large();
-    let file = file.await?.ok_or_else(too_many)?.map_err(|error| not_written(&error))?;
-    Ok(format.answer("customers", file))
-}
-
-/// All customers, unless they are too many for a file.
-fn all(from: &Connection) -> rusqlite::Result<Option<Vec<StoredCustomer>>> {
-    // Of one moment, however many questions it takes.
-    let _moment = from.unchecked_transaction()?;
-    let (mut all, mut bytes): (Vec<StoredCustomer>, _) = (Vec::new(), 0);
-    loop {
-        let after = all.last().map_or(0, |last| last.number);
-        let more = rows::find(from, &Lookup::All, (after, READ_AT_ONCE))?;
-        if more.is_empty() {
-            return Ok(Some(all));
-        }
-        bytes += more.iter().map(|stored| stored.customer.bytes()).sum::<usize>();
-        all.extend(more);
-        if all.len() > CUSTOMERS_MAX || bytes > EXPORTED_BYTES_MAX {
-            return Ok(None);
-        }
-    }
+    let customers = Box::new(CustomerExport::new(defined_fields(&api)));
+    let table = Table::survey(reader(&api, false).await?, customers).await?;
+    table.send(query.format.into(), "customers").await
 }

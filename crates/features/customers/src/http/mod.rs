@@ -16,7 +16,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
-use tandem_api::data::submit::{EditQuery, done, reader, submit};
+use tandem_api::data::access_log::record_read;
+use tandem_api::data::submit::{EditQuery, done, reader};
 use tandem_api::routing::answer::{Answer, NoContent};
 use tandem_api::routing::body::{LongJson, json};
 use tandem_api::routing::endpoint::{self, Endpoint, delete, get, post};
@@ -177,18 +178,18 @@ async fn list_fields(api: web::Data<Api>, _: Who) -> Json<CustomerFields> {
 }
 
 /// Writes down that somebody reads customers; done when it is committed. What rings at an agent's
-/// desk is in the record of the call.
-pub(super) async fn note(
+/// desk is in the record of the call. A read that repeats a recent one gets no entry of its own.
+pub async fn note(
     api: &Api,
     who: &Principal,
     how: Reading,
     question: &str,
 ) -> Result<(), ErrorBody> {
     let fits = |(at, character): &(usize, char)| at + character.len_utf8() <= QUESTION_BYTES_MAX;
-    let question =
+    let question: String =
         question.char_indices().take_while(fits).map(|(_, character)| character).collect();
     let edit = Edit::Read { how, question };
-    submit::<Customers>(api, Some(who), None, &edit).await.map(drop)
+    record_read::<Customers>(api, who, &edit).await.map(drop)
 }
 
 pub(super) async fn found(

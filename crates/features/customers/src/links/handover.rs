@@ -3,6 +3,7 @@
 //! An item without a link counts for whoever has its number or address. So it is linked before the owners change.
 
 use tandem_center::CustomerId;
+use tandem_center::directory::DialPlan;
 use tandem_protocol::customer::LinkSource;
 use tandem_records::customer_links;
 use tandem_store::bus::Event;
@@ -18,13 +19,31 @@ pub(crate) fn before_change(
     number: Option<i64>,
     after: &[Contact],
 ) -> rusqlite::Result<()> {
+    before_changes(tx, [(number, after)])
+}
+
+/// The same for many customers.
+pub(crate) fn before_changes<'a>(
+    tx: &Transaction<'_>,
+    changes: impl IntoIterator<Item = (Option<i64>, &'a [Contact])>,
+) -> rusqlite::Result<()> {
     if tx.version()? < 6 {
         return Ok(());
     }
+    let plan = numbering::stored(tx.db)?.unwrap_or_default();
+    changes.into_iter().try_for_each(|(number, after)| link(tx, &plan, number, after))
+}
+
+fn link(
+    tx: &Transaction<'_>,
+    plan: &DialPlan,
+    number: Option<i64>,
+    after: &[Contact],
+) -> rusqlite::Result<()> {
     let before = number.map_or(Ok(Vec::new()), |number| crate::rows::contacts(tx.db, number))?;
     let changes = |contact: &&Contact| before.contains(contact) != after.contains(contact);
     for contact in before.iter().chain(after).filter(changes) {
-        let owners = owners(tx, contact)?;
+        let owners = owners(tx, plan, contact)?;
         match &owners[..] {
             [] => {}
             [owner] => {
@@ -51,8 +70,9 @@ pub(crate) fn before_merge(
     if tx.version()? < 6 {
         return Ok(());
     }
+    let plan = numbering::stored(tx.db)?.unwrap_or_default();
     for contact in &duplicate.customer.contacts {
-        let owners = owners(tx, contact)?;
+        let owners = owners(tx, &plan, contact)?;
         let heir = owners.iter().find(|owner| owner.customer == kept.id.to_string());
         if let Some(owner) = heir.filter(|_| owners.len() == 2) {
             for replaced in [None, Some(LinkSource::Shared)] {
@@ -65,10 +85,13 @@ pub(crate) fn before_merge(
 }
 
 /// The customers who have a contact, each with their name and that contact in all its notations.
-fn owners(tx: &Transaction<'_>, contact: &Contact) -> rusqlite::Result<Vec<DataSubject>> {
-    let plan = numbering::stored(tx.db)?.unwrap_or_default();
+fn owners(
+    tx: &Transaction<'_>,
+    plan: &DialPlan,
+    contact: &Contact,
+) -> rusqlite::Result<Vec<DataSubject>> {
     let mut ids: Vec<CustomerId> = match contact.channel {
-        Channel::Phone | Channel::Fax => super::owners(tx.db, &plan, &contact.address)?,
+        Channel::Phone | Channel::Fax => super::owners(tx.db, plan, &contact.address)?,
         Channel::Email | Channel::Wechat => {
             subject::owners(tx.db, &contact.address, super::OWNERS_MAX)?
         }
@@ -78,7 +101,7 @@ fn owners(tx: &Transaction<'_>, contact: &Contact) -> rusqlite::Result<Vec<DataS
         let customer = id.to_string();
         let name = crate::shared::name_of(tx.db, &customer)?.unwrap_or_default();
         let mut owner = DataSubject { customer, name, ..DataSubject::default() };
-        subject::add_contact(&mut owner, &plan, contact.clone());
+        subject::add_contact(&mut owner, plan, contact.clone());
         Ok(owner)
     };
     ids.into_iter().map(owner).collect()

@@ -14,8 +14,9 @@ use tandem_center::CustomerId;
 use tandem_center::directory::DialPlan;
 use tandem_center::entry::Care;
 use tandem_center::erasure::PSEUDONYM_PREFIX;
-use tandem_protocol::customer::LinkSource;
+use tandem_protocol::customer::{LinkSource, NamedCustomer};
 use tandem_records::customer_links::{self, Link};
+use tandem_records::query::CdrRow;
 use tandem_store::bus::{Event, Subscriber};
 use tandem_store::jobs::JobKind;
 use tandem_store::{Failure, Migration, Rules, Transaction, all};
@@ -130,6 +131,18 @@ pub fn customer_of(
         (stored, _) => stored,
     };
     Ok(link.filter(|link| link.source != LinkSource::Erased).and_then(|link| link.customer))
+}
+
+/// The customer of an ended call, by the name that they have now.
+pub(crate) fn named_customer(
+    db: &Connection,
+    row: &CdrRow,
+) -> rusqlite::Result<Option<NamedCustomer>> {
+    let (call, number) = (row.cdr.call.to_string(), Some(row.customer_number()));
+    let Some(id) = customer_of(db, &call, number, &serde_json::Value::Null)? else {
+        return Ok(None);
+    };
+    Ok(crate::shared::name_of(db, &id)?.map(|name| NamedCustomer { id, name }))
 }
 
 fn look_up_ended(db: &Connection, plan: &DialPlan, call: &str) -> rusqlite::Result<Option<Link>> {

@@ -106,6 +106,22 @@ fn a_call_has_the_last_note_of_each_of_its_agents() {
     assert_eq!(row.disposition.unwrap().1.as_deref(), Some("sold two"));
 }
 
+#[test]
+fn a_call_has_its_customers_name_unless_the_number_is_shared_or_unknown() {
+    let mut node = Node::with_alice();
+    node.appends(&Record::Agreed { version: 6 });
+    node.is_called(1, "+4930550001");
+    for (id, name, number) in [(2, "Bob", "1"), (3, "Bea", "2"), (4, "Cy", "2")] {
+        node.adds(id, name, &format!("+493055000{number}"));
+    }
+    (2..5).for_each(|call| node.is_called(call, &format!("+493055000{}", call - 1)));
+    let names = [1, 2, 3, 4].map(|call| {
+        let row = tandem_records::cdr(&node.db, &CallId(call).to_string()).unwrap().unwrap();
+        named_customer(&node.db, &row).unwrap().map_or_else(String::new, |of| of.name)
+    });
+    assert_eq!(names, ["Bob", "Bob", "", ""]);
+}
+
 impl Node {
     fn adds(&mut self, id: u64, name: &str, number: &str) {
         let customer = Customer {

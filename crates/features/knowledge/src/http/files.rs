@@ -1,19 +1,17 @@
 //! Files of knowledge over HTTP: pictures and attachments, documents that become articles, the archive, and samples.
 //!
-//! An archive lies in a file without a name beside the records while it comes or goes, and never in memory.
+//! An archive that comes in lies in a file without a name beside the records, and never in memory.
 
-use std::io::{self, Read as _, Write as _};
-use std::time::Duration;
+use std::io::Write as _;
 
-use actix_web::body::SizedStream;
-use actix_web::http::header;
-use actix_web::{HttpResponse, web};
+use actix_web::web;
 use futures_util::{StreamExt as _, stream};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_api::auth::who::Who;
 use tandem_api::data::attachments::{download, require_attachable, store};
 use tandem_api::data::conversion::{Converted, convert};
+use tandem_api::data::export::{Export, respond};
 use tandem_api::data::jobs::{self, StartJobQuery, Upload};
 use tandem_api::data::records::beside;
 use tandem_api::data::submit::{reader, recorded, submit};
@@ -30,7 +28,7 @@ use tokio::sync::{Mutex, mpsc};
 use tokio::task::spawn_blocking;
 
 use super::{ask, no_article};
-use crate::archive::{self, ARCHIVE_BYTES_MAX, ArchivePart};
+use crate::archive::{self, ARCHIVE_BYTES_MAX, ArchivePart, ArchiveWriter, not_written};
 use crate::article::{ArticleContent, ArticleFile, BODY_BYTES_MAX, FILES_MAX};
 use crate::command::{KnowledgeCommand, KnowledgeResult};
 use crate::jobs::{ArticleImport, ImportCursor};
@@ -40,11 +38,7 @@ use crate::{Knowledge, errors};
 /// Bytes of samples: some five thousand articles.
 const SAMPLES: (usize, &str) = (16 << 20, "a list of samples");
 
-const EXPORT_TIMEOUT: Duration = Duration::from_secs(1_800);
-
-const CHUNK_BYTES: u64 = 256 << 10;
-
-/// Archives are made and read one at a time: each takes a processor.
+/// Archives are read one at a time: each takes a processor.
 static ONE_ARCHIVE: Mutex<()> = Mutex::const_new(());
 
 /// Which file is sent.
@@ -71,11 +65,6 @@ async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, ErrorBody> {
     Ok(spawn_blocking(work).await.map_err(|_| Unavailable::Stopping)?)
-}
-
-fn of_disk(error: impl std::fmt::Display) -> ErrorBody {
-    tracing::error!(%error, "an archive of knowledge cannot be written");
-    Unavailable::Store.into()
 }
 
 pub(super) async fn file(
@@ -119,38 +108,29 @@ pub(super) async fn document(
 }
 
 pub(super) async fn export(api: web::Data<Api>, Who(who): Who) -> Result<Download, ErrorBody> {
-    let _alone = ONE_ARCHIVE.lock().await;
     let index = submit::<Knowledge>(&api, Some(&who), None, &KnowledgeCommand::Export).await?;
-    let records = recorded(&api, index).await?;
-    let folder = beside(&records);
-    let export =
-        records.ask_within(EXPORT_TIMEOUT, move |from| Ok(archive::export(from, &folder))).await?;
-    let mut export = export.map_err(of_disk)?;
-    for hash in std::mem::take(&mut export.files) {
-        let content = attachments::read(&records, &api.backend.files(), &hash).await;
+    let export = Export::new(recorded(&api, index).await?)?;
+    let pieces = stream::try_unfold(Some((api, export, ArchiveWriter::new()?)), next_piece);
+    respond("application/zip", "knowledge.zip".to_owned(), pieces).await.map(Download)
+}
+
+/// An archive that is being sent; none after its end.
+type Sending = Option<(web::Data<Api>, Export, ArchiveWriter)>;
+
+async fn next_piece(sending: Sending) -> Result<Option<(Vec<u8>, Sending)>, ErrorBody> {
+    let Some((api, export, mut writer)) = sending else { return Ok(None) };
+    let (writer, piece) = if writer.lacks_articles() {
+        export.step(writer, |db, writer| writer.add_articles(db)).await?
+    } else if let Some(hash) = writer.next_file() {
+        let content = attachments::read(export.records(), &api.backend.files(), &hash).await;
         let content = content.map_err(|error| {
             ErrorBody::new(error.code, format!("file {hash}: {}", error.message))
         })?;
-        export = blocking(move || export.add(&hash, &content).map(|()| export))
-            .await?
-            .map_err(of_disk)?;
-    }
-    let file = blocking(move || export.finish()).await?.map_err(of_disk)?;
-    let bytes = file.metadata().map_err(of_disk)?.len();
-    let chunks = stream::try_unfold(file, async |file| {
-        let read = spawn_blocking(move || {
-            let mut chunk = Vec::new();
-            (&file).take(CHUNK_BYTES).read_to_end(&mut chunk)?;
-            Ok((!chunk.is_empty()).then(|| (web::Bytes::from(chunk), file)))
-        });
-        read.await.map_err(io::Error::other)?
-    });
-    Ok(Download(
-        HttpResponse::Ok()
-            .content_type("application/zip")
-            .insert_header((header::CONTENT_DISPOSITION, "attachment; filename=\"knowledge.zip\""))
-            .body(SizedStream::<_>::new(bytes, chunks.map(|chunk: io::Result<_>| chunk))),
-    ))
+        export.step(writer, move |_, writer| Ok(writer.add_file(&hash, &content)?)).await?
+    } else {
+        return Ok(Some((writer.finish()?, None)));
+    };
+    Ok(Some((piece, Some((api, export, writer)))))
 }
 
 pub(super) async fn import(
@@ -161,7 +141,7 @@ pub(super) async fn import(
 ) -> Result<MaybeJob<KnowledgeResult>, ErrorBody> {
     let folder = beside(&reader(&api, false).await?);
     let (mut file, mut bytes) =
-        (blocking(move || archive::scratch(&folder)).await?.map_err(of_disk)?, 0);
+        (blocking(move || archive::scratch(&folder)).await?.map_err(not_written)?, 0);
     while let Some(chunk) = payload.next().await {
         let chunk = chunk.map_err(|error| bad_request(&error))?;
         bytes += chunk.len() as u64;
@@ -171,7 +151,8 @@ pub(super) async fn import(
         if api.backend.has_no_room() {
             return Err(ErrorBody::new(ErrorCode::Unavailable, "the disk is full"));
         }
-        file = blocking(move || file.write_all(&chunk).map(|()| file)).await?.map_err(of_disk)?;
+        file =
+            blocking(move || file.write_all(&chunk).map(|()| file)).await?.map_err(not_written)?;
     }
     let alone = ONE_ARCHIVE.lock().await;
     let mut upload = Upload::new(&api, &who);

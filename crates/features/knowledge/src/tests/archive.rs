@@ -31,12 +31,18 @@ fn stocked() -> (Office, String) {
 }
 
 fn exported(office: &Office) -> File {
-    let mut export = archive::export(&office.from, office.path.parent().unwrap()).unwrap();
-    for hash in export.files.clone() {
-        let (_, content) = tandem_store::files::content(&office.from, &hash).unwrap().unwrap();
-        export.add(&hash, &content).unwrap();
+    let mut file = archive::scratch(office.path.parent().unwrap()).unwrap();
+    let mut writer = archive::ArchiveWriter::new().unwrap();
+    while writer.lacks_articles() {
+        file.write_all(&writer.add_articles(&office.from).unwrap()).unwrap();
     }
-    export.finish().unwrap()
+    while let Some(hash) = writer.next_file() {
+        let (_, content) = tandem_store::files::content(&office.from, &hash).unwrap().unwrap();
+        file.write_all(&writer.add_file(&hash, &content).unwrap()).unwrap();
+    }
+    file.write_all(&writer.finish().unwrap()).unwrap();
+    file.rewind().unwrap();
+    file
 }
 
 fn imports(office: &mut Office, file: File) -> Result<u32, ErrorBody> {
@@ -86,17 +92,32 @@ fn nothing_comes_into_a_library_that_more_people_read() {
 fn a_damaged_archive_is_refused_or_read_and_never_panics() {
     let ((there, _), mut whole, mut lot, mut refused) = (stocked(), Vec::new(), Random(3), 0);
     exported(&there).read_to_end(&mut whole).unwrap();
-    let mut here = Office::new();
+    let file_of = |bytes: &[u8]| {
+        let mut file = tempfile::tempfile().unwrap();
+        file.write_all(bytes).and_then(|()| file.rewind()).unwrap();
+        file
+    };
+    let parts = |bytes: &[u8]| {
+        let mut parts = Vec::new();
+        let unpacked = archive::unpack(file_of(bytes), |part| {
+            parts.push(format!("{part:?}"));
+            true
+        });
+        unpacked.map(|()| parts)
+    };
+    let (mut here, undamaged) = (Office::new(), parts(&whole).unwrap());
     for _ in 0..200 {
         let mut bytes = whole.clone();
         match lot.below(4) {
             0 => bytes.truncate(lot.below(whole.len() as u64) as usize),
             _ => bytes[lot.below(whole.len() as u64) as usize] = lot.below(256) as u8,
         }
-        let mut file = tempfile::tempfile().unwrap();
-        file.write_all(&bytes).and_then(|()| file.rewind()).unwrap();
-        refused += usize::from(imports(&mut here, file).is_err());
+        // A ZIP file repeats sizes and checksums in places that no reader looks at.
+        match imports(&mut here, file_of(&bytes)) {
+            Ok(_) => assert_eq!(parts(&bytes).unwrap(), undamaged),
+            Err(_) => refused += 1,
+        }
     }
-    assert!(refused > 150, "{refused}");
+    assert!(refused > 100, "{refused}");
     assert_eq!(here.lists("ada", json!({ "tray": "working" })), [3, 2]);
 }

@@ -150,8 +150,9 @@ struct ReportChoicesQuery {
 /// What a report can be filtered by, and mailed through.
 #[derive(Debug, Serialize, JsonSchema)]
 struct ReportChoices {
-    /// For each dimension, the names of its known values. Under `field` are the fields of work orders.
-    names: BTreeMap<&'static str, BTreeMap<String, String>>,
+    /// For each dimension, the names of its known values. Under `field` are the fields of work orders, and under
+    /// `field:NAME` the choices of one.
+    names: BTreeMap<String, BTreeMap<String, String>>,
     /// The ids of the mail channels.
     mailboxes: Vec<String>,
 }
@@ -287,12 +288,15 @@ async fn choices(
         api.backend.running().map(|node| node.in_force()),
     );
     let is_chinese = query.language.as_deref() == Some("zh");
+    let objects =
+        read(&*api.backend, Freshness::Local, |center| center.published().objects.clone()).await?;
     let names = reader(&api, false)
         .await?
         .ask(move |db| {
-            let mut names = Names::read(db, &staff, in_force.as_deref(), is_chinese)?.by_dimension;
+            let config = in_force.as_ref().map(|of| &of.config);
+            let mut names = Names::read(db, &staff, (config, &*objects), is_chinese)?.by_dimension;
             let labels = tandem_conversations::report_labels::in_use(db)?.into_iter();
-            names.insert("label", labels.map(|label| (label.clone(), label)).collect());
+            names.insert("label".to_owned(), labels.map(|label| (label.clone(), label)).collect());
             Ok(names)
         })
         .await?;

@@ -291,13 +291,7 @@ fn check_metrics(centre: &Centre, truth: &Truth) {
 fn check_export(centre: &Centre, truth: &Truth) {
     let report = json!({ "measures": ["contacts", "service-level", "wait"], "dimensions": ["queue"], "filters": { "queue": QUEUES } });
     let (result, zone) = (centre.report(report.clone()), asker("UTC").zone);
-    let file = mail_text::workbook(
-        &definition(report),
-        &result,
-        &Names::default(),
-        &zone,
-        &std::env::temp_dir(),
-    );
+    let file = mail_text::workbook(&definition(report), &result, &Names::default(), &zone);
     let sheet = Xlsx::new(std::io::Cursor::new(file.unwrap().1))
         .unwrap()
         .worksheet_range("Report")

@@ -3,7 +3,10 @@
 use calamine::{Reader as _, Xlsx};
 use serde_json::{Value, json};
 use tandem_center::Millis;
+use tandem_center::objects::{Object, ObjectKey, Objects};
+use tandem_center::publication::Written;
 use tandem_conversations::delivery::outgoing;
+use tandem_settings::config::Config;
 use tandem_store::files::{Files, StoredFile};
 
 use super::{Centre, MONDAY, asker, call, ended};
@@ -130,7 +133,8 @@ fn the_text_of_a_mail_in_both_languages_and_its_spreadsheet() {
         (serde_json::from_value(daily("mail")).unwrap(), asker("UTC"));
     let result = centre.report(daily("mail")["report"].take());
     let [english, chinese] = [false, true].map(|is_chinese| {
-        let names = Names::read(&centre.db, &asker.staff, None, is_chinese).unwrap();
+        let names =
+            Names::read(&centre.db, &asker.staff, (None, &Objects::new()), is_chinese).unwrap();
         mail_text::of(&saved, &result, &names, &asker.zone)
     });
     let expected = "Daily, 2026-03-02\nIn brackets: 2026-03-01\n\n\
@@ -144,11 +148,9 @@ fn the_text_of_a_mail_in_both_languages_and_its_spreadsheet() {
         通话 / ANA\n  服务量: 1 (1)\n  流失率: 0.0 % (0.0 %)\n  平均通话时长: 0:01:00 (0:01:00)\n";
     assert_eq!(chinese, expected);
 
-    let (names, folder) =
-        (Names::read(&centre.db, &asker.staff, None, false).unwrap(), std::env::temp_dir());
+    let names = Names::read(&centre.db, &asker.staff, (None, &Objects::new()), false).unwrap();
     assert_eq!(names.by_dimension["channel"]["order:sales_order"], "Sales order");
-    let (name, content) =
-        mail_text::workbook(&saved.report, &result, &names, &asker.zone, &folder).unwrap();
+    let (name, content) = mail_text::workbook(&saved.report, &result, &names, &asker.zone).unwrap();
     assert_eq!(name, "report-2026-03-02.xlsx");
     let sheet =
         Xlsx::new(std::io::Cursor::new(content)).unwrap().worksheet_range("Report").unwrap();
@@ -161,4 +163,33 @@ fn the_text_of_a_mail_in_both_languages_and_its_spreadsheet() {
         "Total|||2|50|60|1|0|60",
     ];
     assert_eq!(Vec::from_iter(rows), expected);
+}
+
+#[test]
+fn choices_results_and_removed_objects_are_named_in_the_readers_language() {
+    let text = r#"
+[[order_type]]
+id = "repair"
+counted_in = "days"
+field = [
+  { id = "area", holds = "choice", values = ["North"], values_zh = ["北区"] },
+  { id = "mode", holds = "choice", values = ["Road"], values_zh = ["公路"] },
+]
+"#;
+    let config = Config::parse(text, "test.toml".as_ref()).unwrap();
+    let body = Written("[[unit]]\nid = 'roads'\nname = 'Roads'\nname_zh = '公路处'".into());
+    let removed = Object { is_archived: true, body, ..Object::default() };
+    let objects = Objects::from([(ObjectKey::new("unit", "roads"), removed)]);
+    let (centre, staff) = (Centre::new(), asker("UTC").staff);
+    let settings = json!({ "name": "Spring", "results": [{ "code": "sale", "label": "Bought" }] });
+    let insert = "INSERT INTO campaign (state, revision, settings) VALUES ('draft', 1, ?1)";
+    centre.db.execute(insert, [settings.to_string()]).unwrap();
+    for (is_chinese, expected) in
+        [(false, ["Road", "North", "Roads"]), (true, ["公路", "北区", "公路处"])]
+    {
+        let names = Names::read(&centre.db, &staff, (Some(&config), &objects), is_chinese).unwrap();
+        let keys = [("field:mode", "Road"), ("area", "North"), ("unit", "roads")];
+        assert_eq!(keys.map(|(dimension, key)| &*names.by_dimension[dimension][key]), expected);
+        assert_eq!(names.by_dimension["result"]["sale"], "Bought");
+    }
 }

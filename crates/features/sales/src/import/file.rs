@@ -169,6 +169,7 @@ fn line(table: &Table, row: &Row, catalogue: &[Product]) -> Result<NewSalesLine,
         product: product.ok_or_else(|| errors::sales_product_unknown(written))?,
         quantity: units.ok_or_else(|| invalid(quantity))?,
         price: Some(products::check_price(hundredths(price).ok_or_else(|| invalid(price))?)?),
+        expected_price: None,
     })
 }
 

@@ -52,12 +52,16 @@ struct Shop {
 impl Shop {
     /// Tea costs 12.50, and a kettle 200.00.
     fn new() -> Self {
+        Self::with(catalog(), tandem_center::version::NEWEST)
+    }
+
+    fn with(catalog: Catalog, version: u8) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("records.sqlite");
-        let records = Records::open(&path, Box::new(Sink::new(catalog()))).unwrap();
+        let records = Records::open(&path, Box::new(Sink::new(catalog))).unwrap();
         let db = Connection::open(&path).unwrap();
         let mut shop = Self { now: 1_790_000_000_000, db, index: 0, records, _folder: folder };
-        shop.write(&Record::Agreed { version: tandem_center::version::NEWEST });
+        shop.write(&Record::Agreed { version });
         shop.product("tea", json!({ "name": "Tea", "category": "Drinks", "price": 1_250 }))
             .unwrap();
         shop.product("kettle", json!({ "name": "Kettle", "price": 20_000 })).unwrap();

@@ -239,3 +239,53 @@ fn a_buyer_who_was_stored_before_the_country_was_set_is_found() {
     let second = shop.sell("+4930111", "tea", 1);
     assert_eq!(shop.buyer(second), shop.buyer(first));
 }
+
+#[test]
+fn an_order_is_refused_if_a_price_has_changed_since_it_was_seen() {
+    let mut shop = Shop::new();
+    let order = |price| json!({ "phone": "+4930111", "lines": [{ "product": "tea", "quantity": 2, "expected_price": price }] });
+    shop.product("tea", json!({ "name": "Tea", "price": 1_400 })).unwrap();
+    let error = shop.place("ana", order(1_250)).unwrap_err();
+    assert_eq!(error.message, "Tea now costs 14.00; check the order and place it again");
+    let number = shop.place("ana", order(1_400)).unwrap();
+    assert_eq!((number, shop.order(number).total), (1_001, 2_800));
+}
+
+#[test]
+fn somebody_else_with_a_known_number_becomes_a_new_customer() {
+    let mut shop = Shop::new();
+    let first = shop.sell("+4930111", "tea", 1);
+    let lines = json!([{ "product": "tea", "quantity": 1 }]);
+    let new = json!({ "phone": "+4930111", "name": "Bo", "is_new_customer": true, "lines": lines });
+    let second = shop.place("ana", new).unwrap();
+    assert_ne!(shop.buyer(second), shop.buyer(first));
+    assert_eq!(shop.work_order(second).reporter.name.as_deref(), Some("Bo"));
+}
+
+#[test]
+fn campaigns_learn_the_sum_of_the_orders_of_a_call_from_version_7_on() {
+    use tandem_campaigns::{Campaigns, results::orders};
+    for version in [6, 7] {
+        let catalog = tandem_store::Catalog::of(&[
+            &tandem_customers::rows::Customers,
+            &Orders,
+            &Campaigns,
+            &crate::Sales,
+        ]);
+        let mut shop = Shop::with(catalog, version);
+        let check = |shop: &Shop, expected: (i64, bool)| {
+            let found = orders::of_call(&shop.db, "c1").unwrap().map(|of| (of.amount, of.is_sale));
+            assert_eq!(found, (version == 7).then_some(expected));
+        };
+        let [tea, kettle] = ["tea", "kettle"].map(|product| {
+            let lines = json!([{ "product": product, "quantity": 1 }]);
+            shop.place("ana", json!({ "phone": "+4930111", "call": "c1", "lines": lines })).unwrap()
+        });
+        check(&shop, (21_250, true));
+        let cancel = json!({ "action": "cancel", "reason": "Too dear" });
+        shop.act("ana", kettle, cancel.clone()).unwrap();
+        check(&shop, (1_250, true));
+        shop.act("ana", tea, cancel).unwrap();
+        check(&shop, (0, false));
+    }
+}

@@ -4,8 +4,9 @@ use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_api::auth::who::Who;
+use tandem_api::data::export::Table;
 use tandem_api::data::jobs::{self, Upload};
-use tandem_api::data::records::{FileFormat, beside, not_written};
+use tandem_api::data::records::not_written;
 use tandem_api::data::submit::reader;
 use tandem_api::routing::answer::{MaybeJob, Sheet};
 use tandem_api::routing::body::{RawBody, whole};
@@ -13,7 +14,7 @@ use tandem_api::state::Api;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_sheets::{FileOptions, FileReport, Import};
 use tandem_store::jobs::NewJob;
-use tandem_store::sheets::{csv, workbook};
+use tandem_store::sheets::{Format, InMemory};
 use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
 
@@ -95,19 +96,10 @@ pub(super) async fn export(
     path: web::Path<(i64, String)>,
 ) -> Result<Sheet, ErrorBody> {
     let format = match path.1.as_str() {
-        "csv" => FileFormat::Csv,
-        "xlsx" => FileFormat::Xlsx,
+        "csv" => Format::Csv,
+        "xlsx" => Format::Xlsx,
         _ => return Err(ErrorBody::not_found("questions are exported as csv or xlsx")),
     };
-    let _alone = ONE_FILE.lock().await;
-    let (questions, folder) = (questions(&api, path.0).await?, beside(&reader(&api, false).await?));
-    let file = spawn_blocking(move || {
-        let rows = sheets::rows(questions).into_iter();
-        match format {
-            FileFormat::Csv => Ok(csv(rows).into_bytes()),
-            FileFormat::Xlsx => workbook::of("Questions", rows, &[], &folder),
-        }
-    });
-    let file = file.await.map_err(|_| Unavailable::Stopping)?;
-    Ok(format.answer("questions", file.map_err(|error| not_written(&error))?))
+    let rows = InMemory::new("Questions", sheets::rows(questions(&api, path.0).await?));
+    Table::survey(reader(&api, false).await?, Box::new(rows)).await?.send(format, "questions").await
 }

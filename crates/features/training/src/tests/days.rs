@@ -4,6 +4,7 @@ use super::super::attempt::SittingState;
 use super::super::items::{Exam, ExamBank};
 use super::super::{analysis, bank, setup};
 use super::*;
+use tandem_center::Record;
 use tandem_protocol::scope::Scope;
 
 #[test]
@@ -218,4 +219,18 @@ fn samples_are_made_once_by_an_administrator() {
     assert_eq!(school.file("ana").plans[0].steps, 2);
     let sitting = school.does("ana", json!({ "do": "start", "exam": made[0] }));
     assert_eq!(school.paper("ana", sitting).questions.len(), 2);
+}
+
+#[test]
+fn a_bank_in_use_is_refused_with_only_the_title_of_its_exam_from_version_7_on() {
+    let mut school = School::with(&json!({}));
+    let reasons = [4, 5, 6, 7].map(|version| {
+        let index = school.log.len() as u64 + 1;
+        school.log.push((index, vec![Row::encode(&Record::Agreed { version })]));
+        school.records.write(&school.log[index as usize - 1..], index).unwrap();
+        let error = school.tries("sue", json!({ "do": "remove", "number": BANK })).unwrap_err();
+        assert_eq!(error.message, "the exam “Tolls” needs this");
+        json!(error.reason)["params"].clone()
+    });
+    assert_eq!(reasons[2..], [json!({ "user": "the exam “Tolls”" }), json!({ "exam": "Tolls" })]);
 }

@@ -2,7 +2,7 @@
 
 use tandem_sheets::Import;
 use tandem_store::files::{Files, StoredFile};
-use tandem_store::sheets::{csv, workbook};
+use tandem_store::sheets::{Format, InMemory, csv};
 
 use super::super::paper::Random;
 use super::super::{bank, sheets};
@@ -75,7 +75,7 @@ fn what_goes_out_comes_in_unchanged_and_an_edit_changes_its_question() {
     school.does("sue", json!({ "do": "save-question", "bank": BANK, "question": odd }));
     assert_eq!([(); 2].map(|()| imports(&mut school, TYPED.as_bytes())), [(5, 0), (0, 0)]);
     let rows = sheets::rows(bank::read(&school.from, BANK).unwrap().unwrap());
-    let book = workbook::of("Questions", rows.clone().into_iter(), &[], school._folder.path());
+    let book = InMemory::new("Questions", rows.clone()).file(Format::Xlsx);
     assert_eq!(imports(&mut school, &book.unwrap()), (0, 0));
     let text = csv(rows.into_iter());
     assert_eq!(imports(&mut school, text.as_bytes()), (0, 0));

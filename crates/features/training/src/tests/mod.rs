@@ -1,5 +1,6 @@
 //! A school without a cluster: the records of a node, the log before them, and a clock that stands until it is moved.
 
+mod articles;
 mod days;
 mod files;
 mod import_job;

@@ -1,16 +1,16 @@
 //! Files of work orders over HTTP: tables that come in as a whole or not at all, tables that go out, and attachments.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
-use actix_web::{HttpResponse, web};
+use actix_web::web;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_api::auth::who::Who;
 use tandem_api::data::attachments::download;
+use tandem_api::data::export::Table;
 use tandem_api::data::jobs::{self, Upload};
-use tandem_api::data::records::{FileFormat, beside, normalise, not_written};
-use tandem_api::data::submit::{reader, recorded};
+use tandem_api::data::records::normalise;
+use tandem_api::data::submit::reader;
 use tandem_api::routing::answer::{Download, MaybeJob, Sheet, XLSX};
 use tandem_api::routing::body::{RawBody, whole};
 use tandem_api::routing::endpoint::{Endpoint, get, post};
@@ -18,16 +18,16 @@ use tandem_api::state::Api;
 use tandem_protocol::error::ErrorBody;
 use tandem_sheets::{Clock, FileOptions, FileReport, Import};
 use tandem_store::jobs::NewJob;
-use tandem_store::sheets::{csv, workbook};
+use tandem_store::sheets::Format;
 use tokio::sync::Mutex;
 
 use super::{ask, ask_all, note};
 use crate::command::OrderResult;
+use crate::export::OrderExport;
 use crate::import::{self, Origin};
 use crate::jobs::{ImportCursor, OrderImport, STEP_ORDERS};
 use crate::permissions::{MANAGE_ORDERS, WORK_ORDERS};
 use crate::query::OrdersQuery;
-use crate::{errors, sheets};
 
 /// Bytes of a file that comes in.
 const FILE_BYTES_MAX: usize = 16 << 20;
@@ -35,10 +35,7 @@ const FILE_BYTES_MAX: usize = 16 << 20;
 /// How long reading and checking it may take.
 const TIMEOUT: Duration = Duration::from_secs(120);
 
-/// Orders of a file that goes out.
-const ROWS_MAX: usize = 100_000;
-
-/// The orders of a file are in memory: one at a time, in or out.
+/// The orders of a file are in memory: one at a time.
 static ONE_FILE: Mutex<()> = Mutex::const_new(());
 
 pub(crate) static ROUTES: &[Endpoint] = &[
@@ -139,50 +136,20 @@ async fn export(
     query: web::Query<OrdersQuery>,
 ) -> Result<Sheet, ErrorBody> {
     let format = match format.as_str() {
-        "csv" => Some(FileFormat::Csv),
-        "xlsx" => Some(FileFormat::Xlsx),
-        "json" => None,
+        "csv" => Format::Csv,
+        "xlsx" => Format::Xlsx,
+        "json" => Format::Json,
         _ => return Err(ErrorBody::not_found("orders are exported as csv, xlsx or json")),
     };
     let (zone, mut query) = (api.time_zone(query.zone.as_deref())?, query.into_inner());
     normalise(&api, &mut query.phone);
-    let _alone = ONE_FILE.lock().await;
-    let index = note(&api, &who, "exported", serde_json::json!(query).to_string()).await?;
-    let records = recorded(&api, index).await?;
-    let (folder, scope) = (beside(&records), who.scope());
-    let file = ask_all((&api, &who), records, move |viewer, search| {
-        let mut orders = viewer.list(search, &query, ROWS_MAX + 1)?;
-        if orders.len() > ROWS_MAX {
-            return Ok(Err(errors::order_export_too_large(ROWS_MAX)));
-        }
-        orders.retain(|order| {
-            scope.has_person(
-                order.opened_by.as_ref().or(order.handler.as_ref()).map_or("", String::as_str),
-            )
-        });
-        // The file of one unit is made to be given to it.
-        if query.unit.is_some() {
-            viewer.mask_related(&mut orders)?;
-        }
-        let rows = sheets::rows(orders, query.unit.is_some(), &zone);
-        Ok(match format {
-            Some(FileFormat::Csv) => Ok(csv(rows.into_iter()).into_bytes()),
-            Some(FileFormat::Xlsx) => {
-                workbook::of("Orders", rows.into_iter(), &sheets::TIMES, &folder)
-                    .map_err(|error| not_written(&error))
-            }
-            None => {
-                let named: Vec<BTreeMap<_, _>> =
-                    rows[1..].iter().map(|row| rows[0].iter().zip(row).collect()).collect();
-                serde_json::to_vec(&named).map_err(|error| not_written(&error))
-            }
-        })
+    let records = note(&api, &who, "exported", serde_json::json!(query).to_string()).await?;
+    query.language = query.language.filter(|_| format != Format::Json);
+    let scope = who.scope();
+    let orders = ask_all((&api, &who), records.clone(), move |viewer, search| {
+        OrderExport::new(viewer, search, query, scope, zone)
     });
-    let file = file.await??;
-    Ok(match format {
-        Some(format) => format.answer("orders", file),
-        None => Sheet(HttpResponse::Ok().content_type("application/json").body(file)),
-    })
+    Table::survey(records, Box::new(orders.await?)).await?.send(format, "orders").await
 }
 
 async fn file(
@@ -191,8 +158,7 @@ async fn file(
     path: web::Path<(i64, String)>,
 ) -> Result<Download, ErrorBody> {
     let (number, hash) = path.into_inner();
-    let records =
-        recorded(&api, note(&api, &who, "downloaded", format!("{number} {hash}")).await?).await?;
+    let records = note(&api, &who, "downloaded", format!("{number} {hash}")).await?;
     let found = ask((&api, &who), records, move |viewer, _| viewer.file(number, &hash)).await?;
     download(&api, found).await
 }

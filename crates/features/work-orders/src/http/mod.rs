@@ -12,6 +12,7 @@ use actix_web::{HttpRequest, web};
 use tandem_api::auth::principal::Principal;
 use tandem_api::auth::who::Who;
 use tandem_api::backend::{Freshness, read};
+use tandem_api::data::access_log::record_read;
 use tandem_api::data::attachments::require_attachable;
 use tandem_api::data::records::normalise;
 use tandem_api::data::submit::{EditQuery, done, reader, recorded, submit};
@@ -114,14 +115,24 @@ pub(crate) async fn can_read_file(
     Ok(ask((api, who), records, move |viewer, _| viewer.file(number, &hash)).await?.is_some())
 }
 
-/// Writes down that somebody reads, and answers where in the log.
+/// Records a read, and returns records that have everything that was acknowledged before.
 pub(super) async fn note(
     api: &Api,
     who: &Principal,
     how: &str,
     about: String,
-) -> Result<u64, ErrorBody> {
-    submit::<Orders>(api, Some(who), None, &OrderCommand::Read { how: how.to_owned(), about }).await
+) -> Result<Reader, ErrorBody> {
+    record_read::<Orders>(api, who, &OrderCommand::Read { how: how.to_owned(), about }).await
+}
+
+/// Opening an offered order accepts it, so that read always goes through the log.
+async fn note_look(api: &Api, who: &Principal, number: i64) -> Result<Reader, ErrorBody> {
+    let (records, person) = (reader(api, false).await?, who.agent.clone());
+    if !records.ask(move |db| crate::routing::is_offered_to(db, number, &person)).await? {
+        return note(api, who, "looked", number.to_string()).await;
+    }
+    let look = OrderCommand::Read { how: "looked".to_owned(), about: number.to_string() };
+    recorded(api, submit::<Orders>(api, Some(who), None, &look).await?).await
 }
 
 async fn list(
@@ -177,7 +188,7 @@ async fn setup(api: web::Data<Api>, Who(who): Who) -> Answer<OrderSetup> {
 async fn detail(api: web::Data<Api>, Who(who): Who, number: web::Path<i64>) -> Answer<OrderDetail> {
     let number = number.into_inner();
     // With all that any node has acknowledged: the next verb names this version.
-    let records = recorded(&api, note(&api, &who, "looked", number.to_string()).await?).await?;
+    let records = note_look(&api, &who, number).await?;
     let found =
         ask((&api, &who), records, move |viewer, search| viewer.detail(search, number)).await?;
     let detail = found.ok_or_else(|| crate::update::missing(number))?;

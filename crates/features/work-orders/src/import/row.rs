@@ -64,7 +64,7 @@ const RATINGS: &[(&str, &str)] = &[
 
 /// How one of our own orders has ended, by its state or else by its closing time and its answer.
 fn ending(table: &Table, row: &Row) -> Result<Option<Ending>, ErrorBody> {
-    let state = table.cell(row, Meaning::State);
+    let state = sheets::state(table.cell(row, Meaning::State));
     let status = match squeezed(state).as_str() {
         _ if is_placeholder(state) => {
             let is_closed = !is_placeholder(table.cell(row, Meaning::Closed));
@@ -88,7 +88,8 @@ fn ending(table: &Table, row: &Row) -> Result<Option<Ending>, ErrorBody> {
 /// A number is asked about, because its scale is unknown. Only our own export is known to count from 1 to 5.
 fn rating(table: &Table, row: &Row) -> Result<Option<u8>, ErrorBody> {
     let cell = table.cell(row, Meaning::Rating);
-    let is_export = table.headings.iter().any(|heading| heading == "their_reference");
+    let is_export =
+        table.headings.iter().any(|heading| sheets::column(heading) == Some("their_reference"));
     let is_clear = is_placeholder(cell) || is_export && is_among(cell, "1 2 3 4 5");
     Ok(if is_clear { cell } else { table.look_up("rating", cell, RATINGS)? }.parse().ok())
 }

@@ -1,13 +1,11 @@
 //! The reporter of a confidential order stays hidden. Each changed rule is shown at version 4 and at version 5.
 
-use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 use tandem_protocol::error::ErrorCode::{TooLarge, WrongRole};
 use tandem_store::outbox::DeliveryStatus::Accepted;
 
 use super::hotline::{Hotline, shipped};
 use crate::query::listed;
-use crate::sheets;
 
 const TEXT: &str = "王小明 (138 0013 8000, wang@example.com) 投诉司机拒载";
 const PHONE: &str = "+8613800138000";
@@ -59,7 +57,7 @@ fn a_reporter_who_is_emptied_or_corrected_stays_masked() {
             line.plays(order, "rui review, rui assign");
             let is_old = version == 4;
             assert_eq!(line.tells("tao", order), [is_old, is_old, is_old, false]);
-            let file = sheets::rows(vec![line.order(order)], true, &TimeZone::UTC);
+            let file = line.sheet(order, true);
             assert_eq!(names_reporter(&json!(file)), is_old);
             assert_eq!(line.column("SELECT body FROM work_order")[0].contains("former"), !is_old);
             line.plays(order, "rui retract");

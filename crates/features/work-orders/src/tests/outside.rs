@@ -3,12 +3,11 @@
 use std::io::Cursor;
 
 use calamine::{DataType as _, Reader as _, Xlsx};
-use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_sheets::Import;
 use tandem_store::outbox::{DeliveryStatus, LEASE_MS, Outbox, OutboxCommand};
-use tandem_store::sheets::{csv, workbook};
+use tandem_store::sheets::{Format, InMemory, Kind};
 use tandem_store::testing::Random;
 
 use super::hotline::{DAY, Hotline, at, shipped};
@@ -101,12 +100,9 @@ fn of_a_node_that_dies_while_sending_only_what_is_recognised_is_sent_again() {
 fn what_one_exports_the_other_imports_and_so_the_answers_come_back() {
     for is_workbook in [false, true] {
         let file = |line: &Hotline, for_unit| {
-            let rows = sheets::rows(vec![line.order(1001)], for_unit, &TimeZone::UTC).into_iter();
-            match is_workbook {
-                true => workbook::of("Orders", rows, &sheets::TIMES, line.path.parent().unwrap())
-                    .unwrap(),
-                false => csv(rows).into_bytes(),
-            }
+            let format = if is_workbook { Format::Xlsx } else { Format::Csv };
+            let table = InMemory::new("Orders", line.sheet(1001, for_unit));
+            table.with(Kind::Minute, sheets::TIMES).file(format).unwrap()
         };
         let (mut city, mut province) = (Hotline::new(), Hotline::new());
         let order = handed_out(&mut city);
@@ -125,9 +121,8 @@ fn what_one_exports_the_other_imports_and_so_the_answers_come_back() {
 fn a_workbook_has_times_that_compute() {
     let mut line = Hotline::new();
     line.now = at("2026-09-01 10:00");
-    let order = line.opens(json!({}));
-    let rows = sheets::rows(vec![line.order(order)], false, &TimeZone::UTC).into_iter();
-    let file = workbook::of("Orders", rows, &sheets::TIMES, line.path.parent().unwrap());
+    line.opens(json!({}));
+    let file = line.exports("sue", &json!({}), 1).file(Format::Xlsx);
     let sheet = Xlsx::new(Cursor::new(file.unwrap())).unwrap().worksheet_range("Orders").unwrap();
     let time = |heading: &str| {
         let column = sheet.headers().unwrap().iter().position(|of| of == heading).unwrap();

@@ -112,7 +112,7 @@ pub(crate) struct RevisionsQuery {
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct RevisionQuery {
     /// Takes the people, teams and roles from the configuration in force, so that restoring it changes nobody's account.
-    /// Newer queues stay if somebody serves them.
+    /// Newer queues stay if somebody serves them, and a queue that was removed returns with its agents.
     keep_people: bool,
 }
 
@@ -263,10 +263,11 @@ pub(crate) async fn revision(
                 is_staff(&key.kind) || &*key.kind == "queue" && queues.contains(&*key.id)
             });
             let old = objects::imported(&Objects::new(), &found.text, &BTreeMap::new());
+            super::directory::rejoin(&mut all, &current.objects, &old)?;
             all.extend(old.into_iter().filter(|(key, _)| !is_staff(&key.kind)));
-            published::shown(&objects::text(&all))
+            Ok::<_, ErrorBody>(published::shown(&objects::text(&all)))
         };
-        found.text = at_publisher(&*api.state().backend, merge).await?;
+        found.text = at_publisher(&*api.state().backend, merge).await??;
     }
     found.text = url_passwords::hidden(&found.text);
     url_passwords::hide_in_flows(&mut found.flows);

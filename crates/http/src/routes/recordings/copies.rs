@@ -170,6 +170,18 @@ async fn a_part_that_a_crash_left_is_copied_and_the_copy_serves_when_the_first_i
 }
 
 #[tokio::test]
+async fn peaks_are_measured_by_a_node_that_has_the_part() {
+    let site = Site::new();
+    part(&site.place(1), "r.0.wav", (1, BEGAN), 8_000, &[256, -512].repeat(9_600));
+    let (_two, three) = (site.starts(2), site.starts(3));
+    let one = site.starts(1);
+    until(|| one.copies() == (1, 0)).await;
+    let peaks = three.get(&r()).await.unwrap().peaks().await.unwrap();
+    assert_eq!(peaks.levels(), [[2, 4]; 480]);
+    assert!(site.folder.path().join("1/converted/peaks/r.0.wav.9600.peaks").exists());
+}
+
+#[tokio::test]
 async fn a_copy_goes_on_where_it_stopped_and_is_taken_only_with_the_right_checksum() {
     let site = Site::new();
     let pcm = voice(700_000, 3);

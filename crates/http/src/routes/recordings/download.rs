@@ -10,7 +10,7 @@ use std::sync::Arc;
 use actix_web::body::SizedStream;
 use actix_web::http::StatusCode;
 use actix_web::http::header::{
-    ACCEPT_RANGES, CONTENT_DISPOSITION, CONTENT_RANGE, ETAG, IF_RANGE, RANGE,
+    ACCEPT_RANGES, CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_RANGE, ETAG, IF_RANGE, RANGE,
 };
 use actix_web::{HttpRequest, HttpResponse, web};
 use futures_util::stream;
@@ -30,14 +30,19 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
 use tandem_settings::config::types::Name;
 
+use super::playback;
 use crate::routes::cluster::file_store;
 use crate::server::state::ServerApi as _;
 
 /// Bytes of a recording that are read at a time.
 const CHUNK_BYTES: u64 = 64 << 10;
 
+/// The most that a request with a ticket gets of a range; the browser asks for the rest. A paused player would otherwise hold
+/// one of the page's six connections, and have megabytes decoded that nobody hears.
+const PLAYED_BYTES_MAX: u64 = 512 << 10;
+
 /// The form in which a recording is sent.
-#[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct RecordingQuery {
     /// The format; `wav` by default.
@@ -45,6 +50,8 @@ pub(crate) struct RecordingQuery {
     /// Whether browsers save it as a file instead of playing it. The list of accesses shows it,
     /// too.
     download: bool,
+    /// From `GET /api/v1/recordings/{id}/playback`, in place of the bearer token. A range then has at most 512 KiB.
+    ticket: Option<String>,
 }
 
 /// A recording, as the cluster knows it.
@@ -117,7 +124,12 @@ pub(crate) async fn recording(
         false => (Reading::Listen, "inline"),
     };
     viewer.may((how.into(), Role::Agent), &id).await?;
-    let download = api.state().backend.recording(id.clone()).await?.in_format(query.format).await?;
+    let is_played = query.ticket.is_some();
+    let download = match is_played && matches!(query.format, Format::Wav | Format::Alaw) {
+        true => playback::at_once(&api, &id).await?,
+        false => api.state().backend.recording(id.clone()).await?,
+    };
+    let download = download.in_format(query.format).await?;
     // Committed before the first byte leaves.
     viewer.reads(how, Some(&id), query.format.name()).await?;
     let (kind, suffix) = query.format.kind();
@@ -131,9 +143,16 @@ pub(crate) async fn recording(
         .insert_header((CONTENT_DISPOSITION, format!("{place}; filename=\"{id}.{suffix}\"")))
         .insert_header((ACCEPT_RANGES, "bytes"))
         .insert_header((ETAG, download.etag()));
+    if is_played {
+        // Without `Authorization`, shared caches would keep it.
+        response.insert_header((CACHE_CONTROL, "no-store"));
+    }
     let range = match wanted {
         Wanted::All => 0..bytes,
-        Wanted::Some(range) => {
+        Wanted::Some(mut range) => {
+            if is_played {
+                range.end = range.end.min(range.start + PLAYED_BYTES_MAX);
+            }
             let told = format!("bytes {}-{}/{bytes}", range.start, range.end - 1);
             response.status(StatusCode::PARTIAL_CONTENT).insert_header((CONTENT_RANGE, told));
             range
@@ -219,6 +238,7 @@ pub(crate) fn configure(config: &mut web::ServiceConfig) {
             web::get().to(crate::routes::telephony::diagnostics::trace_part),
         )
         .route("/node/v1/parts/{file}", web::get().to(bytes))
+        .route("/node/v1/peaks/{file}", web::get().to(peaks))
         .route(tandem_files::ROUTE, web::post().to(file_store::answer))
         // Only clusters at version 4 use these two.
         .route("/node/v1/told", web::post().to(told))
@@ -267,7 +287,21 @@ async fn bytes(
 ) -> Result<HttpResponse, ErrorBody> {
     let (recordings, _) = peer(&api, &request, b"")?;
     let id = PartId::parse(&file).map_err(|error| bad_request(&error))?;
-    match recordings.bytes(&id, query.from, query.bytes).await {
+    of_part(&id, recordings.bytes(&id, query.from, query.bytes).await)
+}
+
+async fn peaks(
+    api: web::Data<Api>,
+    request: HttpRequest,
+    file: web::Path<String>,
+) -> Result<HttpResponse, ErrorBody> {
+    let (recordings, _) = peer(&api, &request, b"")?;
+    let id = PartId::parse(&file).map_err(|error| bad_request(&error))?;
+    of_part(&id, recordings.peaks_here(&id).await)
+}
+
+fn of_part(id: &PartId, read: io::Result<Vec<u8>>) -> Result<HttpResponse, ErrorBody> {
+    match read {
         Ok(bytes) => Ok(HttpResponse::Ok().content_type("application/octet-stream").body(bytes)),
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
             Err(ErrorBody::not_found(format!("{id} is not on this node")))

@@ -6,3 +6,4 @@ pub(crate) mod compression;
 mod copies;
 pub(crate) mod download;
 pub(crate) mod list;
+pub(crate) mod playback;

@@ -132,7 +132,18 @@ pub(crate) async fn cdrs(
     wanted.only(who.0.visible_calls());
     let limit = wanted.limit;
     wanted.limit = limit + 1; // One more tells whether there is a next page.
-    let rows = api.backend.listed_cdrs(wanted).await?;
+    let mut rows = api.backend.listed_cdrs(wanted).await?;
+    let look_up = api.config.features.customer_lookup(&who.0);
+    if let Some((look_up, reader)) = look_up.zip(api.backend.records()) {
+        let mut listed = std::mem::take(&mut rows.value);
+        let named = reader.ask(move |db| {
+            for row in &mut listed {
+                row.customer = look_up(db, row)?;
+            }
+            Ok(listed)
+        });
+        rows.value = named.await?;
+    }
     let page = Page::of(rows.value.iter().map(CdrView::of), limit, CdrsQuery::cursor);
     Ok(Json(page.partial(rows.is_incomplete)))
 }

@@ -3,6 +3,7 @@
 pub(crate) mod calls;
 pub mod diagnostics;
 pub mod fraud;
+pub(crate) mod names;
 pub(crate) mod phones;
 pub(crate) mod registrations;
 pub(crate) mod route_trial;

@@ -52,10 +52,13 @@ pub struct WayView {
     pub at: u64,
     /// The decisions on the way, in their order.
     pub why: Vec<String>,
-    /// The trunks by which the number is reached when a desk or a campaign dials it, each with the number that it is sent.
+    /// The trunks by which the number is reached when staff dial it, each with the number that it is sent.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub outbound: BTreeMap<String, String>,
-    /// The whole path, with its branches. Only administrators see what is inside flows and queues.
+    /// The same when it is a customer's number, as in a callback or a campaign. Its first digits are then no dial prefix.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub outbound_to_customer: BTreeMap<String, String>,
+    /// The whole path, with its branches. Only administrators see what is inside flows and queues, and people's outside numbers.
     #[serde(default)]
     path: Vec<steps::RouteStep>,
     /// Whether the path was cut off after 300 steps.
@@ -72,11 +75,17 @@ pub(crate) async fn try_route(
     let dialled = to.clone();
     let ways = move |center: &Center| {
         let emergency = center.emergency_route(&dialled).map(|route| route.trunks.clone());
-        (Arc::clone(center.directory()), emergency.unwrap_or_else(|| center.trunks_to(&dialled)))
+        let of_customer = center.dial_string_of_customer(&dialled);
+        let trunks = [
+            emergency.unwrap_or_else(|| center.trunks_to(&dialled)),
+            of_customer.map(|number| center.trunks_to(&number)).unwrap_or_default(),
+        ];
+        (Arc::clone(center.directory()), trunks)
     };
     let (directory, trunks) = read(&*api.backend, Freshness::Local, ways).await?;
-    let outbound =
-        trunks.iter().map(|(trunk, sent)| (trunk.to_string(), sent.to_string())).collect();
+    let [outbound, outbound_to_customer] = trunks.map(|trunks| {
+        trunks.iter().map(|(trunk, sent)| (trunk.to_string(), sent.to_string())).collect()
+    });
     let wrong = |what: String| ErrorBody::new(ErrorCode::BadRequest, what);
     let at = match at {
         Some(at) => moment(&at, &directory.zones).map_err(wrong)?,
@@ -91,7 +100,7 @@ pub(crate) async fn try_route(
         path::follow(center, path::Question { called: &called, asked, config, is_detailed })
     };
     let view = read(&*api.backend, Freshness::Local, follow).await?;
-    Ok(Json(WayView { outbound, ..view }))
+    Ok(Json(WayView { outbound, outbound_to_customer, ..view }))
 }
 
 /// Parses a time.

@@ -22,13 +22,6 @@ use crate::sockets::snapshot::takes_calls;
 /// Numbers that are listed at a time. Others are found by a search.
 const NUMBERS_MAX: usize = 5_000;
 
-/// Ids in one request for names.
-const IDS_MAX: usize = 200;
-
-tandem_protocol::errors! {
-    names_too_many(max): TooLarge, "at most {max} ids can be looked up at a time", "一次最多可查询 {max} 个标识";
-}
-
 /// Which colleagues. With any of these, exact matches of `q` come first, then those who are ready, and those who are signed out
 /// last. Without any, everybody is listed by id.
 #[derive(Debug, Default, PartialEq, Deserialize, JsonSchema)]
@@ -98,7 +91,7 @@ impl NumberView {
     }
 }
 
-fn flow_title(center: &Center, id: &Arc<str>) -> String {
+pub(super) fn flow_title(center: &Center, id: &Arc<str>) -> String {
     let title = center.present_version(id).map(|(_, flow)| flow.title.clone());
     title.filter(|title| !title.is_empty()).unwrap_or_else(|| id.to_string())
 }
@@ -172,7 +165,7 @@ pub(crate) fn all_numbers(center: &Center) -> impl Iterator<Item = NumberView> {
     numbers.chain(queues.filter_map(move |id| find_number(center, &format!("queue:{id}"))))
 }
 
-fn find_number(center: &Center, number: &str) -> Option<NumberView> {
+pub(super) fn find_number(center: &Center, number: &str) -> Option<NumberView> {
     if let Some(route) = center.directory().numbers.get(number) {
         return NumberView::of(center, number, route);
     }
@@ -195,54 +188,6 @@ pub(crate) async fn numbers(
         found.filter_map(|number| find_number(center, number)).take(limit).collect()
     });
     Ok(Json(Page::<NumberView> { items: numbers.await?, next: None }))
-}
-
-/// Whose names.
-#[derive(Deserialize, JsonSchema)]
-pub(crate) struct NamesQuery {
-    /// Ids of people or queues, or internal numbers, separated by commas; 200 at most.
-    ids: String,
-}
-
-/// The names behind some ids. An id that is unknown is in none of the lists.
-#[derive(Default, Serialize, JsonSchema)]
-pub(crate) struct NamesById {
-    /// Of colleagues, and of people who have left.
-    people: BTreeMap<String, String>,
-    /// Of queues, also removed ones.
-    queues: BTreeMap<String, String>,
-    /// Of what internal numbers lead to.
-    numbers: BTreeMap<String, String>,
-}
-
-/// `GET /api/v1/names`.
-pub(crate) async fn names(api: web::Data<Api>, query: web::Query<NamesQuery>) -> Answer<NamesById> {
-    let ids = BTreeSet::from_iter(query.ids.split(',').map(str::to_owned));
-    if ids.len() > IDS_MAX {
-        return Err(names_too_many(IDS_MAX));
-    }
-    let mut names = NamesById::default();
-    if let Some(node) = api.node() {
-        let archive = &node.in_force().config.archive;
-        let people = archive.agent.iter().filter(|of| ids.contains(of.id.as_str()));
-        names.people.extend(people.map(|of| (of.id.to_string(), of.display_name().to_owned())));
-        let queues = archive.queue.iter().filter(|of| ids.contains(of.id.as_str()));
-        names.queues.extend(queues.filter_map(|of| Some((of.id.to_string(), of.name.clone()?))));
-    }
-    let names = read(&*api.backend, Freshness::Local, move |center| {
-        let directory = center.directory();
-        for id in ids {
-            let person = AgentId::parse(&id).ok().filter(|id| takes_calls(center, id));
-            let person = person.and_then(|id| directory.agents.get(&id));
-            names.people.extend(person.map(|of| (id.clone(), of.name.to_string())));
-            let queue = QueueId::parse(&id).ok().and_then(|id| directory.queues.get(&id));
-            names.queues.extend(queue.map(|of| (id.clone(), of.label.to_string())));
-            let number = find_number(center, &id).filter(|of| !of.name.is_empty());
-            names.numbers.extend(number.map(|of| (of.number, of.name)));
-        }
-        names
-    });
-    Ok(Json(names.await?))
 }
 
 /// The names behind ids that only records have.

@@ -100,13 +100,15 @@ impl State {
         // An address has fewer epochs than its node has failovers.
         let epoch = u32::try_from(self.arrived_in).unwrap_or(u32::MAX);
         self.is_unmarked_stranger = is_stranger && self.node.version() < MARKS_STRANGERS;
+        let by_server = || self.node.trunk_by_server(&peer).filter(|_| phone.is_none());
+        let (listed, trunk) = (trunk.as_deref(), trunk.clone().or_else(by_server));
         self.propose_dialling(Command::Arrived(Box::new(Arrived {
-            variables: self.node.variables_at_arrival(invite, trunk.as_deref(), &caller),
+            variables: self.node.variables_at_arrival(invite, listed, trunk.is_some(), &caller),
             call: self.id,
             salt,
             owner: self.node.id,
             home: self.station.home.map(|home| (home, epoch)),
-            trunk: trunk.or_else(|| self.node.trunk_by_server(&peer).filter(|_| phone.is_none())),
+            trunk,
             phone,
             caller,
             called: called.into(),

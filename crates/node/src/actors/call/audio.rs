@@ -19,6 +19,7 @@ use tandem_sip::leg::LegStatus;
 use tandem_sip::sdp::{self, Meaning, Negotiated};
 
 use super::State;
+use super::early_media::HEARS_NETWORKS;
 use super::leg::{Far, LiveLeg, engine_codec};
 use super::progress::Progress;
 use super::reconcile::port_key;
@@ -48,6 +49,9 @@ impl State {
                 continue;
             };
             let Some(hears) = wants.media.get(&number) else { continue };
+            if matches!(hears, Hears::Ringback | Hears::Music) && self.plays_own_ringback(leg) {
+                continue;
+            }
             let plan = PortPlan {
                 remote: Some(agreed.remote_rtp),
                 remote_rtcp: agreed.remote_rtcp,
@@ -66,12 +70,10 @@ impl State {
                 hears_tones: self.node.in_band_dtmf
                     && agreed.telephone_event.is_none()
                     && self.tones_count(number, wants),
-                detects: wants
-                    .listen
-                    .filter(|listen| listen.leg == number)
-                    .map(|listen| self.awaited(listen)),
+                detects: self.awaited(number, wants),
                 streams: self.transcribed.contains_key(&number)
                     || self.greeting.stream(number).is_some()
+                    || self.needs_early_audio(number)
                     || number == self.served() && self.performer.needs_audio(),
                 lowered: number == self.served() && self.performer.is_interrupted(),
                 mutes_keys: self.mutes_keys(number),
@@ -94,6 +96,14 @@ impl State {
         self.node.engine.apply_under(self.local.is_none().then_some(self.confirmed), plans);
     }
 
+    /// Whether this is a caller who has no SDP of ours, and so makes the tone itself (RFC 3960 §3.2). Only the actor that got the
+    /// INVITE can know, because a 183 leaves before its commit.
+    fn plays_own_ringback(&self, leg: &LiveLeg) -> bool {
+        self.invited.is_some()
+            && leg.dialog.status() == LegStatus::Arriving
+            && !leg.dialog.has_said_sdp()
+    }
+
     /// Reports who has answered. The centre ignores a verdict that it no longer waits for.
     pub(super) fn answered_by(&self, awaited: Awaited, verdict: Verdict) {
         let (answerer, ago_ms) = match verdict {
@@ -105,7 +115,13 @@ impl State {
             Verdict::Mailbox => (Answerer::Mailbox, 0),
             Verdict::Unsure { ago_ms } => (Answerer::Screening, ago_ms),
             Verdict::Menu => (Answerer::Menu, 0),
-            Verdict::Unavailable => (Answerer::Unavailable, 0),
+            Verdict::DeadNumber if self.node.version() >= HEARS_NETWORKS => {
+                (Answerer::DeadNumber, 0)
+            }
+            Verdict::Unavailable | Verdict::DeadNumber | Verdict::Congestion | Verdict::Busy => {
+                (Answerer::Unavailable, 0)
+            }
+            Verdict::Sound => return,
         };
         let after_screening = awaited == Awaited::AfterScreening;
         self.propose(Seen::AnsweredBy { after_screening, answerer, ago_ms }.of(self.id));
@@ -227,9 +243,7 @@ impl State {
             Direction::Outbound => number != call.served,
         });
         let path: PathBuf = self.node.recordings.path(&PartId::first(recording, epoch));
-        // A voice message needs voice activity reports, to detect when the caller falls silent.
-        let tells_voice = self.call.as_ref().is_some_and(|call| call.act().is_some());
-        RecordTap { path, channel: u8::from(!is_left), epoch, tells_voice }
+        RecordTap { path, channel: u8::from(!is_left), epoch }
     }
 }
 

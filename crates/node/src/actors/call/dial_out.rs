@@ -5,7 +5,6 @@
 //! registration password. `admission` decides which other calls need a password.
 
 use tandem_center::AgentId;
-use tandem_center::directory::Destination;
 use tandem_settings::config::permissions::TAKE_CALLS;
 use tandem_sip::wire::{Peer, Request, Response};
 
@@ -65,10 +64,9 @@ impl State {
 
     fn leads_outside(&self, called: &str) -> bool {
         self.node.replica.read_local(|machine| {
-            let directory = machine.center().directory();
-            // One of our numbers may be routed outside too. The operator has configured that for any caller.
-            directory.route_of(called).is_none()
-                && matches!(directory.destination(called), Some(Destination::Outside(_)))
+            // The centre routes the tidied number, so punctuation must not hide it here.
+            let center = machine.center();
+            center.dials_outside(&center.directory().tidied(&called.into()))
         })
     }
 

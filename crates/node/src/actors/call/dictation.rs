@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use tandem_center::flow::BEEP_MS;
 
-/// Audio this soon after the tone may be its echo, because the recorder reports voice one batch late.
+/// Audio this soon after the tone may be its echo.
 const ECHO: Duration = Duration::from_millis(300);
 
 /// The timing of one voice message.

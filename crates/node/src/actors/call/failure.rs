@@ -45,9 +45,11 @@ impl State {
         if !report.reached_callee() {
             self.node.note_refusal(self.role_of(number), refused);
         }
+        // An emergency service's call back is for this very phone, whatever is set on it (RFC 7090).
+        let is_call_back = self.call.as_ref().is_some_and(|call| call.returns_emergency_call);
         report.alternatives = match status {
             // RFC 3261 §21.3: not 305, which names a proxy, and not 380, which names a service.
-            300..=302 => self.contacts(number, refused),
+            300..=302 if !is_call_back => self.contacts(number, refused),
             _ => self.next_server(number, &report).into_iter().collect(),
         };
         Seen::InviteFailed { leg, report: Box::new(report) }.of(call)

@@ -4,11 +4,11 @@
 //! recognition is late, its verdict stands.
 
 use tandem_audio::media_engine::{Awaited, Verdict};
-use tandem_center::dialer::{self, Beep};
-use tandem_center::{LegNumber, Wants};
+use tandem_center::dialer::Beep;
+use tandem_center::{FailureReason, LegNumber, Wants};
 use tandem_speech_api::{Event, Expect, Hints, Listen};
 
-use super::{Message, State};
+use super::{Message, State, announcements};
 use crate::speech::listening::AudioStream;
 
 /// People do not say these when they pick up. "Not available" is missing because they do say that.
@@ -98,24 +98,33 @@ impl State {
         }
     }
 
-    /// What the port's detector waits for.
-    pub(super) fn awaited(&self, listen: dialer::Listen) -> Awaited {
-        match listen.beep {
+    /// What the detector at a leg's port waits for.
+    pub(super) fn awaited(&self, leg: LegNumber, wants: &Wants) -> Option<Awaited> {
+        if self.hears_network(leg) {
+            return Some(Awaited::EarlyMedia);
+        }
+        if leg == self.served() && self.performer.takes_message() {
+            return Some(Awaited::Message);
+        }
+        let listen = wants.listen.filter(|listen| listen.leg == leg)?;
+        Some(match listen.beep {
             Some(Beep::Possible) => Awaited::BeepOrSpeech,
             Some(Beep::Likely) => Awaited::BeepOnly,
             Some(Beep::Due) => Awaited::Beep,
             None if listen.after_screening => Awaited::AfterScreening,
             None if matches!(self.greeting, Greeting::OfMailbox) => Awaited::Beep,
             None => Awaited::Answer,
-        }
+        })
     }
 }
 
 fn judge(text: &str) -> Option<Verdict> {
     let text = text.to_lowercase();
     let has = |phrases: &[&str]| phrases.iter().any(|phrase| text.contains(phrase));
+    let is_dead = announcements::reason(&text) == Some(FailureReason::InvalidNumber);
     has(&OF_MAILBOXES)
         .then_some(Verdict::Mailbox)
+        .or(is_dead.then_some(Verdict::DeadNumber))
         .or(has(&OF_NETWORKS).then_some(Verdict::Unavailable))
 }
 
@@ -129,6 +138,7 @@ mod tests {
             ("It's Anna. Leave a message.", Some(Verdict::Mailbox)),
             ("您拨打的用户正忙，请留言。", Some(Verdict::Mailbox)),
             ("您拨打的电话已关机。", Some(Verdict::Unavailable)),
+            ("您拨打的号码是空号。", Some(Verdict::DeadNumber)),
             ("Hello? She is not available.", None),
             ("喂，你好。", None),
         ] {

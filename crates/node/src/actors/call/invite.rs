@@ -8,21 +8,23 @@ use std::time::{Duration, Instant};
 
 use tandem_audio::media_engine::{PortKey, ReserveError};
 use tandem_center::numbering::digits;
-use tandem_center::{CallId, Direction, LegNumber, Party, Role, Seen};
+use tandem_center::{CallId, Center, Direction, LegNumber, Party, Role, Seen};
 use tandem_dns::Wanted;
+use tandem_settings::config::trunk::Forwarded;
 use tandem_sip::b2bua::{relayed_headers, relayed_status};
 use tandem_sip::leg::{Leg, Outgoing};
 use tandem_sip::sdp::{self, Versions};
 use tandem_sip::wire::{Peer, Request};
 
 use super::leg::{Audio, Here, LiveLeg, capabilities, local, prefer};
+use super::referral::REFERRED_BY;
 use super::wire::LegNames;
 use super::{Message, State};
 use crate::actors::agent::look_for_phone;
 use crate::call_encryption::Failure;
 use crate::node::Node;
 use crate::routes::{RouteError, Way};
-use crate::trunks::{CallerIdentity, Forwarding};
+use crate::trunks::{CallerIdentity, Forwarding, Trunk, is_hidden};
 
 /// What an outgoing leg is made from.
 #[derive(Debug)]
@@ -32,6 +34,8 @@ pub(super) struct Invite<'a> {
     pub(super) invitation: Invitation<'a>,
     /// The leg that it will talk to: its codec is offered first, so that nothing is transcoded.
     pub(super) other: Option<&'a LiveLeg>,
+    /// The headers that it gets from the REFER that has asked for it.
+    pub(super) referred: &'a [(String, String)],
 }
 
 /// Whom to call, and how.
@@ -92,7 +96,7 @@ pub(super) fn invite(
     make: Invite<'_>,
 ) -> Result<LiveLeg, InviteError> {
     let Here { node, station } = here;
-    let Invite { names, key, invitation, other, .. } = make;
+    let Invite { names, key, invitation, other, referred } = make;
     // Until the cluster has agreed on its numbering, numbers come as they were typed.
     let is_spaced = matches!(invitation.role, Role::Trunk(_))
         && invitation.target.contains(char::is_whitespace);
@@ -111,9 +115,11 @@ pub(super) fn invite(
     let capabilities = prefer(&capabilities, other.and_then(LiveLeg::codec));
     let mut audio = Audio { versions: Versions::after(1), ..Audio::none() };
     audio.local = sdp::offer(&capabilities, &local(station, port, key, audio.versions.last()));
-    let relayed = other.map_or(&[][..], |other| &other.onward.relayed);
+    let of_caller = other.into_iter().flat_map(|other| &other.onward.relayed);
+    let of_caller = of_caller.filter(|(name, _)| referred.iter().all(|(newer, _)| newer != name));
+    let relayed = Vec::from_iter(of_caller.chain(referred).cloned());
     let here = Here { node, station };
-    let CallerIdentity { from, mut headers } = says(here, key, (invitation, &way, relayed));
+    let CallerIdentity { from, mut headers } = says(here, key, (invitation, &way, &relayed));
     headers.extend(replaces(node, key).map(|dialog| ("Replaces".into(), dialog)));
     if invitation.auto_answer {
         // Two spellings that phones know; RFC 5373 has a third, which few do.
@@ -172,7 +178,12 @@ fn says(
         let from = node.from_header(invitation.shows, station);
         return CallerIdentity { from, headers: relayed.to_vec() };
     };
-    let mut said = trunk.says(invitation.shows, &station.host);
+    let forwarded = node.replica.read_local(|machine| {
+        let is_open = node.config.sip.require_authentication == Some(false);
+        forwards(machine.center(), key, trunk, is_open)
+    });
+    let shows = forwarded.as_ref().map_or(invitation.shows, |(caller, _)| caller);
+    let mut said = trunk.says(shows, &station.host);
     let of_variables = node.headers_out(CallId(key.call), trunk);
     let is_uui = |(name, _): &&(String, String)| name.eq_ignore_ascii_case("User-to-User");
     // The caller's other headers are for people, and make the INVITE larger than a datagram should be.
@@ -180,26 +191,49 @@ fn says(
         said.headers.extend(relayed.iter().filter(is_uui).cloned());
     }
     said.headers.extend(of_variables);
+    // It names a phone of ours, which is no business of a carrier.
+    let referrer = relayed.iter().filter(|(name, _)| trunk.trusted && name == REFERRED_BY);
+    said.headers.extend(referrer.cloned());
     // IMS networks say whether their early media is to be played only if asked (RFC 5009).
     if !said.headers.iter().any(|(name, _)| name.eq_ignore_ascii_case("P-Early-Media")) {
         said.headers.push(("P-Early-Media".into(), "supported".into()));
     }
-    if let Some(by) = forwards(node, CallId(key.call), invitation.shows) {
+    if let Some((_, by)) = forwarded {
         let call = Forwarding { by: &by, to: &way.target, before: relayed };
         said.headers.extend(trunk.hears_who_forwards(call, &station.host));
     }
     said
 }
 
-/// The number of ours that forwards a call, if its caller came from outside and is shown.
-fn forwards(node: &Node, call: CallId, shows: &Party) -> Option<Arc<str>> {
-    node.replica.read_local(|machine| {
-        let call = machine.center().call(call)?;
-        let is_forwarded = call.direction == Direction::Inbound
-            && call.dialled_by.is_none()
-            && call.caller == *shows;
-        is_forwarded.then(|| Arc::clone(&call.called))
-    })
+/// The caller whom this leg shows, and the number of ours that forwards them, if the trunk is to be told that.
+/// `is_open`: callers need no trunk to be let in.
+fn forwards(
+    center: &Center,
+    key: PortKey,
+    trunk: &Trunk,
+    is_open: bool,
+) -> Option<(Party, Arc<str>)> {
+    let (call, number) = (center.call(CallId(key.call))?, LegNumber(key.leg));
+    let leg = call.legs.get(&number)?;
+    let is_inbound = call.direction == Direction::Inbound && call.dialled_by.is_none();
+    if trunk.forwarded == Forwarded::Unsaid || !is_inbound || call.call_back().is_some() {
+        return None;
+    }
+    if leg.is_emergency() || center.is_emergency_number(&leg.target) {
+        return None;
+    }
+    if leg.shows == call.caller {
+        return Some((call.caller.clone(), Arc::clone(&call.called)));
+    }
+    // The leg would show a caller ID of ours. That stays unless a caller from outside waits for it.
+    let is_outside = call.came_by.is_some() || is_open && digits(&call.caller.number).is_some();
+    let waits = call.legs.get(&LegNumber::FIRST).is_some_and(|leg| leg.state.is_alive())
+        && (call.conversation().is_none()
+            || call.transferring_leg().is_some_and(|by| by != LegNumber::FIRST));
+    // A provider accepts only its own numbers as the one that forwards.
+    let is_its_own = call.came_by.as_ref() == Some(&trunk.name);
+    let by = if is_its_own { &call.called } else { &leg.shows.number };
+    (is_outside && waits && !is_hidden(&call.caller)).then(|| (call.caller.clone(), Arc::clone(by)))
 }
 
 impl State {

@@ -340,10 +340,9 @@ impl LiveLeg {
     /// Tells the phone before the BYE that its transfer is committed and the call has left it (RFC 3515 §2.4.4). Does
     /// nothing if the phone sent no REFER.
     pub(super) fn transfer_is_done(&mut self, now: Instant) {
-        if self.dialog.accept_refer(now).is_ok() {
-            // The phone may have declined the subscription (RFC 4488).
-            let _may_be_quiet = self.dialog.notify_refer(now, 200);
-        }
+        let _may_be_accepted = self.dialog.accept_refer(now);
+        // The phone may have declined the subscription (RFC 4488).
+        let _may_be_quiet = self.dialog.notify_refer(now, 200);
     }
 
     /// Ends the leg, whatever it is doing.
@@ -372,11 +371,13 @@ impl LiveLeg {
         let prefer_codec = self.said_codec().or(prefer_codec);
         // The same description has the same version (RFC 3264 §8), so that a caller hears the
         // same answer however often it is given (RFC 3261 §13.2.1).
-        let last = self.audio.versions.last();
-        let (mut local, mut agreed) = self.describe(here, key, prefer_codec, last)?;
+        let is_first = self.audio.local.is_empty();
+        let versions = &mut self.audio.versions;
+        let version = if is_first { versions.raise() } else { versions.last() };
+        let (mut local, mut agreed) = self.describe(here, key, prefer_codec, version)?;
         let in_doubt =
             self.audio.versions.is_doubtful() && self.dialog.status() != LegStatus::Arriving;
-        if local != self.audio.local || in_doubt {
+        if !is_first && (local != self.audio.local || in_doubt) {
             let next = self.audio.versions.raise();
             (local, agreed) = self.describe(here, key, prefer_codec, next)?;
         }

@@ -31,6 +31,8 @@ pub enum Message {
     NotCommitted(Box<Command>, ProposalError, Option<Box<Self>>),
     /// The state machine refused a command: the state has moved on since it was proposed.
     Rejected(Box<Command>, Rejected),
+    /// A REFER's variables are committed, and this report of its transfer follows.
+    Transfer(Box<Command>),
     /// The command's number must not be dialled. Its request is refused with this status.
     MayNotDial(Box<Command>, u16),
     /// The prompts of an IVR action are ready to be played.
@@ -43,6 +45,10 @@ pub enum Message {
     Speech { seq: u32, event: Box<tandem_speech_api::Event> },
     /// The words of a greeting have shown what has answered.
     Greeting(tandem_audio::media_engine::Verdict),
+    /// The words in this leg's early media say why nobody will answer.
+    Announced(LegNumber, tandem_center::FailureReason),
+    /// Those words have been listened to for long enough.
+    AnnouncementIsOver(LegNumber),
     /// An event of the call's fax.
     Fax(FaxMessage),
     /// A digit timer of the IVR, by its generation.

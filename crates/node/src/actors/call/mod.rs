@@ -10,11 +10,13 @@
 //! (locating phones), [`leg`] (one leg), [`audio`] (media plans), [`performer`] (IVR actions, such as [`dictation`]),
 //! [`wire`] (the committed form of a leg).
 
+mod announcements;
 mod arrival;
 mod audio;
 mod dial_out;
 mod dictation;
 mod do_not_call;
+mod early_media;
 mod emergency;
 mod events;
 mod failure;
@@ -32,6 +34,7 @@ mod progress;
 mod proposals;
 mod reconcile;
 mod refer;
+mod referral;
 mod srtp;
 mod transcription;
 mod wire;
@@ -99,6 +102,7 @@ pub struct State {
     broken: BTreeSet<LegNumber>,
     transcribed: transcription::Transcribed,
     greeting: greeting::Greeting,
+    early_media: early_media::EarlyMedia,
     fax: fax::Fax,
     /// When [`Message::Timer`] will come; an earlier need sets another one.
     timer: Option<Timer>,
@@ -118,6 +122,8 @@ pub struct State {
     undecided: Option<Asked>,
     /// Legs that came from other calls and were restored here, so that each is restored once.
     came: BTreeSet<LegNumber>,
+    /// The last REFER that this actor has reported.
+    referral: Option<referral::Referral>,
     /// Nothing is left to do: stop when the mailbox is empty.
     over: bool,
 }
@@ -255,6 +261,7 @@ impl State {
             broken: BTreeSet::new(),
             transcribed: BTreeMap::new(),
             greeting: greeting::Greeting::Ignored,
+            early_media: BTreeMap::new(),
             fax: fax::Fax::default(),
             timer: None,
             seeks_phone_until: None,
@@ -265,6 +272,7 @@ impl State {
             invite_cseq: None,
             undecided: None,
             came: BTreeSet::new(),
+            referral: None,
             over: false,
         }
     }
@@ -283,6 +291,7 @@ impl State {
                 self.not_committed(now, (command, then), error);
             }
             Message::Rejected(command, why) => self.rejected(now, &command, &why),
+            Message::Transfer(command) => self.propose_dialling(*command),
             Message::MayNotDial(command, status) => self.refuse_dialling(now, &command, status),
             Message::AnswerKept(number) => self.answer_kept(number),
             Message::CommitAck(_) if self.has_ended() => (),
@@ -293,6 +302,8 @@ impl State {
             Message::Speech { seq, event } => self.speech(seq, *event),
             Message::Fax(message) => self.handle_fax(now, message),
             Message::Greeting(verdict) => self.greeting_is(verdict),
+            Message::Announced(leg, reason) => self.network_says(leg, reason),
+            Message::AnnouncementIsOver(leg) => self.announcement_is_over(leg),
             Message::ActEnded { seq, result } => self.act_ended(seq, result),
             Message::DigitTimer { generation } => self.digit_timer(generation),
             Message::Timer => self.timer_due(now),

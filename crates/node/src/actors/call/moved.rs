@@ -45,12 +45,13 @@ impl State {
         let from = kept.unwrap_or(station.sip);
         live.dialog.move_to(now, contact(&names, station), station.host.clone(), from);
         live.sip = station.sip;
+        let came = call.legs.get(&number).filter(|leg| leg.lives_elsewhere > 0);
+        if came.is_some() {
+            // After an early transfer it has moved with its answer, before the other call could acknowledge that.
+            live.dialog.repeat_ack();
+        }
         // A phone whose leg came from another call displays its new connected party.
-        let came = call
-            .legs
-            .get(&number)
-            .filter(|leg| leg.lives_elsewhere > 0 && leg.role.agent().is_some());
-        if let Some(leg) = came.filter(|leg| !leg.is_mobile()) {
+        if let Some(leg) = came.filter(|leg| leg.role.agent().is_some() && !leg.is_mobile()) {
             live.dialog.set_connected_party(self.node.from_header(&leg.shows, station));
         }
         let key = port_key(self.id, number);

@@ -12,11 +12,11 @@ mod survey;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use tandem_audio::media_engine::{Clip, PortEvent, Source};
+use tandem_audio::media_engine::{Awaited, Clip, PortEvent, Source, Verdict};
 use tandem_audio::sounds;
 use tandem_center::call::Act;
 use tandem_center::flow::{Action, IvrResult, StepName};
-use tandem_center::{LegNumber, Seen, Wants};
+use tandem_center::{Cause, LegNumber, Seen, Wants};
 use tandem_host::steps::stored_by_version_4;
 
 use super::dictation::Dictation;
@@ -133,6 +133,11 @@ impl Performer {
     /// Whether the caller's audio is listened to.
     pub(super) fn needs_audio(&self) -> bool {
         self.listener.is_some() || matches!(self.stage, Stage::Streaming(_))
+    }
+
+    /// Whether the caller is leaving a message.
+    pub(super) fn takes_message(&self) -> bool {
+        matches!(self.stage, Stage::Dictating(_))
     }
 
     /// Whether the caller speaks over prompts that allow it.
@@ -270,10 +275,15 @@ impl State {
         }
     }
 
-    /// Somebody speaks at a port.
-    fn voice(&mut self) {
+    /// The port has heard the caller's voice, or a busy tone.
+    fn heard_in_message(&mut self, leg: LegNumber, verdict: Verdict) {
         let Stage::Dictating(message) = &mut self.performer.stage else { return };
-        if message.hears(Instant::now()) {
+        if verdict == Verdict::Busy {
+            // An analogue gateway does not notice that the caller has hung up, and passes on the exchange's tone.
+            if !self.ends.contains_key(&leg) {
+                self.ended(leg, Cause::HungUp);
+            }
+        } else if message.hears(Instant::now()) {
             // However the call ends now, there is a message.
             let (call, seq) = (self.id, self.performer.seq);
             self.propose(Seen::Spoken { seq }.of(call));
@@ -312,8 +322,13 @@ impl State {
                 tracing::error!(call = %self.id, leg = key.leg, "a media port was rebuilt");
             }
             PortEvent::Fax { input, .. } => self.fax.handle_input(input),
-            PortEvent::Voice { .. } => self.voice(),
             PortEvent::Audio { key, pcm } => self.audio(LegNumber(key.leg), &pcm),
+            PortEvent::Answered { key, awaited: Awaited::Message, verdict } => {
+                self.heard_in_message(LegNumber(key.leg), verdict);
+            }
+            PortEvent::Answered { key, awaited: Awaited::EarlyMedia, verdict } => {
+                self.early_verdict(LegNumber(key.leg), verdict);
+            }
             PortEvent::Answered { awaited, verdict, .. } => self.answered_by(awaited, verdict),
             PortEvent::Closed { .. } => (),
             // They go to whoever keeps recordings.
@@ -329,6 +344,7 @@ impl State {
 
     fn audio(&mut self, leg: LegNumber, pcm: &[i16]) {
         self.transcribe_audio(leg, pcm);
+        self.early_audio(leg, pcm);
         if let Some(stream) = self.greeting.stream(leg) {
             stream.send(pcm);
         }

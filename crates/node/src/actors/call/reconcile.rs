@@ -205,6 +205,7 @@ impl State {
             self.with_leg(LegNumber::FIRST, |leg| leg.phone = phone);
         }
         self.take_up_new(now, &call);
+        self.follow_transfer(now, &call);
         self.call = Some(call);
         for (&number, want) in &wants.legs {
             self.close_difference(now, number, want);
@@ -216,6 +217,7 @@ impl State {
         self.perform(&wants);
         self.transcribe(&wants);
         self.listen_to_greeting(&wants);
+        self.forget_early_media();
         self.follow_fax(now, &wants);
         self.fetch_sounds(&wants);
         self.check_unreachable_legs();
@@ -321,7 +323,8 @@ impl State {
         let key = port_key(self.id, number);
         let codec = other.and_then(LiveLeg::codec);
         let to_check = self.leg_to_check(call, number);
-        let make = invite::Invite { names: names.clone(), key, invitation, other };
+        let referred = self.referral.as_ref().map_or(&[][..], |it| it.headers_for(call));
+        let make = invite::Invite { names: names.clone(), key, invitation, other, referred };
         match invite::invite(now, self.here(), make) {
             Ok(mut live) => {
                 live.phone = self.phone_name(call, number);

@@ -2,7 +2,7 @@
 //!
 //! Determines for the centre whether an INVITE comes from an agent's phone, and which dialog a Replaces header names
 //! (RFC 3891 §3). The centre decides where a transfer leads and whether it is allowed. The response to the REFER waits
-//! for that decision.
+//! for that decision. [`super::referral`] passes its headers on, and reports how a trunk's transfer ends.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -46,7 +46,6 @@ impl State {
         if self.local.is_some() {
             return self.refuse_refer(now, number, 503);
         }
-        let call = self.id;
         let trunk = self.legs.get(&number).and_then(|leg| leg.trunk.as_deref());
         let is_trusted = trunk.is_some_and(|trunk| trunk.trusted);
         let leg = self.call.as_ref().and_then(|call| call.legs.get(&number));
@@ -56,20 +55,33 @@ impl State {
         if is_trusted && leg.is_some_and(|leg| matches!(leg.role, Role::Caller | Role::Trunk(_))) {
             return self.trunk_refers(now, number, refer);
         }
-        if let Some(replaces) = &refer.replaces {
-            return match self.call_replaced(number, replaces) {
-                Ok(other) => self.propose(Seen::ReferredWith { leg: number, other }.of(call)),
-                Err(status) => self.refuse_refer(now, number, status),
-            };
-        }
-        match called_number(&refer.target) {
-            Some(to) => self.propose_dialling(Seen::Referred { leg: number, to }.of(call)),
-            None => self.refuse_refer(now, number, 400),
+        let transfer = match &refer.replaces {
+            Some(replaces) => self
+                .call_replaced(number, replaces)
+                .map(|other| Seen::ReferredWith { leg: number, other }),
+            None => {
+                called_number(&refer.target).map(|to| Seen::Referred { leg: number, to }).ok_or(400)
+            }
+        };
+        match transfer {
+            // The centre refuses anybody but an agent, and their headers must not count either.
+            Ok(transfer) if leg.is_none_or(|leg| leg.role.agent().is_none()) => {
+                self.propose_dialling(transfer.of(self.id));
+            }
+            Ok(transfer) => self.report_transfer(number, refer, transfer),
+            Err(status) => self.refuse_refer(now, number, status),
         }
     }
 
     /// The dialog that a trunk's Replaces names is its own, so the header goes back to it in the new INVITE.
     fn trunk_refers(&mut self, now: Instant, leg: LegNumber, refer: &Refer) {
+        if self.call.as_ref().is_some_and(|call| call.transferring_leg() == Some(leg)) {
+            // After a takeover, this repeats the REFER that the lost node has committed and not answered.
+            return match self.referral {
+                None => self.accept_refer(now, leg),
+                Some(_) => self.refuse_refer(now, leg, 491),
+            };
+        }
         let replaces =
             refer.replaces.as_ref().map(|Replaces { call_id, to_tag, from_tag, early_only }| {
                 let early = if *early_only { ";early-only" } else { "" };
@@ -79,7 +91,7 @@ impl State {
             replaces.as_ref().is_none_or(|value| value.bytes().all(|byte| byte.is_ascii_graphic()));
         match called_number(&refer.target).filter(|_| is_text) {
             Some(to) => {
-                self.propose_dialling(Seen::ReferredByTrunk { leg, to, replaces }.of(self.id));
+                self.report_transfer(leg, refer, Seen::ReferredByTrunk { leg, to, replaces });
             }
             None => self.refuse_refer(now, leg, 400),
         }
@@ -107,6 +119,9 @@ impl State {
     }
 
     pub(super) fn refuse_refer(&mut self, now: Instant, number: LegNumber, status: u16) {
+        if self.call.as_ref().is_none_or(|call| call.transferring_leg().is_none()) {
+            self.referral = None;
+        }
         if let Some(leg) = self.legs.get_mut(&number) {
             expected(leg.dialog.refuse_refer(now, status));
         }
@@ -143,6 +158,15 @@ pub(super) fn refusal_of_refer(why: &Rejected) -> u16 {
         Rejected::NoWayTo { .. } | Rejected::NoSuchCall { .. } | Rejected::NotYourCall { .. }
     ) {
         return 404;
+    }
+    if matches!(why, Rejected::WrongState { is: "logged out" | "not connected", .. }) {
+        return 480;
+    }
+    if matches!(
+        why,
+        Rejected::WrongState { .. } | Rejected::SlotTaken { .. } | Rejected::NoSlot { .. }
+    ) {
+        return 486;
     }
     // Or another command was faster, somebody is being asked at the desk, or nobody has answered.
     603

@@ -11,9 +11,9 @@ use nix::libc::{
     BPF_W, sock_filter, sock_fprog,
 };
 use nix::sys::socket::{setsockopt, sockopt};
-use tokio::net::UdpSocket;
 
 use super::MARK;
+use super::udp::Udp;
 
 /// The sockets, in the order in which they were bound.
 const ORDINARY: u32 = 0;
@@ -29,7 +29,7 @@ const CALL_ID_DIGITS: [u32; 2] = [15, 16];
 const NUMBERS_MAX: usize = 64;
 
 /// Attaches the program to both sockets of an address, in place of an earlier one.
-pub(super) fn steer(socket: &UdpSocket, numbers: &[Arc<str>]) {
+pub(super) fn steer(socket: &Udp, numbers: &[Arc<str>]) {
     let mut filter = program(numbers);
     let program = sock_fprog { len: filter.len() as u16, filter: filter.as_mut_ptr() };
     if let Err(error) = setsockopt(socket, sockopt::AttachReusePortCbpf, &program) {
@@ -92,6 +92,7 @@ fn if_equal(value: u32, then: u8, otherwise: u8) -> sock_filter {
 #[cfg(test)]
 mod tests {
     use tandem_center::{CallId, LegNumber};
+    use tokio::io::Interest;
 
     use super::super::udp::bind_udp;
     use super::*;
@@ -120,11 +121,11 @@ mod tests {
             (format!("PRACK sip:{}@h", contact(200)), true),
         ] {
             let datagram = format!("{start} SIP/2.0\r\nVia: SIP/2.0/UDP h;branch=z9hG4bK\r\n");
-            sender.send_to(datagram.as_bytes(), ordinary.local_addr().unwrap()).unwrap();
-            let (mut one, mut other) = ([0; 200], [0; 200]);
+            sender.send_to(datagram.as_bytes(), ordinary.get_ref().local_addr().unwrap()).unwrap();
+            let receive = |socket: &std::net::UdpSocket| socket.recv(&mut [0; 200]);
             let came_with_priority = tokio::select! {
-                _ = ordinary.recv(&mut one) => false,
-                _ = priority.recv(&mut other) => true,
+                _ = ordinary.async_io(Interest::READABLE, receive) => false,
+                _ = priority.async_io(Interest::READABLE, receive) => true,
             };
             assert_eq!(came_with_priority, is_priority, "{start}");
         }
@@ -136,7 +137,7 @@ mod tests {
         let mut filter = program(&Vec::from_iter((100..300).map(|it| it.to_string().into())));
         let longest = sock_fprog { len: filter.len() as u16, filter: filter.as_mut_ptr() };
         setsockopt(&ordinary, sockopt::AttachReusePortCbpf, &longest).unwrap();
-        let second_node = bind_udp(ordinary.local_addr().unwrap(), false);
+        let second_node = bind_udp(ordinary.get_ref().local_addr().unwrap(), false);
         assert_eq!(second_node.unwrap_err().kind(), std::io::ErrorKind::AddrInUse);
     }
 }

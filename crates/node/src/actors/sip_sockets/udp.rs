@@ -1,12 +1,13 @@
 //! Binds and reads the UDP sockets of SIP.
 
 use std::io;
-use std::net::SocketAddr;
+use std::net::{SocketAddr, UdpSocket};
 use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_sip::wire::{Message, Peer, Transport};
-use tokio::net::UdpSocket;
+use tokio::io::Interest;
+use tokio::io::unix::AsyncFd;
 use tracing::{debug, warn};
 
 use super::{Inbound, MARK, stun};
@@ -18,11 +19,10 @@ const DATAGRAMS_A_TURN: usize = 256;
 /// Kernel buffer of a UDP socket: a second of 2,000 calls/s. The kernel may grant less.
 const SOCKET_BUFFER_BYTES: usize = 8 << 20;
 
-pub(super) async fn read_udp(
-    socket: Arc<UdpSocket>,
-    local: SocketAddr,
-    inbound: Arc<impl Inbound>,
-) {
+/// Watched for reading only. Tokio's own socket is also watched for room to write, so each datagram that leaves wakes a thread.
+pub(super) type Udp = AsyncFd<UdpSocket>;
+
+pub(super) async fn read_udp(socket: Arc<Udp>, local: SocketAddr, inbound: Arc<impl Inbound>) {
     let mut buffer = vec![0; DATAGRAM_BYTES_MAX];
     let mut backlog_since = None;
     'waiting: loop {
@@ -34,7 +34,7 @@ pub(super) async fn read_udp(
         for _ in 0..DATAGRAMS_A_TURN {
             // Errors here are ICMP messages about earlier sends (connection refused); they say
             // nothing about this read.
-            match socket.try_recv_from(&mut buffer) {
+            match socket.try_io(Interest::READABLE, |socket| socket.recv_from(&mut buffer)) {
                 // An empty line keeps a router from forgetting the phone, and says nothing else.
                 Ok((length, _)) if is_keep_alive(&buffer[..length]) => (),
                 Ok((length, remote)) if buffer[..length].starts_with(&MARK) => {
@@ -46,7 +46,7 @@ pub(super) async fn read_udp(
                 Ok((length, remote)) => {
                     if let Some(answer) = stun::answer(&buffer[..length], remote) {
                         // If the response is lost, the phone asks again.
-                        let _ = socket.try_send_to(&answer, remote);
+                        let _ = socket.get_ref().send_to(&answer, remote);
                         continue;
                     }
                     let peer = Peer { transport: Transport::Udp, remote, local, connection: None };
@@ -70,7 +70,7 @@ fn is_keep_alive(datagram: &[u8]) -> bool {
 }
 
 /// The ordinary socket of an address, and its priority socket.
-pub(super) fn bind_udp(address: SocketAddr, shared: bool) -> io::Result<(UdpSocket, UdpSocket)> {
+pub(super) fn bind_udp(address: SocketAddr, shared: bool) -> io::Result<(Udp, Udp)> {
     let first = new_socket(address, shared)?;
     first.bind(&address.into())?;
     // Only now, so that a second node at the same address is still told that it is in use.
@@ -78,7 +78,15 @@ pub(super) fn bind_udp(address: SocketAddr, shared: bool) -> io::Result<(UdpSock
     let second = new_socket(address, shared)?;
     second.set_reuse_port(true)?;
     second.bind(&first.local_addr()?)?;
-    Ok((UdpSocket::from_std(first.into())?, UdpSocket::from_std(second.into())?))
+    Ok((watched(first)?, watched(second)?))
+}
+
+#[expect(
+    deprecated,
+    reason = "its successor is `unsafe`, for types that may close their descriptor early, which a socket cannot"
+)]
+fn watched(socket: socket2::Socket) -> io::Result<Udp> {
+    AsyncFd::with_interest(socket.into(), Interest::READABLE)
 }
 
 fn new_socket(address: SocketAddr, shared: bool) -> io::Result<socket2::Socket> {

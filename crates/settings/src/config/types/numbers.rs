@@ -235,6 +235,9 @@ bounded!(
     /// A trunk's place among those of its prefix: the lowest is tried first.
     TrunkPriority: u8, 0..=255, "");
 bounded!(
+    /// Characters that are taken off the front of a number.
+    StripCount: u8, 0..=32, "");
+bounded!(
     /// Calls of a trunk at a time.
     TrunkCallsMax: u32, 1..=100_000, " calls");
 bounded!(

@@ -36,6 +36,14 @@ impl Line {
         due.into_iter().for_each(|(peer, bytes)| self.send(peer, bytes));
     }
 
+    /// Sends the dialog's last ACK again, if it is still kept.
+    pub(in crate::leg) fn repeat_ack(&mut self, dialog: &Dialog) {
+        let last = self.acks.iter().rfind(|ack| *ack.remote_tag == *dialog.remote_tag());
+        if let Some(Ack { peer, bytes, .. }) = last.cloned() {
+            self.send(peer, bytes);
+        }
+    }
+
     /// An ACK lives as long as the transaction whose 2xx may come again.
     pub(super) fn forget_acks(&mut self) {
         let clients = &self.invite_clients;

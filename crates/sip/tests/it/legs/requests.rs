@@ -243,8 +243,9 @@ mod transfer_3515 {
             call.far_asks("REFER", REFER_TO, "").gives(&["Refer sip:carol@192.0.2.9:5060"]);
             call.far_repeats().is_silent();
             call.does(|leg, now| leg.accept_refer(now).unwrap()).gives(&["202 REFER", "NOTIFY"]);
-            assert_eq!(news(&call), ("active;expires=60".into(), "SIP/2.0 100 Trying".into()));
+            assert_eq!(news(&call), ("active;expires=300".into(), "SIP/2.0 100 Trying".into()));
             call.far_says("NOTIFY", 200, "", "").is_silent();
+            call.far_asks("REFER", REFER_TO, "").gives(&["491 REFER"]);
             call.does(|leg, now| leg.notify_refer(now, 180).unwrap()).gives(&["NOTIFY"]);
             call.far_says("NOTIFY", 200, "", "").is_silent();
             call.does(|leg, now| leg.notify_refer(now, 200).unwrap()).gives(&["NOTIFY"]);

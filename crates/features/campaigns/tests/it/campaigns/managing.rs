@@ -3,15 +3,17 @@
 use serde_json::{Value, json};
 use tandem_campaigns::command::CampaignCommand;
 use tandem_campaigns::leads::{self, LeadState, NewLead};
+use tandem_campaigns::managing::export::LeadExport;
 use tandem_campaigns::managing::filter::LeadFilter;
 use tandem_campaigns::managing::job::LeadChange;
-use tandem_campaigns::managing::{LeadCommand, Managing, export};
+use tandem_campaigns::managing::{LeadCommand, Managing};
 use tandem_campaigns::opt_outs::{OptOutCommand, OptOuts};
 use tandem_campaigns::results::{Correction, Results};
 use tandem_campaigns::{Campaigns, campaign};
 use tandem_protocol::error::ErrorBody;
 use tandem_store::Data as _;
 use tandem_store::jobs::{self, Jobs};
+use tandem_store::sheets::{Format, InMemory, read_all};
 
 use super::office::{MINUTE, Office, START, lead, phone, settings};
 use super::{HOUR, agentless, reason};
@@ -320,25 +322,23 @@ fn leads_that_a_source_watches_stay_in_its_list_and_stay_withdrawn() {
 fn an_export_has_every_field_and_no_formula() {
     let mut office = without_retries(json!({}), vec![with_city(1, "=1+1")]);
     all_are_busy(&mut office);
-    let (count, rows) =
-        export::table(&office.db, &office.campaign(), &LeadFilter::default(), office.now, |rows| {
-            rows.collect::<Vec<_>>()
-        })
-        .unwrap();
-    assert_eq!((count, &*rows[0][6]), (1, "city"));
+    let table = exported(&office);
+    assert_eq!((table.head.count, &*table.head.headings[6]), (1, "city"));
     let row = "1,,'+49305550001,,Europe/Berlin,,'=1+1,List,exhausted,1,2025-11-24T10:00:00Z,busy,,retries-used,,";
-    assert_eq!(tandem_store::sheets::csv(rows.into_iter()).lines().nth(1), Some(row));
+    let file = String::from_utf8(table.file(Format::Csv).unwrap()).unwrap();
+    assert_eq!(file.lines().nth(1), Some(row));
+}
+
+/// All leads, each on a page of its own.
+fn exported(office: &Office) -> InMemory {
+    let leads = LeadExport::new(office.campaign(), LeadFilter::default(), office.now, None);
+    read_all(&office.db, leads, 1).unwrap()
 }
 
 /// Each lead's reason with its detail and its end, as the export has them.
 fn reasons(office: &Office) -> Vec<String> {
-    let table =
-        export::table(&office.db, &office.campaign(), &LeadFilter::default(), office.now, |rows| {
-            Vec::from_iter(
-                rows.skip(1).map(|row| row[row.len() - 3..].join(" ").trim().replace("  ", " ")),
-            )
-        });
-    table.unwrap().1
+    let reason = |row: &Vec<String>| row[row.len() - 3..].join(" ").trim().replace("  ", " ");
+    exported(office).rows.iter().map(reason).collect()
 }
 
 #[test]

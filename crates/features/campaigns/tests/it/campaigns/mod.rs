@@ -7,6 +7,7 @@ mod callbacks;
 mod consent;
 mod costs;
 mod handover;
+mod last_check;
 mod mailboxes;
 mod managing;
 mod obstacles;

@@ -3,15 +3,18 @@
 use serde_json::{Value, json};
 use tandem_campaigns::command::CampaignCommand;
 use tandem_campaigns::leads::{LeadState, NewLead};
+use tandem_campaigns::reports::export::ReportExport;
 use tandem_campaigns::reports::reported;
 use tandem_campaigns::reports::results::{self as report, CampaignGrouping as By};
-use tandem_campaigns::reports::sheets::{CampaignSheet, table};
+use tandem_campaigns::reports::sheets::CampaignSheet;
+use tandem_campaigns::results::orders::{CallOrdersChanged, Ordered};
 use tandem_campaigns::results::transfers::live_agents;
 use tandem_campaigns::results::{AgentCalls, Busy, Correction, Results, rows};
 use tandem_campaigns::{Campaigns, attempts, callbacks, managing, shared};
 use tandem_center::numbering::Numbering;
 use tandem_center::{AgentCommand, Arrived, CallId, Command, Millis, Party, Route, Wire};
 use tandem_protocol::error::ErrorBody;
+use tandem_store::bus::Event;
 use tandem_store::{Catalog, DataSubject, testing};
 
 use super::office::{MINUTE, NODE, Office, START, agent, lead, phone};
@@ -144,8 +147,9 @@ fn figures(office: &Office, by: By, names: &str) -> Value {
 /// The first call in the export, from its number on.
 fn exported(office: &Office) -> String {
     let campaigns = reported(&office.db, |_| true).unwrap();
-    let sheet = table(&office.db, &campaigns, (0, i64::MAX), CampaignSheet::Calls, By::Campaign);
-    sheet.unwrap().unwrap()[1][4..].join("|")
+    let sheet = (CampaignSheet::Calls, By::Campaign);
+    let export = ReportExport::new(campaigns, (0, i64::MAX), sheet, None);
+    tandem_store::sheets::read_all(&office.db, export, 1).unwrap().rows[0][4..].join("|")
 }
 
 fn segments(office: &Office, call: CallId) -> Vec<String> {
@@ -437,4 +441,49 @@ fn a_reset_during_a_returned_call_does_not_void_its_callback() {
         (callbacks::is_promised(&office.db, 1), office.lead(1).due_ms),
         (Ok(true), START + HOUR)
     );
+}
+
+/// Sales reports that the orders of a call now have this sum. At 0, all are cancelled.
+fn orders(office: &Office, call: CallId, amount: i64) {
+    let ordered = Some(Ordered { amount, is_sale: amount > 0 });
+    let catalog = Catalog::of(&[&Campaigns]);
+    let changed = CallOrdersChanged { call: call.to_string(), ordered };
+    testing::transaction(&office.db, &catalog, office.now).emit(Event::Own(&changed)).unwrap();
+}
+
+#[test]
+fn revenue_follows_the_orders_and_a_buyer_is_not_dialled_again() {
+    let mut office = office();
+    let call = office.talks();
+    let state = |office: &Office| (figures(office, By::Agent, "sold amount"), office.lead(1).state);
+    orders(&office, call, 500);
+    office.saves("ana", call, just("retry")).unwrap();
+    assert_eq!(state(&office), (json!([[1, 500]]), LeadState::Done));
+    orders(&office, call, 800);
+    corrects(&mut office, "ana", call, sale(300)).unwrap();
+    assert_eq!(state(&office), (json!([[1, 800]]), LeadState::Done));
+    orders(&office, call, 0);
+    assert_eq!(state(&office), (json!([[0, 0]]), LeadState::Done));
+}
+
+#[test]
+fn a_late_order_closes_its_lead_unless_a_callback_was_promised() {
+    let callback = json!({ "result": "callback", "callback_ms": START + HOUR, "personal": true });
+    for (result, state) in [(just("retry"), LeadState::Done), (callback, LeadState::Callback)] {
+        let mut office = office();
+        let call = office.talks();
+        office.saves("ana", call, result).unwrap();
+        orders(&office, call, 500);
+        assert_eq!(office.lead(1).state, state);
+    }
+}
+
+#[test]
+fn an_order_before_the_first_result_of_a_returned_call_counts() {
+    let mut office = office();
+    let call = rings_back(&mut office);
+    orders(&office, call, 500);
+    saves_returned(&mut office, call, just("retry"));
+    assert_eq!(figures(&office, By::Agent, "sold amount"), json!([[1, 500]]));
+    assert_eq!(office.lead(1).state, LeadState::Done);
 }

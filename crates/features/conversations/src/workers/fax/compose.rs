@@ -1,6 +1,5 @@
 //! Draws the pages of an outgoing fax, for its preview and for sending.
 
-use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use tandem_api::data::conversion;
 use tandem_documents::Error as ConverterError;
@@ -23,7 +22,7 @@ pub(crate) async fn pages(
     let header = details.header.as_ref().unwrap_or(&settings.header);
     let zone = in_force.config.calendar.first().map(|of| of.zone.as_str());
     let zone = in_force.config.time_zone().or(zone).and_then(|name| TimeZone::get(name).ok());
-    let now = Timestamp::now().to_zoned_datetime(zone.unwrap_or(TimeZone::UTC));
+    let now = tandem_settings::clock::now().to_zoned_datetime(zone.unwrap_or(TimeZone::UTC));
     let date = now.strftime("%Y-%m-%d %H:%M %:z").to_string();
     let mut agents = in_force.config.agent.iter();
     let agent = agents.find(|agent| Some(agent.id.as_str()) == message.agent.as_deref());

@@ -108,7 +108,9 @@ fn dial_failure(db: &Connection, call: CallId) -> rusqlite::Result<Option<Ending
             FailureReason::CallLimit => FaxFailure::CallLimit,
             FailureReason::NumberClosed => FaxFailure::NotAllowed,
             FailureReason::Busy => FaxFailure::Busy,
-            FailureReason::NoAnswer => FaxFailure::NoAnswer,
+            FailureReason::NoAnswer | FailureReason::SwitchedOff | FailureReason::Suspended => {
+                FaxFailure::NoAnswer
+            }
             FailureReason::InvalidNumber => FaxFailure::InvalidNumber,
             FailureReason::Rejected | FailureReason::Congestion | FailureReason::Error => {
                 FaxFailure::CallFailed

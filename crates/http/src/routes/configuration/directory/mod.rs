@@ -1,10 +1,12 @@
 //! Changes of single objects.
 //!
 //! `change` edits the objects, and `publishing` batches and commits changes. `objects` has the routes for every kind. `routes`
-//! and `schemas` have the typed ones for people, teams and queues. `preview` looks at a change without making it.
+//! and `schemas` have the typed ones for people, teams and queues. `preview` looks at a change without making it,
+//! and `history` lists the saves of an object with its members.
 
 mod change;
 mod detach;
+mod history;
 pub(crate) mod objects;
 mod place;
 pub(crate) mod preview;
@@ -19,6 +21,7 @@ use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::entries::Agent;
 
 use self::change::{Action, Change, Section as _};
+pub(crate) use self::detach::rejoin;
 pub(crate) use self::publishing::Changes;
 pub(crate) use self::routes::ROUTES;
 

@@ -28,6 +28,7 @@ use tandem_settings::config::published::{entries, secret_keys};
 use tandem_settings::config::url_passwords;
 
 use super::change::{Action, Change, kind_named};
+use super::history::saves;
 use super::publishing::submit;
 use super::{entry_not_found, object_changes_too_many};
 use crate::routes::configuration::drafts::{RevisionsQuery, at_publisher};
@@ -65,6 +66,13 @@ pub(crate) static ROUTES: &[Endpoint] = &[
     get("/api/v1/configuration/objects/{kind}/{id}/versions", "An object's history", &versions)
         .named("listObjectVersions")
         .needs(ADMINISTER),
+    get(
+        "/api/v1/configuration/objects/{kind}/{id}/saves",
+        "An object's history, with who joined and left it",
+        &saves,
+    )
+    .named("listObjectSaves")
+    .needs(ADMINISTER),
     post("/api/v1/configuration/changes", "Changes several objects, all or none", &change_all)
         .named("changeObjects")
         .needs(ADMINISTER)
@@ -73,7 +81,7 @@ pub(crate) static ROUTES: &[Endpoint] = &[
 
 /// A person, queue, trunk, flow or other part of the configuration.
 #[derive(Serialize, JsonSchema)]
-struct ObjectView {
+pub(super) struct ObjectView {
     /// Its permanent id.
     id: String,
     /// The revision that last changed it; 0 until it is stored as an object.
@@ -181,10 +189,10 @@ enum ObjectAction {
     Restore,
 }
 
-type ObjectPath = web::Path<(String, String)>;
+pub(super) type ObjectPath = web::Path<(String, String)>;
 
 impl ObjectView {
-    fn of(kind: &Kind, id: &str, object: &Object) -> Self {
+    pub(super) fn of(kind: &Kind, id: &str, object: &Object) -> Self {
         let mut value = kind.value_of(&object.body.0);
         url_passwords::hide(kind.name, &mut value);
         let mut value = value.as_object().cloned().unwrap_or_default();

@@ -6,7 +6,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use tandem_center::directory::{Asked, Destination, Misfit, Plan, QueueConfig, Staffing};
+use tandem_center::directory::{Asked, Destination, MOBILE, Misfit, Plan, QueueConfig, Staffing};
 use tandem_center::flow::{
     self, Action, CALLED_NUMBER, CALLER_NUMBER, Context, Flow, Next, Prompt, Step, StepName,
     Variables, Warnings,
@@ -28,7 +28,7 @@ pub(super) struct Question<'a> {
     pub(super) asked: Asked<'a>,
     /// For the names that the directory does not have.
     pub(super) config: Option<&'a Config>,
-    /// Only administrators see what is inside flows and queues.
+    /// Only administrators see what is inside flows and queues, and people's outside numbers.
     pub(super) is_detailed: bool,
 }
 
@@ -100,11 +100,91 @@ impl Walk<'_> {
             },
             Route::Queue(id) => self.queue(id.as_str()),
             Route::Flow(name) => self.flow(name),
-            Route::Agent(id) => self.add(Kind::Person, "", [self.person(id)]),
-            Route::Outside(number) => self.add(Kind::Outside, number, []),
+            Route::Agent(id) => self.ring(id),
+            Route::Outside(number) => {
+                self.add(Kind::Outside, number, []);
+                self.trunks(number, self.center.destination_of(route));
+            }
             Route::Target(uri) => self.add(Kind::Outside, uri, []),
             Route::Echo => self.add(Kind::Echo, "", []),
             Route::Reject(status) => self.add(Kind::Rejected, status, []),
+        }
+    }
+
+    /// Follows a direct call to a person.
+    fn ring(&mut self, id: &AgentId) {
+        let (center, named) = (self.center, self.person(id));
+        if !self.visit(&named, "") {
+            return;
+        }
+        let forwarded = center.agent(id).and_then(|person| {
+            let to = person.forwards_to.as_ref()?;
+            Some((to, center.forwarding_destination(to).ok()?))
+        });
+        if let Some((to, destination)) = forwarded {
+            self.why(format!("{id} forwards all calls"));
+            self.add(Kind::ForwardsAll, "", [named]);
+            match destination {
+                Destination::Inside(route) => self.route(&route),
+                Destination::Outside(_) if self.question.is_detailed => {
+                    self.route(&Route::Outside(Arc::clone(to)));
+                }
+                Destination::Outside(_) => {}
+            }
+            return;
+        }
+        let Some(person) = self.directory.agents.get(id) else {
+            return self.add(Kind::Person, "", [named]);
+        };
+        let mut people = self.question.config.into_iter().flat_map(|config| &config.agent);
+        if people.any(|entry| entry.id.as_str() == id.as_str() && entry.suspended) {
+            self.why(format!("{id} is suspended"));
+            let forwarding = person.forwarding.as_deref().cloned().unwrap_or_default();
+            return match forwarding.signed_out {
+                Some(Route::Outside(_)) if !self.question.is_detailed => {}
+                Some(route) => self.route(&route),
+                None if forwarding.voicemail => self.add(Kind::Voicemail, "", [named]),
+                None => self.route(&Route::Reject(480)),
+            };
+        }
+        self.add(Kind::Person, "", [named]);
+        if let Some(number) = person.device.strip_prefix(MOBILE) {
+            self.mobile(number);
+        }
+        if let Some(mobile) = person.forwarding.as_ref().and_then(|of| of.mobile.as_ref()) {
+            let (kind, when) = if mobile.rings_together {
+                (Kind::MobileTogether, "together with")
+            } else {
+                (Kind::MobileAfter, "after")
+            };
+            self.why(format!("the mobile of {id} rings {when} their phone"));
+            self.add(kind, "", []);
+            self.mobile(&mobile.number);
+        }
+    }
+
+    fn mobile(&mut self, number: &str) {
+        if self.question.is_detailed {
+            self.trunks(number, self.center.transfer_target(number, None));
+        }
+    }
+
+    /// Adds what each trunk is sent for a number that leads there.
+    fn trunks(&mut self, number: &str, destination: Option<Destination>) {
+        let trunks = match destination {
+            Some(Destination::Outside(way)) => self.center.trunks_of_way(&way),
+            Some(Destination::Inside(_)) | None => Vec::new(),
+        };
+        if trunks.is_empty() {
+            self.why(format!("no trunk takes {number}, or a call limit has closed it"));
+            self.add(Kind::NoTrunk, number, []);
+        }
+        for (id, sent) in trunks {
+            let mut all = self.question.config.into_iter().flat_map(|config| &config.trunk);
+            let trunk = all.find(|trunk| trunk.name.as_str() == &*id);
+            let label = trunk.and_then(|trunk| trunk.label.as_deref()).unwrap_or(&id);
+            self.why(format!("trunk {id} is sent {sent}"));
+            self.add(Kind::Sent, sent, [object("trunk", &id, label)]);
         }
     }
 
@@ -258,7 +338,10 @@ impl Walk<'_> {
             Next::Transfer { number, route, .. } => {
                 match self.center.transfer_target(&number, route.as_ref()) {
                     Some(Destination::Inside(route)) => self.route(&route),
-                    Some(Destination::Outside(_)) => self.add(Kind::Outside, number, []),
+                    outside @ Some(Destination::Outside(_)) => {
+                        self.add(Kind::Outside, &number, []);
+                        self.trunks(&number, outside);
+                    }
                     None => self.add(Kind::Unreachable, number, []),
                 }
             }

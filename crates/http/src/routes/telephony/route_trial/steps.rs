@@ -83,6 +83,16 @@ pub(super) enum RouteStepKind {
     IfFull,
     /// This person's phone rings.
     Person,
+    /// This person forwards all calls.
+    ForwardsAll,
+    /// The person's mobile rings at the same time.
+    MobileTogether,
+    /// The person's mobile rings if their phone is not answered.
+    MobileAfter,
+    /// This trunk is sent the number `value`.
+    Sent,
+    /// No trunk takes the number `value`, or a call limit has closed it.
+    NoTrunk,
     /// The caller leaves a message for this queue.
     Voicemail,
     /// The call is forwarded to the number or SIP address `value`.
@@ -91,7 +101,7 @@ pub(super) enum RouteStepKind {
     Fax,
     /// The echo test answers.
     Echo,
-    /// The call comes back to this flow or queue.
+    /// The call comes back to this flow, queue or person.
     Returns,
     /// The call is rejected with the SIP status `value`.
     Rejected,
